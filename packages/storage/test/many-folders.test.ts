@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, readFileSync, truncateSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { csv, inFolders } from "@fanfold/job";
-import { expect, test } from "vitest";
-import { FolderRows } from "../src/formats/folder-rows.js";
+import { expect, test, vi } from "vitest";
+import { DiskSort } from "../src/disk-sort.js";
 import {
   createSinkFactory,
   discardDestination,
@@ -28,16 +28,14 @@ async function jobInFolders(): Promise<PublishRequest> {
 }
 
 test("the rows of 50,000 folders come back folder by folder, in their order", () => {
-  const [count, spill] = [50_000, join(folder, "spill")];
-  const rows = new FolderRows(() => spill);
-  for (let n = 0; n < 2 * count; n += 1) rows.add(`é=${n % count}`, [n]);
-  expect(existsSync(spill)).toBe(true);
-  const found = [...rows.folders()].map(
-    ([name, groups]) => `${name} ${groups.flatMap((group) => [...group.rows()])}`,
-  );
+  const [count, spillFolder] = [50_000, vi.fn(() => folder)];
+  const rows = new DiskSort<number>(spillFolder);
+  for (let n = 0; n < 2 * count; n += 1) rows.add(`é=${n % count}`, n);
+  expect(spillFolder).toHaveBeenCalledOnce();
+  expect(readdirSync(folder).filter((name) => name.includes("sort"))).toEqual([]);
+  const found = [...rows.entries()].map(([name, values]) => `${name} ${values}`);
   expect(found).toEqual(Array.from({ length: count }, (_, n) => `é=${n} ${n},${n + count}`).sort());
   rows.close();
-  expect(existsSync(spill)).toBe(false);
 });
 
 test("an attempt can be stopped while it writes its folders, and leaves none", async () => {

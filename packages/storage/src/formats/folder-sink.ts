@@ -8,11 +8,11 @@ import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { RecordSink, SinkSummary } from "@fanfold/dataflow";
 import { FanfoldError, type WriterSpec } from "@fanfold/job";
+import { DiskSort } from "../disk-sort.js";
 import { osCodeOf, outputError } from "../os-error.js";
 import { FileList } from "./file-list.js";
 import { fileWriter } from "./folder-columns.js";
 import { folderName } from "./folder-names.js";
-import { FolderRows } from "./folder-rows.js";
 import { isFields } from "./json-text.js";
 
 type OpenSink = (writer: WriterSpec, fileStem: string) => RecordSink;
@@ -22,7 +22,7 @@ export class FolderSink implements RecordSink {
   readonly #writer: WriterSpec;
   readonly #names: readonly string[];
   readonly #stem: string;
-  readonly #rows = new FolderRows(() => `${this.#stemIn("")}.gathered`);
+  readonly #rows = new DiskSort<object>(() => dirname(this.#stemIn("")));
   #list: FileList | undefined;
   #summary: SinkSummary | undefined;
   #current: RecordSink | undefined;
@@ -51,12 +51,12 @@ export class FolderSink implements RecordSink {
 
   /** Writes the files. @throws as the sinks of the format do */
   async settled(rest?: () => Promise<void> | undefined): Promise<void> {
-    for (const [name, groups] of this.#rows.folders()) {
+    for (const [name, groups] of this.#rows.groups()) {
       this.#list ??= new FileList(this.#stem);
       const sink = this.#open(this.#writer, this.#stemIn(name));
       this.#current = sink;
       for (const group of groups) {
-        for (const row of group.rows()) sink.writeValue(row);
+        for (const row of group.values()) sink.writeValue(row);
         await rest?.();
       }
       await sink.settled?.();

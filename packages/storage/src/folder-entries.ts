@@ -1,0 +1,49 @@
+/** Reads a folder of any size: `readdir` would hold all of its names at once. */
+import { type Dir, type Dirent, opendirSync } from "node:fs";
+import { osCodeOf } from "./os-error.js";
+
+/** A folder with fewer entries is read whole, and closed, before the first is yielded. */
+const batchSize = 1024;
+
+/** Yields the entries in batches, each sorted by name; none where there is no folder. */
+export function* entryBatches(folder: string): Generator<Dirent[]> {
+  let batch: Dirent[] = [];
+  let dir: Dir | undefined;
+  try {
+    dir = opendirSync(folder);
+    for (let entry = dir.readSync(); entry !== null; entry = dir.readSync()) {
+      if (batch.push(entry) < batchSize) continue;
+      yield batch.sort(byName);
+      batch = [];
+    }
+  } catch (error) {
+    if (osCodeOf(error) !== "ENOENT" && osCodeOf(error) !== "ENOTDIR") throw error;
+  } finally {
+    dir?.closeSync();
+  }
+  yield batch.sort(byName);
+}
+
+export function* entriesIn(folder: string): Generator<Dirent> {
+  for (const batch of entryBatches(folder)) yield* batch;
+}
+
+/**
+ * Yields the entries to a caller that takes them away. Some file systems skip entries of a folder that changes while it is read,
+ * so a large one is read again until it stops shrinking. Entries that stay may come more than once.
+ */
+export function* entriesToTake(folder: string): Generator<Dirent> {
+  for (let before = Number.POSITIVE_INFINITY; ; ) {
+    let count = 0;
+    for (const batch of entryBatches(folder)) {
+      count += batch.length;
+      yield* batch;
+    }
+    if (count < batchSize || count >= before) return;
+    before = count;
+  }
+}
+
+function byName(a: Dirent, b: Dirent): number {
+  return a.name < b.name ? -1 : 1;
+}
