@@ -152,13 +152,13 @@ export const plantedBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: "storage/dist/output/publication.js",
-        find: "let published = this.#publishedManifest();",
-        replace: "let published;",
+        find: "return manifestIfAny(this.#request.out)?.jobId === this.#request.jobId;",
+        replace: "return this.isRenamed === true;",
       },
       {
         file: "storage/dist/output/publication.js",
-        find: "return this.#publishedManifest() ?? (await this.#prepareAll());",
-        replace: "return await this.#prepareAll();",
+        find: 'this.#afterStep("rename");',
+        replace: 'this.isRenamed = true; this.#afterStep("rename");',
       },
     ],
   },
@@ -207,7 +207,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: "worker/dist/daemon/job-discards.js",
-        find: "            folders.removeJob(jobId);\n",
+        find: "            follow(folders.removeJob(jobId));\n",
         replace: "",
       },
     ],

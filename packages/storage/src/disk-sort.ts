@@ -5,7 +5,7 @@
  * per run. The file is unlinked as soon as it is open, so a killed process leaves nothing.
  */
 import { randomUUID } from "node:crypto";
-import { closeSync, mkdirSync, openSync, readSync, unlinkSync, writeSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, readSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { decodeValue, encodeValue } from "@fanfold/dataflow";
@@ -15,6 +15,8 @@ const bufferedBytesMax = 16 * 1024 * 1024;
 /** The memory that a value or a name takes besides its bytes. */
 const overheadBytes = 200;
 const lengthBytes = 4;
+/** Shared by all runs of a merge. */
+const readAheadBytes = 1024 * 1024;
 
 /** Some values of one name. */
 interface Group<T> {
@@ -90,7 +92,7 @@ export class DiskSort<T> {
     try {
       if (this.#spill === undefined) {
         this.#spill = { path, descriptor: openSync(path, "wx+", 0o600), bytes: 0 };
-        unlinkSync(path);
+        rmSync(path, { force: true });
       }
       const names = [...this.#buffered.keys()].sort();
       const bytes = framed(names.flatMap((name) => [Buffer.from(name), framed(this.#buffered.get(name)!)]));
@@ -110,14 +112,19 @@ export class DiskSort<T> {
   }
 
   *#spilledRun(start: number, end: number): Generator<Group<T>, undefined> {
+    const share = Math.floor(readAheadBytes / this.#runs.length);
+    let [held, heldAt]: [Buffer, number] = [Buffer.alloc(0), start];
+    const read = (at: number, length: number): Buffer => {
+      if (at < heldAt || length > share) return this.#read(at, length);
+      if (at + length > heldAt + held.length)
+        [held, heldAt] = [this.#read(at, Math.min(share, end - at)), at];
+      return held.subarray(at - heldAt, at - heldAt + length);
+    };
     for (let at = start; at < end; ) {
-      const nameBytes = this.#read(at, lengthBytes).readUInt32LE();
-      const head = this.#read(at + lengthBytes, nameBytes + lengthBytes);
+      const nameBytes = read(at, lengthBytes).readUInt32LE();
+      const head = read(at + lengthBytes, nameBytes + lengthBytes);
       const [valuesAt, bytes] = [at + lengthBytes + head.length, head.readUInt32LE(nameBytes)];
-      yield {
-        name: head.toString("utf8", 0, nameBytes),
-        values: () => valuesIn(this.#read(valuesAt, bytes)),
-      };
+      yield { name: head.toString("utf8", 0, nameBytes), values: () => valuesIn(read(valuesAt, bytes)) };
       at = valuesAt + bytes;
     }
   }

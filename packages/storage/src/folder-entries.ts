@@ -47,3 +47,8 @@ export function* entriesToTake(folder: string): Generator<Dirent> {
 function byName(a: Dirent, b: Dirent): number {
   return a.name < b.name ? -1 : 1;
 }
+
+/** Whether a name in an output is, or lies in, a folder such as `date=2026-12-21`. Only those can outnumber the tasks. */
+export function isValueFolder(name: string): boolean {
+  return name.includes("=");
+}

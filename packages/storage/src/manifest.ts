@@ -1,7 +1,14 @@
 /** The manifest of a published output: `_SUCCESS`, a JSON file that says what belongs to it and where it came from. */
-import { readFileSync } from "node:fs";
+import { closeSync, fstatSync, openSync, readFileSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
+import {
+  ManifestParser,
+  type ManifestPart,
+  manifestChunkBytes,
+  manifestHeadIn,
+  manifestIn,
+} from "./manifest-text.js";
 import { inputError } from "./os-error.js";
 
 export const manifestName = "_SUCCESS";
@@ -38,8 +45,11 @@ export interface Manifest {
   readonly replaces?: readonly string[];
 }
 
+/** The fields that tell whose a manifest is. They stand before its files. */
+export type ManifestHead = Pick<Manifest, "jobId" | "main">;
+
 /**
- * The manifest of the output in `out`.
+ * Reads the whole manifest of the output in `out`.
  *
  * @throws `INPUT_NOT_FOUND` when there is none, `INPUT_UNREADABLE`, `INPUT_CORRUPT` when it is no manifest.
  */
@@ -56,48 +66,40 @@ export function readManifest(out: string, name: string = manifestName): Manifest
   throw new FanfoldError("INPUT_CORRUPT", `${path} is not the manifest of an output`, { details: { path } });
 }
 
-/** The manifest that a text is, if it is one. */
-export function manifestIn(text: string): Manifest | undefined {
-  const value = parseJson(text);
-  return isManifest(value) ? value : undefined;
-}
-
 /** The manifest in a folder, pending or not; nothing where there is none that can be read. */
-export function manifestIfAny(out: string): Manifest | undefined {
-  return manifestsIn(out)[0];
+export function manifestIfAny(out: string): ManifestHead | undefined {
+  return manifestHead(out, manifestName) ?? manifestHead(out, pendingName);
 }
 
-/** All manifests in a folder that can be read, that of a complete output first. */
-export function manifestsIn(out: string): Manifest[] {
-  return [manifestName, pendingName].flatMap((name) => readManifestIfAny(out, name) ?? []);
-}
-
-export function readManifestIfAny(out: string, name: string): Manifest | undefined {
+/** Returns undefined where there is no manifest that can be read. */
+export function manifestHead(out: string, name: string): ManifestHead | undefined {
   try {
-    return readManifest(out, name);
+    const [first] = chunksOf(join(out, name));
+    return first === undefined ? undefined : manifestHeadIn(first);
   } catch {
     return undefined;
   }
 }
 
-export function manifestText(manifest: Manifest): string {
-  return `${JSON.stringify(manifest, undefined, 2)}\n`;
+/** @throws what the system says; `SyntaxError` if the file is not a manifest */
+export function* manifestParts(path: string): Generator<ManifestPart> {
+  const parser = new ManifestParser();
+  for (const chunk of chunksOf(path)) yield parser.add(chunk);
+  yield parser.end();
 }
 
-function parseJson(text: string): unknown {
+export function* namesOf(parts: Iterable<ManifestPart>): Generator<string> {
+  for (const { files = [] } of parts) for (const { name } of files) yield name;
+}
+
+/** Each chunk is valid until the next is read. */
+function* chunksOf(path: string): Generator<Buffer> {
+  const descriptor = openSync(path, "r");
   try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
+    const buffer = Buffer.allocUnsafe(Math.min(fstatSync(descriptor).size + 1, manifestChunkBytes));
+    for (let count = readSync(descriptor, buffer); count > 0; count = readSync(descriptor, buffer))
+      yield buffer.subarray(0, count);
+  } finally {
+    closeSync(descriptor);
   }
-}
-
-function isManifest(value: unknown): value is Manifest {
-  if (typeof value !== "object" || value === null) return false;
-  if (!("jobId" in value && typeof value.jobId === "string" && "files" in value)) return false;
-  return Array.isArray(value.files) && value.files.every(isManifestFile);
-}
-
-function isManifestFile(value: unknown): value is ManifestFile {
-  return typeof value === "object" && value !== null && "name" in value && typeof value.name === "string";
 }

@@ -1,20 +1,28 @@
 /** Outputs in more folders than fit in memory or in a message. */
-import { existsSync, readdirSync, readFileSync, truncateSync } from "node:fs";
+
+import { execFile } from "node:child_process";
+import { existsSync, mkdirSync, readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { promisify } from "node:util";
 import { csv, inFolders } from "@fanfold/job";
-import { expect, test, vi } from "vitest";
+import { build } from "esbuild";
+import { describe, expect, test, vi } from "vitest";
 import { DiskSort } from "../src/disk-sort.js";
+import { FileList } from "../src/formats/file-list.js";
 import {
+  checkDestination,
+  commitPublication,
   createSinkFactory,
   discardDestination,
   type PublishRequest,
   prepareAttemptOutputDir,
+  preparePublication,
   publish,
+  readManifest,
   stagingDirOf,
 } from "../src/index.js";
-import { withListedFiles } from "../src/output/publish-request.js";
-import { temporaryFolder } from "./files.js";
-import { crashAfter, finishedJob, outputInFolders, stepsOf } from "./finished-job.js";
+import { fileOf, temporaryFolder } from "./files.js";
+import { crashAfter, finishedJob, linkedOut, outputInFolders, stepsOf } from "./finished-job.js";
 
 const folder = temporaryFolder();
 
@@ -76,18 +84,105 @@ test("a list that has lost entries is not published", async () => {
   expect(existsSync(request.out)).toBe(false);
 });
 
+/** More than are read from a folder at a time. */
+const many = 1100;
+
+/** A job with a file in each of many folders. Unlike a sink, this does not sync them. */
+async function largeJob(options: Partial<PublishRequest> = {}, firstId = 0): Promise<PublishRequest> {
+  const request = finishedJob(options);
+  const dir = prepareAttemptOutputDir(stagingDirOf(request.out, request.jobId), 1, 7, 1);
+  const list = new FileList(join(dir, "part"));
+  for (const name of folderNames(firstId)) {
+    mkdirSync(join(dir, name));
+    writeFileSync(join(dir, name, "part.csv"), request.jobId);
+    list.add({ path: `${name}/part.csv`, bytes: request.jobId.length, records: 1, sha256: "00" });
+  }
+  const outputs = [{ ...(await list.close()), name: "part" }];
+  return { ...request, tasks: [{ stage: "reduce", index: 7, attempt: 1, outputs }] };
+}
+
+function folderNames(firstId: number): string[] {
+  return Array.from({ length: many }, (_, index) => `id=${firstId + index}`).sort();
+}
+
+function expectOutputOf({ out, jobId }: PublishRequest, firstId: number): void {
+  expect(readdirSync(out).sort()).toEqual(["_SUCCESS", ...folderNames(firstId)]);
+  const contents = readManifest(out).files.map(({ name }) => readFileSync(join(out, name), "utf8"));
+  expect(contents).toEqual(new Array(many).fill(jobId));
+}
+
 test("a large staging folder is removed in the background, also by two workers at once", async () => {
-  const { out, jobId, tasks } = await jobInFolders();
-  truncateSync(tasks[0]!.outputs[0]!.path, 1024 * 1024);
+  const { out, jobId } = await largeJob();
   const removals = [discardDestination(out, jobId), discardDestination(out, jobId)];
   expect(removals[0]).toBeInstanceOf(Promise);
   await Promise.all(removals);
   expect(readdirSync(dirname(out))).toEqual([]);
 });
 
-test("an output with more files than a manifest can name is refused, with advice", async () => {
-  const listing = withListedFiles((await jobInFolders()).tasks, async function* (list) {
-    for (;;) yield new Array(10_000).fill(list);
+describe.each([
+  ["is renamed", "move the old output aside", () => ({})],
+  ["is filled", "move in id=1000", () => ({ out: linkedOut() })],
+])("a large output in a folder that %s", (_, lastStep, place) => {
+  test("comes back if the next job fails while replacing it, and is replaced by one that two workers prepare", async () => {
+    const first = await largeJob(place());
+    const { out } = first;
+    await publish(first);
+    const failing = publish(await largeJob({ out, jobId: "job-2", force: true }, 500), (step) => {
+      if (step === lastStep) throw new Error("crashed");
+    });
+    await expect(failing).rejects.toThrow("crashed");
+    await Promise.all([discardDestination(out, "job-2"), discardDestination(out, "job-2")]);
+    expectOutputOf(first, 0);
+    const third = await largeJob({ out, jobId: "job-3", force: true }, 500);
+    await Promise.all([preparePublication(third), preparePublication(third)]);
+    await commitPublication(third);
+    expectOutputOf(third, 500);
   });
-  await expect(listing).rejects.toThrow("reduce by the columns of inFolders");
+});
+
+test("a user's files among the folders are named, and not replaced", async () => {
+  const request = await jobInFolders();
+  await publish(request);
+  mkdirSync(join(request.out, "id=x/day=1"), { recursive: true });
+  for (const name of ["id=1/notes.txt", "id=x/day=1/a.csv", "id=x/day=1/b.csv"])
+    fileOf(request.out, name, "mine");
+  await expect(checkDestination(request.out, { force: true })).rejects.toThrow(
+    "(id=1/notes.txt, id=x/day=1/a.csv)",
+  );
+});
+
+test("a worker that dies while it prepares again leaves the manifest for the commit", async () => {
+  const request = await jobInFolders();
+  await preparePublication(request);
+  const late = preparePublication(request, (step) => {
+    if (step === "remove strays") throw new Error("crashed");
+  });
+  await expect(late).rejects.toThrow("crashed");
+  expect((await commitPublication(request)).files).toHaveLength(2);
+});
+
+test("60,000 objects replace as many others with a heap of 64 MiB", async () => {
+  const outfile = join(folder, "main.mjs");
+  const entryPoints = [join(import.meta.dirname, "many-objects-main.ts")];
+  const js = `import { createRequire as requireAt } from "node:module"; const require = requireAt("${import.meta.url}");`;
+  await build({
+    entryPoints,
+    outfile,
+    bundle: true,
+    format: "esm",
+    platform: "node",
+    banner: { js },
+    external: ["lz4-napi", "@aws-sdk/*"],
+  });
+  const { stdout } = await promisify(execFile)(process.execPath, [
+    "--max-old-space-size=64",
+    outfile,
+    "60000",
+  ]);
+  expect(JSON.parse(stdout)).toMatchObject({
+    files: [{ name: "id=*/*.csv", count: 60_000 }],
+    first: 30_000,
+    there: 60_000,
+    others: ["out/_SUCCESS"],
+  });
 });

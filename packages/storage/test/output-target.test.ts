@@ -2,14 +2,16 @@ import { mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { FanfoldError } from "@fanfold/job";
 import { describe, expect, test } from "vitest";
-import { checkTarget, prepareAttemptOutputDir, prepareStaging, stagingDirOf } from "../src/index.js";
+import { prepareAttemptOutputDir, prepareStaging, stagingDirOf } from "../src/index.js";
+import { checkTarget } from "../src/output/output-target.js";
+import { atOnce } from "../src/steps.js";
 import { fileOf, temporaryFolder } from "./files.js";
 
 const folder = temporaryFolder();
 
 function refusalOf(out: string, force = false): FanfoldError | undefined {
   try {
-    checkTarget(out, { force });
+    atOnce(checkTarget(out, { force }));
     return undefined;
   } catch (error) {
     return error as FanfoldError;

@@ -11,6 +11,8 @@ import {
   uploadOutputs,
   useS3Access,
 } from "../src/index.js";
+import { writeText } from "../src/output/object-manifest.js";
+import { stagingPrefix } from "../src/output/object-staging.js";
 import { askS3 } from "../src/stores/s3-requests.js";
 import { S3Store } from "../src/stores/s3-store.js";
 import { recordsOf, takeListed, temporaryFolder } from "./files.js";
@@ -46,12 +48,31 @@ describe.skipIf(s3Problem !== undefined)("a table on S3", () => {
     return rows.map(({ record }) => record);
   }
 
+  async function openUploads(): Promise<number> {
+    const { body } = await askS3(bucket, { method: "GET", query: { uploads: "" } });
+    return body.toString().split("<Upload>").length - 1;
+  }
+
+  test("gets a long manifest in parts, which are dropped with the job if its writer dies", async () => {
+    const place = { key: "long/_SUCCESS", staging: stagingPrefix("long", "j"), jobId: "j" };
+    const chunks = ["a", "é", "€"].map((letter) => letter.repeat(3_000_001));
+    async function* text(dies: boolean): AsyncGenerator<string> {
+      yield* chunks;
+      if (dies) throw new Error("crashed");
+    }
+    await expect(writeText(store, place, text(true))).rejects.toThrow("crashed");
+    expect([await store.find(place.key), await openUploads()]).toEqual([undefined, 1]);
+    await writeText(store, place, text(false));
+    await discardDestination(`s3://${bucket}/long`, "j");
+    expect(await openUploads()).toBe(0);
+    const { bytes, version } = (await store.find(place.key))!;
+    expect(
+      Buffer.from(chunks.join("")).equals(await store.read(place.key, { start: 0, end: bytes, version })),
+    ).toBe(true);
+  });
+
   test("stops being uploaded soon after its attempt is stopped, and leaves no uploads", async () => {
     const [out, jobId, stop] = [`s3://${bucket}/stopped`, "stopped", new AbortController()];
-    const openUploads = async (): Promise<number> => {
-      const { body } = await askS3(bucket, { method: "GET", query: { uploads: "" } });
-      return body.toString().split("<Upload>").length - 1;
-    };
     await prepareDestination(out, jobId);
     const task = { stage: "reduce", index: 0 } as const;
     const attempt = { attempt: "a", jobId, out, task, inFolders: false, isShared: false };

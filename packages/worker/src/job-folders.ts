@@ -6,7 +6,7 @@
 import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type AttemptId, formatAttemptId } from "@fanfold/scheduler";
-import { confined, isConfined } from "@fanfold/storage";
+import { confined, isConfined, removeTree } from "@fanfold/storage";
 
 /** The segment file of a map attempt, in its work folder. */
 export const segmentFileName = "segment";
@@ -66,9 +66,9 @@ export class JobFolders {
     return readdirSync(join(this.#dataDir, "jobs")).sort();
   }
 
-  /** Segments and work of a job; its typed results stay. */
-  removeJob(jobId: string): void {
-    rmSync(this.#jobDir(jobId), { recursive: true, force: true });
+  /** Segments and work of a job; its typed results stay. Returns a promise only where it takes long. */
+  removeJob(jobId: string): Promise<void> | undefined {
+    return removeTree(this.#jobDir(jobId));
   }
 
   /** Segments of one stage; `live` attempts keep their folders. */
@@ -82,8 +82,8 @@ export class JobFolders {
   }
 
   /** For a worker that does not come back: its next life has another name, and nobody asks that one for these. */
-  removeAll(): void {
-    for (const jobId of this.heldJobs()) this.removeJob(jobId);
+  async removeAll(): Promise<void> {
+    await Promise.all(this.heldJobs().map((jobId) => this.removeJob(jobId)));
   }
 
   #inside(path: string): string {

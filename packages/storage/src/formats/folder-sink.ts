@@ -4,12 +4,14 @@
  * Rows come in any order, and there may be more folders than files can be open. So rows are sorted by folder and written when all are
  * there, one folder after the other. The sink's summary is that of the list of its files (`file-list.ts`).
  */
-import { mkdirSync, readdirSync, rmSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { RecordSink, SinkSummary } from "@fanfold/dataflow";
 import { FanfoldError, type WriterSpec } from "@fanfold/job";
 import { DiskSort } from "../disk-sort.js";
 import { osCodeOf, outputError } from "../os-error.js";
+import { valueFolderRemoval } from "../removed-tree.js";
+import { atOnce } from "../steps.js";
 import { FileList } from "./file-list.js";
 import { fileWriter } from "./folder-columns.js";
 import { folderName } from "./folder-names.js";
@@ -84,9 +86,7 @@ export class FolderSink implements RecordSink {
       this.#rows.close();
       if (this.hasNothing) return;
       // The attempt has failed, so the folders that its other outputs share may go too.
-      const folder = dirname(this.#stem);
-      for (const name of readdirSync(folder))
-        if (name.includes("=")) rmSync(join(folder, name), { recursive: true, force: true });
+      atOnce(valueFolderRemoval(dirname(this.#stem)));
     } catch {
       // The rest goes with the attempt's folder.
     }

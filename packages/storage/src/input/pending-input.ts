@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
-import { manifestIfAny, manifestName, pendingName, readManifest } from "../manifest.js";
+import { manifestHead, manifestIfAny, manifestName, pendingName, readManifest } from "../manifest.js";
 
 /**
  * Refuses a folder that a job is about to publish, or has not finished publishing: with another one that is not there yet,
@@ -12,7 +12,7 @@ import { manifestIfAny, manifestName, pendingName, readManifest } from "../manif
  */
 export function checkNotPending(folder: string): void {
   if (!existsSync(join(folder, pendingName)) || existsSync(join(folder, manifestName))) return;
-  const { main, jobId } = readManifest(folder, pendingName);
+  const { main, jobId } = manifestHead(folder, pendingName) ?? readManifest(folder, pendingName);
   if (main !== undefined && manifestIfAny(main)?.jobId === jobId) return;
   const together = main === undefined ? "" : `, together with ${main}`;
   const message = `${folder} is being published by job ${jobId}${together}: it does not count yet`;

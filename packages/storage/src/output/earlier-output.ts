@@ -4,15 +4,19 @@
  *
  * Manifests are read before the folder is listed: publishing moves files only after the manifest that names them.
  */
-import { type Dirent, lstatSync, readdirSync } from "node:fs";
+import { type Dirent, lstatSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { manifestName, manifestsIn, pendingName } from "../manifest.js";
-import { osCodeOf } from "../os-error.js";
+import { entriesIn } from "../folder-entries.js";
+import { manifestName, manifestParts, namesOf, pendingName } from "../manifest.js";
+import type { Steps } from "../steps.js";
+import { unlistedEntries } from "./unlisted-entries.js";
 
 /** Files that a refusal names. */
-const namedMax = 3;
+export const namedMax = 3;
 /** Begins the names of folders that jobs keep inside an output folder while they fill it. */
 export const insidePrefix = ".fanfold-";
+/** Ends the name of a staging folder that is being removed. */
+export const discardedSuffix = ".discarded";
 /** What the folder `publish` within those becomes, phase by phase; see `filled-folder.ts`. */
 export const fillingPhases = ["publish", "moving", "undone", "restoring"] as const;
 /** Within that: the old output. */
@@ -20,68 +24,75 @@ export const asideName = ".replaced";
 /** What file managers and network file systems leave in folders. No loss when it goes. */
 const litter = /^(\.DS_Store|Thumbs\.db|desktop\.ini|\.nfs[0-9a-f]+)$/;
 
-/** What people would see in the folder; none where there is no folder. */
-export function outputEntries(out: string): Dirent[] {
-  return entriesOf(out).filter(({ name }) => {
-    if (name.startsWith(insidePrefix) || litter.test(name)) return false;
-    // The file system's own, in the root of many.
-    return name !== "lost+found" || !isFileSystemRoot(out);
-  });
+/** Whether people would see this entry of the folder. */
+export function isShown(out: string, name: string): boolean {
+  if (name.startsWith(insidePrefix) || litter.test(name)) return false;
+  // The file system's own, in the root of many.
+  return name !== "lost+found" || !isFileSystemRoot(out);
 }
 
-/** A few of the files in the folder that Fanfold did not write, by their path in it. */
-export function foreignFiles(out: string): string[] {
-  const manifests = [out, ...foldersInside(out)].flatMap((folder) => manifestsIn(folder));
-  const known = new Set(manifests.flatMap(({ files }) => files.map(({ name }) => name)));
-  if (manifests.length > 0) known.add(manifestName).add(pendingName);
-  const folders = foldersOf(known);
+export function holdsOutput(out: string): boolean {
+  const [first] = shownEntries(out);
+  return first !== undefined;
+}
+
+function* shownEntries(out: string): Generator<Dirent> {
+  for (const entry of entriesIn(out)) if (isShown(out, entry.name)) yield entry;
+}
+
+/** Returns a few of the files in the folder that Fanfold did not write, by their path in it. */
+export function* foreignFiles(out: string): Steps<string[]> {
+  const phases = (yield* stagingInside(out)).flatMap((name) =>
+    fillingPhases.map((phase) => join(out, name, phase)),
+  );
+  const listed = writtenNames([out, ...phases.flatMap((folder) => [folder, join(folder, asideName)])]);
   const found: string[] = [];
-  const look = (entries: readonly Dirent[], prefix: string): void => {
-    for (const entry of entries) {
-      if (found.length >= namedMax) return;
-      const name = `${prefix}${entry.name}`;
-      if (!entry.isDirectory()) {
-        if (!known.has(name)) found.push(name);
-      } else if (folders.has(name)) look(outputEntries(join(out, name)), `${name}/`);
-      else found.push(exampleIn(out, name));
-    }
-  };
-  look(outputEntries(out), "");
+  for (const name of unlistedEntries({ folder: out, listed, entriesOf: shownEntries, enough: namedMax })) {
+    if (name !== undefined) found.push(name.endsWith("/") ? exampleIn(out, name.slice(0, -1)) : name);
+    if (found.length === namedMax) break;
+    yield;
+  }
   return found;
 }
 
-/** All folders that files lie in, of names in the output folder. */
-export function foldersOf(names: Iterable<string>): ReadonlySet<string> {
-  const folders = new Set<string>();
-  for (const name of names) {
-    for (let folder = dirname(name); folder !== "." && !folders.has(folder); folder = dirname(folder))
-      folders.add(folder);
+/** Returns the names of the folders that jobs keep in `out` while they fill it. */
+export function* stagingInside(out: string): Steps<string[]> {
+  const names: string[] = [];
+  for (const { name } of entriesIn(out)) {
+    if (name.startsWith(insidePrefix)) names.push(name);
+    yield;
   }
-  return folders;
+  return names;
 }
 
-/** Where manifests are while jobs fill the folder. */
-function foldersInside(out: string): string[] {
-  const staging = entriesOf(out).filter(({ name }) => name.startsWith(insidePrefix));
-  const coming = staging.flatMap(({ name }) => fillingPhases.map((phase) => join(out, name, phase)));
-  return coming.flatMap((folder) => [folder, join(folder, asideName)]);
+/** Yields what the manifests in these folders name. All are opened first, because another worker may move them. */
+function* writtenNames(folders: readonly string[]): Generator<string> {
+  const manifests = folders.flatMap((folder) =>
+    [manifestName, pendingName].map((name) => namesIfAny(join(folder, name))),
+  );
+  try {
+    yield* manifests.flatMap((names) => names.next().value ?? []);
+    for (const names of manifests) yield* names;
+  } finally {
+    for (const names of manifests) names.return(undefined);
+  }
+}
+
+function* namesIfAny(manifest: string): Generator<string, undefined> {
+  try {
+    yield* namesOf(manifestParts(manifest));
+    yield* [manifestName, pendingName];
+  } catch {
+    // It is missing or damaged, so it does not count as Fanfold's itself.
+  }
 }
 
 /** The first file that is met in a folder, or the last folder where there is none. */
 function exampleIn(out: string, folder: string): string {
-  const [first] = entriesOf(join(out, folder));
+  const [first] = entriesIn(join(out, folder));
   if (first === undefined) return `${folder}/`;
   const name = `${folder}/${first.name}`;
   return first.isDirectory() ? exampleIn(out, name) : name;
-}
-
-function entriesOf(folder: string): Dirent[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true });
-  } catch (error) {
-    if (osCodeOf(error) === "ENOENT" || osCodeOf(error) === "ENOTDIR") return [];
-    throw error;
-  }
 }
 
 function isFileSystemRoot(folder: string): boolean {

@@ -15,14 +15,28 @@
  * | `undone` | the job has failed: the new files go back |
  * | `restoring` | the old output comes back |
  */
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
-import { manifestName, manifestsIn, pendingName, readManifestIfAny } from "../manifest.js";
+import { entriesToTake } from "../folder-entries.js";
+import { manifestHead, manifestName, manifestParts, namesOf, pendingName } from "../manifest.js";
 import { osCodeOf } from "../os-error.js";
-import { asideName, fillingPhases, foreignFiles, insidePrefix, outputEntries } from "./earlier-output.js";
-import { checkReplaceable, holdsForeignFiles, type TargetOptions } from "./output-target.js";
+import { treeRemoval } from "../removed-tree.js";
+import { inTurns, paced, type Steps } from "../steps.js";
+import {
+  asideName,
+  discardedSuffix,
+  fillingPhases,
+  foreignFiles,
+  holdsOutput,
+  insidePrefix,
+  isShown,
+  stagingInside,
+} from "./earlier-output.js";
+import { checkReplaceable, holdsForeignFiles, outputExists, type TargetOptions } from "./output-target.js";
 import { settlePending } from "./pending-folder.js";
 import { syncFolderIfAny } from "./sync-folder.js";
+
+const manifestNames = [manifestName, pendingName];
 
 interface Filling extends TargetOptions {
   readonly out: string;
@@ -40,11 +54,11 @@ export async function fillFolder(filling: Filling): Promise<void> {
   const moving = join(staging, "moving");
   if (!existsSync(moving)) {
     if (!existsSync(join(staging, "publish"))) return;
-    moveOldAside(filling);
+    await inTurns(moveOldAside(filling));
     renameIfAny(join(staging, "publish"), moving);
     afterStep("begin to fill");
   }
-  for (const name of namesIn(moving)) {
+  for await (const { name } of paced(entriesToTake(moving))) {
     if (name === asideName) continue;
     // Both can only be there when somebody else has written the one in the output folder.
     if (existsSync(join(out, name)) && existsSync(join(moving, name))) throw holdsForeignFiles(out, [name]);
@@ -56,38 +70,41 @@ export async function fillFolder(filling: Filling): Promise<void> {
   afterStep("fill");
 }
 
-function moveOldAside({ out, staging, jobId, force, afterStep }: Filling): void {
+function* moveOldAside({ out, staging, jobId, force, afterStep }: Filling): Steps {
   const publish = join(staging, "publish");
   const aside = join(publish, asideName);
-  const isAnnounced = manifestsIn(out).some((manifest) => manifest.jobId === jobId);
-  checkReplaceable(out, { force: force || isAnnounced });
-  undoOthers(out, jobId);
+  const isAnnounced = (): boolean => manifestNames.some((name) => manifestHead(out, name)?.jobId === jobId);
+  yield* checkReplaceable(out, { force: true });
+  if (!existsSync(publish)) return;
+  if (!force && holdsOutput(out) && !isAnnounced()) throw outputExists(out);
+  yield* undoOthers(out, jobId);
   makeIfParent(aside);
-  if (!isAnnounced) {
-    for (const name of [manifestName, pendingName]) {
-      if (readManifestIfAny(out, name) !== undefined) renameIfAny(join(out, name), join(aside, name));
+  if (!isAnnounced()) {
+    for (const name of manifestNames) {
+      if (manifestHead(out, name) !== undefined) renameIfAny(join(out, name), join(aside, name));
     }
     afterStep("move the old manifest aside");
     renameIfAny(join(publish, pendingName), join(out, pendingName));
     afterStep("announce");
   }
-  for (const { name } of outputEntries(out)) {
-    if (name === pendingName) continue;
+  for (const { name } of entriesToTake(out)) {
+    if (name === pendingName || !isShown(out, name)) continue;
     renameIfAny(join(out, name), join(aside, name));
     afterStep(`move ${name} aside`);
+    yield;
   }
   // Written since they were looked for. The job fails, and they are put back.
-  const foreign = foreignFiles(aside);
+  const foreign = yield* foreignFiles(aside);
   if (foreign.length > 0) throw holdsForeignFiles(out, foreign);
 }
 
 /** Puts back what jobs that died have moved aside: until then nobody can tell what is whose. */
-function undoOthers(out: string, jobId: string): void {
-  for (const name of namesIn(out)) {
+function* undoOthers(out: string, jobId: string): Steps {
+  for (const name of yield* stagingInside(out)) {
     const staging = join(out, name);
-    if (!name.startsWith(insidePrefix) || name === `${insidePrefix}${jobId}` || !hasBegun(staging)) continue;
-    undoFilling(out, staging, name.slice(insidePrefix.length));
-    rmSync(staging, { recursive: true, force: true, maxRetries: 3 });
+    if (name === `${insidePrefix}${jobId}` || !hasBegun(staging)) continue;
+    if (!name.endsWith(discardedSuffix)) yield* undoFilling(out, staging, name.slice(insidePrefix.length));
+    yield* treeRemoval(staging);
   }
 }
 
@@ -101,33 +118,46 @@ function hasBegun(staging: string): boolean {
  * Takes out again what a job that came to nothing has moved in, and puts the old output back. Does nothing once the
  * output is complete. Idempotent, and all workers may do it at once.
  */
-export function undoFilling(out: string, staging: string, jobId: string): void {
+export function* undoFilling(out: string, staging: string, jobId: string): Steps {
   const [undone, restoring] = [join(staging, "undone"), join(staging, "restoring")];
   if (!hasBegun(staging) || isComplete(out, jobId)) return;
   if (!existsSync(restoring)) {
     if (!existsSync(undone) && !renameIfAny(join(staging, "moving"), undone))
       renameIfAny(join(staging, "publish"), undone);
-    if (readManifestIfAny(out, pendingName)?.jobId === jobId)
+    if (manifestHead(out, pendingName)?.jobId === jobId)
       renameIfAny(join(out, pendingName), join(undone, pendingName));
     // Whoever fills the folder was faster.
     if (isComplete(out, jobId)) return;
-    const files = readManifestIfAny(undone, pendingName)?.files ?? [];
-    for (const name of new Set(files.map((file) => file.name.replace(/\/.*/s, "")))) {
-      if (!existsSync(join(undone, name))) renameIfAny(join(out, name), join(undone, name));
-    }
+    yield* takeBack(out, undone);
     renameIfAny(undone, restoring);
   }
   const aside = join(restoring, asideName);
-  const names = namesIn(aside);
-  // The manifest last: it says that all the rest is there.
-  const isManifest = (name: string): boolean => name === manifestName || name === pendingName;
-  for (const name of [...names.filter((each) => !isManifest(each)), ...names.filter(isManifest)]) {
+  const restore = (name: string): void => {
     if (!existsSync(join(out, name))) renameIfAny(join(aside, name), join(out, name));
+  };
+  for (const { name } of entriesToTake(aside)) {
+    if (!manifestNames.includes(name)) restore(name);
+    yield;
+  }
+  // The manifest last: it says that all the rest is there.
+  for (const name of manifestNames) restore(name);
+}
+
+/** Moves the job's files out of the output folder. */
+function* takeBack(out: string, undone: string): Steps {
+  try {
+    for (const file of namesOf(manifestParts(join(undone, pendingName)))) {
+      const name = file.replace(/\/.*/s, "");
+      if (!existsSync(join(undone, name))) renameIfAny(join(out, name), join(undone, name));
+      yield;
+    }
+  } catch (error) {
+    if (osCodeOf(error) !== "ENOENT") throw error;
   }
 }
 
 function isComplete(out: string, jobId: string): boolean {
-  return readManifestIfAny(out, manifestName)?.jobId === jobId;
+  return manifestHead(out, manifestName)?.jobId === jobId;
 }
 
 function makeIfParent(folder: string): void {
@@ -135,15 +165,6 @@ function makeIfParent(folder: string): void {
     mkdirSync(folder);
   } catch (error) {
     if (osCodeOf(error) !== "EEXIST" && osCodeOf(error) !== "ENOENT") throw error;
-  }
-}
-
-function namesIn(folder: string): string[] {
-  try {
-    return readdirSync(folder);
-  } catch (error) {
-    if (osCodeOf(error) !== "ENOENT") throw error;
-    return [];
   }
 }
 

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { open, rename, rm } from "node:fs/promises";
-import { outputError } from "../os-error.js";
+import { osCodeOf, outputError } from "../os-error.js";
 import { missingFile, sizeIfAny } from "./moved-file.js";
 import type { WinningFile } from "./publish-request.js";
 
@@ -12,13 +12,18 @@ import type { WinningFile } from "./publish-request.js";
  * @returns the SHA-256 of the whole, in hex
  * @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`
  */
-export async function joinFiles(parts: readonly WinningFile[], to: string): Promise<string> {
+export async function joinFiles(parts: readonly WinningFile[], to: string, partial: string): Promise<string> {
   const bytes = parts.reduce((sum, part) => sum + part.bytes, 0);
   const missing = parts.find((part) => sizeIfAny(part.path) !== part.bytes);
   if (missing !== undefined && sizeIfAny(to) !== bytes)
     throw missingFile({ from: missing.path, bytes: missing.bytes }, sizeIfAny(missing.path));
   try {
-    const sha256 = missing === undefined ? await writeJoined(parts, to) : await hashOf(to);
+    const joining = missing === undefined ? writeJoined(parts, to, partial) : hashOf(to);
+    const sha256 = await joining.catch((error: unknown) => {
+      // Another worker has finished meanwhile.
+      if (osCodeOf(error) !== "ENOENT" || sizeIfAny(to) !== bytes) throw error;
+      return hashOf(to);
+    });
     for (const { path } of parts) await rm(path, { force: true });
     return sha256;
   } catch (error) {
@@ -32,9 +37,8 @@ async function hashOf(path: string): Promise<string> {
   return hash.digest("hex");
 }
 
-/** Under another name first, so that a part is never taken for the whole. */
-async function writeJoined(parts: readonly WinningFile[], to: string): Promise<string> {
-  const partial = `${to}.partial`;
+/** At `partial` first, so that a part is never taken for the whole. */
+async function writeJoined(parts: readonly WinningFile[], to: string, partial: string): Promise<string> {
   const hash = createHash("sha256");
   const output = await open(partial, "w");
   try {

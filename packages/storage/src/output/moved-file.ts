@@ -10,13 +10,16 @@ interface Placement {
   readonly bytes: number;
 }
 
-/** Moves a file, unless that has been done (which is when it is gone), and checks its size. */
-export async function moveFile(placement: Placement): Promise<void> {
+/** Moves a file, unless that has been done (which is when it is gone), and checks its size. An unfinished copy lies at `partial`. */
+export async function moveFile(
+  placement: Placement,
+  partial: string = `${placement.to}.partial`,
+): Promise<void> {
   try {
     renameSync(placement.from, placement.to);
   } catch (error) {
     const osCode = osCodeOf(error);
-    if (osCode === "EXDEV") await copyDurably(placement);
+    if (osCode === "EXDEV") await copyDurably(placement, partial);
     else if (osCode !== "ENOENT") throw outputError(placement.to, error);
   }
   const bytes = sizeIfAny(placement.to);
@@ -42,8 +45,7 @@ export function sizeIfAny(path: string): number | undefined {
 }
 
 /** To another filesystem; under another name first, so that half a copy is never taken for the file. */
-async function copyDurably({ from, to }: Placement): Promise<void> {
-  const partial = `${to}.partial`;
+async function copyDurably({ from, to }: Placement, partial: string): Promise<void> {
   await copyFile(from, partial, constants.COPYFILE_FICLONE);
   const handle = await open(partial, "r+");
   try {

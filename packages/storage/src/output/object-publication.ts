@@ -8,49 +8,44 @@
  */
 import { mkdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { twinOf } from "@fanfold/dataflow";
 import { FanfoldError } from "@fanfold/job";
-import { type Manifest, manifestName, manifestText, pendingName } from "../manifest.js";
-import { inParallel } from "../stores/in-parallel.js";
-import { outputStoreOf } from "../stores/known-stores.js";
+import { type ManifestFile, manifestName, pendingName } from "../manifest.js";
+import { type ManifestPart, manifestText } from "../manifest-text.js";
+import { eachInParallel, inParallel, mapInParallel } from "../stores/in-parallel.js";
 import type { ObjectStore, Upload, UploadedPart } from "../stores/object-store.js";
-import { objectOutputError } from "../stores/store-errors.js";
 import { confined } from "./confined-path.js";
-import { insidePrefix } from "./earlier-output.js";
+import { checkReplaceableObjects, replacedNames } from "./earlier-objects.js";
 import { moveFile } from "./moved-file.js";
+import { filesOf, manifestHeadAt, manifestPartsAt, writeText } from "./object-manifest.js";
 import {
   below,
   listedUploads,
-  manifestAt,
   planName,
-  readJson,
   removeStaging,
   requestsAtATime,
   stagingPrefix,
   uploadOf,
 } from "./object-staging.js";
-import { holdsForeignFiles, outputExists, type TargetOptions } from "./output-target.js";
 import { settlePending } from "./pending-folder.js";
-import { type AfterStep, manifestOf, type PublishRequest, withListedFiles } from "./publish-request.js";
-import { recordsFileOf } from "./published-names.js";
+import { type AfterStep, manifestOf, type PublishRequest } from "./publish-request.js";
+import { manifestFileOf, recordsFileOf, type Winner, winnersOf } from "./published-names.js";
+import { type ShortManifest, shortManifest } from "./short-manifest.js";
 
 interface PlannedUpload extends Upload {
   readonly parts: readonly UploadedPart[];
 }
 
-interface PublicationPlan {
-  readonly manifest: Manifest;
-  readonly uploads: readonly PlannedUpload[];
+/** The plan is the manifest, with an upload in each entry. */
+interface PlannedFile extends ManifestFile {
+  readonly upload: PlannedUpload;
 }
-
-/** Files that a refusal names. */
-const namedMax = 3;
 
 export class ObjectPublication {
   readonly #store: ObjectStore;
   readonly #key: string;
   readonly #request: PublishRequest;
   readonly #staging: string;
+  readonly #plan: string;
   readonly #afterStep: AfterStep;
 
   /** `key` is that of `request.out`. */
@@ -59,102 +54,108 @@ export class ObjectPublication {
     this.#key = key;
     this.#request = request;
     this.#staging = stagingPrefix(key, request.jobId);
+    this.#plan = this.#staging + planName;
     this.#afterStep = afterStep;
   }
 
-  async prepare(): Promise<Manifest> {
+  async prepare(): Promise<ShortManifest> {
     // Once the commit has begun, uploads are gone: what was prepared then holds.
     const begun = (await this.#ownManifest(manifestName)) ?? (await this.#ownManifest(pendingName));
     if (begun !== undefined) return begun;
-    await checkReplaceableObjects(this.#store, this.#request.out, this.#key, this.#request);
-    const tasks = await withListedFiles(this.#request.tasks, (list) =>
-      listedUploads(this.#store, this.#staging, list),
-    );
-    const files = tasks.flatMap((task) =>
-      task.outputs
-        .filter((winner) => twinOf(winner) === undefined)
-        .map((winner) => ({ winner, task, upload: uploadOf(this.#key, winner) })),
-    );
-    const uploads = await inParallel(files, requestsAtATime, async ({ winner, upload }) => {
-      const parts = (await this.#store.partsOf(upload)) ?? [];
-      const bytes = parts.reduce((sum, part) => sum + part.bytes, 0);
-      if (parts.length > 0 && bytes === winner.bytes) return { ...upload, parts };
-      throw this.#lost(
-        upload.key,
-        parts.length === 0 ? "is gone" : `has ${bytes} bytes instead of ${winner.bytes}`,
-      );
-    });
-    this.#afterStep("check uploads");
+    await checkReplaceableObjects(this.#store, this.#key, this.#request);
     await this.#keepRecords();
-    const named = files.map(({ winner: { bytes, records, sha256 }, task, upload }) => {
-      const { stage, index, attempt } = task;
-      const name = upload.key.slice(below(this.#key, "").length);
-      return { name, bytes, records, sha256, stage, task: index, attempt };
+    const winners = winnersOf(this.#request.tasks, (list) => listedUploads(this.#store, this.#staging, list));
+    await this.#write(this.#plan, {
+      files: mapInParallel(winners, requestsAtATime, (each) => this.#planned(each)),
     });
-    const manifest = manifestOf(this.#request, named);
-    await this.#write(`${this.#staging}${planName}`, JSON.stringify({ manifest, uploads }));
     this.#afterStep("write plan");
-    return manifest;
+    return shortManifest(this.#plannedManifest());
   }
 
-  async commit(): Promise<Manifest> {
-    const plan = (await readJson(this.#store, `${this.#staging}${planName}`)) as PublicationPlan | undefined;
+  async #planned({ task, winner }: Winner): Promise<PlannedFile> {
+    const upload = uploadOf(this.#key, winner);
+    const parts = (await this.#store.partsOf(upload)) ?? [];
+    const bytes = parts.reduce((sum, part) => sum + part.bytes, 0);
+    if (parts.length === 0) throw this.#lost(upload.key, "is gone");
+    if (bytes !== winner.bytes) throw this.#lost(upload.key, `has ${bytes} bytes instead of ${winner.bytes}`);
+    const name = upload.key.slice(below(this.#key, "").length);
+    return { ...manifestFileOf(name, task, winner), upload: { ...upload, parts } };
+  }
+
+  async commit(): Promise<ShortManifest> {
     const { out, jobId, main, others = [] } = this.#request;
-    let published = await this.#ownManifest(manifestName);
-    if (plan !== undefined) published ??= await this.#fill(plan);
     // The plan goes only when all files are there.
-    else if (main !== undefined) published ??= await this.#ownManifest(pendingName);
+    const hasPlan = (await this.#store.find(this.#plan)) !== undefined;
+    if (hasPlan && !(await this.#isOwn(manifestName))) await this.#fill();
+    let published = await this.#ownManifest(manifestName);
+    if (main !== undefined) published ??= await this.#ownManifest(pendingName);
     if (published === undefined) throw this.#lost(out, "was replaced while it was published, or taken away");
     if (main === undefined) await this.#store.remove(below(this.#key, pendingName));
     this.#afterStep("remove the pending manifest");
     for (const other of others) await settlePending(other, jobId);
     if (others.length > 0) this.#afterStep("settle further folders");
-    await removeStaging(this.#store, this.#staging, new Set(plan?.uploads.map(({ id }) => id)));
+    await removeStaging(this.#store, this.#staging, hasPlan ? this.#plannedUploads() : []);
     this.#afterStep("remove staging");
     return published;
   }
 
-  async #fill({ manifest, uploads }: PublicationPlan): Promise<Manifest> {
-    const { replaces = [] } = (await this.#ownManifest(pendingName)) ?? (await this.#announce(manifest));
+  async #fill(): Promise<void> {
+    if (!(await this.#isOwn(pendingName))) await this.#announce();
     await this.#withdraw();
-    const names = new Set(manifest.files.map(({ name }) => name));
-    const old = replaces.filter((name) => !names.has(name));
-    await inParallel(old, requestsAtATime, (name) => this.#store.remove(below(this.#key, name)));
+    for await (const { replaces = [] } of manifestPartsAt(this.#store, below(this.#key, pendingName)))
+      await inParallel(replaces, requestsAtATime, (name) => this.#store.remove(below(this.#key, name)));
     this.#afterStep("remove the old files");
-    await inParallel(uploads, requestsAtATime, async (upload) => {
+    await eachInParallel(this.#plannedUploads(), requestsAtATime, async (upload) => {
       if (await this.#store.completeUpload(upload, upload.parts)) return;
       // Done by whoever was here before, or dropped.
       const found = await this.#store.find(upload.key);
       if (found?.owner !== this.#request.jobId) throw this.#lost(upload.key, "is gone");
     });
     this.#afterStep("complete uploads");
-    if (this.#request.main !== undefined) return manifest;
-    await this.#write(below(this.#key, manifestName), manifestText(manifest));
+    if (this.#request.main !== undefined) return;
+    await this.#write(below(this.#key, manifestName), { files: filesOf(this.#plannedManifest()) });
     this.#afterStep("write manifest");
-    return manifest;
   }
 
   /** From here on the earlier output does not count. */
-  async #announce(manifest: Manifest): Promise<Manifest> {
-    const { out } = this.#request;
-    const replaces = await checkReplaceableObjects(this.#store, out, this.#key, this.#request);
-    const pending = replaces.length === 0 ? manifest : { ...manifest, replaces };
-    await this.#write(below(this.#key, pendingName), manifestText(pending));
+  async #announce(): Promise<void> {
+    const files = (): AsyncIterable<ManifestFile> => filesOf(this.#plannedManifest());
+    try {
+      const hasEarlier = await checkReplaceableObjects(this.#store, this.#key, this.#request);
+      const earlier = hasEarlier ? { replaces: replacedNames(this.#store, this.#key, files()) } : {};
+      await this.#write(below(this.#key, pendingName), { files: files(), ...earlier });
+    } catch (error) {
+      // Another worker may have begun to publish during the check.
+      if (!(await this.#isOwn(pendingName)) && !(await this.#isOwn(manifestName))) throw error;
+    }
     this.#afterStep("announce");
-    return pending;
   }
 
   /** Looks once more, since another worker may be ahead of this one. */
   async #withdraw(): Promise<void> {
-    const old = await manifestAt(this.#store, below(this.#key, manifestName));
+    const old = await manifestHeadAt(this.#store, below(this.#key, manifestName));
     if (old === undefined || old.jobId === this.#request.jobId) return;
     await this.#store.remove(below(this.#key, manifestName));
     this.#afterStep("withdraw the old manifest");
   }
 
-  async #ownManifest(name: string): Promise<Manifest | undefined> {
-    const manifest = await manifestAt(this.#store, below(this.#key, name));
-    return manifest?.jobId === this.#request.jobId ? manifest : undefined;
+  async *#plannedManifest(): AsyncGenerator<ManifestPart> {
+    for await (const part of manifestPartsAt(this.#store, this.#plan))
+      yield { ...part, files: ((part.files ?? []) as PlannedFile[]).map(({ upload: _, ...file }) => file) };
+  }
+
+  async *#plannedUploads(): AsyncGenerator<PlannedUpload> {
+    for await (const file of filesOf(manifestPartsAt(this.#store, this.#plan)))
+      yield (file as PlannedFile).upload;
+  }
+
+  async #isOwn(name: string): Promise<boolean> {
+    return (await manifestHeadAt(this.#store, below(this.#key, name)))?.jobId === this.#request.jobId;
+  }
+
+  async #ownManifest(name: string): Promise<ShortManifest | undefined> {
+    if (!(await this.#isOwn(name))) return undefined;
+    return shortManifest(manifestPartsAt(this.#store, below(this.#key, name)));
   }
 
   async #keepRecords(): Promise<void> {
@@ -174,8 +175,9 @@ export class ObjectPublication {
     this.#afterStep("keep records");
   }
 
-  #write(key: string, text: string): Promise<void> {
-    return this.#store.write(key, Buffer.from(text));
+  #write(key: string, entries: Parameters<typeof manifestText>[1]): Promise<void> {
+    const place = { key, staging: this.#staging, jobId: this.#request.jobId };
+    return writeText(this.#store, place, manifestText(manifestOf(this.#request), entries));
   }
 
   #lost(path: string, what: string): FanfoldError {
@@ -184,60 +186,15 @@ export class ObjectPublication {
   }
 }
 
-/** Refuses a place that holds something. @throws `OUTPUT_EXISTS`, `OUTPUT_UNWRITABLE` */
-export async function checkObjects(out: string, options: TargetOptions): Promise<void> {
-  const { store, key } = await outputStoreOf(out);
-  try {
-    await checkReplaceableObjects(store, out, key, options);
-  } catch (error) {
-    throw objectOutputError(out, error);
-  }
-}
-
-/**
- * The names of an earlier output's files that are there. As of a folder, only what a manifest names may be replaced.
- *
- * @throws `OUTPUT_EXISTS`
- */
-export async function checkReplaceableObjects(
-  store: ObjectStore,
-  out: string,
-  key: string,
-  { force }: TargetOptions,
-): Promise<string[]> {
-  const names: string[] = [];
-  const prefix = key === "" ? "" : `${key}/`;
-  for await (const page of store.list(prefix)) {
-    const found = page.map((object) => object.key.slice(prefix.length));
-    names.push(...found.filter((name) => name !== "" && !name.startsWith(insidePrefix)));
-  }
-  const isManifest = (name: string): boolean => name === manifestName || name === pendingName;
-  const manifests = await Promise.all(
-    names.filter(isManifest).map((name) => manifestAt(store, prefix + name)),
-  );
-  const known = new Set(
-    manifests.flatMap((manifest) => [
-      ...(manifest?.files.map(({ name }) => name) ?? []),
-      ...(manifest?.replaces ?? []),
-    ]),
-  );
-  const isKnown = (name: string): boolean =>
-    known.has(name) || (isManifest(name) && manifests.some((each) => each !== undefined));
-  const foreign = names.filter((name) => !isKnown(name));
-  if (foreign.length > 0) throw holdsForeignFiles(out, foreign.slice(0, namedMax));
-  if (names.length > 0 && !force) throw outputExists(out);
-  return names.filter((name) => !isManifest(name));
-}
-
 /**
  * Removes all that a job has prepared which came to nothing, and what it has published already of its files. What it has
  * replaced does not come back. May be repeated, and after the job's success as well.
  */
 export async function discardObjects(store: ObjectStore, key: string, jobId: string): Promise<void> {
   const pendingKey = below(key, pendingName);
-  const pending = await manifestAt(store, pendingKey);
-  if (pending?.jobId === jobId && (await manifestAt(store, below(key, manifestName)))?.jobId !== jobId) {
-    await inParallel(pending.files, requestsAtATime, async ({ name }) => {
+  const pending = await manifestHeadAt(store, pendingKey);
+  if (pending?.jobId === jobId && (await manifestHeadAt(store, below(key, manifestName)))?.jobId !== jobId) {
+    await eachInParallel(filesOf(manifestPartsAt(store, pendingKey)), requestsAtATime, async ({ name }) => {
       const file = await store.find(below(key, name));
       if (file?.owner === jobId) await store.remove(file.key);
     });

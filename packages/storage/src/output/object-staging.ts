@@ -12,13 +12,21 @@ import { join } from "node:path";
 import { twinOf } from "@fanfold/dataflow";
 import { FanfoldError, isPortableName } from "@fanfold/job";
 import { FileList, fileListExtension, isFileList, listEntries, listedFiles } from "../formats/file-list.js";
-import { type Manifest, manifestIn } from "../manifest.js";
 import { outputError } from "../os-error.js";
-import { inParallel } from "../stores/in-parallel.js";
+import { paced } from "../steps.js";
+import { eachInParallel, inParallel } from "../stores/in-parallel.js";
 import { outputStoreOf } from "../stores/known-stores.js";
-import { bufferOf, type ObjectStore, type Upload, type UploadedPart } from "../stores/object-store.js";
+import {
+  bufferOf,
+  isMissing,
+  type ObjectStore,
+  type StoredObject,
+  type Upload,
+  type UploadedPart,
+} from "../stores/object-store.js";
 import { objectOutputError } from "../stores/store-errors.js";
 import { insidePrefix } from "./earlier-output.js";
+import { NameDifference } from "./name-difference.js";
 import type { WinningFile, WinningTask } from "./publish-request.js";
 import { publishedName } from "./published-names.js";
 
@@ -29,7 +37,7 @@ const partsAtATime = 4;
 const uploadsPerNote = 2 * requestsAtATime;
 const mebibyte = 1024 * 1024;
 /** Of a part, unless that would make more parts than an upload may have. */
-const partBytesLeast = 8 * mebibyte;
+export const partBytesLeast: number = 8 * mebibyte;
 const partsMax = 10_000;
 /** There while the job goes on. */
 const markName = "job";
@@ -145,7 +153,7 @@ async function uploadFiles<F extends WinningFile>(
       : below(key, publishedName(task, file, target));
     return store.beginUpload(place, jobId);
   });
-  await store.write(`${staging}${note}`, Buffer.from(JSON.stringify(uploads)));
+  await noteUploads(store, `${staging}${note}`, uploads);
   return inParallel([...files.entries()], filesAtATime(files), async ([index, file]) => {
     const upload = uploads[index]!;
     const bytes = isFileList(file) ? (await stat(file.path)).size : file.bytes;
@@ -155,6 +163,11 @@ async function uploadFiles<F extends WinningFile>(
     await rm(file.path, { force: true });
     return { ...file, path: uploadPath(upload) + (isFileList(file) ? fileListExtension : "") };
   });
+}
+
+/** `key` lies in the job's staging, where `removeStaging` finds it. */
+export function noteUploads(store: ObjectStore, key: string, uploads: readonly Upload[]): Promise<void> {
+  return store.write(key, Buffer.from(JSON.stringify(uploads)));
 }
 
 /** Folders by date make many small files. Together, those under way take no more memory than the parts of a large one. */
@@ -215,9 +228,16 @@ async function* stagedBytes(
 ): AsyncGenerator<Uint8Array> {
   const found = await store.find(uploadOf(staging.slice(0, -1), file).key);
   if (found === undefined) throw new Error(`the data that a task has left there for "${file.name}" are gone`);
-  const { bytes, version } = found;
-  for (let start = 0; start < bytes; start += partBytesLeast)
-    yield await store.read(found.key, { start, end: Math.min(bytes, start + partBytesLeast), version });
+  yield* chunksOf(store, found, isFileList(file) ? mebibyte : partBytesLeast);
+}
+
+export async function* chunksOf(
+  store: ObjectStore,
+  { key, bytes, version }: StoredObject,
+  chunkBytes: number,
+): AsyncGenerator<Uint8Array> {
+  for (let start = 0; start < bytes; start += chunkBytes)
+    yield await store.read(key, { start, end: Math.min(bytes, start + chunkBytes), version });
 }
 
 interface ValuesDownload {
@@ -251,38 +271,47 @@ export async function downloadValues({ out, jobId, files, dir, signal }: ValuesD
   }
 }
 
-/** Removes all that the job has prepared, but for uploads that were completed. May be repeated. */
+/** Removes all that the job has prepared. `completed` saves a request for each of its uploads. Idempotent. */
 export async function removeStaging(
   store: ObjectStore,
   staging: string,
-  completed: ReadonlySet<string> = new Set(),
+  completed: AsyncIterable<Upload> | readonly Upload[] = [],
 ): Promise<void> {
-  const keys: string[] = [];
-  for await (const page of store.list(staging)) keys.push(...page.map((object) => object.key));
-  const ofAttempts = keys.filter((key) => key !== `${staging}${markName}` && key !== `${staging}${planName}`);
-  await inParallel(ofAttempts, requestsAtATime, async (key) => {
-    const isNote = !key.startsWith(`${staging}${valuesFolder}`);
-    const uploads = ((isNote ? await readJson(store, key) : undefined) ?? []) as readonly Upload[];
-    for (const upload of uploads) if (!completed.has(upload.id)) await store.dropUpload(upload);
-    await store.remove(key);
-  });
+  const [uploads, objects] = [new NameDifference(), new NameDifference()];
+  const nameOf = ({ key, id }: Upload): string => JSON.stringify({ key, id });
+  const last: string[] = [];
+  try {
+    for await (const upload of completed) uploads.addKnown(nameOf(upload));
+    for await (const page of store.list(staging)) {
+      await inParallel(page, requestsAtATime, async (object) => {
+        const name = object.key.slice(staging.length);
+        if (name === markName || name === planName) return void last.push(object.key);
+        objects.addFound(object.key);
+        if (name.startsWith(valuesFolder)) return;
+        for (const upload of await notedUploads(store, object)) uploads.addFound(nameOf(upload));
+      });
+    }
+    await eachInParallel(paced(uploads.unknown()), requestsAtATime, (name) =>
+      store.dropUpload(JSON.parse(name) as Upload),
+    );
+    await eachInParallel(paced(objects.unknown()), requestsAtATime, (key) => store.remove(key));
+  } finally {
+    uploads.close();
+    objects.close();
+  }
   // The plan last: without it nobody could go on.
-  for (const key of keys.filter((each) => !ofAttempts.includes(each)).reverse()) await store.remove(key);
+  for (const key of last.reverse()) await store.remove(key);
 }
 
-/** Undefined where there is no such object. */
-export async function readJson(store: ObjectStore, key: string): Promise<unknown> {
-  const text = await readText(store, key);
-  return text === undefined ? undefined : JSON.parse(text);
-}
-
-export async function manifestAt(store: ObjectStore, key: string): Promise<Manifest | undefined> {
-  const text = await readText(store, key);
-  return text === undefined ? undefined : manifestIn(text);
-}
-
-async function readText(store: ObjectStore, key: string): Promise<string | undefined> {
-  const found = await store.find(key);
-  if (found === undefined || found.bytes === 0) return found === undefined ? undefined : "";
-  return bufferOf(await store.read(key, { start: 0, end: found.bytes, version: found.version })).toString();
+/** Returns none if another worker has removed the note. */
+async function notedUploads(
+  store: ObjectStore,
+  { key, bytes, version }: StoredObject,
+): Promise<readonly Upload[]> {
+  try {
+    return JSON.parse(bufferOf(await store.read(key, { start: 0, end: bytes, version })).toString());
+  } catch (error) {
+    if (isMissing(error)) return [];
+    throw error;
+  }
 }

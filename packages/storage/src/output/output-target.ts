@@ -13,9 +13,13 @@ import {
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { FanfoldError } from "@fanfold/job";
+import { manifestName } from "../manifest.js";
+import { manifestChunkBytes } from "../manifest-text.js";
 import { osCodeOf, outputError } from "../os-error.js";
-import { foreignFiles, insidePrefix, outputEntries } from "./earlier-output.js";
+import type { Steps } from "../steps.js";
+import { foreignFiles, holdsOutput, insidePrefix } from "./earlier-output.js";
 import { blockedError, existingFolder } from "./made-folders.js";
+import { sizeIfAny } from "./moved-file.js";
 
 export interface TargetOptions {
   /** An earlier output will be replaced when the new one is published. */
@@ -28,8 +32,8 @@ export interface TargetOptions {
  * @param out absolute path of the folder to be.
  * @throws `OUTPUT_EXISTS`, `OUTPUT_UNWRITABLE`, `DISK_FULL`.
  */
-export function checkTarget(out: string, options: TargetOptions): void {
-  checkReplaceable(out, options);
+export function* checkTarget(out: string, options: TargetOptions): Steps {
+  yield* checkReplaceable(out, options);
   const folder = existingFolder(out);
   try {
     tryToWrite(folder);
@@ -56,11 +60,13 @@ function tryToWrite(folder: string): void {
  *
  * @throws `OUTPUT_EXISTS`; `OUTPUT_UNWRITABLE` for what is not a folder.
  */
-export function checkReplaceable(out: string, { force }: TargetOptions): void {
+export function* checkReplaceable(out: string, { force }: TargetOptions): Steps {
   if (targetStats(out) === undefined) return;
-  const foreign = foreignFiles(out);
+  // The refusal is certain, and a search of many files would only delay it.
+  if (!force && (sizeIfAny(join(out, manifestName)) ?? 0) > manifestChunkBytes) throw outputExists(out);
+  const foreign = yield* foreignFiles(out);
   if (foreign.length > 0) throw holdsForeignFiles(out, foreign);
-  if (!force && outputEntries(out).length > 0) throw outputExists(out);
+  if (!force && holdsOutput(out)) throw outputExists(out);
 }
 
 /**

@@ -5,11 +5,14 @@
  */
 import { renameSync } from "node:fs";
 import { join } from "node:path";
-import { manifestIfAny, manifestName, manifestText, pendingName } from "../manifest.js";
+import { manifestIfAny, manifestName, pendingName } from "../manifest.js";
+import { manifestText } from "../manifest-text.js";
 import { osCodeOf } from "../os-error.js";
 import { outputStoreOf } from "../stores/known-stores.js";
 import { isInStore } from "../stores/object-place.js";
-import { below, manifestAt } from "./object-staging.js";
+import { filesOf, manifestHeadAt, manifestPartsAt, writeText } from "./object-manifest.js";
+import { below, removeStaging, stagingPrefix } from "./object-staging.js";
+import { shortManifest } from "./short-manifest.js";
 import { syncFolder } from "./sync-folder.js";
 
 /** The job's own folder is there: its further folder counts from now on. May be repeated. */
@@ -27,9 +30,11 @@ export async function settlePending(folder: string, jobId: string): Promise<void
 
 async function settleObjects(folder: string, jobId: string): Promise<void> {
   const { store, key } = await outputStoreOf(folder);
-  const pending = await manifestAt(store, below(key, pendingName));
-  if (pending?.jobId !== jobId) return;
-  const { replaces: _, ...manifest } = pending;
-  await store.write(below(key, manifestName), Buffer.from(manifestText(manifest)));
-  await store.remove(below(key, pendingName));
+  const [pending, staging] = [below(key, pendingName), stagingPrefix(key, jobId)];
+  if ((await manifestHeadAt(store, pending))?.jobId !== jobId) return;
+  const manifest = await shortManifest(manifestPartsAt(store, pending));
+  const text = manifestText(manifest, { files: filesOf(manifestPartsAt(store, pending)) });
+  await writeText(store, { key: below(key, manifestName), staging, jobId }, text);
+  await removeStaging(store, staging);
+  await store.remove(pending);
 }

@@ -11,46 +11,25 @@
  * With `force`, an earlier output is moved aside first: for the moment between two renames there is no output, never
  * a mixture. A target that no rename can replace is filled instead: see `filled-folder.ts`.
  */
-import { chmodSync, readdirSync, renameSync } from "node:fs";
-import { mkdir, open, readdir, rename, rm } from "node:fs/promises";
-import { dirname, join, relative } from "node:path";
-import { setImmediate } from "node:timers/promises";
+import { chmodSync, renameSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
-import { listedFiles } from "../formats/file-list.js";
-import {
-  type Manifest,
-  type ManifestFile,
-  manifestIfAny,
-  manifestName,
-  manifestText,
-  pendingName,
-} from "../manifest.js";
+import { entriesIn } from "../folder-entries.js";
+import { manifestHead, manifestIfAny, manifestName, manifestParts, pendingName } from "../manifest.js";
 import { osCodeOf, outputError } from "../os-error.js";
-import { inParallel } from "../stores/in-parallel.js";
+import { valueFolderRemoval, wholeTree } from "../removed-tree.js";
+import { inTurns, paced } from "../steps.js";
 import { isInStore } from "../stores/object-place.js";
-import { confined } from "./confined-path.js";
-import { asideName, foldersOf, foreignFiles } from "./earlier-output.js";
+import { foreignFiles, holdsOutput } from "./earlier-output.js";
 import { fillFolder } from "./filled-folder.js";
-import { joinFiles } from "./joined-file.js";
-import { moveFile } from "./moved-file.js";
 import { checkReplaceable, holdsForeignFiles, outputExists, targetStats } from "./output-target.js";
 import { settlePending } from "./pending-folder.js";
-import {
-  type AfterStep,
-  manifestOf,
-  type PublishRequest,
-  type WinningFile,
-  withListedFiles,
-} from "./publish-request.js";
-import { type NamedFile, namedFiles, recordsFileOf } from "./published-names.js";
-import { removeTree } from "./removed-tree.js";
+import { PreparedFolder } from "./prepared-folder.js";
+import type { AfterStep, PublishRequest } from "./publish-request.js";
+import { type ShortManifest, shortManifest } from "./short-manifest.js";
 import { isInside, nextReplacedDir, stagingDirOf } from "./staging.js";
 import { syncFolderIfAny } from "./sync-folder.js";
-
-/** Files moved between two turns of the event loop: synchronous calls are many times as fast, but others want to go on. */
-const movesPerTurn = 16;
-/** Folders that are synced together share a flush of the disk. */
-const syncsAtATime = 8;
 
 /**
  * Publishes a job's output, or finishes a publication that was interrupted anywhere.
@@ -60,11 +39,14 @@ const syncsAtATime = 8;
  * `<output>/part-00003.jsonl`. Records that were skipped are in `_skipped/part-map-00003.jsonl` and
  * `_skipped/part-reduce-00000.jsonl`.
  *
- * @returns the manifest that is in the published folder.
+ * @returns the manifest that is in the published folder, shortened.
  * @throws `OUTPUT_EXISTS` (the existing output is untouched), `OUTPUT_UNWRITABLE`, `DISK_FULL`, `MESSAGE_INVALID` for
  * files outside of the staging folder, `PATH_ESCAPES` for links out of it.
  */
-export async function publish(request: PublishRequest, afterStep: AfterStep = () => {}): Promise<Manifest> {
+export async function publish(
+  request: PublishRequest,
+  afterStep: AfterStep = () => {},
+): Promise<ShortManifest> {
   await preparePublication(request, afterStep);
   return commitPublication(request, afterStep);
 }
@@ -78,7 +60,7 @@ export async function publish(request: PublishRequest, afterStep: AfterStep = ()
 export async function preparePublication(
   request: PublishRequest,
   afterStep: AfterStep = () => {},
-): Promise<Manifest> {
+): Promise<ShortManifest> {
   try {
     return await (await publicationOf(request, afterStep)).prepare();
   } catch (error) {
@@ -90,7 +72,7 @@ export async function preparePublication(
 export async function commitPublication(
   request: PublishRequest,
   afterStep: AfterStep = () => {},
-): Promise<Manifest> {
+): Promise<ShortManifest> {
   try {
     return await (await publicationOf(request, afterStep)).commit();
   } catch (error) {
@@ -116,9 +98,6 @@ class Publication {
   readonly #folder: string;
   /** The target cannot be replaced by a rename. */
   readonly #isInPlace: boolean;
-  /** Folders of winners that have been looked at for links. */
-  readonly #confined = new Set<string>();
-  #moves = 0;
 
   constructor(request: PublishRequest, afterStep: AfterStep) {
     this.#request = request;
@@ -128,33 +107,54 @@ class Publication {
     this.#isInPlace = isInside(request.out, this.#staging);
   }
 
-  async prepare(): Promise<Manifest> {
-    return this.#publishedManifest() ?? (await this.#prepareAll());
+  async prepare(): Promise<ShortManifest> {
+    await this.#checkTarget();
+    return (
+      (await this.#publishedManifest()) ??
+      new PreparedFolder(this.#request, this.#folder, this.#afterStep).fill()
+    );
   }
 
-  async commit(): Promise<Manifest> {
+  async commit(): Promise<ShortManifest> {
     const { out, force, others = [] } = this.#request;
     if (this.#isInPlace) await this.#fill();
-    let published = this.#publishedManifest();
-    if (published === undefined && !this.#isInPlace) {
-      this.#moveAside();
+    await this.#checkTarget();
+    if (!this.#isPublished() && !this.#isInPlace) {
+      await this.#moveAside();
       await this.#renameFolder();
-      published = this.#publishedManifest();
+      await this.#checkTarget();
     }
+    const published = await this.#publishedManifest();
     for (const other of others) await settlePending(other, this.#request.jobId);
     if (others.length > 0) this.#afterStep("settle further folders");
-    await removeTree(this.#staging);
+    await inTurns(valueFolderRemoval(this.#staging));
+    // Asynchronous, because an earlier output may have large files.
+    await rm(this.#staging, wholeTree);
     this.#afterStep("remove staging");
     return published ?? fail(out, force);
   }
 
-  /** The manifest in the target, if it is this job's; else the target must be free, or may be replaced. */
-  #publishedManifest(): Manifest | undefined {
-    const { out, jobId, force } = this.#request;
-    const manifest = manifestIfAny(out);
-    if (manifest?.jobId === jobId) return manifest;
-    checkReplaceable(out, { force });
-    return undefined;
+  #isPublished(): boolean {
+    return manifestIfAny(this.#request.out)?.jobId === this.#request.jobId;
+  }
+
+  /** The target must be this job's, be free, or be replaceable. */
+  async #checkTarget(): Promise<void> {
+    if (this.#isPublished()) return;
+    try {
+      await inTurns(checkReplaceable(this.#request.out, this.#request));
+    } catch (error) {
+      // Another worker may have published during the check.
+      if (!this.#isPublished()) throw error;
+    }
+  }
+
+  /** The manifest in the target, if it is this job's. */
+  async #publishedManifest(): Promise<ShortManifest | undefined> {
+    const { out } = this.#request;
+    if (!this.#isPublished()) return undefined;
+    const name = manifestHead(out, manifestName) === undefined ? pendingName : manifestName;
+    return shortManifest(paced(manifestParts(join(out, name))));
   }
 
   async #fill(): Promise<void> {
@@ -163,99 +163,7 @@ class Publication {
     await fillFolder({ ...filling, afterStep: this.#afterStep });
   }
 
-  async #prepareAll(): Promise<Manifest> {
-    const tasks = await withListedFiles(this.#request.tasks, (list) => {
-      this.#checkPlace(list);
-      return listedFiles(list);
-    });
-    const named = namedFiles({ ...this.#request, tasks });
-    await makeFolder(this.#folder);
-    this.#afterStep("make folder");
-    const names = named.map(({ file }) => file.name);
-    for (const folder of [...foldersOf(names)].sort()) await makeFolder(join(this.#folder, folder));
-    const files: ManifestFile[] = [];
-    for (const each of named) files.push(await this.#placeFile(each));
-    await this.#removeStrays(new Set(names));
-    await this.#keepRecords();
-    const manifest = manifestOf(this.#request, files);
-    await this.#writeManifest(manifest);
-    return manifest;
-  }
-
-  async #placeFile({ winners, file }: NamedFile): Promise<ManifestFile> {
-    const to = join(this.#folder, file.name);
-    if (winners.length === 1) {
-      await this.#place(winners[0], to);
-      return file;
-    }
-    for (const winner of winners) this.#checkPlace(winner);
-    const sha256 = await joinFiles(winners, to);
-    this.#afterStep(`join ${file.name}`);
-    return { ...file, sha256 };
-  }
-
-  async #place(winner: WinningFile, to: string): Promise<void> {
-    this.#checkPlace(winner);
-    await moveFile({ from: winner.path, to, bytes: winner.bytes });
-    this.#moves += 1;
-    if (this.#moves % movesPerTurn === 0) await setImmediate();
-    this.#afterStep(`place ${relative(this.#folder, to)}`);
-  }
-
-  /** Only files that the job's own tasks have staged are published. */
-  #checkPlace(winner: WinningFile): void {
-    const { main, jobId } = this.#request;
-    const root = main === undefined || isInStore(main) ? this.#staging : stagingDirOf(main, jobId);
-    const way = relative(root, winner.path);
-    if (way === "" || way.startsWith("..") || winner.path.includes("\0")) {
-      const message = `not an output file of job ${this.#request.jobId}: ${winner.path}`;
-      throw new FanfoldError("MESSAGE_INVALID", message, { details: { path: winner.path } });
-    }
-    const folder = dirname(winner.path);
-    if (!this.#confined.has(folder)) this.#confined.add(dirname(confined(root, winner.path)));
-  }
-
-  /** Nothing but the winners is published, whatever somebody has put there. */
-  async #removeStrays(wanted: ReadonlySet<string>): Promise<void> {
-    const folders = foldersOf(wanted);
-    const isWanted = (name: string): boolean => wanted.has(name) || folders.has(name) || name === asideName;
-    await inParallel(["", ...folders], syncsAtATime, async (folder) => {
-      for (const name of await readdir(join(this.#folder, folder))) {
-        if (!isWanted(join(folder, name)))
-          await rm(join(this.#folder, folder, name), { recursive: true, force: true });
-      }
-      if (folder !== "") await syncFolderIfAny(join(this.#folder, folder));
-    });
-    this.#afterStep("remove strays");
-  }
-
-  async #keepRecords(): Promise<void> {
-    const { recordsDir, tasks } = this.#request;
-    if (recordsDir === undefined) return;
-    await mkdir(recordsDir, { recursive: true });
-    for (const task of tasks) {
-      for (const winner of task.outputs) {
-        const name = recordsFileOf(winner, task.index);
-        if (name !== undefined) await this.#place(winner, join(recordsDir, name));
-      }
-    }
-  }
-
-  async #writeManifest(manifest: Manifest): Promise<void> {
-    const partial = join(this.#staging, manifestName);
-    await writeDurably(partial, manifestText(manifest));
-    this.#afterStep("write manifest");
-    // Until the output counts its manifest has another name: a further folder's until the job's own is there, and that of
-    // a folder that is filled until all is in it.
-    const isAtOnce = this.#request.main === undefined && !this.#isInPlace;
-    const name = isAtOnce ? manifestName : pendingName;
-    await rename(partial, join(this.#folder, name));
-    this.#afterStep("place manifest");
-    await syncFolderIfAny(this.#folder);
-    this.#afterStep("sync folder");
-  }
-
-  #moveAside(): void {
+  async #moveAside(): Promise<void> {
     const { out, force } = this.#request;
     const stats = targetStats(out);
     // What was prepared has been published already: what is there now came later, and is not this job's to replace.
@@ -263,12 +171,13 @@ class Publication {
     // Whoever made the folder has said who may read it.
     chmodSync(this.#folder, stats.mode & 0o7777);
     // The rename replaces an empty folder, and fails if it is not empty any more.
-    if (readdirSync(out).length === 0) return;
-    checkReplaceable(out, { force });
+    const [first] = entriesIn(out);
+    if (first === undefined) return;
+    if (!force && holdsOutput(out)) throw outputExists(out);
     const aside = nextReplacedDir(this.#staging);
     renameSync(out, aside);
     // Seen only now that nobody can add to it under its name.
-    const foreign = foreignFiles(aside);
+    const foreign = await inTurns(foreignFiles(aside));
     if (foreign.length > 0) {
       renameSync(aside, out);
       throw holdsForeignFiles(out, foreign);
@@ -292,24 +201,7 @@ class Publication {
   }
 }
 
-/** Not with its parents: where staging is gone the job is over, and must not come back to life. */
-async function makeFolder(path: string): Promise<void> {
-  await mkdir(path).catch((error: unknown) => {
-    if (osCodeOf(error) !== "EEXIST") throw error;
-  });
-}
-
 function fail(out: string, force: boolean): never {
   const message = `the output at ${out} was replaced while it was published${force ? "" : ", or taken away"}`;
   throw new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: out } });
-}
-
-async function writeDurably(path: string, text: string): Promise<void> {
-  const handle = await open(path, "w");
-  try {
-    await handle.writeFile(text);
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
 }

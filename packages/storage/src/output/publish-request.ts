@@ -1,7 +1,4 @@
-/** What is to be published: the winners' files, and where they go. */
-import { FanfoldError } from "@fanfold/job";
-import { isFileList } from "../formats/file-list.js";
-import type { Manifest, ManifestFile } from "../manifest.js";
+import type { Manifest } from "../manifest.js";
 
 /** An output file of a winning attempt, in the staging folder; dataflow's `OutputFile`. */
 export interface WinningFile {
@@ -50,43 +47,18 @@ export interface PublishRequest {
 /** Told after every step; a test that throws from it has crashed the publication there. */
 export type AfterStep = (step: string) => void;
 
-export function manifestOf(request: PublishRequest, files: readonly ManifestFile[]): Manifest {
+/** Returns the manifest without its files. */
+export function manifestOf(request: PublishRequest): Manifest {
   const { fanfoldVersion, jobId, jobName, createdAt, counters, totals, main, others } = request;
   return {
     fanfold: fanfoldVersion,
     jobId,
     jobName,
     createdAt,
-    files,
+    ...(main === undefined ? {} : { main }),
+    files: [],
     counters,
     totals,
-    ...(main === undefined ? {} : { main }),
     ...(others === undefined || others.length === 0 ? {} : { folders: others }),
   };
-}
-
-/** The manifest names every file, and is read as one string: V8 allows 512 MiB. */
-const listedFilesMax = 1_000_000;
-
-/** Returns the tasks with the files of each list in its place. @throws `LIMIT_EXCEEDED`, and what `read` throws */
-export async function withListedFiles(
-  tasks: readonly WinningTask[],
-  read: (list: WinningFile) => AsyncIterable<readonly WinningFile[]>,
-): Promise<WinningTask[]> {
-  const all: WinningTask[] = [];
-  let count = 0;
-  for (const task of tasks) {
-    const outputs = task.outputs.filter((file) => !isFileList(file));
-    for (const list of task.outputs.filter(isFileList)) {
-      for await (const files of read(list)) {
-        for (const file of files) outputs.push(file);
-        count += files.length;
-        if (count <= listedFilesMax) continue;
-        const message = `the output has over ${listedFilesMax} files: reduce by the columns of inFolders, so that each folder gets one file, or name the folders by fewer columns`;
-        throw new FanfoldError("LIMIT_EXCEEDED", message);
-      }
-    }
-    all.push({ ...task, outputs });
-  }
-  return all;
 }

@@ -2,7 +2,10 @@
 import { extname } from "node:path";
 import { twinOf } from "@fanfold/dataflow";
 import { FanfoldError, isOutputName } from "@fanfold/job";
+import { DiskSort } from "../disk-sort.js";
+import { isFileList } from "../formats/file-list.js";
 import type { ManifestFile } from "../manifest.js";
+import { paced } from "../steps.js";
 import type { PublishRequest, WinningFile, WinningTask } from "./publish-request.js";
 
 /** Beside the manifest, and as it hidden from readers of the folder by its sign. */
@@ -21,44 +24,71 @@ export interface NamedFile {
   readonly file: ManifestFile;
 }
 
-/** Typed twins are not among them. */
-export function namedFiles({
-  tasks,
-  inFolders = false,
-}: Pick<PublishRequest, "tasks" | "inFolders">): readonly NamedFile[] {
-  const ofReduces = new Set<string>();
-  for (const task of tasks) {
-    if (task.stage === "reduce") for (const winner of task.outputs) ofReduces.add(winner.name);
-  }
-  const named = tasks.flatMap((task) =>
-    task.outputs
-      .filter((winner) => twinOf(winner) === undefined)
-      .map((winner): NamedFile => {
-        const isShared = task.stage === "map" && ofReduces.has(winner.name);
-        const { stage, attempt } = task;
-        const { bytes, records, sha256 } = winner;
-        const name = publishedName(task, winner, { inFolders, isShared });
-        return {
-          winners: [winner],
-          file: { name, bytes, records, sha256, stage, task: numberOf(task), attempt },
-        };
-      }),
+/**
+ * Yields the files of the output: those that the tasks name, in their order, then those of lists, by name. Typed twins are
+ * not among them. `folder` takes a temporary file if the lists are long.
+ */
+export async function* namedFiles(
+  { tasks, inFolders = false }: Pick<PublishRequest, "tasks" | "inFolders">,
+  read: (list: WinningFile) => AsyncIterable<readonly WinningFile[]>,
+  folder: string,
+): AsyncGenerator<NamedFile> {
+  const ofReduces = new Set(
+    tasks.flatMap(({ stage, outputs }) => (stage === "reduce" ? outputs.map(({ name }) => name) : [])),
   );
-  return tasks.some(({ partition }) => partition !== undefined) ? joined(named) : named;
+  const named = (task: WinningTask, winner: WinningFile): NamedFile => {
+    const isShared = task.stage === "map" && ofReduces.has(winner.name);
+    const name = publishedName(task, winner, { inFolders, isShared });
+    return { winners: [winner], file: manifestFileOf(name, task, winner) };
+  };
+  const plain = new Map<string, NamedFile>();
+  const listed = new DiskSort<NamedFile>(() => folder);
+  try {
+    for await (const { task, winner, isListed } of winnersOf(tasks, read)) {
+      const each = named(task, winner);
+      const { name } = each.file;
+      if (isListed) listed.add(name, each);
+      else plain.set(name, plain.has(name) ? joined(plain.get(name)!, each) : each);
+    }
+    yield* paced(plain.values());
+    for await (const [, pieces] of paced(listed.entries())) yield pieces.reduce(joined);
+  } finally {
+    listed.close();
+  }
 }
 
-function joined(named: readonly NamedFile[]): readonly NamedFile[] {
-  const files = new Map<string, NamedFile>();
-  for (const { winners, file } of named) {
-    const before = files.get(file.name);
-    if (before === undefined) files.set(file.name, { winners, file });
-    else {
-      const [bytes, records] = [before.file.bytes + file.bytes, before.file.records + file.records];
-      const both = [...before.winners, ...winners] as const;
-      files.set(file.name, { winners: both, file: { ...before.file, bytes, records } });
+export interface Winner {
+  readonly task: WinningTask;
+  readonly winner: WinningFile;
+  readonly isListed: boolean;
+}
+
+/** Yields the files to publish, with the files of each list in its place. */
+export async function* winnersOf(
+  tasks: readonly WinningTask[],
+  read: (list: WinningFile) => AsyncIterable<readonly WinningFile[]>,
+): AsyncGenerator<Winner> {
+  for (const task of tasks) {
+    for (const output of task.outputs) {
+      if (twinOf(output) !== undefined) continue;
+      const isListed = isFileList(output);
+      for await (const files of isListed ? read(output) : [[output]])
+        for (const winner of files) yield { task, winner, isListed };
     }
   }
-  return [...files.values()];
+}
+
+export function manifestFileOf(
+  name: string,
+  task: WinningTask,
+  { bytes, records, sha256 }: WinningFile,
+): ManifestFile {
+  return { name, bytes, records, sha256, stage: task.stage, task: numberOf(task), attempt: task.attempt };
+}
+
+function joined(before: NamedFile, { winners, file }: NamedFile): NamedFile {
+  const [bytes, records] = [before.file.bytes + file.bytes, before.file.records + file.records];
+  return { winners: [...before.winners, ...winners], file: { ...before.file, bytes, records } };
 }
 
 /** `isShared`: reduce tasks write an output of this name as well. */

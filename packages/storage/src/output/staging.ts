@@ -8,24 +8,19 @@
  */
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
-import { rename } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { FanfoldError, isPortableName } from "@fanfold/job";
-import { isFileList } from "../formats/file-list.js";
 import { osCodeOf, outputError } from "../os-error.js";
-import { insidePrefix } from "./earlier-output.js";
+import { treeRemoval } from "../removed-tree.js";
+import { atOnce, type Steps } from "../steps.js";
+import { discardedSuffix, insidePrefix } from "./earlier-output.js";
 import { undoFilling } from "./filled-folder.js";
 import { makeFolders } from "./made-folders.js";
-import { sizeIfAny } from "./moved-file.js";
 import { isFixedInPlace, targetStats } from "./output-target.js";
-import { removeTree } from "./removed-tree.js";
 
 /** Longest name of a target that is spelled out in the name of its staging folder; names end at 255 bytes. */
 const spelledNameMax = 100;
 const replacedPrefix = "replaced-";
-const discardedSuffix = ".discarded";
-/** Lists of about a thousand files. */
-const smallListsBytesMax = 128 * 1024;
 
 /** The staging folder of a job: `.<name>.fanfold-<job id>` beside its target, or `.fanfold-<job id>` inside. */
 export function stagingDirOf(out: string, jobId: string): string {
@@ -92,45 +87,34 @@ export function prepareAttemptOutputDir(
  * @throws `OUTPUT_UNWRITABLE`
  */
 export function discardStaging(out: string, jobId: string): void {
+  atOnce(stagingRemoval(out, jobId));
+}
+
+/** The steps of `discardStaging`. */
+export function* stagingRemoval(out: string, jobId: string): Steps {
   const staging = stagingDirOf(out, jobId);
   try {
-    restoreOutput(out, staging, jobId);
-    for (const folder of [staging, staging + discardedSuffix])
-      rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+    yield* restoreOutput(out, staging, jobId);
+    stopWriters(staging);
+    // Once it is renamed, a folder inside the output is not the one that `stagingDirOf` returns.
+    const inside = join(out, `${insidePrefix}${jobId}`);
+    for (const folder of [staging, staging + discardedSuffix, inside + discardedSuffix])
+      if (existsSync(folder)) yield* treeRemoval(folder);
   } catch (error) {
     throw outputError(staging, error);
   }
 }
 
-/** Whether attempts have staged so many folders that `discardStaging` would hold up a worker's heartbeats. */
-export function hasLargeStaging(out: string, jobId: string): boolean {
-  const staging = stagingDirOf(out, jobId);
-  const attempts = join(staging, "attempts");
-  let bytes = 0;
-  for (const attempt of namesIn(attempts)) {
-    for (const path of namesIn(join(attempts, attempt)))
-      if (isFileList({ path })) bytes += sizeIfAny(join(attempts, attempt, path)) ?? 0;
-    if (bytes > smallListsBytesMax) return true;
-  }
-  return existsSync(staging + discardedSuffix);
-}
-
-/** Does what `discardStaging` does, without blocking. A rename first stops all who still write there. */
-export async function discardLargeStaging(out: string, jobId: string): Promise<void> {
-  const staging = stagingDirOf(out, jobId);
+function stopWriters(staging: string): void {
   try {
-    restoreOutput(out, staging, jobId);
-    await rename(staging, staging + discardedSuffix).catch((error: unknown) => {
-      if (osCodeOf(error) !== "ENOENT") throw error;
-    });
-    await removeTree(staging + discardedSuffix);
-  } catch (error) {
-    throw outputError(staging, error);
+    renameSync(staging, staging + discardedSuffix);
+  } catch {
+    // It is gone already, or the disk is too full for a new name. Then it is removed where it is.
   }
 }
 
-function restoreOutput(out: string, staging: string, jobId: string): void {
-  if (isInside(out, staging)) undoFilling(out, staging, jobId);
+function* restoreOutput(out: string, staging: string, jobId: string): Steps {
+  if (isInside(out, staging)) yield* undoFilling(out, staging, jobId);
   else {
     const [replaced] = replacedIn(staging);
     if (replaced !== undefined && targetStats(out) === undefined) renameSync(replaced, out);

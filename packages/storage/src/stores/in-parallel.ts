@@ -23,3 +23,29 @@ export async function inParallel<T, R>(
   await Promise.all(Array.from({ length: Math.min(atATime, items.length) }, work));
   return results;
 }
+
+/** Bounds the items in memory, and is large enough that few acts wait for the slowest of a batch. */
+const batchSize = 1024;
+
+/** Like `inParallel`, for any number of items. */
+export async function* mapInParallel<T, R>(
+  items: AsyncIterable<T>,
+  atATime: number,
+  act: (item: T) => Promise<R>,
+): AsyncGenerator<R> {
+  const batch: T[] = [];
+  for await (const item of items) {
+    if (batch.push(item) === batchSize) yield* await inParallel(batch.splice(0), atATime, act);
+  }
+  yield* await inParallel(batch, atATime, act);
+}
+
+/** Like `mapInParallel`, without results. */
+export async function eachInParallel<T>(
+  items: AsyncIterable<T>,
+  atATime: number,
+  act: (item: T) => Promise<void>,
+): Promise<void> {
+  const acts = mapInParallel(items, atATime, act);
+  while ((await acts.next()).done !== true);
+}

@@ -1,8 +1,8 @@
 /** The files of one attempt: its work folder on this worker's disk, and what it stages beside the job's output. */
-import { mkdirSync, rmSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { formatAttemptId, type TaskAssignment } from "@fanfold/scheduler";
-import { isInStore, outputError, stagingDirOf } from "@fanfold/storage";
+import { isInStore, outputError, removeTree, stagingDirOf } from "@fanfold/storage";
 import type { JobFolders } from "../job-folders.js";
 
 export class AttemptFiles {
@@ -47,7 +47,7 @@ export class AttemptFiles {
   remove(assignment: TaskAssignment): void {
     try {
       this.#folders.removeWorkDir(assignment.attempt);
-      rmSync(this.#outputDirOf(assignment), { recursive: true, force: true });
+      removeTree(this.#outputDirOf(assignment))?.catch(() => undefined);
     } catch {
       // Storage that cannot be reached now; the job's staging folder is removed as a whole later on.
     }

@@ -197,7 +197,7 @@ export class WorkerDaemon {
     this.#work.close();
     this.#pool.close();
     await this.#listener.close();
-    if (this.#drain.hasBegun) this.#folders.removeAll();
+    if (this.#drain.hasBegun) await this.#folders.removeAll();
     await this.#lock?.release();
   }
 

@@ -59,14 +59,17 @@ export class JobDiscards {
   }
 
   /** A promise only where it takes long. */
-  #removeJob(jobId: string, out: string | null): Promise<void> | undefined {
+  #removeJob(jobId: string, out: string | null): Promise<unknown> | undefined {
     const { folders, outputs } = this.#options;
-    let removing: Promise<void> | undefined;
+    const removals: Promise<void>[] = [];
+    const follow = (removal: Promise<void> | undefined): void => {
+      if (removal !== undefined) removals.push(removal.catch((error: unknown) => this.#failed(jobId, error)));
+    };
     this.#remove(jobId, () => {
-      folders.removeJob(jobId);
-      if (out !== null) removing = outputs.discardOutput(out, jobId);
+      follow(folders.removeJob(jobId));
+      if (out !== null) follow(outputs.discardOutput(out, jobId));
     });
-    return removing?.catch((error: unknown) => this.#failed(jobId, error));
+    return removals.length === 0 ? undefined : Promise.all(removals);
   }
 
   #remove(jobId: string, removeFiles: () => void, stage?: number): void {

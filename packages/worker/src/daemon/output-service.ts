@@ -15,7 +15,6 @@ import {
   preparePublication,
   recordsFileOf,
 } from "@fanfold/storage";
-import { reportedFiles } from "./reported-files.js";
 
 /** Of the packages, which are published together; stands in the manifest of every output. */
 export const fanfoldVersion = "0.1.0";
@@ -97,7 +96,10 @@ async function publishFiles(
   }
   const act = step === "prepare" ? preparePublication : commitPublication;
   const manifest = await act(publicationOf(order, out, recordsDir), afterStep);
-  const files = reportedFiles(manifest.files);
+  const files = manifest.files.map((file) => {
+    const { name, bytes, records, sha256 } = file;
+    return "count" in file ? file : { name, bytes, records, sha256 };
+  });
   return { out, files: collectRecords ? [...files, ...recordsFiles(winners, recordsDir)] : files };
 }
 

@@ -1,0 +1,68 @@
+/** Reads and writes manifests of any size in an object store. */
+import { randomUUID } from "node:crypto";
+import type { ManifestFile, ManifestHead } from "../manifest.js";
+import { ManifestParser, type ManifestPart, manifestChunkBytes, manifestHeadIn } from "../manifest-text.js";
+import {
+  bufferOf,
+  ObjectMissing,
+  type ObjectStore,
+  type Upload,
+  type UploadedPart,
+} from "../stores/object-store.js";
+import { chunksOf, noteUploads, partBytesLeast } from "./object-staging.js";
+
+/** Returns undefined where there is no manifest. */
+export async function manifestHeadAt(store: ObjectStore, key: string): Promise<ManifestHead | undefined> {
+  const found = await store.find(key);
+  if (found === undefined || found.bytes === 0) return undefined;
+  const range = { start: 0, end: Math.min(found.bytes, manifestChunkBytes), version: found.version };
+  return manifestHeadIn(bufferOf(await store.read(key, range)));
+}
+
+/** @throws `ObjectMissing`, `ObjectReplaced`; `SyntaxError` if the object is not a manifest */
+export async function* manifestPartsAt(store: ObjectStore, key: string): AsyncGenerator<ManifestPart> {
+  const found = await store.find(key);
+  if (found === undefined) throw new ObjectMissing(`${key} is gone`);
+  const parser = new ManifestParser();
+  for await (const chunk of chunksOf(store, found, manifestChunkBytes)) yield parser.add(chunk);
+  yield parser.end();
+}
+
+export async function* filesOf(parts: AsyncIterable<ManifestPart>): AsyncGenerator<ManifestFile> {
+  for await (const { files = [] } of parts) yield* files;
+}
+
+/** Writes an object. A long text becomes an upload, which is noted in `staging` and so dropped with the job. */
+export async function writeText(
+  store: ObjectStore,
+  { key, staging, jobId }: { readonly key: string; readonly staging: string; readonly jobId: string },
+  text: AsyncIterable<string>,
+): Promise<void> {
+  let upload: Upload | undefined;
+  const parts: UploadedPart[] = [];
+  for await (const bytes of partsOf(text)) {
+    if (upload === undefined) {
+      if (bytes.length < partBytesLeast) return store.write(key, bytes);
+      upload = await store.beginUpload(key, jobId);
+      await noteUploads(store, `${staging}manifest-${randomUUID()}`, [upload]);
+    }
+    parts.push(await store.uploadPart(upload, parts.length + 1, bytes));
+  }
+  // False may mean that an answer was lost.
+  if (await store.completeUpload(upload!, parts)) return;
+  if ((await store.find(key))?.owner !== jobId) throw new Error(`the upload of ${key} was dropped`);
+}
+
+/** Yields at least one part. All but the last have the same size, as some services demand. */
+async function* partsOf(text: AsyncIterable<string>): AsyncGenerator<Buffer> {
+  let [held, bytes] = [[] as Buffer[], 0];
+  for await (const chunk of text) {
+    held.push(Buffer.from(chunk));
+    for (bytes += held.at(-1)!.length; bytes > partBytesLeast; bytes -= partBytesLeast) {
+      const all = Buffer.concat(held);
+      held = [all.subarray(partBytesLeast)];
+      yield all.subarray(0, partBytesLeast);
+    }
+  }
+  yield Buffer.concat(held);
+}

@@ -1,0 +1,61 @@
+/** Shortens a manifest for the log, the job table and clients, which must not grow with the number of folders. */
+import { createHash, type Hash } from "node:crypto";
+import { dirname, extname } from "node:path";
+import { isValueFolder } from "../folder-entries.js";
+import type { Manifest, ManifestFile } from "../manifest.js";
+import type { ManifestPart } from "../manifest-text.js";
+
+/** Files in folders named by values that are reported one by one: about 1.5 MB. */
+const namedFilesMax = 10_000;
+
+/** Stands for all files of a table. `name` is a glob, and `sha256` the hash of their hashes. */
+interface TableEntry extends Pick<ManifestFile, "name" | "bytes" | "records" | "sha256"> {
+  readonly count: number;
+}
+
+export interface ShortManifest extends Omit<Manifest, "files" | "replaces"> {
+  /** An entry per file or, for a table in very many folders, one for the table. */
+  readonly files: readonly (ManifestFile | TableEntry)[];
+}
+
+export async function shortManifest(parts: AsyncIterable<ManifestPart>): Promise<ShortManifest> {
+  const named: ManifestFile[] = [];
+  const tables = new Tables();
+  let last: ManifestPart = {};
+  for await (last of parts) {
+    for (const file of last.files ?? []) {
+      if (isValueFolder(file.name)) tables.add(file);
+      if (!isValueFolder(file.name) || tables.files <= namedFilesMax) named.push(file);
+    }
+  }
+  const { replaces: _, ...manifest } = last as Manifest;
+  if (tables.files <= namedFilesMax) return { ...manifest, files: named };
+  return { ...manifest, files: [...named.filter(({ name }) => !isValueFolder(name)), ...tables.entries()] };
+}
+
+class Tables {
+  files = 0;
+  readonly #totals = new Map<
+    string,
+    { bytes: number; records: number; count: number; readonly hash: Hash }
+  >();
+
+  add({ name, bytes, records, sha256 }: ManifestFile): void {
+    const glob = `${dirname(name).replaceAll(/=[^/]*/g, "=*")}/*${extname(name)}`;
+    const totals = this.#totals.get(glob) ?? { bytes: 0, records: 0, count: 0, hash: createHash("sha256") };
+    this.#totals.set(glob, totals);
+    totals.bytes += bytes;
+    totals.records += records;
+    totals.count += 1;
+    totals.hash.update(sha256);
+    this.files += 1;
+  }
+
+  entries(): TableEntry[] {
+    return [...this.#totals].map(([name, { hash, ...totals }]) => ({
+      name,
+      ...totals,
+      sha256: hash.digest("hex"),
+    }));
+  }
+}

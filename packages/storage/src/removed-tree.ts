@@ -1,0 +1,49 @@
+/**
+ * Removes a folder of any size. Node's `rm` holds all entries at once, and `rmSync` blocks heartbeats, so they get only what is left
+ * when the folders named by values are gone. All of this is idempotent, and links are removed, not followed.
+ */
+import { lstatSync, rmdirSync, rmSync, unlinkSync } from "node:fs";
+import { join } from "node:path";
+import { entriesToTake, isValueFolder } from "./folder-entries.js";
+import { osCodeOf } from "./os-error.js";
+import { atOnceIfFew, type Steps } from "./steps.js";
+
+export const wholeTree = { recursive: true, force: true, maxRetries: 3 } as const;
+
+/** Returns a promise only where it takes long. */
+export function removeTree(path: string): Promise<void> | undefined {
+  return atOnceIfFew(treeRemoval(path));
+}
+
+export function* treeRemoval(path: string): Steps {
+  yield* valueFolderRemoval(path);
+  rmSync(path, wholeTree);
+}
+
+/** Removes the folders named by values, at any depth below `path`. */
+export function* valueFolderRemoval(path: string): Steps {
+  if (lstatSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return;
+  for (const entry of entriesToTake(path)) {
+    if (!entry.isDirectory()) continue;
+    yield* (isValueFolder(entry.name) ? folderRemoval : valueFolderRemoval)(join(path, entry.name));
+  }
+}
+
+function* folderRemoval(path: string): Steps {
+  for (const entry of entriesToTake(path)) {
+    if (entry.isDirectory()) yield* folderRemoval(join(path, entry.name));
+    else unlessRaced(unlinkSync, join(path, entry.name));
+    yield;
+  }
+  unlessRaced(rmdirSync, path);
+  yield;
+}
+
+/** Another worker may remove the same tree, and an attempt may still write to it. */
+function unlessRaced(remove: (path: string) => void, path: string): void {
+  try {
+    remove(path);
+  } catch (error) {
+    if (osCodeOf(error) !== "ENOENT" && osCodeOf(error) !== "ENOTEMPTY") throw error;
+  }
+}
