@@ -1,5 +1,6 @@
 export { WorkerDaemon } from "./daemon/daemon.js";
-export { listInputs, type OutputService, outputService, publishOutput } from "./daemon/output-service.js";
+export { listInputs } from "./daemon/list-inputs.js";
+export { type OutputService, outputService, publishOutput } from "./daemon/output-service.js";
 export { Executor, type ExecutorMeans, reportOf, strayError } from "./executor/executor.js";
 export { openedSplits } from "./executor/job-opening.js";
 export { defaultExportOf, loadDefinition, loadJob, resolveParams } from "./executor/load-job.js";

@@ -1,6 +1,6 @@
 import { type Split, textLines } from "@fanfold/job";
 import { expect, test } from "vitest";
-import { listInputs } from "../src/daemon/output-service.js";
+import { listInputs } from "../src/daemon/list-inputs.js";
 
 function listed(count: number, path: string): ReturnType<typeof listInputs> {
   const split: Split = { ranges: [{ path, start: 0, end: 1, fileBytes: 1, modifiedMs: 0 }] };

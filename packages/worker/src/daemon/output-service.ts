@@ -1,71 +1,30 @@
 /** What a worker does for a job as a whole, since it sees the storage: lists the input, publishes the output. */
 import { join } from "node:path";
 import { skippedOutputName, twinOf } from "@fanfold/dataflow";
-import { FanfoldError, fileReaderOf, type Split } from "@fanfold/job";
-import { encodePlain, frameBytesMax, type WorkerOrder, type WorkerToCoordinator } from "@fanfold/protocol";
+import { FanfoldError } from "@fanfold/job";
+import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import type { ManifestSummary, PublicationWinner } from "@fanfold/scheduler";
 import {
   type AfterStep,
-  checkDestination,
   commitPublication,
   discardDestination,
   type PublishRequest,
-  planSplits,
-  prepareDestination,
   preparePublication,
   recordsFileOf,
 } from "@fanfold/storage";
+import { listInputs } from "./list-inputs.js";
 
 /** Of the packages, which are published together; stands in the manifest of every output. */
 export const fanfoldVersion = "0.1.0";
 
-type ListOrder = Extract<WorkerOrder, { type: "listInputs" }>;
 type PublishOrder = Extract<WorkerOrder, { type: "publishOutput" }>;
-
-/** Has the job's own code begin, and gives the splits of each input that is a source. */
-type OpenJob = () => Promise<readonly (readonly Split[] | null)[]>;
-
-type Warn = (message: string) => void;
 
 /** What a daemon has done for a job as a whole. */
 export interface OutputService {
-  listInputs(order: ListOrder, open?: OpenJob, warn?: Warn): Promise<WorkerToCoordinator>;
+  readonly listInputs: typeof listInputs;
   publishOutput(order: PublishOrder, recordsDir: string): Promise<WorkerToCoordinator>;
   /** A promise where it takes long. */
   discardOutput(out: string, jobId: string): Promise<void> | undefined;
-}
-
-export async function listInputs(
-  order: ListOrder,
-  open?: OpenJob,
-  warn?: Warn,
-): Promise<WorkerToCoordinator> {
-  const { jobId, sources, splitBytes, keepsNumbers, out, folders, force } = order;
-  const outs = out === null ? folders : [out, ...folders];
-  try {
-    for (const each of outs) await checkDestination(each, { force });
-    const given = (await open?.()) ?? [];
-    const splits: Split[] = [];
-    for (const [source, { inputs, reader }] of sources.entries()) {
-      const files = { inputs, splitBytes, keepsNumbers, excludes: outs, warn };
-      const own = given[source] ?? (await planSplits({ ...files, reader: fileReaderOf(reader) }));
-      for (const split of own) splits.push(sources.length === 1 ? split : { ...split, source });
-    }
-    checkFitsMessage(splits);
-    for (const each of outs) await prepareDestination(each, jobId);
-    return { type: "inputsListed", jobId, splits };
-  } catch (error) {
-    return { type: "inputsListed", jobId, error: FanfoldError.from(error, "INPUT_UNREADABLE").toReport() };
-  }
-}
-
-/** A message that is too large would close the link, and the next worker would list the input again. */
-function checkFitsMessage(splits: readonly Split[]): void {
-  const envelopeBytes = 1024;
-  if (encodePlain(splits).length + envelopeBytes <= frameBytesMax) return;
-  const count = splits.reduce((sum, { ranges }) => sum + ranges.length, 0);
-  const message = `the input has ${count} files or parts of files, and their list is over ${frameBytesMax / 2 ** 20} MiB: read fewer files per job, or set a larger split size`;
-  throw new FanfoldError("LIMIT_EXCEEDED", message);
 }
 
 /** One step of a participant that is a folder. */
