@@ -30,12 +30,11 @@ export async function listObjects(input: string, options: ListOptions): Promise<
   const { store, key } = await storeOf(input);
   const pathOf = (object: StoredObject): string => objectLocation({ ...place, key: object.key });
   try {
-    const found = await objectsOf(store, key, (folder) => objectLocation({ ...place, key: folder }));
-    const objects = found.filter(
-      (object) =>
-        isChosen(pathOf(object)) && !excludes.some((excluded) => isWithin(pathOf(object), excluded)),
-    );
-    if (found.length === 0) throw nothingMatches(input);
+    const objects = await objectsOf(store, key, {
+      locationOf: (key) => objectLocation({ ...place, key }),
+      isChosen: (path) => isChosen(path) && !excludes.some((excluded) => isWithin(path, excluded)),
+    });
+    if (objects === undefined) throw nothingMatches(input);
     return await inParallel(inByteOrder(objects), looksAtATime, (object) =>
       lookInto(store, object, pathOf(object), isText),
     );
@@ -50,17 +49,23 @@ function inByteOrder(objects: readonly StoredObject[]): StoredObject[] {
   return entries.sort((a, b) => Buffer.compare(a.bytes, b.bytes)).map(({ object }) => object);
 }
 
+interface Choice {
+  locationOf(key: string): string;
+  isChosen(location: string): boolean;
+}
+
+/** Returns the chosen objects; `undefined` if the key matches none, chosen or not. */
 async function objectsOf(
   store: InputStore,
   key: string,
-  locationOf: (folder: string) => string,
-): Promise<StoredObject[]> {
+  choice: Choice,
+): Promise<StoredObject[] | undefined> {
   const single = key === "" ? undefined : await store.find(key);
-  if (single !== undefined) return [single];
+  if (single !== undefined) return choice.isChosen(choice.locationOf(single.key)) ? [single] : [];
   const folder = key === "" ? "" : `${key}/`;
-  const below = await shownBelow(store, { folder, prefix: folder, isWanted: () => true }, locationOf);
+  const below = await shownBelow(store, { folder, prefix: folder, isWanted: () => true }, choice);
   const special = key.search(specialCharacters);
-  if (below.length > 0 || special < 0) return below;
+  if (below !== undefined || special < 0) return below;
   const root = key.slice(0, key.lastIndexOf("/", special) + 1);
   const pattern = key.slice(root.length);
   const showsHidden = /(^|[/{,(])[._]/.test(pattern);
@@ -68,11 +73,11 @@ async function objectsOf(
   return shownBelow(
     store,
     { folder: root, prefix: key.slice(0, special), isWanted: matches, showsHidden },
-    locationOf,
+    choice,
   );
 }
 
-/** What is in a folder, but for hidden names. @throws `INPUT_UNREADABLE` for what a job is about to publish */
+/** Like `objectsOf`, for one folder. @throws `INPUT_UNREADABLE` for what a job is about to publish */
 async function shownBelow(
   store: InputStore,
   wanted: {
@@ -81,9 +86,16 @@ async function shownBelow(
     readonly isWanted: (name: string) => boolean;
     readonly showsHidden?: boolean;
   },
-  locationOf: (folder: string) => string,
-): Promise<StoredObject[]> {
-  const shown: StoredObject[] = [];
+  { locationOf, isChosen }: Choice,
+): Promise<StoredObject[] | undefined> {
+  const isShown = ({ key }: StoredObject): boolean => {
+    const name = key.slice(wanted.folder.length);
+    // Keys that end in a slash stand for empty folders.
+    if (name === "" || name.endsWith("/")) return false;
+    return (wanted.showsHidden === true || !/(^|\/)[._]/.test(name)) && wanted.isWanted(name);
+  };
+  const chosen: StoredObject[] = [];
+  let hasShown = false;
   const pending = new Set<string>();
   const complete = new Set<string>();
   for await (const page of store.list(wanted.prefix)) {
@@ -92,20 +104,25 @@ async function shownBelow(
       const [folder, last] = [name.replace(/[^/]*$/, ""), name.replace(/^.*\//s, "")];
       if (last === pendingName) pending.add(folder);
       if (last === manifestName) complete.add(folder);
-      // Keys that end in a slash stand for empty folders.
-      const isHidden = last === "" || (wanted.showsHidden !== true && /(^|\/)[._]/.test(name));
-      if (!isHidden && wanted.isWanted(name)) shown.push(object);
+      if (!isShown(object)) continue;
+      hasShown = true;
+      if (isChosen(locationOf(object.key))) chosen.push(object);
     }
-    if (shown.length > inputFilesMax)
+    if (chosen.length > inputFilesMax)
       throw new FanfoldError("LIMIT_EXCEEDED", `the input is over ${inputFilesMax} files`);
   }
-  const unfinished = [...pending].find(
-    (folder) => !complete.has(folder) && shown.some(({ key }) => key.startsWith(wanted.folder + folder)),
-  );
-  if (unfinished === undefined) return shown;
-  const path = locationOf(wanted.folder + unfinished);
-  const message = `${path} is being published by a job: it does not count yet`;
-  throw new FanfoldError("INPUT_UNREADABLE", message, { details: { path } });
+  if (!hasShown) return undefined;
+  for (const folder of pending) {
+    if (complete.has(folder)) continue;
+    // Unchosen objects count too, because the chosen ones may be yet to appear. They were not kept, so list again.
+    for await (const page of store.list(wanted.folder + folder)) {
+      if (!page.some(isShown)) continue;
+      const path = locationOf(wanted.folder + folder);
+      const message = `${path} is being published by a job: it does not count yet`;
+      throw new FanfoldError("INPUT_UNREADABLE", message, { details: { path } });
+    }
+  }
+  return chosen;
 }
 
 async function lookInto(

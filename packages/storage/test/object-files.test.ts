@@ -1,0 +1,46 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { inputFilesMax } from "../src/input/input-files.js";
+import { listObjects } from "../src/input/object-files.js";
+import { pendingName } from "../src/manifest.js";
+import { storesVariable } from "../src/stores/object-place.js";
+
+const folder = mkdtempSync(join(tmpdir(), "fanfold-listed-"));
+const store = `export default { scheme: "listed", open: (bucket) => ({
+  find: async () => undefined,
+  async *list(prefix) {
+    const page = (keys) =>
+      keys.filter((key) => key.startsWith(prefix)).map((key) => ({ key, bytes: 0, version: "1", modifiedMs: 0 }));
+    for (let at = 0; bucket === "many" && at < ${inputFilesMax}; at += 1000)
+      yield page(Array.from({ length: 1000 }, (_, index) => "t/d=0/" + (at + index)));
+    yield page(["t/d=1/a", "t/d=2/a"]);
+    if (bucket === "pending") yield page(["t/${pendingName}"]);
+  },
+}) };`;
+const none = { isChosen: () => false };
+
+beforeAll(() => {
+  writeFileSync(join(folder, "store.mjs"), store);
+  vi.stubEnv(storesVariable, join(folder, "store.mjs"));
+});
+
+afterAll(() => {
+  vi.unstubAllEnvs();
+  rmSync(folder, { recursive: true });
+});
+
+test("unchosen objects do not count against the limit of files", async () => {
+  const files = await listObjects("listed://many/t", { isChosen: (path) => path.includes("d=2") });
+  expect(files.map(({ path }) => path)).toEqual(["listed://many/t/d=2/a"]);
+}, 60_000);
+
+test("choosing nothing differs from matching nothing", async () => {
+  for (const key of ["t", "t/d=*"]) expect(await listObjects(`listed://few/${key}`, none)).toEqual([]);
+  await expect(listObjects("listed://few/other", none)).rejects.toThrow("listed://few/other");
+});
+
+test("a folder that is being published is refused before a chosen object appears", async () => {
+  await expect(listObjects("listed://pending/t", none)).rejects.toThrow("is being published");
+});
