@@ -1,5 +1,7 @@
 /** A finished job, as one JSON object or a few lines. */
+import { isAbsolute } from "node:path";
 import { inputTotals } from "@fanfold/history";
+import { isInStore } from "@fanfold/storage";
 import type { JobResult } from "fanfold";
 import { bytesText, counted, countText, durationText } from "./figures.js";
 import { terminalSafe } from "./terminal-safe.js";
@@ -54,7 +56,10 @@ export function resultText(result: JobResult): string {
     lines.push(`counters: ${counters.map(([name, n]) => `${name} ${countText(n)}`).join(", ")}`);
   }
   if (result.skippedRecords > 0) lines.push(skippedText(result));
-  const files = result.files.reduce((sum, { count = 1 }) => sum + count, 0);
+  // Files of further folders have full paths.
+  const files = result.files
+    .filter(({ name }) => !isAbsolute(name) && !isInStore(name))
+    .reduce((sum, { count = 1 }) => sum + count, 0);
   if (result.out !== null) lines.push(`output: ${result.out} (${counted(files, "file")})`);
   return terminalSafe(lines.join("\n"));
 }
