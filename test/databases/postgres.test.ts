@@ -242,6 +242,56 @@ describe.skipIf(!hasPostgres)("a table as a sink", () => {
     expect(await server.query("SELECT * FROM counts")).toEqual([{ word: "a", count: "2" }]);
   });
 
+  it("has only the later job's rows when two jobs replace it at the same time", async () => {
+    await server.query("CREATE TABLE latest AS SELECT 0 AS n");
+    const sink = postgresSink({ table: "latest", replace: true });
+    await sink.prepare({ ...job, jobId: "earlier" }, [{ n: 1 }]);
+    const later = sink.prepare({ ...job, jobId: "later" }, [{ n: 2 }]);
+    await expect
+      .poll(() => server.query("SELECT 1 FROM pg_locks WHERE NOT granted"), { timeout: 30_000 })
+      .toHaveLength(1);
+    await sink.commit({ ...job, jobId: "earlier" });
+    await later;
+    await sink.commit({ ...job, jobId: "later" });
+    expect(await server.query("SELECT n FROM latest")).toEqual([{ n: 2 }]);
+  });
+
+  it("takes two outputs of a job, unless they would wait for each other", async () => {
+    const twice = async (jobId: string, replace: boolean): Promise<void> => {
+      const sink = postgresSink({ table: "twice", create: { n: "int" }, replace });
+      const transactions = ["a", "b"].map((output) => ({ ...job, jobId, output }));
+      try {
+        for (const each of transactions) await sink.prepare(each, [{ n: 1 }]);
+      } finally {
+        for (const each of transactions) await sink.abort(each);
+      }
+    };
+    await expect(twice("creates", false)).rejects.toThrow("also creates or replaces the table twice");
+    await server.query("CREATE TABLE twice (n int)");
+    await expect(twice("replaces", true)).rejects.toThrow("also creates or replaces the table twice");
+    await twice("adds", false);
+  });
+
+  it("takes the values of a domain's base type, and keeps a domain's default", async () => {
+    await server.query("CREATE DOMAIN note AS jsonb");
+    await server.query("CREATE DOMAIN marks AS int[] DEFAULT '{7}'");
+    const sink = postgresSink({ table: "noted", create: { note: "note", given: "marks", usual: "marks" } });
+    await sink.prepare({ ...job, jobId: "noted" }, [{ note: { a: 1 }, given: [1] }]);
+    await sink.commit({ ...job, jobId: "noted" });
+    expect(await rowsOf(postgres({ table: "noted" }))).toEqual([{ note: { a: 1 }, given: [1], usual: [7] }]);
+  });
+
+  it("names its session for later runs to find, even if the URL has a name", async () => {
+    process.env["NAMED_URL"] = `postgres://127.0.0.1:${server.port}/postgres?application_name=reports`;
+    const create = { n: "int", session: "text DEFAULT current_setting('application_name')" };
+    const sink = postgresSink({ table: "sessions", create, urlFrom: "NAMED_URL" });
+    await sink.prepare({ ...job, jobId: "named" }, [{ n: 1 }]);
+    await sink.commit({ ...job, jobId: "named" });
+    expect(await server.query("SELECT session FROM sessions")).toEqual([
+      { session: expect.stringMatching(/^fanfold \w+$/) },
+    ]);
+  });
+
   it("names the row and the column that it cannot take, and keeps nothing", async () => {
     const sink = postgresSink({ table: "totals" });
     const refusal = async (rows: readonly Readonly<Record<string, unknown>>[]): Promise<string> => {

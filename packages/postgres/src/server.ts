@@ -23,8 +23,6 @@ export async function withServer<T>(
 }
 
 interface ConnectionOptions extends ServerOptions {
-  /** What the server calls the connection. */
-  readonly session?: string;
   /** How long to try again while there is no server, or it starts. Default: not at all. */
   readonly waitMs?: number;
 }
@@ -43,7 +41,7 @@ export async function connect(options: ConnectionOptions): Promise<Client> {
   }
 }
 
-async function connectOnce({ urlFrom, session = "fanfold" }: ConnectionOptions): Promise<Client> {
+async function connectOnce({ urlFrom }: ConnectionOptions): Promise<Client> {
   const url = urlOf(urlFrom);
   // Loaded with the first connection: the client of the job reads its definition only.
   const { default: pg } = await import("pg");
@@ -51,7 +49,7 @@ async function connectOnce({ urlFrom, session = "fanfold" }: ConnectionOptions):
   try {
     client = new pg.Client({
       ...(url === undefined ? {} : { connectionString: url }),
-      application_name: session,
+      application_name: "fanfold",
       connectionTimeoutMillis: connectTimeoutMs,
       keepAlive: true,
     });

@@ -96,10 +96,11 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
       const state = await ledger.stateOf(entry);
       if (state === "committed") return;
       if (state !== undefined) throw new PostgresError(`job ${entry.job} was given up before`);
-      await client.query("BEGIN");
+      await client.query("BEGIN ISOLATION LEVEL READ COMMITTED");
       await ledger.noteCommit(entry);
+      await this.#claim(client, entry);
       await this.#create(client);
-      if (this.#options.replace === true) await client.query(`DELETE FROM ${this.#table}`);
+      if (this.#options.replace === true) await this.#empty(client);
       await this.#copy(client, values);
       await client.query(`PREPARE TRANSACTION ${quotedText(entry.transaction)}`);
     });
@@ -136,12 +137,37 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     { session, waitMs = waitForServerMs }: Entry & { readonly waitMs?: number },
     use: (client: Client) => Promise<void>,
   ): Promise<void> {
-    return withServer({ ...this.#options, session, waitMs }, use);
+    return withServer({ ...this.#options, waitMs }, async (client) => {
+      // Later runs find this session by its name. As an option of the connection, it would lose to a name in the URL.
+      await client.query(`SET application_name = ${quotedText(session)}`);
+      await use(client);
+    });
   }
 
   #ledger(client: Client): Ledger {
     const [schema, name] = this.#options.table.split(".");
     return new Ledger(client, name === undefined ? undefined : schema);
+  }
+
+  /** Refuses a job's second output that creates or replaces the table: it would wait for the first, which commits only with it. */
+  async #claim(client: Client, { job }: Entry): Promise<void> {
+    const { table, create, replace = false } = this.#options;
+    const { rows } = await client.query<{ isFree: boolean }>(
+      `SELECT pg_try_advisory_xact_lock(hashtext($1), hashtext($2)) AS "isFree" WHERE $3 OR $4 AND to_regclass($2) IS NULL`,
+      [job, this.#table, replace, create !== undefined],
+    );
+    if (rows[0]?.isFree === false)
+      throw new PostgresError(
+        `another output of this job also creates or replaces the table ${table}: write all its rows by one output`,
+      );
+  }
+
+  /** Waits for other jobs that replace the table: DELETE does not see their rows before they commit, and would leave them. */
+  async #empty(client: Client): Promise<void> {
+    await client.query("SELECT pg_advisory_xact_lock(hashtext('fanfold'), $1::regclass::oid::int)", [
+      this.#table,
+    ]);
+    await client.query(`DELETE FROM ${this.#table}`);
   }
 
   async #create(client: Client): Promise<void> {
@@ -151,10 +177,12 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     await client.query(`CREATE TABLE IF NOT EXISTS ${this.#table} (${columns.join(", ")})`);
   }
 
-  /** All columns that can be written. @throws `PostgresError` where there is no such table, or column */
+  /** All columns that can be written; a domain counts as its base type. @throws `PostgresError` where there is no such table, or column */
   async #columnsOf(client: Client): Promise<readonly TableColumn[]> {
     const { rows } = await client.query<TableColumn>(
-      `SELECT attname AS name, format_type(atttypid, NULL) AS type, atthasdef OR attidentity <> '' AS "hasDefault" FROM pg_attribute
+      `SELECT attname AS name, format_type(coalesce(nullif(typbasetype, 0), atttypid), NULL) AS type,
+         atthasdef OR attidentity <> '' OR typdefault IS NOT NULL AS "hasDefault"
+       FROM pg_attribute JOIN pg_type ON pg_type.oid = atttypid
        WHERE attrelid = $1::regclass AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum`,
       [this.#table],
     );
