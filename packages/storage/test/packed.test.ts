@@ -100,6 +100,13 @@ describe.each(programs)("input packed by %s", (program) => {
     );
   });
 
+  test("with a wrong checksum does not recommend the text before it", async () => {
+    const bytes = packed("red\n");
+    bytes[bytes.length - 2]! ^= 1;
+    const { message } = await refusalOf(fileOf(folder, "checksum", bytes));
+    expect(message).toContain("the text before may be wrong too");
+  });
+
   test("that has grown since the job was planned is read up to where it was", async () => {
     const path = fileOf(folder, "grown", packed("first\n"));
     const range = rangeOf(path);

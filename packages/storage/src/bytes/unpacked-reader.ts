@@ -114,7 +114,8 @@ function damaged(
   const messages = {
     cut: `${name} is cut short: it ends within its ${program} data, at byte ${at}. Get the whole file, or ${rest}`,
     garbage: `${name} has ${fileBytes - at} bytes behind its ${program} data that are not ${program} data, from byte ${at}. To drop them, ${rest}`,
-    data: `${name} is damaged near byte ${at}, and cannot be decompressed from there on. Get the file again, or ${rest}`,
+    // Checksums come after the text that they cover, so the text before the failure cannot be recommended.
+    data: `${name} is damaged: decompression fails near byte ${at}, and the text before may be wrong too. Get the file again`,
     memory: `${name} was packed with a window of more than 128 MiB, which its readers need as memory. Unpack it first: ${plain(`${program} -dc --long=31`)}`,
   };
   const code = kind === "memory" ? "INPUT_UNSUPPORTED" : "INPUT_CORRUPT";
