@@ -1,10 +1,14 @@
 /** Parquet files: pyarrow and DuckDB read what Fanfold writes, and Fanfold reads what they write. */
-import { readFileSync, statSync } from "node:fs";
+import { randomBytes } from "node:crypto";
+import { mkdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { parquet, type Reader, textLines, type Writer } from "@fanfold/job";
+import { inFolders, type ParquetSpec, parquet, type Reader, textLines, type Writer } from "@fanfold/job";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { parquetBatches } from "../src/formats/parquet-records.js";
 import { createRecordSource, createSinkFactory, lookAtInput, planSplits } from "../src/index.js";
+import { ObjectFile } from "../src/stores/object-file.js";
+import type { InputStore } from "../src/stores/object-store.js";
 import { fileOf, rangeOf, recordsOf, temporaryFolder } from "./files.js";
 import { hasPython, pythonAnswers } from "./python.js";
 
@@ -40,6 +44,35 @@ describe("a Parquet file of our own", () => {
       { id: -1n, word: "" },
     ]);
     expect(await lookAtInput(declared.reader, rangeOf(path))).toBe("2 of 5 columns, 3 rows in 1 row group");
+  });
+
+  test("is fetched from an object store only as far as its columns are declared", async () => {
+    const wide = Array.from({ length: 500 }, () =>
+      Object.fromEntries([..."abcdefghijkl"].map((name) => [name, new Uint8Array(randomBytes(1000))])),
+    );
+    const path = await written(parquet(), wide, "wide");
+    const object = readFileSync(path);
+    let fetchedBytes = 0;
+    const read: InputStore["read"] = async (_key, { start, end }) => {
+      fetchedBytes += end - start;
+      return object.subarray(start, end);
+    };
+    const file = new ObjectFile({ read } as InputStore, "wide", rangeOf(path));
+    const spec = parquet({ fields: { f: "bytes", b: "bytes", c: "bytes" } }).reader as ParquetSpec;
+    const records: unknown[] = [];
+    for await (const batch of parquetBatches(spec, { file, head: object, keepsGoing: false }))
+      records.push(...batch.records);
+    const { b, c, f } = wide[499]!;
+    expect(records.slice(499)).toEqual([{ b, c, f }]);
+    // Three columns and the footer, of 0.5 MB each.
+    expect(fetchedBytes).toBeLessThan(2_100_000);
+  });
+
+  test("gives none of its columns where only those of its folder are declared", async () => {
+    mkdirSync(join(folder, "k=3"));
+    const path = await written(parquet(), rows, "k=3/part");
+    const format = inFolders(["k"], parquet({ fields: { k: "int32" } }));
+    expect(await rowsOf(format, path)).toEqual(rows.map(() => ({ k: 3 })));
   });
 
   test("has the columns of a pair, and its rows are counted", async () => {
@@ -302,6 +335,15 @@ describe.skipIf(!isJudged)("other programs", () => {
       [{ ids: [] }, { ids: ["int 7"] }],
       [[[]], [["int 7"]]],
     ]);
+  });
+
+  const sql = pythonAnswers<string, null>("import duckdb\ndef answer(text): duckdb.sql(text)");
+
+  test.each(["date", "timestamp"] as const)("write an infinite %s, which is refused", async (type) => {
+    await sql(`COPY (SELECT 'infinity'::${type} AS until) TO '${path}' (FORMAT parquet)`);
+    await expect(rowsOf(parquet({ fields: { until: type } }), path)).rejects.toThrow(
+      'the column "until" has a date that a Date cannot hold',
+    );
   });
 
   test("read the tables that Fanfold writes", async () => {

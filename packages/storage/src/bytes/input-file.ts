@@ -10,6 +10,12 @@ export interface ByteReader {
   read(target: Buffer, at: number, length: number): number | Promise<number>;
 }
 
+/** Positions in a file; `end` is not included. */
+export interface ByteSpan {
+  readonly start: number;
+  readonly end: number;
+}
+
 /**
  * An open file that is known to hold what the job was planned on. It ends for its readers where it ended then, however
  * much is appended. One `read` at a time.
@@ -18,6 +24,8 @@ export interface InputFile extends ByteReader {
   readonly range: InputRange;
   /** The next `read` begins here, also outside of the range. */
   seek(position: number): void;
+  /** Announces the spans that will be read, so that a remote file prefetches these and not its whole range. */
+  willRead?(spans: readonly ByteSpan[]): void;
   /** Bytes of the range read since the last call: over all splits, they add up to the size of the input. */
   takeBytesRead(): number;
   /** Whether the file goes on behind what was planned, so that its last record may have been half written then. */

@@ -22,8 +22,8 @@ export function fileReader(reader: ReaderSpec): ReaderSpec {
   const isInFile = ({ name }: Column): boolean => !folders.names.includes(name);
   const { fields, ...others } = rest;
   const kept = (fields as readonly Column[]).filter(isInFile);
-  // A declaration of nothing says nothing, so all columns are read then.
-  return (kept.length === 0 ? others : { ...others, fields: kept }) as ReaderSpec;
+  // Readers of text take no empty declaration, so they read all columns then.
+  return (kept.length === 0 && rest.kind !== "parquet" ? others : { ...others, fields: kept }) as ReaderSpec;
 }
 
 /** The same of a writer. */

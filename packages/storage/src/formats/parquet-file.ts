@@ -2,7 +2,7 @@
 import { brotliDecompressSync, gunzipSync } from "node:zlib";
 import { FanfoldError, type InputRange } from "@fanfold/job";
 import type { AsyncBuffer, ColumnMetaData, Compressors, FileMetaData, SchemaTree } from "hyparquet";
-import { bytesAt, type InputFile } from "../bytes/input-file.js";
+import { type ByteSpan, bytesAt, type InputFile } from "../bytes/input-file.js";
 import { inputName } from "../bytes/standard-input.js";
 import { unpackZstd } from "../bytes/zstd-library.js";
 
@@ -23,6 +23,8 @@ export interface RowGroup {
   readonly rowEnd: number;
   /** Of some columns, decompressed. */
   bytesOf(columns: ReadonlySet<string>): number;
+  /** Returns where some columns lie in the file, with all their parts. */
+  spansOf(columns: ReadonlySet<string>): ByteSpan[];
   /** Where a column without parts lies in the file. */
   chunkOf(column: string): { readonly meta: ColumnMetaData; readonly start: number; readonly end: number };
 }
@@ -84,17 +86,25 @@ export function rowGroupsOf({ metadata }: ParquetFile): RowGroup[] {
     const starts = chunks.map(startOf);
     const rowStart = rows;
     rows += Number(num_rows);
+    const chunksOf = (wanted: ReadonlySet<string>): ColumnMetaData[] =>
+      chunks.filter(({ path_in_schema }) => wanted.has(path_in_schema[0]!));
+    const spansOf = (wanted: ReadonlySet<string>): ByteSpan[] => chunksOf(wanted).map(spanOf);
     const bytesOf = (wanted: ReadonlySet<string>): number =>
-      chunks
-        .filter(({ path_in_schema }) => wanted.has(path_in_schema[0]!))
-        .reduce((bytes, { total_uncompressed_size }) => bytes + Number(total_uncompressed_size), 0);
+      chunksOf(wanted).reduce(
+        (bytes, { total_uncompressed_size }) => bytes + Number(total_uncompressed_size),
+        0,
+      );
     const chunkOf = (column: string): ReturnType<RowGroup["chunkOf"]> => {
       const meta = chunks.find(({ path_in_schema }) => path_in_schema[0] === column)!;
-      const start = startOf(meta);
-      return { meta, start, end: start + Number(meta.total_compressed_size) };
+      return { meta, ...spanOf(meta) };
     };
-    return { start: Math.min(...starts), rowStart, rowEnd: rows, bytesOf, chunkOf };
+    return { start: Math.min(...starts), rowStart, rowEnd: rows, bytesOf, spansOf, chunkOf };
   });
+}
+
+function spanOf(chunk: ColumnMetaData): ByteSpan {
+  const start = startOf(chunk);
+  return { start, end: start + Number(chunk.total_compressed_size) };
 }
 
 /** Some writers put 0 where there is no dictionary. */

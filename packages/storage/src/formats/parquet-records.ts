@@ -50,11 +50,14 @@ export async function* parquetBatches(
   const { path, start, end } = file.range;
   const opened = await openParquet(file, input.head);
   const columns = columnsOf(opened, spec, path);
-  const sources = [...new Set(columns.flatMap(({ source }) => source ?? []))];
+  const wanted = new Set(columns.flatMap(({ source }) => source ?? []));
+  // In the file's order: going back would discard prefetched bytes.
+  const sources = opened.columns.map(({ element }) => element.name).filter((name) => wanted.has(name));
   const rows = new RowMaker(columns, path, input.keepsGoing);
-  for (const group of rowGroupsOf(opened)) {
-    if (group.start < start || group.start >= end) continue;
-    if (group.bytesOf(new Set(sources)) <= groupBytesMax) {
+  const groups = rowGroupsOf(opened).filter((group) => group.start >= start && group.start < end);
+  file.willRead?.(groups.flatMap((group) => group.spansOf(wanted)));
+  for (const group of groups) {
+    if (group.bytesOf(wanted) <= groupBytesMax) {
       const flat = await flatColumnsOf(opened, group, sources);
       if (flat !== undefined) {
         yield* flatBatches(flat, group, rows, file);

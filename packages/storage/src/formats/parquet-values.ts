@@ -129,16 +129,16 @@ function leaf(element: SchemaElement, asText: boolean): Conversion {
     case "date":
       return asText
         ? (raw) => isoText(BigInt(raw as number) * nanosPerDay).split("T")[0]
-        : (raw) => new Date((raw as number) * msPerDay);
+        : (raw) => dateAt((raw as number) * msPerDay);
     case "time":
       return (raw) =>
         isoText(BigInt(raw as number | bigint) * nanosOf[unitOf(element)]).slice(isoDateLength, -1);
     case "timestamp": {
       const unit = unitOf(element);
       if (asText) return (raw) => isoText((raw as bigint) * nanosOf[unit]);
-      if (unit === "MILLIS") return (raw) => new Date(Number(raw));
-      if (unit === "MICROS") return (raw) => new Date(Math.floor(Number(raw) / 1000));
-      return (raw) => new Date(Number(floorDivided(raw as bigint, 1_000_000n)));
+      if (unit === "MILLIS") return (raw) => dateAt(Number(raw));
+      if (unit === "MICROS") return (raw) => dateAt(Math.floor(Number(raw) / 1000));
+      return (raw) => dateAt(Number(floorDivided(raw as bigint, 1_000_000n)));
     }
     case "uuid":
       return (raw) =>
@@ -156,6 +156,13 @@ function leaf(element: SchemaElement, asText: boolean): Conversion {
 const isoDateLength = "1970-01-01T".length;
 const msPerDay = 86_400_000;
 const nanosPerDay = 86_400_000_000_000n;
+
+/** DuckDB stores `infinity` as the largest number, which would become an invalid Date. */
+function dateAt(ms: number): Date {
+  const date = new Date(ms);
+  if (Number.isNaN(date.getTime())) throw new Error("has a date that a Date cannot hold, such as infinity");
+  return date;
+}
 
 function ownBytes(raw: unknown): unknown {
   return raw instanceof Uint8Array ? new Uint8Array(raw) : raw;
@@ -196,5 +203,5 @@ function isoText(nanos: bigint): string {
   const rest = String(nanos - ms * 1_000_000n)
     .padStart(6, "0")
     .replace(/(000)+$/, "");
-  return new Date(Number(ms)).toISOString().replace("Z", `${rest}Z`);
+  return dateAt(Number(ms)).toISOString().replace("Z", `${rest}Z`);
 }

@@ -7,7 +7,7 @@
  */
 import type { InputRange } from "@fanfold/job";
 import { inputChanged } from "../bytes/input-change.js";
-import type { InputFile } from "../bytes/input-file.js";
+import type { ByteSpan, InputFile } from "../bytes/input-file.js";
 import { bufferOf, type InputStore, isReplaced } from "./object-store.js";
 import { objectInputError } from "./store-errors.js";
 
@@ -32,6 +32,8 @@ export class ObjectFile implements InputFile {
   readonly range: InputRange;
   readonly #store: InputStore;
   readonly #key: string;
+  /** The parts that are worth prefetching, in ascending order. */
+  #spans: readonly ByteSpan[];
   #position: number;
   /** Where the last `read` ended. */
   #reached = -1;
@@ -46,12 +48,21 @@ export class ObjectFile implements InputFile {
     this.range = range;
     this.#store = store;
     this.#key = key;
+    this.#spans = [{ start: 0, end: Math.min(range.fileBytes, range.end + overreadBytes) }];
     this.#position = range.start;
     this.#countedTo = range.start;
   }
 
   seek(position: number): void {
     this.#position = position;
+  }
+
+  willRead(spans: readonly ByteSpan[]): void {
+    this.#spans = joined(
+      spans.filter(({ end }) => end <= this.range.fileBytes).sort((a, b) => a.start - b.start),
+    );
+    // Otherwise the object is small, and all of it has been requested.
+    if (this.#ahead.length === 0 && this.#aside?.start !== 0) this.#readAhead(0);
   }
 
   read(target: Buffer, at: number, length: number): number | Promise<number> {
@@ -112,13 +123,13 @@ export class ObjectFile implements InputFile {
   }
 
   #readAhead(from: number): void {
-    const { end, fileBytes } = this.range;
-    const last = Math.min(fileBytes, end + overreadBytes);
-    for (let start = from; start < last && this.#ahead.length < piecesAhead; ) {
-      const next = (Math.floor(start / pieceBytes) + 1) * pieceBytes;
-      const piece = this.#fetch(start, Math.min(last, next));
-      this.#ahead.push(piece);
-      start = piece.end;
+    for (const span of this.#spans) {
+      for (let start = Math.max(from, span.start); start < span.end; ) {
+        if (this.#ahead.length >= piecesAhead) return;
+        const end = Math.min(span.end, (Math.floor(start / pieceBytes) + 1) * pieceBytes);
+        this.#ahead.push(this.#fetch(start, end));
+        start = end;
+      }
     }
   }
 
@@ -154,3 +165,14 @@ export class ObjectFile implements InputFile {
 }
 
 const widestCharacter = 4;
+
+/** Joins spans where the bytes between them cost less than another request. */
+function joined(spans: readonly ByteSpan[]): ByteSpan[] {
+  const all: { start: number; end: number }[] = [];
+  for (const { start, end } of spans) {
+    const last = all.at(-1);
+    if (last !== undefined && start - last.end < requestBytesLeast) last.end = end;
+    else all.push({ start, end });
+  }
+  return all;
+}
