@@ -1,5 +1,5 @@
 /** Reads a folder of any size: `readdir` would hold all of its names at once. */
-import { type Dir, type Dirent, opendirSync } from "node:fs";
+import { type Dir, type Dirent, opendirSync, readdirSync, statSync } from "node:fs";
 import { osCodeOf } from "./os-error.js";
 
 /** A folder with fewer entries is read whole, and closed, before the first is yielded. */
@@ -10,8 +10,10 @@ export function* entryBatches(folder: string): Generator<Dirent[]> {
   let batch: Dirent[] = [];
   let dir: Dir | undefined;
   try {
-    dir = opendirSync(folder);
-    for (let entry = dir.readSync(); entry !== null; entry = dir.readSync()) {
+    // Opening a `Dir` costs several times as much as reading a small folder whole.
+    if (isSmallLeaf(folder)) batch = readdirSync(folder, { withFileTypes: true });
+    else dir = opendirSync(folder);
+    for (let entry = dir?.readSync(); entry; entry = dir?.readSync()) {
       if (batch.push(entry) < batchSize) continue;
       yield batch.sort(byName);
       batch = [];
@@ -42,6 +44,12 @@ export function* entriesToTake(folder: string): Generator<Dirent> {
     if (count < batchSize || count >= before) return;
     before = count;
   }
+}
+
+/** A folder has two links, and one more for each folder in it. Systems that do not count them mostly report one. */
+function isSmallLeaf(folder: string): boolean {
+  const { nlink, size } = statSync(folder);
+  return nlink === 2 && size > 0 && size <= 4096;
 }
 
 function byName(a: Dirent, b: Dirent): number {
