@@ -1,6 +1,6 @@
-/** Measures how time and memory depend on the number of folders: writes a table, replaces it, and reads it back. */
+/** Measures how time and memory depend on the number of folders: writes a table, replaces it, and reads three of its folders. */
 import { strictEqual } from "node:assert";
-import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -8,17 +8,17 @@ import { removeTree } from "@fanfold/storage";
 import { flagsOf, whole } from "../command-line.js";
 import { runCommand } from "./run-command.js";
 
-const flags = flagsOf("pnpm bench:folders [--folders 100000,1000000]; needs 20 kB per folder in TMPDIR", {
-  folders: "100000,1000000",
+const flags = flagsOf("pnpm bench:folders [--folders 100000,1100000]; needs 20 kB per folder in TMPDIR", {
+  folders: "100000,1100000",
 });
-const counts = flags.folders.split(",").map((count) => whole("--folders", count));
+const counts = flags.folders.split(",").map((count) => Math.max(whole("--folders", count), 300));
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 const openFilesMax = 128;
 
 console.log(
   `One worker, at most ${openFilesMax} open files per process. Seconds, and peak memory of all processes.\n`,
 );
-console.log("| folders | write | replace | read |\n|---|---|---|---|");
+console.log("| folders | write | replace | read three |\n|---|---|---|---|");
 for (const count of counts) {
   const dir = mkdtempSync(join(tmpdir(), "fanfold-folders-"));
   try {
@@ -36,8 +36,12 @@ async function measure(count: number, dir: string): Promise<string[]> {
     await run("to-folders", numbers, "--out", out, "--force"),
     await run("from-folders", join(out, "table"), "--out", sums, "--reducers", "1"),
   ];
-  const twice = count * (count + 1);
-  strictEqual(readFileSync(join(sums, "part-00000.tsv"), "utf8"), `id\t${twice / 2}\ntwice\t${twice}\n`);
+  strictEqual(readFileSync(join(sums, "part-00000.tsv"), "utf8"), "id\t321\ntwice\t642\n");
+  for (let id = 1; id <= count; id += 1) {
+    const folder = join(out, "table", `id=${id}`);
+    const texts = readdirSync(folder).map((name) => readFileSync(join(folder, name), "utf8"));
+    strictEqual(texts.join(""), `twice\n${2 * id}\n`);
+  }
   return cells;
 }
 

@@ -1,10 +1,12 @@
-/** Sums both columns of the table that `to-folders.ts` writes. */
+/** Sums both columns in three folders of the table that `to-folders.ts` writes. */
 import { csv, defineJob, inFolders, sum, tsv } from "fanfold";
 
 // biome-ignore lint/style/noDefaultExport: a job is its file's default export.
 export default defineJob({
   name: "from-folders",
-  input: inFolders(["id"], csv({ fields: { id: "number", twice: "number" } })),
+  input: inFolders(["id"], csv({ fields: { id: "number", twice: "number" } }), {
+    only: { id: [1, 20, 300] },
+  }),
   map(row, emit: (key: string, value: number) => void) {
     emit("id", row.id);
     emit("twice", row.twice);
