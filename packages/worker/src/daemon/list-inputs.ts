@@ -39,6 +39,6 @@ function checkFitsMessage(splits: readonly Split[]): void {
   const envelopeBytes = 1024;
   if (encodePlain(splits).length + envelopeBytes <= frameBytesMax) return;
   const count = splits.reduce((sum, { ranges }) => sum + ranges.length, 0);
-  const message = `the input has ${count} files or parts of files, and their list is over ${frameBytesMax / 2 ** 20} MiB: read fewer files per job, or set a larger split size`;
+  const message = `the input has ${count} files or parts of files, and their list is over ${frameBytesMax / 2 ** 20} MiB: read fewer files per job (inFolders has the option only), or set a larger split size`;
   throw new FanfoldError("LIMIT_EXCEEDED", message);
 }
