@@ -12,9 +12,6 @@ importers:
 
   .:
     dependencies:
-      '@peculiar/x509':
-        specifier: ^1.14.0
-        version: 1.14.3
       '@types/node':
         specifier: ^20.19.0
         version: 20.19.43
@@ -24,15 +21,6 @@ importers:
       lz4-napi:
         specifier: ^2.10.0
         version: 2.10.0
-      pino:
-        specifier: ^10.4.0
-        version: 10.4.0
-      pino-pretty:
-        specifier: ^13.1.0
-        version: 13.2.0
-      reflect-metadata:
-        specifier: ^0.2.2
-        version: 0.2.2
     devDependencies:
       '@biomejs/biome':
         specifier: ^2.6.8

@@ -19,14 +19,10 @@ import { resolverFrom } from "./published-files.js";
 
 const root: string = fileURLToPath(new URL("../../", import.meta.url));
 
-/** Packages with native parts, or with files of their own beside them, stay where they are; so do large ones for a single verb. */
+/** Packages with native parts, or with files of their own beside them, stay where they are. */
 const external: string[] = [
-  "@peculiar/x509",
-  "reflect-metadata",
   "lz4-napi",
   "esbuild",
-  "pino",
-  "pino-pretty",
   "bufferutil",
   "utf-8-validate",
   "msgpackr-extract",

@@ -6,8 +6,8 @@ import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { type BuildOptions, build, type Plugin } from "esbuild";
 
-/** Name of the file → package, and what the sources use of it: the rest stays out. */
-const packages: Readonly<Record<string, readonly [name: string, exports: string]>> = {
+/** Name of the file → package, what the sources use of it (the rest stays out), and who depends on it if not `storage`. */
+const packages: Readonly<Record<string, readonly [name: string, exports: string, user?: string]>> = {
   zstd: ["zstddec/stream", "ZSTDDecoder"],
   bzip2: ["seek-bzip", "default"],
   parquet: ["hyparquet", "parquetMetadataAsync, parquetScan, parquetSchema"],
@@ -16,6 +16,10 @@ const packages: Readonly<Record<string, readonly [name: string, exports: string]
   "parquet-values": ["hyparquet/src/convert.js", "convert, convertWithDictionary, DEFAULT_PARSERS"],
   "parquet-codecs": ["hyparquet-compressors", "decompressLz4, decompressLz4Raw, decompressSnappy"],
   "parquet-writer": ["hyparquet-writer", "ByteWriter, ParquetWriter"],
+  log: ["pino", "levels, pino", "cli"],
+  "pretty-log": ["pino-pretty", "prettyFactory", "cli"],
+  "reflect-metadata": ["reflect-metadata", "default", "cli"],
+  x509: ["@peculiar/x509", "default", "cli"],
 };
 const folder = "dist/lazy";
 
@@ -42,12 +46,12 @@ export async function bundleLazyPackages(root: string, options: BuildOptions): P
     outdir: join(root, folder),
     splitting: true,
     minify: true,
-    plugins: [chosenExports(join(root, "packages/storage")), presentBuffers],
+    plugins: [chosenExports(root), presentBuffers],
   });
 }
 
-/** Entries by the names of the files; the packages are those that the package in `dir` depends on. */
-function chosenExports(dir: string): Plugin {
+/** Entries by the names of the files. */
+function chosenExports(root: string): Plugin {
   return {
     name: "chosen-exports",
     setup(building) {
@@ -55,8 +59,11 @@ function chosenExports(dir: string): Plugin {
         kind === "entry-point" ? { path, namespace: "chosen" } : undefined,
       );
       building.onLoad({ filter: /./, namespace: "chosen" }, ({ path }) => {
-        const [name, exports] = packages[path]!;
-        return { contents: `export { ${exports} } from ${JSON.stringify(name)};`, resolveDir: dir };
+        const [name, exports, user = "storage"] = packages[path]!;
+        return {
+          contents: `export { ${exports} } from ${JSON.stringify(name)};`,
+          resolveDir: join(root, "packages", user),
+        };
       });
     },
   };

@@ -5,8 +5,7 @@ import { isIP } from "node:net";
 import { join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import { createToken } from "@fanfold/transport";
-import "reflect-metadata";
-import * as x509 from "@peculiar/x509";
+import type { X509Certificate } from "@peculiar/x509";
 import { printJson } from "../json-answer.js";
 
 export interface CertsOptions {
@@ -32,13 +31,12 @@ const authorityNameDigits = 12;
 const namePattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/;
 
 interface Authority {
-  readonly certificate: x509.X509Certificate;
+  readonly certificate: X509Certificate;
   readonly key: webcrypto.CryptoKey;
 }
 
 /** @throws `OUTPUT_EXISTS`, `USAGE` */
 export async function createCertificates(names: readonly string[], options: CertsOptions): Promise<void> {
-  x509.cryptoProvider.set(webcrypto as never);
   const bad = names.find((name) => !namePattern.test(name) || name === "ca");
   if (bad !== undefined) {
     throw new FanfoldError(
@@ -71,6 +69,7 @@ export async function createCertificates(names: readonly string[], options: Cert
 
 /** The one that is there, or a new one. */
 async function authorityIn(dir: string): Promise<Authority> {
+  const x509 = await loadX509();
   const [certPath, keyPath] = [join(dir, "ca.pem"), join(dir, "ca-key.pem")];
   if (existsSync(certPath)) {
     const certificate = new x509.X509Certificate(readFileSync(certPath, "utf8"));
@@ -110,6 +109,7 @@ async function createOne(
   authority: Authority,
   { dir, host, role, ttl }: CertsOptions,
 ): Promise<{ readonly cert: string; readonly key: string }> {
+  const x509 = await loadX509();
   const keys = (await webcrypto.subtle.generateKey(algorithm, true, [
     "sign",
     "verify",
@@ -147,6 +147,7 @@ async function createOne(
 }
 
 async function writeKey(path: string, key: webcrypto.CryptoKey): Promise<void> {
+  const x509 = await loadX509();
   const der = await webcrypto.subtle.exportKey("pkcs8", key);
   writeFileSync(path, `${x509.PemConverter.encode(der, "PRIVATE KEY")}\n`, { mode: 0o600 });
 }
@@ -156,4 +157,12 @@ function serialNumber(): string {
   const bytes = webcrypto.getRandomValues(new Uint8Array(16));
   bytes[0] = ((bytes[0] ?? 0) & 0x7f) | 0x40;
   return Buffer.from(bytes).toString("hex");
+}
+
+async function loadX509(): Promise<typeof import("@peculiar/x509")> {
+  // The library needs this polyfill while it loads.
+  await import("reflect-metadata");
+  const { default: x509 } = await import("@peculiar/x509");
+  x509.cryptoProvider.set(webcrypto as never);
+  return x509;
 }
