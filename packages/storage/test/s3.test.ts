@@ -19,6 +19,7 @@ import {
   uploadOutputs,
   useS3Access,
 } from "../src/index.js";
+import { ObjectPublication } from "../src/output/object-publication.js";
 import { inParallel } from "../src/stores/in-parallel.js";
 import { askS3 } from "../src/stores/s3-requests.js";
 import { S3Store } from "../src/stores/s3-store.js";
@@ -333,6 +334,35 @@ describe.skipIf(s3Problem !== undefined)("S3", () => {
         }
       },
     );
+
+    test("keeps its manifest if a slow worker withdraws the old one after another has finished", async () => {
+      await putOld("out/slow");
+      const request = await uploadedJob(`s3://${bucket}/out/slow`, { force: true });
+      class SlowStore extends S3Store {
+        override async remove(key: string): Promise<void> {
+          if (key.endsWith("_SUCCESS")) await publish(request);
+          await super.remove(key);
+        }
+      }
+      const slow = new ObjectPublication(new SlowStore(bucket), "out/slow", request, () => undefined);
+      await slow.prepare();
+      await slow.commit();
+      await expectPublished("out/slow", request);
+    });
+
+    test("that a failed job has half replaced is not read, and can be replaced", async () => {
+      await putOld("out/half");
+      const failing = await uploadedJob(`s3://${bucket}/out/half`, { force: true });
+      const crashing = publish(failing, (step) => {
+        if (step === "withdraw the old manifest") throw new Error("crashed");
+      });
+      await expect(crashing).rejects.toThrow("crashed");
+      await discardDestination(failing.out, failing.jobId);
+      await expect(plan("out/half")).rejects.toThrow("does not count yet");
+      const request = await uploadedJob(failing.out, { force: true });
+      await publish(request);
+      await expectPublished("out/half", request);
+    });
 
     test("of a job that comes to nothing leaves nothing, wherever it ended", async () => {
       const steps: string[] = [];

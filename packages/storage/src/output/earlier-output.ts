@@ -18,7 +18,7 @@ export const insidePrefix = ".fanfold-";
 /** Ends the name of a staging folder that is being removed. */
 export const discardedSuffix = ".discarded";
 /** What the folder `publish` within those becomes, phase by phase; see `filled-folder.ts`. */
-export const fillingPhases = ["publish", "moving", "undone", "restoring"] as const;
+export const fillingPhases = ["publish", "clearing", "moving", "undone", "restoring"] as const;
 /** Within that: the old output. */
 export const asideName = ".replaced";
 /** What file managers and network file systems leave in folders. No loss when it goes. */

@@ -10,7 +10,8 @@
  *
  * | name | phase |
  * |---|---|
- * | `publish` | the old output goes aside, into `.replaced` within it |
+ * | `publish` | the old manifest goes aside, into `.replaced` within it |
+ * | `clearing` | the new `_PENDING` comes into the output folder; the old files go aside |
  * | `moving` | the new files come into the output folder; `_PENDING` becomes `_SUCCESS` |
  * | `undone` | the job has failed: the new files go back |
  * | `restoring` | the old output comes back |
@@ -27,12 +28,11 @@ import {
   discardedSuffix,
   fillingPhases,
   foreignFiles,
-  holdsOutput,
   insidePrefix,
   isShown,
   stagingInside,
 } from "./earlier-output.js";
-import { checkReplaceable, holdsForeignFiles, outputExists, type TargetOptions } from "./output-target.js";
+import { checkReplaceable, holdsForeignFiles, type TargetOptions } from "./output-target.js";
 import { settlePending } from "./pending-folder.js";
 import { syncFolderIfAny } from "./sync-folder.js";
 
@@ -51,11 +51,19 @@ interface Filling extends TargetOptions {
 /** Moves in what was prepared in `publish`. Idempotent. @throws `OUTPUT_EXISTS` for files that are not Fanfold's */
 export async function fillFolder(filling: Filling): Promise<void> {
   const { out, staging, jobId, isFurther, afterStep } = filling;
-  const moving = join(staging, "moving");
-  if (!existsSync(moving)) {
-    if (!existsSync(join(staging, "publish"))) return;
-    await inTurns(moveOldAside(filling));
-    renameIfAny(join(staging, "publish"), moving);
+  const [publish, clearing, moving] = [
+    join(staging, "publish"),
+    join(staging, "clearing"),
+    join(staging, "moving"),
+  ];
+  if (![publish, clearing, moving].some((phase) => existsSync(phase))) return;
+  if (!existsSync(clearing) && !existsSync(moving)) {
+    await inTurns(moveManifestAside(filling, publish));
+    renameIfAny(publish, clearing);
+  }
+  if (existsSync(clearing)) {
+    await inTurns(moveFilesAside(filling, clearing));
+    renameIfAny(clearing, moving);
     afterStep("begin to fill");
   }
   for await (const { name } of paced(entriesToTake(moving))) {
@@ -70,23 +78,27 @@ export async function fillFolder(filling: Filling): Promise<void> {
   afterStep("fill");
 }
 
-function* moveOldAside({ out, staging, jobId, force, afterStep }: Filling): Steps {
-  const publish = join(staging, "publish");
-  const aside = join(publish, asideName);
-  const isAnnounced = (): boolean => manifestNames.some((name) => manifestHead(out, name)?.jobId === jobId);
-  yield* checkReplaceable(out, { force: true });
-  if (!existsSync(publish)) return;
-  if (!force && holdsOutput(out) && !isAnnounced()) throw outputExists(out);
-  yield* undoOthers(out, jobId);
-  makeIfParent(aside);
-  if (!isAnnounced()) {
-    for (const name of manifestNames) {
-      if (manifestHead(out, name) !== undefined) renameIfAny(join(out, name), join(aside, name));
-    }
-    afterStep("move the old manifest aside");
-    renameIfAny(join(publish, pendingName), join(out, pendingName));
-    afterStep("announce");
+function* moveManifestAside({ out, jobId, force, afterStep }: Filling, publish: string): Steps {
+  try {
+    yield* checkReplaceable(out, { force });
+  } catch (error) {
+    // Otherwise another worker is ahead, and the check has met its files.
+    if (existsSync(publish)) throw error;
   }
+  if (!existsSync(publish)) return;
+  yield* undoOthers(out, jobId);
+  makeIfParent(join(publish, asideName));
+  afterStep("check the folder");
+  for (const name of manifestNames) {
+    if (manifestHead(out, name) !== undefined) renameIfAny(join(out, name), join(publish, asideName, name));
+  }
+  afterStep("move the old manifest aside");
+}
+
+function* moveFilesAside({ out, afterStep }: Filling, clearing: string): Steps {
+  const aside = join(clearing, asideName);
+  renameIfAny(join(clearing, pendingName), join(out, pendingName));
+  afterStep("announce");
   for (const { name } of entriesToTake(out)) {
     if (name === pendingName || !isShown(out, name)) continue;
     renameIfAny(join(out, name), join(aside, name));
@@ -122,8 +134,9 @@ export function* undoFilling(out: string, staging: string, jobId: string): Steps
   const [undone, restoring] = [join(staging, "undone"), join(staging, "restoring")];
   if (!hasBegun(staging) || isComplete(out, jobId)) return;
   if (!existsSync(restoring)) {
-    if (!existsSync(undone) && !renameIfAny(join(staging, "moving"), undone))
-      renameIfAny(join(staging, "publish"), undone);
+    // The latest phase first, and then forwards, because a worker that fills the folder may advance meanwhile.
+    for (const phase of ["moving", "clearing", "publish", "clearing", "moving"])
+      if (existsSync(undone) || renameIfAny(join(staging, phase), undone)) break;
     if (manifestHead(out, pendingName)?.jobId === jobId)
       renameIfAny(join(out, pendingName), join(undone, pendingName));
     // Whoever fills the folder was faster.

@@ -9,14 +9,14 @@
 import { mkdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
-import { type ManifestFile, manifestName, pendingName } from "../manifest.js";
+import { manifestName, pendingName } from "../manifest.js";
 import { type ManifestPart, manifestText } from "../manifest-text.js";
 import { eachInParallel, inParallel, mapInParallel } from "../stores/in-parallel.js";
-import type { ObjectStore, Upload, UploadedPart } from "../stores/object-store.js";
+import { isMissing, type ObjectStore } from "../stores/object-store.js";
 import { confined } from "./confined-path.js";
 import { checkReplaceableObjects, replacedNames } from "./earlier-objects.js";
 import { moveFile } from "./moved-file.js";
-import { filesOf, manifestHeadAt, manifestPartsAt, writeText } from "./object-manifest.js";
+import { manifestHeadAt, manifestPartsAt, writeText } from "./object-manifest.js";
 import {
   below,
   listedUploads,
@@ -27,18 +27,10 @@ import {
   uploadOf,
 } from "./object-staging.js";
 import { settlePending } from "./pending-folder.js";
+import { type PlannedFile, PublicationPlan, withoutUpload } from "./publication-plan.js";
 import { type AfterStep, manifestOf, type PublishRequest } from "./publish-request.js";
 import { manifestFileOf, recordsFileOf, type Winner, winnersOf } from "./published-names.js";
 import { type ShortManifest, shortManifest } from "./short-manifest.js";
-
-interface PlannedUpload extends Upload {
-  readonly parts: readonly UploadedPart[];
-}
-
-/** The plan is the manifest, with an upload in each entry. */
-interface PlannedFile extends ManifestFile {
-  readonly upload: PlannedUpload;
-}
 
 export class ObjectPublication {
   readonly #store: ObjectStore;
@@ -83,10 +75,18 @@ export class ObjectPublication {
   }
 
   async commit(): Promise<ShortManifest> {
+    const plan = await PublicationPlan.read(this.#store, this.#plan);
+    try {
+      return await this.#commit(plan);
+    } finally {
+      plan?.close();
+    }
+  }
+
+  async #commit(plan: PublicationPlan | undefined): Promise<ShortManifest> {
     const { out, jobId, main, others = [] } = this.#request;
     // The plan goes only when all files are there.
-    const hasPlan = (await this.#store.find(this.#plan)) !== undefined;
-    if (hasPlan && !(await this.#isOwn(manifestName))) await this.#fill();
+    if (plan !== undefined && !(await this.#isOwn(manifestName))) await this.#fill(plan);
     let published = await this.#ownManifest(manifestName);
     if (main !== undefined) published ??= await this.#ownManifest(pendingName);
     if (published === undefined) throw this.#lost(out, "was replaced while it was published, or taken away");
@@ -94,18 +94,17 @@ export class ObjectPublication {
     this.#afterStep("remove the pending manifest");
     for (const other of others) await settlePending(other, jobId);
     if (others.length > 0) this.#afterStep("settle further folders");
-    await removeStaging(this.#store, this.#staging, hasPlan ? this.#plannedUploads() : []);
+    await removeStaging(this.#store, this.#staging, plan?.uploads());
     this.#afterStep("remove staging");
     return published;
   }
 
-  async #fill(): Promise<void> {
-    if (!(await this.#isOwn(pendingName))) await this.#announce();
+  async #fill(plan: PublicationPlan): Promise<void> {
+    if (!(await this.#isOwn(pendingName))) await this.#announce(plan);
     await this.#withdraw();
-    for await (const { replaces = [] } of manifestPartsAt(this.#store, below(this.#key, pendingName)))
-      await inParallel(replaces, requestsAtATime, (name) => this.#store.remove(below(this.#key, name)));
+    await this.#removeOldFiles();
     this.#afterStep("remove the old files");
-    await eachInParallel(this.#plannedUploads(), requestsAtATime, async (upload) => {
+    await eachInParallel(plan.uploads(), requestsAtATime, async (upload) => {
       if (await this.#store.completeUpload(upload, upload.parts)) return;
       // Done by whoever was here before, or dropped.
       const found = await this.#store.find(upload.key);
@@ -113,17 +112,16 @@ export class ObjectPublication {
     });
     this.#afterStep("complete uploads");
     if (this.#request.main !== undefined) return;
-    await this.#write(below(this.#key, manifestName), { files: filesOf(this.#plannedManifest()) });
+    await this.#write(below(this.#key, manifestName), { files: plan.files() });
     this.#afterStep("write manifest");
   }
 
   /** From here on the earlier output does not count. */
-  async #announce(): Promise<void> {
-    const files = (): AsyncIterable<ManifestFile> => filesOf(this.#plannedManifest());
+  async #announce(plan: PublicationPlan): Promise<void> {
     try {
       const hasEarlier = await checkReplaceableObjects(this.#store, this.#key, this.#request);
-      const earlier = hasEarlier ? { replaces: replacedNames(this.#store, this.#key, files()) } : {};
-      await this.#write(below(this.#key, pendingName), { files: files(), ...earlier });
+      const earlier = hasEarlier ? { replaces: replacedNames(this.#store, this.#key, plan.files()) } : {};
+      await this.#write(below(this.#key, pendingName), { files: plan.files(), ...earlier });
     } catch (error) {
       // Another worker may have begun to publish during the check.
       if (!(await this.#isOwn(pendingName)) && !(await this.#isOwn(manifestName))) throw error;
@@ -139,14 +137,19 @@ export class ObjectPublication {
     this.#afterStep("withdraw the old manifest");
   }
 
-  async *#plannedManifest(): AsyncGenerator<ManifestPart> {
-    for await (const part of manifestPartsAt(this.#store, this.#plan))
-      yield { ...part, files: ((part.files ?? []) as PlannedFile[]).map(({ upload: _, ...file }) => file) };
+  async #removeOldFiles(): Promise<void> {
+    try {
+      for await (const { replaces = [] } of manifestPartsAt(this.#store, below(this.#key, pendingName)))
+        await inParallel(replaces, requestsAtATime, (name) => this.#store.remove(below(this.#key, name)));
+    } catch (error) {
+      // Otherwise another worker has finished.
+      if (!isMissing(error)) throw error;
+    }
   }
 
-  async *#plannedUploads(): AsyncGenerator<PlannedUpload> {
-    for await (const file of filesOf(manifestPartsAt(this.#store, this.#plan)))
-      yield (file as PlannedFile).upload;
+  async *#plannedManifest(): AsyncGenerator<ManifestPart> {
+    for await (const part of manifestPartsAt(this.#store, this.#plan))
+      yield { ...part, files: ((part.files ?? []) as PlannedFile[]).map(withoutUpload) };
   }
 
   async #isOwn(name: string): Promise<boolean> {
@@ -191,14 +194,21 @@ export class ObjectPublication {
  * replaced does not come back. May be repeated, and after the job's success as well.
  */
 export async function discardObjects(store: ObjectStore, key: string, jobId: string): Promise<void> {
-  const pendingKey = below(key, pendingName);
-  const pending = await manifestHeadAt(store, pendingKey);
-  if (pending?.jobId === jobId && (await manifestHeadAt(store, below(key, manifestName)))?.jobId !== jobId) {
-    await eachInParallel(filesOf(manifestPartsAt(store, pendingKey)), requestsAtATime, async ({ name }) => {
-      const file = await store.find(below(key, name));
-      if (file?.owner === jobId) await store.remove(file.key);
-    });
+  const pending = below(key, pendingName);
+  if ((await manifestHeadAt(store, pending))?.jobId === jobId) {
+    const complete = await manifestHeadAt(store, below(key, manifestName));
+    let hasEarlier = false;
+    for await (const { files = [], replaces } of complete?.jobId === jobId
+      ? []
+      : manifestPartsAt(store, pending)) {
+      hasEarlier ||= replaces !== undefined;
+      await inParallel(files, requestsAtATime, async ({ name }) => {
+        const file = await store.find(below(key, name));
+        if (file?.owner === jobId) await store.remove(file.key);
+      });
+    }
+    // Otherwise it alone names the rest of the earlier output, so that jobs may replace that and do not read it.
+    if (complete !== undefined || !hasEarlier) await store.remove(pending);
   }
-  if (pending?.jobId === jobId) await store.remove(pendingKey);
   await removeStaging(store, stagingPrefix(key, jobId));
 }

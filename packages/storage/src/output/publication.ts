@@ -8,8 +8,8 @@
  * is done. This is the participant's side of a two-phase commit (Gray and Lamport, "Consensus on Transaction
  * Commit"); that the job is decided is in the coordinators' log before this runs.
  *
- * With `force`, an earlier output is moved aside first: for the moment between two renames there is no output, never
- * a mixture. A target that no rename can replace is filled instead: see `filled-folder.ts`.
+ * With `force`, an earlier output is moved aside first: while it is searched for other people's files there is no output,
+ * but never a mixture. A target that no rename can replace is filled instead: see `filled-folder.ts`.
  */
 import { chmodSync, renameSync } from "node:fs";
 import { rm } from "node:fs/promises";
@@ -28,7 +28,7 @@ import { settlePending } from "./pending-folder.js";
 import { PreparedFolder } from "./prepared-folder.js";
 import type { AfterStep, PublishRequest } from "./publish-request.js";
 import { type ShortManifest, shortManifest } from "./short-manifest.js";
-import { isInside, nextReplacedDir, stagingDirOf } from "./staging.js";
+import { isInside, nextReplacedDir, replacedIn, stagingDirOf } from "./staging.js";
 import { syncFolderIfAny } from "./sync-folder.js";
 
 /**
@@ -120,18 +120,21 @@ class Publication {
     if (this.#isInPlace) await this.#fill();
     await this.#checkTarget();
     if (!this.#isPublished() && !this.#isInPlace) {
-      await this.#moveAside();
+      this.#moveAside();
+      await this.#checkAside();
       await this.#renameFolder();
       await this.#checkTarget();
     }
     const published = await this.#publishedManifest();
     for (const other of others) await settlePending(other, this.#request.jobId);
     if (others.length > 0) this.#afterStep("settle further folders");
+    // Staging stays, so that an earlier output in it comes back.
+    if (published === undefined) fail(out, force);
     await inTurns(valueFolderRemoval(this.#staging));
     // Asynchronous, because an earlier output may have large files.
     await rm(this.#staging, wholeTree);
     this.#afterStep("remove staging");
-    return published ?? fail(out, force);
+    return published;
   }
 
   #isPublished(): boolean {
@@ -163,7 +166,7 @@ class Publication {
     await fillFolder({ ...filling, afterStep: this.#afterStep });
   }
 
-  async #moveAside(): Promise<void> {
+  #moveAside(): void {
     const { out, force } = this.#request;
     const stats = targetStats(out);
     // What was prepared has been published already: what is there now came later, and is not this job's to replace.
@@ -174,15 +177,24 @@ class Publication {
     const [first] = entriesIn(out);
     if (first === undefined) return;
     if (!force && holdsOutput(out)) throw outputExists(out);
-    const aside = nextReplacedDir(this.#staging);
-    renameSync(out, aside);
-    // Seen only now that nobody can add to it under its name.
-    const foreign = await inTurns(foreignFiles(aside));
-    if (foreign.length > 0) {
-      renameSync(aside, out);
-      throw holdsForeignFiles(out, foreign);
+    try {
+      renameSync(out, nextReplacedDir(this.#staging));
+    } catch (error) {
+      // Otherwise another worker was faster.
+      if (osCodeOf(error) !== "ENOENT") throw error;
     }
     this.#afterStep("move the old output aside");
+  }
+
+  /** Only now can nobody add to the old output under its name. Each worker looks, because the one that moved it may have died. */
+  async #checkAside(): Promise<void> {
+    const { out } = this.#request;
+    for (const aside of replacedIn(this.#staging)) {
+      const foreign = await inTurns(foreignFiles(aside));
+      if (foreign.length === 0 || this.#isPublished()) continue;
+      if (targetStats(out) === undefined) renameSync(aside, out);
+      throw holdsForeignFiles(out, foreign);
+    }
   }
 
   async #renameFolder(): Promise<void> {
