@@ -102,6 +102,31 @@ describe("a table in folders", () => {
     await expect(chosen({ month: [2] })).rejects.toMatchObject({ code: "RECORD_MALFORMED" });
   });
 
+  test("chooses a folder by any value that can name one, and refuses other values", async () => {
+    const values = [new Date("2026-12-21"), new Date("2026-12-21T10:00:00Z"), 2n ** 62n, Number.NaN, -0];
+    const out = await written(
+      inFolders(["a"], jsonLines()),
+      values.map((a, n) => ({ a, n })),
+    );
+    for (const [n, value] of values.entries()) {
+      const format = inFolders(["a"], jsonLines(), { only: { a: [value] } });
+      expect(await rowsIn(format, out)).toMatchObject([{ n }]);
+      // The coordinator takes only readers that are JSON.
+      expect(JSON.parse(JSON.stringify(format.reader))).toEqual(format.reader);
+    }
+    for (const value of [new Date(Number.NaN), undefined, {}, [1], "\ud800"])
+      expect(() => inFolders(["a"], csv(), { only: { a: [value as never] } })).toThrow(
+        expect.objectContaining({ code: "JOB_INVALID" }),
+      );
+  });
+
+  test("refuses a misnamed option, and warns of an unknown one", () => {
+    expect(() => inFolders(["a"], csv(), { where: { a: [1] } } as never)).toThrow('did you mean "only"?');
+    expect(inFolders(["a"], csv(), { colour: 1 } as never).warnings).toEqual([
+      'inFolders: "colour" is not an option, and is ignored.',
+    ]);
+  });
+
   test("may have any number of folders, in rows of any order, in bounded memory and with few files open", async () => {
     const count = 16_000;
     const text = "x".repeat(1200);

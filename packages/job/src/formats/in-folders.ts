@@ -7,7 +7,7 @@ export type FolderValue = string | number | boolean | null;
 
 export interface InFoldersOptions<N extends string> {
   /** Reading: the folders to read, by column. The files in others are not opened. */
-  readonly only?: Readonly<Partial<Record<N, readonly FolderValue[]>>>;
+  readonly only?: Readonly<Partial<Record<N, readonly (FolderValue | bigint | Date)[]>>>;
 }
 
 /** What a reader or writer is told of its folders. */
@@ -27,16 +27,16 @@ const namesMax = 16;
  * columns from the files.
  *
  * @throws `RECORD_MALFORMED` for a file that is not in such a folder, `VALUE_UNSUPPORTED` for a row without fields; `JOB_INVALID` for a format
- * without columns.
+ * without columns, or a value in `only` that cannot name a folder.
  * @example
  * inFolders(["date", "country"], csv(), { only: { date: ["2026-12-21"] } })
  */
 export function inFolders<const N extends string, F extends Reader<unknown> & Writer>(
   names: readonly N[],
   format: F,
-  { only }: InFoldersOptions<N> = {},
+  given: InFoldersOptions<N> = {},
 ): F {
-  const given = only === undefined ? {} : { only };
+  const { only } = given;
   const { reader, writer, warnings: others = [] } = format;
   checkNames(names);
   if (!kinds.has(reader?.kind) || !kinds.has(writer?.kind)) {
@@ -44,16 +44,33 @@ export function inFolders<const N extends string, F extends Reader<unknown> & Wr
   }
   const unknown = Object.keys(only ?? {}).find((name) => !names.some((known) => known === name));
   if (unknown !== undefined) throw formatInvalid(`inFolders: only has "${unknown}", which names no folder`);
-  if (Object.values(only ?? {}).some((values) => !Array.isArray(values))) {
-    throw formatInvalid("inFolders: only must have an array of values for each column");
-  }
-  const folders: FolderSpec = { names, ...given } as FolderSpec;
+  const chosen = Object.entries(only ?? {}).map(
+    ([name, values]) => [name, chosenValues(name, values)] as const,
+  );
+  const folders: FolderSpec = only === undefined ? { names } : { names, only: Object.fromEntries(chosen) };
   return {
     ...format,
     reader: { ...reader, folders },
     writer: { ...writer, folders: { names } },
     ...warned("inFolders", given, options, others),
   };
+}
+
+/** A reader is sent as JSON, so other values become the text that storage's `folderName` writes for them. */
+function chosenValues(column: string, values: unknown): readonly FolderValue[] {
+  if (!Array.isArray(values))
+    throw formatInvalid("inFolders: only must have an array of values for each column");
+  return Array.from(values, (value: unknown, index) => {
+    if (value === null || typeof value === "boolean") return value;
+    if (typeof value === "string" && !/\p{Surrogate}/u.test(value)) return value;
+    if (typeof value === "number" && Number.isFinite(value)) return Object.is(value, -0) ? 0 : value;
+    if (typeof value === "number" || typeof value === "bigint") return String(value);
+    if (value instanceof Date && !Number.isNaN(value.getTime()))
+      return value.toISOString().replace("T00:00:00.000Z", "");
+    throw formatInvalid(
+      `inFolders: only.${column}[${index}] cannot name a folder; give well-formed text, a number, a boolean, a valid Date or null`,
+    );
+  });
 }
 
 function checkNames(names: readonly string[]): void {
