@@ -174,6 +174,12 @@ describe.skipIf(!hasPostgres)("a table as a source", () => {
     await expect(rowsOf(source)).rejects.toThrow(`the column c ${message}`);
   });
 
+  it("takes a query that ends in a semicolon", async () => {
+    expect(await rowsOf(postgres({ query: "SELECT ';' AS c;\n", splitBy: "c", splits: 2 }))).toEqual([
+      { c: ";" },
+    ]);
+  });
+
   it("has the run's parameters as settings, whatever they hold", async () => {
     const source = postgres({ query: "SELECT current_setting('fanfold.day') AS day" });
     const day = `'; DROP TABLE pairs; --\\`;
@@ -222,6 +228,22 @@ describe.skipIf(!hasPostgres)("a table as a sink", () => {
     await sink.prepare({ ...job, jobId: "eras" }, rows);
     await sink.commit({ ...job, jobId: "eras" });
     expect(await rowsOf(postgres({ table: "eras" }))).toEqual(rows);
+  });
+
+  it.each([
+    ["jsonb[]", '{"[1, 2]","[3, 4]"}', "any"],
+    ["json[]", "{[],1,NULL}", "any"],
+    ["jsonb[]", '{{1,"null"},{[3],NULL}}', "string"],
+    ["float8", "-0", "any"],
+    ["real[]", "{-0,0}", "any"],
+    ["box[]", "{{(1,1),(0,0);NULL};{(3,3),(2,2);NULL}}", "any"],
+  ] as const)("copies the %s %s, read as %s", async (type, text, c) => {
+    const table = `copy_${type.replace("[]", "s")}_${c}`;
+    const rows = await rowsOf(postgres({ query: `SELECT '${text}'::${type} AS c`, fields: { c } }));
+    const sink = postgresSink({ table, create: { c: type } });
+    await sink.prepare({ ...job, jobId: table }, rows as never[]);
+    await sink.commit({ ...job, jobId: table });
+    expect(await server.query(`SELECT c::text FROM ${table}`)).toEqual([{ c: text }]);
   });
 
   it("is made if there is none, takes arrays, and replaces what is there at the commit", async () => {

@@ -5,15 +5,20 @@ export interface TableColumn {
   readonly name: string;
   /** As SQL calls it, such as `integer[]`. */
   readonly type: string;
+  /** Separates the elements of an array: a comma for most types, a semicolon for `box`. */
+  readonly delimiter: string;
   /** What is left out gets a value from the server: a default, or an identity. */
   readonly hasDefault: boolean;
 }
 
 /** The text of a value; null for `null` and `undefined`. @throws `PostgresError` for what the column cannot take */
-export function columnText(value: unknown, { name, type }: TableColumn): string | null {
+export function columnText(value: unknown, column: TableColumn): string | null {
+  const { name, type } = column;
   if (value === null || value === undefined) return null;
-  if (type === "json" || type === "jsonb") return jsonText(value);
-  if (Array.isArray(value) && type.endsWith("[]")) return arrayText(value, { name, type: type.slice(0, -2) });
+  if (isJson(type)) return jsonText(value);
+  if (Array.isArray(value) && type.endsWith("[]"))
+    return arrayText(value, { ...column, type: type.slice(0, -2) });
+  if (Object.is(value, -0) && (type === "real" || type === "double precision")) return "-0";
   const text = scalarText(value);
   if (text !== undefined) return text;
   const what = Array.isArray(value)
@@ -22,6 +27,10 @@ export function columnText(value: unknown, { name, type }: TableColumn): string 
       ? "an invalid Date"
       : `a value of type ${typeof value}`;
   throw new PostgresError(`the column ${name} is of type ${type} and cannot take ${what}`);
+}
+
+function isJson(type: string): boolean {
+  return type === "json" || type === "jsonb";
 }
 
 function scalarText(value: unknown): string | undefined {
@@ -48,16 +57,13 @@ function dateText(date: Date): string {
   return year < 1 ? `${text} BC` : text;
 }
 
-function arrayText(
-  values: readonly unknown[],
-  column: { readonly name: string; readonly type: string },
-): string {
+function arrayText(values: readonly unknown[], column: TableColumn): string {
   const elements = values.map((value) => {
-    if (Array.isArray(value)) return arrayText(value, column);
-    const text = columnText(value, { ...column, hasDefault: false });
+    if (Array.isArray(value) && !isJson(column.type)) return arrayText(value, column);
+    const text = columnText(value, column);
     return text === null ? "NULL" : `"${text.replaceAll(/["\\]/g, "\\$&")}"`;
   });
-  return `{${elements.join(",")}}`;
+  return `{${elements.join(column.delimiter)}}`;
 }
 
 const marked = "\u0000whole:";

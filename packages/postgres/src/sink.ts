@@ -181,7 +181,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
   async #columnsOf(client: Client): Promise<readonly TableColumn[]> {
     const { rows } = await client.query<TableColumn>(
       `SELECT attname AS name, format_type(coalesce(nullif(typbasetype, 0), atttypid), NULL) AS type,
-         atthasdef OR attidentity <> '' OR typdefault IS NOT NULL AS "hasDefault"
+         atthasdef OR attidentity <> '' OR typdefault IS NOT NULL AS "hasDefault", typdelim AS delimiter
        FROM pg_attribute JOIN pg_type ON pg_type.oid = atttypid
        WHERE attrelid = $1::regclass AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum`,
       [this.#table],

@@ -38,7 +38,7 @@ const splitsAimedAt = 16;
 const sampleKeysMax = 20_000;
 
 export function relationText({ table, query }: Relation): string {
-  return table === undefined ? `(${query}\n) AS query` : quotedName(table);
+  return table === undefined ? `(${query?.replace(/;\s*$/, "")}\n) AS query` : quotedName(table);
 }
 
 /** The condition that holds for the rows of a split. */

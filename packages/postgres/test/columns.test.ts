@@ -29,7 +29,7 @@ describe("the text of COPY", () => {
 });
 
 describe("columns", () => {
-  const column = (type: string) => ({ name: "c", type, hasDefault: false });
+  const column = (type: string) => ({ name: "c", type, delimiter: ",", hasDefault: false });
 
   it("write and read arrays and JSON alike", () => {
     const texts = fc.array(fc.option(fc.string()), { maxLength: 5 });
