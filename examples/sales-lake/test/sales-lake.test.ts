@@ -38,9 +38,13 @@ describe.skipIf(!hasPostgres || s3Problem !== undefined)("the example of a lake"
       AWS_SECRET_ACCESS_KEY: keys.writer.secretAccessKey,
     });
     await askS3("shop", { method: "PUT" });
-    await database.query("CREATE TABLE customers (id int PRIMARY KEY, country text)");
+    await database.query("CREATE TABLE people (id int PRIMARY KEY, country text)");
+    // Reading a row waits for a lock, so the test can hold a task until it has killed the worker.
+    await database.query(
+      "CREATE VIEW customers AS SELECT people.* FROM people, pg_advisory_xact_lock_shared(1)",
+    );
     await database.query("CREATE TABLE orders (customer int, day date, cents int)");
-    for (const [table, rows] of Object.entries({ customers, orders }))
+    for (const [table, rows] of Object.entries({ people: customers, orders }))
       await database.query(`INSERT INTO ${table} SELECT * FROM json_populate_recordset(null::${table}, $1)`, [
         JSON.stringify(rows),
       ]);
@@ -67,11 +71,9 @@ describe.skipIf(!hasPostgres || s3Problem !== undefined)("the example of a lake"
     expect(made.exitCode, made.stderr).toBe(0);
 
     const { url } = await startCoordinator(join(dir, "coordinator"));
-    const [first] = await Promise.all(
-      ["w1", "w2"].map((name) =>
-        startWorker(name, url, join(dir, name), ["--slots", "1", "--pass-env", "DATABASE_URL"]),
-      ),
-    );
+    const options = ["--slots", "1", "--pass-env", "DATABASE_URL"];
+    const first = await startWorker("w1", url, join(dir, "w1"), options);
+    await database.query("BEGIN; SELECT pg_advisory_xact_lock(1); PREPARE TRANSACTION 'hold'");
     const run = await submitJob(fileOf("sales-lake.ts"), {
       coordinators: [url],
       token,
@@ -79,12 +81,17 @@ describe.skipIf(!hasPostgres || s3Problem !== undefined)("the example of a lake"
       out: "s3://shop/report",
       reducers: 4,
     });
-    for await (const event of run.events()) {
-      const joined = "job" in event ? event.job.stages.find(({ kind }) => kind === "reduce") : undefined;
-      if (joined !== undefined && joined.done >= 1) break;
-    }
-    first?.child.kill("SIGKILL");
-    await run.result();
+    await expect
+      .poll(() => database.query("SELECT 1 FROM pg_locks WHERE NOT granted"), { timeout: 60_000 })
+      .toHaveLength(1);
+    first.child.kill("SIGKILL");
+    // A second worker could finish a backup attempt before the loss is noticed, so it starts only afterwards.
+    for await (const event of run.events())
+      if ("job" in event && event.job.stages.some(({ lost }) => lost > 0)) break;
+    await database.query("ROLLBACK PREPARED 'hold'");
+    await startWorker("w2", url, join(dir, "w2"), options);
+    const { stages } = await run.result();
+    expect(stages.find(({ name }) => name === "customers")).toMatchObject({ lost: 1, failed: 0, done: 1 });
 
     const { stdout, stderr } = await fanfold([
       "run",
