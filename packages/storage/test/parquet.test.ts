@@ -1,4 +1,4 @@
-/** Parquet files: pyarrow and DuckDB read what Fanfold writes, and Fanfold reads what they write. */
+/** Parquet files: pyarrow, pandas and DuckDB read what Fanfold writes, and Fanfold reads what they write. */
 import { randomBytes } from "node:crypto";
 import { mkdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -364,3 +364,33 @@ describe.skipIf(!isJudged)("other programs", () => {
     );
   });
 });
+
+describe.skipIf(!hasPython(["pandas", "pyarrow"], "Parquet files of pandas, and ours there"))(
+  "pandas",
+  () => {
+    const copy = pythonAnswers<readonly [from: string, to: string], string>(`
+import pandas
+def answer(paths):
+    frame = pandas.read_parquet(paths[0])
+    frame.astype({"town": "category", "at": "datetime64[ns, UTC]"}).to_parquet(paths[1])
+    return frame.to_json(orient="values", date_format="iso", force_ascii=False)`);
+
+    test("reads Fanfold's table, and Fanfold reads it back with categories and nanoseconds", async () => {
+      const rows = [
+        {
+          id: 2n ** 62n + 1n,
+          town: "Köln",
+          share: 0.5,
+          at: new Date("2026-12-21T10:00:00.123Z"),
+          tags: ["a"],
+        },
+        { id: -(2n ** 62n), town: null, share: null, at: null, tags: [] },
+      ];
+      const theirs = join(folder, "pandas.parquet");
+      expect(await copy([await written(parquet(), rows), theirs])).toBe(
+        '[[4611686018427387905,"Köln",0.5,"2026-12-21T10:00:00.123Z",["a"]],[-4611686018427387904,null,null,null,[]]]',
+      );
+      expect(await rowsOf(parquet(), theirs)).toEqual(rows);
+    });
+  },
+);
