@@ -16,10 +16,11 @@ it("a job outlasts a service that is away for a while, and does its other tasks 
   writeFileSync(join(dir, "asks.txt"), "?price\n");
   writeFileSync(join(dir, "knows.txt"), "name\n");
   const askedMs: number[] = [];
-  const server = createServer((_request, response) => response.end("12"));
-  server.on("connection", (socket) => {
+  // The reset waits for the request: in Node 20, a process's first `fetch` may never end if it is reset before.
+  const server = createServer(({ socket }, response) => {
     askedMs.push(performance.now());
     if (performance.now() - askedMs[0]! < awayMs) socket.resetAndDestroy();
+    else response.end("12");
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
