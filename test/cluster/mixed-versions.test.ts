@@ -12,7 +12,9 @@ import { Replicas } from "./replicas.js";
  * content, and its starter names it more than once: under its old name it would be run by what V8 had compiled of the old one.
  */
 function nextVersion(dir: string): string {
-  const bundle = join(dir, "next");
+  // A program finds the other files of the package by their places.
+  const bundle = join(dir, "packages/cli/dist/bundle");
+  symlinkSync(join(dirname(command), "../../../dist"), join(dir, "dist"));
   cpSync(join(dirname(command), "../dist/bundle"), bundle, { recursive: true });
   symlinkSync(join(dirname(command), "../node_modules"), join(dir, "node_modules"));
   const programs = readdirSync(bundle).filter((name) => /^main-[0-9a-f]{16}\.cjs$/.test(name));
