@@ -172,15 +172,19 @@ function remainingMs({ startedMs, finishedMs, share }: StageSummary): number | u
   return ((Date.now() - startedMs) * (1 - share)) / share;
 }
 
-/** Prints a line when the job starts, when a stage ends, and now and then while one takes long. */
-export function plainDisplay(print: (line: string) => void): ProgressDisplay {
+/** Prints a line when the job starts, when a stage ends, and now and then while a stage or the publication takes long. */
+export function plainDisplay(
+  print: (line: string) => void,
+  clockMs: () => number = () => performance.now(),
+): ProgressDisplay {
   const printedMs = new Map<number, number>();
   const ended = new Set<number>();
+  let publication: { readonly startedMs: number; printedMs: number } | undefined;
   return {
     show: (job) => {
+      const nowMs = clockMs();
       for (const stage of job.stages) {
         if (ended.has(stage.id) || stage.startedMs === null || stage.isSkipped) continue;
-        const nowMs = performance.now();
         if (printedMs.size > 0 && !printedMs.has(stage.id)) printedMs.set(stage.id, nowMs);
         const isDone = stage.finishedMs !== null;
         if (!isDone && nowMs - (printedMs.get(stage.id) ?? Number.NEGATIVE_INFINITY) < plainIntervalMs)
@@ -192,6 +196,12 @@ export function plainDisplay(print: (line: string) => void): ProgressDisplay {
           `${terminalSafe(job.name)}: ${stage.name === undefined ? label : `${label}:`} ${stageParts(withLoopTime(stage, job.stages)).join(", ")}`,
         );
       }
+      if (job.state !== "committing") return;
+      publication ??= { startedMs: nowMs, printedMs: nowMs };
+      if (nowMs - publication.printedMs < plainIntervalMs) return;
+      publication.printedMs = nowMs;
+      const elapsed = durationText(nowMs - publication.startedMs);
+      print(`${terminalSafe(job.name)}: publishing the output, ${elapsed} so far`);
     },
     print,
     end: () => undefined,

@@ -56,3 +56,19 @@ it("prints the start of the job and each short stage once where there is no term
   for (const running of [0, 0, 1, 2, 3, 4, 5]) display.show(jobAt(running));
   expect(lines.map((line) => /\d\/1/.exec(line)?.[0])).toEqual(["0/1", ...names.map(() => "1/1")]);
 });
+
+it("reports a long publication every few seconds where there is no terminal", () => {
+  const lines: string[] = [];
+  let nowMs = 0;
+  const display = plainDisplay(
+    (line) => lines.push(line),
+    () => nowMs,
+  );
+  for (nowMs of [60_000, 64_000, 65_000, 66_000, 72_000]) display.show({ ...jobAt(5), state: "committing" });
+  nowMs = 80_000;
+  display.show({ ...jobAt(5), state: "succeeded" });
+  expect(lines.slice(names.length)).toEqual([
+    "job: publishing the output, 5.0 s so far",
+    "job: publishing the output, 12 s so far",
+  ]);
+});
