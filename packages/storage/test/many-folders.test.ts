@@ -161,9 +161,10 @@ test("a worker that dies while it prepares again leaves the manifest for the com
   expect((await commitPublication(request)).files).toHaveLength(2);
 });
 
-test("60,000 objects replace as many others with a heap of 64 MiB", async () => {
+/** Runs a program of this folder with a heap of 64 MiB, and returns the JSON that it prints. */
+async function runInSmallHeap(program: string, ...args: string[]): Promise<unknown> {
   const outfile = join(folder, "main.mjs");
-  const entryPoints = [join(import.meta.dirname, "many-objects-main.ts")];
+  const entryPoints = [join(import.meta.dirname, program)];
   const js = `import { createRequire as requireAt } from "node:module"; const require = requireAt("${import.meta.url}");`;
   await build({
     entryPoints,
@@ -177,9 +178,18 @@ test("60,000 objects replace as many others with a heap of 64 MiB", async () => 
   const { stdout } = await promisify(execFile)(process.execPath, [
     "--max-old-space-size=64",
     outfile,
-    "60000",
+    ...args,
   ]);
-  expect(JSON.parse(stdout)).toMatchObject({
+  return JSON.parse(stdout);
+}
+
+test("20,000 files in 1,000 folders are published on disk with a heap of 64 MiB", async () => {
+  const files = await runInSmallHeap("many-folders-main.ts", "1000", join(folder, "table"));
+  expect(files).toMatchObject([{ name: "id=*/*.csv", count: 20_000 }]);
+});
+
+test("60,000 objects replace as many others with a heap of 64 MiB", async () => {
+  expect(await runInSmallHeap("many-objects-main.ts", "60000")).toMatchObject({
     files: [{ name: "id=*/*.csv", count: 60_000 }],
     first: 30_000,
     there: 60_000,
