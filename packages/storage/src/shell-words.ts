@@ -6,8 +6,21 @@ export function shellWord(text: string): string {
   return /^[\w@%+=:,./][\w@%+=:,./-]*$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
 
+/** Returns a shell command for the file at `path`. */
+export type Command = (path: string) => string;
+
+/** Returns the command for an input. Programs cannot open an object in a store, so its command names a downloaded copy. */
+export function commandFor(path: string, command: Command): string {
+  return path.includes("://") ? `download it, then run ${command(`./${basename(path)}`)}` : command(path);
+}
+
+/** Returns the command that writes the output of `filter` next to a compressed file. */
+export function toPlain(filter: string): Command {
+  return (path) => `${filter} ${shellWord(path)} > ${shellWord(plainPathOf(path))}`;
+}
+
 /** Where the content of a compressed file could go: its path without the last ending. */
-export function plainPathOf(path: string): string {
+function plainPathOf(path: string): string {
   const ending = extname(path);
   return ending === "" ? `${path}.unpacked` : join(dirname(path), basename(path, ending));
 }

@@ -1,9 +1,9 @@
 /** Inputs packed by zstd and bzip2, as these programs write them. */
 import { execFileSync, spawnSync } from "node:child_process";
-import { appendFileSync } from "node:fs";
+import { appendFileSync, readFileSync } from "node:fs";
 import { csv, fixedRecords, textLines, wholeFiles } from "@fanfold/job";
 import fc from "fast-check";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { createRecordSource, planSplits } from "../src/index.js";
 import { fileOf, rangeOf, recordsOf, temporaryFolder } from "./files.js";
 
@@ -149,5 +149,23 @@ test.skipIf(!programs.includes("zstd"))(
     const { code, message } = await refusalOf(path);
     expect(code).toBe("INPUT_UNSUPPORTED");
     expect(message).toContain(`zstd -dc --long=31 ${path} > ${folder}/long`);
+  },
+);
+
+test.each([...programs, "gzip"])(
+  "a cut %s object in a store gets a command for its download",
+  async (program) => {
+    const name = `-cut ${program}`;
+    const copy = fileOf(folder, `${name}.z`, packerOf(program, "-1")(text).subarray(0, -100));
+    const store = `import { readFileSync } from "node:fs";
+    const read = async (_, { start, end }) => readFileSync(${JSON.stringify(copy)}).subarray(start, end);
+    export default { scheme: "own", open: () => ({ read }) };`;
+    vi.stubEnv("FANFOLD_STORES", fileOf(folder, `${program}-store.mjs`, store));
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const range = { ...rangeOf(copy), path: `own://bucket/in/${name}.z` };
+    const { message } = await recordsOf(reader, [range]).catch((error) => error);
+    expect(message).toMatch(/is cut short.*: download it, then run /);
+    spawnSync("sh", ["-c", message.split("then run ")[1]], { cwd: folder });
+    expect(readFileSync(`${folder}/${name}`, "utf8").slice(0, 1000)).toBe(text.slice(0, 1000));
   },
 );

@@ -3,7 +3,7 @@
  * start with it by chance.
  */
 import { FanfoldError } from "@fanfold/job";
-import { plainPathOf, shellWord } from "../shell-words.js";
+import { type Command, commandFor, shellWord, toPlain } from "../shell-words.js";
 import { inputName, isStandardInput } from "./standard-input.js";
 
 /** What a file is, and how its owner makes text of it. */
@@ -20,16 +20,10 @@ export interface Signature {
   readonly packing?: "zstd" | "bzip2";
 }
 
-type Command = (path: string) => string;
-
 const on =
   (command: string): Command =>
   (path) =>
     `${command} ${shellWord(path)}`;
-const toPlain =
-  (filter: string): Command =>
-  (path) =>
-    `${filter} ${shellWord(path)} > ${shellWord(plainPathOf(path))}`;
 const toCsv: Command = on("libreoffice --headless --convert-to csv");
 
 const packedBy = (program: string, filter = `${program} -dc`): Signature => ({
@@ -134,7 +128,9 @@ function adviceFor(path: string, { filter, unpack, reader }: Signature): string 
   // Only its name tells what is inside without unpacking it.
   const isPackedTar = filter !== undefined && /\.(tar\.\w+|t[bgx]z2?|tzst)$/i.test(path);
   const command = isPackedTar ? on("tar -xf") : filter === undefined ? unpack : toPlain(filter);
-  return command === undefined ? "convert it to text first" : `make text of it first: ${command(path)}`;
+  return command === undefined
+    ? "convert it to text first"
+    : `make text of it first: ${commandFor(path, command)}`;
 }
 
 /**

@@ -5,7 +5,7 @@
 import { crc32, createInflateRaw, type InflateRaw } from "node:zlib";
 import { FanfoldError } from "@fanfold/job";
 import { osCodeOf } from "../os-error.js";
-import { plainPathOf, shellWord } from "../shell-words.js";
+import { commandFor, toPlain } from "../shell-words.js";
 import { bytesAt, type InputFile } from "./input-file.js";
 import { inputName, isStandardInput } from "./standard-input.js";
 
@@ -59,7 +59,7 @@ function messageOf(path: string, fileBytes: number, { kind, at, wholeBytes }: Da
   const whole = `the ${wholeBytes} bytes of text before`;
   const command = isStandardInput(path)
     ? "pipe it through gzip -dcq"
-    : `gzip -dcq ${shellWord(path)} > ${shellWord(plainPathOf(path))}`;
+    : commandFor(path, toPlain("gzip -dcq"));
   switch (kind) {
     case "garbage":
       return `${name} has ${fileBytes - at} bytes behind its gzip data that are not gzip data, from byte ${at}; ${whole} are whole. To drop the rest: ${command}`;

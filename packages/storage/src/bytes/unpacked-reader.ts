@@ -3,7 +3,7 @@
  * padding, as behind gzip data.
  */
 import { FanfoldError } from "@fanfold/job";
-import { plainPathOf, shellWord } from "../shell-words.js";
+import { commandFor, toPlain } from "../shell-words.js";
 import { bzip2Unpacker } from "./bzip2-unpacker.js";
 import type { ByteReader, InputFile } from "./input-file.js";
 import { inputName, isStandardInput } from "./standard-input.js";
@@ -107,9 +107,7 @@ function damaged(
 ): FanfoldError {
   const name = inputName(path);
   const plain = (command: string): string =>
-    isStandardInput(path)
-      ? `pipe it through ${command}`
-      : `${command} ${shellWord(path)} > ${shellWord(plainPathOf(path))}`;
+    isStandardInput(path) ? `pipe it through ${command}` : commandFor(path, toPlain(command));
   const rest = `go on with the ${unpackedBytes} bytes of text before: ${plain(`${program} -dcq`)}`;
   const messages = {
     cut: `${name} is cut short: it ends within its ${program} data, at byte ${at}. Get the whole file, or ${rest}`,
