@@ -108,6 +108,20 @@ describe("a failed job that has kept its results", () => {
     expect(new Set(bundles)).toEqual(new Set(["c".repeat(64)]));
   });
 
+  it("still counts the failed and lost attempts of a stage that starts over", () => {
+    const driver = new Driver();
+    driver.join("w1", 1);
+    driver.submit(withOptions(specOf(looping(3)), once));
+    run(driver, ({ attempt }) => attempt.stage === 4);
+    driver.kill("w1");
+    driver.join("w2", 1);
+    driver.fail(run(driver, ({ attempt }) => attempt.stage === 4));
+    resume(driver, { bundle: "c".repeat(64) });
+    run(driver);
+    expect(driver.job().state).toBe("succeeded");
+    expect(driver.job().stages[4]).toMatchObject({ failedAttempts: 1, lostAttempts: 1 });
+  });
+
   it("does again all from the stages that are named, with what was deleted before them", () => {
     for (let stage = 0; stage <= 7; stage += 1) {
       const driver = failedIn(7);

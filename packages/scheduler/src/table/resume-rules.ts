@@ -60,7 +60,12 @@ function changePlan(job: JobRecord, change: JobChange, events: TableEvent[]): vo
   }
   job.stages = after.map((next, id) => {
     const old = before[id];
-    if (old === undefined || reset.has(id)) return next;
+    if (old === undefined) return next;
+    if (reset.has(id)) {
+      next.failedAttempts = old.failedAttempts;
+      next.lostAttempts = old.lostAttempts;
+      return next;
+    }
     old.stage = next.stage;
     old.sources = undefined;
     old.consumers = undefined;
