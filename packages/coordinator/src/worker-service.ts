@@ -377,7 +377,7 @@ export class WorkerService {
     session.link?.close("bye");
     session.link = undefined;
     this.#dependencies.log.info({ worker: workerId }, "worker has left");
-    this.#dependencies.handle({ type: "workerLost", workerId });
+    this.#dependencies.handle({ type: "workerLost", workerId, isDrained: true });
   }
 
   #linkLost(session: Session, reason: string): void {

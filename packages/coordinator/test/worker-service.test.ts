@@ -160,7 +160,7 @@ describe("a silent worker", () => {
     expect(bench.service.drain("other")).toEqual([]);
     expect(bench.sent.filter(({ type }) => type === "drain")).toHaveLength(2);
     bench.say({ type: "leaving" });
-    expect(bench.isLost).toBe(true);
+    expect(bench.inputs.at(-1)).toEqual({ type: "workerLost", workerId: "w", isDrained: true });
     expect(bench.service.workers()).toEqual([]);
   });
 });

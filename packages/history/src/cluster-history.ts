@@ -196,11 +196,12 @@ export class ClusterHistory {
         return;
       }
       case "workerLost":
-        this.#tell("workerLost", "warn", null, atMs, `worker ${input.workerId} was lost`);
+        if (input.isDrained)
+          this.#tell("workerLeft", "info", null, atMs, `worker ${input.workerId} has left`);
+        else this.#tell("workerLost", "warn", null, atMs, `worker ${input.workerId} was lost`);
         this.#lanes.forget(input.workerId);
         return;
       case "workerDraining":
-        this.#gone.draining(input.workerId);
         this.#tell("workerDraining", "info", null, atMs, `worker ${input.workerId} is draining`);
         return;
       case "attemptReported":

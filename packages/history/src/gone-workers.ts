@@ -8,7 +8,7 @@ import { goneWorkersMax } from "./limits.js";
 export interface GoneWorker {
   readonly workerId: string;
   readonly goneMs: number;
-  /** Whether it was asked to leave. */
+  /** Whether it drained and left; otherwise it was lost. */
   readonly isDrained: boolean;
   /** The jobs that it had tasks of, in the order of their first loss. */
   readonly losses: readonly LostTasks[];
@@ -45,7 +45,6 @@ interface Worker {
 export class GoneWorkers {
   /** In the order of their first loss. Those without a time are still here. */
   readonly #workers = new Map<string, Worker>();
-  readonly #draining = new Set<string>();
 
   /** Returns those that are gone, the latest first. */
   all(): GoneWorker[] {
@@ -65,15 +64,12 @@ export class GoneWorkers {
     for (const [workerId, worker] of stored) this.#workers.set(workerId, worker);
   }
 
-  draining(workerId: string): void {
-    this.#draining.add(workerId);
-  }
-
   decided(command: Command, events: readonly TableEvent[]): void {
     switch (command.type) {
       case "fleetChanged":
         for (const workerId of command.joined) this.#workers.delete(workerId);
-        for (const workerId of command.left) this.#left(workerId, command.atMs);
+        for (const workerId of command.left)
+          this.#left(workerId, command.atMs, command.drained?.includes(workerId) ?? false);
         break;
       case "attemptsFailed":
         for (const { kind, attempt, workerId } of command.failures)
@@ -91,10 +87,10 @@ export class GoneWorkers {
     }
   }
 
-  #left(workerId: string, atMs: number): void {
+  #left(workerId: string, atMs: number, isDrained: boolean): void {
     const worker = this.#of(workerId);
     worker.goneMs = atMs;
-    worker.isDrained = this.#draining.delete(workerId);
+    worker.isDrained = isDrained;
     const gone = [...this.#workers].filter(([, { goneMs }]) => goneMs !== undefined);
     const [oldest] = gone;
     if (gone.length > goneWorkersMax && oldest !== undefined) this.#workers.delete(oldest[0]);

@@ -203,7 +203,11 @@ describe("a stored history", () => {
 describe("a worker that is gone", () => {
   const error = { code: "CONNECTION_LOST" as const, message: "the worker is gone" };
   const lost = (task: number) => ({ attempt: id(task), workerId: "w1", kind: "lost" as const, error });
-  const fleet = (joined: string[], left: string[], atMs: number): Command => ({
+  const fleet = (
+    joined: string[],
+    left: string[],
+    atMs: number,
+  ): Extract<Command, { type: "fleetChanged" }> => ({
     type: "fleetChanged",
     atMs,
     joined,
@@ -243,11 +247,20 @@ describe("a worker that is gone", () => {
     expect(world.history.goneWorkers()).toEqual([]);
   });
 
-  it("has left when it was asked to, and the latest are kept", () => {
+  it("is a warning only if it did not leave by itself", () => {
+    const { history } = new World();
+    history.observe({ type: "workerLost", workerId: "w1", isDrained: true }, 1);
+    history.observe({ type: "workerLost", workerId: "w2" }, 2);
+    expect(history.events(undefined).slice(-2)).toMatchObject([
+      { kind: "workerLeft", level: "info", text: "worker w1 has left" },
+      { kind: "workerLost", level: "warn", text: "worker w2 was lost" },
+    ]);
+  });
+
+  it("has left when the log says so, and the latest are kept", () => {
     const world = new World();
-    world.history.observe({ type: "workerDraining", workerId: "w0" }, 1);
     for (let i = 0; i <= goneWorkersMax; i++) {
-      world.decide(fleet([], [`w${i}`], 100 + i));
+      world.decide({ ...fleet([], [`w${i}`], 100 + i), ...(i === 0 ? { drained: ["w0"] } : {}) });
       if (i === 0) expect(world.history.goneWorkers()).toMatchObject([{ workerId: "w0", isDrained: true }]);
     }
     const gone = world.history.goneWorkers();

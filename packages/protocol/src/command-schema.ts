@@ -107,6 +107,7 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     atMs,
     joined: s.list(s.name),
     left: s.list(s.name),
+    drained: s.optional(s.list(s.name)),
   }),
   reignBegan: s.record<Kind<"reignBegan">>({
     type: s.literal("reignBegan"),

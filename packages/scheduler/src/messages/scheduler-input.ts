@@ -11,8 +11,8 @@ export type SchedulerInput =
   /** The time, a few times a second; rates and grace periods go by it, and commands are stamped with the latest. */
   | { readonly type: "tick"; readonly nowMs: number }
   | WorkerJoined
-  /** The worker is given up: silent for too long, or gone by its own word. */
-  | { readonly type: "workerLost"; readonly workerId: string }
+  /** The worker is given up: silent for too long, or it has drained and announced its exit (`isDrained`). */
+  | { readonly type: "workerLost"; readonly workerId: string; readonly isDrained?: true }
   /** The worker finishes what it runs and takes nothing new. */
   | { readonly type: "workerDraining"; readonly workerId: string }
   /** `progress` names every attempt that the worker runs; those that it should not be running are stopped. */

@@ -174,6 +174,8 @@ export interface FleetChanged {
   /** Ids of workers. */
   readonly joined: readonly string[];
   readonly left: readonly string[];
+  /** The workers in `left` that drained and announced their exit; the others were lost. For display only. */
+  readonly drained?: readonly string[];
 }
 
 /**
