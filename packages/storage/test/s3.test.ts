@@ -119,7 +119,8 @@ describe.skipIf(s3Problem !== undefined)("S3", () => {
       const [further, own] = await finished("cut");
       for (const request of [further, own]) await withCrashes(preparePublication, request);
       await withCrashes(commitPublication, further);
-      await expect(linesOf(further)).rejects.toThrow("it does not count yet");
+      for (const out of [further.out, `${further.out}/ids`, `${further.out}/ids/*`])
+        await expect(linesOf({ ...further, out })).rejects.toThrow("it does not count yet");
       await withCrashes(commitPublication, own);
       await commitPublication(further);
       expect([await linesOf(own), await linesOf(further)]).toEqual([["a"], ["n", "0", "n", "1"]]);

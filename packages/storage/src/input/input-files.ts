@@ -9,7 +9,8 @@
  */
 import { isUtf8 } from "node:buffer";
 import { closeSync, lstatSync, readdirSync, readlinkSync, realpathSync, type Stats, statSync } from "node:fs";
-import { join, sep } from "node:path";
+import { readdir } from "node:fs/promises";
+import { dirname, join, sep } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { FanfoldError } from "@fanfold/job";
 import { glob } from "tinyglobby";
@@ -18,12 +19,16 @@ import { openInput, statOf, unsupportedInput } from "../bytes/local-file.js";
 import { checkIsText, type Packing, packingOf } from "../formats/input-content.js";
 import { inputError, osCodeOf } from "../os-error.js";
 import { isInStore } from "../stores/object-place.js";
-import { checkNotPending } from "./pending-input.js";
+import { sortByBytes } from "./byte-order.js";
+import { isManifestName, OutputWatch } from "./pending-input.js";
 
 /** More files than that are better put together first: the list itself is held in memory and in the job's log. */
 export const inputFilesMax = 2_000_000;
 /** Files looked at between two turns of the event loop. */
 const filesPerTurn = 200;
+/** Reading the names of a larger folder synchronously would delay heartbeats. */
+const largeFolderBytes = 100_000;
+export const specialCharacters: RegExp = /[*?[\]{}()\\]/;
 
 export interface PlannedFile {
   readonly path: string;
@@ -63,6 +68,7 @@ export async function listInputFiles(
     if (isInStore(input)) await walk.addObjects(input);
     else await walk.addInput(input);
   }
+  await walk.end();
   return walk.files;
 }
 
@@ -73,6 +79,7 @@ class InputWalk {
   readonly #isChosen: ListOptions["isChosen"];
   readonly #excluded: ReadonlySet<string>;
   readonly #seen = new Set<string>();
+  readonly #outputs = new OutputWatch();
   #looked = 0;
 
   constructor(options: ListOptions) {
@@ -86,54 +93,76 @@ class InputWalk {
   async addObjects(input: string): Promise<void> {
     const { listObjects } = await import("./object-files.js");
     for (const file of await listObjects(input, this.#options)) {
+      await this.#takeTurn();
       if (this.#seen.has(file.path)) continue;
       this.#seen.add(file.path);
-      this.files.push(file);
+      checkFileCount(this.files.push(file));
     }
   }
 
   async addInput(input: string): Promise<void> {
     const stats = statIfAny(input);
+    if (stats === undefined) this.#outputs.addWithParents(realPathIfAny(globRoot(input)));
     const matches = stats === undefined ? await matchesOf(input) : [input];
-    for (const match of matches) this.#refuseExcluded(match, realPathIfAny(match));
+    for (const match of matches) {
+      await this.#takeTurn();
+      const real = realPathIfAny(match);
+      this.#refuseExcluded(match, real);
+      this.#outputs.addWithParents(stats?.isDirectory() === true ? real : dirname(real));
+    }
     const found = new FoundFiles();
     for (const match of matches) {
+      await this.#takeTurn();
       if (this.#isChosen?.(match) === false) continue;
       const matched = stats ?? statInFolder(match, found);
-      if (matched !== undefined) await this.#walk(match, matched, found);
+      if (this.#note(match, matched, found)) await this.#walk(match, found);
     }
+    found.folders.clear();
     if (found.paths.length === 0 && found.brokenLink !== undefined) throw leadsNowhere(found.brokenLink);
     const hasNone = found.paths.length === 0 && stats === undefined;
     if (hasNone && (matches.length === 0 || this.#isChosen === undefined)) throw nothingMatches(input);
-    for (const path of sortedByBytes(found.paths)) {
+    for (const path of sortByBytes(found.paths, String)) {
       if (path === input) await this.#addFile(path);
       else await unlessVanished(() => this.#addFile(path));
     }
   }
 
+  async end(): Promise<void> {
+    for (const _ of this.#outputs.check()) await this.#takeTurn();
+  }
+
+  /** Notes a file, or returns true for a folder. */
+  #note(path: string, stats: Stats | undefined, found: FoundFiles): boolean {
+    if (stats === undefined) return false;
+    if (stats.isDirectory() && stats.size > largeFolderBytes) found.large.add(path);
+    if (stats.isDirectory()) return true;
+    if (!stats.isFile()) throw unsupportedInput(path, stats);
+    checkFileCount(found.paths.push(path));
+    return false;
+  }
+
   /** Goes through a folder, once however many links lead there. */
-  async #walk(path: string, stats: Stats, found: FoundFiles): Promise<void> {
-    if (stats.isFile()) found.paths.push(path);
-    if (stats.isFile()) return;
-    if (!stats.isDirectory()) throw unsupportedInput(path, stats);
+  async #walk(path: string, found: FoundFiles): Promise<void> {
     const real = realPathOf(path);
     if (this.#excluded.has(real) || found.folders.has(real)) return;
     found.folders.add(real);
-    checkNotPending(path);
-    const folders: (readonly [string, Stats])[] = [];
-    for (const name of namesIn(path)) {
+    let names = await namesIn(path, found.large.has(path));
+    if (names.some(isManifestName)) {
+      this.#outputs.add(real);
+      names = await namesIn(path, found.large.has(path));
+    }
+    const folders: string[] = [];
+    for (const name of names) {
       if (name.startsWith(".") || name.startsWith("_")) continue;
       await this.#takeTurn();
       const entry = join(path, name);
       if (this.#isChosen?.(entry) === false) continue;
-      const entryStats = statInFolder(entry, found);
-      if (entryStats?.isDirectory() === true) folders.push([entry, entryStats]);
-      else if (entryStats !== undefined) await this.#walk(entry, entryStats, found);
+      if (this.#note(entry, statInFolder(entry, found), found)) folders.push(`${name}${sep}`);
     }
     // In this order, a folder that several links lead to is entered by the path that comes first.
-    const order = new Map(folders.map(([entry, entryStats]) => [`${entry}${sep}`, entryStats]));
-    for (const entry of sortedByBytes([...order.keys()])) {
-      await unlessVanished(() => this.#walk(entry.slice(0, -1), order.get(entry)!, found));
+    for (const name of sortByBytes(folders, String)) {
+      await this.#takeTurn();
+      await unlessVanished(() => this.#walk(join(path, name.slice(0, -1)), found));
     }
   }
 
@@ -143,10 +172,7 @@ class InputWalk {
     if (this.#seen.has(real) || this.#excluded.has(real)) return;
     this.#refuseExcluded(path, real);
     this.#seen.add(real);
-    if (this.files.length >= inputFilesMax) {
-      throw new FanfoldError("LIMIT_EXCEEDED", `the input is over ${inputFilesMax} files`);
-    }
-    this.files.push(this.#lookInto(path));
+    checkFileCount(this.files.push(this.#lookInto(path)));
   }
 
   /** Opens the file, so that one that cannot be read is found before any work. */
@@ -188,6 +214,7 @@ class FoundFiles {
   readonly paths: string[] = [];
   /** Real paths of the folders gone through. */
   readonly folders: Set<string> = new Set();
+  readonly large: Set<string> = new Set();
   brokenLink: string | undefined;
 }
 
@@ -197,11 +224,9 @@ class FoundFiles {
  * a loop of them is gone through once, and gives no file twice.
  */
 async function matchesOf(pattern: string): Promise<string[]> {
-  const special = pattern.search(/[*?[\]{}()\\]/);
-  if (special < 0) throw nothingMatches(pattern);
-  const slash = pattern.lastIndexOf("/", special);
-  const root = pattern.slice(0, slash + 1);
-  const rest = pattern.slice(slash + 1).replace(/\/+$/, "");
+  if (!specialCharacters.test(pattern)) throw nothingMatches(pattern);
+  const root = globRoot(pattern);
+  const rest = pattern.slice(root.length).replace(/\/+$/, "");
   if (statIfAny(root) === undefined) throw nothingMatches(pattern);
   const namesHidden = /(^|[/{,(])_/.test(rest);
   try {
@@ -214,6 +239,18 @@ async function matchesOf(pattern: string): Promise<string[]> {
   } catch (error) {
     throw inputError(pattern, error);
   }
+}
+
+/** The folder before the first special character; without one, the path's parent. */
+function globRoot(pattern: string): string {
+  const special = pattern.search(specialCharacters);
+  return pattern.slice(0, pattern.lastIndexOf("/", special < 0 ? undefined : special) + 1);
+}
+
+export function checkFileCount(count: number): void {
+  if (count <= inputFilesMax) return;
+  const message = `the input is over ${inputFilesMax} files: read fewer per job (inFolders has the option only)`;
+  throw new FanfoldError("LIMIT_EXCEEDED", message);
 }
 
 export function nothingMatches(input: string): FanfoldError {
@@ -276,9 +313,9 @@ function statInFolder(path: string, found: FoundFiles): Stats | undefined {
 }
 
 /** @throws `INPUT_UNSUPPORTED` for a name that is not UTF-8: paths are text, and no text would lead to that file. */
-function namesIn(path: string): string[] {
+async function namesIn(path: string, isLarge: boolean): Promise<string[]> {
   try {
-    const names = readdirSync(path);
+    const names = isLarge ? await readdir(path) : readdirSync(path);
     // Node puts U+FFFD for bytes that are not UTF-8.
     if (names.some((name) => name.includes("\uFFFD"))) checkNames(path);
     return names;
@@ -313,10 +350,4 @@ function realPathIfAny(path: string): string {
   } catch {
     return path;
   }
-}
-
-/** JavaScript compares strings by UTF-16 units, whose order is another one for characters beyond U+FFFF. */
-function sortedByBytes(paths: readonly string[]): string[] {
-  const entries = paths.map((path) => ({ path, bytes: Buffer.from(path) }));
-  return entries.sort((a, b) => Buffer.compare(a.bytes, b.bytes)).map((entry) => entry.path);
 }

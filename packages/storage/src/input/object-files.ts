@@ -12,11 +12,19 @@ import { storeOf } from "../stores/known-stores.js";
 import { isWithin, objectLocation, objectPlaceOf } from "../stores/object-place.js";
 import { bufferOf, type InputStore, type StoredObject } from "../stores/object-store.js";
 import { objectInputError } from "../stores/store-errors.js";
-import { inputFilesMax, type ListOptions, nothingMatches, type PlannedFile } from "./input-files.js";
+import { sortByBytes } from "./byte-order.js";
+import {
+  checkFileCount,
+  type ListOptions,
+  nothingMatches,
+  type PlannedFile,
+  specialCharacters,
+} from "./input-files.js";
+import { beingPublished } from "./pending-input.js";
+import { watchOutputs } from "./pending-objects.js";
 
 /** Files whose beginnings are asked for at a time. */
 const looksAtATime = 32;
-const specialCharacters = /[*?[\]{}()\\]/;
 
 /** @throws as `listInputFiles` */
 export async function listObjects(input: string, options: ListOptions): Promise<PlannedFile[]> {
@@ -35,18 +43,14 @@ export async function listObjects(input: string, options: ListOptions): Promise<
       isChosen: (path) => isChosen(path) && !excludes.some((excluded) => isWithin(path, excluded)),
     });
     if (objects === undefined) throw nothingMatches(input);
-    return await inParallel(inByteOrder(objects), looksAtATime, (object) =>
+    // Services list in orders of their own.
+    sortByBytes(objects, (object) => object.key);
+    return await inParallel(objects, looksAtATime, (object) =>
       lookInto(store, object, pathOf(object), isText),
     );
   } catch (error) {
     throw objectInputError(input, error);
   }
-}
-
-/** Services list in orders of their own, and files are read in the order of folders on disk. */
-function inByteOrder(objects: readonly StoredObject[]): StoredObject[] {
-  const entries = objects.map((object) => ({ object, bytes: Buffer.from(object.key) }));
-  return entries.sort((a, b) => Buffer.compare(a.bytes, b.bytes)).map(({ object }) => object);
 }
 
 interface Choice {
@@ -98,6 +102,7 @@ async function shownBelow(
   let hasShown = false;
   const pending = new Set<string>();
   const complete = new Set<string>();
+  const checkUnchanged = await watchOutputs(store, wanted.folder, locationOf);
   for await (const page of store.list(wanted.prefix)) {
     for (const object of page) {
       const name = object.key.slice(wanted.folder.length);
@@ -108,18 +113,15 @@ async function shownBelow(
       hasShown = true;
       if (isChosen(locationOf(object.key))) chosen.push(object);
     }
-    if (chosen.length > inputFilesMax)
-      throw new FanfoldError("LIMIT_EXCEEDED", `the input is over ${inputFilesMax} files`);
+    checkFileCount(chosen.length);
   }
+  await checkUnchanged();
   if (!hasShown) return undefined;
   for (const folder of pending) {
     if (complete.has(folder)) continue;
     // Unchosen objects count too, because the chosen ones may be yet to appear. They were not kept, so list again.
     for await (const page of store.list(wanted.folder + folder)) {
-      if (!page.some(isShown)) continue;
-      const path = locationOf(wanted.folder + folder);
-      const message = `${path} is being published by a job: it does not count yet`;
-      throw new FanfoldError("INPUT_UNREADABLE", message, { details: { path } });
+      if (page.some(isShown)) throw beingPublished(locationOf(wanted.folder + folder), "a job");
     }
   }
   return chosen;

@@ -1,20 +1,67 @@
-/** An input folder that another job is still publishing. */
+/**
+ * Keeps a job from reading half of another job's output.
+ *
+ * A listing takes time. Files of an output change only while it has no `_SUCCESS`, so a listing is whole if the same job's
+ * manifest is there before and after it.
+ */
 import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import { manifestHead, manifestIfAny, manifestName, pendingName, readManifest } from "../manifest.js";
+import type { Steps } from "../steps.js";
 
-/**
- * Refuses a folder that a job is about to publish, or has not finished publishing: with another one that is not there yet,
- * or file by file.
- *
- * @throws `INPUT_UNREADABLE`
- */
-export function checkNotPending(folder: string): void {
+/** The folders on disk that a listing depends on. */
+export class OutputWatch {
+  /** Folder → the job whose output it is. */
+  readonly #jobs = new Map<string, string | undefined>();
+
+  /** Adds a folder that has a manifest, before it is listed. @throws `INPUT_UNREADABLE` */
+  add(folder: string): void {
+    checkNotPending(folder);
+    this.addWithParents(folder);
+  }
+
+  /** Adds the folders above as well: an input may be one table of an output. @throws `INPUT_UNREADABLE` */
+  addWithParents(folder: string): void {
+    for (let at = folder; !this.#jobs.has(at); at = dirname(at)) this.#jobs.set(at, publisherOf(at));
+  }
+
+  /** Call it after the listing. @throws `INPUT_CHANGED`, `INPUT_UNREADABLE` */
+  *check(): Steps {
+    for (const [folder, jobId] of this.#jobs) {
+      if (publisherOf(folder) !== jobId) throw changedWhileListed(folder);
+      yield;
+    }
+  }
+}
+
+export function isManifestName(name: string): boolean {
+  return name === manifestName || name === pendingName;
+}
+
+/** Other programs write files of these names too; only a manifest counts. */
+function publisherOf(folder: string): string | undefined {
+  if (!existsSync(join(folder, pendingName)) && !existsSync(join(folder, manifestName))) return undefined;
+  // In this order, because the first is renamed to the second.
+  const manifest = manifestHead(folder, pendingName) ?? manifestHead(folder, manifestName);
+  if (manifest !== undefined) checkNotPending(folder);
+  return manifest?.jobId;
+}
+
+/** A folder is pending while it is filled file by file, or waits for its job's main folder. */
+function checkNotPending(folder: string): void {
   if (!existsSync(join(folder, pendingName)) || existsSync(join(folder, manifestName))) return;
   const { main, jobId } = manifestHead(folder, pendingName) ?? readManifest(folder, pendingName);
   if (main !== undefined && manifestIfAny(main)?.jobId === jobId) return;
-  const together = main === undefined ? "" : `, together with ${main}`;
-  const message = `${folder} is being published by job ${jobId}${together}: it does not count yet`;
-  throw new FanfoldError("INPUT_UNREADABLE", message, { details: { path: folder } });
+  throw beingPublished(folder, main === undefined ? `job ${jobId}` : `job ${jobId}, together with ${main}`);
+}
+
+export function beingPublished(path: string, publisher: string): FanfoldError {
+  const message = `${path} is being published by ${publisher}: it does not count yet`;
+  return new FanfoldError("INPUT_UNREADABLE", message, { details: { path } });
+}
+
+export function changedWhileListed(path: string): FanfoldError {
+  const message = `${path} was published or removed while this job listed its files; run the job again`;
+  return new FanfoldError("INPUT_CHANGED", message, { details: { path } });
 }

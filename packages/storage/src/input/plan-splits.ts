@@ -13,6 +13,7 @@ import { isChosenFolder } from "../formats/folder-names.js";
 import { readsText } from "../formats/input-content.js";
 import { lookIntoFile, rowStartsIn } from "../formats/record-source.js";
 import { isOneDocument } from "../formats/text-input.js";
+import { inTurns, type Steps } from "../steps.js";
 import { listInputFiles, type PlannedFile } from "./input-files.js";
 
 export interface SplitRequest {
@@ -83,7 +84,7 @@ export async function planSplits(request: SplitRequest): Promise<Split[]> {
     const parts = partsOf(file);
     if (parts > 1) cuts.set(file, await cutsOf(file, parts, reader));
   }
-  const splits = pack(files, cuts, { splitBytes, rangesEach });
+  const splits = await inTurns(pack(files, cuts, { splitBytes, rangesEach }));
   if (splits.length > splitsMax) throw tooManySplits(splits.length, splitBytes);
   const headers = new FileHeaders(reader, request.warn ?? console.warn);
   for (const file of lookedAt(files)) {
@@ -144,11 +145,11 @@ function splitBytesFor(
   return Math.max(usual, Math.min(bytesOfEach(numbersSplitsAimedAt), numbersSplitBytesMost));
 }
 
-function pack(
+function* pack(
   files: readonly PlannedFile[],
   cuts: ReadonlyMap<PlannedFile, readonly number[]>,
   limits: { readonly splitBytes: number; readonly rangesEach: number },
-): Split[] {
+): Steps<Split[]> {
   const splits: { ranges: InputRange[] }[] = [];
   let open: InputRange[] = [];
   let openBytes = 0;
@@ -159,6 +160,7 @@ function pack(
         open = [];
         openBytes = 0;
         splits.push({ ranges: open });
+        yield;
       }
       open.push(range);
       openBytes += bytes;
@@ -170,7 +172,7 @@ function pack(
 function* rangesOf(file: PlannedFile, cuts: readonly number[]): Generator<InputRange> {
   const edges = [0, ...cuts, file.bytes];
   for (const [index, start] of edges.slice(0, -1).entries()) {
-    yield { ...wholeOf(file), start, end: edges[index + 1]! };
+    yield Object.assign(wholeOf(file), { start, end: edges[index + 1]! });
   }
 }
 

@@ -1,23 +1,9 @@
 /** Reads and writes manifests of any size in an object store. */
 import { randomUUID } from "node:crypto";
-import type { ManifestFile, ManifestHead } from "../manifest.js";
-import { ManifestParser, type ManifestPart, manifestChunkBytes, manifestHeadIn } from "../manifest-text.js";
-import {
-  bufferOf,
-  ObjectMissing,
-  type ObjectStore,
-  type Upload,
-  type UploadedPart,
-} from "../stores/object-store.js";
+import type { ManifestFile } from "../manifest.js";
+import { ManifestParser, type ManifestPart, manifestChunkBytes } from "../manifest-text.js";
+import { ObjectMissing, type ObjectStore, type Upload, type UploadedPart } from "../stores/object-store.js";
 import { chunksOf, noteUploads, partBytesLeast } from "./object-staging.js";
-
-/** Returns undefined where there is no manifest. */
-export async function manifestHeadAt(store: ObjectStore, key: string): Promise<ManifestHead | undefined> {
-  const found = await store.find(key);
-  if (found === undefined || found.bytes === 0) return undefined;
-  const range = { start: 0, end: Math.min(found.bytes, manifestChunkBytes), version: found.version };
-  return manifestHeadIn(bufferOf(await store.read(key, range)));
-}
 
 /** @throws `ObjectMissing`, `ObjectReplaced`; `SyntaxError` if the object is not a manifest */
 export async function* manifestPartsAt(store: ObjectStore, key: string): AsyncGenerator<ManifestPart> {

@@ -12,11 +12,12 @@ import { FanfoldError } from "@fanfold/job";
 import { manifestName, pendingName } from "../manifest.js";
 import { type ManifestPart, manifestText } from "../manifest-text.js";
 import { eachInParallel, inParallel, mapInParallel } from "../stores/in-parallel.js";
+import { manifestHeadAt } from "../stores/manifest-head.js";
 import { isMissing, type ObjectStore } from "../stores/object-store.js";
 import { confined } from "./confined-path.js";
 import { checkReplaceableObjects, replacedNames } from "./earlier-objects.js";
 import { moveFile } from "./moved-file.js";
-import { manifestHeadAt, manifestPartsAt, writeText } from "./object-manifest.js";
+import { manifestPartsAt, writeText } from "./object-manifest.js";
 import {
   below,
   listedUploads,

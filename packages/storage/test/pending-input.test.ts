@@ -1,0 +1,95 @@
+import { mkdirSync, mkdtempSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { listInputFiles } from "../src/input/input-files.js";
+import { watchOutputs } from "../src/input/pending-objects.js";
+import type { InputStore } from "../src/stores/object-store.js";
+import { S3Error } from "../src/stores/s3-error.js";
+import { temporaryFolder } from "./files.js";
+
+const scratch = temporaryFolder();
+const manifestOf = (jobId: string): string => JSON.stringify({ jobId, files: [] });
+
+describe("an output on disk", () => {
+  /** Returns a folder that holds the output `out`. */
+  function lake(name: string, manifest: string, parts = ["a"]): string {
+    const dir = mkdtempSync(join(scratch, "lake-"));
+    mkdirSync(join(dir, "out/table/d=1"), { recursive: true });
+    for (const part of parts) writeFileSync(join(dir, "out/table/d=1", part), "row\n");
+    writeFileSync(join(dir, "out", name), manifest);
+    symlinkSync(join(dir, "out/table"), join(dir, "_link"));
+    return dir;
+  }
+  const inputs = [".", "out", "out/table", "out/table/d=1/a", "out/*", "o*/table", "_link"];
+
+  test.each(inputs)("is refused as %s until it is complete", async (input) => {
+    const dir = lake("_PENDING", manifestOf("j1"));
+    await expect(listInputFiles([join(dir, input)])).rejects.toThrow("out is being published by job j1");
+    renameSync(join(dir, "out/_PENDING"), join(dir, "out/_SUCCESS"));
+    expect(await listInputFiles([join(dir, input)])).toHaveLength(1);
+  });
+
+  test.each(inputs)("is refused as %s if it is replaced during the listing", async (input) => {
+    const dir = lake("_SUCCESS", manifestOf("j1"));
+    const next = lake("_SUCCESS", manifestOf("j2"), ["a", "b"]);
+    const isChosen = (path: string): boolean => {
+      if (!path.endsWith("/a")) return true;
+      renameSync(join(dir, "out"), join(next, "old"));
+      renameSync(join(next, "out"), join(dir, "out"));
+      return true;
+    };
+    await expect(listInputFiles([join(dir, input)], { isChosen })).rejects.toMatchObject({
+      code: "INPUT_CHANGED",
+    });
+  });
+
+  test("is not assumed where another program's _PENDING lies above the input", async () => {
+    expect(await listInputFiles([join(lake("_PENDING", "to do"), "out/table")])).toHaveLength(1);
+  });
+});
+
+describe("an output in a store", () => {
+  function watch(objects: Record<string, string | Error>): ReturnType<typeof watchOutputs> {
+    const store: InputStore = {
+      async find(key) {
+        const text = objects[key];
+        if (text instanceof Error) throw text;
+        return text === undefined ? undefined : { key, bytes: text.length, version: text, modifiedMs: 0 };
+      },
+      read: async (_key, { version }) => Buffer.from(version),
+      async *list() {},
+    };
+    return watchOutputs(store, "lake/out/table/", (key) => `s3://b/${key}`);
+  }
+
+  test.each([
+    ["replaced", { "lake/out/_SUCCESS": manifestOf("j1") }],
+    ["first published", {}],
+  ])("is refused if it is %s during the listing", async (_, objects: Record<string, string>) => {
+    const check = await watch(objects);
+    objects["lake/out/_SUCCESS"] = manifestOf("j2");
+    await expect(check()).rejects.toThrow("s3://b/lake/out/ was published or removed while");
+  });
+
+  test("counts until its manifest is withdrawn", async () => {
+    const objects: Record<string, string> = { _SUCCESS: manifestOf("j1"), _PENDING: manifestOf("j2") };
+    const check = await watch(objects);
+    delete objects["_SUCCESS"];
+    await expect(check()).rejects.toThrow("s3://b/ is being published by job j2");
+  });
+
+  test("is not assumed where another program writes _SUCCESS", async () => {
+    const objects = { "lake/_SUCCESS": '{"committer":"one"}' };
+    const check = await watch(objects);
+    objects["lake/_SUCCESS"] = '{"committer":"two"}';
+    await expect(check()).resolves.toBeUndefined();
+  });
+
+  test("may be out of the credentials' reach, but a failing service is reported", async () => {
+    const failing = (status: number): Record<string, Error> => ({
+      _PENDING: new S3Error("refused", { status, code: "Refused", endpoint: "" }),
+    });
+    await expect((await watch(failing(403)))()).resolves.toBeUndefined();
+    await expect(watch(failing(500))).rejects.toMatchObject({ status: 500 });
+  });
+});
