@@ -1,4 +1,4 @@
-/** Measures how time and memory depend on the number of folders: writes a table, replaces it, and reads three of its folders. */
+/** Measures how time and memory depend on the number of folders: writes a table, replaces it, and reads three of its folders, then all. */
 import { strictEqual } from "node:assert";
 import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -18,7 +18,7 @@ const openFilesMax = 128;
 console.log(
   `One worker, at most ${openFilesMax} open files per process. Seconds, and peak memory of all processes.\n`,
 );
-console.log("| folders | write | replace | read three |\n|---|---|---|---|");
+console.log("| folders | write | replace | read three | read all |\n|---|---|---|---|---|");
 for (const count of counts) {
   const dir = mkdtempSync(join(tmpdir(), "fanfold-folders-"));
   try {
@@ -37,6 +37,9 @@ async function measure(count: number, dir: string): Promise<string[]> {
     await run("from-folders", join(out, "table"), "--out", sums, "--reducers", "1"),
   ];
   strictEqual(readFileSync(join(sums, "part-00000.tsv"), "utf8"), "id\t321\ntwice\t642\n");
+  cells.push(await run("from-all-folders", join(out, "table"), "--out", sums, "--force", "--reducers", "1"));
+  const twice = count * (count + 1);
+  strictEqual(readFileSync(join(sums, "part-00000.tsv"), "utf8"), `id\t${twice / 2}\ntwice\t${twice}\n`);
   for (let id = 1; id <= count; id += 1) {
     const folder = join(out, "table", `id=${id}`);
     const texts = readdirSync(folder).map((name) => readFileSync(join(folder, name), "utf8"));

@@ -214,7 +214,7 @@ export {
   type Shuffle,
   type StageWriter,
 } from "./program.js";
-export type { InputRange, Split } from "./split.js";
+export { type InputRange, inputBytesOf, type Split } from "./split.js";
 export type { SchemaIssue, SchemaResult, StandardSchema } from "./standard-schema.js";
 export type { SinkTransaction, TransactionalSink } from "./transactional-sink.js";
 export { userStack } from "./user-stack.js";

@@ -24,8 +24,15 @@ export interface InputRange {
 export interface Split {
   /** Empty for a split of a source. */
   readonly ranges: readonly InputRange[];
+  /** Further ranges, and the sum of their sizes. Only coordinators see this: a worker expands it before it runs the task. */
+  readonly compressed?: { readonly ranges: Uint8Array; readonly inputBytes: number };
   /** What a source calls its split, encoded. */
   readonly data?: Uint8Array;
   /** Index of the source that it belongs to, of a pipeline with several; splits of a source lie side by side. */
   readonly source?: number;
+}
+
+/** Returns the bytes of files that a split reads. */
+export function inputBytesOf({ ranges, compressed }: Split): number {
+  return ranges.reduce((sum, { start, end }) => sum + end - start, compressed?.inputBytes ?? 0);
 }

@@ -143,6 +143,7 @@ const inputRange: SchemaOf<Split["ranges"][number]> = record<Split["ranges"][num
 
 export const split: SchemaOf<Split> = record<Split>({
   ranges: list(inputRange),
+  compressed: optional(record<NonNullable<Split["compressed"]>>({ ranges: bytes, inputBytes: whole })),
   data: optional(bytes),
   source: optional(whole),
 });

@@ -1,9 +1,24 @@
-import { type Split, textLines } from "@fanfold/job";
-import { expect, test } from "vitest";
+import { type InputRange, inputBytesOf, type Split, textLines } from "@fanfold/job";
+import { encodePlain } from "@fanfold/protocol";
+import { assert, expect, test } from "vitest";
+import { expandedSplit } from "../src/daemon/compressed-split.js";
 import { listInputs } from "../src/daemon/list-inputs.js";
 
-function listed(count: number, path: string): ReturnType<typeof listInputs> {
-  const split: Split = { ranges: [{ path, start: 0, end: 1, fileBytes: 1, modifiedMs: 0 }] };
+const longPath = "/folder".repeat(580);
+
+function splitOf(path: string, files = 1): Split {
+  const rangeOf = (_: unknown, at: number): InputRange => ({
+    path: `${path}/é${at}`,
+    start: 0,
+    end: 2 ** 33,
+    fileBytes: 2 ** 33,
+    modifiedMs: 1.7e12 + at / 8,
+    version: `"${at}"`,
+  });
+  return { ranges: Array.from({ length: files }, rangeOf) };
+}
+
+function listed(count: number, split: Split): ReturnType<typeof listInputs> {
   const order = {
     type: "listInputs",
     jobId: "j1",
@@ -18,15 +33,24 @@ function listed(count: number, path: string): ReturnType<typeof listInputs> {
 }
 
 test("an input may have more splits than a call can have arguments", async () => {
-  expect(await listed(200_000, "/in")).toHaveProperty("splits.length", 200_000);
+  expect(await listed(200_000, splitOf("/in"))).toHaveProperty("splits.length", 200_000);
 });
 
 test("an input whose list does not fit in a message is refused, with advice", async () => {
-  expect(await listed(17_000, "/folder".repeat(580))).toHaveProperty(
+  expect(await listed(17_000, splitOf(longPath))).toHaveProperty(
     "error",
     expect.objectContaining({
       code: "LIMIT_EXCEEDED",
-      message: expect.stringMatching(/17000 files .* over 64 MiB: read fewer files/),
+      message: expect.stringMatching(/over 64 MiB after 16\d{3} splits: read fewer files/),
     }),
   );
+});
+
+test("as many files fit if they share splits, and each comes back as it was", async () => {
+  const split = splitOf(longPath, 1_000);
+  const message = await listed(17, split);
+  assert(message.type === "inputsListed");
+  expect(encodePlain(message).length).toBeLessThan(2 ** 20);
+  expect(message.splits?.map(inputBytesOf)).toEqual(new Array(17).fill(1_000 * 2 ** 33));
+  expect(expandedSplit(message.splits![16]!)).toEqual(split);
 });

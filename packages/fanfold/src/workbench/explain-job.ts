@@ -9,6 +9,7 @@ import {
   fileReaderOf,
   formatName,
   type InputSpec,
+  inputBytesOf,
   type Split,
   taskCount,
 } from "@fanfold/job";
@@ -157,7 +158,7 @@ async function inputOf(reader: InputSpec, splits: readonly Split[]): Promise<Job
 }
 
 function sizesOf(splits: readonly Split[]): Omit<JobExplanation["input"], "reader"> {
-  const sizes = splits.map(({ ranges }) => ranges.reduce((sum, { start, end }) => sum + end - start, 0));
+  const sizes = splits.map(inputBytesOf);
   const files = new Set(splits.flatMap(({ ranges }) => ranges.map(({ path }) => path)));
   return {
     files: files.size,

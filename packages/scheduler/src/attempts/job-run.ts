@@ -1,4 +1,6 @@
 /** The leader's volatile state of a job: who runs what now. A new leader rebuilds it. */
+
+import { inputBytesOf } from "@fanfold/job";
 import { textHash } from "@fanfold/placement";
 import type { AttemptId } from "../attempt-id.js";
 import { prefetchShare } from "../limits.js";
@@ -270,7 +272,7 @@ function taskHashes(job: JobRecord, stage: StageTable): Uint32Array {
 function splitSizes(job: JobRecord, stage: StageTable): Float64Array | undefined {
   if (!readsFiles(stage)) return undefined;
   return Float64Array.from({ length: stage.tasks }, (_, task) => {
-    const ranges = splitOf(job, stage, task)?.ranges ?? [];
-    return ranges.reduce((bytes, { start, end }) => bytes + end - start, 0);
+    const split = splitOf(job, stage, task);
+    return split === undefined ? 0 : inputBytesOf(split);
   });
 }

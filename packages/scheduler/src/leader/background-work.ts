@@ -6,7 +6,6 @@
 import type { Split } from "@fanfold/job";
 import type { JobRun } from "../attempts/job-run.js";
 import type { WorkerPool } from "../health/worker-pool.js";
-import { splitsPerCommandMax } from "../limits.js";
 import type { Outbox } from "../messages/outbox.js";
 import type { SchedulerInput } from "../messages/scheduler-input.js";
 import type { JobRecord } from "../table/job-record.js";
@@ -14,6 +13,7 @@ import type { JobTable } from "../table/job-table.js";
 import { foldersOf } from "../table/participants.js";
 import { partitionsFor } from "../table/plan-rules.js";
 import { Publications } from "./publications.js";
+import { splitBatches } from "./split-batches.js";
 
 type InputsListed = Extract<SchedulerInput, { type: "inputsListed" }>;
 type OutputPublished = Extract<SchedulerInput, { type: "outputPublished" }>;
@@ -105,8 +105,7 @@ export class BackgroundWork {
     const { id: jobId, spec } = run.job;
     const partitions = partitionsFor(spec.plan, spec.options.reducers, this.#pool.slots);
     let from = 0;
-    do {
-      const some = splits.slice(from, from + splitsPerCommandMax);
+    for (const some of splitBatches(splits)) {
       const isLast = from + some.length === splits.length;
       this.#outbox.propose({
         type: "jobPlanned",
@@ -118,7 +117,7 @@ export class BackgroundWork {
         partitions,
       });
       from += some.length;
-    } while (from < splits.length);
+    }
   }
 
   #ask(run: JobRun): void {

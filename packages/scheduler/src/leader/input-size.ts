@@ -1,5 +1,5 @@
 /** Tells the error of a full disk how much the job reads: what it writes is not known while none of its tasks is done. */
-import type { ErrorReport } from "@fanfold/job";
+import { type ErrorReport, inputBytesOf } from "@fanfold/job";
 import type { JobRecord } from "../table/job-record.js";
 
 /**
@@ -10,6 +10,6 @@ export function withInputSize(error: ErrorReport, { splits }: JobRecord): ErrorR
   if (error.code !== "DISK_FULL") return error;
   const ranges = splits.flatMap((split) => split.ranges);
   if (ranges.some(({ path }) => /\.gz$/i.test(path))) return error;
-  const inputBytes = ranges.reduce((bytes, { start, end }) => bytes + end - start, 0);
+  const inputBytes = splits.reduce((bytes, split) => bytes + inputBytesOf(split), 0);
   return { ...error, details: { ...error.details, inputBytes } };
 }

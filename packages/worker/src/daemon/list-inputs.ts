@@ -1,7 +1,9 @@
 /** Lists a job's inputs and prepares its destinations. A worker does this, because it can reach the storage. */
+
 import { FanfoldError, fileReaderOf, type Split } from "@fanfold/job";
 import { encodePlain, frameBytesMax, type WorkerOrder, type WorkerToCoordinator } from "@fanfold/protocol";
 import { checkDestination, planSplits, prepareDestination } from "@fanfold/storage";
+import { compressedSplit } from "./compressed-split.js";
 
 type ListOrder = Extract<WorkerOrder, { type: "listInputs" }>;
 
@@ -20,25 +22,36 @@ export async function listInputs(
   try {
     for (const each of outs) await checkDestination(each, { force });
     const given = (await open?.()) ?? [];
-    const splits: Split[] = [];
+    const list = new SplitList();
     for (const [source, { inputs, reader }] of sources.entries()) {
       const files = { inputs, splitBytes, keepsNumbers, excludes: outs, warn };
       const own = given[source] ?? (await planSplits({ ...files, reader: fileReaderOf(reader) }));
-      for (const split of own) splits.push(sources.length === 1 ? split : { ...split, source });
+      for (const split of own) await list.add(sources.length === 1 ? split : { ...split, source });
     }
-    checkFitsMessage(splits);
     for (const each of outs) await prepareDestination(each, jobId);
-    return { type: "inputsListed", jobId, splits };
+    return { type: "inputsListed", jobId, splits: list.splits };
   } catch (error) {
     return { type: "inputsListed", jobId, error: FanfoldError.from(error, "INPUT_UNREADABLE").toReport() };
   }
 }
 
-/** A message that is too large would close the link, and the next worker would list the input again. */
-function checkFitsMessage(splits: readonly Split[]): void {
-  const envelopeBytes = 1024;
-  if (encodePlain(splits).length + envelopeBytes <= frameBytesMax) return;
-  const count = splits.reduce((sum, { ranges }) => sum + ranges.length, 0);
-  const message = `the input has ${count} files or parts of files, and their list is over ${frameBytesMax / 2 ** 20} MiB: read fewer files per job (inFolders has the option only), or set a larger split size`;
-  throw new FanfoldError("LIMIT_EXCEEDED", message);
+const envelopeBytes = 1024;
+
+/** The splits of one message. */
+class SplitList {
+  readonly splits: Split[] = [];
+  #bytes = envelopeBytes;
+
+  async add(split: Split): Promise<void> {
+    const compressed = await compressedSplit(split);
+    this.#bytes += encodePlain(compressed).length;
+    // A message that is too large would close the link, and the next worker would list the input again.
+    if (this.#bytes > frameBytesMax) throw listTooLong(this.splits.length);
+    this.splits.push(compressed);
+  }
+}
+
+function listTooLong(fitting: number): FanfoldError {
+  const message = `the list of the input's files is over ${frameBytesMax / 2 ** 20} MiB after ${fitting} splits: read fewer files per job (inFolders has the option only), or set a larger split size`;
+  return new FanfoldError("LIMIT_EXCEEDED", message);
 }

@@ -1,0 +1,19 @@
+import type { Split } from "@fanfold/job";
+import { expect, test } from "vitest";
+import { splitBatches } from "../src/leader/split-batches.js";
+
+const ranges = [{ path: "/in", start: 0, end: 1, fileBytes: 1, modifiedMs: 0 }];
+const sizesOf = (count: number, split: Split): number[] =>
+  splitBatches(new Array<Split>(count).fill(split)).map(({ length }) => length);
+
+test("an empty input is logged too", () => {
+  expect(splitBatches([])).toEqual([[]]);
+});
+
+test("a log entry has fewer splits the larger they are", () => {
+  expect(sizesOf(20_001, { ranges })).toEqual([10_000, 10_000, 1]);
+  expect(sizesOf(25, { ranges, compressed: { ranges: new Uint8Array(150_000), inputBytes: 1 } })).toEqual([
+    10, 10, 5,
+  ]);
+  expect(sizesOf(150, { ranges: [], data: new Uint8Array(15_000) })).toEqual([100, 50]);
+});

@@ -1,0 +1,30 @@
+/**
+ * Compresses splits of many files for their way through the coordinators. Every replica keeps all splits in memory and in its
+ * log, but schedules by a split's first range and its size alone.
+ */
+
+import { promisify } from "node:util";
+import { deflate, inflateSync } from "node:zlib";
+import type { InputRange, Split } from "@fanfold/job";
+import { decodePlain, encodePlain, frameBytesMax } from "@fanfold/protocol";
+
+/** Fewer ranges have too little in common. */
+const rangesMin = 4;
+
+export async function compressedSplit(split: Split): Promise<Split> {
+  if (split.ranges.length < rangesMin) return split;
+  const rest = split.ranges.slice(1);
+  const inputBytes = rest.reduce((sum, { start, end }) => sum + end - start, 0);
+  // Copied, because a short result is a view of a much larger buffer.
+  const ranges = new Uint8Array(await promisify(deflate)(encodePlain(rest)));
+  return { ...split, ranges: split.ranges.slice(0, 1), compressed: { ranges, inputBytes } };
+}
+
+export function expandedSplit({ compressed, ...split }: Split): Split {
+  if (compressed === undefined) return split;
+  // The executor's link checks them by their schema.
+  const rest = decodePlain(
+    inflateSync(compressed.ranges, { maxOutputLength: frameBytesMax }),
+  ) as InputRange[];
+  return { ...split, ranges: split.ranges.concat(rest) };
+}
