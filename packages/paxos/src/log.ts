@@ -4,6 +4,9 @@
  */
 import type { Slot } from "./messages.js";
 
+/** A message is encoded in one go, again for each repetition. A large one would delay heartbeats, and cost its sender the lead. */
+const runBytesMax: number = 1024 * 1024;
+
 export class Log {
   readonly #slots: Map<number, Slot>;
   #truncatedTo: number;
@@ -32,13 +35,16 @@ export class Log {
     if (index > this.#truncatedTo) this.#slots.set(index, slot);
   }
 
-  /** The slots from `first` on without a gap, at most `limit`, none above `last`. */
+  /** The slots from `first` on without a gap, at most `limit`, none above `last`. Ends with the slot that reaches `runBytesMax`. */
   run(first: number, last: number, limit: number): Slot[] {
     const slots: Slot[] = [];
-    for (let index = first; index <= last && slots.length < limit; index++) {
+    let bytes = 0;
+    for (let index = first; index <= last && slots.length < limit && bytes < runBytesMax; index++) {
       const slot = this.#slots.get(index);
       if (slot === undefined) break;
       slots.push(slot);
+      const { entry } = slot;
+      if (entry.type === "command" && entry.command instanceof Uint8Array) bytes += entry.command.length;
     }
     return slots;
   }

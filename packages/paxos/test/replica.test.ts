@@ -1,5 +1,5 @@
 /** Given inputs, expect effects: what a replica does, one behaviour a test. */
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type Effect, type Message, Replica, recoverState } from "../src/index.js";
 import { Lockstep } from "./lockstep.js";
 import { SwapMachine } from "./simulation/swap-machine.js";
@@ -106,6 +106,26 @@ describe("phase 2", () => {
       );
     }
     expect(sends(effects, "accept")).toHaveLength(4);
+  });
+
+  it("bounds the bytes of a message to a follower that is behind", () => {
+    const apply = vi.spyOn(SwapMachine.prototype, "apply").mockReturnValue("");
+    onTestFinished(() => apply.mockRestore());
+    const { cluster, leader, follower } = led();
+    cluster.crash(follower);
+    for (let sequence = 1; sequence <= 12; sequence++)
+      cluster.give(leader, { type: "propose", session: 0, sequence, command: new Uint8Array(400_000) });
+    const counts: number[] = [];
+    cluster.passes = (_from, _to, message) => {
+      if (message.type === "accept") counts.push(message.entries.length);
+      if (message.type === "entries")
+        counts.push(message.slots.filter(({ entry }) => entry.type === "command").length);
+      return true;
+    };
+    cluster.start(follower);
+    const decidedAt = (id: string): number => cluster.member(id).replica.status.decidedIndex;
+    cluster.until(() => decidedAt(follower) === decidedAt(leader), 40);
+    expect(Math.max(...counts)).toBe(3);
   });
 
   it("bounds the slots in flight, queues, and refuses what is too much", () => {
