@@ -4,7 +4,6 @@
  */
 import type { CoordinatorState } from "@fanfold/protocol";
 import {
-  type Command,
   type Effect,
   formatAttemptId,
   type JobSummary,
@@ -35,8 +34,6 @@ export class Engine {
   readonly #nowMs: () => number;
   readonly #perform: (effect: OutwardEffect) => void;
   readonly #queue: SchedulerInput[] = [];
-  /** Workers that have drained and left, until their exit is proposed. */
-  readonly #drainedWorkers = new Set<string>();
   #isDraining = false;
   #toldMs = 0;
 
@@ -50,27 +47,19 @@ export class Engine {
 
   handle(input: SchedulerInput): void {
     this.#tick();
-    if (input.type === "workerLost" && input.isDrained) this.#drainedWorkers.add(input.workerId);
     this.#queue.push(input);
     if (this.#isDraining) return;
     this.#isDraining = true;
     try {
       for (let next = this.#queue.shift(); next !== undefined; next = this.#queue.shift()) {
         for (const effect of this.#scheduler.step(next)) {
-          if (effect.type === "propose") this.#log.propose(this.#withDrained(effect.command));
+          if (effect.type === "propose") this.#log.propose(effect.command);
           else this.#perform(effect);
         }
       }
     } finally {
       this.#isDraining = false;
     }
-  }
-
-  /** The scheduler treats all exits alike, but every replica's history tells orderly ones from losses. */
-  #withDrained(command: Command): Command {
-    if (command.type !== "fleetChanged") return command;
-    const drained = command.left.filter((workerId) => this.#drainedWorkers.delete(workerId));
-    return drained.length === 0 ? command : { ...command, drained };
   }
 
   /** Commands get the time of the latest tick, so ticks are frequent. */

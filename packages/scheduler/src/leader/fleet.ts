@@ -13,6 +13,8 @@ export class Fleet {
   readonly #table: JobTable;
   readonly #pool: WorkerPool;
   readonly #outbox: Outbox;
+  /** Workers that have drained and left since the last proposal. */
+  readonly #drained = new Set<string>();
   #mayDiffer = true;
   #isInFlight = false;
 
@@ -25,6 +27,10 @@ export class Fleet {
   /** A worker has come or gone. */
   changed(): void {
     this.#mayDiffer = true;
+  }
+
+  noteDrained(workerId: string): void {
+    this.#drained.add(workerId);
   }
 
   noteDecided({ type }: Command): void {
@@ -46,8 +52,16 @@ export class Fleet {
     const here = [...this.#pool.all()].map(({ workerId }) => workerId);
     const joined = here.filter((workerId) => !fleet.has(workerId));
     const left = [...fleet].filter((workerId) => this.#pool.get(workerId) === undefined);
+    const drained = left.filter((workerId) => this.#drained.has(workerId));
+    this.#drained.clear();
     if (joined.length === 0 && left.length === 0) return;
     this.#isInFlight = true;
-    this.#outbox.propose({ type: "fleetChanged", atMs, joined, left });
+    this.#outbox.propose({
+      type: "fleetChanged",
+      atMs,
+      joined,
+      left,
+      ...(drained.length === 0 ? {} : { drained }),
+    });
   }
 }

@@ -103,7 +103,7 @@ export class Scheduler {
         this.#workers.joined(input);
         break;
       case "workerLost":
-        this.#workers.lost(input.workerId);
+        this.#workers.lost(input.workerId, input.isDrained);
         break;
       case "workerDraining":
         this.#workers.draining(input.workerId);

@@ -94,10 +94,11 @@ export class WorkerEvents {
     return !this.#leader.isGraceOver && run.isRecovering && !stage.backups.has(id.task);
   }
 
-  lost(workerId: string): void {
+  lost(workerId: string, isDrained = false): void {
     const worker = this.#leader.pool.get(workerId);
     if (worker === undefined) return;
     this.#leader.pool.remove(worker);
+    if (isDrained) this.#leader.fleet.noteDrained(workerId);
     this.#leader.fleet.changed();
     for (const attempt of [...worker.running.values()]) this.#lose(attempt);
     for (const run of this.#leader.runs.values()) this.#leader.lostOutputs.workerLost(run, workerId);
