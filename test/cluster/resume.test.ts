@@ -1,5 +1,5 @@
 /** A pipeline fails, its code is mended, and it goes on: with the output of a run in which nothing had failed. */
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type AnyPipeline, type JobResult, resumeJob, submitJob } from "fanfold";
 import { beforeEach, expect, it } from "vitest";
@@ -68,4 +68,35 @@ it("goes on where it failed, though its leader and a worker have died meanwhile"
   expect((await fanfold(alone)).exitCode).toBe(0);
   expect(outputOf("out")).toBe(outputOf("alone"));
   expect(readdirSync(dir).filter((name) => name.startsWith(".out"))).toEqual([]);
+});
+
+it("reads files that share splits, also from the log of another leader", async () => {
+  const words = Array.from({ length: 1_100 }, (_, n) => `word${n}`);
+  mkdirSync(at("many"));
+  for (const word of words) writeFileSync(at(`many/${word}`), `${word}\n`);
+  const upper = (word: string): string => `
+import { definePipeline, textLines, tsv } from "fanfold";
+export default definePipeline({
+  name: "upper",
+  inputs: { words: textLines() },
+  plan: ({ words }) => ({ named: words.map((word) => [${word}.toUpperCase(), 1]).write(tsv()) }),
+});`;
+  writeFileSync(at("broken.ts"), upper("word.missing"));
+  writeFileSync(at("mended.ts"), upper("word"));
+  const replicas = await Replicas.start(dir);
+  await startWorker("w1", replicas.urls, at("w1"), ["--slots", "2"]);
+  const target = { coordinators: replicas.urls.split(","), token };
+  const run = await patiently(() =>
+    submitJob<AnyPipeline>(at("broken.ts"), { ...target, inputs: at("many"), out: at("out") }),
+  );
+  await expect(run.result()).rejects.toMatchObject({ code: "USER_CODE_FAILED" });
+  await replicas.kill(await replicas.leader());
+  const again = await patiently(() => resumeJob<AnyPipeline>(run.id, { ...target, module: at("mended.ts") }));
+  expect((await again.result()).stages[0]).toMatchObject({ tasks: words.length / 4 });
+  expect(outputOf("out")).toBe(
+    words
+      .sort()
+      .map((word) => `${word.toUpperCase()}\t1\n`)
+      .join(""),
+  );
 });

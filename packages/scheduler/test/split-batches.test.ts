@@ -1,6 +1,8 @@
 import type { Split } from "@fanfold/job";
 import { expect, test } from "vitest";
 import { splitBatches } from "../src/leader/split-batches.js";
+import { Driver } from "./driver.js";
+import { spec } from "./specs.js";
 
 const ranges = [{ path: "/in", start: 0, end: 1, fileBytes: 1, modifiedMs: 0 }];
 const sizesOf = (count: number, split: Split): number[] =>
@@ -16,4 +18,19 @@ test("a log entry has fewer splits the larger they are", () => {
     10, 10, 5,
   ]);
   expect(sizesOf(150, { ranges: [], data: new Uint8Array(15_000) })).toEqual([100, 50]);
+});
+
+test("the leader proposes a batch when the one before is decided", () => {
+  const driver = new Driver({ isLogManual: true });
+  driver.join("w1");
+  driver.submit(spec(25_000, 1));
+  const waiting: number[][] = [];
+  while (driver.proposals.length > 0) {
+    waiting.push(
+      driver.proposals.flatMap((command) => (command.type === "jobPlanned" ? [command.from] : [])),
+    );
+    driver.decide();
+  }
+  expect(waiting.filter(({ length }) => length > 0)).toEqual([[0], [10_000], [20_000]]);
+  expect(driver.job().stages[0]?.tasks).toBe(25_000);
 });

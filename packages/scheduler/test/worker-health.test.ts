@@ -72,6 +72,18 @@ describe("a worker on which task after task fails that others can do", () => {
     expect(driver.effectsOf("workerQuarantined")).toEqual([]);
   });
 
+  it("is left alone when those tasks were of a job that has failed", () => {
+    const driver = new Driver();
+    driver.join("w1", 4);
+    driver.submit(spec(4, 1));
+    for (const assignment of driver.running()) driver.fail(assignment);
+    while (driver.job().state !== "failed") driver.fail(driver.running()[0]!);
+    driver.join("w2", 4);
+    driver.submit(spec(20, 1), "job-2");
+    driver.finish(driver.running("w2")[0]!);
+    expect(stateOf(driver, "w1")).toBe("active");
+  });
+
   it("is left alone when it ends more tasks well than fail there", () => {
     const driver = new Driver();
     for (const id of ["w1", "w2", "w3"]) driver.join(id, 1);

@@ -1,6 +1,6 @@
 /** The leader's volatile state of a job: who runs what now. A new leader rebuilds it. */
 
-import { inputBytesOf } from "@fanfold/job";
+import { inputBytesOf, type Split } from "@fanfold/job";
 import { textHash } from "@fanfold/placement";
 import type { AttemptId } from "../attempt-id.js";
 import { prefetchShare } from "../limits.js";
@@ -54,6 +54,8 @@ export class JobRun {
   /** The worker that lists the input. */
   listerId: string | undefined = undefined;
   isPlanProposed = false;
+  /** Splits that are listed and not yet proposed, a batch per log entry. */
+  unproposedSplits: Split[][] = [];
   isCommitProposed = false;
   isDecisionProposed = false;
   isOutcomeProposed = false;

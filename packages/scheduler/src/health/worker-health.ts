@@ -72,6 +72,15 @@ export class WorkerHealth {
     }
   }
 
+  /** Its code or data are to blame: tasks that failed on one worker alone were not tried on others. */
+  jobFailed(jobId: string): void {
+    for (const [task, workerId] of this.#blamed) {
+      if (!task.startsWith(`${jobId}/`)) continue;
+      this.#blamed.delete(task);
+      this.#conducts.get(workerId)?.failures.delete(task);
+    }
+  }
+
   /** Ends quarantines whose time is over. */
   release(nowMs: number): void {
     for (const workerId of this.#quarantined) {

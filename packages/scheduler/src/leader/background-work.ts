@@ -1,9 +1,3 @@
-/**
- * Runs the steps of a job that are not tasks: it has the input listed before the first task, proposes the commit and has
- * the output published after the last, and cleans up. Each step is assigned to one worker, and to another if that one is
- * lost. All steps are idempotent.
- */
-import type { Split } from "@fanfold/job";
 import type { JobRun } from "../attempts/job-run.js";
 import type { WorkerPool } from "../health/worker-pool.js";
 import type { Outbox } from "../messages/outbox.js";
@@ -70,7 +64,8 @@ export class BackgroundWork {
     if ("error" in outcome) {
       this.#outbox.propose({ type: "jobFailed", jobId, atMs: nowMs, error: outcome.error });
     } else {
-      this.#proposePlan(run, outcome.splits, nowMs);
+      run.unproposedSplits = splitBatches(outcome.splits);
+      this.proposeSplits(run, 0, nowMs);
     }
     run.isPlanProposed = true;
   }
@@ -101,23 +96,14 @@ export class BackgroundWork {
     }
   }
 
-  #proposePlan(run: JobRun, splits: readonly Split[], nowMs: number): void {
+  /** Proposes the next batch. One at a time, because a long list would hold up the log, and the leader's heartbeats. */
+  proposeSplits(run: JobRun | undefined, from: number, nowMs: number): void {
+    const splits = run?.unproposedSplits.shift();
+    if (run === undefined || splits === undefined) return;
     const { id: jobId, spec } = run.job;
     const partitions = partitionsFor(spec.plan, spec.options.reducers, this.#pool.slots);
-    let from = 0;
-    for (const some of splitBatches(splits)) {
-      const isLast = from + some.length === splits.length;
-      this.#outbox.propose({
-        type: "jobPlanned",
-        jobId,
-        atMs: nowMs,
-        from,
-        splits: some,
-        isLast,
-        partitions,
-      });
-      from += some.length;
-    }
+    const isLast = run.unproposedSplits.length === 0;
+    this.#outbox.propose({ type: "jobPlanned", jobId, atMs: nowMs, from, splits, isLast, partitions });
   }
 
   #ask(run: JobRun): void {

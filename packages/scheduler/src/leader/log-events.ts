@@ -26,6 +26,10 @@ export class LogEvents {
     this.#leader.batch.noteDecided(command);
     this.#leader.fleet.noteDecided(command);
     for (const event of events) this.#follow(event);
+    if (command.type === "jobPlanned") {
+      const { backgroundWork, runs, nowMs } = this.#leader;
+      backgroundWork.proposeSplits(runs.get(command.jobId), command.from + command.splits.length, nowMs);
+    }
     if ("jobId" in command)
       this.#leader.lostOutputs.noteDecided(command, this.#leader.runs.get(command.jobId));
     this.#leader.requests.noteDecided(command, events);
@@ -141,6 +145,7 @@ export class LogEvents {
     if (!run.job.takesResults && run.job.isPlanned) this.#stopAll(run);
     if (run.job.isFinished) {
       this.#leader.runs.delete(jobId);
+      if (run.job.state === "failed") this.#leader.health.jobFailed(jobId);
       for (const worker of this.#leader.pool.all()) {
         for (const stage of run.stages) {
           worker.outputsSent.delete(stage);
