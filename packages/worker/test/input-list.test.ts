@@ -1,9 +1,20 @@
 import { type InputRange, inputBytesOf, type Split, textLines } from "@fanfold/job";
 import { encodePlain } from "@fanfold/protocol";
-import { assert, expect, test } from "vitest";
+import { assert, expect, test, vi } from "vitest";
 import { expandedSplit } from "../src/daemon/compressed-split.js";
+import { JobWork } from "../src/daemon/job-work.js";
 import { listInputs } from "../src/daemon/list-inputs.js";
 
+const order = {
+  type: "listInputs",
+  jobId: "j1",
+  sources: [{ inputs: [], reader: textLines().reader }],
+  splitBytes: undefined,
+  keepsNumbers: false,
+  out: null,
+  folders: [],
+  force: false,
+} as const;
 const longPath = "/folder".repeat(580);
 
 function splitOf(path: string, files = 1): Split {
@@ -19,16 +30,6 @@ function splitOf(path: string, files = 1): Split {
 }
 
 function listed(count: number, split: Split): ReturnType<typeof listInputs> {
-  const order = {
-    type: "listInputs",
-    jobId: "j1",
-    sources: [{ inputs: [], reader: textLines().reader }],
-    splitBytes: undefined,
-    keepsNumbers: false,
-    out: null,
-    folders: [],
-    force: false,
-  } as const;
   return listInputs(order, async () => [new Array<Split>(count).fill(split)]);
 }
 
@@ -53,4 +54,14 @@ test("as many files fit if they share splits, and each comes back as it was", as
   expect(encodePlain(message).length).toBeLessThan(2 ** 20);
   expect(message.splits?.map(inputBytesOf)).toEqual(new Array(17).fill(1_000 * 2 ** 33));
   expect(expandedSplit(message.splits![16]!)).toEqual(split);
+});
+
+test("an order that is repeated during a listing gets its answer, and a later one a new listing", async () => {
+  const outputs = { listInputs: vi.fn(() => listed(1, splitOf("/in"))) };
+  const work = new JobWork({} as never, { outputs } as never);
+  const [first, again] = await Promise.all([work.list(order), work.list({ ...order })]);
+  expect(again).toBe(first);
+  expect(outputs.listInputs).toHaveBeenCalledTimes(1);
+  await Promise.all([work.list(order), work.list({ ...order, splitBytes: 5 })]);
+  expect(outputs.listInputs).toHaveBeenCalledTimes(3);
 });

@@ -1,4 +1,6 @@
 /** What a worker does for a job as a whole: by itself where folders are concerned, and by the job's code for sources and sinks. */
+
+import { isDeepStrictEqual } from "node:util";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import { JobOpenings } from "../executor/job-opening.js";
 import { SinkSteps } from "../executor/sink-step.js";
@@ -7,6 +9,8 @@ import type { JobFolders } from "../job-folders.js";
 import type { BundleCache } from "./bundle-cache.js";
 import type { JobLogBuffer } from "./job-log-buffer.js";
 import type { OutputService } from "./output-service.js";
+
+type ListOrder = Extract<WorkerOrder, { type: "listInputs" }>;
 
 interface JobWorkDependencies {
   readonly outputs: OutputService;
@@ -19,6 +23,10 @@ export class JobWork {
   readonly #dependencies: JobWorkDependencies;
   readonly #sinkSteps: SinkSteps;
   readonly #openings: JobOpenings;
+  readonly #listings = new Map<
+    string,
+    { readonly order: ListOrder; readonly answer: Promise<WorkerToCoordinator> }
+  >();
 
   constructor(options: UserProcessOptions, dependencies: JobWorkDependencies) {
     this.#dependencies = dependencies;
@@ -26,7 +34,16 @@ export class JobWork {
     this.#openings = new JobOpenings(options);
   }
 
-  list(order: Extract<WorkerOrder, { type: "listInputs" }>): Promise<WorkerToCoordinator> {
+  /** A new leader repeats the order. It gets the answer of the running listing, which may take minutes and a gigabyte. */
+  list(order: ListOrder): Promise<WorkerToCoordinator> {
+    const running = this.#listings.get(order.jobId);
+    if (running !== undefined && isDeepStrictEqual(running.order, order)) return running.answer;
+    const answer = this.#list(order).finally(() => this.#listings.delete(order.jobId));
+    this.#listings.set(order.jobId, { order, answer });
+    return answer;
+  }
+
+  #list(order: ListOrder): Promise<WorkerToCoordinator> {
     const { outputs, bundles, lines } = this.#dependencies;
     const { code, jobId } = order;
     const open =
@@ -43,6 +60,7 @@ export class JobWork {
 
   /** Ends what the code of a job that is over still does before the first task. */
   forget(jobId: string): void {
+    this.#listings.delete(jobId);
     this.#openings.forget(jobId);
   }
 
