@@ -172,14 +172,19 @@ function remainingMs({ startedMs, finishedMs, share }: StageSummary): number | u
   return ((Date.now() - startedMs) * (1 - share)) / share;
 }
 
-/** Prints a line when the job starts, when a stage ends, and now and then while a stage or the publication takes long. */
+const waitTexts: Partial<Record<JobSummary["state"], string>> = {
+  pending: "waiting for a worker to list the input",
+  committing: "publishing the output",
+};
+
+/** Prints a line when the job starts, when a stage ends, and now and then while planning, a stage or the publication takes long. */
 export function plainDisplay(
   print: (line: string) => void,
   clockMs: () => number = () => performance.now(),
 ): ProgressDisplay {
   const printedMs = new Map<number, number>();
   const ended = new Set<number>();
-  let publication: { readonly startedMs: number; printedMs: number } | undefined;
+  let wait: { readonly text: string; readonly startedMs: number; printedMs: number } | undefined;
   return {
     show: (job) => {
       const nowMs = clockMs();
@@ -196,12 +201,12 @@ export function plainDisplay(
           `${terminalSafe(job.name)}: ${stage.name === undefined ? label : `${label}:`} ${stageParts(withLoopTime(stage, job.stages)).join(", ")}`,
         );
       }
-      if (job.state !== "committing") return;
-      publication ??= { startedMs: nowMs, printedMs: nowMs };
-      if (nowMs - publication.printedMs < plainIntervalMs) return;
-      publication.printedMs = nowMs;
-      const elapsed = durationText(nowMs - publication.startedMs);
-      print(`${terminalSafe(job.name)}: publishing the output, ${elapsed} so far`);
+      const text = waitTexts[job.state];
+      if (text === undefined) return;
+      if (wait?.text !== text) wait = { text, startedMs: nowMs, printedMs: nowMs };
+      if (nowMs - wait.printedMs < plainIntervalMs) return;
+      wait.printedMs = nowMs;
+      print(`${terminalSafe(job.name)}: ${text}, ${durationText(nowMs - wait.startedMs)} so far`);
     },
     print,
     end: () => undefined,

@@ -57,13 +57,15 @@ it("prints the start of the job and each short stage once where there is no term
   expect(lines.map((line) => /\d\/1/.exec(line)?.[0])).toEqual(["0/1", ...names.map(() => "1/1")]);
 });
 
-it("reports a long publication every few seconds where there is no terminal", () => {
+it("reports a long listing or publication every few seconds where there is no terminal", () => {
   const lines: string[] = [];
   let nowMs = 0;
   const display = plainDisplay(
     (line) => lines.push(line),
     () => nowMs,
   );
+  for (nowMs of [0, 6_000]) display.show({ ...jobAt(0), stages: [], state: "pending" });
+  expect(lines.splice(0)).toEqual(["job: waiting for a worker to list the input, 6.0 s so far"]);
   for (nowMs of [60_000, 64_000, 65_000, 66_000, 72_000]) display.show({ ...jobAt(5), state: "committing" });
   nowMs = 80_000;
   display.show({ ...jobAt(5), state: "succeeded" });
