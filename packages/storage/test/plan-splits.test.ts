@@ -275,3 +275,12 @@ describe("how files are cut", () => {
     });
   });
 });
+
+test("a glob finds the files of more folders than are read at a time", async () => {
+  const names = Array.from({ length: 300 }, (_, index) => `wide/${100 + index}/sub/a.txt`);
+  for (const name of names) {
+    mkdirSync(join(folder, name, ".."), { recursive: true });
+    fileOf(folder, name, "a");
+  }
+  expect(await pathsOf([join(folder, "wide/*/*/*.txt")])).toEqual(names);
+});

@@ -13,13 +13,14 @@ import { readdir } from "node:fs/promises";
 import { dirname, join, sep } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { FanfoldError } from "@fanfold/job";
-import { glob } from "tinyglobby";
 import { edgesCrcOf, headOf } from "../bytes/input-change.js";
 import { openInput, statOf, unsupportedInput } from "../bytes/local-file.js";
 import { checkIsText, type Packing, packingOf } from "../formats/input-content.js";
 import { inputError, osCodeOf } from "../os-error.js";
+import { paced } from "../steps.js";
 import { isInStore } from "../stores/object-place.js";
 import { sortByBytes } from "./byte-order.js";
+import { globFiles } from "./glob-files.js";
 import { isManifestName, OutputWatch } from "./pending-input.js";
 
 /** More files than that are better put together first: the list itself is held in memory and in the job's log. */
@@ -231,11 +232,10 @@ async function matchesOf(pattern: string): Promise<string[]> {
   const namesHidden = /(^|[/{,(])_/.test(rest);
   try {
     // What a folder holds is asked for by a pattern too, since links to folders do not match by themselves.
-    const matches = await glob([rest, `${rest}/**`], { cwd: root, expandDirectories: false });
-    const shown = matches.filter(
-      (match) => namesHidden || !match.split("/").some((name) => name.startsWith("_")),
-    );
-    return shown.map((match) => join(root, match));
+    const shown: string[] = [];
+    for await (const match of paced(await globFiles(root, [rest, `${rest}/**`])))
+      if (namesHidden || !/(^|\/)_/.test(match)) shown.push(join(root, match));
+    return shown;
   } catch (error) {
     throw inputError(pattern, error);
   }
