@@ -17,6 +17,7 @@ const store = `export default { scheme: "listed", open: (bucket) => ({
       yield page(Array.from({ length: 1000 }, (_, index) => "t/d=0/" + (at + index)));
     yield page(["t/d=1/a", "t/d=2/a"]);
     if (bucket === "pending") yield page(["t/${pendingName}"]);
+    if (bucket === "daily") yield page(["t/d=2/${pendingName}"]);
   },
 }) };`;
 const none = { isChosen: () => false };
@@ -42,5 +43,13 @@ test("choosing nothing differs from matching nothing", async () => {
 });
 
 test("a folder that is being published is refused before a chosen object appears", async () => {
-  await expect(listObjects("listed://pending/t", none)).rejects.toThrow("is being published");
+  const isChosen = (path: string): boolean => !/d=[12]/.test(path);
+  await expect(listObjects("listed://pending/t", { isChosen })).rejects.toThrow("is being published");
+});
+
+test("a day that is being published does not keep another from being read", async () => {
+  expect(await listObjects("listed://daily/t", { isChosen: (path) => !path.includes("d=2") })).toHaveLength(
+    1,
+  );
+  await expect(listObjects("listed://daily/t", {})).rejects.toThrow("is being published");
 });

@@ -1,11 +1,11 @@
-import { mkdirSync, mkdtempSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { listInputFiles } from "../src/input/input-files.js";
 import { watchOutputs } from "../src/input/pending-objects.js";
 import type { InputStore } from "../src/stores/object-store.js";
 import { S3Error } from "../src/stores/s3-error.js";
-import { temporaryFolder } from "./files.js";
+import { fileOf, temporaryFolder } from "./files.js";
 
 const scratch = temporaryFolder();
 const manifestOf = (jobId: string): string => JSON.stringify({ jobId, files: [] });
@@ -32,15 +32,22 @@ describe("an output on disk", () => {
   test.each(inputs)("is refused as %s if it is replaced during the listing", async (input) => {
     const dir = lake("_SUCCESS", manifestOf("j1"));
     const next = lake("_SUCCESS", manifestOf("j2"), ["a", "b"]);
+    const last = fileOf(next, "last", "row");
     const isChosen = (path: string): boolean => {
-      if (!path.endsWith("/a")) return true;
+      if (path !== last || existsSync(join(next, "old"))) return true;
       renameSync(join(dir, "out"), join(next, "old"));
       renameSync(join(next, "out"), join(dir, "out"));
       return true;
     };
-    await expect(listInputFiles([join(dir, input)], { isChosen })).rejects.toMatchObject({
+    await expect(listInputFiles([join(dir, input), last], { isChosen })).rejects.toMatchObject({
       code: "INPUT_CHANGED",
     });
+  });
+
+  test.each([".", "*"])("does not matter to %s if it is not chosen", async (input) => {
+    const dir = lake("_PENDING", manifestOf("j1"));
+    const isChosen = (path: string): boolean => !path.startsWith(join(dir, "out"));
+    expect(await listInputFiles([join(dir, input)], { isChosen })).toEqual([]);
   });
 
   test("is not assumed where another program's _PENDING lies above the input", async () => {

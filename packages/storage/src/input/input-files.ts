@@ -109,6 +109,7 @@ class InputWalk {
       await this.#takeTurn();
       const real = realPathIfAny(match);
       this.#refuseExcluded(match, real);
+      if (this.#isChosen?.(match) === false) continue;
       this.#outputs.addWithParents(stats?.isDirectory() === true ? real : dirname(real));
     }
     const found = new FoundFiles();

@@ -118,7 +118,7 @@ async function shownBelow(
   await checkUnchanged();
   if (!hasShown) return undefined;
   for (const folder of pending) {
-    if (complete.has(folder)) continue;
+    if (complete.has(folder) || !isChosen(locationOf(wanted.folder + folder))) continue;
     // Unchosen objects count too, because the chosen ones may be yet to appear. They were not kept, so list again.
     for await (const page of store.list(wanted.folder + folder)) {
       if (page.some(isShown)) throw beingPublished(locationOf(wanted.folder + folder), "a job");
