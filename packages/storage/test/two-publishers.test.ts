@@ -1,6 +1,7 @@
 /** After a change of leader, a second worker repeats a step that the first is still at. */
 import { execFileSync } from "node:child_process";
-import { readdirSync } from "node:fs";
+import { closeSync, openSync, readdirSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import {
   type AfterStep,
@@ -11,7 +12,9 @@ import {
   publish,
   stagingDirOf,
 } from "../src/index.js";
-import { replacedIn } from "../src/output/staging.js";
+import { asideName } from "../src/output/earlier-output.js";
+import { renameIfAny } from "../src/output/raced-files.js";
+import { closeGates, openGate } from "../src/output/replaced-output.js";
 import { fileOf } from "./files.js";
 import { expectPublished, finishedJob, linkedOut, oldNames, oldOutput } from "./finished-job.js";
 
@@ -60,8 +63,38 @@ test("a user's file that went aside with the old output comes back, also if anot
   const request = replacingJob();
   const { out, jobId } = request;
   publishUntil(request, "move the old output aside");
-  fileOf(replacedIn(stagingDirOf(out, jobId))[0]!, "thesis.txt", "mine");
+  fileOf(closeGates(stagingDirOf(out, jobId))[0]!, "thesis.txt", "mine");
   await expect(commitPublication(request)).rejects.toThrow("(thesis.txt)");
   discardStaging(out, jobId);
   expect(readdirSync(out).sort()).toEqual([...oldNames, "thesis.txt"]);
 });
+
+test("a worker that is late to move the old output aside cannot take the new one", async () => {
+  const request = replacingJob();
+  const gate = openGate(stagingDirOf(request.out, request.jobId))!;
+  let hasMoved: boolean | undefined;
+  await publish(request, (step) => {
+    if (step === "rename") hasMoved = renameIfAny(request.out, gate);
+  });
+  expect(hasMoved).toBe(false);
+  expectPublished(request);
+});
+
+test.runIf(process.platform === "linux")(
+  "a rename that began a phase earlier cannot take a new file",
+  async () => {
+    const request = replacingJob({ out: linkedOut() });
+    const { out, jobId } = request;
+    // Like a rename under way, a descriptor holds the folder whatever its name becomes.
+    let aside = -1;
+    const moved: boolean[] = [];
+    await publish(request, (step) => {
+      if (step === "announce") aside = openSync(join(stagingDirOf(out, jobId), "clearing", asideName), "r");
+      const name = /^move in (.*)/.exec(step)?.[1];
+      if (name !== undefined) moved.push(renameIfAny(join(out, name), `/proc/self/fd/${aside}/${name}`));
+    });
+    closeSync(aside);
+    expect(new Set(moved)).toEqual(new Set([false]));
+    expectPublished(request);
+  },
+);

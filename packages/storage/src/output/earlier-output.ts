@@ -21,6 +21,8 @@ export const discardedSuffix = ".discarded";
 export const fillingPhases = ["publish", "clearing", "moving", "undone", "restoring"] as const;
 /** Within that: the old output. */
 export const asideName = ".replaced";
+/** Where that goes before the new files come. */
+export const retiredName = ".retired";
 /** What file managers and network file systems leave in folders. No loss when it goes. */
 const litter = /^(\.DS_Store|Thumbs\.db|desktop\.ini|\.nfs[0-9a-f]+)$/;
 
@@ -45,7 +47,10 @@ export function* foreignFiles(out: string): Steps<string[]> {
   const phases = (yield* stagingInside(out)).flatMap((name) =>
     fillingPhases.map((phase) => join(out, name, phase)),
   );
-  const listed = writtenNames([out, ...phases.flatMap((folder) => [folder, join(folder, asideName)])]);
+  const listed = writtenNames([
+    out,
+    ...phases.flatMap((folder) => [folder, join(folder, asideName), join(folder, retiredName)]),
+  ]);
   const found: string[] = [];
   for (const name of unlistedEntries({ folder: out, listed, entriesOf: shownEntries, enough: namedMax })) {
     if (name !== undefined) found.push(name.endsWith("/") ? exampleIn(out, name.slice(0, -1)) : name);

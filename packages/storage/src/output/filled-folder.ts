@@ -6,17 +6,18 @@
  *
  * Two processes may do this at once, when the first is thought dead, and an old file may have the name of a new one. So
  * the prepared folder has another name in each phase, and every move goes into it or out of it: whoever is a phase behind
- * finds no folder of that name, and moves nothing.
+ * finds no folder of that name. A rename that has begun has found its folders already, and fails only if one is removed. So the
+ * folder that takes files from the output is removed before others get their names.
  *
  * | name | phase |
  * |---|---|
  * | `publish` | the old manifest goes aside, into `.replaced` within it |
  * | `clearing` | the new `_PENDING` comes into the output folder; the old files go aside |
- * | `moving` | the new files come into the output folder; `_PENDING` becomes `_SUCCESS` |
- * | `undone` | the job has failed: the new files go back |
+ * | `moving` | the old files go on to `.retired`; the new files come into the output folder; `_PENDING` becomes `_SUCCESS` |
+ * | `undone` | the job has failed: the new files go to `.taken` |
  * | `restoring` | the old output comes back |
  */
-import { existsSync, mkdirSync, renameSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { entriesToTake } from "../folder-entries.js";
 import { manifestHead, manifestName, manifestParts, namesOf, pendingName } from "../manifest.js";
@@ -30,12 +31,16 @@ import {
   foreignFiles,
   insidePrefix,
   isShown,
+  retiredName,
   stagingInside,
 } from "./earlier-output.js";
 import { checkReplaceable, holdsForeignFiles, type TargetOptions } from "./output-target.js";
 import { settlePending } from "./pending-folder.js";
+import { makeIfParent, removeIfEmpty, renameIfAny } from "./raced-files.js";
 import { syncFolderIfAny } from "./sync-folder.js";
 
+const takenName = ".taken";
+const ownNames = [retiredName, takenName, asideName];
 const manifestNames = [manifestName, pendingName];
 
 interface Filling extends TargetOptions {
@@ -66,8 +71,9 @@ export async function fillFolder(filling: Filling): Promise<void> {
     renameIfAny(clearing, moving);
     afterStep("begin to fill");
   }
+  await inTurns(retireOldFiles(moving));
   for await (const { name } of paced(entriesToTake(moving))) {
-    if (name === asideName) continue;
+    if (ownNames.includes(name)) continue;
     // Both can only be there when somebody else has written the one in the output folder.
     if (existsSync(join(out, name)) && existsSync(join(moving, name))) throw holdsForeignFiles(out, [name]);
     renameIfAny(join(moving, name), join(out, name));
@@ -87,7 +93,8 @@ function* moveManifestAside({ out, jobId, force, afterStep }: Filling, publish: 
   }
   if (!existsSync(publish)) return;
   yield* undoOthers(out, jobId);
-  makeIfParent(join(publish, asideName));
+  // Made now, so that a disk that fills up does not keep the old output from coming back.
+  for (const name of ownNames) makeIfParent(join(publish, name));
   afterStep("check the folder");
   for (const name of manifestNames) {
     if (manifestHead(out, name) !== undefined) renameIfAny(join(out, name), join(publish, asideName, name));
@@ -108,6 +115,18 @@ function* moveFilesAside({ out, afterStep }: Filling, clearing: string): Steps {
   // Written since they were looked for. The job fails, and they are put back.
   const foreign = yield* foreignFiles(aside);
   if (foreign.length > 0) throw holdsForeignFiles(out, foreign);
+}
+
+function* retireOldFiles(moving: string): Steps {
+  const [aside, retired] = [join(moving, asideName), join(moving, retiredName)];
+  while (!removeIfEmpty(aside)) {
+    makeIfParent(retired);
+    for (const { name } of entriesToTake(aside)) {
+      renameIfAny(join(aside, name), join(retired, name));
+      yield;
+    }
+    yield;
+  }
 }
 
 /** Puts back what jobs that died have moved aside: until then nobody can tell what is whose. */
@@ -144,24 +163,34 @@ export function* undoFilling(out: string, staging: string, jobId: string): Steps
     yield* takeBack(out, undone);
     renameIfAny(undone, restoring);
   }
-  const aside = join(restoring, asideName);
-  const restore = (name: string): void => {
+  yield* restoreOldFiles(out, restoring);
+}
+
+function* restoreOldFiles(out: string, restoring: string): Steps {
+  yield* treeRemoval(join(restoring, takenName));
+  const asides = [asideName, retiredName].map((name) => join(restoring, name));
+  const restore = (aside: string, name: string): void => {
     if (!existsSync(join(out, name))) renameIfAny(join(aside, name), join(out, name));
   };
-  for (const { name } of entriesToTake(aside)) {
-    if (!manifestNames.includes(name)) restore(name);
-    yield;
+  for (const aside of asides) {
+    for (const { name } of entriesToTake(aside)) {
+      if (!manifestNames.includes(name)) restore(aside, name);
+      yield;
+    }
   }
   // The manifest last: it says that all the rest is there.
-  for (const name of manifestNames) restore(name);
+  for (const aside of asides) for (const name of manifestNames) restore(aside, name);
 }
 
 /** Moves the job's files out of the output folder. */
 function* takeBack(out: string, undone: string): Steps {
+  const taken = join(undone, takenName);
+  makeIfParent(taken);
   try {
     for (const file of namesOf(manifestParts(join(undone, pendingName)))) {
       const name = file.replace(/\/.*/s, "");
-      if (!existsSync(join(undone, name))) renameIfAny(join(out, name), join(undone, name));
+      if (![undone, taken].some((folder) => existsSync(join(folder, name))))
+        renameIfAny(join(out, name), join(taken, name));
       yield;
     }
   } catch (error) {
@@ -171,23 +200,4 @@ function* takeBack(out: string, undone: string): Steps {
 
 function isComplete(out: string, jobId: string): boolean {
   return manifestHead(out, manifestName)?.jobId === jobId;
-}
-
-function makeIfParent(folder: string): void {
-  try {
-    mkdirSync(folder);
-  } catch (error) {
-    if (osCodeOf(error) !== "EEXIST" && osCodeOf(error) !== "ENOENT") throw error;
-  }
-}
-
-/** False when it is gone: somebody else who does the same was faster. */
-function renameIfAny(from: string, to: string): boolean {
-  try {
-    renameSync(from, to);
-    return true;
-  } catch (error) {
-    if (osCodeOf(error) !== "ENOENT") throw error;
-    return false;
-  }
 }

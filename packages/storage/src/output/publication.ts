@@ -27,8 +27,10 @@ import { checkReplaceable, holdsForeignFiles, outputExists, targetStats } from "
 import { settlePending } from "./pending-folder.js";
 import { PreparedFolder } from "./prepared-folder.js";
 import type { AfterStep, PublishRequest } from "./publish-request.js";
+import { renameIfAny, unlessGone } from "./raced-files.js";
+import { closeGates, openGate } from "./replaced-output.js";
 import { type ShortManifest, shortManifest } from "./short-manifest.js";
-import { isInside, nextReplacedDir, replacedIn, stagingDirOf } from "./staging.js";
+import { isInside, stagingDirOf } from "./staging.js";
 import { syncFolderIfAny } from "./sync-folder.js";
 
 /**
@@ -169,27 +171,25 @@ class Publication {
   #moveAside(): void {
     const { out, force } = this.#request;
     const stats = targetStats(out);
-    // What was prepared has been published already: what is there now came later, and is not this job's to replace.
-    if (stats === undefined || targetStats(this.#folder) === undefined) return;
-    // Whoever made the folder has said who may read it.
-    chmodSync(this.#folder, stats.mode & 0o7777);
-    // The rename replaces an empty folder, and fails if it is not empty any more.
+    const gate = stats === undefined ? undefined : openGate(this.#staging);
+    if (stats === undefined || gate === undefined) return;
     const [first] = entriesIn(out);
+    const isTaken = !force && holdsOutput(out);
+    // What was prepared has been published already: what was seen came later, and is not this job's to replace.
+    if (targetStats(this.#folder) === undefined) return;
+    // Whoever made the folder has said who may read it.
+    unlessGone(() => chmodSync(this.#folder, stats.mode & 0o7777));
+    // The rename replaces an empty folder, and fails if it is not empty any more.
     if (first === undefined) return;
-    if (!force && holdsOutput(out)) throw outputExists(out);
-    try {
-      renameSync(out, nextReplacedDir(this.#staging));
-    } catch (error) {
-      // Otherwise another worker was faster.
-      if (osCodeOf(error) !== "ENOENT") throw error;
-    }
+    if (isTaken) throw outputExists(out);
+    renameIfAny(out, gate);
     this.#afterStep("move the old output aside");
   }
 
   /** Only now can nobody add to the old output under its name. Each worker looks, because the one that moved it may have died. */
   async #checkAside(): Promise<void> {
     const { out } = this.#request;
-    for (const aside of replacedIn(this.#staging)) {
+    for (const aside of closeGates(this.#staging)) {
       const foreign = await inTurns(foreignFiles(aside));
       if (foreign.length === 0 || this.#isPublished()) continue;
       if (targetStats(out) === undefined) renameSync(aside, out);

@@ -7,20 +7,20 @@
  * to write to.
  */
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { FanfoldError, isPortableName } from "@fanfold/job";
-import { osCodeOf, outputError } from "../os-error.js";
+import { outputError } from "../os-error.js";
 import { treeRemoval } from "../removed-tree.js";
 import { atOnce, type Steps } from "../steps.js";
 import { discardedSuffix, insidePrefix } from "./earlier-output.js";
 import { undoFilling } from "./filled-folder.js";
 import { makeFolders } from "./made-folders.js";
 import { isFixedInPlace, targetStats } from "./output-target.js";
+import { closeGates } from "./replaced-output.js";
 
 /** Longest name of a target that is spelled out in the name of its staging folder; names end at 255 bytes. */
 const spelledNameMax = 100;
-const replacedPrefix = "replaced-";
 
 /** The staging folder of a job: `.<name>.fanfold-<job id>` beside its target, or `.fanfold-<job id>` inside. */
 export function stagingDirOf(out: string, jobId: string): string {
@@ -116,27 +116,7 @@ function stopWriters(staging: string): void {
 function* restoreOutput(out: string, staging: string, jobId: string): Steps {
   if (isInside(out, staging)) yield* undoFilling(out, staging, jobId);
   else {
-    const [replaced] = replacedIn(staging);
+    const [replaced] = closeGates(staging);
     if (replaced !== undefined && targetStats(out) === undefined) renameSync(replaced, out);
-  }
-}
-
-/** Outputs that were moved aside to be replaced, the first of them first. */
-export function replacedIn(staging: string): string[] {
-  const names = namesIn(staging).filter((name) => name.startsWith(replacedPrefix));
-  return names.sort().map((name) => join(staging, name));
-}
-
-/** A name for the output to be moved aside to. */
-export function nextReplacedDir(staging: string): string {
-  return join(staging, `${replacedPrefix}${String(replacedIn(staging).length).padStart(5, "0")}`);
-}
-
-function namesIn(folder: string): string[] {
-  try {
-    return readdirSync(folder);
-  } catch (error) {
-    if (osCodeOf(error) === "ENOENT" || osCodeOf(error) === "ENOTDIR") return [];
-    throw error;
   }
 }
