@@ -23,6 +23,10 @@ import type { CommandLog, CommandLogEvents, LogSummary, NodeLog } from "./ports.
 
 /** A tick of the replica's clock. An election timeout has ten ticks, so a dead leader is replaced within a second. */
 const tickMs = 20;
+/** About as many splits as a new leader takes over in a tick. A checksum or a snapshot of the table takes a similar time. */
+const splitsPerTick = 5_000;
+/** Two seconds: a dead leader must still be replaced while clients wait for one. */
+const busyTicksMax = 100;
 
 export interface PaxosLogOptions {
   readonly id: string;
@@ -164,6 +168,7 @@ export class PaxosLog implements CommandLog {
         this.#learnName();
       },
       checksum: () => Number.parseInt(this.#table.checksum().slice(0, 8), 16),
+      busyTicks: () => busyTicksOf(this.#table),
     };
   }
 
@@ -237,6 +242,12 @@ export class PaxosLog implements CommandLog {
     const message = `This replica cannot go on (${reason.type} at index ${reason.index}); its storage is kept.`;
     this.#events?.failed(new FanfoldError("LOG_CORRUPT", message));
   }
+}
+
+function busyTicksOf(table: JobTable): number {
+  let splits = 0;
+  for (const job of table.jobs()) splits += job.splits.length;
+  return Math.min(Math.floor(splits / splitsPerTick), busyTicksMax);
 }
 
 function isOverload(answer: Answer<null>): boolean {

@@ -4,6 +4,7 @@ import {
   coordinatorCodec,
   type HostLoad,
   type JobLogEntry,
+  ListingJoiner,
   protocolVersion,
   type WorkerToCoordinator,
 } from "@fanfold/protocol";
@@ -221,6 +222,7 @@ export class WorkerService {
 
   #accept(link: Link<CoordinatorToWorker>, peer: Peer): LinkHandlers<WorkerToCoordinator> {
     let session: Session | undefined;
+    const listings = new ListingJoiner();
     return {
       onMessage: (message) => {
         if (message.type === "workerHello") {
@@ -237,7 +239,8 @@ export class WorkerService {
           session.running = message.progress.length;
           session.detector = session.detector.heard(session.heardMs);
         }
-        this.#take(session.info.workerId, message, link);
+        const whole = listings.add(message);
+        if (whole !== undefined) this.#take(session.info.workerId, whole, link);
       },
       onClose: (reason) => {
         if (session !== undefined && session.link === link) this.#linkLost(session, reason);

@@ -24,6 +24,8 @@ export interface CandidacyDependencies {
   readonly members: () => readonly ReplicaId[];
   /** Whether this replica has its full state. */
   readonly votes: () => boolean;
+  /** As the state machine says. */
+  readonly busyTicks: () => number;
   /** Returns this replica's own promise to the ballot. */
   readonly promiseOf: (ballot: Ballot) => Promised;
   /** Called when this replica no longer leads. */
@@ -69,7 +71,7 @@ export class Candidacy {
   tick(count: number, now: number): void {
     // A replica that was stopped has not read its messages of that time, and must not take this for silence.
     const lived = Math.min(count, heartbeatTicks(this.#with.settings));
-    if (this.#election.tick(lived, this.#round.ticks(now))) this.#endRound(now);
+    if (this.#election.tick(lived, this.#round.ticks(now) + this.#with.busyTicks())) this.#endRound(now);
     if (this.#isWaiting) this.#campaignWhenFree(now);
     this.#leader?.tick(now);
   }

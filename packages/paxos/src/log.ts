@@ -5,7 +5,7 @@
 import type { Slot } from "./messages.js";
 
 /** A message is encoded in one go, again for each repetition. A large one would delay heartbeats, and cost its sender the lead. */
-const runBytesMax: number = 1024 * 1024;
+const runBytesMax: number = 256 * 1024;
 
 export class Log {
   readonly #slots: Map<number, Slot>;

@@ -107,6 +107,7 @@ export class Replica {
       acceptor,
       members,
       votes: () => this.#mayVote(),
+      busyTicks: () => dependencies.machine.busyTicks?.() ?? 0,
       promiseOf: (ballot) => this.#promiseOf(ballot),
       onStepDown: () => this.#intake.requests.refuseAll(this.#candidacy.believedLeader),
     });

@@ -13,6 +13,11 @@ export interface StateMachine<Command, Result, State> {
   restore(state: State): void;
   /** A 32-bit checksum of the state, compared between replicas. Leave it out to go without. */
   checksum?(): number;
+  /**
+   * How long work on the whole state may keep a replica from answering, such as a snapshot. Election rounds are that much
+   * longer: otherwise each leader of a large state would be replaced before it has begun.
+   */
+  busyTicks?(): number;
 }
 
 /** A state machine whose values the replica only carries. */

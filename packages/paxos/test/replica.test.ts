@@ -95,6 +95,23 @@ describe("promises and votes", () => {
   });
 });
 
+describe("a large state", () => {
+  it.each([
+    [0, false],
+    [60, true],
+  ])("with %i busy ticks, a leader that is silent for 50 stays: %s", (ticks, stays) => {
+    const { cluster, leader } = led();
+    for (const id of abc) Object.assign(cluster.member(id).machine, { busyTicks: () => ticks });
+    cluster.crash(leader);
+    cluster.ticks(50);
+    cluster.member(leader).isUp = true;
+    cluster.ticks(200);
+    expect(cluster.leader() === leader).toBe(stays);
+    cluster.crash(cluster.leader()!);
+    cluster.until(() => cluster.leader() !== undefined, 4 * (20 + ticks));
+  });
+});
+
 describe("phase 2", () => {
   it("gathers entries into batches while messages are on their way, and bounds those", () => {
     const { cluster, leader } = led({ pipelineMax: 2, batchMax: 100 });
@@ -114,7 +131,7 @@ describe("phase 2", () => {
     const { cluster, leader, follower } = led();
     cluster.crash(follower);
     for (let sequence = 1; sequence <= 12; sequence++)
-      cluster.give(leader, { type: "propose", session: 0, sequence, command: new Uint8Array(400_000) });
+      cluster.give(leader, { type: "propose", session: 0, sequence, command: new Uint8Array(100_000) });
     const counts: number[] = [];
     cluster.passes = (_from, _to, message) => {
       if (message.type === "accept") counts.push(message.entries.length);

@@ -58,6 +58,7 @@ export type {
 } from "./http-views.js";
 export { JobLogRing, logLinesMax } from "./job-log-ring.js";
 export { type JobLogEntry, linesLeftOut } from "./job-log-schema.js";
+export { ListingJoiner, listingParts } from "./listing-parts.js";
 export { type NodeMessage, summarize } from "./message-summary.js";
 export { checkPicture, type Violation } from "./picture-invariants.js";
 export {

@@ -56,6 +56,8 @@ export type WorkerToCoordinator =
       readonly type: "inputsListed";
       readonly jobId: string;
       readonly splits?: readonly Split[];
+      /** The list goes on in the next message of this type. */
+      readonly hasMore?: boolean;
       readonly error?: ErrorReport;
     }
   | {
@@ -148,6 +150,7 @@ const workerToCoordinator = s.variant<WorkerToCoordinator>("type", [
     type: s.literal("inputsListed"),
     jobId: s.name,
     splits: s.optional(s.list(s.split)),
+    hasMore: s.optional(s.flag),
     error: s.optional(s.errorReport),
   }),
   s.record<FromWorker<"outputPublished">>({

@@ -2,7 +2,8 @@ export { type AttemptId, formatAttemptId, isSameAttempt, parseAttemptId } from "
 export { PhiAccrual } from "./health/phi-accrual.js";
 export type { Quarantine, WorkerState, WorkerSummary } from "./health/worker-summary.js";
 export { Scheduler } from "./leader/scheduler.js";
-export { failedAttemptsMax, stallTimeoutMs } from "./limits.js";
+export { splitBatches } from "./leader/split-batches.js";
+export { failedAttemptsMax, stallTimeoutMs, tasksPerStageMax } from "./limits.js";
 export type {
   Effect,
   ListInputs,

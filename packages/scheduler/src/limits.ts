@@ -51,8 +51,8 @@ export const unfinishedJobsMax = 10_000;
 /** Tasks of one stage. The planner limits splits to the same number. */
 export const tasksPerStageMax = 1_000_000;
 
-/** Splits in one log entry, so that entries stay at a megabyte or two. */
-export const splitsPerCommandMax = 10_000;
+/** Splits in one log entry, so that a replica has checked it well before the leader repeats it. */
+export const splitsPerCommandMax = 1_000;
 
 /** Results in one log entry, for the same reason. */
 export const resultsPerCommandMax = 1_000;

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { plainChecksum } from "../src/table/plain-checksum.js";
+import { listChecksum, plainChecksum } from "../src/table/plain-checksum.js";
 
 describe("checksum of plain data", () => {
   it("survives copying and the order of fields, and takes undefined for absent", () => {
@@ -61,4 +61,12 @@ describe("checksum of plain data", () => {
     for (let i = 0; i < 20_000; i++) sums.add(plainChecksum({ task: i, done: i % 2 === 0, name: `t${i}` }));
     expect(sums.size).toBe(20_000);
   });
+});
+
+it("a list that has grown has the checksum of one that was made whole", () => {
+  const list = [{ n: 1 }];
+  const before = listChecksum(list);
+  list.push({ n: 2 });
+  expect(listChecksum(list)).toBe(listChecksum([{ n: 1 }, { n: 2 }]));
+  expect([before, listChecksum([{ n: 1 }, { n: 3 }])]).not.toContain(listChecksum(list));
 });

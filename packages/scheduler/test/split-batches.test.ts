@@ -13,17 +13,17 @@ test("an empty input is logged too", () => {
 });
 
 test("a log entry has fewer splits the larger they are", () => {
-  expect(sizesOf(20_001, { ranges })).toEqual([10_000, 10_000, 1]);
-  expect(sizesOf(25, { ranges, compressed: { ranges: new Uint8Array(150_000), inputBytes: 1 } })).toEqual([
+  expect(sizesOf(2_001, { ranges })).toEqual([1_000, 1_000, 1]);
+  expect(sizesOf(25, { ranges, compressed: { ranges: new Uint8Array(15_000), inputBytes: 1 } })).toEqual([
     10, 10, 5,
   ]);
-  expect(sizesOf(150, { ranges: [], data: new Uint8Array(15_000) })).toEqual([100, 50]);
+  expect(sizesOf(150, { ranges: [], data: new Uint8Array(1_500) })).toEqual([100, 50]);
 });
 
 test("the leader proposes a batch when the one before is decided", () => {
   const driver = new Driver({ isLogManual: true });
   driver.join("w1");
-  driver.submit(spec(25_000, 1));
+  driver.submit(spec(2_500, 1));
   const waiting: number[][] = [];
   while (driver.proposals.length > 0) {
     waiting.push(
@@ -31,6 +31,6 @@ test("the leader proposes a batch when the one before is decided", () => {
     );
     driver.decide();
   }
-  expect(waiting.filter(({ length }) => length > 0)).toEqual([[0], [10_000], [20_000]]);
-  expect(driver.job().stages[0]?.tasks).toBe(25_000);
+  expect(waiting.filter(({ length }) => length > 0)).toEqual([[0], [1_000], [2_000]]);
+  expect(driver.job().stages[0]?.tasks).toBe(2_500);
 });

@@ -37,7 +37,7 @@ test("an input may have more splits than a call can have arguments", async () =>
   expect(await listed(200_000, splitOf("/in"))).toHaveProperty("splits.length", 200_000);
 });
 
-test("an input whose list does not fit in a message is refused, with advice", async () => {
+test("an input whose list is too long is refused, with advice", async () => {
   expect(await listed(17_000, splitOf(longPath))).toHaveProperty(
     "error",
     expect.objectContaining({

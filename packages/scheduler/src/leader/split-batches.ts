@@ -1,4 +1,4 @@
-/** Divides a job's splits among log entries. */
+/** Divides a job's splits among messages or log entries. */
 import type { Split } from "@fanfold/job";
 import { splitsPerCommandMax } from "../limits.js";
 

@@ -20,7 +20,7 @@ import { applyFailure } from "./failure-rules.js";
 import { JobRecord } from "./job-record.js";
 import { isFinalState, type JobSpec, type JobState } from "./job-spec.js";
 import { foldersOf, type ParticipantState } from "./participants.js";
-import { plainChecksum } from "./plain-checksum.js";
+import { listChecksum, plainChecksum } from "./plain-checksum.js";
 import { checkPlan, createStages, openStages } from "./plan-rules.js";
 import { loseCopies } from "./replica-rules.js";
 import { applyResult } from "./result-rules.js";
@@ -128,7 +128,12 @@ export class JobTable {
 
   /** Returns 16 hex digits over the whole table. All replicas that have applied the same commands get the same. */
   checksum(): string {
-    return plainChecksum(this.toSnapshot());
+    const snapshot = this.toSnapshot();
+    const jobs = snapshot.jobs.map((job) => ({
+      ...job,
+      splits: listChecksum(this.#jobs.get(job.id)!.splits),
+    }));
+    return plainChecksum({ ...snapshot, jobs });
   }
 
   #applyTo(command: Command, events: TableEvent[]): void {

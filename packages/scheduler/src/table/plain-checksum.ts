@@ -11,6 +11,16 @@ export function plainChecksum(value: unknown): string {
   return sum.digits;
 }
 
+const lists = new WeakMap<readonly unknown[], { readonly sum: Checksum; added: number }>();
+
+/** Like `plainChecksum`, for a long list that only grows. Each item is read once. */
+export function listChecksum(list: readonly unknown[]): string {
+  const known = lists.get(list) ?? { sum: new Checksum(), added: 0 };
+  lists.set(list, known);
+  for (; known.added < list.length; known.added += 1) known.sum.add(list[known.added]);
+  return known.sum.digits;
+}
+
 class Checksum {
   #low = 0x811c9dc5;
   #high = 0x9747b28c;

@@ -1,7 +1,7 @@
 /** Lists a job's inputs and prepares its destinations. A worker does this, because it can reach the storage. */
 
 import { FanfoldError, fileReaderOf, type Split } from "@fanfold/job";
-import { encodePlain, frameBytesMax, type WorkerOrder, type WorkerToCoordinator } from "@fanfold/protocol";
+import { encodePlain, type WorkerOrder, type WorkerToCoordinator } from "@fanfold/protocol";
 import { checkDestination, planSplits, prepareDestination } from "@fanfold/storage";
 import { compressedSplit } from "./compressed-split.js";
 
@@ -35,23 +35,23 @@ export async function listInputs(
   }
 }
 
-const envelopeBytes = 1024;
+/** Every coordinator keeps the list in memory and in its snapshots. */
+const listBytesMax: number = 64 * 1024 * 1024;
 
-/** The splits of one message. */
+/** The splits of one job. */
 class SplitList {
   readonly splits: Split[] = [];
-  #bytes = envelopeBytes;
+  #bytes = 0;
 
   async add(split: Split): Promise<void> {
     const compressed = await compressedSplit(split);
     this.#bytes += encodePlain(compressed).length;
-    // A message that is too large would close the link, and the next worker would list the input again.
-    if (this.#bytes > frameBytesMax) throw listTooLong(this.splits.length);
+    if (this.#bytes > listBytesMax) throw listTooLong(this.splits.length);
     this.splits.push(compressed);
   }
 }
 
 function listTooLong(fitting: number): FanfoldError {
-  const message = `the list of the input's files is over ${frameBytesMax / 2 ** 20} MiB after ${fitting} splits: read fewer files per job (inFolders has the option only), or set a larger split size`;
+  const message = `the list of the input's files is over ${listBytesMax / 2 ** 20} MiB after ${fitting} splits: read fewer files per job (inFolders has the option only), or set a larger split size`;
   return new FanfoldError("LIMIT_EXCEEDED", message);
 }

@@ -3,16 +3,17 @@
  * that fetch from it, and to its own reduce attempts while they fetch. Other executors are not nodes: their work
  * belongs to the daemon until they report it. So user code that never yields cannot delay a snapshot.
  */
-import type {
-  CoordinatorToWorker,
-  DaemonToExecutor,
-  ExecutorToDaemon,
-  FetchNode,
-  PicturePart,
-  ShuffleReply,
-  WorkerOrder,
-  WorkerState,
-  WorkerToCoordinator,
+import {
+  type CoordinatorToWorker,
+  type DaemonToExecutor,
+  type ExecutorToDaemon,
+  type FetchNode,
+  listingParts,
+  type PicturePart,
+  type ShuffleReply,
+  type WorkerOrder,
+  type WorkerState,
+  type WorkerToCoordinator,
 } from "@fanfold/protocol";
 import { type AttemptId, formatAttemptId } from "@fanfold/scheduler";
 import type { SnapshotSignal } from "@fanfold/snapshot";
@@ -41,6 +42,8 @@ export class WorkerSnapshot {
   readonly #segments = new Set<string>();
   /** Background work: inputs being listed, outputs being published. */
   readonly #backgroundWork = new Set<string>();
+  /** Work that serves several orders is answered once. */
+  readonly #tracked = new WeakSet<Promise<unknown>>();
   #accepted = 0;
 
   constructor(workerId: string, dependencies: WorkerSnapshotDependencies) {
@@ -157,10 +160,12 @@ export class WorkerSnapshot {
 
   /** Notes background work until it is done, then sends its result to the coordinator. */
   trackWork(what: string, work: Promise<WorkerToCoordinator>): void {
+    if (this.#tracked.has(work)) return;
+    this.#tracked.add(work);
     this.#backgroundWork.add(what);
     void work.then((answer) => {
       this.#backgroundWork.delete(what);
-      this.#send(answer);
+      for (const part of listingParts(answer)) this.#send(part);
     });
   }
 

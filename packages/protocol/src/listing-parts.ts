@@ -1,0 +1,29 @@
+/**
+ * Sends a long list of splits as several messages. A message is decoded in one go, and a leader that is busy for longer than
+ * an election timeout is replaced.
+ */
+import type { Split } from "@fanfold/job";
+import { splitBatches, tasksPerStageMax } from "@fanfold/scheduler";
+import type { WorkerToCoordinator } from "./worker-messages.js";
+
+/** Returns the messages to send instead: all at once, so that they go over one link with no other listing between them. */
+export function listingParts(message: WorkerToCoordinator): WorkerToCoordinator[] {
+  if (message.type !== "inputsListed" || message.splits === undefined) return [message];
+  return splitBatches(message.splits).map((splits, index, { length }) =>
+    index + 1 < length ? { ...message, splits, hasMore: true } : { ...message, splits },
+  );
+}
+
+/** Joins the parts that arrive over one link. */
+export class ListingJoiner {
+  readonly #splits: Split[] = [];
+
+  /** Returns `undefined` until the last part has come, and other messages as they are. */
+  add<Message extends WorkerToCoordinator>(message: Message): Message | undefined {
+    if (message.type !== "inputsListed") return message;
+    // With more than that, the job table refuses the job anyway.
+    if (this.#splits.length <= tasksPerStageMax)
+      for (const split of message.splits ?? []) this.#splits.push(split);
+    return message.hasMore ? undefined : { ...message, splits: this.#splits.splice(0) };
+  }
+}
