@@ -1,8 +1,9 @@
 /** Jobs whose attempts have uploaded their output to S3, for tests of its publication. */
-import { mkdirSync } from "node:fs";
+import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type PublishRequest, uploadOutputs, type WinningFile, type WinningTask } from "../src/index.js";
 import { prepareDestination } from "../src/output/destination.js";
+import { askS3 } from "../src/stores/s3-requests.js";
 import { temporaryFolder } from "./files.js";
 import { outputOf } from "./finished-job.js";
 
@@ -66,4 +67,19 @@ export async function uploadedJob(
     recordsDir: join(dataDir, "records", jobId),
     ...options,
   };
+}
+
+/** Applies the policy of `docs/s3.md`, which opens `team/a` to the stranger, and denies `team/a/_denied`. */
+export async function applyPrefixPolicy(bucket: string): Promise<void> {
+  const page = readFileSync(new URL("../../../docs/s3.md", import.meta.url), "utf8");
+  const policy = JSON.parse(/```json\n(.*?)```/s.exec(page)![1]!.replaceAll("my-bucket", bucket));
+  const Resource = `arn:aws:s3:::${bucket}/team/a/_denied`;
+  policy.Statement.push({ Effect: "Deny", Action: "s3:GetObject", Resource });
+  for (const each of policy.Statement)
+    each.Principal = { AWS: ["stranger", "writer"].map((user) => `arn:aws:iam:::user/${user}`) };
+  await askS3(bucket, {
+    method: "PUT",
+    query: { policy: "" },
+    body: Buffer.from(JSON.stringify(policy)),
+  });
 }

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { type InputRange, textLines } from "@fanfold/job";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import {
   checkDestination,
   commitPublication,
@@ -26,7 +26,7 @@ import { S3Store } from "../src/stores/s3-store.js";
 import { elementsOf } from "../src/stores/s3-xml.js";
 import { recordsOf, temporaryFolder } from "./files.js";
 import { outputInFolders, outputOf } from "./finished-job.js";
-import { uploadedJob } from "./s3-jobs.js";
+import { applyPrefixPolicy, uploadedJob } from "./s3-jobs.js";
 import { type Fault, keys, type S3Server, s3Problem, startProxy, startS3 } from "./s3-server.js";
 
 const { reader } = textLines();
@@ -296,6 +296,50 @@ describe.skipIf(s3Problem !== undefined)("S3", () => {
       const files = names.map((name) => ({ name }));
       await put(`${prefix}/_SUCCESS`, JSON.stringify({ jobId: "earlier", files }));
     };
+
+    describe("with the documented policy for a prefix", () => {
+      beforeAll(async () => {
+        await applyPrefixPolicy(bucket);
+        for (const key of ["team/a/in/one", "team/a/_denied", "team/b/one"]) await put(key, "row\n");
+      });
+      beforeEach(() => {
+        use(server.url, "stranger");
+        return () => use(server.url);
+      });
+
+      test.each(["team/a", "team/a/in", "team/a/i*/o*"])("%s is read", async (input) => {
+        expect(await namesOf(input)).toEqual(["team/a/in/one"]);
+      });
+
+      test("a missing object differs from a forbidden one", async () => {
+        await expect(plan("team/a/none")).rejects.toMatchObject({ code: "INPUT_NOT_FOUND" });
+        const read = store.read("team/a/none", { start: 0, end: 1, version: "1" });
+        await expect(read).rejects.toMatchObject({ name: "ObjectMissing" });
+        for (const input of ["team/b", "team/a/_denied"])
+          await expect(plan(input)).rejects.toThrow("do not allow it");
+      });
+
+      test.each([false, true])("a publication is resumed and finished (force: %s)", async (force) => {
+        const key = `team/a/_out-${force}`;
+        if (force) await putOld(key);
+        const request = await uploadedJob(`s3://${bucket}/${key}`, { force });
+        const interrupted = publish(request, (step) => {
+          if (step === "complete uploads") throw new Error("interrupted");
+        });
+        await expect(interrupted).rejects.toThrow("interrupted");
+        await publish(request);
+        use(server.url);
+        await expectPublished(key, request);
+      });
+
+      test("an upload may be dropped twice", async () => {
+        const upload = await store.beginUpload("team/a/_dropped", "job");
+        const part = await store.uploadPart(upload, 1, Buffer.from("row"));
+        await store.dropUpload(upload);
+        await store.dropUpload(upload);
+        expect(await store.completeUpload(upload, [part])).toBe(false);
+      });
+    });
 
     test("is not seen before the job is decided, and complete with _SUCCESS", async () => {
       const request = await uploadedJob(`s3://${bucket}/out/new`);

@@ -45,7 +45,7 @@ export class S3Store implements ObjectStore {
   }
 
   async find(key: string): Promise<(StoredObject & { readonly owner?: string }) | undefined> {
-    const answer = await this.#unlessMissing({ method: "HEAD", key });
+    const answer = await this.#head(key);
     if (answer === undefined) return undefined;
     const { headers } = answer;
     const owner = headers[ownerHeader];
@@ -71,7 +71,8 @@ export class S3Store implements ObjectStore {
       throw new ObjectReplaced(key);
     } catch (error) {
       if (!(error instanceof S3Error)) throw error;
-      if (error.code === "NoSuchKey") throw new ObjectMissing(key);
+      if (error.code === "NoSuchKey" || (error.status === 403 && (await this.#isListed(key)) === false))
+        throw new ObjectMissing(key);
       if (error.status === 412 || error.status === 416) throw new ObjectReplaced(key);
       throw error;
     }
@@ -131,13 +132,47 @@ export class S3Store implements ObjectStore {
       return (await this.#unlessMissing(request)) !== undefined;
     } catch (error) {
       // Ceph has an internal error for an upload that was dropped.
-      if ((await this.partsOf(upload))?.length) throw error;
+      const left = await this.partsOf(upload).catch(async (refusal: unknown) => {
+        // It answers 403 for a missing upload as for a missing key. The listing shows that the credentials are valid.
+        if (isForbidden(refusal) && (await this.#isListed(upload.key)) !== undefined) return undefined;
+        throw refusal;
+      });
+      if (left?.length) throw error;
       return false;
     }
   }
 
   async dropUpload({ key, id }: Upload): Promise<void> {
     await this.#unlessMissing({ method: "DELETE", key, query: { uploadId: id } });
+  }
+
+  /** S3 answers 403 for a missing key unless the credentials may list the whole bucket. */
+  async #head(key: string): Promise<S3Answer | undefined> {
+    for (let isRetry = false; ; isRetry = true) {
+      try {
+        return await this.#unlessMissing({ method: "HEAD", key });
+      } catch (error) {
+        const isListed = isForbidden(error) ? await this.#isListed(key) : undefined;
+        if (isListed === false) return undefined;
+        // A listed object may have appeared after the request.
+        if (isListed === undefined || isRetry) throw error;
+      }
+    }
+  }
+
+  /** Returns undefined if the credentials may not list the key. The folder that they are limited to is not an object. */
+  async #isListed(key: string): Promise<boolean | undefined> {
+    for (const prefix of [key, `${key}/`]) {
+      try {
+        // A key sorts before all others that begin with it.
+        for await (const [first] of new S3Store(this.#bucket, 1).list(prefix))
+          if (first !== undefined) return first.key === key;
+        return false;
+      } catch (error) {
+        if (!isForbidden(error)) throw error;
+      }
+    }
+    return undefined;
   }
 
   async #unlessMissing(request: Parameters<typeof askS3>[1]): Promise<S3Answer | undefined> {
@@ -149,6 +184,10 @@ export class S3Store implements ObjectStore {
       throw error;
     }
   }
+}
+
+function isForbidden(error: unknown): boolean {
+  return error instanceof S3Error && error.status === 403;
 }
 
 function objectOf(xml: string, isEncoded: boolean): StoredObject {
