@@ -6,13 +6,13 @@ import { FanfoldError } from "@fanfold/job";
 import picomatch from "picomatch";
 import { edgeBytes } from "../bytes/input-change.js";
 import { checkIsText, packingOf } from "../formats/input-content.js";
-import { manifestName, pendingName } from "../manifest.js";
 import { inParallel } from "../stores/in-parallel.js";
 import { storeOf } from "../stores/known-stores.js";
 import { isWithin, objectLocation, objectPlaceOf } from "../stores/object-place.js";
 import { bufferOf, type InputStore, type StoredObject } from "../stores/object-store.js";
-import { objectInputError } from "../stores/store-errors.js";
+import { listedObjectError, objectInputError } from "../stores/store-errors.js";
 import { sortByBytes } from "./byte-order.js";
+import { globReach } from "./glob-reach.js";
 import {
   checkFileCount,
   type ListOptions,
@@ -21,7 +21,7 @@ import {
   specialCharacters,
 } from "./input-files.js";
 import { beingPublished } from "./pending-input.js";
-import { watchOutputs } from "./pending-objects.js";
+import { ListedOutputs, watchOutputs } from "./pending-objects.js";
 
 /** Files whose beginnings are asked for at a time. */
 const looksAtATime = 32;
@@ -46,7 +46,9 @@ export async function listObjects(input: string, options: ListOptions): Promise<
     // Services list in orders of their own.
     sortByBytes(objects, (object) => object.key);
     return await inParallel(objects, looksAtATime, (object) =>
-      lookInto(store, object, pathOf(object), isText),
+      lookInto(store, object, pathOf(object), isText).catch((error: unknown) => {
+        throw listedObjectError(pathOf(object), error);
+      }),
     );
   } catch (error) {
     throw objectInputError(input, error);
@@ -67,7 +69,11 @@ async function objectsOf(
   const single = key === "" ? undefined : await store.find(key);
   if (single !== undefined) return choice.isChosen(choice.locationOf(single.key)) ? [single] : [];
   const folder = key === "" ? "" : `${key}/`;
-  const below = await shownBelow(store, { folder, prefix: folder, isWanted: () => true }, choice);
+  const below = await shownBelow(
+    store,
+    { folder, prefix: folder, isWanted: () => true, reaches: () => true },
+    choice,
+  );
   const special = key.search(specialCharacters);
   if (below !== undefined || special < 0) return below;
   const root = key.slice(0, key.lastIndexOf("/", special) + 1);
@@ -76,7 +82,13 @@ async function objectsOf(
   const matches = picomatch([pattern, `${pattern}/**`], { dot: showsHidden });
   return shownBelow(
     store,
-    { folder: root, prefix: key.slice(0, special), isWanted: matches, showsHidden },
+    {
+      folder: root,
+      prefix: key.slice(0, special),
+      isWanted: matches,
+      reaches: globReach(pattern, showsHidden),
+      showsHidden,
+    },
     choice,
   );
 }
@@ -88,43 +100,47 @@ async function shownBelow(
     readonly folder: string;
     readonly prefix: string;
     readonly isWanted: (name: string) => boolean;
+    readonly reaches: (folder: string) => boolean;
     readonly showsHidden?: boolean;
   },
   { locationOf, isChosen }: Choice,
 ): Promise<StoredObject[] | undefined> {
+  const isVisible = (name: string): boolean => wanted.showsHidden === true || !/(^|\/)[._]/.test(name);
   const isShown = ({ key }: StoredObject): boolean => {
     const name = key.slice(wanted.folder.length);
     // Keys that end in a slash stand for empty folders.
     if (name === "" || name.endsWith("/")) return false;
-    return (wanted.showsHidden === true || !/(^|\/)[._]/.test(name)) && wanted.isWanted(name);
+    return isVisible(name) && wanted.isWanted(name);
   };
   const chosen: StoredObject[] = [];
   let hasShown = false;
-  const pending = new Set<string>();
-  const complete = new Set<string>();
+  const outputs = new ListedOutputs((folder) => {
+    const name = folder.slice(wanted.folder.length, -1);
+    return isVisible(name) && wanted.reaches(name) && isChosen(locationOf(folder));
+  });
   const checkUnchanged = await watchOutputs(store, wanted.folder, locationOf);
-  for await (const page of store.list(wanted.prefix)) {
-    for (const object of page) {
-      const name = object.key.slice(wanted.folder.length);
-      const [folder, last] = [name.replace(/[^/]*$/, ""), name.replace(/^.*\//s, "")];
-      if (last === pendingName) pending.add(folder);
-      if (last === manifestName) complete.add(folder);
-      if (!isShown(object)) continue;
-      hasShown = true;
-      if (isChosen(locationOf(object.key))) chosen.push(object);
+  for (let mustList = true; mustList; ) {
+    mustList = false;
+    chosen.length = 0;
+    let previousKey: string | undefined;
+    for await (const page of store.list(wanted.prefix)) {
+      mustList = outputs.add(page, previousKey) || mustList;
+      previousKey = page.at(-1)?.key ?? previousKey;
+      const shown = page.filter(isShown);
+      hasShown ||= shown.length > 0;
+      for (const object of shown) if (isChosen(locationOf(object.key))) chosen.push(object);
+      checkFileCount(chosen.length);
     }
-    checkFileCount(chosen.length);
   }
   await checkUnchanged();
-  if (!hasShown) return undefined;
-  for (const folder of pending) {
-    if (complete.has(folder) || !isChosen(locationOf(wanted.folder + folder))) continue;
-    // Unchosen objects count too, because the chosen ones may be yet to appear. They were not kept, so list again.
-    for await (const page of store.list(wanted.folder + folder)) {
-      if (page.some(isShown)) throw beingPublished(locationOf(wanted.folder + folder), "a job");
+  await outputs.check(store, locationOf);
+  // A `_PENDING` that cannot be read as a manifest counts only beside files. Unchosen ones were not kept, so list again.
+  for (const folder of outputs.pending) {
+    for await (const page of store.list(folder)) {
+      if (page.some(isShown)) throw beingPublished(locationOf(folder), "a job");
     }
   }
-  return chosen;
+  return hasShown ? chosen : undefined;
 }
 
 async function lookInto(

@@ -1,9 +1,12 @@
 /** What `pending-input.ts` does on disk, for a store. */
 import { manifestName, pendingName } from "../manifest.js";
+import { inParallel } from "../stores/in-parallel.js";
 import { manifestHeadAt } from "../stores/manifest-head.js";
-import { type InputStore, isMissing } from "../stores/object-store.js";
+import type { InputStore, StoredObject } from "../stores/object-store.js";
 import { S3Error } from "../stores/s3-error.js";
-import { beingPublished, changedWhileListed } from "./pending-input.js";
+import { beingPublished, changedWhileListed, isManifestName } from "./pending-input.js";
+
+const checksAtATime = 32;
 
 /**
  * Watches a folder, whose key is empty or ends in a slash, and those above it. Returns the check to make after the listing.
@@ -25,16 +28,57 @@ export async function watchOutputs(
   };
 }
 
-async function publisherOf(store: InputStore, folder: string, path: string): Promise<string | undefined> {
-  const jobIn = async (name: string): Promise<string | undefined> => {
-    try {
-      return (await manifestHeadAt(store, folder + name))?.jobId;
-    } catch (error) {
-      // Credentials may reach no further than the input. Only S3 tells such a refusal from a failure.
-      if (error instanceof S3Error && error.status !== 403 && !isMissing(error)) throw error;
-      return undefined;
+/** The outputs that a listing comes across. Their keys are empty or end in a slash. */
+export class ListedOutputs {
+  /** Folder → the version of `_SUCCESS` that was listed first; undefined if it has only `_PENDING`. */
+  readonly #versions = new Map<string, string | undefined>();
+  readonly #matters: (folder: string) => boolean;
+
+  constructor(matters: (folder: string) => boolean) {
+    this.#matters = matters;
+  }
+
+  get pending(): string[] {
+    return [...this.#versions.keys()].filter((folder) => this.#versions.get(folder) === undefined);
+  }
+
+  /**
+   * Adds the page that follows `previousKey`. Returns true if the listing must be repeated: an output began on an earlier page
+   * than its manifest, and may have been replaced between the two.
+   */
+  add(page: readonly StoredObject[], previousKey: string | undefined): boolean {
+    let isLate = false;
+    for (const { key, version, bytes } of page) {
+      const name = key.slice(key.lastIndexOf("/") + 1);
+      if (!isManifestName(name)) continue;
+      const folder = key.slice(0, -name.length);
+      if (this.#versions.get(folder) !== undefined || !this.#matters(folder)) continue;
+      this.#versions.set(folder, name === manifestName ? version : undefined);
+      isLate ||= name === manifestName && bytes > 0 && previousKey?.startsWith(folder) === true;
     }
-  };
+    return isLate;
+  }
+
+  /** Call it after the listing. @throws `INPUT_CHANGED`, `INPUT_UNREADABLE` */
+  async check(store: InputStore, locationOf: (key: string) => string): Promise<void> {
+    await inParallel([...this.#versions], checksAtATime, async ([folder, version]) => {
+      const found = await store.find(folder + manifestName).catch(ignoreRefusal);
+      if (found !== undefined && found.version === version) return;
+      const path = locationOf(folder);
+      if ((await publisherOf(store, folder, path)) !== undefined) throw changedWhileListed(path);
+    });
+  }
+}
+
+/** Credentials may reach no further than the input. Only S3 tells such a refusal from a failure. */
+function ignoreRefusal(error: unknown): undefined {
+  if (error instanceof S3Error && error.status !== 403) throw error;
+  return undefined;
+}
+
+async function publisherOf(store: InputStore, folder: string, path: string): Promise<string | undefined> {
+  const jobIn = async (name: string): Promise<string | undefined> =>
+    (await manifestHeadAt(store, folder + name).catch(ignoreRefusal))?.jobId;
   // In this order, because `_PENDING` goes after `_SUCCESS` has come.
   const pending = await jobIn(pendingName);
   const complete = await jobIn(manifestName);

@@ -6,10 +6,9 @@
  * alone.
  */
 import type { InputRange } from "@fanfold/job";
-import { inputChanged } from "../bytes/input-change.js";
 import type { ByteSpan, InputFile } from "../bytes/input-file.js";
-import { bufferOf, type InputStore, isReplaced } from "./object-store.js";
-import { objectInputError } from "./store-errors.js";
+import { bufferOf, type InputStore } from "./object-store.js";
+import { listedObjectError } from "./store-errors.js";
 
 /** Asked for at a time, from a multiple of it on: services keep large objects in parts, and many read a part as a whole. */
 const pieceBytes = 8 * 1024 * 1024;
@@ -141,9 +140,7 @@ export class ObjectFile implements InputFile {
         piece.bytes = bufferOf(bytes);
       },
       (error: unknown) => {
-        throw isReplaced(error)
-          ? inputChanged(path, "another object has taken its place")
-          : objectInputError(path, error);
+        throw listedObjectError(path, error);
       },
     );
     // It may be that nobody comes to read it.

@@ -1,12 +1,19 @@
 /** What an object store has refused, as people are told. Nothing that was signed, nor the key it was signed with, is in it. */
 import { type ErrorCode, FanfoldError } from "@fanfold/job";
-import { isMissing } from "./object-store.js";
+import { inputChanged } from "../bytes/input-change.js";
+import { isMissing, isReplaced } from "./object-store.js";
 import { S3Error } from "./s3-error.js";
 
 export function objectInputError(location: string, error: unknown): FanfoldError {
   if (error instanceof FanfoldError) return error;
   const isGone = isMissing(error) || (error instanceof S3Error && error.code.startsWith("NoSuch"));
   return failure(isGone ? "INPUT_NOT_FOUND" : "INPUT_UNREADABLE", `cannot read ${location}`, location, error);
+}
+
+/** Like `objectInputError`, for an object that is known to have existed. */
+export function listedObjectError(location: string, error: unknown): FanfoldError {
+  if (isReplaced(error)) return inputChanged(location, "another object has taken its place");
+  return isMissing(error) ? inputChanged(location, "it was removed") : objectInputError(location, error);
 }
 
 export function objectOutputError(location: string, error: unknown): FanfoldError {
