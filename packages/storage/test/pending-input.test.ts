@@ -1,8 +1,10 @@
-import { existsSync, mkdirSync, mkdtempSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { listInputFiles } from "../src/input/input-files.js";
+import { type ListOptions, listInputFiles } from "../src/input/input-files.js";
 import { watchOutputs } from "../src/input/pending-objects.js";
+import { openGate } from "../src/output/replaced-output.js";
+import { prepareStaging } from "../src/output/staging.js";
 import type { InputStore } from "../src/stores/object-store.js";
 import { S3Error } from "../src/stores/s3-error.js";
 import { fileOf, temporaryFolder } from "./files.js";
@@ -48,6 +50,78 @@ describe("an output on disk", () => {
     const dir = lake("_PENDING", manifestOf("j1"));
     const isChosen = (path: string): boolean => !path.startsWith(join(dir, "out"));
     expect(await listInputFiles([join(dir, input)], { isChosen })).toEqual([]);
+  });
+
+  /** Adds a complete table, and `_links/out`, which leads to `target`. Returns a function that lists inputs there. */
+  function withNeighbours(
+    dir: string,
+    target = "out",
+  ): (input: string, options?: ListOptions) => Promise<unknown[]> {
+    for (const folder of ["done/table", "_links/done/table"]) {
+      mkdirSync(join(dir, folder), { recursive: true });
+      writeFileSync(join(dir, folder, "a"), "row\n");
+    }
+    symlinkSync(join("..", target), join(dir, "_links/out"));
+    return (input, options) => listInputFiles([join(dir, input)], options);
+  }
+  const withoutOut = { isChosen: (path: string): boolean => !/\/out(\/|$)/.test(path) };
+
+  test.each(["*/table", "**/a", "_links/*/table"])(
+    "is refused as %s before it has a match",
+    async (input) => {
+      const dir = lake("_PENDING", manifestOf("j1"), []);
+      const list = withNeighbours(dir);
+      await expect(list(input)).rejects.toThrow("out is being published by job j1");
+      expect(await list(input, withoutOut)).toHaveLength(1);
+      expect(await list(input, { excludes: [join(dir, "out")] })).toHaveLength(1);
+      expect(await list("{done/table,other/table}")).toHaveLength(1);
+    },
+  );
+
+  test.each(["out/table", "out/table/d=1/a", "out/later"])(
+    "is refused behind a link to %s",
+    async (target) => {
+      const list = withNeighbours(lake("_PENDING", manifestOf("j1")), target);
+      await expect(list("_links")).rejects.toThrow("out is being published by job j1");
+      expect(await list("_links", withoutOut)).toHaveLength(1);
+    },
+  );
+
+  test.each([".", "*/table", "_links", "_links/*"])(
+    "is refused as %s only while it is moved aside",
+    async (input) => {
+      const dir = lake("_SUCCESS", manifestOf("j1"));
+      const [list, out] = [withNeighbours(dir, "out/table"), join(dir, "out")];
+      const aside = openGate(prepareStaging(out, "j2"))!;
+      prepareStaging(join(dir, "first"), "j3");
+      expect(await list(input)).toHaveLength(2);
+      renameSync(out, aside);
+      await expect(list(input)).rejects.toThrow("out is being replaced");
+      expect(await list(input, withoutOut)).toHaveLength(1);
+      expect(await list(input, { excludes: [out] })).toHaveLength(1);
+      expect(await list("d*/table")).toHaveLength(1);
+      cpSync(aside, out, { recursive: true });
+      expect(await list(input)).toHaveLength(2);
+    },
+  );
+
+  test("is refused if it is moved aside after its parent was read", async () => {
+    const dir = lake("_SUCCESS", manifestOf("j1"));
+    const out = join(dir, "out");
+    const isChosen = (path: string): boolean => {
+      if (path.endsWith("done/table")) renameSync(out, openGate(prepareStaging(out, "j2"))!);
+      return true;
+    };
+    await expect(withNeighbours(dir)(".", { isChosen })).rejects.toThrow("out is being replaced");
+  });
+
+  test("is recognized beside its staging folder if its name is long", async () => {
+    const dir = lake("_SUCCESS", manifestOf("j1"));
+    const out = join(dir, "o".repeat(120));
+    mkdirSync(openGate(prepareStaging(out, "j2"))!);
+    await expect(listInputFiles([dir])).rejects.toThrow("is being replaced");
+    renameSync(join(dir, "out"), out);
+    expect(await listInputFiles([dir])).toHaveLength(1);
   });
 
   test("is not assumed where another program's _PENDING lies above the input", async () => {

@@ -1,5 +1,5 @@
 /** Finds the files that globs match, and lets the event loop run meanwhile. */
-import { type Dirent, readdir } from "node:fs";
+import { type Dirent, readdir, realpath } from "node:fs";
 import { glob } from "tinyglobby";
 
 type Listed = (error: Error | null, entries: Dirent[]) => void;
@@ -7,23 +7,57 @@ type Listed = (error: Error | null, entries: Dirent[]) => void;
 /** The library starts to read all subfolders at once. With a million, heartbeats would wait for many seconds. */
 const readsAtATime = 64;
 
+/** Sees what a glob comes across, whether it matches or not. An error ends the search. */
+export interface GlobVisitor {
+  /** Returns true to have the folder read once more. The target of a link comes by its real path. */
+  folder(path: string, entries: readonly Dirent[]): boolean;
+  /** Is called before the link is followed. */
+  link(path: string): void;
+}
+
 /** Returns paths relative to `root`, in no order. */
-export function globFiles(root: string, patterns: readonly string[]): Promise<string[]> {
+export async function globFiles(
+  root: string,
+  patterns: readonly string[],
+  visitor: GlobVisitor,
+): Promise<string[]> {
   const waiting: (readonly [folder: string, listed: Listed])[] = [];
   let reading = 0;
+  let failure: unknown;
+  const visit = <T>(act: () => T): T | undefined => {
+    try {
+      return failure === undefined ? act() : undefined;
+    } catch (error) {
+      failure = error;
+      return undefined;
+    }
+  };
   const readNext = (): void => {
     if (reading === readsAtATime || waiting.length === 0) return;
     const [folder, listed] = waiting.pop()!;
     reading += 1;
-    readdir(folder, { withFileTypes: true }, (error, entries) => {
+    const finish: Listed = (error, entries) => {
       reading -= 1;
-      listed(error, entries);
+      listed(error, failure === undefined ? entries : []);
       readNext();
+    };
+    readdir(folder, { withFileTypes: true }, (error, entries) => {
+      if (error === null && visit(() => visitor.folder(folder, entries)))
+        readdir(folder, { withFileTypes: true }, finish);
+      else finish(error, entries);
     });
   };
   const enqueue = (folder: string, _options: unknown, listed: Listed): void => {
     waiting.push([folder, listed]);
     readNext();
   };
-  return glob(patterns, { cwd: root, expandDirectories: false, fs: { readdir: enqueue as typeof readdir } });
+  const follow = (link: string, resolved: (error: Error | null, path: string) => void): void =>
+    realpath(link, (error, path) => {
+      visit(() => visitor.link(link));
+      resolved(error, path);
+    });
+  const fs = { readdir: enqueue as typeof readdir, realpath: follow as typeof realpath };
+  const matches = await glob(patterns, { cwd: root, expandDirectories: false, fs });
+  if (failure !== undefined) throw failure;
+  return matches;
 }

@@ -10,7 +10,7 @@
 import { isUtf8 } from "node:buffer";
 import { closeSync, lstatSync, readdirSync, readlinkSync, realpathSync, type Stats, statSync } from "node:fs";
 import { readdir } from "node:fs/promises";
-import { dirname, join, sep } from "node:path";
+import { dirname, join, relative, resolve, sep } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { FanfoldError } from "@fanfold/job";
 import { edgesCrcOf, headOf } from "../bytes/input-change.js";
@@ -18,10 +18,12 @@ import { openInput, statOf, unsupportedInput } from "../bytes/local-file.js";
 import { checkIsText, type Packing, packingOf } from "../formats/input-content.js";
 import { inputError, osCodeOf } from "../os-error.js";
 import { paced } from "../steps.js";
-import { isInStore } from "../stores/object-place.js";
+import { isInStore, isWithin } from "../stores/object-place.js";
 import { sortByBytes } from "./byte-order.js";
-import { globFiles } from "./glob-files.js";
-import { isManifestName, OutputWatch } from "./pending-input.js";
+import { type GlobVisitor, globFiles } from "./glob-files.js";
+import { globReach } from "./glob-reach.js";
+import { namesIfAny } from "./moved-output.js";
+import { isManifestName, isSignOfOutput, OutputWatch } from "./pending-input.js";
 
 /** More files than that are better put together first: the list itself is held in memory and in the job's log. */
 export const inputFilesMax = 2_000_000;
@@ -104,7 +106,8 @@ class InputWalk {
   async addInput(input: string): Promise<void> {
     const stats = statIfAny(input);
     if (stats === undefined) this.#outputs.addWithParents(realPathIfAny(globRoot(input)));
-    const matches = stats === undefined ? await matchesOf(input) : [input];
+    const matches =
+      stats === undefined ? await matchesOf(input, (reaches) => this.#globVisitor(reaches)) : [input];
     for (const match of matches) {
       await this.#takeTurn();
       const real = realPathIfAny(match);
@@ -133,6 +136,56 @@ class InputWalk {
     for (const _ of this.#outputs.check()) await this.#takeTurn();
   }
 
+  /** Watches the outputs that a glob reaches, because their matches may be yet to appear. */
+  #globVisitor(reaches: (path: string) => boolean): GlobVisitor {
+    const isWanted = (path: string): boolean => reaches(path) && this.#isChosen?.(path) !== false;
+    const watch = (path: string, names: readonly string[]): boolean => {
+      if (!names.some(isSignOfOutput) || !isWanted(path)) return false;
+      const real = realPathIfAny(path);
+      if (this.#isExcluded(real)) return false;
+      this.#outputs.addWithParents(real);
+      this.#outputs.addStaged(
+        real,
+        names,
+        (name) => isWanted(join(path, name)) && !this.#isExcluded(join(real, name)),
+      );
+      return true;
+    };
+    return {
+      folder: (path, entries) =>
+        watch(
+          path,
+          entries.map(({ name }) => name),
+        ),
+      link: (path) => {
+        if (!isWanted(path)) return;
+        const stats = quietly(() => statSync(path));
+        // A file is watched if it matches.
+        if (stats?.isFile() === true) return;
+        this.#watchLink(path, stats);
+        watch(path, namesIfAny(path));
+      },
+    };
+  }
+
+  /** A link may lead into an output past its manifest. `stats` are those of its target. */
+  #watchLink(path: string, stats: Stats | undefined): void {
+    const target = quietly(() =>
+      stats === undefined ? resolve(realPathOf(dirname(path)), readlinkSync(path)) : realPathOf(path),
+    );
+    if (target === undefined || this.#isExcluded(target)) return;
+    if (stats === undefined) this.#outputs.addMissing(target);
+    else this.#outputs.addWithParents(stats.isDirectory() ? target : dirname(target));
+  }
+
+  #statEntry(path: string, found: FoundFiles): Stats | undefined {
+    const own = quietly(() => lstatSync(path));
+    if (own?.isSymbolicLink() === false) return own;
+    const stats = statInFolder(path, found);
+    this.#watchLink(path, stats);
+    return stats;
+  }
+
   /** Notes a file, or returns true for a folder. */
   #note(path: string, stats: Stats | undefined, found: FoundFiles): boolean {
     if (stats === undefined) return false;
@@ -149,22 +202,27 @@ class InputWalk {
     if (this.#excluded.has(real) || found.folders.has(real)) return;
     found.folders.add(real);
     let names = await namesIn(path, found.large.has(path));
-    if (names.some(isManifestName)) {
-      this.#outputs.add(real);
+    const isWanted = (name: string): boolean =>
+      !name.startsWith(".") && !name.startsWith("_") && this.#isChosen?.(join(path, name)) !== false;
+    if (names.some(isSignOfOutput)) {
+      if (names.some(isManifestName)) this.#outputs.add(real);
+      this.#outputs.addStaged(real, names, (name) => isWanted(name) && !this.#isExcluded(join(real, name)));
       names = await namesIn(path, found.large.has(path));
     }
     const folders: string[] = [];
     for (const name of names) {
-      if (name.startsWith(".") || name.startsWith("_")) continue;
       await this.#takeTurn();
+      if (!isWanted(name)) continue;
       const entry = join(path, name);
-      if (this.#isChosen?.(entry) === false) continue;
-      if (this.#note(entry, statInFolder(entry, found), found)) folders.push(`${name}${sep}`);
+      if (this.#note(entry, this.#statEntry(entry, found), found)) folders.push(`${name}${sep}`);
     }
     // In this order, a folder that several links lead to is entered by the path that comes first.
     for (const name of sortByBytes(folders, String)) {
       await this.#takeTurn();
-      await unlessVanished(() => this.#walk(join(path, name.slice(0, -1)), found));
+      await unlessVanished(
+        () => this.#walk(join(path, name.slice(0, -1)), found),
+        () => this.#outputs.addMissing(resolve(real, name)),
+      );
     }
   }
 
@@ -197,6 +255,10 @@ class InputWalk {
     }
   }
 
+  #isExcluded(real: string): boolean {
+    return [...this.#excluded].some((excluded) => isWithin(real, excluded));
+  }
+
   #refuseExcluded(path: string, real: string): void {
     for (const excluded of this.#excluded) {
       if (real !== excluded && !real.startsWith(`${excluded}${sep}`)) continue;
@@ -225,17 +287,26 @@ class FoundFiles {
  * taken literally. Hidden entries are left out as in folders, unless the pattern itself names one. Links are followed;
  * a loop of them is gone through once, and gives no file twice.
  */
-async function matchesOf(pattern: string): Promise<string[]> {
+async function matchesOf(
+  pattern: string,
+  visitorOf: (reaches: (path: string) => boolean) => GlobVisitor,
+): Promise<string[]> {
   if (!specialCharacters.test(pattern)) throw nothingMatches(pattern);
   const root = globRoot(pattern);
   const rest = pattern.slice(root.length).replace(/\/+$/, "");
   if (statIfAny(root) === undefined) throw nothingMatches(pattern);
   const namesHidden = /(^|[/{,(])_/.test(rest);
+  const isShown = (name: string): boolean => namesHidden || !/(^|\/)_/.test(name);
   try {
+    const reaches = globReach(rest, false);
+    const visitor = visitorOf((path) => {
+      const name = relative(root, path);
+      return isShown(name) && reaches(name);
+    });
     // What a folder holds is asked for by a pattern too, since links to folders do not match by themselves.
     const shown: string[] = [];
-    for await (const match of paced(await globFiles(root, [rest, `${rest}/**`])))
-      if (namesHidden || !/(^|\/)_/.test(match)) shown.push(join(root, match));
+    for await (const match of paced(await globFiles(root, [rest, `${rest}/**`], visitor)))
+      if (isShown(match)) shown.push(join(root, match));
     return shown;
   } catch (error) {
     throw inputError(pattern, error);
@@ -273,11 +344,12 @@ function leadsNowhere(path: string): FanfoldError {
 }
 
 /** Does `act` on something that was found in a folder, and ignores that it is no longer there. */
-async function unlessVanished(act: () => Promise<void>): Promise<void> {
+async function unlessVanished(act: () => Promise<void>, onVanished?: () => void): Promise<void> {
   try {
     await act();
   } catch (error) {
     if (!(error instanceof FanfoldError) || error.code !== "INPUT_NOT_FOUND") throw error;
+    onVanished?.();
   }
 }
 
@@ -294,10 +366,14 @@ function statIfAny(path: string): Stats | undefined {
 }
 
 function isLink(path: string): boolean {
+  return quietly(() => lstatSync(path))?.isSymbolicLink() === true;
+}
+
+function quietly<T>(look: () => T): T | undefined {
   try {
-    return lstatSync(path).isSymbolicLink();
+    return look();
   } catch {
-    return false;
+    return undefined;
   }
 }
 

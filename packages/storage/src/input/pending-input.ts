@@ -5,15 +5,18 @@
  * manifest is there before and after it.
  */
 import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import { manifestHead, manifestIfAny, manifestName, pendingName, readManifest } from "../manifest.js";
 import type { Steps } from "../steps.js";
+import { checkNotMoved, isStagingName, namesIfAny, outputNameOf } from "./moved-output.js";
 
 /** The folders on disk that a listing depends on. */
 export class OutputWatch {
   /** Folder → the job whose output it is. */
   readonly #jobs = new Map<string, string | undefined>();
+  /** Folder → the staging folders in it. Many missing paths may share a large parent. */
+  readonly #stagings = new Map<string, string[]>();
 
   /** Adds a folder that has a manifest, before it is listed. @throws `INPUT_UNREADABLE` */
   add(folder: string): void {
@@ -24,6 +27,27 @@ export class OutputWatch {
   /** Adds the folders above as well: an input may be one table of an output. @throws `INPUT_UNREADABLE` */
   addWithParents(folder: string): void {
     for (let at = folder; !this.#jobs.has(at); at = dirname(at)) this.#jobs.set(at, publisherOf(at));
+  }
+
+  /** Adds the wanted outputs that have a staging folder among the `names` in `folder`. @throws `INPUT_UNREADABLE` */
+  addStaged(folder: string, names: readonly string[], isWanted: (name: string) => boolean): void {
+    for (const staging of names.filter(isStagingName)) {
+      const name = outputNameOf(staging, names);
+      if (!isWanted(name)) continue;
+      if (existsSync(join(folder, name, manifestName))) this.addWithParents(join(folder, name));
+      checkNotMoved(join(folder, name), staging);
+    }
+  }
+
+  /** Adds a folder that has vanished, or the missing target of a link. @throws `INPUT_UNREADABLE` */
+  addMissing(path: string): void {
+    this.addWithParents(path);
+    let top = path;
+    while (!existsSync(dirname(top)) && dirname(top) !== top) top = dirname(top);
+    const [folder, name] = [dirname(top), basename(top)];
+    const stagings = this.#stagings.get(folder) ?? namesIfAny(folder).filter(isStagingName);
+    this.#stagings.set(folder, stagings);
+    this.addStaged(folder, [name, ...stagings], (each) => each === name);
   }
 
   /** Call it after the listing. @throws `INPUT_CHANGED`, `INPUT_UNREADABLE` */
@@ -37,6 +61,10 @@ export class OutputWatch {
 
 export function isManifestName(name: string): boolean {
   return name === manifestName || name === pendingName;
+}
+
+export function isSignOfOutput(name: string): boolean {
+  return isManifestName(name) || isStagingName(name);
 }
 
 /** Other programs write files of these names too; only a manifest counts. */

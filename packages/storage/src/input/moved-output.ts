@@ -1,0 +1,35 @@
+/**
+ * Recognizes an output that a job has moved into its staging folder to replace it. The names are those of `output/staging.ts` and
+ * `output/replaced-output.ts`.
+ */
+import { createHash } from "node:crypto";
+import { existsSync, readdirSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { FanfoldError } from "@fanfold/job";
+
+export function isStagingName(name: string): boolean {
+  return name.startsWith(".") && name.includes(".fanfold-", 1) && !name.endsWith(".discarded");
+}
+
+/** Returns the name of a staging folder's output. A long one is hashed there, and is looked up in `names`. */
+export function outputNameOf(staging: string, names: readonly string[]): string {
+  const short = staging.slice(1, staging.lastIndexOf(".fanfold-"));
+  if (!/^[\da-f]{32}$/.test(short)) return short;
+  return names.find((name) => createHash("sha256").update(name).digest("hex").startsWith(short)) ?? short;
+}
+
+/** @throws `INPUT_UNREADABLE` */
+export function checkNotMoved(path: string, stagingName: string): void {
+  const staging = join(dirname(path), stagingName);
+  if (!namesIfAny(staging).some((name) => name.startsWith("replaced-")) || existsSync(path)) return;
+  const message = `${path} is being replaced by another job, which has moved it into ${staging}; run this job again when it is back`;
+  throw new FanfoldError("INPUT_UNREADABLE", message, { details: { path } });
+}
+
+export function namesIfAny(folder: string): string[] {
+  try {
+    return readdirSync(folder);
+  } catch {
+    return [];
+  }
+}
