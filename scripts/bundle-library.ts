@@ -4,7 +4,7 @@
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { type BuildOptions, build } from "esbuild";
+import { type BuildOptions, build, type Plugin } from "esbuild";
 import { bundleLazyPackages, lazyPackages } from "./lazy-packages.js";
 import { resolverFrom } from "./published-files.js";
 
@@ -25,7 +25,11 @@ const bundledTypes: Readonly<Record<string, string>> = {
 };
 
 /** Builds the library into `dist` below `root`, which has the compiled packages. */
-export async function bundleLibrary(root: string, external: readonly string[]): Promise<void> {
+export async function bundleLibrary(
+  root: string,
+  external: readonly string[],
+  notices: Plugin,
+): Promise<void> {
   const outdir = join(root, "dist");
   rmSync(outdir, { recursive: true, force: true });
   const options = {
@@ -39,7 +43,7 @@ export async function bundleLibrary(root: string, external: readonly string[]): 
     legalComments: "external",
     logLevel: "warning",
     define: { "import.meta.resolve": "fanfoldResolve" },
-    plugins: [lazyPackages("dist")],
+    plugins: [lazyPackages("dist"), notices],
     banner: {
       js: `import{createRequire as fanfoldRequire}from"node:module";const require=fanfoldRequire(import.meta.url),fanfoldResolve=${resolverFrom("dist", "import.meta.url")};`,
     },
@@ -62,7 +66,7 @@ export async function bundleLibrary(root: string, external: readonly string[]): 
       external: [...external, "pg-native", "pg-cloudflare"],
       minifyWhitespace: true,
     }),
-    bundleLazyPackages(root, options),
+    bundleLazyPackages(root, { ...options, plugins: [notices] }),
   ]);
   copyTypes(root, join(outdir, "types"));
   linkPackage(root);

@@ -16,6 +16,7 @@ import { directImports } from "./direct-imports.js";
 import { lazyBuiltins } from "./lazy-builtins.js";
 import { lazyPackages } from "./lazy-packages.js";
 import { resolverFrom } from "./published-files.js";
+import { ThirdPartyNotices } from "./third-party-notices.js";
 
 const root: string = fileURLToPath(new URL("../../", import.meta.url));
 
@@ -28,6 +29,8 @@ const external: string[] = [
   "msgpackr-extract",
   "@aws-sdk/credential-providers",
 ];
+
+const thirdParty = new ThirdPartyNotices();
 
 const common = {
   absWorkingDir: root,
@@ -68,16 +71,23 @@ const recordedJobs: Readonly<Record<string, string>> = {
 await Promise.all([
   ...programs.map(bundleProgram),
   bundleRunners(),
-  bundleLibrary(root, external),
-  buildPage({ configFile: `${root}packages/dashboard/vite.config.ts`, logLevel: "warn" }),
+  bundleLibrary(root, external, thirdParty.plugin),
+  buildPage({
+    configFile: `${root}packages/dashboard/vite.config.ts`,
+    logLevel: "warn",
+    plugins: [thirdParty.pagePlugin],
+  }),
 ]);
+// The kernels are compiled with parts of its standard library.
+thirdParty.add(fileURLToPath(import.meta.resolve("assemblyscript")));
+writeFileSync(join(root, "dist/THIRD-PARTY-NOTICES.txt"), thirdParty.text());
 recordCode();
 
 /** Makes a program one file, named by its content, and a starter for it. */
 async function bundleProgram({ name, entry, dir, starter }: Program): Promise<void> {
   const { outputFiles } = await build({
     ...common,
-    plugins: [lazyPackages(dir), lazyBuiltins, directImports],
+    plugins: [lazyPackages(dir), lazyBuiltins, directImports, thirdParty.plugin],
     entryPoints: [entry],
     outdir: join(root, dir),
     write: false,
@@ -116,6 +126,7 @@ async function bundleRunners(): Promise<void> {
   await build({
     ...common,
     format: "esm",
+    plugins: [thirdParty.plugin],
     entryPoints: {
       task: "packages/runners/dist/task/task-main.js",
       supervisor: "packages/runners/dist/supervisor/supervisor-main.js",

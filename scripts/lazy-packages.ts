@@ -46,7 +46,7 @@ export async function bundleLazyPackages(root: string, options: BuildOptions): P
     outdir: join(root, folder),
     splitting: true,
     minify: true,
-    plugins: [chosenExports(root), presentBuffers],
+    plugins: [chosenExports(root), presentBuffers, ...(options.plugins ?? [])],
   });
 }
 

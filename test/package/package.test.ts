@@ -52,6 +52,14 @@ describe("the installed package", () => {
     expect(type("npm test", words)).toMatch(/^# pass 2$/m);
   });
 
+  it("has the licence texts of what its programs, library and page bundle", () => {
+    const text = readFileSync(join(dir, "home/node_modules/fanfold/dist/THIRD-PARTY-NOTICES.txt"), "utf8");
+    const notices = new Map(text.split(/^={80}\n/m).map((notice) => [notice.split(" ")[0], notice]));
+    for (const name of ["ws", "pg", "pg-types", "hyparquet", "@peculiar/x509", "preact", "uplot"])
+      expect(notices.get(name), name).toContain("Permission is hereby granted");
+    for (const name of ["esbuild", "vitest", "@fanfold/job"]) expect(notices.has(name), name).toBe(false);
+  });
+
   it("runs the program of the README, in TypeScript and typed", () => {
     const home = join(dir, "home");
     const readme = readFileSync(join(root, "README.md"), "utf8");
