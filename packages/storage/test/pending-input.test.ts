@@ -1,6 +1,7 @@
 import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { globReach } from "../src/input/glob-reach.js";
 import { type ListOptions, listInputFiles } from "../src/input/input-files.js";
 import { watchOutputs } from "../src/input/pending-objects.js";
 import { openGate } from "../src/output/replaced-output.js";
@@ -173,4 +174,9 @@ describe("an output in a store", () => {
     await expect((await watch(failing(403)))()).resolves.toBeUndefined();
     await expect(watch(failing(500))).rejects.toMatchObject({ status: 500 });
   });
+});
+
+test("the reach of a glob is found without expanding all of its braces", () => {
+  const reaches = globReach(`{a/{x,y},b}${"/{1,2,3,4,5,6,7,8,9}".repeat(12)}`, false);
+  expect(["a", "a/y/9", "b/1/2", "a/1", "b/0", "c"].filter(reaches)).toEqual(["a", "a/y/9", "b/1/2"]);
 });

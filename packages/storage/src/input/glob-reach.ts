@@ -6,14 +6,23 @@ export function globReach(pattern: string, dot: boolean): (folder: string) => bo
   const beginnings = alternativesOf(`${pattern}/**`).flatMap((each) =>
     each.split("/").map((_, index, parts) => parts.slice(0, index + 1).join("/")),
   );
-  const matches = picomatch(beginnings.filter(Boolean), { dot });
+  const matches = picomatch([...new Set(beginnings)].filter(Boolean), { dot });
   return (folder) => folder === "" || matches(folder);
 }
 
-/** Expands braces until none holds a slash. */
+/** Expands the braces that hold a slash. Others stay, because their alternatives multiply. */
 function alternativesOf(pattern: string): string[] {
-  const braces = /^(.*)\{([^{}]*,[^{}]*)\}(.*)$/s.exec(pattern);
-  if (braces === null || !/\{[^}]*\/|\/[^{]*\}/.test(pattern)) return [pattern];
-  const [, before, list = "", after] = braces;
-  return list.split(",").flatMap((each) => alternativesOf(`${before}${each}${after}`));
+  // The positions of the brace and the commas of each open group.
+  const groups: number[][] = [];
+  for (const { 0: mark, index } of pattern.matchAll(/\\.|[{,}]/gs)) {
+    if (mark === "{") groups.push([index]);
+    if (mark === ",") groups.at(-1)?.push(index);
+    const starts = mark === "}" ? groups.pop() : undefined;
+    if (starts === undefined || starts.length < 2 || !pattern.slice(starts[0], index).includes("/")) continue;
+    const [before, after] = [pattern.slice(0, starts[0]), pattern.slice(index + 1)];
+    return starts.flatMap((start, at) =>
+      alternativesOf(before + pattern.slice(start + 1, starts[at + 1] ?? index) + after),
+    );
+  }
+  return [pattern];
 }
