@@ -1,6 +1,6 @@
 /** After a change of leader, a second worker repeats a step that the first is still at. */
 import { execFileSync } from "node:child_process";
-import { closeSync, openSync, readdirSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import {
@@ -98,3 +98,34 @@ test.runIf(process.platform === "linux")(
     expectPublished(request);
   },
 );
+
+test("a folder that a late worker prepares again is not taken for the job's output", async () => {
+  const request = replacingJob({ out: linkedOut() });
+  const again = join(stagingDirOf(request.out, request.jobId), "publish");
+  await publish(request);
+  mkdirSync(again, { recursive: true });
+  await commitPublication(request);
+  expectPublished(request);
+});
+
+test("a prepared folder without a manifest replaces no output", async () => {
+  const request = replacingJob();
+  await preparePublication(request);
+  const staging = stagingDirOf(request.out, request.jobId);
+  renameIfAny(join(staging, "publish"), join(staging, "elsewhere"));
+  mkdirSync(join(staging, "publish"));
+  await expect(commitPublication(request)).rejects.toThrow();
+  expect(readdirSync(request.out).sort()).toEqual(oldNames);
+});
+
+test("a worker whose job is discarded while it fills a folder does not declare it complete", async () => {
+  const request = replacingJob({ out: linkedOut() });
+  const { out, jobId } = request;
+  const staging = stagingDirOf(out, jobId);
+  const beginToDiscard: AfterStep = (step) => {
+    if (step.startsWith("move in")) renameIfAny(join(staging, "moving"), join(staging, "undone"));
+  };
+  await expect(publish(request, beginToDiscard)).rejects.toThrow("was discarded");
+  discardStaging(out, jobId);
+  expect(readdirSync(out).sort()).toEqual(oldNames);
+});

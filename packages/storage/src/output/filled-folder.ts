@@ -19,6 +19,7 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { FanfoldError } from "@fanfold/job";
 import { entriesToTake } from "../folder-entries.js";
 import { manifestHead, manifestName, manifestParts, namesOf, pendingName } from "../manifest.js";
 import { osCodeOf } from "../os-error.js";
@@ -61,10 +62,9 @@ export async function fillFolder(filling: Filling): Promise<void> {
     join(staging, "clearing"),
     join(staging, "moving"),
   ];
-  if (![publish, clearing, moving].some((phase) => existsSync(phase))) return;
-  if (!existsSync(clearing) && !existsSync(moving)) {
+  if (isPrepared(publish) && !existsSync(clearing) && !existsSync(moving)) {
     await inTurns(moveManifestAside(filling, publish));
-    renameIfAny(publish, clearing);
+    if (isPrepared(publish)) renameIfAny(publish, clearing);
   }
   if (existsSync(clearing)) {
     await inTurns(moveFilesAside(filling, clearing));
@@ -79,9 +79,22 @@ export async function fillFolder(filling: Filling): Promise<void> {
     renameIfAny(join(moving, name), join(out, name));
     afterStep(`move in ${name}`);
   }
+  // Another worker has either finished, or taken the files that seemed to be moved already.
+  if (!existsSync(moving)) return checkNotUndone(filling);
   await syncFolderIfAny(out);
   if (!isFurther) await settlePending(out, jobId);
   afterStep("fill");
+}
+
+/** The folder alone says nothing: a worker that is late to prepare makes it again. */
+function isPrepared(publish: string): boolean {
+  return existsSync(join(publish, pendingName));
+}
+
+function checkNotUndone({ out, staging, jobId }: Filling): void {
+  if (!existsSync(join(staging, "undone")) || isComplete(out, jobId)) return;
+  const message = `the job was discarded while its output at ${out} was published`;
+  throw new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: out } });
 }
 
 function* moveManifestAside({ out, jobId, force, afterStep }: Filling, publish: string): Steps {
@@ -89,13 +102,14 @@ function* moveManifestAside({ out, jobId, force, afterStep }: Filling, publish: 
     yield* checkReplaceable(out, { force });
   } catch (error) {
     // Otherwise another worker is ahead, and the check has met its files.
-    if (existsSync(publish)) throw error;
+    if (isPrepared(publish)) throw error;
   }
-  if (!existsSync(publish)) return;
+  if (!isPrepared(publish)) return;
   yield* undoOthers(out, jobId);
   // Made now, so that a disk that fills up does not keep the old output from coming back.
   for (const name of ownNames) makeIfParent(join(publish, name));
   afterStep("check the folder");
+  if (!isPrepared(publish)) return;
   for (const name of manifestNames) {
     if (manifestHead(out, name) !== undefined) renameIfAny(join(out, name), join(publish, asideName, name));
   }
@@ -139,7 +153,7 @@ function* undoOthers(out: string, jobId: string): Steps {
   }
 }
 
-function hasBegun(staging: string): boolean {
+export function hasBegun(staging: string): boolean {
   return fillingPhases.some((phase) =>
     existsSync(phase === "publish" ? join(staging, phase, asideName) : join(staging, phase)),
   );
@@ -160,7 +174,7 @@ export function* undoFilling(out: string, staging: string, jobId: string): Steps
       renameIfAny(join(out, pendingName), join(undone, pendingName));
     // Whoever fills the folder was faster.
     if (isComplete(out, jobId)) return;
-    yield* takeBack(out, undone);
+    if (ownNames.some((name) => existsSync(join(undone, name)))) yield* takeBack(out, undone);
     renameIfAny(undone, restoring);
   }
   yield* restoreOldFiles(out, restoring);

@@ -143,6 +143,11 @@ class Publication {
     return manifestIfAny(this.#request.out)?.jobId === this.#request.jobId;
   }
 
+  /** The folder alone says nothing: a worker that is late to prepare makes it again. */
+  #isPrepared(): boolean {
+    return manifestIfAny(this.#folder) !== undefined;
+  }
+
   /** The target must be this job's, be free, or be replaceable. */
   async #checkTarget(): Promise<void> {
     if (this.#isPublished()) return;
@@ -176,7 +181,7 @@ class Publication {
     const [first] = entriesIn(out);
     const isTaken = !force && holdsOutput(out);
     // What was prepared has been published already: what was seen came later, and is not this job's to replace.
-    if (targetStats(this.#folder) === undefined) return;
+    if (!this.#isPrepared() || this.#isPublished()) return;
     // Whoever made the folder has said who may read it.
     unlessGone(() => chmodSync(this.#folder, stats.mode & 0o7777));
     // The rename replaces an empty folder, and fails if it is not empty any more.
@@ -200,7 +205,7 @@ class Publication {
   async #renameFolder(): Promise<void> {
     const { out } = this.#request;
     try {
-      renameSync(this.#folder, out);
+      if (this.#isPrepared()) renameSync(this.#folder, out);
     } catch (error) {
       const osCode = osCodeOf(error);
       if (osCode === "ENOTEMPTY" || osCode === "EEXIST") throw outputExists(out);

@@ -14,9 +14,10 @@ import { outputError } from "../os-error.js";
 import { treeRemoval } from "../removed-tree.js";
 import { atOnce, type Steps } from "../steps.js";
 import { discardedSuffix, insidePrefix } from "./earlier-output.js";
-import { undoFilling } from "./filled-folder.js";
+import { hasBegun, undoFilling } from "./filled-folder.js";
 import { makeFolders } from "./made-folders.js";
 import { isFixedInPlace, targetStats } from "./output-target.js";
+import { renameIfAny } from "./raced-files.js";
 import { closeGates } from "./replaced-output.js";
 
 /** Longest name of a target that is spelled out in the name of its staging folder; names end at 255 bytes. */
@@ -95,7 +96,7 @@ export function* stagingRemoval(out: string, jobId: string): Steps {
   const staging = stagingDirOf(out, jobId);
   try {
     yield* restoreOutput(out, staging, jobId);
-    stopWriters(staging);
+    takeAway(staging, staging + discardedSuffix);
     // Once it is renamed, a folder inside the output is not the one that `stagingDirOf` returns.
     const inside = join(out, `${insidePrefix}${jobId}`);
     for (const folder of [staging, staging + discardedSuffix, inside + discardedSuffix])
@@ -105,18 +106,21 @@ export function* stagingRemoval(out: string, jobId: string): Steps {
   }
 }
 
-function stopWriters(staging: string): void {
+/** Stops those who use a folder by its name. */
+function takeAway(folder: string, to: string): void {
   try {
-    renameSync(staging, staging + discardedSuffix);
+    renameSync(folder, to);
   } catch {
     // It is gone already, or the disk is too full for a new name. Then it is removed where it is.
   }
 }
 
 function* restoreOutput(out: string, staging: string, jobId: string): Steps {
+  // First, so that no worker begins to commit behind this one.
+  if (!hasBegun(staging)) takeAway(join(staging, "publish"), join(staging, "undone"));
   if (isInside(out, staging)) yield* undoFilling(out, staging, jobId);
   else {
     const [replaced] = closeGates(staging);
-    if (replaced !== undefined && targetStats(out) === undefined) renameSync(replaced, out);
+    if (replaced !== undefined && targetStats(out) === undefined) renameIfAny(replaced, out);
   }
 }
