@@ -244,7 +244,7 @@ export class PaxosLog implements CommandLog {
   }
 }
 
-function busyTicksOf(table: JobTable): number {
+export function busyTicksOf(table: JobTable): number {
   let splits = 0;
   for (const job of table.jobs()) splits += job.splits.length;
   return Math.min(Math.floor(splits / splitsPerTick), busyTicksMax);
