@@ -26,6 +26,10 @@ export default defineConfig({
     // For what hangs, and not for what is slow: a busy machine takes ten times as long for the same.
     testTimeout: 240_000,
     hookTimeout: 240_000,
+    // Node loads what is built already, so Vite does not transform it for the tests.
+    server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },
+    // Every Node process would parse these certificates as it starts. Only npm needs them.
+    env: { NODE_EXTRA_CA_CERTS: "", REGISTRY_CA_CERTS: process.env["NODE_EXTRA_CA_CERTS"] ?? "" },
     sequence: { sequencer: LongestFirst },
     // Tests of real processes wait as much as they compute: one file at a time would leave half of two cores idle.
     maxWorkers: Math.max(2, availableParallelism() - 1),

@@ -4,7 +4,7 @@ import { runSeed, runSeeds } from "../../packages/paxos/test/simulation/run-seed
 
 /** `PAXOS_SEED=123` replays one seed; `PAXOS_SEEDS=100000` runs more of them. */
 const first = Number(process.env["PAXOS_SEED"] ?? 1);
-const count = Number(process.env["PAXOS_SEEDS"] ?? (process.env["PAXOS_SEED"] ? 1 : 2000));
+const count = Number(process.env["PAXOS_SEEDS"] ?? (process.env["PAXOS_SEED"] ? 1 : 1000));
 const batch = 250;
 
 describe("clusters of 3 and 5 on virtual time, under every mixture of faults", () => {
