@@ -13,7 +13,15 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { loadJob } from "@fanfold/worker";
-import { type AnyJob, type BundleOptions, bundleBytesMax, bundleJob, FanfoldError, sourcesOf } from "fanfold";
+import {
+  type AnyJob,
+  type BundleOptions,
+  bundleBytesMax,
+  bundleJob,
+  FanfoldError,
+  runJob,
+  sourcesOf,
+} from "fanfold";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 
 let root: string;
@@ -473,10 +481,11 @@ describe("a package left outside by name", () => {
       "node_modules/@s/computed/drivers/x.js": "exports.x = 7;",
       "job.ts": jobOf("x", 'import { load } from "@s/computed"; const x = load();'),
     });
-    process.setSourceMapsEnabled(true);
-    const { code, message } = await refusal("job.ts").finally(() => process.setSourceMapsEnabled(false));
-    expect(code).toBe("JOB_LOAD_FAILED");
-    expect(message).toContain("--external @s/computed");
+    const run = runJob(join(root, "job.ts"), { inputs: join(root, "job.ts"), out: join(root, "out") });
+    await expect(run).rejects.toMatchObject({
+      code: "JOB_LOAD_FAILED",
+      message: expect.stringContaining("--external @s/computed"),
+    });
     expect(await emitted("job.ts", { external: "@s/computed" })).toBe(7);
   });
 

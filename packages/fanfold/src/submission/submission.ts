@@ -27,6 +27,7 @@ import { loadDefinition, resolveParams } from "@fanfold/worker";
 import { warnOnce } from "../call-options.js";
 import type { Bundle, BundleOptions } from "./bundle-job.js";
 import { fileList, type GivenInputs, refuseFiles } from "./given-inputs.js";
+import { withMappedStacks } from "./mapped-stacks.js";
 import { submittedPipeline } from "./pipeline-spec.js";
 
 export interface SubmitOptions extends BundleOptions, JobOptions {
@@ -114,7 +115,9 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
       "USAGE",
       "The outputs of a pipeline have folders of their own, in the output folder.",
     );
-  const { steps, spec } = await naming(() => submittedPipeline(definition, options.inputs, resolved));
+  const { steps, spec } = await withMappedStacks(() =>
+    submittedPipeline(definition, options.inputs, resolved),
+  );
   const sinks = sinkPart(sinksOfSteps(steps));
   if (sinks.sinks !== undefined) checkHasOut(options);
   return { bundle, pipeline: definition, steps, spec: { ...common, ...spec, ...sinks } };
@@ -216,18 +219,7 @@ export async function loadBundle(bundle: Bundle, dir: string): Promise<AnyJob | 
   } catch (error) {
     throw outputError(path, error, "temporary files");
   }
-  return await naming(() => loadDefinition(path, bundle.jobFile));
-}
-
-/** What `run` throws names the author's lines. A program that maps its own stacks keeps doing so. */
-async function naming<T>(run: () => T): Promise<Awaited<T>> {
-  const before = (process as { sourceMapsEnabled?: boolean }).sourceMapsEnabled ?? false;
-  process.setSourceMapsEnabled(true);
-  try {
-    return await run();
-  } finally {
-    process.setSourceMapsEnabled(before);
-  }
+  return await withMappedStacks(() => loadDefinition(path, bundle.jobFile));
 }
 
 function checkOutput({ out }: SubmitOptions): void {
