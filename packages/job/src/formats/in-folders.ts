@@ -64,6 +64,7 @@ function chosenValues(column: string, values: unknown): readonly FolderValue[] {
     if (value === null || typeof value === "boolean") return value;
     if (typeof value === "string" && !/\p{Surrogate}/u.test(value)) return value;
     if (typeof value === "number" && Number.isFinite(value)) return Object.is(value, -0) ? 0 : value;
+    if (typeof value === "bigint" && Number.isSafeInteger(Number(value))) return Number(value);
     if (typeof value === "number" || typeof value === "bigint") return String(value);
     if (value instanceof Date && !Number.isNaN(value.getTime()))
       return value.toISOString().replace("T00:00:00.000Z", "");

@@ -9,7 +9,7 @@ import {
 } from "@fanfold/job";
 import { inputName } from "../bytes/standard-input.js";
 import { cellValue } from "./cell-values.js";
-import { folderValues } from "./folder-names.js";
+import { folderDate, folderValues } from "./folder-names.js";
 
 type Column = FieldSpec | ColumnSpec;
 
@@ -94,8 +94,7 @@ function valueOfText(
   if (type === "any") return text;
   if (type === "bytes") return Buffer.from(text);
   if (type !== "date" && type !== "timestamp") return cellValue(text, { ...column, type }, {}, problem);
-  // A time without a zone is one in UTC, as in the files.
-  const date = new Date(/^\d{4}-\d\d-\d\d[ T][\d:.]+$/.test(text) ? `${text.replace(" ", "T")}Z` : text);
+  const date = folderDate(text);
   if (Number.isNaN(date.getTime())) throw problem(`${column.name}=${text} is no date`);
   return date;
 }

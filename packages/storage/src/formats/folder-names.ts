@@ -6,6 +6,9 @@ import { FanfoldError, type FolderSpec, type FolderValue } from "@fanfold/job";
 const nullName = "__HIVE_DEFAULT_PARTITION__";
 /** What Hive escapes (`FileUtils.escapePathName`), and all other control characters. */
 const escaped = /[\p{Cc}"#%'*/:=?\\{[\]^]/gu;
+/** What a `Date` in `only` has become. */
+const dateText = /^\d{4}-\d\d-\d\d(?:T[\d:]{8}\.\d{3}Z)?$/;
+const timeText = /^\d{4}-\d\d-\d\d[ T]\d\d:/;
 
 /** @throws `VALUE_UNSUPPORTED` for a value that no name can stand for. */
 export function folderName(column: string, value: unknown): string {
@@ -68,6 +71,13 @@ function isSame(text: string | null, wanted: FolderValue): boolean {
   if (text === null || wanted === null || wanted === "")
     return text === null && (wanted === null || wanted === "");
   if (text === String(wanted)) return true;
-  // Others write `month=01`.
-  return typeof wanted === "number" && text.trim() !== "" && Number(text) === wanted;
+  // Others write `month=01`, `paid=True` and `hour=2026-12-21 10:00:00`.
+  if (typeof wanted === "number") return text.trim() !== "" && Number(text) === wanted;
+  if (typeof wanted === "boolean") return (wanted ? /^t(?:rue)?$/i : /^f(?:alse)?$/i).test(text);
+  return dateText.test(wanted) && timeText.test(text) && folderDate(text).getTime() === Date.parse(wanted);
+}
+
+/** A time without a zone is one in UTC, as in the files. */
+export function folderDate(text: string): Date {
+  return new Date(/^\d{4}-\d\d-\d\d[ T][\d:.]+$/.test(text) ? `${text.replace(" ", "T")}Z` : text);
 }
