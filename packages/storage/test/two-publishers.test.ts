@@ -1,6 +1,6 @@
 /** After a change of leader, a second worker repeats a step that the first is still at. */
 import { execFileSync } from "node:child_process";
-import { closeSync, mkdirSync, openSync, readdirSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import {
@@ -128,4 +128,21 @@ test("a worker whose job is discarded while it fills a folder does not declare i
   await expect(publish(request, beginToDiscard)).rejects.toThrow("was discarded");
   discardStaging(out, jobId);
   expect(readdirSync(out).sort()).toEqual(oldNames);
+});
+
+test("the old output comes back though a discard has first stopped the folder of a late prepare", () => {
+  const request = replacingJob({ out: linkedOut() });
+  const { out, jobId } = request;
+  const staging = stagingDirOf(out, jobId);
+  publishUntil(request, "begin to fill");
+  for (const name of ["stopped", "publish"]) mkdirSync(join(staging, name, "late"), { recursive: true });
+  discardStaging(out, jobId);
+  expect(readdirSync(out).sort()).toEqual(oldNames);
+});
+
+test("a folder that holds only the pending manifest does not pass for committed", async () => {
+  const request = replacingJob({ out: linkedOut() });
+  publishUntil(request, "begin to fill");
+  rmSync(join(stagingDirOf(request.out, request.jobId), "moving"), { recursive: true });
+  await expect(commitPublication(request)).rejects.toMatchObject({ code: "OUTPUT_UNWRITABLE" });
 });

@@ -18,7 +18,7 @@ export const insidePrefix = ".fanfold-";
 /** Ends the name of a staging folder that is being removed. */
 export const discardedSuffix = ".discarded";
 /** What the folder `publish` within those becomes, phase by phase; see `filled-folder.ts`. */
-export const fillingPhases = ["publish", "clearing", "moving", "undone", "restoring"] as const;
+export const fillingPhases = ["publish", "clearing", "moving", "stopped", "undone", "restoring"] as const;
 /** Within that: the old output. */
 export const asideName = ".replaced";
 /** Where that goes before the new files come. */

@@ -14,7 +14,8 @@
  * | `publish` | the old manifest goes aside, into `.replaced` within it |
  * | `clearing` | the new `_PENDING` comes into the output folder; the old files go aside |
  * | `moving` | the old files go on to `.retired`; the new files come into the output folder; `_PENDING` becomes `_SUCCESS` |
- * | `undone` | the job has failed: the new files go to `.taken` |
+ * | `stopped` | the job has failed during `publish`: the old manifest comes back |
+ * | `undone` | the job has failed later: the new files go to `.taken` |
  * | `restoring` | the old output comes back |
  */
 import { existsSync } from "node:fs";
@@ -153,9 +154,11 @@ function* undoOthers(out: string, jobId: string): Steps {
   }
 }
 
-export function hasBegun(staging: string): boolean {
+function hasBegun(staging: string): boolean {
   return fillingPhases.some((phase) =>
-    existsSync(phase === "publish" ? join(staging, phase, asideName) : join(staging, phase)),
+    existsSync(
+      phase === "publish" || phase === "stopped" ? join(staging, phase, asideName) : join(staging, phase),
+    ),
   );
 }
 
@@ -166,15 +169,19 @@ export function hasBegun(staging: string): boolean {
 export function* undoFilling(out: string, staging: string, jobId: string): Steps {
   const [undone, restoring] = [join(staging, "undone"), join(staging, "restoring")];
   if (!hasBegun(staging) || isComplete(out, jobId)) return;
+  // Not under the name of the later phases: a worker that is late to prepare makes `publish` again beside them.
+  const stopped = join(staging, "stopped");
+  if (!existsSync(stopped)) renameIfAny(join(staging, "publish"), stopped);
+  yield* restoreOldFiles(out, stopped);
   if (!existsSync(restoring)) {
     // The latest phase first, and then forwards, because a worker that fills the folder may advance meanwhile.
-    for (const phase of ["moving", "clearing", "publish", "clearing", "moving"])
+    for (const phase of ["moving", "clearing", "moving"])
       if (existsSync(undone) || renameIfAny(join(staging, phase), undone)) break;
     if (manifestHead(out, pendingName)?.jobId === jobId)
       renameIfAny(join(out, pendingName), join(undone, pendingName));
     // Whoever fills the folder was faster.
     if (isComplete(out, jobId)) return;
-    if (ownNames.some((name) => existsSync(join(undone, name)))) yield* takeBack(out, undone);
+    yield* takeBack(out, undone);
     renameIfAny(undone, restoring);
   }
   yield* restoreOldFiles(out, restoring);

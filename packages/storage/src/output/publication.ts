@@ -131,7 +131,8 @@ class Publication {
     for (const other of others) await settlePending(other, this.#request.jobId);
     if (others.length > 0) this.#afterStep("settle further folders");
     // Staging stays, so that an earlier output in it comes back.
-    if (published === undefined) fail(out, force);
+    const isSettled = this.#request.main !== undefined || manifestHead(out, manifestName) !== undefined;
+    if (published === undefined || !isSettled) fail(out, force);
     await inTurns(valueFolderRemoval(this.#staging));
     // Asynchronous, because an earlier output may have large files.
     await rm(this.#staging, wholeTree);

@@ -14,7 +14,7 @@ import { outputError } from "../os-error.js";
 import { treeRemoval } from "../removed-tree.js";
 import { atOnce, type Steps } from "../steps.js";
 import { discardedSuffix, insidePrefix } from "./earlier-output.js";
-import { hasBegun, undoFilling } from "./filled-folder.js";
+import { undoFilling } from "./filled-folder.js";
 import { makeFolders } from "./made-folders.js";
 import { isFixedInPlace, targetStats } from "./output-target.js";
 import { renameIfAny } from "./raced-files.js";
@@ -117,7 +117,7 @@ function takeAway(folder: string, to: string): void {
 
 function* restoreOutput(out: string, staging: string, jobId: string): Steps {
   // First, so that no worker begins to commit behind this one.
-  if (!hasBegun(staging)) takeAway(join(staging, "publish"), join(staging, "undone"));
+  takeAway(join(staging, "publish"), join(staging, "stopped"));
   if (isInside(out, staging)) yield* undoFilling(out, staging, jobId);
   else {
     const [replaced] = closeGates(staging);
