@@ -85,6 +85,7 @@ async function publishFrom(store: ObjectStore, first: number): Promise<unknown> 
   );
   const key = `out/.fanfold-${jobId}/values/list`;
   await store.write(key, list);
+  await store.write(`out/.fanfold-${jobId}/job`, Buffer.alloc(0));
   const sha256 = createHash("sha256").update(list).digest("hex");
   const outputs = [{ ...file, name: "part", path: `${key}#u.fanfold-files`, sha256 }];
   const request: PublishRequest = {

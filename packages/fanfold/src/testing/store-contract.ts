@@ -131,6 +131,24 @@ const writingCases: readonly WritingCase[] = [
     },
   },
   {
+    name: "an upload replaces an object when it is complete, and not before",
+    run: async (store, prefix) => {
+      const key = `${prefix}replaced.txt`;
+      let before = "written";
+      await store.write(key, Buffer.from(before));
+      for (const owner of ["job-1", "job-2"]) {
+        const upload = await store.beginUpload(key, owner);
+        const part = await store.uploadPart(upload, 1, Buffer.from(owner));
+        await expectContent(store, key, before);
+        expectEqual("whether the upload was completed", await store.completeUpload(upload, [part]), true);
+        await expectContent(store, key, owner);
+        expectEqual("the owner of the object", (await store.find(key))?.owner, owner);
+        before = owner;
+      }
+      await store.remove(key);
+    },
+  },
+  {
     name: "an upload that is dropped leaves nothing, and others as they are",
     run: async (store, prefix) => {
       const key = `${prefix}dropped.txt`;

@@ -2,6 +2,8 @@
 import { randomUUID } from "node:crypto";
 import type { ManifestFile } from "../manifest.js";
 import { ManifestParser, type ManifestPart, manifestChunkBytes } from "../manifest-text.js";
+import { whileTrue } from "../stores/leased-store.js";
+import { isManifestOf } from "../stores/manifest-head.js";
 import { ObjectMissing, type ObjectStore, type Upload, type UploadedPart } from "../stores/object-store.js";
 import { chunksOf, noteUploads, partBytesLeast } from "./object-staging.js";
 
@@ -18,6 +20,15 @@ export async function* filesOf(parts: AsyncIterable<ManifestPart>): AsyncGenerat
   for await (const { files = [] } of parts) yield* files;
 }
 
+/** Leaves the manifest of another job alone. */
+export async function removeManifest(store: ObjectStore, key: string, jobId: string): Promise<void> {
+  await whileTrue(
+    store,
+    () => isManifestOf(store, key, jobId),
+    (leased) => leased.remove(key),
+  );
+}
+
 /** Writes an object. A long text becomes an upload, which is noted in `staging` and so dropped with the job. */
 export async function writeText(
   store: ObjectStore,
@@ -30,13 +41,22 @@ export async function writeText(
     if (upload === undefined) {
       if (bytes.length < partBytesLeast) return store.write(key, bytes);
       upload = await store.beginUpload(key, jobId);
-      await noteUploads(store, `${staging}manifest-${randomUUID()}`, [upload]);
+      await noteOrDrop(store, `${staging}manifest-${randomUUID()}`, upload);
     }
     parts.push(await store.uploadPart(upload, parts.length + 1, bytes));
   }
   // False may mean that an answer was lost.
   if (await store.completeUpload(upload!, parts)) return;
   if ((await store.find(key))?.owner !== jobId) throw new Error(`the upload of ${key} was dropped`);
+}
+
+async function noteOrDrop(store: ObjectStore, note: string, upload: Upload): Promise<void> {
+  try {
+    await noteUploads(store, note, [upload]);
+  } catch (error) {
+    await store.dropUpload(upload);
+    throw error;
+  }
 }
 
 /** Yields at least one part. All but the last have the same size, as some services demand. */

@@ -5,6 +5,7 @@
  * What is to be done stands in the store before the first step that shows: the plan in the job's staging, and `_PENDING` in
  * the output, which also names the files of an earlier output. So whoever finds the job half published can go on, and
  * each step may be repeated. A further folder of a job keeps `_PENDING` until the job's own is there (`pending-folder.ts`).
+ * A worker may wake when a later job has published here, so it changes the output only under a lease (`leased-store.ts`).
  */
 import { mkdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -12,15 +13,17 @@ import { FanfoldError } from "@fanfold/job";
 import { manifestName, pendingName } from "../manifest.js";
 import { type ManifestPart, manifestText } from "../manifest-text.js";
 import { eachInParallel, inParallel, mapInParallel } from "../stores/in-parallel.js";
-import { manifestHeadAt } from "../stores/manifest-head.js";
+import { whileTrue } from "../stores/leased-store.js";
+import { isManifestOf, manifestHeadAt } from "../stores/manifest-head.js";
 import { isMissing, type ObjectStore } from "../stores/object-store.js";
 import { confined } from "./confined-path.js";
 import { checkReplaceableObjects, replacedNames } from "./earlier-objects.js";
 import { moveFile } from "./moved-file.js";
-import { manifestPartsAt, writeText } from "./object-manifest.js";
+import { manifestPartsAt, removeManifest, writeText } from "./object-manifest.js";
 import {
   below,
   listedUploads,
+  markName,
   planName,
   removeStaging,
   requestsAtATime,
@@ -58,7 +61,7 @@ export class ObjectPublication {
     await checkReplaceableObjects(this.#store, this.#key, this.#request);
     await this.#keepRecords();
     const winners = winnersOf(this.#request.tasks, (list) => listedUploads(this.#store, this.#staging, list));
-    await this.#write(this.#plan, {
+    await this.#write(this.#store, this.#plan, {
       files: mapInParallel(winners, requestsAtATime, (each) => this.#planned(each)),
     });
     this.#afterStep("write plan");
@@ -91,7 +94,7 @@ export class ObjectPublication {
     let published = await this.#ownManifest(manifestName);
     if (main !== undefined) published ??= await this.#ownManifest(pendingName);
     if (published === undefined) throw this.#lost(out, "was replaced while it was published, or taken away");
-    if (main === undefined) await this.#store.remove(below(this.#key, pendingName));
+    if (main === undefined) await removeManifest(this.#store, below(this.#key, pendingName), jobId);
     this.#afterStep("remove the pending manifest");
     for (const other of others) await settlePending(other, jobId);
     if (others.length > 0) this.#afterStep("settle further folders");
@@ -101,51 +104,85 @@ export class ObjectPublication {
   }
 
   async #fill(plan: PublicationPlan): Promise<void> {
-    if (!(await this.#isOwn(pendingName))) await this.#announce(plan);
-    await this.#withdraw();
-    await this.#removeOldFiles();
-    this.#afterStep("remove the old files");
-    await eachInParallel(plan.uploads(), requestsAtATime, async (upload) => {
-      if (await this.#store.completeUpload(upload, upload.parts)) return;
-      // Done by whoever was here before, or dropped.
-      const found = await this.#store.find(upload.key);
-      if (found?.owner !== this.#request.jobId) throw this.#lost(upload.key, "is gone");
-    });
-    this.#afterStep("complete uploads");
-    if (this.#request.main !== undefined) return;
-    await this.#write(below(this.#key, manifestName), { files: plan.files() });
-    this.#afterStep("write manifest");
+    if (!(await this.#isOwn(pendingName)) && !(await this.#announce(plan))) return;
+    const hasWithdrawn = await this.#withdraw();
+    const isFilled =
+      (await this.#step("remove the old files", (store) => this.#removeOldFiles(store))) &&
+      (await this.#step("complete uploads", (store) => this.#completeUploads(store, plan)));
+    const writeManifest = (store: ObjectStore): Promise<void> =>
+      this.#write(store, below(this.#key, manifestName), { files: plan.files() });
+    if (isFilled && (this.#request.main !== undefined || (await this.#step("write manifest", writeManifest))))
+      return;
+    // What was withdrawn may have been the new manifest, if another worker finished just then.
+    if (hasWithdrawn) await whileTrue(this.#store, () => this.#lacksOnlyManifest(plan), writeManifest);
   }
 
-  /** From here on the earlier output does not count. */
-  async #announce(plan: PublicationPlan): Promise<void> {
+  /** Returns false if the job was finished or discarded by another worker. */
+  async #step(name: string, act: (store: ObjectStore) => Promise<void>): Promise<boolean> {
+    const isPending = async (): Promise<boolean> =>
+      (await Promise.all([this.#isOpen(), this.#isOwn(pendingName)])).every(Boolean);
+    const isDone = await whileTrue(this.#store, isPending, act);
+    if (isDone) this.#afterStep(name);
+    return isDone;
+  }
+
+  async #isOpen(): Promise<boolean> {
+    const [mark, isComplete] = await Promise.all([
+      this.#store.find(this.#staging + markName),
+      this.#isOwn(manifestName),
+    ]);
+    return mark !== undefined && !isComplete;
+  }
+
+  async #lacksOnlyManifest(plan: PublicationPlan): Promise<boolean> {
+    for (const name of [pendingName, manifestName])
+      if ((await this.#store.find(below(this.#key, name))) !== undefined) return false;
+    for await (const { key } of plan.uploads())
+      return (await this.#store.find(key))?.owner === this.#request.jobId;
+    return true;
+  }
+
+  /** From here on the earlier output does not count. Returns as `#step`. */
+  async #announce(plan: PublicationPlan): Promise<boolean> {
     try {
       const hasEarlier = await checkReplaceableObjects(this.#store, this.#key, this.#request);
       const earlier = hasEarlier ? { replaces: replacedNames(this.#store, this.#key, plan.files()) } : {};
-      await this.#write(below(this.#key, pendingName), { files: plan.files(), ...earlier });
+      const write = (store: ObjectStore): Promise<void> =>
+        this.#write(store, below(this.#key, pendingName), { files: plan.files(), ...earlier });
+      if (!(await whileTrue(this.#store, () => this.#isOpen(), write))) return false;
     } catch (error) {
       // Another worker may have begun to publish during the check.
       if (!(await this.#isOwn(pendingName)) && !(await this.#isOwn(manifestName))) throw error;
     }
     this.#afterStep("announce");
+    return true;
   }
 
-  /** Looks once more, since another worker may be ahead of this one. */
-  async #withdraw(): Promise<void> {
-    const old = await manifestHeadAt(this.#store, below(this.#key, manifestName));
-    if (old === undefined || old.jobId === this.#request.jobId) return;
-    await this.#store.remove(below(this.#key, manifestName));
-    this.#afterStep("withdraw the old manifest");
+  /** Returns whether it has tried to remove a manifest. */
+  async #withdraw(): Promise<boolean> {
+    const key = below(this.#key, manifestName);
+    if ((await manifestHeadAt(this.#store, key)) === undefined) return false;
+    await this.#step("withdraw the old manifest", (store) => store.remove(key));
+    return true;
   }
 
-  async #removeOldFiles(): Promise<void> {
+  async #removeOldFiles(store: ObjectStore): Promise<void> {
     try {
-      for await (const { replaces = [] } of manifestPartsAt(this.#store, below(this.#key, pendingName)))
-        await inParallel(replaces, requestsAtATime, (name) => this.#store.remove(below(this.#key, name)));
+      for await (const { replaces = [] } of manifestPartsAt(store, below(this.#key, pendingName)))
+        await inParallel(replaces, requestsAtATime, (name) => store.remove(below(this.#key, name)));
     } catch (error) {
       // Otherwise another worker has finished.
       if (!isMissing(error)) throw error;
     }
+  }
+
+  #completeUploads(store: ObjectStore, plan: PublicationPlan): Promise<void> {
+    return eachInParallel(plan.uploads(), requestsAtATime, async (upload) => {
+      if (await store.completeUpload(upload, upload.parts)) return;
+      // Done by whoever was here before, or dropped.
+      const found = await store.find(upload.key);
+      if (found?.owner !== this.#request.jobId) throw this.#lost(upload.key, "is gone");
+    });
   }
 
   async *#plannedManifest(): AsyncGenerator<ManifestPart> {
@@ -153,8 +190,8 @@ export class ObjectPublication {
       yield { ...part, files: ((part.files ?? []) as PlannedFile[]).map(withoutUpload) };
   }
 
-  async #isOwn(name: string): Promise<boolean> {
-    return (await manifestHeadAt(this.#store, below(this.#key, name)))?.jobId === this.#request.jobId;
+  #isOwn(name: string): Promise<boolean> {
+    return isManifestOf(this.#store, below(this.#key, name), this.#request.jobId);
   }
 
   async #ownManifest(name: string): Promise<ShortManifest | undefined> {
@@ -179,9 +216,9 @@ export class ObjectPublication {
     this.#afterStep("keep records");
   }
 
-  #write(key: string, entries: Parameters<typeof manifestText>[1]): Promise<void> {
+  #write(store: ObjectStore, key: string, entries: Parameters<typeof manifestText>[1]): Promise<void> {
     const place = { key, staging: this.#staging, jobId: this.#request.jobId };
-    return writeText(this.#store, place, manifestText(manifestOf(this.#request), entries));
+    return writeText(store, place, manifestText(manifestOf(this.#request), entries));
   }
 
   #lost(path: string, what: string): FanfoldError {
@@ -196,7 +233,9 @@ export class ObjectPublication {
  */
 export async function discardObjects(store: ObjectStore, key: string, jobId: string): Promise<void> {
   const pending = below(key, pendingName);
-  if ((await manifestHeadAt(store, pending))?.jobId === jobId) {
+  // First, so that a worker that still publishes stops.
+  await store.remove(stagingPrefix(key, jobId) + markName);
+  if (await isManifestOf(store, pending, jobId)) {
     const complete = await manifestHeadAt(store, below(key, manifestName));
     let hasEarlier = false;
     for await (const { files = [], replaces } of complete?.jobId === jobId
@@ -204,12 +243,12 @@ export async function discardObjects(store: ObjectStore, key: string, jobId: str
       : manifestPartsAt(store, pending)) {
       hasEarlier ||= replaces !== undefined;
       await inParallel(files, requestsAtATime, async ({ name }) => {
-        const file = await store.find(below(key, name));
-        if (file?.owner === jobId) await store.remove(file.key);
+        const isOwn = async (): Promise<boolean> => (await store.find(below(key, name)))?.owner === jobId;
+        await whileTrue(store, isOwn, (leased) => leased.remove(below(key, name)));
       });
     }
     // Otherwise it alone names the rest of the earlier output, so that jobs may replace that and do not read it.
-    if (complete !== undefined || !hasEarlier) await store.remove(pending);
+    if (complete !== undefined || !hasEarlier) await removeManifest(store, pending, jobId);
   }
   await removeStaging(store, stagingPrefix(key, jobId));
 }

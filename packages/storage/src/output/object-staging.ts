@@ -40,7 +40,7 @@ const mebibyte = 1024 * 1024;
 export const partBytesLeast: number = 8 * mebibyte;
 const partsMax = 10_000;
 /** There while the job goes on. */
-const markName = "job";
+export const markName = "job";
 /** What is to be published. */
 export const planName = "plan";
 /** Holds the values for sinks and the lists of files, an object per attempt and output. */

@@ -9,9 +9,10 @@ import { manifestIfAny, manifestName, pendingName } from "../manifest.js";
 import { manifestText } from "../manifest-text.js";
 import { osCodeOf } from "../os-error.js";
 import { outputStoreOf } from "../stores/known-stores.js";
-import { manifestHeadAt } from "../stores/manifest-head.js";
+import { whileTrue } from "../stores/leased-store.js";
+import { isManifestOf } from "../stores/manifest-head.js";
 import { isInStore } from "../stores/object-place.js";
-import { filesOf, manifestPartsAt, writeText } from "./object-manifest.js";
+import { filesOf, manifestPartsAt, removeManifest, writeText } from "./object-manifest.js";
 import { below, removeStaging, stagingPrefix } from "./object-staging.js";
 import { shortManifest } from "./short-manifest.js";
 import { syncFolder } from "./sync-folder.js";
@@ -32,10 +33,13 @@ export async function settlePending(folder: string, jobId: string): Promise<void
 async function settleObjects(folder: string, jobId: string): Promise<void> {
   const { store, key } = await outputStoreOf(folder);
   const [pending, staging] = [below(key, pendingName), stagingPrefix(key, jobId)];
-  if ((await manifestHeadAt(store, pending))?.jobId !== jobId) return;
+  const isPending = (): Promise<boolean> => isManifestOf(store, pending, jobId);
+  if (!(await isPending())) return;
   const manifest = await shortManifest(manifestPartsAt(store, pending));
   const text = manifestText(manifest, { files: filesOf(manifestPartsAt(store, pending)) });
-  await writeText(store, { key: below(key, manifestName), staging, jobId }, text);
+  await whileTrue(store, isPending, (leased) =>
+    writeText(leased, { key: below(key, manifestName), staging, jobId }, text),
+  );
   await removeStaging(store, staging);
-  await store.remove(pending);
+  await removeManifest(store, pending, jobId);
 }

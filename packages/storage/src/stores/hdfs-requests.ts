@@ -9,6 +9,7 @@ export interface HdfsRequest {
   readonly key: string;
   readonly query: Readonly<Record<string, string>>;
   readonly body?: Uint8Array;
+  readonly beforeRetry?: (() => Promise<void>) | undefined;
 }
 
 export class HdfsError extends Error {
@@ -46,6 +47,7 @@ export async function askHdfs(nameNodes: string, request: HdfsRequest): Promise<
   for (let round = 1; ; round += 1) {
     let failure: unknown;
     for (const address of new Set([answering.get(nameNodes) ?? all[0]!, ...all])) {
+      if (round > 1 || failure !== undefined) await request.beforeRetry?.();
       try {
         return await askOnce(address, request, () => answering.set(nameNodes, address));
       } catch (error) {

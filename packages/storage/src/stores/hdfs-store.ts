@@ -81,18 +81,23 @@ class HdfsStore implements ObjectStore {
     throw new Error(`HDFS has sent ${bytes?.length ?? 0} of ${end - start} bytes`);
   }
 
-  async write(key: string, bytes: Uint8Array): Promise<void> {
+  async write(key: string, bytes: Uint8Array, beforeRetry?: () => Promise<void>): Promise<void> {
     const hidden = hiddenPathOf({ key, id: randomUUID() });
     await this.#create(hidden, bytes, { createparent: "true" });
+    // The creation may have been retried.
+    await beforeRetry?.().catch(async (error: unknown) => {
+      await this.remove(hidden);
+      throw error;
+    });
     // The hidden file is also missing when a rename is repeated after a lost answer.
-    if (!(await this.#rename(hidden, key)) && (await this.#fileAt(key))?.bytes !== bytes.length)
+    if (!(await this.#rename(hidden, key, beforeRetry)) && (await this.#fileAt(key))?.bytes !== bytes.length)
       throw new Error(`/${key} was removed while it was written`);
   }
 
   /** Also removes Fanfold's hidden folders once they are empty. Other folders stay: they may have permissions and quotas. */
-  async remove(key: string): Promise<void> {
+  async remove(key: string, beforeRetry?: () => Promise<void>): Promise<void> {
     try {
-      await this.#ask("DELETE", key, { op: "DELETE" });
+      await askHdfs(this.#nameNodes, { method: "DELETE", key, query: { op: "DELETE" }, beforeRetry });
     } catch (error) {
       if (error instanceof HdfsError && error.kind === "PathIsNotEmptyDirectoryException") return;
       throw error;
@@ -158,9 +163,9 @@ class HdfsStore implements ObjectStore {
   }
 
   /** Replaces `to` atomically. Returns false if `from` is missing. */
-  async #rename(from: string, to: string): Promise<boolean> {
+  async #rename(from: string, to: string, beforeRetry?: () => Promise<void>): Promise<boolean> {
     const query = { op: "RENAME", destination: `/${to}`, renameoptions: "OVERWRITE" };
-    return (await this.#ask("PUT", from, query)) !== undefined;
+    return (await askHdfs(this.#nameNodes, { method: "PUT", key: from, query, beforeRetry })) !== undefined;
   }
 
   async #fileAt(key: string): Promise<StoredObject | undefined> {

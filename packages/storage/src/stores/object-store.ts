@@ -39,15 +39,16 @@ export interface InputStore {
 
 /** One bucket that can also be written to. */
 export interface ObjectStore extends InputStore {
-  write(key: string, bytes: Uint8Array): Promise<void>;
-  /** Does nothing where there is none. */
-  remove(key: string): Promise<void>;
+  /** A store that retries awaits `beforeRetry` each time, and passes on its error: the change may be outdated by then. */
+  write(key: string, bytes: Uint8Array, beforeRetry?: () => Promise<void>): Promise<void>;
+  /** Does nothing where there is none. `beforeRetry` is as for `write`. */
+  remove(key: string, beforeRetry?: () => Promise<void>): Promise<void>;
   beginUpload(key: string, owner: string): Promise<Upload>;
   /** All parts but the last have the same size, of at least 5 MiB. A part comes again, with the same bytes, if an answer is lost. */
   uploadPart(upload: Upload, number: number, bytes: Uint8Array): Promise<UploadedPart>;
   /** The parts that have arrived, by number; undefined or none for an upload that was completed or dropped. */
   partsOf(upload: Upload): Promise<readonly UploadedPart[] | undefined>;
-  /** Makes the object appear. May come again: false if the upload is not there any more, as it was completed or dropped. */
+  /** Makes the object appear, in place of any with its key. May come again: false if the upload is not there any more, as it was completed or dropped. */
   completeUpload(upload: Upload, parts: readonly UploadedPart[]): Promise<boolean>;
   dropUpload(upload: Upload): Promise<void>;
 }

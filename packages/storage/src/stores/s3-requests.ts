@@ -23,6 +23,7 @@ export interface S3Request {
   readonly query?: Readonly<Record<string, string>>;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Buffer;
+  readonly beforeRetry?: (() => Promise<void>) | undefined;
 }
 
 export interface S3Answer {
@@ -52,6 +53,7 @@ const regions = new Map<string, string>();
 export async function askS3(bucket: string, request: S3Request): Promise<S3Answer> {
   for (let tries = 1; ; tries += 1) {
     const access = await s3Access();
+    if (tries > 1) await request.beforeRetry?.();
     const region = regions.get(bucket) ?? access.region;
     let failure: S3Error;
     try {

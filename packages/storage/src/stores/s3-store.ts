@@ -66,24 +66,24 @@ export class S3Store implements ObjectStore {
       const headers = { Range: `bytes=${start}-${end - 1}`, "If-Match": version };
       const { body, headers: answered } = await askS3(this.#bucket, { method: "GET", key, headers });
       // Not every service looks at `If-Match`.
-      if (answered.etag !== version) throw new ObjectReplaced(key);
+      if (answered.etag !== version) throw new ObjectReplaced(`${key} was replaced`);
       if (body.length === end - start) return body;
-      throw new ObjectReplaced(key);
+      throw new ObjectReplaced(`${key} was replaced`);
     } catch (error) {
       if (!(error instanceof S3Error)) throw error;
       if (error.code === "NoSuchKey" || (error.status === 403 && (await this.#isListed(key)) === false))
-        throw new ObjectMissing(key);
-      if (error.status === 412 || error.status === 416) throw new ObjectReplaced(key);
+        throw new ObjectMissing(`${key} is gone`);
+      if (error.status === 412 || error.status === 416) throw new ObjectReplaced(`${key} was replaced`);
       throw error;
     }
   }
 
-  async write(key: string, bytes: Buffer): Promise<void> {
-    await askS3(this.#bucket, { method: "PUT", key, body: bytes });
+  async write(key: string, bytes: Buffer, beforeRetry?: () => Promise<void>): Promise<void> {
+    await askS3(this.#bucket, { method: "PUT", key, body: bytes, beforeRetry });
   }
 
-  async remove(key: string): Promise<void> {
-    await this.#unlessMissing({ method: "DELETE", key });
+  async remove(key: string, beforeRetry?: () => Promise<void>): Promise<void> {
+    await this.#unlessMissing({ method: "DELETE", key, beforeRetry });
   }
 
   async beginUpload(key: string, owner: string): Promise<Upload> {
