@@ -1,14 +1,4 @@
-import {
-  copyFileSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
-import { createRequire } from "node:module";
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -23,6 +13,7 @@ import {
   sourcesOf,
 } from "fanfold";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { copyAddon, lz4Folder } from "./native-addon.js";
 
 let root: string;
 
@@ -261,30 +252,6 @@ describe("a module of a bundle", () => {
   });
 });
 
-/** A package with a native addon that this repository has installed for itself. */
-function lz4Folder(): string {
-  const dataflow = join(import.meta.dirname, "../../dataflow/package.json");
-  return dirname(createRequire(dataflow).resolve("lz4-napi"));
-}
-
-/** The binary alone, as a package has it that was compiled when it was installed. */
-function copyAddon(to: string): void {
-  const { resolve } = createRequire(join(lz4Folder(), "package.json"));
-  const { optionalDependencies } = JSON.parse(readFileSync(join(lz4Folder(), "package.json"), "utf8")) as {
-    readonly optionalDependencies: Readonly<Record<string, string>>;
-  };
-  const [binary] = Object.keys(optionalDependencies).flatMap((name) => {
-    try {
-      return [resolve(name)];
-    } catch {
-      return [];
-    }
-  });
-  if (binary === undefined) throw new Error("lz4-napi has no binary for this machine");
-  mkdirSync(dirname(join(root, to)), { recursive: true });
-  copyFileSync(binary, join(root, to));
-}
-
 const squeezed = 'addon.compressSync(Buffer.from("aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa")).length';
 
 describe("a package with a native addon", () => {
@@ -298,7 +265,7 @@ describe("a package with a native addon", () => {
   });
 
   it("finds the addon that it requires by its path", async () => {
-    copyAddon("node_modules/direct/build/Release/x.node");
+    copyAddon(join(root, "node_modules/direct/build/Release/x.node"));
     write({
       "node_modules/direct/index.js": 'module.exports = require("./build/Release/x.node");',
       "job.ts": jobOf(squeezed, 'import * as addon from "direct";'),
@@ -309,8 +276,8 @@ describe("a package with a native addon", () => {
   });
 
   it("finds the addon by its folder, or by the file that asks", async () => {
-    copyAddon("node_modules/by-folder/build/Release/x.node");
-    copyAddon("node_modules/by-caller/build/x.node");
+    copyAddon(join(root, "node_modules/by-folder/build/Release/x.node"));
+    copyAddon(join(root, "node_modules/by-caller/build/x.node"));
     write({
       "node_modules/by-folder/index.js": 'module.exports = require("loader")(__dirname);',
       "node_modules/loader/index.js":
