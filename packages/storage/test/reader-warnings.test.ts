@@ -82,6 +82,14 @@ describe.each(["on", "off"])("with kernels %s, the header of an appended file", 
   });
 });
 
+test("a message shows only the start of a long row or cell", async () => {
+  const header = Array.from({ length: 500 }, (_, index) => `isle ${index}`).join();
+  const { told } = await read(csv(), `${header}\n${header}\n`);
+  expect(told).toContain(`repeats the header "${header.slice(0, 100)}"… and is read`);
+  const long = read(csv({ fields: { n: "int32" } }), `n\n1\n${"x".repeat(5000)}\n`);
+  await expect(long).rejects.toThrow(`the field "n" is "${"x".repeat(100)}"…`);
+});
+
 describe("ids with an exponent", () => {
   const table = (id: string, other = "4711"): string => `item;id\nrope;${other}\nsail;${id}\n`;
 

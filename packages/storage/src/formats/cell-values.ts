@@ -2,6 +2,7 @@
 import type { FanfoldError, FieldSpec } from "@fanfold/job";
 import { type CellOptions, openNumber } from "./cell-options.js";
 import { isOpenNumber, isThousands } from "./decimal-separator.js";
+import { quotedStart } from "./quoted-start.js";
 import { isHeldByDouble, isShortenedId, shortenedIdAdvice, wholeDigits } from "./whole-numbers.js";
 
 export type CellProblem = (reason: string) => FanfoldError;
@@ -52,7 +53,7 @@ function hasUnexpectedPoint(text: string, field: FieldSpec, { unsettled }: CellO
 }
 
 function shown(text: string, { name }: FieldSpec): string {
-  return `the field "${name}" is ${JSON.stringify(text)}`;
+  return `the field "${name}" is ${quotedStart(text)}`;
 }
 
 function typedValue(text: string, { type }: FieldSpec, { decimal }: CellOptions): unknown {

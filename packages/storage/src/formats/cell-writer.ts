@@ -1,6 +1,7 @@
 /** Values as cells of CSV, which Fanfold and other programs read back as the same text. */
 import { type CsvWriterSpec, FanfoldError } from "@fanfold/job";
 import { jsonTextOf, simpleTextOf } from "./json-text.js";
+import { quotedStart } from "./quoted-start.js";
 import { scalarText } from "./text-sinks.js";
 
 /** What a spreadsheet takes for a formula. */
@@ -58,7 +59,7 @@ export class CellWriter {
     const quote = this.#quote;
     if (quote === null && !isSpecial) return text;
     if (quote === null) {
-      const shown = JSON.stringify(text.slice(0, 80));
+      const shown = quotedStart(text);
       throw unsupported(
         `csv({ quote: false }) cannot write ${shown} as a cell: it has a delimiter or a line end`,
         path,

@@ -5,6 +5,7 @@
 import { type ColumnSpec, type ColumnValueType, FanfoldError } from "@fanfold/job";
 import type { SchemaElement } from "hyparquet";
 import { isFields } from "./json-text.js";
+import { quotedStart } from "./quoted-start.js";
 
 /** What a column, or a part of one, holds. `nothing`: only missing values so far. */
 export type ColumnType =
@@ -124,9 +125,7 @@ function described(value: unknown): string {
   if (value instanceof Date) return "a date";
   if (Array.isArray(value)) return "an array";
   if (typeof value === "object") return "an object";
-  return typeof value === "string"
-    ? `the text ${JSON.stringify(value.slice(0, 80))}`
-    : `the ${typeof value} ${value}`;
+  return typeof value === "string" ? `the text ${quotedStart(value)}` : `the ${typeof value} ${value}`;
 }
 
 const msPerDay = 86_400_000;

@@ -1,6 +1,7 @@
 /** Values as declared for columns of Parquet files. */
 import { isUtf8 } from "node:buffer";
 import { type ColumnSpec, type ColumnValueType, columnTypeText } from "@fanfold/job";
+import { quotedStart } from "./quoted-start.js";
 import { isHeldByDouble } from "./whole-numbers.js";
 
 /** @throws `Error` that says what the value is and what it should be. */
@@ -30,7 +31,7 @@ function typedValue(value: unknown, type: ColumnValueType): unknown {
 }
 
 function shown(value: unknown): string {
-  if (typeof value === "string") return JSON.stringify(value.slice(0, 80));
+  if (typeof value === "string") return quotedStart(value);
   if (value instanceof Date) return "a date";
   if (value instanceof Uint8Array) return "bytes";
   if (Array.isArray(value)) return "a list";

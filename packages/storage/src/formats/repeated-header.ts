@@ -3,6 +3,7 @@ import type { CsvReaderSpec } from "@fanfold/job";
 import type { CsvDialect } from "./csv-dialect.js";
 import { hasLetters, hasNameAboveNumbers } from "./csv-header.js";
 import { type CsvSample, tryStyle } from "./csv-separator.js";
+import { quotedStart } from "./quoted-start.js";
 import type { Warn } from "./reader-warning.js";
 
 export class RepeatedHeader {
@@ -48,7 +49,7 @@ export class RepeatedHeader {
     const { columns, headerLine } = this.#dialect;
     const advice =
       columns.names.length > 1 ? `say csv({ skip: ${Math.max(0, headerLine - 1)} })` : "leave it out in map";
-    const found = `a row repeats the header ${JSON.stringify(this.#text)} and is read as a record`;
+    const found = `a row repeats the header ${quotedStart(this.#text)} and is read as a record`;
     warn("header", `${found}; if it is the header of an appended file, ${advice}`);
     return false;
   }

@@ -4,6 +4,7 @@ import { FanfoldError } from "@fanfold/job";
 import type { LineBlock } from "../bytes/line-blocks.js";
 import { type BlockFormat, blockBatch, type ReadSession } from "./block-batch.js";
 import { ColumnRecords } from "./declared-fields.js";
+import { quotedStart } from "./quoted-start.js";
 import { totalsRow } from "./spreadsheet-traces.js";
 import { type BlockContext, linesOf } from "./text-lines.js";
 
@@ -144,7 +145,7 @@ function brokenLine(path: string, offset: number): FanfoldError {
 
 function lackOf(line: string, found: number, missing: number): string {
   const count = found === 1 ? "1 field" : `${found} fields`;
-  const lack = `has ${count}, so there is no field ${missing}, counted from 0: ${JSON.stringify(line.slice(0, shownCharacters))}`;
+  const lack = `has ${count}, so there is no field ${missing}, counted from 0: ${quotedStart(line)}`;
   const other = found > 1 ? undefined : otherDelimiters.find((each) => line.split(each).length > missing);
   if (other === undefined) return lack;
   const shown = JSON.stringify(other);
@@ -152,8 +153,6 @@ function lackOf(line: string, found: number, missing: number): string {
 }
 
 const otherDelimiters: readonly string[] = ["\t", ";", ",", "|", " "];
-/** Characters of a line that a message has. */
-const shownCharacters = 100;
 
 function textOf(text: string, { hasEscapes = false }: SplitFieldsSpec): string {
   return hasEscapes ? text.replace(escaped, (pair) => characters[pair]!) : text;

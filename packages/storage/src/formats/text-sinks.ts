@@ -4,6 +4,7 @@ import { FanfoldError } from "@fanfold/job";
 import { LineWriter } from "../bytes/line-writer.js";
 import { OutputFile } from "../bytes/output-file.js";
 import { jsonTextOf, simpleTextOf } from "./json-text.js";
+import { quotedStart } from "./quoted-start.js";
 
 /**
  * `key`, tab, `value` a line, as PostgreSQL's and MySQL's text formats read it.
@@ -205,6 +206,6 @@ function notALine(text: string): FanfoldError {
   const why = hasLineEnd
     ? "it has a line end of its own"
     : "it has a lone surrogate, which UTF-8 cannot hold";
-  const message = `textLines() cannot write ${JSON.stringify(text.slice(0, 80))} as a line: ${why}; use jsonLines()`;
+  const message = `textLines() cannot write ${quotedStart(text)} as a line: ${why}; use jsonLines()`;
   return new FanfoldError("VALUE_UNSUPPORTED", message);
 }
