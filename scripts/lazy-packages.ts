@@ -10,7 +10,8 @@ import { type BuildOptions, build, type Plugin } from "esbuild";
 const packages: Readonly<Record<string, readonly [name: string, exports: string, user?: string]>> = {
   zstd: ["zstddec/stream", "ZSTDDecoder"],
   bzip2: ["seek-bzip", "default"],
-  parquet: ["hyparquet", "parquetMetadataAsync, parquetScan, parquetSchema"],
+  parquet: ["hyparquet", "parquetMetadataAsync, parquetSchema"],
+  "parquet-lists": ["hyparquet/src/assemble.js", "assembleLists, assembleNested"],
   "parquet-headers": ["hyparquet/src/column.js", "parquetHeader, readPage"],
   "parquet-pages": ["hyparquet/src/datapage.js", "decompressPage, readDataPage, readDataPageV2"],
   "parquet-values": ["hyparquet/src/convert.js", "convert, convertWithDictionary, DEFAULT_PARSERS"],

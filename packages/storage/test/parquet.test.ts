@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { inFolders, type ParquetSpec, parquet, type Reader, textLines, type Writer } from "@fanfold/job";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { openParquet } from "../src/formats/parquet-file.js";
 import { parquetBatches } from "../src/formats/parquet-records.js";
 import { createRecordSource, createSinkFactory, lookAtInput, planSplits } from "../src/index.js";
 import { ObjectFile } from "../src/stores/object-file.js";
@@ -75,6 +76,19 @@ describe("a Parquet file of our own", () => {
     expect(await rowsOf(format, path)).toEqual(rows.map(() => ({ k: 3 })));
   });
 
+  test("may have a page without values that is packed as no bytes at all", async () => {
+    const path = await written(parquet(), rows);
+    const object = readFileSync(path);
+    const read: InputStore["read"] = async (_key, { start, end }) => object.subarray(start, end);
+    const { compressors } = await openParquet(
+      new ObjectFile({ read } as InputStore, "a", rangeOf(path)),
+      object,
+    );
+    expect(Object.values(compressors).map((unpack) => unpack(new Uint8Array(), 0).length)).toEqual([
+      0, 0, 0, 0, 0, 0,
+    ]);
+  });
+
   test("has the columns of a pair, and its rows are counted", async () => {
     const sinks = createSinkFactory();
     const format = parquet({ fields: { key: "string", n: "int32", day: "date?" } });
@@ -112,7 +126,7 @@ describe("a Parquet file of our own", () => {
     for (const [days, message] of [
       ["date[]?", 'has null in a list: declare it as "date?[]"'],
       ["date?[]", 'is null: declare it as "date?[]?"'],
-      ["int32?[]?", 'has a date, not of the type "int32"'],
+      ["int32?[]?", 'has the time 2026-12-21T00:00:00.000Z, not of the type "int32"'],
     ] as const)
       await expect(rowsOf(parquet({ fields: { days } }), path)).rejects.toThrow(message);
     await expect(written(format, [{ ids: [null] }])).rejects.toThrow('"ids" lacks an element');
@@ -144,6 +158,7 @@ describe("a Parquet file of our own", () => {
       await expect(written(parquet(), [...first, row])).rejects.toThrow(message);
     await expect(written(parquet(), [{ n: 1 }, { n: "x" }])).rejects.toThrow("the types number and string");
     await expect(written(parquet(), [{ n: () => 1 }])).rejects.toThrow('"n" cannot hold a function');
+    await expect(written(parquet(), [{ n: {} }])).rejects.toThrow('"n" has only objects without fields');
     expect(await written(parquet(), [])).toBe("no file");
   });
 
@@ -344,6 +359,44 @@ describe.skipIf(!isJudged)("other programs", () => {
     await expect(rowsOf(parquet({ fields: { until: type } }), path)).rejects.toThrow(
       'the column "until" has a date that a Date cannot hold',
     );
+  });
+
+  test.each([
+    ["MAP {date '2027-02-03': 1}", { "2027-02-03": 1 }],
+    ["MAP {2.50::decimal(5, 2): date '2027-02-03'}", { "2.50": new Date("2027-02-03") }],
+    [
+      "MAP {'00000000-0000-0000-0000-0000000000ff'::uuid: NULL::int}",
+      { "00000000-0000-0000-0000-0000000000ff": null },
+    ],
+    ["[MAP {'__proto__': 1}, NULL, MAP {}]", [Object.fromEntries([["__proto__", 1]]), null, {}]],
+    ["timestamp '9999-12-31 23:59:59.999999'", new Date("9999-12-31T23:59:59.999Z")],
+    ["timestamp '0001-01-01 00:00:00.000999'", new Date("0001-01-01T00:00:00Z")],
+    ["time '24:00:00'", "24:00:00.000"],
+    ["interval '14 months 3 days 90.5 seconds'", "P14M3DT90.5S"],
+  ])("write %s, which Fanfold reads", async (text, value) => {
+    await sql(`COPY (SELECT ${text} AS value) TO '${path}' (FORMAT parquet)`);
+    expect(await rowsOf(parquet(), path)).toEqual([{ value }]);
+  });
+
+  test("write timestamps, which are dates only at midnight", async () => {
+    await sql(
+      `COPY (SELECT unnest([timestamp '2027-02-03', '2027-02-03 08:15']) AS day) TO '${path}' (FORMAT parquet)`,
+    );
+    await expect(rowsOf(parquet({ fields: { day: "date" } }), path)).rejects.toThrow(
+      /^row 2 .* has the time 2027-02-03T08:15:00.000Z, not of the type "date"/,
+    );
+  });
+
+  test("keep the type of a column that has only nulls in one of the files", async () => {
+    const paths = [
+      await written(parquet(), [{ n: null }], "nulls"),
+      await written(parquet(), [{ n: 9 }, { n: 10 }], "numbers"),
+    ];
+    await sql(
+      `COPY (SELECT max(n) AS n FROM read_parquet(['${paths.join("', '")}'], union_by_name = true)) TO '${path}' (FORMAT parquet)`,
+    );
+    expect(await rowsOf(parquet(), path)).toEqual([{ n: 10 }]);
+    expect(await rowsOf(parquet(), paths[0]!)).toEqual([{ n: null }]);
   });
 
   test("read the tables that Fanfold writes", async () => {

@@ -75,8 +75,8 @@ const schemaElements: Readonly<Record<Scalar | "nothing", Partial<SchemaElement>
   date: { type: "INT32", converted_type: "DATE", logical_type: { type: "DATE" } },
   timestamp: { type: "INT64", converted_type: "TIMESTAMP_MILLIS" },
   bytes: { type: "BYTE_ARRAY" },
-  // Other files may have texts there, or anything that can be written as one.
-  nothing: { type: "BYTE_ARRAY", converted_type: "UTF8", logical_type: { type: "STRING" } },
+  // The type of no values. With any other, readers would convert the values of other files to it.
+  nothing: { type: "INT32", logical_type: { type: "NULL" } },
 };
 
 /** The column in the file's schema, with all its parts. */
@@ -90,6 +90,8 @@ export function schemaOf(name: string, type: ColumnType): SchemaElement[] {
     ];
   }
   if (type.kind === "object") {
+    if (type.fields.size === 0)
+      throw unfit(name, "has only objects without fields, which Parquet cannot store");
     const fields = [...type.fields].flatMap(([field, inner]) => schemaOf(field, inner));
     return [{ ...optional, num_children: type.fields.size }, ...fields];
   }

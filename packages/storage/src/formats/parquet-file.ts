@@ -5,14 +5,16 @@ import type { AsyncBuffer, ColumnMetaData, Compressors, FileMetaData, SchemaTree
 import { type ByteSpan, bytesAt, type InputFile } from "../bytes/input-file.js";
 import { inputName } from "../bytes/standard-input.js";
 import { unpackZstd } from "../bytes/zstd-library.js";
-
-type Library = typeof import("hyparquet");
+import { type ParquetLibrary, parquetLibrary } from "./parquet-library.js";
+import { plainMetadata } from "./parquet-values.js";
 
 export interface ParquetFile {
-  readonly library: Library;
+  readonly library: ParquetLibrary;
   readonly buffer: AsyncBuffer;
   readonly metadata: FileMetaData;
   readonly columns: readonly SchemaTree[];
+  /** The schema that pages are decoded by; see `plainMetadata`. */
+  readonly plainSchema: SchemaTree;
   readonly compressors: Compressors;
 }
 
@@ -25,8 +27,12 @@ export interface RowGroup {
   bytesOf(columns: ReadonlySet<string>): number;
   /** Returns where some columns lie in the file, with all their parts. */
   spansOf(columns: ReadonlySet<string>): ByteSpan[];
-  /** Where a column without parts lies in the file. */
-  chunkOf(column: string): { readonly meta: ColumnMetaData; readonly start: number; readonly end: number };
+  /** Where a column without parts, or one part, lies in the file. */
+  chunkOf(path: readonly string[]): {
+    readonly meta: ColumnMetaData;
+    readonly start: number;
+    readonly end: number;
+  };
 }
 
 const magic = "PAR1";
@@ -38,12 +44,13 @@ export async function openParquet(file: InputFile, head: Buffer): Promise<Parque
     const message = `${inputName(path)} is not a Parquet file; choose the reader of its format, such as csv() or jsonLines()`;
     throw new FanfoldError("INPUT_UNSUPPORTED", message, { details: { path, retry: "never" } });
   }
-  const library = await import("hyparquet");
+  const library = await parquetLibrary();
   const buffer = { byteLength: fileBytes, slice: slicesOf(file) };
   try {
     const metadata = await library.parquetMetadataAsync(buffer, { geoparquet: false });
     const columns = library.parquetSchema(metadata).children;
-    return { library, buffer, metadata, columns, compressors: await compressors() };
+    const plainSchema = library.parquetSchema(plainMetadata(metadata));
+    return { library, buffer, metadata, columns, plainSchema, compressors: await compressors() };
   } catch (error) {
     throw corrupt(file.range, error);
   }
@@ -65,15 +72,15 @@ function slicesOf(file: InputFile): AsyncBuffer["slice"] {
 
 async function compressors(): Promise<Compressors> {
   const { decompressLz4, decompressLz4Raw, decompressSnappy } = await import("hyparquet-compressors");
-  // The library does not know that nothing is packed as a byte by LZ4.
+  // A page of nulls has no values, which writers pack as a byte or not at all.
   const unlessEmpty = (unpack: typeof decompressLz4): typeof decompressLz4 => {
     return (bytes, length) => (length === 0 ? new Uint8Array() : unpack(bytes, length));
   };
   return {
-    SNAPPY: decompressSnappy,
-    GZIP: (bytes) => gunzipSync(bytes),
-    BROTLI: (bytes) => brotliDecompressSync(bytes),
-    ZSTD: await unpackZstd(),
+    SNAPPY: unlessEmpty(decompressSnappy),
+    GZIP: unlessEmpty((bytes) => gunzipSync(bytes)),
+    BROTLI: unlessEmpty((bytes) => brotliDecompressSync(bytes)),
+    ZSTD: unlessEmpty(await unpackZstd()),
     LZ4: unlessEmpty(decompressLz4),
     LZ4_RAW: unlessEmpty(decompressLz4Raw),
   };
@@ -94,8 +101,9 @@ export function rowGroupsOf({ metadata }: ParquetFile): RowGroup[] {
         (bytes, { total_uncompressed_size }) => bytes + Number(total_uncompressed_size),
         0,
       );
-    const chunkOf = (column: string): ReturnType<RowGroup["chunkOf"]> => {
-      const meta = chunks.find(({ path_in_schema }) => path_in_schema[0] === column)!;
+    const chunkOf = (path: readonly string[]): ReturnType<RowGroup["chunkOf"]> => {
+      const meta = chunks.find(({ path_in_schema: own }) => path.every((name, depth) => own[depth] === name));
+      if (meta === undefined) throw new Error(`a row group lacks the column "${path.join(".")}"`);
       return { meta, ...spanOf(meta) };
     };
     return { start: Math.min(...starts), rowStart, rowEnd: rows, bytesOf, spansOf, chunkOf };

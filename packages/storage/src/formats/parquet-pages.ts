@@ -1,126 +1,116 @@
-/**
- * Reads columns that have one value in each row, page by page as their rows are asked for. The library puts together the columns of whole
- * row groups, as if all had lists in them: a third of the time that a table without any takes.
- */
-import type { ColumnDecoder, DecodedArray } from "hyparquet/src/types.js";
-import type { ParquetFile, RowGroup } from "./parquet-file.js";
-import { parsersOf, plainMetadata } from "./parquet-values.js";
+/** The pages of one column chunk of a Parquet file, each read, checked and decoded when it is asked for. */
+import { crc32 } from "node:zlib";
+import type { ColumnDecoder, DecodedArray, PageHeader } from "hyparquet/src/types.js";
+import type { ByteSpan } from "../bytes/input-file.js";
+import type { ParquetFile } from "./parquet-file.js";
 
-type Library = Pick<typeof import("hyparquet/src/column.js"), "parquetHeader" | "readPage"> &
-  Pick<typeof import("hyparquet/src/datapage.js"), "decompressPage" | "readDataPage" | "readDataPageV2"> &
-  Pick<typeof import("hyparquet/src/convert.js"), "convert" | "convertWithDictionary" | "DEFAULT_PARSERS">;
-
-let library: Library | undefined;
-
-/** The columns of a row group by name; undefined if one of them is nested. */
-export async function flatColumnsOf(
-  { library: { parquetSchema }, buffer, metadata, compressors }: ParquetFile,
-  group: RowGroup,
-  names: readonly string[],
-): Promise<ReadonlyMap<string, FlatColumn> | undefined> {
-  const root = parquetSchema(plainMetadata(metadata));
-  const trees = new Map(root.children.map((tree) => [tree.element.name, tree]));
-  const isFlat = (name: string): boolean => {
-    const { element, children } = trees.get(name)!;
-    return children.length === 0 && element.repetition_type !== "REPEATED";
-  };
-  if (!names.every(isFlat)) return undefined;
-  library ??= {
-    ...(await import("hyparquet/src/column.js")),
-    ...(await import("hyparquet/src/datapage.js")),
-    ...(await import("hyparquet/src/convert.js")),
-  };
-  const { DEFAULT_PARSERS } = library;
-  const columns = new Map<string, FlatColumn>();
-  for (const name of names) {
-    const tree = trees.get(name)!;
-    const { meta, start, end } = group.chunkOf(name);
-    const bytes = await buffer.slice(start, end);
-    const { element } = tree;
-    const parsers = { ...DEFAULT_PARSERS, ...parsersOf() };
-    const own = {
-      pathInSchema: [name],
-      element,
-      schemaPath: [root, tree],
-      parsers,
-      compressors,
-      utf8: false,
-    };
-    columns.set(
-      name,
-      new FlatColumn(library, new DataView(bytes), { ...own, type: meta.type, codec: meta.codec }),
-    );
-  }
-  return columns;
+export interface Page {
+  /** Of values, nulls and empty lists together. */
+  readonly entries: number;
+  /** Those that are not null. */
+  readonly values: DecodedArray;
+  /** How many of an entry's optional parts are there; empty if all are, in all entries. */
+  readonly definitions: number[];
+  /** The depth of the list that an entry continues, or 0 where it begins a row; empty without lists. */
+  readonly repetitions: number[];
 }
 
-export class FlatColumn {
-  readonly #library: Library;
-  readonly #reader: { readonly view: DataView; offset: number };
+/** Enough for a header, unless its statistics quote long values. */
+const headerBytesUsual = 16 * 1024;
+const headerBytesMax = 16 * 1024 * 1024;
+
+export class ChunkPages {
+  readonly #file: ParquetFile;
   readonly #decoder: ColumnDecoder;
+  readonly #end: number;
+  readonly #readBytes: number;
+  /** The position in the file behind `#held`. */
+  #position: number;
+  #held: Uint8Array = new Uint8Array();
   #dictionary: DecodedArray | undefined;
-  /** Those of the page that are not null. */
-  #values: DecodedArray = [];
-  #nextValue = 0;
-  /** 0 for null; undefined where the page has none. */
-  #levels: readonly number[] | undefined;
-  #row = 0;
-  #rows = 0;
 
-  constructor(used: Library, view: DataView, decoder: ColumnDecoder) {
-    this.#library = used;
-    this.#reader = { view, offset: 0 };
+  /** @param readBytes how much is read from the file at a time */
+  constructor(file: ParquetFile, decoder: ColumnDecoder, span: ByteSpan & { readonly readBytes: number }) {
+    this.#file = file;
     this.#decoder = decoder;
+    this.#position = span.start;
+    this.#end = span.end;
+    this.#readBytes = span.readBytes;
   }
 
-  /** The values of the next `count` rows. */
-  take(count: number): unknown[] {
-    const taken: unknown[] = [];
-    while (taken.length < count) {
-      if (this.#row === this.#rows) this.#readPage();
-      const end = Math.min(this.#rows, this.#row + count - taken.length);
-      const [levels, values] = [this.#levels, this.#values];
-      for (let row = this.#row; row < end; row += 1) {
-        if (levels !== undefined && levels[row] === 0) taken.push(null);
-        else {
-          taken.push(values[this.#nextValue]);
-          this.#nextValue += 1;
-        }
+  /** Returns undefined after the last page. */
+  async next(): Promise<Page | undefined> {
+    const { readPage, convert } = this.#file.library;
+    while (this.#held.length > 0 || this.#position < this.#end) {
+      const header = await this.#header();
+      const bytes = await this.#body(header);
+      if (header.type !== "DICTIONARY_PAGE") return this.#decoded(bytes, header);
+      const { data = [] } = readPage(readerOf(bytes), header, this.#decoder, undefined, undefined, 0);
+      this.#dictionary = convert(data, this.#decoder);
+    }
+    return undefined;
+  }
+
+  /** A header does not say how long it is. */
+  async #header(): Promise<PageHeader> {
+    for (let bytes = headerBytesUsual; ; bytes *= 4) {
+      await this.#hold(bytes);
+      const reader = readerOf(this.#held);
+      try {
+        const header = this.#file.library.parquetHeader(reader);
+        if (reader.offset >= this.#held.length && this.#position < this.#end)
+          throw new RangeError("a header is cut");
+        this.#held = this.#held.subarray(reader.offset);
+        return header;
+      } catch (error) {
+        if (this.#position >= this.#end || bytes >= headerBytesMax) throw error;
       }
-      this.#row = end;
     }
-    return taken;
   }
 
-  #readPage(): void {
-    const reader = this.#reader;
-    const { parquetHeader, readPage, convert, convertWithDictionary } = this.#library;
-    if (reader.offset >= reader.view.byteLength)
-      throw new Error("a column has fewer values than there are rows");
-    const header = parquetHeader(reader);
-    const data = header.data_page_header ?? header.data_page_header_v2;
-    if (data === undefined) {
-      const { data: entries } = readPage(reader, header, this.#decoder, undefined, undefined, 0);
-      this.#dictionary = convert(entries ?? [], this.#decoder);
-      return;
-    }
-    const { buffer, byteOffset } = reader.view;
-    const bytes = new Uint8Array(buffer, byteOffset + reader.offset, header.compressed_page_size);
-    reader.offset += header.compressed_page_size;
-    const { dataPage, definitionLevels } = this.#decoded(bytes, header);
-    this.#values = convertWithDictionary(dataPage, this.#dictionary, data.encoding, this.#decoder);
-    this.#levels = this.#values.length < data.num_values ? definitionLevels : undefined;
-    [this.#row, this.#rows, this.#nextValue] = [0, data.num_values, 0];
+  async #body({ compressed_page_size: length, crc }: PageHeader): Promise<Uint8Array> {
+    await this.#hold(length);
+    const bytes = this.#held.subarray(0, length);
+    const column = this.#decoder.pathInSchema.join(".");
+    if (bytes.length !== length) throw new Error(`a page of the column "${column}" is cut`);
+    if (crc !== undefined && crc32(bytes) !== crc >>> 0)
+      throw new Error(`a page of the column "${column}" has a wrong checksum`);
+    this.#held = this.#held.subarray(length);
+    return bytes;
   }
 
-  #decoded(
-    bytes: Uint8Array,
-    header: ReturnType<Library["parquetHeader"]>,
-  ): ReturnType<Library["readDataPage"]> {
-    const { decompressPage, readDataPage, readDataPageV2 } = this.#library;
-    const { codec, compressors } = this.#decoder;
-    if (header.data_page_header === undefined) return readDataPageV2(bytes, header, this.#decoder);
-    const page = decompressPage(bytes, Number(header.uncompressed_page_size), codec, compressors);
-    return readDataPage(page, header.data_page_header, this.#decoder);
+  /** Reads on until so many bytes are held, or all that the chunk has. */
+  async #hold(bytes: number): Promise<void> {
+    const lacking = bytes - this.#held.length;
+    const end = Math.min(this.#end, this.#position + Math.max(lacking, this.#readBytes));
+    if (!(lacking > 0) || end <= this.#position) return;
+    const more = new Uint8Array(await this.#file.buffer.slice(this.#position, end));
+    this.#position = end;
+    if (this.#held.length === 0) this.#held = more;
+    else {
+      const all = new Uint8Array(this.#held.length + more.length);
+      all.set(this.#held);
+      all.set(more, this.#held.length);
+      this.#held = all;
+    }
   }
+
+  #decoded(bytes: Uint8Array, header: PageHeader): Page {
+    const { decompressPage, readDataPage, readDataPageV2, convertWithDictionary } = this.#file.library;
+    const decoder = this.#decoder;
+    const { data_page_header: first, data_page_header_v2: second, uncompressed_page_size: length } = header;
+    const data = first ?? second;
+    if (data === undefined) throw new Error(`a page is of the type ${header.type}`);
+    const { dataPage, definitionLevels, repetitionLevels } =
+      first === undefined
+        ? readDataPageV2(bytes, header, decoder)
+        : readDataPage(decompressPage(bytes, length, decoder.codec, decoder.compressors), first, decoder);
+    const values = convertWithDictionary(dataPage, this.#dictionary, data.encoding, decoder);
+    const definitions = values.length < data.num_values ? (definitionLevels ?? []) : [];
+    return { entries: data.num_values, values, definitions, repetitions: repetitionLevels };
+  }
+}
+
+function readerOf({ buffer, byteOffset, byteLength }: Uint8Array): { view: DataView; offset: number } {
+  return { view: new DataView(buffer, byteOffset, byteLength), offset: 0 };
 }

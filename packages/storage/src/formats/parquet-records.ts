@@ -3,23 +3,18 @@
  * has looked into them. Only the columns that are declared are read and decompressed.
  */
 import type { RecordBatch } from "@fanfold/dataflow";
-import { type ColumnSpec, FanfoldError, type ParquetSpec } from "@fanfold/job";
-import type { ParquetScan } from "hyparquet";
+import { type ColumnSpec, FanfoldError, type InputRange, type ParquetSpec } from "@fanfold/job";
 import type { InputFile } from "../bytes/input-file.js";
 import { inputName } from "../bytes/standard-input.js";
 import { ColumnNames } from "./column-names.js";
 import { type ColumnsMaker, columnsMaker } from "./declared-fields.js";
 import { corrupt, openParquet, type ParquetFile, type RowGroup, rowGroupsOf } from "./parquet-file.js";
-import { type FlatColumn, flatColumnsOf } from "./parquet-pages.js";
+import { groupColumnsOf } from "./parquet-group.js";
 import { fieldValue } from "./parquet-types.js";
-import { type Conversion, conversionOf, parsersOf, plainMetadata } from "./parquet-values.js";
+import { type Conversion, conversionOf } from "./parquet-values.js";
 
 /** Rows that are made at once; more would only be garbage that lives longer. */
 const batchRows = 512;
-/** Of a row group, as many rows are decoded at once as have about so many bytes. */
-const decodedBytes = 32 * 1024 * 1024;
-/** Row groups up to this size are held as they are stored, and decoded page by page. */
-const groupBytesMax = 256 * 1024 * 1024;
 
 export interface ParquetInput {
   readonly file: InputFile;
@@ -51,57 +46,33 @@ export async function* parquetBatches(
   const opened = await openParquet(file, input.head);
   const columns = columnsOf(opened, spec, path);
   const wanted = new Set(columns.flatMap(({ source }) => source ?? []));
-  // In the file's order: going back would discard prefetched bytes.
-  const sources = opened.columns.map(({ element }) => element.name).filter((name) => wanted.has(name));
   const rows = new RowMaker(columns, path, input.keepsGoing);
   const groups = rowGroupsOf(opened).filter((group) => group.start >= start && group.start < end);
   file.willRead?.(groups.flatMap((group) => group.spansOf(wanted)));
   for (const group of groups) {
-    if (group.bytesOf(wanted) <= groupBytesMax) {
-      const flat = await flatColumnsOf(opened, group, sources);
-      if (flat !== undefined) {
-        yield* flatBatches(flat, group, rows, file);
-        continue;
-      }
-    }
-    const scan = await scanOf(opened, group, sources);
-    for (const [from, to] of piecesOf(group, sources)) {
-      const read = sources.map(
-        async (source) =>
-          [source, await scan.readColumn({ column: source, rowStart: from, rowEnd: to })] as const,
-      );
-      const data = new Map(
-        await Promise.all(read).catch((error: unknown) => {
-          throw corrupt(file.range, error);
-        }),
-      );
-      for (let at = from; at < to; at += batchRows) {
-        yield {
-          ...rows.make(data, from, at, Math.min(to, at + batchRows)),
-          inputBytes: file.takeBytesRead(),
-        };
-      }
-    }
+    for await (const { data, from, to } of batchesOf(opened, group, wanted, file.range))
+      yield { ...rows.make(data, from, to), inputBytes: file.takeBytesRead() };
   }
   // Also where no row group begins: all ranges add up to the size of the file.
   yield { path, records: [], offsetOf: () => 0, inputBytes: file.takeBytesRead() };
 }
 
-function* flatBatches(
-  columns: ReadonlyMap<string, FlatColumn>,
-  { rowStart, rowEnd }: RowGroup,
-  rows: RowMaker,
-  file: InputFile,
-): Generator<RecordBatch, void, undefined> {
-  for (let from = rowStart; from < rowEnd; from += batchRows) {
-    const to = Math.min(rowEnd, from + batchRows);
-    const data = new Map<string, unknown[]>();
-    try {
-      for (const [name, column] of columns) data.set(name, column.take(to - from));
-    } catch (error) {
-      throw corrupt(file.range, error);
+async function* batchesOf(
+  file: ParquetFile,
+  group: RowGroup,
+  wanted: ReadonlySet<string>,
+  range: InputRange,
+): AsyncGenerator<{ readonly data: ColumnData; readonly from: number; readonly to: number }> {
+  try {
+    const columns = groupColumnsOf(file, group, wanted);
+    for (let from = group.rowStart; from < group.rowEnd; from += batchRows) {
+      const to = Math.min(group.rowEnd, from + batchRows);
+      const data = new Map<string, ArrayLike<unknown>>();
+      for (const column of columns) data.set(column.name, await column.take(to - from));
+      yield { data, from, to };
     }
-    yield { ...rows.make(data, from, from, to), inputBytes: file.takeBytesRead() };
+  } catch (error) {
+    throw corrupt(range, error);
   }
 }
 
@@ -113,34 +84,6 @@ export async function describeParquet(spec: ParquetSpec, file: InputFile, head: 
   const read = spec.fields === undefined ? "" : `${spec.fields.length} of `;
   const groups = metadata.row_groups.length;
   return `${read}${columns.length} columns, ${metadata.num_rows} rows in ${groups} row group${groups === 1 ? "" : "s"}`;
-}
-
-function scanOf(
-  { library, buffer, metadata, compressors }: ParquetFile,
-  { rowStart, rowEnd }: RowGroup,
-  columns: string[],
-): Promise<ParquetScan> {
-  const plain = plainMetadata(metadata);
-  return library.parquetScan({
-    file: buffer,
-    metadata: plain,
-    columns,
-    compressors,
-    parsers: parsersOf(),
-    rowStart,
-    rowEnd,
-    utf8: false,
-  });
-}
-
-function* piecesOf(
-  group: RowGroup,
-  columns: readonly string[],
-): Generator<readonly [from: number, to: number]> {
-  const { rowStart, rowEnd } = group;
-  const pieces = Math.max(1, Math.ceil(group.bytesOf(new Set(columns)) / decodedBytes));
-  const rows = Math.ceil((rowEnd - rowStart) / pieces);
-  for (let from = rowStart; from < rowEnd; from += rows) yield [from, Math.min(rowEnd, from + rows)];
 }
 
 function columnsOf({ columns }: ParquetFile, { fields }: ParquetSpec, path: string): Column[] {
@@ -179,15 +122,15 @@ class RowMaker {
     this.#append = columnsMaker(fields, "object");
   }
 
-  /** The rows from `from` to `to`; those of the data begin with `first`. */
-  make(data: ColumnData, first: number, from: number, to: number): Omit<RecordBatch, "inputBytes"> {
+  /** Makes the rows that have the numbers from `from` to `to` in the file. */
+  make(data: ColumnData, from: number, to: number): Omit<RecordBatch, "inputBytes"> {
     const malformed = new Map<number, FanfoldError>();
     const cells = this.#columns.map((column) => {
       const source = column.source === undefined ? undefined : data.get(column.source);
       const values: unknown[] = [];
       for (let row = from; row < to; row += 1) {
         try {
-          values.push(valueIn(source?.[row - first], column));
+          values.push(valueIn(source?.[row - from], column));
         } catch (error) {
           const problem = this.#malformed(column, row, error);
           if (!this.#keepsGoing) throw problem;

@@ -32,11 +32,13 @@ function typedValue(value: unknown, type: ColumnValueType): unknown {
 
 function shown(value: unknown): string {
   if (typeof value === "string") return quotedStart(value);
-  if (value instanceof Date) return "a date";
+  if (value instanceof Date) return `the time ${value.toISOString()}`;
   if (value instanceof Uint8Array) return "bytes";
   if (Array.isArray(value)) return "a list";
   return typeof value === "object" ? "an object" : String(value);
 }
+
+const msPerDay = 86_400_000;
 
 /** Decimals come as text. Undefined for a value that is of another type. */
 const typedAs: Readonly<Record<ColumnValueType, (value: unknown) => unknown>> = {
@@ -56,16 +58,13 @@ const typedAs: Readonly<Record<ColumnValueType, (value: unknown) => unknown>> = 
     return isWhole ? BigInt(digits as string | number) : undefined;
   },
   boolean: (value) => (typeof value === "boolean" ? value : undefined),
-  date: dateOf,
-  timestamp: dateOf,
+  // pandas has only timestamps, so one at midnight counts as a date.
+  date: (value) => (value instanceof Date && value.getTime() % msPerDay === 0 ? value : undefined),
+  timestamp: (value) => (value instanceof Date ? value : undefined),
   bytes: (value) => (value instanceof Uint8Array ? value : undefined),
   any: (value) => value,
 };
 
 function isDecimal(text: string): boolean {
   return /^-?\d+(\.\d+)?$/.test(text);
-}
-
-function dateOf(value: unknown): Date | undefined {
-  return value instanceof Date ? value : undefined;
 }

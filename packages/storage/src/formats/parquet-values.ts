@@ -7,19 +7,20 @@
  * | whole numbers of any size | number; bigint where a double does not hold it |
  * | decimals | string, with all digits |
  * | dates, timestamps | Date; the time below a millisecond is cut |
- * | times of day, UUIDs, enums | string |
+ * | times of day, intervals, UUIDs, enums | string |
  * | JSON | the value |
  * | bytes | `Uint8Array` |
  * | lists, structs, maps | arrays, and objects by name or key |
  */
 import type { FileMetaData, ParquetParsers, SchemaElement, SchemaTree } from "hyparquet";
+import { jsonTextOf, simpleTextOf } from "./json-text.js";
 import { exactValue } from "./json-values.js";
 
 /** Makes the value of what the library gives; undefined where that is the value. */
 export type Conversion = ((raw: unknown) => unknown) | undefined;
 
 /** What the numbers or bytes of a column mean. */
-type Meaning = "decimal" | "date" | "time" | "timestamp" | "uuid" | "json" | "text" | "plain";
+type Meaning = "decimal" | "date" | "time" | "timestamp" | "interval" | "uuid" | "json" | "text" | "plain";
 
 const nanosOf = { MILLIS: 1_000_000n, MICROS: 1000n, NANOS: 1n } as const;
 type Unit = keyof typeof nanosOf;
@@ -33,6 +34,7 @@ const meanings: Readonly<Record<string, Meaning>> = {
   TIMESTAMP: "timestamp",
   TIMESTAMP_MILLIS: "timestamp",
   TIMESTAMP_MICROS: "timestamp",
+  INTERVAL: "interval",
   UUID: "uuid",
   JSON: "json",
   UTF8: "text",
@@ -55,14 +57,21 @@ const readNumbers: ReadonlySet<string> = new Set(["INTEGER", "UINT_32", "UINT_64
 /** The schema as the library is to see it: numbers and bytes come as they are stored, and texts as such. */
 export function plainMetadata(metadata: FileMetaData): FileMetaData {
   const schema = metadata.schema.map((element): SchemaElement => {
-    if (element.type === undefined) return element;
     const { converted_type: _, logical_type: __, ...rest } = element;
+    // The library would make the names of an object of a map's keys as they are stored.
+    if (isMap(element)) return rest;
+    if (element.logical_type?.type === "LIST") return { ...rest, converted_type: "LIST" };
+    if (element.type === undefined) return element;
     const meaning = meaningOf(element);
     if (meaning === "text" || meaning === "json") return { ...rest, converted_type: "UTF8" };
     const word = element.logical_type?.type ?? element.converted_type ?? "";
     return meaning === "plain" && readNumbers.has(word) ? element : rest;
   });
   return { ...metadata, schema };
+}
+
+function isMap({ converted_type: converted, logical_type: logical }: SchemaElement): boolean {
+  return converted === "MAP" || converted === "MAP_KEY_VALUE" || logical?.type === "MAP";
 }
 
 /** How the library is to read texts and old timestamps. Texts are parts of pages, and a buffer for each would cost more than its text. */
@@ -103,20 +112,39 @@ function nested({ element, children }: SchemaTree, asText: boolean): Conversion 
         : { ...inner, element: { ...inner.element, repetition_type: "REQUIRED" } },
       asText,
     );
-    return (raw) => (raw as unknown[]).map((each) => converted(item, each));
+    // The library takes a list of structs in the old layout, without a level for the element, for a struct.
+    const itemsOf = (raw: unknown): unknown[] =>
+      inner.children.length > 1 ? entriesOf(raw) : (raw as unknown[]);
+    return (raw) => itemsOf(raw).map((each) => converted(item, each));
   }
-  if ((kind === "MAP" || kind === "MAP_KEY_VALUE") && inner?.children.length === 2) {
-    const value = conversionOf(inner.children[1]!);
-    return (raw) => mapObject(raw as object, () => value);
-  }
+  if (isMap(element) && inner?.children.length === 2)
+    return mapConversion(inner.children[0]!, inner.children[1]!);
   const fields = new Map(children.map((child) => [child.element.name, conversionOf(child)]));
-  return (raw) => mapObject(raw as object, (name) => fields.get(name));
+  return (raw) =>
+    Object.fromEntries(
+      Object.entries(raw as object).map(([name, value]) => [name, converted(fields.get(name), value)]),
+    );
 }
 
-function mapObject(raw: object, conversionOfName: (name: string) => Conversion): object {
-  return Object.fromEntries(
-    Object.entries(raw).map(([name, value]) => [name, converted(conversionOfName(name), value)]),
-  );
+/** Returns the repeated group that is a struct's only field. */
+function entriesOf(raw: unknown): Readonly<Record<string, unknown>>[] {
+  return Object.values(raw as object)[0] ?? [];
+}
+
+function mapConversion(keys: SchemaTree, values: SchemaTree): Conversion {
+  const [key, value] = [conversionOf(keys, true), conversionOf(values)];
+  return (raw) =>
+    Object.fromEntries(
+      entriesOf(raw).map((entry) => [
+        keyText(converted(key, entry[keys.element.name])),
+        converted(value, entry[values.element.name]),
+      ]),
+    );
+}
+
+/** Keys that are bytes, lists or structs are written as `jsonLines()` writes them. */
+function keyText(key: unknown): string {
+  return typeof key === "object" && key !== null ? (simpleTextOf(key) ?? jsonTextOf(key)) : String(key);
 }
 
 function leaf(element: SchemaElement, asText: boolean): Conversion {
@@ -131,13 +159,14 @@ function leaf(element: SchemaElement, asText: boolean): Conversion {
         ? (raw) => isoText(BigInt(raw as number) * nanosPerDay).split("T")[0]
         : (raw) => dateAt((raw as number) * msPerDay);
     case "time":
-      return (raw) =>
-        isoText(BigInt(raw as number | bigint) * nanosOf[unitOf(element)]).slice(isoDateLength, -1);
+      return (raw) => timeText(BigInt(raw as number | bigint) * nanosOf[unitOf(element)]);
+    case "interval":
+      return (raw) => intervalText(Buffer.from(raw as Uint8Array));
     case "timestamp": {
       const unit = unitOf(element);
       if (asText) return (raw) => isoText((raw as bigint) * nanosOf[unit]);
       if (unit === "MILLIS") return (raw) => dateAt(Number(raw));
-      if (unit === "MICROS") return (raw) => dateAt(Math.floor(Number(raw) / 1000));
+      if (unit === "MICROS") return (raw) => dateAt(millisecondsOf(raw as bigint));
       return (raw) => dateAt(Number(floorDivided(raw as bigint, 1_000_000n)));
     }
     case "uuid":
@@ -156,6 +185,21 @@ function leaf(element: SchemaElement, asText: boolean): Conversion {
 const isoDateLength = "1970-01-01T".length;
 const msPerDay = 86_400_000;
 const nanosPerDay = 86_400_000_000_000n;
+
+/** Far from 1970, a double would round the last microsecond of a day up to the next day. */
+function millisecondsOf(micros: bigint): number {
+  const value = Number(micros);
+  return Math.abs(value) < 2 ** 51 ? Math.floor(value / 1000) : Number(floorDivided(micros, 1000n));
+}
+
+function timeText(nanos: bigint): string {
+  return nanos === nanosPerDay ? "24:00:00.000" : isoText(nanos).slice(isoDateLength, -1);
+}
+
+/** Months, days and milliseconds, as a duration of ISO 8601. */
+function intervalText(bytes: Buffer): string {
+  return `P${bytes.readUInt32LE(0)}M${bytes.readUInt32LE(4)}DT${bytes.readUInt32LE(8) / 1000}S`;
+}
 
 /** DuckDB stores `infinity` as the largest number, which would become an invalid Date. */
 function dateAt(ms: number): Date {
