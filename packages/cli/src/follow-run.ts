@@ -71,7 +71,8 @@ function tells(error: unknown, { message }: JobLogEntry): boolean {
  */
 export function logText(entry: JobLogEntry, job: JobSummary | undefined): string {
   if (entry.leftOut !== undefined) return entry.message;
-  if (entry.source === "planning") return terminalSafe(`[planning ${entry.level}] ${entry.message}`);
+  if (entry.source === "planning" || entry.source === "publishing")
+    return terminalSafe(`[${entry.source} ${entry.level}] ${entry.message}`);
   const { stage, task, attempt } = entry.attempt;
   const name = taskName(job?.stages ?? [], stage, task);
   const level = entry.source === "stdout" || entry.source === "stderr" ? entry.source : entry.level;

@@ -18,8 +18,8 @@ export interface TransactionalSink<V = unknown> {
   /** Throws before the first task if `prepare` is bound to fail, as for a table that does not exist. */
   check?(transaction: SinkTransaction): void | Promise<void>;
   /**
-   * Stores all values durably where nobody sees them, so that `commit` cannot fail. Throwing fails the job. What is committed must not
-   * be prepared again.
+   * Stores all values durably where nobody sees them, so that `commit` cannot fail. Throwing fails the job, after three tries if the
+   * error may pass, as a lost connection does. What is committed must not be prepared again.
    */
   prepare(transaction: SinkTransaction, values: Iterable<V>): void | Promise<void>;
   /** Makes them visible. Called once the decision is logged, until it succeeds, at most eight times. */

@@ -12,10 +12,10 @@ export interface JobLogEntry {
   readonly atMs: number;
   readonly level: JobLogLevel;
   /**
-   * Where it came from: `context.log`, the executor's standard streams, the end of an attempt that failed, or the planning of the job, for which
-   * all numbers of `attempt` are 0.
+   * Where it came from: `context.log`, the executor's standard streams, the end of an attempt that failed, or the planning or publishing of the job,
+   * for which all numbers of `attempt` are 0.
    */
-  readonly source: "log" | "stdout" | "stderr" | "failure" | "planning";
+  readonly source: "log" | "stdout" | "stderr" | "failure" | "planning" | "publishing";
   readonly message: string;
   /** Fields as JSON text. */
   readonly fields?: string;
@@ -38,7 +38,7 @@ export const jobLogEntry: s.SchemaOf<JobLogEntry> = s.record<JobLogEntry>({
   sequence: s.whole,
   atMs: s.amount,
   level: jobLogLevel,
-  source: s.oneOf(["log", "stdout", "stderr", "failure", "planning"]),
+  source: s.oneOf(["log", "stdout", "stderr", "failure", "planning", "publishing"]),
   message: s.text,
   fields: s.optional(s.text),
   leftOut: s.optional(s.whole),

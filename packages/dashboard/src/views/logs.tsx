@@ -93,7 +93,9 @@ function LogBody({ jobId, plan }: LogBodyProps): JSX.Element {
 
 function Entry({ entry, task }: { readonly entry: JobLogEntry; readonly task: string }): JSX.Element {
   const where =
-    entry.source === "planning" ? entry.source : `${task} #${entry.attempt.attempt} ${entry.source}`;
+    entry.source === "planning" || entry.source === "publishing"
+      ? entry.source
+      : `${task} #${entry.attempt.attempt} ${entry.source}`;
   return (
     <li class={entry.level}>
       <time>{timeText(entry.atMs)}</time>

@@ -69,10 +69,10 @@ export class JobLogBuffer {
   }
 
   /** Sends the warning at once: other workers may finish the job before the next flush. */
-  addPlanningWarning(jobId: string, text: string): void {
+  addJobWarning(jobId: string, source: "planning" | "publishing", text: string): void {
     const attempt = { jobId, stage: 0, task: 0, attempt: 0, epoch: 0 };
     const message = text.slice(0, failureCharsMax);
-    this.add({ attempt, atMs: this.#with.clock.nowMs(), level: "warn", source: "planning", message });
+    this.add({ attempt, atMs: this.#with.clock.nowMs(), level: "warn", source, message });
     this.flush();
   }
 

@@ -30,7 +30,9 @@ export class JobWork {
 
   constructor(options: UserProcessOptions, dependencies: JobWorkDependencies) {
     this.#dependencies = dependencies;
-    this.#sinkSteps = new SinkSteps(options, dependencies.folders);
+    this.#sinkSteps = new SinkSteps(options, dependencies.folders, (jobId, message) =>
+      dependencies.lines.addJobWarning(jobId, "publishing", message),
+    );
     this.#openings = new JobOpenings(options);
   }
 
@@ -48,7 +50,7 @@ export class JobWork {
     const { code, jobId } = order;
     const open =
       code === undefined ? undefined : () => this.#openings.run(order, bundles.pathOf(code.bundle));
-    return outputs.listInputs(order, open, (message) => lines.addPlanningWarning(jobId, message));
+    return outputs.listInputs(order, open, (message) => lines.addJobWarning(jobId, "planning", message));
   }
 
   publish(order: Extract<WorkerOrder, { type: "publishOutput" }>): Promise<WorkerToCoordinator> {

@@ -11,6 +11,8 @@ import {
   type ErrorReport,
   FanfoldError,
   isPipeline,
+  mayPass,
+  type SinkTransaction,
   sinksOfSteps,
   stepsOfPipeline,
   type TransactionalSink,
@@ -50,9 +52,15 @@ interface RunningStep {
 export class SinkSteps {
   readonly #options: UserProcessOptions;
   readonly #folders: JobFolders;
+  readonly #warn: (jobId: string, message: string) => void;
   readonly #running = new Map<string, RunningStep>();
 
-  constructor(options: UserProcessOptions, folders: JobFolders) {
+  constructor(
+    options: UserProcessOptions,
+    folders: JobFolders,
+    warn: (jobId: string, message: string) => void,
+  ) {
+    this.#warn = warn;
     this.#options = options;
     this.#folders = folders;
   }
@@ -93,7 +101,9 @@ export class SinkSteps {
 
   async #perform(order: PublishOrder, bundlePath: string, signal: AbortSignal): Promise<UserAnswer> {
     const { step, name, main: out, jobId, participant, winners } = order;
-    const options = { ...this.#options, what: `${step} of sink "${name}"`, stopped: signal };
+    const what = `${step} of sink "${name}"`;
+    const onPrinted = (line: string): void => this.#warn(jobId, `${what}: ${line}`);
+    const options = { ...this.#options, what, stopped: signal, onPrinted };
     const runWith = (paths: readonly string[]): Promise<UserAnswer> =>
       inUserProcess(stepOf(order, bundlePath, paths), options);
     if (step !== "prepare") return runWith([]);
@@ -130,12 +140,30 @@ export async function performSinkStep(order: SinkStepOrder): Promise<void> {
   if (sink === undefined) throw new FanfoldError("JOB_INVALID", `the job has no sink "${output}"`);
   const transaction = { jobId, jobName, output, params };
   try {
-    if (sinkStep === "prepare") await sink.prepare(transaction, valuesIn(paths));
+    if (sinkStep === "prepare") await prepare(sink, transaction, paths);
     else await sink[sinkStep](transaction);
   } catch (thrown) {
     if (thrown instanceof FanfoldError && thrown.code !== "USER_CODE_FAILED") throw thrown;
     const message = `${sinkStep} of sink "${output}" threw ${describeThrown(thrown)}`;
     throw new FanfoldError("USER_CODE_FAILED", message, { cause: thrown });
+  }
+}
+
+const prepareTriesMax = 3;
+
+/** A failure would discard the work of all tasks, so one that may pass is tried again, as in a task. */
+async function prepare(
+  sink: TransactionalSink,
+  transaction: SinkTransaction,
+  paths: readonly string[],
+): Promise<void> {
+  for (let tries = 1; ; tries += 1) {
+    try {
+      return await sink.prepare(transaction, valuesIn(paths));
+    } catch (thrown) {
+      if (tries === prepareTriesMax || !mayPass(thrown)) throw thrown;
+      console.warn(`trying again after ${describeThrown(thrown)}`);
+    }
   }
 }
 

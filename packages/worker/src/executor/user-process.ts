@@ -3,6 +3,7 @@
  * The process ends with its work, so that code that leaks or hangs takes nothing down.
  */
 import { type ChildProcess, spawn } from "node:child_process";
+import type { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import type { ErrorReport } from "@fanfold/job";
 import type { Clock } from "@fanfold/transport";
@@ -10,6 +11,7 @@ import { withoutOwnVariables } from "../executor-environment.js";
 
 /** Work that takes longer is ended, and counts as failed: others wait for it. */
 const userProcessMs: number = 10 * 60_000;
+const passedCharsMax = 10_000;
 
 export interface UserProcessOptions {
   /** Those of user code; default those of this process, without what is Fanfold's. */
@@ -23,6 +25,8 @@ interface Work extends UserProcessOptions {
   readonly what: string;
   /** Ends the process. */
   readonly stopped: AbortSignal;
+  /** Gets the first lines on its standard error. */
+  readonly onPrinted?: (line: string) => void;
 }
 
 export interface UserAnswer {
@@ -34,7 +38,7 @@ const executorMain: string = fileURLToPath(import.meta.resolve("@fanfold/worker/
 /** Has a new process carry out `order`, which it reads as one line of JSON, and returns its answer. Never rejects. */
 export function inUserProcess<A extends UserAnswer>(
   order: object,
-  { cwd = process.cwd(), env = withoutOwnVariables(process.env), clock, what, stopped }: Work,
+  { cwd = process.cwd(), env = withoutOwnVariables(process.env), clock, what, stopped, onPrinted }: Work,
 ): Promise<A | UserAnswer> {
   return new Promise((resolve) => {
     if (stopped.aborted) {
@@ -64,6 +68,7 @@ export function inUserProcess<A extends UserAnswer>(
     child.stderr?.setEncoding("utf8").on("data", (text: string) => {
       printed = `${printed}${text}`.slice(-1_000);
     });
+    if (onPrinted !== undefined) passLines(child.stderr!, onPrinted);
     child.stdin?.on("error", () => undefined);
     child.once("error", (error) => {
       cancel();
@@ -76,5 +81,15 @@ export function inUserProcess<A extends UserAnswer>(
       else resolve(failed(signal === null ? `exited with code ${code}` : `was ended by ${signal}`));
     });
     child.stdin?.write(`${JSON.stringify(order)}\n`);
+  });
+}
+
+function passLines(text: Readable, onLine: (line: string) => void): void {
+  let [rest, left] = ["", passedCharsMax];
+  text.on("data", (chunk: string) => {
+    const lines = (rest + chunk.slice(0, left)).split("\n");
+    left = Math.max(0, left - chunk.length);
+    rest = lines.pop()!;
+    for (const line of lines) onLine(line);
   });
 }
