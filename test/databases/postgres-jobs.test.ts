@@ -1,13 +1,13 @@
 /**
- * A job from one table to another, whose worker, leader and database are killed at every moment of its commit: the table has each row
- * once, and nothing stays prepared.
+ * A job from one table to another, whose worker, leader and database are killed between the steps of its commit: the table has each row
+ * once, and nothing stays prepared. `postgres-sink-faults.test.ts` breaks the connection at every message within the steps.
  */
 import { existsSync, readFileSync, rmSync, watch, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type JobRun, submitJob } from "fanfold";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { type FanfoldProcess, fanfold, startWorker, tempFolder, token } from "../cluster/fanfold-process.js";
+import { FanfoldProcess, fanfold, startWorker, tempFolder, token } from "../cluster/fanfold-process.js";
 import { patiently, Replicas } from "../cluster/replicas.js";
 import { hasPostgres, PostgresServer } from "./postgres-server.js";
 
@@ -84,9 +84,12 @@ describe.skipIf(!hasPostgres)("a job from table to table", () => {
   it.each([
     ["reading", ["worker"]],
     ["before-prepare", ["worker"]],
-    ["after-prepare", ["worker", "server"]],
+    ["copying", ["server"]],
+    ["copying", ["worker", "leader"]],
+    ["after-prepare", ["worker", "leader", "server"]],
+    ["before-commit", ["server"]],
     ["before-commit", ["worker", "leader"]],
-    ["after-commit", ["worker", "server"]],
+    ["after-commit", ["worker", "leader", "server"]],
   ] as const)("writes each row once when at %s the %j are killed", async (moment, victims) => {
     const { replicas, run, worker } = await heldAt(moment);
     if (moment !== "after-commit") expect(await totals()).toEqual([]);
@@ -145,6 +148,27 @@ describe.skipIf(!hasPostgres)("what a job says", () => {
     const broken = await run({ DATABASE_URL: `postgres://tester:${secret}@:x:/` });
     expect(broken).toContain("the variable DATABASE_URL has no URL such as");
     expect(`${refused}${url}${broken}`).not.toContain(secret);
+  });
+
+  it("tells on the terminal which transaction it waits for", async () => {
+    await server.query(`ALTER TABLE totals ADD CONSTRAINT once UNIQUE (customer);
+      BEGIN; INSERT INTO totals VALUES (9007199254740993); PREPARE TRANSACTION 'left'`);
+    const running = new FanfoldProcess([
+      "run",
+      job,
+      "--out",
+      at("out"),
+      "--set",
+      `trace=${at("trace")}`,
+      "--set",
+      `hold=${at("hold")}`,
+    ]);
+    await running.printed(
+      /\[publishing warn\] prepare of sink "totals": waiting .* ROLLBACK PREPARED 'left'/,
+    );
+    await server.query("ROLLBACK PREPARED 'left'");
+    expect(await running.finished).toMatchObject({ exitCode: 0 });
+    expect(await totals()).toHaveLength(50);
   });
 
   it("tells how to switch prepared transactions on, before any work", async () => {

@@ -174,6 +174,21 @@ describe.skipIf(!hasPostgres)("a table as a source", () => {
     await expect(rowsOf(source)).rejects.toThrow(`the column c ${message}`);
   });
 
+  it("gives every long id as a bigint, and whole decimals where they are declared so", async () => {
+    const query = "SELECT 4611686018427388000 AS printed, 9007199254740991 AS safe, 12.00 AS whole";
+    expect(await rowsOf(postgres({ query }))).toEqual([
+      { printed: 4611686018427388000n, safe: 9007199254740991, whole: "12.00" },
+    ]);
+    expect(await rowsOf(postgres({ query, fields: { whole: "bigint" } }))).toEqual([{ whole: 12n }]);
+  });
+
+  it("is not cut by columns that its primary key only includes", async () => {
+    await server.query(`CREATE TABLE covered (id int, note text, PRIMARY KEY (id) INCLUDE (note));
+      INSERT INTO covered SELECT generate_series(1, 90)`);
+    const parts = await partsOf(postgres({ table: "covered", splits: 3 }));
+    expect(parts.map(({ length }) => length)).toEqual([30, 30, 30]);
+  });
+
   it("takes a query that ends in a semicolon", async () => {
     expect(await rowsOf(postgres({ query: "SELECT ';' AS c;\n", splitBy: "c", splits: 2 }))).toEqual([
       { c: ";" },
@@ -278,20 +293,16 @@ describe.skipIf(!hasPostgres)("a table as a sink", () => {
     expect(await server.query("SELECT n FROM latest")).toEqual([{ n: 2 }]);
   });
 
-  it("takes two outputs of a job, unless they would wait for each other", async () => {
-    const twice = async (jobId: string, replace: boolean): Promise<void> => {
-      const sink = postgresSink({ table: "twice", create: { n: "int" }, replace });
-      const transactions = ["a", "b"].map((output) => ({ ...job, jobId, output }));
-      try {
-        for (const each of transactions) await sink.prepare(each, [{ n: 1 }]);
-      } finally {
-        for (const each of transactions) await sink.abort(each);
-      }
-    };
-    await expect(twice("creates", false)).rejects.toThrow("also creates or replaces the table twice");
-    await server.query("CREATE TABLE twice (n int)");
-    await expect(twice("replaces", true)).rejects.toThrow("also creates or replaces the table twice");
-    await twice("adds", false);
+  it("copies JSON exactly as text", async () => {
+    await server.query(
+      `CREATE TABLE documents AS SELECT d::jsonb FROM unnest('{0.12345678901234567890123,"null","\\"a\\"",NULL}'::text[]) d`,
+    );
+    const rows = await rowsOf(postgres({ table: "documents", fields: { d: "string?" } }));
+    const sink = postgresSink({ table: "copies", create: { d: "jsonb" }, jsonText: ["d"] });
+    await sink.prepare({ ...job, jobId: "copies" }, rows as never[]);
+    await sink.commit({ ...job, jobId: "copies" });
+    const copies = await server.query<{ d: string | null }>("SELECT d::text FROM copies");
+    expect(copies.map(({ d }) => d)).toEqual(["0.12345678901234567890123", "null", '"a"', null]);
   });
 
   it("takes the values of a domain's base type, and keeps a domain's default", async () => {
@@ -317,7 +328,7 @@ describe.skipIf(!hasPostgres)("a table as a sink", () => {
   it("names the row and the column that it cannot take, and keeps nothing", async () => {
     const sink = postgresSink({ table: "totals" });
     const refusal = async (rows: readonly Readonly<Record<string, unknown>>[]): Promise<string> => {
-      const transaction = { ...job, jobId: `refused-${rows.length}-${Object.keys(rows.at(-1)!).join()}` };
+      const transaction = { ...job, jobId: `refused-${rows.flatMap(Object.keys).join()}` };
       const error = await Promise.resolve(sink.prepare(transaction, rows)).catch((thrown: Error) => thrown);
       await sink.abort(transaction);
       return String(error);
@@ -331,31 +342,11 @@ describe.skipIf(!hasPostgres)("a table as a sink", () => {
     expect(await refusal([{ id: 1 }, { id: 2 }, { id: 3, made: new Date() }])).toContain(
       "row 3 for totals: the column made has a default, and the first row left it out",
     );
+    expect(await refusal([{ made: new Date() }, { id: 2 }])).toContain(
+      "row 2 for totals: the column made has a default, and the first row gave it",
+    );
     expect(await refusal([{ word: { a: 1 } }])).toContain("the column word is of type text and cannot take");
     expect(await server.query("SELECT * FROM pg_prepared_xacts")).toEqual([]);
-  });
-
-  it("stops a run of prepare that was frozen when another one takes over, or the job is given up", async () => {
-    const sink = postgresSink({ table: "totals" });
-    await contract.clear();
-    const transaction = { ...job, jobId: "frozen" };
-    let takeOver = (): void => undefined;
-    const frozen = new Promise<void>((resolve) => {
-      takeOver = resolve;
-    });
-    // The values are read when the session holds the ledger's row.
-    function* values(): Generator<{ id: number }> {
-      yield { id: 1 };
-      takeOver();
-    }
-    const first = Promise.resolve(sink.prepare(transaction, values())).catch(() => undefined);
-    await frozen;
-    await Promise.all([first, sink.prepare(transaction, [{ id: 1 }])]);
-    await sink.commit(transaction);
-    expect(await server.query("SELECT id FROM totals")).toEqual([{ id: 1 }]);
-    const given = { ...job, jobId: "given up" };
-    await sink.abort(given);
-    await expect(sink.prepare(given, [{ id: 2 }])).rejects.toThrow("job given up was given up before");
   });
 
   it("says when somebody has rolled the prepared rows back", async () => {

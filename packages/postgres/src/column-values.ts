@@ -1,6 +1,6 @@
 /**
- * Columns as JavaScript values. Nothing is rounded: whole numbers that a double does not hold are bigints, as those of
- * `jsonLines()` are, and `numeric` stays text.
+ * Columns as JavaScript values. Nothing is rounded: long whole numbers are bigints, by the rule of `parquet()` in a column and
+ * by that of `jsonLines()` within JSON, and `numeric` stays text.
  */
 import { type ColumnSpec, type ColumnValueType, columnTypeText } from "@fanfold/job";
 import { PostgresError } from "./server-options.js";
@@ -43,7 +43,7 @@ const asText: ColumnParser = (text) => text;
 const parsers: ReadonlyMap<number, ColumnParser> = new Map<number, ColumnParser>([
   [typeIds.bool, (text) => text === "t"],
   [typeIds.bytea, (text) => new Uint8Array(Buffer.from(text.slice(2), "hex"))],
-  [typeIds.int8, wholeNumber],
+  [typeIds.int8, (text) => (Number.isSafeInteger(Number(text)) ? Number(text) : BigInt(text))],
   [typeIds.int2, Number],
   [typeIds.int4, Number],
   [typeIds.oid, Number],
@@ -131,9 +131,13 @@ function arrayFrom(text: string, element: ColumnParser, delimiter: string): unkn
   return elements();
 }
 
+function wholeDigits(text: string): string | undefined {
+  return /^(-?\d+)(?:\.0*)?$/.exec(text)?.[1];
+}
+
 /** Two ids must not become one number. What has a fraction is rounded, as any number with one. */
 function isRoundedWhole(text: string, value: number): boolean {
-  const [, whole] = /^(-?\d+)(?:\.0*)?$/.exec(text) ?? [];
+  const whole = wholeDigits(text);
   return whole !== undefined && BigInt(whole) !== BigInt(value);
 }
 
@@ -206,7 +210,8 @@ function valueParser({ name, type }: ColumnSpec, undeclared: ColumnParser): Colu
       };
     case "bigint":
       return (text) => {
-        if (/^-?\d+$/.test(text)) return BigInt(text);
+        const whole = wholeDigits(text);
+        if (whole !== undefined) return BigInt(whole);
         throw new PostgresError(`the column ${name} has ${text}, which is not a whole number`);
       };
     case "int32":

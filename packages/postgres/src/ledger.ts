@@ -31,7 +31,7 @@ const tableName = "fanfold_jobs";
 const keptDays = 30;
 const insufficientPrivilege = "42501";
 const undefinedTable = "42P01";
-const lockNotAvailable = "55P03";
+export const lockNotAvailable = "55P03";
 const fencePauseMs = 50;
 
 export class Ledger {
@@ -53,7 +53,24 @@ export class Ledger {
       [this.#table],
     );
     if (!rows[0]!.exists) await this.#create();
+    await this.#checkRights();
     await this.#client.query(`DELETE FROM ${this.#table} WHERE at < now() - interval '${keptDays} days'`);
+  }
+
+  /** The table may have been made by the jobs of another role. */
+  async #checkRights(): Promise<void> {
+    const { rows } = await this.#client.query(
+      "SELECT 1 FROM unnest('{SELECT,INSERT,DELETE}'::text[]) AS needed WHERE NOT has_table_privilege($1::regclass, needed)",
+      [this.#table],
+    );
+    if (rows.length > 0)
+      throw new PostgresError(
+        `jobs are noted in the table ${this.#table}, whose owner must allow it: ${this.#grant}`,
+      );
+  }
+
+  get #grant(): string {
+    return `GRANT SELECT, INSERT, DELETE ON ${this.#table} TO ${quotedIdentifier(this.#client.user ?? "")}`;
   }
 
   async #create(): Promise<void> {
@@ -66,7 +83,7 @@ export class Ledger {
       if (code === "23505" || code === "42P07") return;
       if (code !== insufficientPrivilege) throw error;
       throw new PostgresError(
-        `${message}; jobs are noted in a table of their own, which an owner of the schema can make: ${statement}; GRANT SELECT, INSERT, DELETE ON ${this.#table} TO ${this.#client.user}`,
+        `${message}; jobs are noted in a table of their own, which an owner of the schema can make: ${statement}; ${this.#grant}`,
         code,
       );
     }

@@ -16,7 +16,7 @@ export async function withServer<T>(
   try {
     return await use(client);
   } catch (error) {
-    throw translated(error);
+    throw translated(error, client);
   } finally {
     await close(client);
   }
@@ -103,11 +103,22 @@ function notConnected(error: unknown, client: Client): PostgresError {
     return new PostgresError(`${place} asks ${client.user} for a password, and there is none: ${advice}`);
   if (code === "ECONNREFUSED" || code === "ENOTFOUND" || code === "EHOSTUNREACH")
     return new PostgresError(`there is no PostgreSQL server at ${place} (${code}): ${advice}`, code);
-  return new PostgresError(`${place} refused the connection: ${translated(error).message}`, code);
+  return new PostgresError(`${place} refused the connection: ${withDetails(error).message}`, code);
+}
+
+/** Returns the error for people; that of a broken connection names the server. */
+export function translated(error: unknown, { host, port }: Client): Error {
+  const { message, code } = error as ErrorFields;
+  const isLost =
+    /^(?:EPIPE|ECONNRESET|ETIMEDOUT)$/.test(code ?? "") ||
+    /^Connection terminated|connection error and is not queryable$/.test(String(message));
+  return isLost
+    ? new PostgresError(`the connection to ${host}:${port} was lost (${code ?? message})`, code)
+    : withDetails(error);
 }
 
 /** With the server's detail, hint and place, and without the many fields that say nothing to people. */
-export function translated(error: unknown): Error {
+function withDetails(error: unknown): Error {
   const { message, code, detail, hint, where } = error as ErrorFields;
   if (error instanceof PostgresError || typeof code !== "string")
     return error instanceof Error ? error : new PostgresError(String(message));

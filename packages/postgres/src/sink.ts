@@ -3,47 +3,20 @@
  *
  * | step | what the server does | when it runs again |
  * |---|---|---|
- * | check | looks for the table, and for room for prepared transactions | the same |
+ * | check | tries the table and the rights on it, and looks for room for prepared transactions | the same |
  * | prepare | takes the rows by COPY and a note in the ledger, and ends in `PREPARE TRANSACTION` | finds the transaction, or the note |
  * | commit | `COMMIT PREPARED` | finds the note |
  * | abort | `ROLLBACK PREPARED`, and a note that stops late runs of `prepare` | finds the note |
  */
-import { Readable } from "node:stream";
-import { pipeline } from "node:stream/promises";
-import {
-  checkOptions,
-  FanfoldError,
-  type OptionNames,
-  type SinkTransaction,
-  type TransactionalSink,
-} from "@fanfold/job";
+import { checkOptions, FanfoldError, type SinkTransaction, type TransactionalSink } from "@fanfold/job";
 import type { Client } from "pg";
-import { columnText, type TableColumn } from "./column-texts.js";
-import { encodedColumn } from "./copy-text.js";
-import { type Entry, endEarlierSessions, entryOf, isPrepared, Ledger } from "./ledger.js";
-import { quotedIdentifier, quotedName, quotedText, withServer } from "./server.js";
-import { checkServer, PostgresError, type ServerOptions } from "./server-options.js";
-
-export interface PostgresSinkOptions extends ServerOptions {
-  /** Name of the table, with its schema if need be: `shop.totals`. Capital letters count. */
-  readonly table: string;
-  /** Columns that the elements of a row go to, where rows are arrays. Objects name them. */
-  readonly columns?: readonly string[];
-  /** Makes the table if there is none, with these columns: `{ word: "text PRIMARY KEY", count: "bigint" }`. */
-  readonly create?: Readonly<Record<string, string>>;
-  /** The rows take the place of all that the table has, at the moment of the commit. Default: they are added. */
-  readonly replace?: boolean;
-}
-
-const optionNames: OptionNames<PostgresSinkOptions> = {
-  table: ["into"],
-  columns: ["fields"],
-  create: ["createTable", "schema"],
-  replace: ["overwrite", "truncate", "force"],
-  urlFrom: ["url", "connectionString", "env"],
-};
-
-export type PostgresRow = Readonly<Record<string, unknown>> | readonly unknown[];
+import type { PostgresRow } from "./copied-rows.js";
+import { type Entry, endEarlierSessions, entryOf, isPrepared, Ledger, lockNotAvailable } from "./ledger.js";
+import { watchingBlockers } from "./prepared-blockers.js";
+import { quotedText, withServer } from "./server.js";
+import { checkServer, PostgresError } from "./server-options.js";
+import { optionNames, type PostgresSinkOptions } from "./sink-options.js";
+import { TargetTable } from "./target-table.js";
 
 /**
  * A table as the place of an output: its rows become visible when the job succeeds, exactly once, whatever fails.
@@ -62,14 +35,13 @@ export function postgresSink(options: PostgresSinkOptions): TransactionalSink<Po
 
 /** SQLSTATE of what a prepared transaction that is not there answers. */
 const undefinedObject = "42704";
+const uniqueViolation = "23505";
 
 class PostgresSink implements TransactionalSink<PostgresRow> {
   readonly #options: PostgresSinkOptions;
-  readonly #table: string;
 
   constructor(options: PostgresSinkOptions) {
     this.#options = options;
-    this.#table = quotedName(options.table);
   }
 
   async check(): Promise<void> {
@@ -82,7 +54,11 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
           `the server ${client.host}:${client.port} has prepared transactions switched off, and rows appear with the job by one: set max_prepared_transactions = 20 in its postgresql.conf, and restart it`,
         );
       await this.#ledger(client).open();
-      if (this.#options.create === undefined) await this.#columnsOf(client);
+      // Never committed. A table that another job is creating is checked when the rows are written.
+      await client.query("BEGIN; SET LOCAL lock_timeout = '1s'");
+      await new TargetTable(client, this.#options).open().catch((error: { readonly code?: string }) => {
+        if (error.code !== lockNotAvailable && error.code !== uniqueViolation) throw error;
+      });
     });
   }
 
@@ -98,11 +74,10 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
       if (state !== undefined) throw new PostgresError(`job ${entry.job} was given up before`);
       await client.query("BEGIN ISOLATION LEVEL READ COMMITTED");
       await ledger.noteCommit(entry);
-      await this.#claim(client, entry);
-      await this.#create(client);
-      if (this.#options.replace === true) await this.#empty(client);
-      await this.#copy(client, values);
-      await client.query(`PREPARE TRANSACTION ${quotedText(entry.transaction)}`);
+      await watchingBlockers({ client, entry, server: this.#options }, async () => {
+        await new TargetTable(client, this.#options).write(values);
+        await client.query(`PREPARE TRANSACTION ${quotedText(entry.transaction)}`);
+      });
     });
   }
 
@@ -148,138 +123,9 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     const [schema, name] = this.#options.table.split(".");
     return new Ledger(client, name === undefined ? undefined : schema);
   }
-
-  /** Refuses a job's second output that creates or replaces the table: it would wait for the first, which commits only with it. */
-  async #claim(client: Client, { job }: Entry): Promise<void> {
-    const { table, create, replace = false } = this.#options;
-    const { rows } = await client.query<{ isFree: boolean }>(
-      `SELECT pg_try_advisory_xact_lock(hashtext($1), hashtext($2)) AS "isFree" WHERE $3 OR $4 AND to_regclass($2) IS NULL`,
-      [job, this.#table, replace, create !== undefined],
-    );
-    if (rows[0]?.isFree === false)
-      throw new PostgresError(
-        `another output of this job also creates or replaces the table ${table}: write all its rows by one output`,
-      );
-  }
-
-  /** Waits for other jobs that replace the table: DELETE does not see their rows before they commit, and would leave them. */
-  async #empty(client: Client): Promise<void> {
-    await client.query("SELECT pg_advisory_xact_lock(hashtext('fanfold'), $1::regclass::oid::int)", [
-      this.#table,
-    ]);
-    await client.query(`DELETE FROM ${this.#table}`);
-  }
-
-  async #create(client: Client): Promise<void> {
-    const { create } = this.#options;
-    if (create === undefined) return;
-    const columns = Object.entries(create).map(([name, type]) => `${quotedIdentifier(name)} ${type}`);
-    await client.query(`CREATE TABLE IF NOT EXISTS ${this.#table} (${columns.join(", ")})`);
-  }
-
-  /** All columns that can be written; a domain counts as its base type. @throws `PostgresError` where there is no such table, or column */
-  async #columnsOf(client: Client): Promise<readonly TableColumn[]> {
-    const { rows } = await client.query<TableColumn>(
-      `SELECT attname AS name, format_type(coalesce(nullif(typbasetype, 0), atttypid), NULL) AS type,
-         atthasdef OR attidentity <> '' OR typdefault IS NOT NULL AS "hasDefault", typdelim AS delimiter
-       FROM pg_attribute JOIN pg_type ON pg_type.oid = atttypid
-       WHERE attrelid = $1::regclass AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum`,
-      [this.#table],
-    );
-    const unknown = this.#options.columns?.find((column) => rows.every(({ name }) => name !== column));
-    if (unknown !== undefined) throw this.#noColumn(unknown, rows);
-    return rows;
-  }
-
-  async #copy(client: Client, values: Iterable<PostgresRow>): Promise<void> {
-    const all = await this.#columnsOf(client);
-    const iterator = values[Symbol.iterator]();
-    const first = iterator.next();
-    if (first.done === true) return;
-    const columns = this.#columnsFor(first.value, all);
-    const names = columns.map(({ name }) => quotedIdentifier(name)).join(", ");
-    const { from } = await import("pg-copy-streams");
-    const lines = this.#lines(columns, all, chained(first.value, iterator));
-    await pipeline(
-      Readable.from(lines, { objectMode: true, highWaterMark: 1 }),
-      client.query(from(`COPY ${this.#table} (${names}) FROM STDIN`)),
-    );
-  }
-
-  /** Those that the first row has, and those without a default, which are null where a row lacks them. */
-  #columnsFor(row: PostgresRow, all: readonly TableColumn[]): readonly TableColumn[] {
-    const { columns } = this.#options;
-    if (columns !== undefined) return columns.map((column) => all.find(({ name }) => name === column)!);
-    if (typeof row !== "object" || row === null)
-      throw new PostgresError("a row must be an object or an array");
-    if (isTuple(row))
-      throw new PostgresError('a row is an array: name the columns that its elements go to, by "columns"');
-    return all.filter(({ name, hasDefault }) => !hasDefault || Object.hasOwn(row, name));
-  }
-
-  /** Rows as COPY takes them, many at a time. */
-  *#lines(
-    columns: readonly TableColumn[],
-    all: readonly TableColumn[],
-    rows: Iterable<PostgresRow>,
-  ): Generator<Buffer> {
-    const names = new Set(columns.map(({ name }) => name));
-    let number = 0;
-    let text = "";
-    for (const row of rows) {
-      number += 1;
-      try {
-        if (typeof row !== "object" || row === null)
-          throw new PostgresError("a row must be an object or an array");
-        const cells = isTuple(row) ? row : this.#cellsOf(row, columns, names, all);
-        if (cells.length !== columns.length)
-          throw new PostgresError(`it has ${cells.length} elements for ${columns.length} columns`);
-        text += `${cells.map((cell, index) => encodedColumn(columnText(cell, columns[index]!))).join("\t")}\n`;
-      } catch (error) {
-        throw new PostgresError(`row ${number} for ${this.#options.table}: ${(error as Error).message}`);
-      }
-      if (text.length < chunkChars) continue;
-      yield Buffer.from(text);
-      text = "";
-    }
-    if (text !== "") yield Buffer.from(text);
-  }
-
-  #cellsOf(
-    row: Readonly<Record<string, unknown>>,
-    columns: readonly TableColumn[],
-    names: ReadonlySet<string>,
-    all: readonly TableColumn[],
-  ): readonly unknown[] {
-    for (const field in row) {
-      if (names.has(field)) continue;
-      if (all.every(({ name }) => name !== field)) throw this.#noColumn(field, all);
-      throw new PostgresError(
-        `the column ${field} has a default, and the first row left it out: give it in all rows or in none, or name the columns by "columns"`,
-      );
-    }
-    return columns.map(({ name }) => row[name]);
-  }
-
-  #noColumn(column: string, all: readonly TableColumn[]): PostgresError {
-    const names = all.map(({ name }) => name).join(", ");
-    return new PostgresError(
-      `the table ${this.#options.table} has no column ${column}; its columns: ${names}`,
-    );
-  }
 }
 
-function isTuple(row: PostgresRow): row is readonly unknown[] {
-  return Array.isArray(row);
-}
-
-const chunkChars: number = 64 * 1024;
 /** A step may take ten minutes. */
 const waitForServerMs: number = 5 * 60_000;
 /** An abort is tried several times, and somebody may be waiting for the end of a failed job. */
 const waitForAbortMs: number = 10_000;
-
-function* chained<T>(first: T, rest: Iterator<T>): Generator<T> {
-  yield first;
-  for (let next = rest.next(); next.done !== true; next = rest.next()) yield next.value;
-}

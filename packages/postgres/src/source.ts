@@ -185,7 +185,7 @@ async function* rowsOf(
       for (const line of lines) yield makeRow(line.split("\t"));
     }
   } catch (error) {
-    throw translated(error);
+    throw translated(error, client);
   } finally {
     await close(client);
   }

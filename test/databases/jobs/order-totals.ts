@@ -1,6 +1,7 @@
+import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { defineJob, type Emit, type SinkTransaction, type TransactionalSink } from "fanfold";
 import { type PostgresRow, postgres, postgresSink } from "fanfold/postgres";
-import { reach } from "../../cluster/jobs/ledger.js";
+import { type Params, reach } from "../../cluster/jobs/ledger.js";
 
 /** The order whose reading can be held. */
 const lateOrder = 2_900;
@@ -15,7 +16,7 @@ class HeldSink implements TransactionalSink<PostgresRow> {
 
   async prepare(transaction: SinkTransaction, rows: Iterable<PostgresRow>): Promise<void> {
     await reach("before-prepare", transaction);
-    await this.#sink.prepare(transaction, rows);
+    await this.#sink.prepare(transaction, heldRows(rows, transaction));
     await reach("after-prepare", transaction);
   }
 
@@ -29,6 +30,15 @@ class HeldSink implements TransactionalSink<PostgresRow> {
     await this.#sink.abort(transaction);
     await reach("after-abort", transaction);
   }
+}
+
+/** Stops within COPY while the moment `copying` is held. A sink reads its rows without awaiting, so this blocks. */
+function* heldRows(rows: Iterable<PostgresRow>, transaction: SinkTransaction): Generator<PostgresRow> {
+  yield* rows;
+  const { trace, hold } = transaction.params as Params;
+  appendFileSync(trace, `copying ${process.ppid} ${process.pid}\n`);
+  const never = new Int32Array(new SharedArrayBuffer(4));
+  while (existsSync(hold) && readFileSync(hold, "utf8") === "copying") Atomics.wait(never, 0, 0, 20);
 }
 
 export default defineJob({

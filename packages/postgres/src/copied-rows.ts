@@ -1,0 +1,90 @@
+/** A job's rows as the columns and lines of one COPY. */
+import { columnText, type TableColumn } from "./column-texts.js";
+import { encodedColumn } from "./copy-text.js";
+import { PostgresError } from "./server-options.js";
+
+export type PostgresRow = Readonly<Record<string, unknown>> | readonly unknown[];
+
+export interface Table {
+  readonly name: string;
+  /** All that can be written. */
+  readonly columns: readonly TableColumn[];
+}
+
+const chunkChars: number = 64 * 1024;
+
+/** @throws `PostgresError` if the table lacks it */
+export function columnOf({ name, columns }: Table, column: string): TableColumn {
+  const found = columns.find((each) => each.name === column);
+  if (found !== undefined) return found;
+  const names = columns.map((each) => each.name).join(", ");
+  throw new PostgresError(`the table ${name} has no column ${column}; its columns: ${names}`);
+}
+
+export class CopiedRows {
+  /** Those that are named; otherwise those of the first row, and those without a default, which are null where a row lacks them. */
+  readonly columns: readonly TableColumn[];
+  readonly #table: Table;
+  readonly #names: ReadonlySet<string>;
+  /** COPY cannot leave a column to its default in only some rows. */
+  readonly #needed: readonly TableColumn[];
+
+  constructor(table: Table, named: readonly string[] | undefined, first: PostgresRow) {
+    this.#table = table;
+    this.columns = named?.map((name) => columnOf(table, name)) ?? columnsFor(first, table);
+    this.#names = new Set(this.columns.map(({ name }) => name));
+    this.#needed = named === undefined ? this.columns.filter(({ hasDefault }) => hasDefault) : [];
+  }
+
+  /** Yields many lines at a time. @throws `PostgresError` with the number of a row that does not fit */
+  *lines(rows: Iterable<PostgresRow>): Generator<Buffer> {
+    let number = 0;
+    let text = "";
+    for (const row of rows) {
+      number += 1;
+      try {
+        text += this.#line(row);
+      } catch (error) {
+        throw new PostgresError(`row ${number} for ${this.#table.name}: ${(error as Error).message}`);
+      }
+      if (text.length < chunkChars) continue;
+      yield Buffer.from(text);
+      text = "";
+    }
+    if (text !== "") yield Buffer.from(text);
+  }
+
+  #line(row: PostgresRow): string {
+    const { columns } = this;
+    const cells = isTuple(row) ? row : this.#cellsOf(row);
+    if (cells.length !== columns.length)
+      throw new PostgresError(`it has ${cells.length} elements for ${columns.length} columns`);
+    return `${cells.map((cell, index) => encodedColumn(columnText(cell, columns[index]!))).join("\t")}\n`;
+  }
+
+  #cellsOf(row: Readonly<Record<string, unknown>>): readonly unknown[] {
+    for (const field in row)
+      if (!this.#names.has(field)) throw inSomeRows(columnOf(this.#table, field), "left it out");
+    for (const column of this.#needed)
+      if (!Object.hasOwn(row, column.name)) throw inSomeRows(column, "gave it");
+    return this.columns.map(({ name }) => row[name]);
+  }
+}
+
+function columnsFor(row: PostgresRow, { columns }: Table): readonly TableColumn[] {
+  if (isTuple(row))
+    throw new PostgresError('a row is an array: name the columns that its elements go to, by "columns"');
+  return columns.filter(({ name, hasDefault }) => !hasDefault || Object.hasOwn(row, name));
+}
+
+/** @throws `PostgresError` for what is not a row at all */
+function isTuple(row: PostgresRow): row is readonly unknown[] {
+  if (typeof row !== "object" || row === null) throw new PostgresError("a row must be an object or an array");
+  return Array.isArray(row);
+}
+
+function inSomeRows({ name }: TableColumn, what: string): PostgresError {
+  return new PostgresError(
+    `the column ${name} has a default, and the first row ${what}: give it in all rows or in none, or name the columns by "columns"`,
+  );
+}

@@ -1,0 +1,92 @@
+/**
+ * Tells why a session waits. A prepared transaction keeps its locks without a session, even through a restart, so a wait for one may never
+ * end, and the server sees no deadlock in it.
+ */
+import { setTimeout as pause } from "node:timers/promises";
+import type { Client } from "pg";
+import { type Entry, entryOf } from "./ledger.js";
+import { quotedText, withServer } from "./server.js";
+import { PostgresError, type ServerOptions } from "./server-options.js";
+
+const lookEveryMs = 1_000;
+
+/** A prepared transaction's locks have no process. Among them is that on its own id, which leads to its name. */
+const blockersQuery = `
+  WITH locks AS (SELECT *, concat_ws('/', locktype, database, relation, page, tuple, transactionid, classid, objid, objsubid) AS object FROM pg_locks)
+  SELECT DISTINCT gid, date_trunc('second', prepared)::text AS since
+  FROM locks wanted JOIN locks held USING (object)
+    JOIN locks own ON own.virtualtransaction = held.virtualtransaction AND own.pid IS NULL
+    JOIN pg_prepared_xacts ON transaction = own.transactionid
+  WHERE wanted.pid = $1 AND NOT wanted.granted AND held.pid IS NULL`;
+
+interface Blocker {
+  readonly gid: string;
+  readonly since: string;
+}
+
+/**
+ * Runs `work`, which uses `client`, and warns of each prepared transaction that it waits for.
+ *
+ * @throws `PostgresError` if that is of the same job, which commits only when all its outputs are prepared
+ */
+export async function watchingBlockers(
+  {
+    client,
+    entry,
+    server,
+  }: { readonly client: Client; readonly entry: Entry; readonly server: ServerOptions },
+  work: () => Promise<void>,
+): Promise<void> {
+  const { rows } = await client.query<{ pid: number }>("SELECT pg_backend_pid() AS pid");
+  const ended = new AbortController();
+  const watched = ownBlocker(server, entry, rows[0]!.pid, ended.signal);
+  try {
+    await work();
+  } catch (error) {
+    ended.abort();
+    const output = await watched;
+    if (output === undefined) throw error;
+    throw new PostgresError(
+      `it needs rows or locks of the output "${output}", which commits only with it: write all rows of a table by one output`,
+    );
+  } finally {
+    ended.abort();
+  }
+}
+
+/** Returns the output of the same job that the session waits for, after cancelling that wait. Never rejects. */
+async function ownBlocker(
+  server: ServerOptions,
+  { job }: Entry,
+  pid: number,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const ownPrefix = entryOf({ jobId: job, output: "" }).transaction;
+  const told = new Set<string>();
+  const look = async (watcher: Client): Promise<string> => {
+    for (;;) {
+      const { rows } = await watcher.query<Blocker>(blockersQuery, [pid]);
+      const own = rows.find(({ gid }) => gid.startsWith(ownPrefix));
+      if (own !== undefined) {
+        await watcher.query("SELECT pg_cancel_backend($1)", [pid]);
+        return own.gid.slice(ownPrefix.length);
+      }
+      for (const blocker of rows.filter(({ gid }) => !told.has(gid))) {
+        told.add(blocker.gid);
+        console.warn(waitingText(blocker));
+      }
+      await pause(lookEveryMs, undefined, { signal });
+    }
+  };
+  try {
+    await pause(lookEveryMs, undefined, { signal });
+    return await withServer(server, look);
+  } catch {
+    // The work has ended, or the server has no second connection for us: the work does not depend on it.
+    return undefined;
+  }
+}
+
+function waitingText({ gid, since }: Blocker): string {
+  return `waiting for the transaction ${gid}, prepared at ${since}; if its job no longer runs, end it: ROLLBACK PREPARED ${quotedText(gid)}`;
+}
