@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync } from "node:fs";
 import { join, relative } from "node:path";
 import { csv, inFolders, jsonLines, parquet, type Reader, textLines, type Writer } from "@fanfold/job";
 import fc from "fast-check";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { createSinkFactory, planSplits } from "../src/index.js";
 import { fileOf, recordsOf, takeListed, temporaryFolder } from "./files.js";
 import { hasPython, pythonAnswers } from "./python.js";
@@ -51,6 +51,30 @@ const sales = [
 ];
 
 describe("a table in folders", () => {
+  test.each([
+    [new Date("2027-03-04T08:15:00Z"), "2027-03-04T08:15:00.000Z has a time of day"],
+    ["yesterday", 'cannot hold the text "yesterday"'],
+    [undefined, "lacks a value"],
+  ])("refuses %s in a column that is declared as a date", async (day, message) => {
+    const format = inFolders(["day"], parquet({ fields: { day: "date", n: "int32" } }));
+    await expect(written(format, [{ day, n: 1 }])).rejects.toThrow(message);
+  });
+
+  test("warns if only chooses no file", async () => {
+    const inputs = [await written(inFolders(["date"], csv()), sales)];
+    const { reader } = inFolders(["date"], csv(), { only: { date: ["21.12.2026"] } });
+    const warn = vi.fn();
+    await planSplits({ inputs, reader, splitBytes: undefined, warn });
+    expect(warn.mock.calls).toEqual([["inFolders: no file is in the folders that only chooses by date"]]);
+  });
+
+  test("warns of a column that no row has", async () => {
+    const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+    await written(inFolders(["day", "country"], csv()), sales);
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('no row of this task has a field "day"')]]);
+    warn.mockRestore();
+  });
+
   test("has a file for each folder, without the columns that name it, and names as Hive's", async () => {
     const out = await written(inFolders(["date", "country"], csv()), sales);
     expect(filesIn(out)).toEqual([

@@ -95,6 +95,8 @@ function valueOfText(
   if (type === "bytes") return Buffer.from(text);
   if (type !== "date" && type !== "timestamp") return cellValue(text, { ...column, type }, {}, problem);
   const date = folderDate(text);
-  if (Number.isNaN(date.getTime())) throw problem(`${column.name}=${text} is no date`);
+  if (Number.isNaN(date.getTime())) throw problem(`${column.name}=${text} is not a date such as 2026-12-21`);
+  if (type === "date" && date.getTime() % 86_400_000 !== 0)
+    throw problem(`${column.name}=${text} has a time of day: declare it as "timestamp"`);
   return date;
 }

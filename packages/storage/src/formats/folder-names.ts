@@ -8,7 +8,8 @@ const nullName = "__HIVE_DEFAULT_PARTITION__";
 const escaped = /[\p{Cc}"#%'*/:=?\\{[\]^]/gu;
 /** What a `Date` in `only` has become. */
 const dateText = /^\d{4}-\d\d-\d\d(?:T[\d:]{8}\.\d{3}Z)?$/;
-const timeText = /^\d{4}-\d\d-\d\d[ T]\d\d:/;
+const folderTime =
+  /^(\d{4}|[+-]\d{6})-(\d\d?)-(\d\d?)(?:[ T](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+-]\d\d(?::?\d\d)?)?)?$/;
 
 /** @throws `VALUE_UNSUPPORTED` for a value that no name can stand for. */
 export function folderName(column: string, value: unknown): string {
@@ -74,10 +75,18 @@ function isSame(text: string | null, wanted: FolderValue): boolean {
   // Others write `month=01`, `paid=True` and `hour=2026-12-21 10:00:00`.
   if (typeof wanted === "number") return text.trim() !== "" && Number(text) === wanted;
   if (typeof wanted === "boolean") return (wanted ? /^t(?:rue)?$/i : /^f(?:alse)?$/i).test(text);
-  return dateText.test(wanted) && timeText.test(text) && folderDate(text).getTime() === Date.parse(wanted);
+  return dateText.test(wanted) && folderDate(text).getTime() === Date.parse(wanted);
 }
 
-/** A time without a zone is one in UTC, as in the files. */
+/** A time without a zone is one in UTC, as in the files. The Date is invalid for any other text, and for a day that does not exist. */
 export function folderDate(text: string): Date {
-  return new Date(/^\d{4}-\d\d-\d\d[ T][\d:.]+$/.test(text) ? `${text.replace(" ", "T")}Z` : text);
+  const [, year = "", month = "", day = "", time = "00:00", zone = "Z"] =
+    folderTime.exec(text.replace(/^(\d{4})(\d\d)(\d\d)$/, "$1-$2-$3")) ?? [];
+  const date = `${year}-${month.padStart(2, "0")}-${day.padStart(2, "0")}`;
+  const exists = year !== "" && new Date(`${date}T00:00Z`).getUTCDate() === Number(day);
+  return new Date(
+    exists
+      ? `${date}T${time}${zone.replace(/^([+-]\d\d):?(\d\d)?$/, (_, hours, minutes = "00") => `${hours}:${minutes}`)}`
+      : Number.NaN,
+  );
 }

@@ -7,7 +7,7 @@
 import { mkdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { RecordSink, SinkSummary } from "@fanfold/dataflow";
-import { FanfoldError, type WriterSpec } from "@fanfold/job";
+import { type ColumnSpec, FanfoldError, type WriterSpec } from "@fanfold/job";
 import { DiskSort } from "../disk-sort.js";
 import { osCodeOf, outputError } from "../os-error.js";
 import { valueFolderRemoval } from "../removed-tree.js";
@@ -16,6 +16,7 @@ import { FileList } from "./file-list.js";
 import { fileWriter } from "./folder-columns.js";
 import { folderName } from "./folder-names.js";
 import { isFields } from "./json-text.js";
+import { checkDeclared } from "./parquet-columns.js";
 
 type OpenSink = (writer: WriterSpec, fileStem: string) => RecordSink;
 
@@ -23,6 +24,10 @@ export class FolderSink implements RecordSink {
   readonly #open: OpenSink;
   readonly #writer: WriterSpec;
   readonly #names: readonly string[];
+  /** Those of the folders' columns that have a type. The files' sinks never see them. */
+  readonly #declared: readonly ColumnSpec[];
+  /** The folders' columns that no row has had so far. */
+  readonly #unseen: Set<string>;
   readonly #stem: string;
   readonly #rows = new DiskSort<object>(() => dirname(this.#stemIn("")));
   #list: FileList | undefined;
@@ -32,6 +37,9 @@ export class FolderSink implements RecordSink {
   constructor(fileStem: string, writer: WriterSpec, open: OpenSink) {
     this.#stem = fileStem;
     this.#names = writer.folders?.names ?? [];
+    const fields = writer.kind === "parquet" ? (writer.fields ?? []) : [];
+    this.#declared = fields.filter(({ name }) => this.#names.includes(name));
+    this.#unseen = new Set(this.#names);
     this.#writer = fileWriter(writer);
     this.#open = open;
   }
@@ -46,6 +54,8 @@ export class FolderSink implements RecordSink {
       const message = `inFolders takes rows with the fields ${this.#names.join(", ")}, and got a value that is no object`;
       throw new FanfoldError("VALUE_UNSUPPORTED", message);
     }
+    for (const column of this.#declared) checkDeclared(value[column.name], column);
+    for (const name of this.#unseen) if (name in value) this.#unseen.delete(name);
     const rest: Record<string, unknown> = { ...value };
     for (const name of this.#names) delete rest[name];
     this.#rows.add(this.#names.map((name) => folderName(name, value[name])).join("/"), rest);
@@ -67,6 +77,10 @@ export class FolderSink implements RecordSink {
       this.#list.add({ ...file, path: `${name}/${basename(file.path)}` });
     }
     this.#rows.close();
+    for (const name of this.hasNothing ? [] : this.#unseen)
+      console.warn(
+        `inFolders: no row of this task has a field "${name}", so all are in the folder ${folderName(name, null)}`,
+      );
     this.#summary = await this.#list?.close();
   }
 

@@ -66,6 +66,18 @@ export function declaredType({ type, elements }: ColumnSpec): ColumnType | undef
   return elements === undefined ? { kind: type } : { kind: "list", item: { kind: type } };
 }
 
+/** @throws `VALUE_UNSUPPORTED` for a value that the column could not hold */
+export function checkDeclared(value: unknown, column: ColumnSpec): void {
+  checkPresent(value, column);
+  const type = declaredType(column);
+  if (type !== undefined) storedValue(value, type, column.name);
+}
+
+export function checkPresent(value: unknown, { name, isOptional }: Omit<ColumnSpec, "type">): void {
+  if (!isOptional && (value === null || value === undefined))
+    throw unfit(name, 'lacks a value, without a "?" in its type');
+}
+
 const schemaElements: Readonly<Record<Scalar | "nothing", Partial<SchemaElement>>> = {
   string: { type: "BYTE_ARRAY", converted_type: "UTF8", logical_type: { type: "STRING" } },
   int32: { type: "INT32" },
@@ -111,6 +123,10 @@ export function storedValue(value: unknown, type: ColumnType, name: string): unk
     const stored = scalars[type.kind](value);
     if (stored !== undefined) return stored;
   }
+  if (type.kind === "date" && isDate(value)) {
+    const message = `parquet(): the column "${name}" is of the type date, and ${value.toISOString()} has a time of day; write midnight in UTC, or declare it as "timestamp"`;
+    throw new FanfoldError("VALUE_UNSUPPORTED", message);
+  }
   throw unfit(name, `is of the type ${type.kind}, and cannot hold ${described(value)}`);
 }
 
@@ -124,7 +140,7 @@ function storedFields(value: object, fields: ReadonlyMap<string, ColumnType>, na
 }
 
 function described(value: unknown): string {
-  if (value instanceof Date) return "a date";
+  if (value instanceof Date) return isDate(value) ? "a date" : "an invalid date";
   if (Array.isArray(value)) return "an array";
   if (typeof value === "object") return "an object";
   return typeof value === "string" ? `the text ${quotedStart(value)}` : `the ${typeof value} ${value}`;

@@ -8,7 +8,15 @@ import type { ParquetWriter } from "hyparquet-writer";
 import { OutputFile } from "../bytes/output-file.js";
 import { pairCells, valueCells } from "./csv-sink.js";
 import { isFields } from "./json-text.js";
-import { type ColumnType, declaredType, schemaOf, storedValue, typeOfAll, unfit } from "./parquet-columns.js";
+import {
+  type ColumnType,
+  checkPresent,
+  declaredType,
+  schemaOf,
+  storedValue,
+  typeOfAll,
+  unfit,
+} from "./parquet-columns.js";
 
 /** A row group is what other programs read in one piece. With more rows, most of the time goes to garbage collection. */
 const groupRowsMax = 64 * 1024;
@@ -141,9 +149,9 @@ export class ParquetSink implements RecordSink {
 const nothing: Buffer = Buffer.alloc(0);
 
 /** The value as it is to be written, or a copy: the caller may change what it has written. */
-function keptValue(value: unknown, { name, type, isOptional, elements }: Column): unknown {
-  if (!isOptional && (value === null || value === undefined))
-    throw unfit(name, 'lacks a value, without a "?" in its type');
+function keptValue(value: unknown, column: Column): unknown {
+  const { name, type, elements } = column;
+  checkPresent(value, column);
   if (elements !== undefined && value !== null && value !== undefined) {
     if (!Array.isArray(value)) throw unfit(name, "is a list, and takes only arrays");
     if (!elements.areOptional && (value.includes(null) || value.includes(undefined)))

@@ -65,11 +65,15 @@ export const splitsMax = 1_000_000;
  */
 export async function planSplits(request: SplitRequest): Promise<Split[]> {
   const keepsEmpty = request.reader.kind === "wholeFiles";
-  const { excludes = [], inputs } = request;
+  const { excludes = [], inputs, warn = console.warn } = request;
   const { folders } = request.reader;
   const reader = fileReader(request.reader);
   const isChosen = folders?.only === undefined ? undefined : (path: string) => isChosenFolder(folders, path);
   const listed = await listInputFiles(inputs, { excludes, isText: readsText(reader), isChosen });
+  if (isChosen !== undefined && listed.length === 0)
+    warn(
+      `inFolders: no file is in the folders that only chooses by ${Object.keys(folders?.only ?? {}).join(" and ")}`,
+    );
   const files = listed.filter((file) => keepsEmpty || file.bytes > 0);
   const splitBytes = splitBytesFor(files, request);
   const whole = await wholeFilesOf(files, splitBytes, reader);
@@ -86,7 +90,7 @@ export async function planSplits(request: SplitRequest): Promise<Split[]> {
   }
   const splits = await inTurns(pack(files, cuts, { splitBytes, rangesEach }));
   if (splits.length > splitsMax) throw tooManySplits(splits.length, splitBytes);
-  const headers = new FileHeaders(reader, request.warn ?? console.warn);
+  const headers = new FileHeaders(reader, warn);
   for (const file of lookedAt(files)) {
     const { columns } = await lookIntoFile(reader, wholeOf(file));
     if (columns !== undefined) headers.add(file.path, columns);
