@@ -13,6 +13,35 @@ const { default: store } = (await import(module)) as { readonly default: StoreDe
 describe("the store", () => {
   for (const { name, run } of storeContract({ store, bucket: "tests" })) it(name, run);
 
+  it.each<[string, (whole: ObjectStore) => Partial<ObjectStore>]>([
+    [
+      "throws for a missing key",
+      (whole) => ({ find: async (key) => (await whole.find(key)) ?? Promise.reject(new Error("404")) }),
+    ],
+    [
+      "finds another version than it lists",
+      (whole) => ({
+        find: async (key) =>
+          whole.find(key).then((found) => found && { ...found, version: `"${found.version}"` }),
+      }),
+    ],
+    [
+      "hides names with a dot",
+      (whole) => ({
+        async *list(prefix) {
+          for await (const page of whole.list(prefix)) yield page.filter(({ key }) => !key.includes("/."));
+        },
+      }),
+    ],
+  ])("would break the contract as one that %s", async (_, changes) => {
+    const open = (): ObjectStore =>
+      Object.assign(store.open("changed") as ObjectStore, changes(store.open("changed") as ObjectStore));
+    const cases = storeContract({ store: { ...store, open }, bucket: "changed" }).slice(0, 3);
+    expect((await Promise.allSettled(cases.map(({ run }) => run()))).map(({ status }) => status)).toContain(
+      "rejected",
+    );
+  });
+
   const books = store.open("books") as ObjectStore;
   const textBelow = async (prefix: string): Promise<string> => {
     let text = "";

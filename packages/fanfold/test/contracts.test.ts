@@ -137,6 +137,15 @@ describe("sinkContract", () => {
     expect(await check(new Rows())).toEqual([]);
   });
 
+  it("finds one whose abort does nothing", async () => {
+    class Keeping extends Rows {
+      override abort(): void {}
+    }
+    expect(await check(new Keeping())).toEqual([
+      "an abort drops what was prepared, and may come when nothing was",
+    ]);
+  });
+
   it("finds one that commits twice, forgets what it has committed, or shows what is only prepared", async () => {
     class Twice extends Rows {
       override commit({ jobId }: SinkTransaction): void {

@@ -74,6 +74,8 @@ const cases: readonly SinkCase[] = [
       await second.prepare();
       await second.abort();
       await second.abort();
+      // No job commits after its abort. It shows whether the values are still there.
+      await second.commit().catch(() => undefined);
       await tried.expectNothing();
     },
   },

@@ -16,11 +16,14 @@ export interface StoreContractOptions {
  */
 export function storeContract({ store, bucket, objects }: StoreContractOptions): readonly ContractCase[] {
   const opened = store.open(bucket);
-  const read =
-    objects === undefined
-      ? []
-      : readingCases.map(({ name, run }) => ({ name, run: () => run(opened, objects) }));
-  if (!("beginUpload" in opened)) return read;
+  if (!("beginUpload" in opened)) {
+    if (objects === undefined) throw broken("a store that can only be read needs the option objects");
+    return readingCases.map(({ name, run }) => ({ name, run: () => run(opened, objects, "") }));
+  }
+  const read = readingCases.map(({ name, run }) => ({
+    name,
+    run: () => (objects === undefined ? withOwnObjects(opened, run) : run(opened, objects, "")),
+  }));
   const write = writingCases.map(({ name, run }) => ({
     name,
     run: () => run(opened, `contract-${randomUUID()}/`),
@@ -28,25 +31,44 @@ export function storeContract({ store, bucket, objects }: StoreContractOptions):
   return [...read, ...write];
 }
 
+async function withOwnObjects(store: ObjectStore, run: ReadingCase["run"]): Promise<void> {
+  const root = `contract-${randomUUID()}/`;
+  // A job keeps its own files under hidden names.
+  const objects = Object.fromEntries(
+    ["a.txt", "_SUCCESS", ".hidden/plan"].map((name) => [root + name, `the text of ${name}`]),
+  );
+  for (const [key, text] of Object.entries(objects)) await store.write(key, Buffer.from(text));
+  try {
+    await run(store, objects, root);
+  } finally {
+    for (const key of Object.keys(objects)) await store.remove(key);
+  }
+}
+
 interface ReadingCase {
   readonly name: string;
-  run(store: InputStore, objects: Readonly<Record<string, string>>): Promise<void>;
+  /** `objects` are all whose keys begin with `root`. */
+  run(store: InputStore, objects: Readonly<Record<string, string>>, root: string): Promise<void>;
 }
 
 const readingCases: readonly ReadingCase[] = [
   {
     name: "objects are listed and found",
-    run: async (store, objects) => {
+    run: async (store, objects, root) => {
       const keys = Object.keys(objects).sort();
-      expectEqual("the keys that are listed", await keysOf(store, ""), keys);
+      expectEqual("the keys that are listed", await keysOf(store, root), keys);
       const [first = ""] = keys;
-      const prefix = first.slice(0, Math.ceil(first.length / 2));
+      const prefix = first.slice(0, Math.ceil((root.length + first.length) / 2));
       const below = keys.filter((key) => key.startsWith(prefix));
       expectEqual(`the keys below ${prefix}`, await keysOf(store, prefix), below);
       for (const [key, text] of Object.entries(objects)) {
         const listed = await listedAs(store, key);
-        const { owner: _, ...found } = (await store.find(key)) ?? {};
-        expectEqual(`what find() gives for ${key}`, found, listed);
+        const found = await store.find(key);
+        expectEqual(
+          `the key, length and version that find() gives for ${key}`,
+          [found?.key, found?.bytes, found?.version],
+          [key, listed.bytes, listed.version],
+        );
         expectEqual(`the length of ${key}`, listed.bytes, Buffer.byteLength(text));
       }
     },
@@ -59,8 +81,8 @@ const readingCases: readonly ReadingCase[] = [
   },
   {
     name: "what is missing or of another version is refused",
-    run: async (store, objects) => {
-      const missing = `${randomUUID()}.txt`;
+    run: async (store, objects, root) => {
+      const missing = `${root}${randomUUID()}.txt`;
       expectEqual("find() of no object", await store.find(missing), undefined);
       await expectRefused(() => store.read(missing, { start: 0, end: 1, version: "1" }), "ObjectMissing");
       const [key] = Object.entries(objects).find(([, text]) => text !== "") ?? [];
