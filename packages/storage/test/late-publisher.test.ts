@@ -69,10 +69,13 @@ test.each<[string, Act[], Act, Act[]]>([
 
 test("a store that answers more slowly than a lease lasts is still written to", async () => {
   store = new MemoryStore();
-  const slowly = async (): Promise<boolean> => {
+  const slowly = vi.fn(async (): Promise<boolean> => {
     vi.setSystemTime(Date.now() + 3_000);
     return true;
-  };
-  await whileTrue(store, slowly, (leased) => leased.write("a", Buffer.from("text")));
-  expect(Object.keys(store.published())).toEqual(["a"]);
+  });
+  await whileTrue(store, slowly, async (leased) => {
+    for (const key of "abc") await leased.write(key, Buffer.from("text"));
+  });
+  expect(Object.keys(store.published())).toEqual(["a", "b", "c"]);
+  expect(slowly).toHaveBeenCalledTimes(2);
 });

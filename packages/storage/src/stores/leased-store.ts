@@ -8,6 +8,8 @@ import type { ObjectStore } from "./object-store.js";
 
 /** Less than another worker and then another job need to publish. */
 const leaseMs = 500;
+/** On a slow store they need longer too, so a lease also lasts as long as this many answers take. */
+const leaseAnswers = 4;
 
 class LeaseLost extends Error {}
 
@@ -28,16 +30,24 @@ export async function whileTrue(
 
 function leaseCheck(holds: () => Promise<boolean>): () => Promise<void> {
   let last: { readonly askedMs: number; readonly answer: Promise<boolean> } | undefined;
+  /** How long the latest two answers took. The shorter counts, because the worker may have been frozen during the other. */
+  let tookMs: readonly [number, number] = [0, 0];
   // By the wall clock, because the monotonic one stops while a machine is suspended.
   const ageOf = (askedMs: number): number => Math.abs(Date.now() - askedMs);
+  const isRecent = (askedMs: number): boolean =>
+    ageOf(askedMs) <= leaseMs + leaseAnswers * Math.min(...tookMs);
+  const ask = async (askedMs: number): Promise<boolean> => {
+    const answer = await holds();
+    tookMs = [tookMs[1], ageOf(askedMs)];
+    return answer;
+  };
   return async () => {
-    // The limit grows, or a slow store would never answer in time.
-    for (let limitMs = leaseMs; ; limitMs *= 2) {
-      if (last === undefined || ageOf(last.askedMs) > leaseMs)
-        last = { askedMs: Date.now(), answer: holds() };
+    for (;;) {
+      if (last === undefined || !isRecent(last.askedMs))
+        last = { askedMs: Date.now(), answer: ask(Date.now()) };
       const { askedMs, answer } = last;
       if (!(await answer)) throw new LeaseLost();
-      if (ageOf(askedMs) <= limitMs) return;
+      if (isRecent(askedMs)) return;
     }
   };
 }
