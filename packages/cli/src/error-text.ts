@@ -37,7 +37,9 @@ function withNextStep(error: FanfoldError, frames: readonly string[] = []): stri
   const { code, message, details } = error;
   if (details["resumable"] === true) return resumableText(error, frames);
   const isSaid = /\b(See|Make|Name|Start|Write) ?\S*: fanfold\b/i.test(message);
-  const hasNone = isSaid || isOfService(error);
+  // A store has given its own reason, such as expired credentials.
+  const isOfStore = code === "OUTPUT_UNWRITABLE" && /^[a-z][\w+.-]+:\/\//i.test(String(details["path"]));
+  const hasNone = isSaid || isOfStore || isOfService(error);
   const next = hasNone ? undefined : (replayStep(error) ?? folderStep(error) ?? nextSteps[code]);
   const head = next === undefined ? `error ${code}: ${message}` : `error ${code}: ${ended(message)} ${next}`;
   const text = [head, ...frames].join("\n");

@@ -252,7 +252,7 @@ class Interruption {
     }
     this.#signal = signal;
     process.stderr.write(
-      "\nStopping: the job is cancelled, and leaves no output. (Once more to stop at once.)\n",
+      "\nStopping: the job is cancelled, and leaves no output unless that is being published already. (Once more to stop at once.)\n",
     );
     this.#abort.abort(new FanfoldError("JOB_CANCELLED", "The job was interrupted."));
   }

@@ -6,6 +6,7 @@ import { FanfoldError } from "@fanfold/job";
 import picomatch from "picomatch";
 import { edgeBytes } from "../bytes/input-change.js";
 import { checkIsText, packingOf } from "../formats/input-content.js";
+import { manifestName } from "../manifest.js";
 import { inParallel } from "../stores/in-parallel.js";
 import { storeOf } from "../stores/known-stores.js";
 import { isWithin, objectLocation, objectPlaceOf } from "../stores/object-place.js";
@@ -67,15 +68,19 @@ async function objectsOf(
   choice: Choice,
 ): Promise<StoredObject[] | undefined> {
   const single = key === "" ? undefined : await store.find(key);
-  if (single !== undefined) return choice.isChosen(choice.locationOf(single.key)) ? [single] : [];
+  const alone = single && [single].filter(() => choice.isChosen(choice.locationOf(key)));
+  // Some programs mark a folder by an empty object of its name.
+  if (single !== undefined && single.bytes > 0) return alone;
   const folder = key === "" ? "" : `${key}/`;
   const below = await shownBelow(
     store,
     { folder, prefix: folder, isWanted: () => true, reaches: () => true },
     choice,
   );
+  if (below !== undefined || alone !== undefined) return below ?? alone;
   const special = key.search(specialCharacters);
-  if (below !== undefined || special < 0) return below;
+  // An output without rows has only its manifest.
+  if (special < 0) return (await store.find(folder + manifestName)) && [];
   const root = key.slice(0, key.lastIndexOf("/", special) + 1);
   const pattern = key.slice(root.length);
   const showsHidden = /(^|[/{,(])[._]/.test(pattern);

@@ -1,4 +1,5 @@
 /** Decides which objects at an output's place Fanfold wrote. As in a folder, only what a manifest names may be replaced. */
+import { FanfoldError } from "@fanfold/job";
 import { manifestName, pendingName } from "../manifest.js";
 import { manifestChunkBytes } from "../manifest-text.js";
 import { paced } from "../steps.js";
@@ -15,6 +16,11 @@ import { holdsForeignFiles, outputExists, type TargetOptions } from "./output-ta
 export async function checkObjects(out: string, options: TargetOptions): Promise<void> {
   const { store, key } = await outputStoreOf(out);
   try {
+    // As an input, the name would mean that object. An empty one is how some programs mark a folder.
+    if (key !== "" && ((await store.find(key))?.bytes ?? 0) > 0) {
+      const message = `${out} is an object, and output goes to a folder; remove it, or choose another name`;
+      throw new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: out } });
+    }
     await checkReplaceableObjects(store, key, { ...options, out });
   } catch (error) {
     throw objectOutputError(out, error);

@@ -94,11 +94,12 @@ export class ObjectPublication {
     let published = await this.#ownManifest(manifestName);
     if (main !== undefined) published ??= await this.#ownManifest(pendingName);
     if (published === undefined) throw this.#lost(out, "was replaced while it was published, or taken away");
-    if (main === undefined) await removeManifest(this.#store, below(this.#key, pendingName), jobId);
+    if (main === undefined)
+      await removeManifest(this.#store, below(this.#key, pendingName), jobId).catch(leaveToDiscard);
     this.#afterStep("remove the pending manifest");
     for (const other of others) await settlePending(other, jobId);
     if (others.length > 0) this.#afterStep("settle further folders");
-    await removeStaging(this.#store, this.#staging, plan?.uploads());
+    await removeStaging(this.#store, this.#staging, plan?.uploads()).catch(leaveToDiscard);
     this.#afterStep("remove staging");
     return published;
   }
@@ -226,6 +227,9 @@ export class ObjectPublication {
     return new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path } });
   }
 }
+
+/** The output counts already, so the job must not fail. `discardObjects` tries again when the job has ended. */
+function leaveToDiscard(): void {}
 
 /**
  * Removes all that a job has prepared which came to nothing, and what it has published already of its files. What it has

@@ -58,10 +58,11 @@ export function below(key: string, name: string): string {
   return key === "" ? name : `${key}/${name}`;
 }
 
-/** Shows early that the workers may write there. @throws `OUTPUT_UNWRITABLE` */
+/** Shows early that the workers may write and remove objects there. @throws `OUTPUT_UNWRITABLE` */
 export async function prepareObjects(out: string, jobId: string): Promise<void> {
   const { store, key } = await outputStoreOf(out);
   try {
+    await store.remove(`${stagingPrefix(key, jobId)}probe`);
     await store.write(`${stagingPrefix(key, jobId)}${markName}`, Buffer.alloc(0));
   } catch (error) {
     throw objectOutputError(out, error);

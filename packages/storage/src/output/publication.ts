@@ -14,6 +14,7 @@
 import { chmodSync, renameSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { isDiskFull } from "@fanfold/dataflow";
 import { FanfoldError } from "@fanfold/job";
 import { entriesIn } from "../folder-entries.js";
 import { manifestHead, manifestIfAny, manifestName, manifestParts, pendingName } from "../manifest.js";
@@ -21,6 +22,7 @@ import { osCodeOf, outputError } from "../os-error.js";
 import { valueFolderRemoval, wholeTree } from "../removed-tree.js";
 import { inTurns, paced } from "../steps.js";
 import { isInStore } from "../stores/object-place.js";
+import { objectOutputError } from "../stores/store-errors.js";
 import { foreignFiles, holdsOutput } from "./earlier-output.js";
 import { fillFolder } from "./filled-folder.js";
 import { checkReplaceable, holdsForeignFiles, outputExists, targetStats } from "./output-target.js";
@@ -66,7 +68,7 @@ export async function preparePublication(
   try {
     return await (await publicationOf(request, afterStep)).prepare();
   } catch (error) {
-    throw outputError(request.out, error);
+    throw publicationError(request, error);
   }
 }
 
@@ -78,8 +80,13 @@ export async function commitPublication(
   try {
     return await (await publicationOf(request, afterStep)).commit();
   } catch (error) {
-    throw outputError(request.out, error);
+    throw publicationError(request, error);
   }
+}
+
+/** Publishing to a store also writes to this machine's disk. */
+function publicationError({ out }: PublishRequest, error: unknown): FanfoldError {
+  return isInStore(out) && !isDiskFull(error) ? objectOutputError(out, error) : outputError(out, error);
 }
 
 async function publicationOf(
