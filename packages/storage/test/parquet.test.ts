@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { inFolders, type ParquetSpec, parquet, type Reader, textLines, type Writer } from "@fanfold/job";
 import fc from "fast-check";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { openParquet } from "../src/formats/parquet-file.js";
 import { parquetBatches } from "../src/formats/parquet-records.js";
 import { createRecordSource, createSinkFactory, lookAtInput, planSplits } from "../src/index.js";
@@ -371,6 +371,11 @@ describe.skipIf(!isJudged)("other programs", () => {
     ["[MAP {'__proto__': 1}, NULL, MAP {}]", [Object.fromEntries([["__proto__", 1]]), null, {}]],
     ["timestamp '9999-12-31 23:59:59.999999'", new Date("9999-12-31T23:59:59.999Z")],
     ["timestamp '0001-01-01 00:00:00.000999'", new Date("0001-01-01T00:00:00Z")],
+    ["12.5::decimal(9, 2)::variant", 12.5],
+    [
+      "{day: date '2027-02-03', seen: timestamp_ns '2027-02-03 08:15'}::variant",
+      { day: new Date("2027-02-03"), seen: new Date("2027-02-03T08:15Z") },
+    ],
     ["time '24:00:00'", "24:00:00.000"],
     ["interval '14 months 3 days 90.5 seconds'", "P14M3DT90.5S"],
   ])("write %s, which Fanfold reads", async (text, value) => {
@@ -388,6 +393,7 @@ describe.skipIf(!isJudged)("other programs", () => {
   });
 
   test("keep the type of a column that has only nulls in one of the files", async () => {
+    const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
     const paths = [
       await written(parquet(), [{ n: null }], "nulls"),
       await written(parquet(), [{ n: 9 }, { n: 10 }], "numbers"),
@@ -397,6 +403,8 @@ describe.skipIf(!isJudged)("other programs", () => {
     );
     expect(await rowsOf(parquet(), path)).toEqual([{ n: 10 }]);
     expect(await rowsOf(parquet(), paths[0]!)).toEqual([{ n: null }]);
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('the column "n" has no value in a file')]]);
+    warn.mockRestore();
   });
 
   test("read the tables that Fanfold writes", async () => {

@@ -55,6 +55,12 @@ function common(a: ColumnType, b: ColumnType, name: string): ColumnType {
   throw unfit(name, `holds values of the types ${a.kind} and ${b.kind}`);
 }
 
+/** Whether the type, or a part of it, is not known for lack of values. */
+export function lacksType(type: ColumnType): boolean {
+  if (type.kind === "list") return lacksType(type.item);
+  return type.kind === "object" ? [...type.fields.values()].some(lacksType) : type.kind === "nothing";
+}
+
 export function unfit(name: string, problem: string): FanfoldError {
   const message = `parquet(): the column "${name}" ${problem}; declare its type by parquet({ fields }), and write values of that type`;
   return new FanfoldError("VALUE_UNSUPPORTED", message);

@@ -6,14 +6,14 @@ import { type ByteSpan, bytesAt, type InputFile } from "../bytes/input-file.js";
 import { inputName } from "../bytes/standard-input.js";
 import { unpackZstd } from "../bytes/zstd-library.js";
 import { type ParquetLibrary, parquetLibrary } from "./parquet-library.js";
-import { plainMetadata } from "./parquet-values.js";
+import { plainElements } from "./parquet-values.js";
 
 export interface ParquetFile {
   readonly library: ParquetLibrary;
   readonly buffer: AsyncBuffer;
   readonly metadata: FileMetaData;
   readonly columns: readonly SchemaTree[];
-  /** The schema that pages are decoded by; see `plainMetadata`. */
+  /** The schema that pages are decoded by; see `plainElements`. */
   readonly plainSchema: SchemaTree;
   readonly compressors: Compressors;
 }
@@ -48,9 +48,16 @@ export async function openParquet(file: InputFile, head: Buffer): Promise<Parque
   const buffer = { byteLength: fileBytes, slice: slicesOf(file) };
   try {
     const metadata = await library.parquetMetadataAsync(buffer, { geoparquet: false });
-    const columns = library.parquetSchema(metadata).children;
-    const plainSchema = library.parquetSchema(plainMetadata(metadata));
-    return { library, buffer, metadata, columns, plainSchema, compressors: await compressors() };
+    const root = library.parquetSchema(metadata);
+    const plainSchema = library.parquetSchema({ schema: plainElements(root) });
+    return {
+      library,
+      buffer,
+      metadata,
+      columns: root.children,
+      plainSchema,
+      compressors: await compressors(),
+    };
   } catch (error) {
     throw corrupt(file.range, error);
   }

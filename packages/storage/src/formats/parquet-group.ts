@@ -6,7 +6,7 @@ import type { DecodedArray, SchemaTree } from "hyparquet";
 import type { ParquetFile, RowGroup } from "./parquet-file.js";
 import type { ParquetLibrary } from "./parquet-library.js";
 import { ChunkPages, type Page } from "./parquet-pages.js";
-import { parsersOf } from "./parquet-values.js";
+import { isVariant, parsersOf } from "./parquet-values.js";
 
 /** Row groups up to this size are read in the file's order and held as stored, so that an object store can prefetch them. */
 const groupBytesMax = 256 * 1024 * 1024;
@@ -27,11 +27,11 @@ export function groupColumnsOf(
 ): GroupColumn[] {
   const { library, plainSchema: root, compressors } = file;
   const readBytes = group.bytesOf(names) <= groupBytesMax ? Number.POSITIVE_INFINITY : windowBytes;
-  const newParsers = (): typeof library.DEFAULT_PARSERS => ({ ...library.DEFAULT_PARSERS, ...parsersOf() });
   const pagesOf = (schemaPath: SchemaTree[]): ChunkPages => {
     const { element, path: pathInSchema } = schemaPath.at(-1)!;
+    const parsers = { ...library.DEFAULT_PARSERS, ...(schemaPath.some(isVariant) ? {} : parsersOf()) };
     const { meta, ...span } = group.chunkOf(pathInSchema);
-    const encoding = { type: meta.type, codec: meta.codec, compressors, utf8: false, parsers: newParsers() };
+    const encoding = { type: meta.type, codec: meta.codec, compressors, utf8: false, parsers };
     return new ChunkPages(file, { pathInSchema, element, schemaPath, ...encoding }, { ...span, readBytes });
   };
   const columnOf = (tree: SchemaTree): GroupColumn => {
@@ -39,11 +39,10 @@ export function groupColumnsOf(
     if (tree.children.length === 0 && repetition !== "REPEATED")
       return new FlatColumn(name, pagesOf([root, tree]));
     const leaves = leafPaths([root, tree]).map((path) => new NestedLeaf(library, path, pagesOf(path)));
-    const parsers = newParsers();
     const take = async (count: number): Promise<DecodedArray> => {
       const parts = new Map<string, DecodedArray>();
       for (const leaf of leaves) parts.set(leaf.name, await leaf.take(count));
-      library.assembleNested(parts, tree, parsers);
+      library.assembleNested(parts, tree, library.DEFAULT_PARSERS);
       return parts.get(name)!;
     };
     return { name, take };
@@ -110,6 +109,7 @@ class NestedLeaf {
   #page = noPage;
   #entry = 0;
   #value = 0;
+  #rowsLeft = 0;
 
   constructor(library: ParquetLibrary, path: SchemaTree[], pages: ChunkPages) {
     this.name = path.at(-1)!.path.join(".");
@@ -119,31 +119,49 @@ class NestedLeaf {
     this.#defined = path.slice(1).filter(({ element }) => element.repetition_type !== "REQUIRED").length;
   }
 
-  async take(count: number): Promise<unknown[]> {
-    const rows: unknown[] = [];
+  async take(count: number): Promise<DecodedArray> {
+    this.#rowsLeft = count;
+    const parts = [this.#cut()];
     // The last row is whole only when another begins, or the pages end.
-    for (this.#append(rows, count); this.#entry === this.#page.entries; this.#append(rows, count)) {
+    while (this.#entry === this.#page.entries) {
       const page = await this.#pages.next();
       if (page === undefined) break;
       [this.#page, this.#entry, this.#value] = [page, 0, 0];
+      parts.push(this.#cut());
     }
-    return rows.length === count ? rows : tooShort();
+    if (this.#rowsLeft > 0) tooShort();
+    // In one call, because the library does not continue a row rightly in every layout of lists.
+    const { definitions, repetitions, values } = parts.length === 1 ? parts[0]! : this.#joined(parts);
+    return this.#library.assembleLists([], definitions, repetitions, values, this.#path);
   }
 
-  #append(rows: unknown[], count: number): void {
+  /** Takes the entries of the present page that belong to the rows that are wanted. */
+  #cut(): Page {
     const { entries, values, definitions, repetitions } = this.#page;
     const [start, firstValue] = [this.#entry, this.#value];
-    let [end, endValue, left] = [start, firstValue, count - rows.length];
-    for (; end < entries; end += 1) {
-      if (repetitions.length === 0 || repetitions[end] === 0) left -= 1;
-      if (left < 0) break;
-      if (definitions.length === 0 || definitions[end] === this.#defined) endValue += 1;
+    for (; this.#entry < entries; this.#entry += 1) {
+      if (repetitions.length === 0 || repetitions[this.#entry] === 0) {
+        if (this.#rowsLeft === 0) break;
+        this.#rowsLeft -= 1;
+      }
+      if (definitions.length === 0 || definitions[this.#entry] === this.#defined) this.#value += 1;
     }
-    if (end === start) return;
-    [this.#entry, this.#value] = [end, endValue];
-    const levels = [definitions.slice(start, end), repetitions.slice(start, end)] as const;
-    const made = this.#library.assembleLists(rows, ...levels, values.slice(firstValue, endValue), this.#path);
-    // Values without any optional part come back as they are.
-    if (made !== rows) for (const value of made) rows.push(value);
+    return {
+      entries: this.#entry - start,
+      values: values.slice(firstValue, this.#value),
+      definitions: definitions.slice(start, this.#entry),
+      repetitions: repetitions.slice(start, this.#entry),
+    };
+  }
+
+  #joined(parts: readonly Page[]): Omit<Page, "entries"> {
+    const allDefined = (entries: number): number[] => new Array<number>(entries).fill(this.#defined);
+    return {
+      values: parts.flatMap(({ values }) => Array.from<unknown>(values)),
+      definitions: parts.flatMap(({ entries, definitions }) =>
+        definitions.length > 0 ? definitions : allDefined(entries),
+      ),
+      repetitions: parts.flatMap(({ repetitions }) => repetitions),
+    };
   }
 }

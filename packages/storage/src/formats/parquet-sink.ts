@@ -12,11 +12,13 @@ import {
   type ColumnType,
   checkPresent,
   declaredType,
+  lacksType,
   schemaOf,
   storedValue,
   typeOfAll,
   unfit,
 } from "./parquet-columns.js";
+import { warnOnce } from "./reader-warning.js";
 
 /** A row group is what other programs read in one piece. With more rows, most of the time goes to garbage collection. */
 const groupRowsMax = 64 * 1024;
@@ -38,6 +40,7 @@ interface Column extends Omit<ColumnSpec, "type"> {
 }
 
 export class ParquetSink implements RecordSink {
+  readonly #spec: ParquetSpec;
   readonly #file: OutputFile;
   readonly #names: readonly string[] | undefined;
   readonly #endsInList: boolean;
@@ -46,7 +49,9 @@ export class ParquetSink implements RecordSink {
   #rows = 0;
   #bytes = 0;
 
-  constructor(path: string, { fields }: ParquetSpec) {
+  constructor(path: string, spec: ParquetSpec) {
+    const { fields } = spec;
+    this.#spec = spec;
     this.#names = fields?.map(({ name }) => name);
     this.#endsInList = fields?.at(-1)?.elements !== undefined;
     for (const field of fields ?? []) {
@@ -120,6 +125,7 @@ export class ParquetSink implements RecordSink {
       const type = typeOfAll(column.values, column.name);
       column.values = column.values.map((value) => storedValue(value, type, column.name));
       column.type = type;
+      if (this.#rows > 0 && lacksType(type)) warnOfNulls(this.#spec, column.name);
     }
     this.#writer ??= this.#begin(columns);
     const columnData = columns.map(({ name, values }) => ({ name, data: values }));
@@ -144,6 +150,11 @@ export class ParquetSink implements RecordSink {
     const writer = Object.assign(bytes, { flush, finish: flush });
     return new library.ParquetWriter({ writer, schema, createdBy: "fanfold" });
   }
+}
+
+function warnOfNulls(spec: ParquetSpec, name: string): void {
+  const message = `the column "${name}" has no value in a file, and so no type; pandas and DuckDB may refuse to read it with other files: declare it by parquet({ fields })`;
+  warnOnce(spec, `nulls ${name}`, message);
 }
 
 const nothing: Buffer = Buffer.alloc(0);

@@ -12,7 +12,7 @@
  * | bytes | `Uint8Array` |
  * | lists, structs, maps | arrays, and objects by name or key |
  */
-import type { FileMetaData, ParquetParsers, SchemaElement, SchemaTree } from "hyparquet";
+import type { ParquetParsers, SchemaElement, SchemaTree } from "hyparquet";
 import { jsonTextOf, simpleTextOf } from "./json-text.js";
 import { exactValue } from "./json-values.js";
 
@@ -55,19 +55,29 @@ export function meaningOf({
 const readNumbers: ReadonlySet<string> = new Set(["INTEGER", "UINT_32", "UINT_64", "FLOAT16"]);
 
 /** The schema as the library is to see it: numbers and bytes come as they are stored, and texts as such. */
-export function plainMetadata(metadata: FileMetaData): FileMetaData {
-  const schema = metadata.schema.map((element): SchemaElement => {
-    const { converted_type: _, logical_type: __, ...rest } = element;
-    // The library would make the names of an object of a map's keys as they are stored.
-    if (isMap(element)) return rest;
-    if (element.logical_type?.type === "LIST") return { ...rest, converted_type: "LIST" };
-    if (element.type === undefined) return element;
-    const meaning = meaningOf(element);
-    if (meaning === "text" || meaning === "json") return { ...rest, converted_type: "UTF8" };
-    const word = element.logical_type?.type ?? element.converted_type ?? "";
-    return meaning === "plain" && readNumbers.has(word) ? element : rest;
-  });
-  return { ...metadata, schema };
+export function plainElements(tree: SchemaTree, isInVariant = false): SchemaElement[] {
+  // The library puts a variant together, and needs the types of its parts for that.
+  const isKept = isInVariant || isVariant(tree);
+  return [
+    isKept ? tree.element : plainElement(tree.element),
+    ...tree.children.flatMap((child) => plainElements(child, isKept)),
+  ];
+}
+
+function plainElement(element: SchemaElement): SchemaElement {
+  const { converted_type: _, logical_type: __, ...rest } = element;
+  // The library would make the names of an object of a map's keys as they are stored.
+  if (isMap(element)) return rest;
+  if (element.logical_type?.type === "LIST") return { ...rest, converted_type: "LIST" };
+  if (element.type === undefined) return element;
+  const meaning = meaningOf(element);
+  if (meaning === "text" || meaning === "json") return { ...rest, converted_type: "UTF8" };
+  const word = element.logical_type?.type ?? element.converted_type ?? "";
+  return meaning === "plain" && readNumbers.has(word) ? element : rest;
+}
+
+export function isVariant({ element }: SchemaTree): boolean {
+  return element.logical_type?.type === "VARIANT";
 }
 
 function isMap({ converted_type: converted, logical_type: logical }: SchemaElement): boolean {
