@@ -67,6 +67,26 @@ test.each<[string, Act[], Act, Act[]]>([
   }
 });
 
+test("changes that wait for their lease during a freeze ask again", async () => {
+  store = new MemoryStore();
+  let thaw = (): void => {};
+  const thawed = new Promise<void>((resolve) => {
+    thaw = resolve;
+  });
+  let isOpen = true;
+  const holds = async (): Promise<boolean> => (isOpen ? thawed.then(() => true) : false);
+  const ended = whileTrue(store, holds, async (leased) => {
+    const first = leased.write("a", Buffer.from("text"));
+    vi.setSystemTime(Date.now() + 600);
+    await Promise.all([first, leased.write("b", Buffer.from("text"))]);
+  });
+  vi.setSystemTime(Date.now() + 60_000);
+  isOpen = false;
+  thaw();
+  expect(await ended).toBe(false);
+  expect(store.published()).toEqual({});
+});
+
 test("a store that answers more slowly than a lease lasts is still written to", async () => {
   store = new MemoryStore();
   const slowly = vi.fn(async (): Promise<boolean> => {

@@ -32,18 +32,22 @@ function leaseCheck(holds: () => Promise<boolean>): () => Promise<void> {
   let last: { readonly askedMs: number; readonly answer: Promise<boolean> } | undefined;
   /** How long the latest two answers took. The shorter counts, because the worker may have been frozen during the other. */
   let tookMs: readonly [number, number] = [0, 0];
+  /** One question at a time, so that a freeze delays only one answer. */
+  let isAsking = false;
   // By the wall clock, because the monotonic one stops while a machine is suspended.
   const ageOf = (askedMs: number): number => Math.abs(Date.now() - askedMs);
   const isRecent = (askedMs: number): boolean =>
     ageOf(askedMs) <= leaseMs + leaseAnswers * Math.min(...tookMs);
   const ask = async (askedMs: number): Promise<boolean> => {
+    isAsking = true;
     const answer = await holds();
+    isAsking = false;
     tookMs = [tookMs[1], ageOf(askedMs)];
     return answer;
   };
   return async () => {
     for (;;) {
-      if (last === undefined || !isRecent(last.askedMs))
+      if (last === undefined || (!isAsking && !isRecent(last.askedMs)))
         last = { askedMs: Date.now(), answer: ask(Date.now()) };
       const { askedMs, answer } = last;
       if (!(await answer)) throw new LeaseLost();
