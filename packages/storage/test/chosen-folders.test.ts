@@ -1,6 +1,6 @@
 import { csv, inFolders } from "@fanfold/job";
 import { expect, test } from "vitest";
-import { isChosenFolder } from "../src/formats/folder-names.js";
+import { folderChoice } from "../src/formats/folder-names.js";
 
 const noon = new Date("2027-03-04T12:30:00Z");
 
@@ -12,6 +12,7 @@ test.each([
   [new Date("2027-03-04"), "20270304", "20270305"],
   [new Date("2027-03-04"), "2027-3-4", "2027-02-32"],
   [new Date("2027-03-02"), "2027-03-02T00%3A00Z", "2027-02-30"],
+  ["2027-03-04 12:30:00", "2027-03-04T12%3A30%3A00.000Z", "2027-03-04"],
   [true, "True", "False"],
   [false, "FALSE", "no"],
   [7n, "007", "70"],
@@ -19,5 +20,5 @@ test.each([
   ["7", "7", "007"],
 ])("only %s chooses the folder %s, and not %s", (value, chosen, other) => {
   const { folders } = inFolders(["k"], csv(), { only: { k: [value] } }).reader;
-  expect([chosen, other].filter((text) => isChosenFolder(folders!, `table/k=${text}`))).toEqual([chosen]);
+  expect([chosen, other].filter((text) => folderChoice(folders!)(`table/k=${text}`))).toEqual([chosen]);
 });

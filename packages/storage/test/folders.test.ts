@@ -55,6 +55,7 @@ describe("a table in folders", () => {
     [new Date("2027-03-04T08:15:00Z"), "2027-03-04T08:15:00.000Z has a time of day"],
     ["yesterday", 'cannot hold the text "yesterday"'],
     [undefined, "lacks a value"],
+    ["", "lacks a value"],
   ])("refuses %s in a column that is declared as a date", async (day, message) => {
     const format = inFolders(["day"], parquet({ fields: { day: "date", n: "int32" } }));
     await expect(written(format, [{ day, n: 1 }])).rejects.toThrow(message);

@@ -6,8 +6,6 @@ import { FanfoldError, type FolderSpec, type FolderValue } from "@fanfold/job";
 const nullName = "__HIVE_DEFAULT_PARTITION__";
 /** What Hive escapes (`FileUtils.escapePathName`), and all other control characters. */
 const escaped = /[\p{Cc}"#%'*/:=?\\{[\]^]/gu;
-/** What a `Date` in `only` has become. */
-const dateText = /^\d{4}-\d\d-\d\d(?:T[\d:]{8}\.\d{3}Z)?$/;
 const folderTime =
   /^(\d{4}|[+-]\d{6})-(\d\d?)-(\d\d?)(?:[ T](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+-]\d\d(?::?\d\d)?)?)?$/;
 
@@ -59,23 +57,32 @@ function unescaped(text: string): string {
   });
 }
 
-/** Whether a file or folder may be read, as far as its path tells. */
-export function isChosenFolder({ only = {} }: FolderSpec, path: string): boolean {
-  const values = folderValues(`${path}/`);
-  return Object.entries(only).every(([column, wanted]) => {
-    const value = values.get(column);
-    return value === undefined || wanted.some((each) => isSame(value, each));
-  });
+/** Returns a test of whether a file or folder may be read, as far as its path tells. */
+export function folderChoice({ only = {} }: FolderSpec): (path: string) => boolean {
+  const tests = Object.entries(only).map(([column, wanted]) => [column, valueChoice(wanted)] as const);
+  return (path) => {
+    const values = folderValues(`${path}/`);
+    return tests.every(([column, isWanted]) => !values.has(column) || isWanted(values.get(column)!));
+  };
 }
 
-function isSame(text: string | null, wanted: FolderValue): boolean {
-  if (text === null || wanted === null || wanted === "")
-    return text === null && (wanted === null || wanted === "");
-  if (text === String(wanted)) return true;
-  // Others write `month=01`, `paid=True` and `hour=2026-12-21 10:00:00`.
-  if (typeof wanted === "number") return text.trim() !== "" && Number(text) === wanted;
-  if (typeof wanted === "boolean") return (wanted ? /^t(?:rue)?$/i : /^f(?:alse)?$/i).test(text);
-  return dateText.test(wanted) && folderDate(text).getTime() === Date.parse(wanted);
+/** Others write `month=01`, `paid=True` and `hour=2026-12-21 10:00:00`. */
+function valueChoice(wanted: readonly FolderValue[]): (text: string | null) => boolean {
+  const values = new Set(wanted);
+  const times = new Set(
+    wanted.map((each) => (typeof each === "string" ? folderDate(each).getTime() : Number.NaN)),
+  );
+  times.delete(Number.NaN);
+  return (text) => {
+    if (text === null) return values.has(null) || values.has("");
+    if (text !== "" && values.has(text)) return true;
+    if (/^t(?:rue)?$/i.test(text)) return values.has(true);
+    if (/^f(?:alse)?$/i.test(text)) return values.has(false);
+    return (
+      (text.trim() !== "" && values.has(Number(text))) ||
+      (times.size > 0 && times.has(folderDate(text).getTime()))
+    );
+  };
 }
 
 /** A time without a zone is one in UTC, as in the files. The Date is invalid for any other text, and for a day that does not exist. */
@@ -84,9 +91,6 @@ export function folderDate(text: string): Date {
     folderTime.exec(text.replace(/^(\d{4})(\d\d)(\d\d)$/, "$1-$2-$3")) ?? [];
   const date = `${year}-${month.padStart(2, "0")}-${day.padStart(2, "0")}`;
   const exists = year !== "" && new Date(`${date}T00:00Z`).getUTCDate() === Number(day);
-  return new Date(
-    exists
-      ? `${date}T${time}${zone.replace(/^([+-]\d\d):?(\d\d)?$/, (_, hours, minutes = "00") => `${hours}:${minutes}`)}`
-      : Number.NaN,
-  );
+  const offset = zone.replace(/^([+-]\d\d):?(\d\d)?$/, (_, hours, minutes = "00") => `${hours}:${minutes}`);
+  return new Date(exists ? `${date}T${time}${offset}` : Number.NaN);
 }

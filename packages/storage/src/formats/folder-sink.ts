@@ -54,7 +54,9 @@ export class FolderSink implements RecordSink {
       const message = `inFolders takes rows with the fields ${this.#names.join(", ")}, and got a value that is no object`;
       throw new FanfoldError("VALUE_UNSUPPORTED", message);
     }
-    for (const column of this.#declared) checkDeclared(value[column.name], column);
+    // An empty text is read back as null.
+    for (const column of this.#declared)
+      checkDeclared(value[column.name] === "" ? null : value[column.name], column);
     for (const name of this.#unseen) if (name in value) this.#unseen.delete(name);
     const rest: Record<string, unknown> = { ...value };
     for (const name of this.#names) delete rest[name];

@@ -9,7 +9,7 @@
 import { FanfoldError, type InputRange, type ReaderSpec, type Split } from "@fanfold/job";
 import { FileHeaders } from "../formats/file-headers.js";
 import { fileReader } from "../formats/folder-columns.js";
-import { isChosenFolder } from "../formats/folder-names.js";
+import { folderChoice } from "../formats/folder-names.js";
 import { readsText } from "../formats/input-content.js";
 import { lookIntoFile, rowStartsIn } from "../formats/record-source.js";
 import { isOneDocument } from "../formats/text-input.js";
@@ -68,7 +68,7 @@ export async function planSplits(request: SplitRequest): Promise<Split[]> {
   const { excludes = [], inputs, warn = console.warn } = request;
   const { folders } = request.reader;
   const reader = fileReader(request.reader);
-  const isChosen = folders?.only === undefined ? undefined : (path: string) => isChosenFolder(folders, path);
+  const isChosen = folders?.only === undefined ? undefined : folderChoice(folders);
   const listed = await listInputFiles(inputs, { excludes, isText: readsText(reader), isChosen });
   if (isChosen !== undefined && listed.length === 0)
     warn(
