@@ -20,6 +20,7 @@ import {
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import type { PublicationStep } from "@fanfold/scheduler";
 import { downloadValues, isInStore, readRecords } from "@fanfold/storage";
+import { pause, systemSurroundings } from "@fanfold/transport";
 import type { JobFolders } from "../job-folders.js";
 import { loadDefinition, resolveParams } from "./load-job.js";
 import { inUserProcess, type UserAnswer, type UserProcessOptions } from "./user-process.js";
@@ -149,7 +150,10 @@ export async function performSinkStep(order: SinkStepOrder): Promise<void> {
   }
 }
 
-const prepareTriesMax = 3;
+/** The waits before further tries. */
+const prepareRetriesMs = [1_000, 4_000];
+/** Later, another try would hardly end within the time of a step. */
+const retryWithinMs = 4 * 60_000;
 
 /** A failure would discard the work of all tasks, so one that may pass is tried again, as in a task. */
 async function prepare(
@@ -157,12 +161,16 @@ async function prepare(
   transaction: SinkTransaction,
   paths: readonly string[],
 ): Promise<void> {
-  for (let tries = 1; ; tries += 1) {
+  const { clock } = systemSurroundings;
+  const startMs = clock.elapsedMs();
+  for (const waitMs of [...prepareRetriesMs, undefined]) {
     try {
       return await sink.prepare(transaction, valuesIn(paths));
     } catch (thrown) {
-      if (tries === prepareTriesMax || !mayPass(thrown)) throw thrown;
+      if (waitMs === undefined || !mayPass(thrown) || clock.elapsedMs() - startMs > retryWithinMs)
+        throw thrown;
       console.warn(`trying again after ${describeThrown(thrown)}`);
+      await pause(clock, waitMs);
     }
   }
 }
