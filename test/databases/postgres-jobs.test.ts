@@ -152,7 +152,7 @@ describe.skipIf(!hasPostgres)("what a job says", () => {
 
   it("tells on the terminal which transaction it waits for", async () => {
     await server.query(`ALTER TABLE totals ADD CONSTRAINT once UNIQUE (customer);
-      BEGIN; INSERT INTO totals VALUES (9007199254740993); PREPARE TRANSACTION 'left'`);
+      BEGIN; INSERT INTO totals VALUES (9007199254740993); PREPARE TRANSACTION 'fanfold:left:rows'`);
     const running = new FanfoldProcess([
       "run",
       job,
@@ -164,9 +164,9 @@ describe.skipIf(!hasPostgres)("what a job says", () => {
       `hold=${at("hold")}`,
     ]);
     await running.printed(
-      /\[publishing warn\] prepare of sink "totals": waiting .* ROLLBACK PREPARED 'left'/,
+      /\[publishing warn\] prepare of sink "totals": waiting .* ROLLBACK PREPARED 'fanfold:left:rows'/,
     );
-    await server.query("ROLLBACK PREPARED 'left'");
+    await server.query("ROLLBACK PREPARED 'fanfold:left:rows'");
     expect(await running.finished).toMatchObject({ exitCode: 0 });
     expect(await totals()).toHaveLength(50);
   });

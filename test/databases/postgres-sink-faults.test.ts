@@ -152,6 +152,14 @@ describe.skipIf(!hasPostgres)("the check of a sink", () => {
     await expect(sink.prepare(job, [{ id: 1 }])).rejects.toThrow(message);
   });
 
+  it("refuses that also through a table that inherits", async () => {
+    await server.query(`CREATE TABLE places (id int); CREATE TABLE isles (PRIMARY KEY (id)) INHERITS (places);
+      CREATE TABLE ferries (isle int REFERENCES isles ON DELETE CASCADE)`);
+    await expect(postgresSink({ table: "places", replace: true }).check!(job)).rejects.toThrow(
+      "rows of ferries",
+    );
+  });
+
   it("tries the columns of a new table, and leaves none", async () => {
     await expect(postgresSink({ table: "tried", create: { n: "integr" } }).check!(job)).rejects.toThrow(
       'type "integr" does not exist',

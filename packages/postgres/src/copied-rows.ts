@@ -25,12 +25,14 @@ export class CopiedRows {
   /** Those that are named; otherwise those of the first row, and those without a default, which are null where a row lacks them. */
   readonly columns: readonly TableColumn[];
   readonly #table: Table;
+  readonly #areNamed: boolean;
   readonly #names: ReadonlySet<string>;
   /** COPY cannot leave a column to its default in only some rows. */
   readonly #needed: readonly TableColumn[];
 
   constructor(table: Table, named: readonly string[] | undefined, first: PostgresRow) {
     this.#table = table;
+    this.#areNamed = named !== undefined;
     this.columns = named?.map((name) => columnOf(table, name)) ?? columnsFor(first, table);
     this.#names = new Set(this.columns.map(({ name }) => name));
     this.#needed = named === undefined ? this.columns.filter(({ hasDefault }) => hasDefault) : [];
@@ -63,11 +65,16 @@ export class CopiedRows {
   }
 
   #cellsOf(row: Readonly<Record<string, unknown>>): readonly unknown[] {
-    for (const field in row)
-      if (!this.#names.has(field)) throw inSomeRows(columnOf(this.#table, field), "left it out");
+    for (const field in row) if (!this.#names.has(field)) throw this.#notCopied(columnOf(this.#table, field));
     for (const column of this.#needed)
       if (!Object.hasOwn(row, column.name)) throw inSomeRows(column, "gave it");
     return this.columns.map(({ name }) => row[name]);
+  }
+
+  #notCopied(column: TableColumn): PostgresError {
+    if (this.#areNamed)
+      return new PostgresError(`it has the field ${column.name}, which "columns" does not name`);
+    return inSomeRows(column, "left it out");
   }
 }
 

@@ -17,7 +17,7 @@ const blockersQuery = `
   FROM locks wanted JOIN locks held USING (object)
     JOIN locks own ON own.virtualtransaction = held.virtualtransaction AND own.pid IS NULL
     JOIN pg_prepared_xacts ON transaction = own.transactionid
-  WHERE wanted.pid = $1 AND NOT wanted.granted AND held.pid IS NULL`;
+  WHERE wanted.pid = $1 AND NOT wanted.granted AND held.pid IS NULL AND 0 = ANY (pg_blocking_pids($1))`;
 
 interface Blocker {
   readonly gid: string;
@@ -88,5 +88,7 @@ async function ownBlocker(
 }
 
 function waitingText({ gid, since }: Blocker): string {
-  return `waiting for the transaction ${gid}, prepared at ${since}; if its job no longer runs, end it: ROLLBACK PREPARED ${quotedText(gid)}`;
+  const waiting = `waiting for the transaction ${gid}, prepared at ${since}`;
+  if (!gid.startsWith("fanfold:")) return `${waiting} by another program`;
+  return `${waiting}; if its job no longer runs and has published nothing: ROLLBACK PREPARED ${quotedText(gid)}`;
 }

@@ -73,7 +73,7 @@ export class TargetTable {
   /** Replacing deletes all rows, also those that come back with the same key, and a foreign key may pass that on. */
   async #checkReferences(): Promise<void> {
     const { rows } = await this.#client.query<{ name: string; other: string }>(
-      `WITH parts AS (SELECT relid FROM pg_partition_tree($1::regclass) UNION SELECT $1::regclass)
+      `WITH RECURSIVE parts (id) AS (SELECT $1::regclass::oid UNION SELECT inhrelid FROM pg_inherits JOIN parts ON inhparent = id)
        SELECT conname AS name, conrelid::regclass::text AS other FROM pg_constraint
        WHERE confdeltype IN ('c', 'n', 'd') AND confrelid IN (TABLE parts) AND conrelid NOT IN (TABLE parts) ORDER BY oid`,
       [this.#name],
