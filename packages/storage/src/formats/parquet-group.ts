@@ -156,12 +156,14 @@ class NestedLeaf {
 
   #joined(parts: readonly Page[]): Omit<Page, "entries"> {
     const allDefined = (entries: number): number[] => new Array<number>(entries).fill(this.#defined);
+    // Several times as fast as `flatMap`.
+    const all = <T>(of: (part: Page) => T[]): T[] => ([] as T[]).concat(...parts.map(of));
     return {
-      values: parts.flatMap(({ values }) => Array.from<unknown>(values)),
-      definitions: parts.flatMap(({ entries, definitions }) =>
+      values: all(({ values }) => (Array.isArray(values) ? values : Array.from<unknown>(values))),
+      definitions: all(({ entries, definitions }) =>
         definitions.length > 0 ? definitions : allDefined(entries),
       ),
-      repetitions: parts.flatMap(({ repetitions }) => repetitions),
+      repetitions: all(({ repetitions }) => repetitions),
     };
   }
 }
