@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { PrintedLines } from "../src/pool/printed-lines.js";
+import { PrintedLines } from "../src/printed-lines.js";
 
 function printed(): { readonly lines: string[]; readonly printed: PrintedLines } {
   const lines: string[] = [];

@@ -15,7 +15,7 @@ import {
 } from "@fanfold/protocol";
 import { securedBy, systemSurroundings } from "@fanfold/transport";
 import type { ExecutorHandshake } from "../pool/executor-process.js";
-import type { PrintedBytes } from "../pool/printed-lines.js";
+import type { PrintedBytes } from "../printed-lines.js";
 import { Executor, ownMeans, reportOf } from "./executor.js";
 import { HeapCollector } from "./heap-collector.js";
 import { type OpeningOrder, performOpening } from "./job-opening.js";

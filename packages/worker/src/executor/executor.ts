@@ -38,7 +38,7 @@ import {
 } from "@fanfold/scheduler";
 import { type S3Access, taskPorts, useS3Access } from "@fanfold/storage";
 import { type Clock, type Link, type Network, systemSurroundings } from "@fanfold/transport";
-import type { PrintedBytes } from "../pool/printed-lines.js";
+import type { PrintedBytes } from "../printed-lines.js";
 import { traced } from "../record-trace.js";
 import { asFetchFailure, FetchFailure, fetchSegments } from "../shuffle/shuffle-fetch.js";
 import { FetchSnapshot } from "./fetch-snapshot.js";

@@ -3,15 +3,16 @@
  * The process ends with its work, so that code that leaks or hangs takes nothing down.
  */
 import { type ChildProcess, spawn } from "node:child_process";
-import type { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import type { ErrorReport } from "@fanfold/job";
 import type { Clock } from "@fanfold/transport";
 import { withoutOwnVariables } from "../executor-environment.js";
+import { PrintedLines } from "../printed-lines.js";
 
 /** Work that takes longer is ended, and counts as failed: others wait for it. */
 const userProcessMs: number = 10 * 60_000;
-const passedCharsMax = 10_000;
+/** Each is sent to the leader at once. */
+const passedLinesMax = 100;
 
 export interface UserProcessOptions {
   /** Those of user code; default those of this process, without what is Fanfold's. */
@@ -65,10 +66,15 @@ export function inUserProcess<A extends UserAnswer>(
     child.on("message", (message) => {
       answer = message as A;
     });
+    let passed = 0;
+    const lines = new PrintedLines((_, line) => {
+      passed += 1;
+      if (passed <= passedLinesMax) onPrinted?.(line);
+    });
     child.stderr?.setEncoding("utf8").on("data", (text: string) => {
+      lines.add("stderr", Buffer.from(text));
       printed = `${printed}${text}`.slice(-1_000);
     });
-    if (onPrinted !== undefined) passLines(child.stderr!, onPrinted);
     child.stdin?.on("error", () => undefined);
     child.once("error", (error) => {
       cancel();
@@ -76,20 +82,11 @@ export function inUserProcess<A extends UserAnswer>(
     });
     child.once("close", (code, signal) => {
       cancel();
+      lines.end();
       if (answer !== undefined) resolve(answer);
       else if (hasTimedOut) resolve(failed(`took over ${userProcessMs / 60_000} minutes`));
       else resolve(failed(signal === null ? `exited with code ${code}` : `was ended by ${signal}`));
     });
     child.stdin?.write(`${JSON.stringify(order)}\n`);
-  });
-}
-
-function passLines(text: Readable, onLine: (line: string) => void): void {
-  let [rest, left] = ["", passedCharsMax];
-  text.on("data", (chunk: string) => {
-    const lines = (rest + chunk.slice(0, left)).split("\n");
-    left = Math.max(0, left - chunk.length);
-    rest = lines.pop()!;
-    for (const line of lines) onLine(line);
   });
 }

@@ -8,8 +8,8 @@ import type { DaemonToExecutor, ExecutorToDaemon, FetchNode } from "@fanfold/pro
 import { daemonCodec } from "@fanfold/protocol";
 import { type AttemptId, isSameAttempt, type TaskAssignment } from "@fanfold/scheduler";
 import { type Cancel, type Clock, createToken, type Link, type Route } from "@fanfold/transport";
+import type { PrintedBytes } from "../printed-lines.js";
 import type { ExecutorProcessHandlers, ExecutorProcessOptions } from "./executor-process.js";
-import type { PrintedBytes } from "./printed-lines.js";
 import { StderrTail } from "./stderr-tail.js";
 
 export const executorPath = "/v1/executor";

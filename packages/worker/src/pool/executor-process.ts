@@ -6,9 +6,9 @@
  */
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { type PrintedBytes, PrintedLines } from "../printed-lines.js";
 import { ExecutorGuard } from "./executor-guard.js";
 import { rssOf } from "./host-load.js";
-import { type PrintedBytes, PrintedLines } from "./printed-lines.js";
 
 /** What an executor reads from its standard input, as one line of JSON. */
 export interface ExecutorHandshake {
