@@ -1,6 +1,7 @@
 /** An error as one paragraph for a person: a stable code, what happened, and the user's own lines of the stack. */
 import { replayCommand } from "@fanfold/history";
 import { type ErrorCode, FanfoldError, mayPass, userStack } from "@fanfold/job";
+import { isInStore } from "@fanfold/storage";
 import { CommanderError } from "commander";
 import type { JobRun } from "fanfold";
 import { ExitError } from "./exit-codes.js";
@@ -38,7 +39,7 @@ function withNextStep(error: FanfoldError, frames: readonly string[] = []): stri
   if (details["resumable"] === true) return resumableText(error, frames);
   const isSaid = /\b(See|Make|Name|Start|Write) ?\S*: fanfold\b/i.test(message);
   // A store has given its own reason, such as expired credentials.
-  const isOfStore = code === "OUTPUT_UNWRITABLE" && /^[a-z][\w+.-]+:\/\//i.test(String(details["path"]));
+  const isOfStore = code === "OUTPUT_UNWRITABLE" && isInStore(String(details["path"]));
   const hasNone = isSaid || isOfStore || isOfService(error);
   const next = hasNone ? undefined : (replayStep(error) ?? folderStep(error) ?? nextSteps[code]);
   const head = next === undefined ? `error ${code}: ${message}` : `error ${code}: ${ended(message)} ${next}`;

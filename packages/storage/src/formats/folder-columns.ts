@@ -10,6 +10,7 @@ import {
 import { inputName } from "../bytes/standard-input.js";
 import { cellValue } from "./cell-values.js";
 import { folderDate, folderValues } from "./folder-names.js";
+import { isWholeDay } from "./whole-days.js";
 
 type Column = FieldSpec | ColumnSpec;
 
@@ -96,7 +97,7 @@ function valueOfText(
   if (type !== "date" && type !== "timestamp") return cellValue(text, { ...column, type }, {}, problem);
   const date = folderDate(text);
   if (Number.isNaN(date.getTime())) throw problem(`${column.name}=${text} is not a date such as 2026-12-21`);
-  if (type === "date" && date.getTime() % 86_400_000 !== 0)
+  if (type === "date" && !isWholeDay(date))
     throw problem(`${column.name}=${text} has a time of day: declare it as "timestamp"`);
   return date;
 }

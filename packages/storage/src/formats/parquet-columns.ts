@@ -6,6 +6,7 @@ import { type ColumnSpec, type ColumnValueType, FanfoldError } from "@fanfold/jo
 import type { SchemaElement } from "hyparquet";
 import { isFields } from "./json-text.js";
 import { quotedStart } from "./quoted-start.js";
+import { isWholeDay } from "./whole-days.js";
 
 /** What a column, or a part of one, holds. `nothing`: only missing values so far. */
 export type ColumnType =
@@ -152,8 +153,6 @@ function described(value: unknown): string {
   return typeof value === "string" ? `the text ${quotedStart(value)}` : `the ${typeof value} ${value}`;
 }
 
-const msPerDay = 86_400_000;
-
 /** Undefined for what the type cannot hold exactly. */
 const scalars: Readonly<Record<Scalar, (value: unknown) => unknown>> = {
   string: (value) => (typeof value === "string" && value.isWellFormed() ? value : undefined),
@@ -169,7 +168,7 @@ const scalars: Readonly<Record<Scalar, (value: unknown) => unknown>> = {
     return BigInt.asIntN(64, whole) === whole ? whole : undefined;
   },
   boolean: (value) => (typeof value === "boolean" ? value : undefined),
-  date: (value) => (isDate(value) && value.getTime() % msPerDay === 0 ? value : undefined),
+  date: (value) => (isWholeDay(value) ? value : undefined),
   timestamp: (value) => (isDate(value) ? value : undefined),
   bytes: (value) => (value instanceof Uint8Array ? value : undefined),
 };

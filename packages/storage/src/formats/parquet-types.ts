@@ -2,6 +2,7 @@
 import { isUtf8 } from "node:buffer";
 import { type ColumnSpec, type ColumnValueType, columnTypeText } from "@fanfold/job";
 import { quotedStart } from "./quoted-start.js";
+import { isWholeDay } from "./whole-days.js";
 import { isHeldByDouble } from "./whole-numbers.js";
 
 /** @throws `Error` that says what the value is and what it should be. */
@@ -38,8 +39,6 @@ function shown(value: unknown): string {
   return typeof value === "object" ? "an object" : String(value);
 }
 
-const msPerDay = 86_400_000;
-
 /** Decimals come as text. Undefined for a value that is of another type. */
 const typedAs: Readonly<Record<ColumnValueType, (value: unknown) => unknown>> = {
   string(value) {
@@ -59,7 +58,7 @@ const typedAs: Readonly<Record<ColumnValueType, (value: unknown) => unknown>> = 
   },
   boolean: (value) => (typeof value === "boolean" ? value : undefined),
   // pandas has only timestamps, so one at midnight counts as a date.
-  date: (value) => (value instanceof Date && value.getTime() % msPerDay === 0 ? value : undefined),
+  date: (value) => (isWholeDay(value) ? value : undefined),
   timestamp: (value) => (value instanceof Date ? value : undefined),
   bytes: (value) => (value instanceof Uint8Array ? value : undefined),
   any: (value) => value,

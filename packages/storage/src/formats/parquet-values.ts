@@ -15,6 +15,7 @@
 import type { ParquetParsers, SchemaElement, SchemaTree } from "hyparquet";
 import { jsonTextOf, simpleTextOf } from "./json-text.js";
 import { exactValue } from "./json-values.js";
+import { msPerDay } from "./whole-days.js";
 
 /** Makes the value of what the library gives; undefined where that is the value. */
 export type Conversion = ((raw: unknown) => unknown) | undefined;
@@ -193,7 +194,6 @@ function leaf(element: SchemaElement, asText: boolean): Conversion {
 }
 
 const isoDateLength = "1970-01-01T".length;
-const msPerDay = 86_400_000;
 const nanosPerDay = 86_400_000_000_000n;
 
 /** Far from 1970, a double would round the last microsecond of a day up to the next day. */

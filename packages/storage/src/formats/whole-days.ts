@@ -1,0 +1,6 @@
+export const msPerDay = 86_400_000;
+
+/** Whether a value is a Date at midnight in UTC, which is what the type `"date"` holds. */
+export function isWholeDay(value: unknown): boolean {
+  return value instanceof Date && value.getTime() % msPerDay === 0;
+}
