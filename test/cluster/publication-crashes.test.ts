@@ -176,6 +176,12 @@ describe("fanfold run", () => {
     expect(outputLines(at("long-words"), "long-").sort()).toEqual(['"seven"', '"three"', '"three"']);
   });
 
+  it("waits for the service of a sink that is away for a moment", async () => {
+    const { exitCode, stderr } = await fanfold(words("at-first"));
+    expect(exitCode, stderr).toBe(0);
+    expect(readFileSync(at("trace"), "utf8")).toMatch(/^prepare .*\nprepare .*\ncommit .*\n$/);
+  });
+
   it("that is interrupted while a sink prepares lets it abort, and not before the other step has ended", async () => {
     writeFileSync(at("hold"), "prepare");
     const run = new FanfoldProcess(words("no"));

@@ -125,6 +125,30 @@ describe.skipIf(!hasPostgres)("a sink that waits", () => {
     expect(await prepared()).toEqual([]);
   });
 
+  it("does not blame another output of its job whose lock is not in its way", async () => {
+    await server.query(
+      "CREATE TABLE ports (id int PRIMARY KEY); INSERT INTO ports VALUES (1); CREATE TABLE ships (port int REFERENCES ports)",
+    );
+    const [ships, ports] = [postgresSink({ table: "ships" }), postgresSink({ table: "ports" })];
+    await ships.prepare(jobOf("fleet", "ships"), [{ port: 1 }]);
+    const holder = new pg.Client(server.url);
+    await holder.connect();
+    await holder.query("BEGIN; LOCK ports IN SHARE MODE");
+    const prepare = Promise.allSettled([ports.prepare(jobOf("fleet", "ports"), [{ id: 2 }])]);
+    // Until the sink has looked at who blocks it, or has given up.
+    const looked =
+      "SELECT 1 FROM pg_stat_activity WHERE state = 'idle' AND query LIKE '%JOIN pg_prepared_xacts%'";
+    let hasEnded = false;
+    void prepare.then(() => (hasEnded = true));
+    await expect
+      .poll(async () => hasEnded || (await server.query(looked)).length > 0, { timeout: 30_000 })
+      .toBe(true);
+    await holder.end();
+    expect(await prepare).toMatchObject([{ status: "fulfilled" }]);
+    await ships.commit(jobOf("fleet", "ships"));
+    await ports.commit(jobOf("fleet", "ports"));
+  });
+
   it("takes two outputs of a job with different keys", async () => {
     await server.query("CREATE TABLE halves (n int PRIMARY KEY)");
     const sink = postgresSink({ table: "halves" });

@@ -29,12 +29,22 @@ export interface Params {
   readonly veto?: string;
 }
 
+let backAtMs: number | undefined;
+
+/** As a service that needs half a second to restart. */
+function failForAWhile(): void {
+  const nowMs = performance.now();
+  backAtMs ??= nowMs + 500;
+  if (nowMs < backAtMs) throw new Error("connect ECONNREFUSED");
+}
+
 /** A file of keys and values that takes a whole transaction or none. */
 export class KeyValueFile implements TransactionalSink<readonly [string, number]> {
   async prepare(transaction: SinkTransaction, values: Iterable<readonly [string, number]>): Promise<void> {
     const { store, veto } = transaction.params as Params;
     await reach("prepare", transaction);
     if (veto === "yes") throw new Error("the ledger is closed");
+    if (veto === "at-first") failForAWhile();
     mkdirSync(store, { recursive: true });
     // Written anew each time: a step may run again.
     writeFileSync(this.#prepared(transaction), JSON.stringify(Object.fromEntries(values)));
