@@ -35,6 +35,39 @@ importers:
         specifier: ^4.0.0
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
 
+  bench:
+    devDependencies:
+      '@fanfold/coordinator':
+        specifier: workspace:^
+        version: link:../packages/coordinator
+      '@fanfold/dataflow':
+        specifier: workspace:^
+        version: link:../packages/dataflow
+      '@fanfold/job':
+        specifier: workspace:^
+        version: link:../packages/job
+      '@fanfold/scheduler':
+        specifier: workspace:^
+        version: link:../packages/scheduler
+      '@fanfold/scripts':
+        specifier: workspace:^
+        version: link:../scripts
+      '@fanfold/storage':
+        specifier: workspace:^
+        version: link:../packages/storage
+      '@fanfold/worker':
+        specifier: workspace:^
+        version: link:../packages/worker
+      '@types/aws4':
+        specifier: ^1.11.6
+        version: 1.11.6
+      aws4:
+        specifier: ^1.13.2
+        version: 1.13.2
+      fanfold:
+        specifier: workspace:@fanfold/api@^
+        version: link:../packages/fanfold
+
   examples/databases:
     dependencies:
       fanfold:
@@ -524,36 +557,12 @@ importers:
 
   scripts:
     devDependencies:
-      '@fanfold/coordinator':
-        specifier: workspace:^
-        version: link:../packages/coordinator
-      '@fanfold/dataflow':
-        specifier: workspace:^
-        version: link:../packages/dataflow
-      '@fanfold/job':
-        specifier: workspace:^
-        version: link:../packages/job
       '@fanfold/monitor':
         specifier: workspace:^
         version: link:../packages/monitor
-      '@fanfold/scheduler':
-        specifier: workspace:^
-        version: link:../packages/scheduler
-      '@fanfold/storage':
-        specifier: workspace:^
-        version: link:../packages/storage
-      '@fanfold/worker':
-        specifier: workspace:^
-        version: link:../packages/worker
-      '@types/aws4':
-        specifier: ^1.11.6
-        version: 1.11.6
       assemblyscript:
         specifier: ^0.28.20
         version: 0.28.20
-      aws4:
-        specifier: ^1.13.2
-        version: 1.13.2
       esbuild:
         specifier: ^0.28.2
         version: 0.28.2

@@ -1,4 +1,4 @@
-packages: [packages/*, examples/*, scripts, test]
+packages: [packages/*, examples/*, bench, scripts, test]
 verifyDepsBeforeRun: install
 frozenLockfile: true
 ignoreScripts: true # nothing in the set needs an install script

@@ -22,6 +22,7 @@ export default defineConfig({
       "test/**/*.test.ts",
       "examples/*/test/**/*.test.ts",
       "scripts/test/**/*.test.ts",
+      "bench/test/**/*.test.ts",
     ],
     // For what hangs, and not for what is slow: a busy machine takes ten times as long for the same.
     testTimeout: 240_000,

@@ -167,7 +167,7 @@ function record(
   const input = join(dir, `${name}.input`);
   writeFileSync(input, content);
   const command = join(root, "packages/cli/bin/fanfold.js");
-  const job = join(root, `scripts/bench/jobs/${name}.ts`);
+  const job = join(root, `bench/speed/jobs/${name}.ts`);
   const args = [command, "run", job, input, "--out", join(dir, name), "--workers", "1"];
   const env = { ...process.env, NODE_OPTIONS: `--require ${JSON.stringify(recorder)}` };
   const { status, stderr } = spawnSync(process.execPath, args, { env, encoding: "utf8" });

@@ -1,4 +1,4 @@
-/** Flags of the commands in this folder: `--help` prints how to call them, and a wrong flag is one line and exit code 2. */
+/** Flags of the commands here and in `bench/`: `--help` prints how to call them, and a wrong flag is one line and exit code 2. */
 import { parseArgs } from "node:util";
 
 type Flags<Name extends string> = Readonly<Record<Name, string | boolean>>;

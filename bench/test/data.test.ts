@@ -2,12 +2,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { parseSize, sizeText } from "../bench/byte-sizes.js";
-import { accessLogs } from "../bench/data/access-logs.js";
-import { type DataKind, dataFile, generators } from "../bench/data/data-file.js";
-import { type RecordGenerator, recordBytesMax } from "../bench/data/record-generator.js";
-import { sortRecords } from "../bench/data/sort-records.js";
-import { zipfText } from "../bench/data/zipf-text.js";
+import { parseSize, sizeText } from "../speed/byte-sizes.js";
+import { accessLogs } from "../speed/data/access-logs.js";
+import { type DataKind, dataFile, generators } from "../speed/data/data-file.js";
+import { type RecordGenerator, recordBytesMax } from "../speed/data/record-generator.js";
+import { sortRecords } from "../speed/data/sort-records.js";
+import { zipfText } from "../speed/data/zipf-text.js";
 
 const kinds = Object.keys(generators) as DataKind[];
 

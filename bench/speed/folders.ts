@@ -4,8 +4,8 @@ import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { flagsOf, whole } from "@fanfold/scripts/command-line";
 import { removeTree } from "@fanfold/storage";
-import { flagsOf, whole } from "../command-line.js";
 import { runCommand } from "./run-command.js";
 
 const flags = flagsOf("pnpm bench:folders [--folders 100000,1100000]; needs 20 kB per folder in TMPDIR", {
@@ -53,7 +53,7 @@ async function run(job: string, ...args: string[]): Promise<string> {
     process.execPath,
     "packages/cli/bin/fanfold.js",
     "run",
-    `scripts/bench/jobs/${job}.ts`,
+    `bench/speed/jobs/${job}.ts`,
     ...args,
   ];
   const limit = `ulimit -n ${openFilesMax} && exec "$@"`;

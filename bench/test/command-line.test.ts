@@ -3,21 +3,21 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 
 const commands = [
-  "sim",
-  "fuzz",
-  "chaos/main",
-  "chaos/leaders",
-  "bench/consensus",
-  "bench/scheduler",
-  "bench/faults",
+  "scripts/dist/sim",
+  "scripts/dist/fuzz",
+  "bench/dist/chaos/main",
+  "bench/dist/chaos/leaders",
+  "bench/dist/speed/consensus",
+  "bench/dist/speed/scheduler",
+  "bench/dist/speed/faults",
 ];
 
 function run(command: string, ...args: string[]): { status: number | null; stdout: string; stderr: string } {
-  const file = fileURLToPath(new URL(`../dist/${command}.js`, import.meta.url));
+  const file = fileURLToPath(new URL(`../../${command}.js`, import.meta.url));
   return spawnSync(process.execPath, [file, ...args], { encoding: "utf8" });
 }
 
-describe("the commands of this folder", () => {
+describe("the commands of scripts/ and bench/", () => {
   it.each(commands)("say how to call them, and refuse wrong flags in one line: %s", (command) => {
     expect(run(command, "--help")).toMatchObject({
       status: 0,
@@ -30,7 +30,7 @@ describe("the commands of this folder", () => {
   });
 
   it("refuse a number that is none", () => {
-    expect(run("sim", "--seeds", "x").stderr).toBe(
+    expect(run("scripts/dist/sim", "--seeds", "x").stderr).toBe(
       "error USAGE: --seeds takes a whole number from 1, not x. See: --help\n",
     );
   });

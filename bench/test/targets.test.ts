@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import type { ContestResult, RunUse, Standing } from "../bench/contest.js";
-import { memoryTable } from "../bench/memory.js";
-import { scaleTable } from "../bench/scale.js";
-import { targets } from "../bench/targets.js";
-import { targetsTable } from "../bench/targets-table.js";
-import { works } from "../bench/works.js";
+import type { ContestResult, RunUse, Standing } from "../speed/contest.js";
+import { memoryTable } from "../speed/memory.js";
+import { scaleTable } from "../speed/scale.js";
+import { targets } from "../speed/targets.js";
+import { targetsTable } from "../speed/targets-table.js";
+import { works } from "../speed/works.js";
 
 /** Each run as wall seconds, CPU seconds and megabytes. */
 function standing(name: string, ...runs: readonly (readonly [number, number, number])[]): Standing {

@@ -34,7 +34,7 @@ export function jobKinds(dir: string, random: Random): readonly JobKind[] {
     writeFileSync(path, lines.map((line) => `${line}\n`).join(""));
     return path;
   };
-  const own = (name: string): string => join(root, "scripts/chaos/jobs", name);
+  const own = (name: string): string => join(root, "bench/chaos/jobs", name);
   const example = (name: string): string => join(root, "examples", name, `${name}.ts`);
   const sums = write("sums.txt", sumInput());
   const text = write("text.txt", textInput(random));

@@ -4,13 +4,13 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { cephProblem, keys, startS3 } from "@fanfold/scripts/ceph";
+import { flagsOf, whole } from "@fanfold/scripts/command-line";
 import { readManifest } from "@fanfold/storage";
 import aws4 from "aws4";
-import { dataFile } from "../bench/data/data-file.js";
-import { runCommand } from "../bench/run-command.js";
-import { ratioOf, spreadOf } from "../bench/statistics.js";
-import { flagsOf, whole } from "../command-line.js";
-import { cephProblem, keys, startS3 } from "./ceph.js";
+import { dataFile } from "./data/data-file.js";
+import { runCommand } from "./run-command.js";
+import { ratioOf, spreadOf } from "./statistics.js";
 
 const flags = flagsOf("pnpm bench:s3 [--megabytes 256] [--rounds 5]", { megabytes: "256", rounds: "5" });
 const bytes = whole("--megabytes", flags.megabytes) * 1024 * 1024;
@@ -70,7 +70,7 @@ async function compare(job: string, file: string, object: string): Promise<strin
 
 async function run(job: string, input: string): Promise<{ seconds: number; digests: string[] }> {
   const out = join(dir, "out");
-  const args = ["run", `scripts/bench/jobs/${job}.ts`, input, "--out", out, "--force", "--quiet"];
+  const args = ["run", `bench/speed/jobs/${job}.ts`, input, "--out", out, "--force", "--quiet"];
   const ended = await runCommand([process.execPath, "packages/cli/bin/fanfold.js", ...args], root);
   if (ended.exitCode !== 0) throw new Error(`${job} failed on ${input}:\n${ended.complaint}`);
   return { seconds: ended.wallSeconds, digests: readManifest(out).files.map(({ sha256 }) => sha256) };

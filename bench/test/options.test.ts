@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseOptions } from "../bench/options.js";
+import { parseOptions } from "../speed/options.js";
 
 describe("the benchmark's command line", () => {
   it("runs everything when nothing is asked for", () => {

@@ -26,7 +26,7 @@ export interface FanfoldOptions {
   readonly command?: string;
 }
 
-/** Everything is run from the compiled `scripts/dist/bench`. */
+/** Everything is run from the compiled `bench/dist/speed`. */
 export const repositoryRoot: string = fileURLToPath(new URL("../../../", import.meta.url));
 
 export function commandIn(checkout: string): string {
@@ -35,7 +35,7 @@ export function commandIn(checkout: string): string {
 
 /** Where a job of the benchmark lies, as source: `fanfold` bundles it. */
 export function jobFile(job: string): string {
-  return isAbsolute(job) ? job : join(repositoryRoot, "scripts/bench/jobs", `${job}.ts`);
+  return isAbsolute(job) ? job : join(repositoryRoot, "bench/speed/jobs", `${job}.ts`);
 }
 
 export function fanfold(
@@ -170,7 +170,7 @@ export function challengeSolution(): Contender {
 const pythons: readonly string[] = ["/usr/bin/python3", "python3"];
 
 export function daskBag(work: string): Contender {
-  const script = join(repositoryRoot, "scripts/bench/peers/dask_bag.py");
+  const script = join(repositoryRoot, "bench/speed/peers/dask_bag.py");
   const python = pythons.find((name) => spawnSync(name, ["-c", "import dask.bag"]).status === 0);
   return {
     name: "Dask bag, 2 processes",
@@ -195,7 +195,7 @@ function lackOfSpark(): string | undefined {
 
 /** Spark in local mode, two threads. */
 export function spark(program: string, settings: readonly string[], name = "Spark, local[2]"): Contender {
-  const script = join(repositoryRoot, `scripts/bench/peers/${program}.py`);
+  const script = join(repositoryRoot, `bench/speed/peers/${program}.py`);
   return {
     name,
     needs: ["java"],

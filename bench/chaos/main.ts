@@ -8,7 +8,7 @@ import { randomInt } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { flagsOf, positive } from "../command-line.js";
+import { flagsOf, positive } from "@fanfold/scripts/command-line";
 import { faultPlan } from "./fault-plan.js";
 import { Fleet } from "./fleet.js";
 import { type JobKind, jobKinds } from "./job-kinds.js";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { addStack, createFrame, flameGraph } from "../bench/flame-graph.js";
+import { addStack, createFrame, flameGraph } from "../speed/flame-graph.js";
 
 describe("a flame graph", () => {
   it("gives a function its own time and that of what it called, over all stacks", () => {

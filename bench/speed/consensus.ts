@@ -9,8 +9,8 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { flagsOf, whole } from "@fanfold/scripts/command-line";
 import { type ClientOptions, CoordinatorClient, isPassing, submitJob } from "fanfold";
-import { flagsOf, whole } from "../command-line.js";
 import { quantile } from "./statistics.js";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));

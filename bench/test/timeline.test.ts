@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type BusyInterval, busyShareOf, phasesOf, serialMsOf, timelineText } from "../bench/timeline.js";
+import { type BusyInterval, busyShareOf, phasesOf, serialMsOf, timelineText } from "../speed/timeline.js";
 
 const busy = (slot: number, kind: "map" | "reduce", task: number, startMs: number, endMs: number) =>
   ({ slot, kind, task, startMs, endMs }) satisfies BusyInterval;

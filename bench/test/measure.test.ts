@@ -2,13 +2,13 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { answerDigest } from "../bench/answer.js";
-import type { Contender } from "../bench/contender.js";
-import { runContest } from "../bench/contest.js";
-import { ProcessTreeMeter } from "../bench/process-tree-meter.js";
-import { runCommand } from "../bench/run-command.js";
-import { spreadOf } from "../bench/statistics.js";
-import { contestText } from "../bench/table.js";
+import { answerDigest } from "../speed/answer.js";
+import type { Contender } from "../speed/contender.js";
+import { runContest } from "../speed/contest.js";
+import { ProcessTreeMeter } from "../speed/process-tree-meter.js";
+import { runCommand } from "../speed/run-command.js";
+import { spreadOf } from "../speed/statistics.js";
+import { contestText } from "../speed/table.js";
 
 const megabyte = 1e6;
 /** Touches so many bytes, then keeps a core busy for so long. */

@@ -25,7 +25,7 @@ import {
   type TaskAssignment,
   type TaskResult,
 } from "@fanfold/scheduler";
-import { flagsOf } from "../command-line.js";
+import { flagsOf } from "@fanfold/scripts/command-line";
 import { markdownTable } from "./table.js";
 
 /** Map tasks a reduce task: 200,000 to 5,000, as in the paper. */

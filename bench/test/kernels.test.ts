@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { KernelResult } from "../bench/kernels/measure-kernels.js";
+import type { KernelResult } from "../speed/kernels/measure-kernels.js";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
@@ -21,7 +21,7 @@ describe("the benchmark of kernels", () => {
     const only = names.flatMap((name) => ["--only", name]);
     const output = execFileSync(
       process.execPath,
-      ["scripts/dist/bench/main.js", "kernels", ...options, ...only],
+      ["bench/dist/speed/main.js", "kernels", ...options, ...only],
       { cwd: root, encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] },
     );
     const results = JSON.parse(output) as KernelResult[];

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { countShares, shareNames } from "../bench/cpu-shares.js";
+import { countShares, shareNames } from "../speed/cpu-shares.js";
 
 it("gives each sample of perf to one share", () => {
   const counts = countShares(` ffffffff81a0 crc32c_arch ([kernel.kallsyms])

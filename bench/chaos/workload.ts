@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type ClientOptions, FanfoldError, isPassing, runJob, submitJob } from "fanfold";
 import { root } from "./fleet.js";
 
-const job = join(root, "scripts/chaos/jobs/slow-sums.ts");
+const job = join(root, "bench/chaos/jobs/slow-sums.ts");
 const lines = 4_000;
 const keys = 40;
 /** A job takes some seconds undisturbed; one that is not over by then hangs. */

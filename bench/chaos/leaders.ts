@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { flagsOf, positive } from "../command-line.js";
+import { flagsOf, positive } from "@fanfold/scripts/command-line";
 import { Fleet } from "./fleet.js";
 import { Workload } from "./workload.js";
 
