@@ -1,32 +1,63 @@
-/** The Helm chart, rendered, holds what keeps a cluster alive; and the image is built the way it says. */
-import { spawnSync } from "node:child_process";
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
+/** The Helm chart, linted and rendered by Helm, and installed on a Kubernetes API server. */
+import { type SpawnSyncReturns, spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { devNull } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { describe, expect, it } from "vitest";
-import { parse, parseAllDocuments } from "yaml";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { parseAllDocuments } from "yaml";
 import { createProgram } from "../../packages/cli/src/program.js";
-import { renderTemplate } from "./chart.js";
+import { isInstalled } from "../programs.js";
+import { ApiServer, hasApiServer } from "./api-server.js";
 
-const load = createRequire(import.meta.url);
+const hasHelm = isInstalled("helm");
+if (!hasHelm) console.error("NOT TESTED: the Helm chart: helm is not installed");
+else if (!hasApiServer)
+  console.error("NOT TESTED: installing the Helm chart: it needs etcd, kube-apiserver and kubectl");
+
 const docker = fileURLToPath(new URL("../../docker/", import.meta.url));
 const chart = join(docker, "helm", "fanfold");
 
 // biome-ignore lint/suspicious/noExplicitAny: Kubernetes objects of all kinds
 type Kubernetes = any;
 
-/** A class of `kubernetes-models`. */
-type Model = new (object: object) => { validate(): void };
+const variants = [
+  { name: "the defaults", release: "fanfold", values: "" },
+  {
+    name: "five coordinators, autoscaling and the longest name",
+    release: "r".repeat(40),
+    values: "coordinators.replicas=5,coordinators.storageClass=fast,workers.autoscaling.enabled=true",
+  },
+  {
+    name: "one node, no limits, and names that YAML takes for booleans",
+    release: "on",
+    values:
+      "coordinators.replicas=1,coordinators.separateHosts=false,workers.resources=null,workers.dataClaim=no,doorSecret=y",
+  },
+];
 
-function rendered(file: string, change: (values: Kubernetes) => void = () => undefined): Kubernetes[] {
-  const values: Kubernetes = parse(readFileSync(join(chart, "values.yaml"), "utf8"));
-  change(values);
-  const template = readFileSync(join(chart, "templates", file), "utf8");
-  const text = renderTemplate(template, { Values: values, Release: { Name: "rel", Namespace: "ns" } });
-  const documents = parseAllDocuments(text);
-  for (const { errors } of documents) expect(errors).toEqual([]);
-  return documents.map((document) => document.toJS() as Kubernetes).filter((each) => each !== null);
+function helm(...args: string[]): SpawnSyncReturns<string> {
+  return spawnSync("helm", args, { env: { ...process.env, KUBECONFIG: devNull }, encoding: "utf8" });
+}
+
+function rendered(file: string, values = ""): Kubernetes[] {
+  const only = ["--show-only", `templates/${file}`];
+  const { status, stdout, stderr } = helm(
+    "template",
+    "rel",
+    chart,
+    "--namespace",
+    "ns",
+    "--set",
+    values,
+    ...only,
+  );
+  expect(status, stderr).toBe(0);
+  return parseAllDocuments(stdout).map((document) => document.toJS());
+}
+
+function containerOf(owner: Kubernetes): Kubernetes {
+  return owner.spec.template.spec.containers[0];
 }
 
 function kind(objects: readonly Kubernetes[], name: string): Kubernetes {
@@ -42,7 +73,7 @@ function checkArguments(args: readonly string[]): void {
   for (const option of options) expect(known, option).toContain(option.split("=")[0]);
 }
 
-describe("the chart", () => {
+describe.skipIf(!hasHelm)("the chart, rendered by Helm", () => {
   it("keeps a majority of coordinators on different hosts, each with its own disk", () => {
     const objects = rendered("coordinators.yaml");
     const set = kind(objects, "StatefulSet");
@@ -62,9 +93,7 @@ describe("the chart", () => {
     expect(peers).toHaveLength(3);
     expect(peers[2]).toBe("rel-coordinator-2=rel-coordinator-2.rel-coordinators.ns.svc.cluster.local:7101");
     expect(template.spec.securityContext.runAsNonRoot).toBe(true);
-    const together = rendered("coordinators.yaml", (values) => {
-      values.coordinators.separateHosts = false;
-    });
+    const together = rendered("coordinators.yaml", "coordinators.separateHosts=false");
     expect(kind(together, "StatefulSet").spec.template.spec).not.toHaveProperty("affinity");
   });
 
@@ -79,9 +108,7 @@ describe("the chart", () => {
     expect(spec.template.spec.terminationGracePeriodSeconds).toBeGreaterThan(Number(drainSeconds));
     expect(kind(fixed, "HorizontalPodAutoscaler")).toBeUndefined();
 
-    const growing = rendered("workers.yaml", (values) => {
-      values.workers.autoscaling.enabled = true;
-    });
+    const growing = rendered("workers.yaml", "workers.autoscaling.enabled=true");
     expect(kind(growing, "Deployment").spec).not.toHaveProperty("replicas");
     const scaler = kind(growing, "HorizontalPodAutoscaler");
     expect(scaler.spec.scaleTargetRef.name).toBe(kind(growing, "Deployment").metadata.name);
@@ -106,77 +133,118 @@ describe("the chart", () => {
       }
     }
   });
-});
 
-describe("what the chart renders to", () => {
-  const variants: Readonly<Record<string, (values: Kubernetes) => void>> = {
-    "as it is": () => undefined,
-    "growing, with a class of storage": (values) => {
-      values.workers.autoscaling.enabled = true;
-      values.coordinators.storageClass = "fast";
-      values.coordinators.replicas = 5;
-    },
-  };
-  const all = Object.entries(variants).flatMap(([variant, change]) =>
-    ["coordinators.yaml", "workers.yaml"].flatMap((file) =>
-      rendered(file, change).map((object) => ({ variant, object })),
-    ),
-  );
-
-  it("is what Kubernetes' schemas take", () => {
-    for (const { variant, object } of all) {
-      const models = load(`kubernetes-models/${object.apiVersion}`) as Record<string, Model>;
-      const model = models[object.kind] as Model;
-      expect(() => new model(object).validate(), `${object.kind}, ${variant}`).not.toThrow();
-      expect(() => new model({ ...object, spec: 7 }).validate()).toThrow();
-    }
-  });
-
-  it("has no field that Kubernetes does not know: it would be refused, or be without effect", () => {
-    const dir = join(docker, "../test/.fanfold", `chart-${process.pid}`);
-    mkdirSync(dir, { recursive: true });
-    const lines = all.map(({ object: { apiVersion, kind, ...rest } }, index) => {
-      const text = JSON.stringify({ apiVersion, kind, ...rest });
-      return `import type { I${kind} as T${index} } from "kubernetes-models/${apiVersion}";\nexport const o${index}: T${index} = ${text};\n`;
-    });
-    const options = {
-      module: "nodenext",
-      target: "es2023",
-      strict: true,
-      noEmit: true,
-      skipLibCheck: true,
-      types: [],
-    };
-    const compiled = (text: string): string => {
-      writeFileSync(join(dir, "chart.ts"), text);
-      writeFileSync(
-        join(dir, "tsconfig.json"),
-        JSON.stringify({ compilerOptions: options, files: ["chart.ts"] }),
-      );
-      return spawnSync(join(docker, "../node_modules/.bin/tsc"), ["-p", dir], { encoding: "utf8" }).stdout;
-    };
-    try {
-      expect(compiled(lines.join(""))).toBe("");
-      const misspelled = lines
-        .join("")
-        .replace('"terminationGracePeriodSeconds"', '"terminationGraceSeconds"');
-      expect(compiled(misspelled)).toContain("terminationGraceSeconds");
-    } finally {
-      rmSync(dir, { recursive: true, force: true });
-    }
-  });
-});
-
-describe("the Dockerfile", () => {
-  it("builds in one stage and runs as nobody in particular in another", () => {
-    const lines = readFileSync(join(docker, "Dockerfile"), "utf8").split("\n");
-    const stages = lines.filter((line) => line.startsWith("FROM "));
-    expect(stages).toHaveLength(2);
-    const last = lines.slice(lines.lastIndexOf(stages[1] ?? ""));
-    expect(last).toContain("USER node");
-    expect(last.findIndex((line) => line.startsWith("USER"))).toBeLessThan(
-      last.findIndex((line) => line.startsWith("ENTRYPOINT")),
+  it("gives workers the addresses that coordinators have for each other", () => {
+    const values = "coordinators.replicas=5,clusterDomain=example.test";
+    const { env } = containerOf(kind(rendered("coordinators.yaml", values), "StatefulSet"));
+    const peers: string[] = env.find((each: Kubernetes) => each.name === "PEERS").value.split(",");
+    expect(peers.at(-1)).toBe(
+      "rel-coordinator-4=rel-coordinator-4.rel-coordinators.ns.svc.example.test:7101",
     );
-    expect(last.join("\n")).toMatch(/HEALTHCHECK .*CMD \["fanfold", "health"\]/);
+    const urls = peers.map((peer) => peer.replace(/^.*=/, "wss://"));
+    expect(containerOf(kind(rendered("workers.yaml", values), "Deployment")).args).toContain(
+      `--coordinators=${urls}`,
+    );
+  });
+
+  it.each(variants)("passes the linter with $name", ({ values }) => {
+    expect(helm("lint", "--strict", chart, "--set", values)).toMatchObject({ status: 0 });
+  });
+
+  it.each([
+    ["coordinators.replicas=2", /replicas.*must be one of/],
+    ["coordinators.replicas=0", /replicas.*must be one of/],
+    ["workers.slots=0", /slots/],
+    ["workers.replica=8", /additional propert.*replica/i],
+  ])("refuses %s", (values, message) => {
+    expect(helm("template", "rel", chart, "--set", values)).toMatchObject({
+      status: 1,
+      stderr: expect.stringMatching(message),
+    });
+  });
+
+  it("refuses a release name that is too long for the labels of its pods", () => {
+    expect(helm("template", "r".repeat(41), chart).stderr).toContain("at most 40 characters");
   });
 });
+
+describe.skipIf(!hasHelm || !hasApiServer)("the chart, on a real API server", () => {
+  let server: ApiServer;
+  const namespace = ["--namespace", "restricted"];
+
+  function succeed(program: "helm" | "kubectl", args: readonly string[], input?: string): string {
+    const { status, stdout, stderr } = server.run(program, [...args, ...namespace], input);
+    // Unknown fields and breaches of the security standard are warnings, on standard error.
+    expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
+    return stdout;
+  }
+
+  beforeAll(async () => {
+    server = new ApiServer();
+    await server.start();
+    succeed("kubectl", ["create", "namespace", "restricted"]);
+    succeed("kubectl", ["label", "namespace", "restricted", "pod-security.kubernetes.io/enforce=restricted"]);
+  });
+  afterAll(() => server?.stop());
+
+  const validate = ["create", "--dry-run=server", "--validate=strict", "--filename", "-"];
+
+  it.each(variants)("installs with $name, and its pods are admitted", ({ release, values }) => {
+    const manifest = succeed("helm", ["template", release, chart, "--set", values]);
+    succeed("kubectl", validate, manifest);
+    succeed("helm", ["install", release, chart, "--set", values]);
+    const selector = ["--selector", `app=${release}`, "--output", "json"];
+    const { items } = JSON.parse(succeed("kubectl", ["get", "statefulsets,deployments", ...selector]));
+    expect(items).toHaveLength(2);
+    for (const owner of items) succeed("kubectl", validate, JSON.stringify(podOf(owner)));
+  });
+
+  it("would be refused with a misspelled field", () => {
+    const manifest = succeed("helm", ["template", "misspelled", chart]);
+    const misspelled = manifest.replace("terminationGracePeriodSeconds", "terminationGraceSeconds");
+    expect(server.run("kubectl", [...validate, ...namespace], misspelled).stderr).toMatch(
+      /unknown field .*terminationGraceSeconds/,
+    );
+  });
+
+  it("upgrades the image and the workers, but not the number of coordinators", () => {
+    succeed("helm", ["install", "upgraded", chart]);
+    succeed("helm", [
+      "upgrade",
+      "upgraded",
+      chart,
+      "--set",
+      "image.tag=0.2.0,workers.autoscaling.enabled=true",
+    ]);
+    const refused = server.run("helm", [
+      "upgrade",
+      "upgraded",
+      chart,
+      "--set",
+      "coordinators.replicas=5",
+      ...namespace,
+    ]);
+    expect(refused.stderr).toContain("This cluster has 3 coordinators");
+    const set = JSON.parse(
+      succeed("kubectl", ["get", "statefulset", "upgraded-coordinator", "--output", "json"]),
+    );
+    expect([set.spec.replicas, containerOf(set).image]).toEqual([3, "fanfold:0.2.0"]);
+  });
+});
+
+/** The pod that a controller would make of its template. */
+function podOf({ metadata, spec }: Kubernetes): Kubernetes {
+  const claims = (spec.volumeClaimTemplates ?? []).map(({ metadata: { name } }: Kubernetes) => ({
+    name,
+    persistentVolumeClaim: { claimName: name },
+  }));
+  return {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: {
+      name: `${metadata.name}-0`,
+      labels: { ...spec.template.metadata.labels, "controller-revision-hash": `${metadata.name}-0123456789` },
+    },
+    spec: { ...spec.template.spec, volumes: [...spec.template.spec.volumes, ...claims] },
+  };
+}

@@ -13,7 +13,7 @@ workerSecret: fanfold-worker-door
 clusterDomain: cluster.local
 
 coordinators:
-  # 1, 3 or 5.
+  # 1, 3, 5 or 7. An upgrade cannot change it.
   replicas: 3
   # Never two on one host. Only for trying the chart on a single node: false.
   separateHosts: true

@@ -1,13 +1,14 @@
+{{- include "fanfold.checkRelease" . -}}
 apiVersion: v1
 kind: Service
 metadata:
   name: {{ .Release.Name }}-coordinators
-  labels: { app: {{ .Release.Name }}, role: coordinator }
+  labels: { app: {{ quote .Release.Name }}, role: coordinator }
 spec:
   # Replicas must find each other before they are ready: readiness waits for a leader.
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: { app: {{ .Release.Name }}, role: coordinator }
+  selector: { app: {{ quote .Release.Name }}, role: coordinator }
   ports:
     - { name: fanfold, port: 7101 }
 ---
@@ -19,32 +20,33 @@ spec:
   # One at a time: a majority of three stays.
   maxUnavailable: 1
   selector:
-    matchLabels: { app: {{ .Release.Name }}, role: coordinator }
+    matchLabels: { app: {{ quote .Release.Name }}, role: coordinator }
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ .Release.Name }}-coordinator
-  labels: { app: {{ .Release.Name }}, role: coordinator }
+  labels: { app: {{ quote .Release.Name }}, role: coordinator }
+  annotations: { fanfold/members: {{ quote .Values.coordinators.replicas }} }
 spec:
   serviceName: {{ .Release.Name }}-coordinators
   replicas: {{ .Values.coordinators.replicas }}
   podManagementPolicy: Parallel
   selector:
-    matchLabels: { app: {{ .Release.Name }}, role: coordinator }
+    matchLabels: { app: {{ quote .Release.Name }}, role: coordinator }
   template:
     metadata:
-      labels: { app: {{ .Release.Name }}, role: coordinator }
+      labels: { app: {{ quote .Release.Name }}, role: coordinator }
     spec:
-{{ if .Values.coordinators.separateHosts }}
+{{- if .Values.coordinators.separateHosts }}
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
-                matchLabels: { app: {{ .Release.Name }}, role: coordinator }
-{{ end }}
-      securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000 }
+                matchLabels: { app: {{ quote .Release.Name }}, role: coordinator }
+{{- end }}
+      securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000, seccompProfile: { type: RuntimeDefault } }
       terminationGracePeriodSeconds: 30
       containers:
         - name: coordinator
@@ -64,7 +66,7 @@ spec:
             - name: POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             - name: PEERS
-              value: "{{ range $i := until (int .Values.coordinators.replicas) }}{{ if $i }},{{ end }}{{ .Release.Name }}-coordinator-{{ $i }}={{ .Release.Name }}-coordinator-{{ $i }}.{{ .Release.Name }}-coordinators.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}:7101{{ end }}"
+              value: {{ include "fanfold.peers" . | quote }}
             - { name: FANFOLD_HEALTH_URL, value: "https://127.0.0.1:7101/healthz" }
             - { name: FANFOLD_TLS_CA, value: /door/ca.pem }
           ports:
@@ -85,12 +87,12 @@ spec:
             - { name: door, mountPath: /door, readOnly: true }
       volumes:
         - name: door
-          secret: { secretName: {{ .Values.doorSecret }}, defaultMode: 0440 }
+          secret: { secretName: {{ quote .Values.doorSecret }}, defaultMode: 0440 }
   volumeClaimTemplates:
     - metadata: { name: log }
       spec:
         accessModes: [ReadWriteOnce]
-{{ if .Values.coordinators.storageClass }}
-        storageClassName: {{ .Values.coordinators.storageClass }}
-{{ end }}
+{{- if .Values.coordinators.storageClass }}
+        storageClassName: {{ quote .Values.coordinators.storageClass }}
+{{- end }}
         resources: { requests: { storage: {{ .Values.coordinators.storage }} } }

@@ -2,18 +2,18 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: {{ .Release.Name }}-worker
-  labels: { app: {{ .Release.Name }}, role: worker }
+  labels: { app: {{ quote .Release.Name }}, role: worker }
 spec:
-{{ if not .Values.workers.autoscaling.enabled }}
+{{- if not .Values.workers.autoscaling.enabled }}
   replicas: {{ .Values.workers.replicas }}
-{{ end }}
+{{- end }}
   selector:
-    matchLabels: { app: {{ .Release.Name }}, role: worker }
+    matchLabels: { app: {{ quote .Release.Name }}, role: worker }
   template:
     metadata:
-      labels: { app: {{ .Release.Name }}, role: worker }
+      labels: { app: {{ quote .Release.Name }}, role: worker }
     spec:
-      securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000 }
+      securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000, seccompProfile: { type: RuntimeDefault } }
       # SIGTERM drains: what runs is finished, what is held is served until its last reader has ended. Then it needs a moment to end.
       terminationGracePeriodSeconds: {{ add (int .Values.workers.terminationGracePeriodSeconds) 30 }}
       containers:
@@ -30,7 +30,7 @@ spec:
             # IPv4 and IPv6; the port is the one listened on, since an IPv6 address would need brackets before it.
             - --listen=[::]:7200
             - --advertise=$(POD_IP)
-            - --coordinators={{ range $i := until (int .Values.coordinators.replicas) }}{{ if $i }},{{ end }}wss://{{ .Release.Name }}-coordinator-{{ $i }}.{{ .Release.Name }}-coordinators.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}:7101{{ end }}
+            - --coordinators={{ include "fanfold.coordinatorUrls" . }}
             - --token-file=/door/token
             - --tls-ca=/door/ca.pem
             - --tls-cert=/door/tls.pem
@@ -64,10 +64,10 @@ spec:
         - name: scratch
           emptyDir: { sizeLimit: {{ .Values.workers.scratch }} }
         - name: data
-          persistentVolumeClaim: { claimName: {{ .Values.workers.dataClaim }} }
+          persistentVolumeClaim: { claimName: {{ quote .Values.workers.dataClaim }} }
         - name: door
-          secret: { secretName: {{ .Values.workerSecret }}, defaultMode: 0440 }
-{{ if .Values.workers.autoscaling.enabled }}
+          secret: { secretName: {{ quote .Values.workerSecret }}, defaultMode: 0440 }
+{{- if .Values.workers.autoscaling.enabled }}
 ---
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
@@ -86,4 +86,4 @@ spec:
         metric:
           name: fanfold_tasks_pending
         target: { type: AverageValue, averageValue: "{{ .Values.workers.autoscaling.pendingTasksPerWorker }}" }
-{{ end }}
+{{- end }}

@@ -1,0 +1,35 @@
+{{/* The address of one coordinator. Takes a list: the chart's context and the pod's ordinal. */}}
+{{- define "fanfold.coordinatorAddress" -}}
+{{- $chart := first . -}}
+{{ $chart.Release.Name }}-coordinator-{{ last . }}.{{ $chart.Release.Name }}-coordinators.{{ $chart.Release.Namespace }}.svc.{{ $chart.Values.clusterDomain }}:7101
+{{- end -}}
+
+{{/* The value of a coordinator's --peers. */}}
+{{- define "fanfold.peers" -}}
+{{- range $i := until (int .Values.coordinators.replicas) -}}
+{{ if $i }},{{ end }}{{ $.Release.Name }}-coordinator-{{ $i }}={{ include "fanfold.coordinatorAddress" (list $ $i) }}
+{{- end -}}
+{{- end -}}
+
+{{/* The value of a worker's --coordinators. */}}
+{{- define "fanfold.coordinatorUrls" -}}
+{{- range $i := until (int .Values.coordinators.replicas) -}}
+{{ if $i }},{{ end }}wss://{{ include "fanfold.coordinatorAddress" (list $ $i) }}
+{{- end -}}
+{{- end -}}
+
+{{/* Refuses releases that the API server accepts but whose coordinators could not start. */}}
+{{- define "fanfold.checkRelease" -}}
+{{- /* Pods get the label NAME-coordinator-HASH, with a hash of ten characters, and a label has at most 63. */ -}}
+{{- if gt (len .Release.Name) 40 -}}
+{{- fail "The release name can have at most 40 characters." -}}
+{{- end -}}
+{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-coordinator" .Release.Name) -}}
+{{- if $installed -}}
+{{- /* Not spec.replicas, which is 0 while somebody has stopped the cluster with kubectl scale. */ -}}
+{{- $members := int (index $installed.metadata.annotations "fanfold/members") -}}
+{{- if ne $members (int .Values.coordinators.replicas) -}}
+{{- fail (printf "This cluster has %d coordinators, and an upgrade cannot change its members. Keep coordinators.replicas=%d." $members $members) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
