@@ -2,13 +2,13 @@
  * Jobs written for the released version publish the same bytes: see `README.md` beside this file. With FANFOLD_RELEASED, the folder of a
  * built checkout of that version, its functions run the jobs, and what they publish is written down.
  */
-import { createHash } from "node:crypto";
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, relative } from "node:path";
+import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { LocalCluster, SubmitOptions } from "fanfold";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { type Digests, digestsOf } from "./outputs/digests.js";
 import { writeInputs } from "./outputs/inputs.js";
 
 const source = process.env["FANFOLD_RELEASED"];
@@ -37,27 +37,6 @@ const runs: Readonly<Record<string, SubmitOptions>> = {
   "without-reduce": { inputs: "text" },
   "skipped-records": { inputs: "broken.jsonl", skipBadRecords: 40 },
 };
-
-type Digests = Readonly<Record<string, string>>;
-
-/** What is told of a skipped record. Its message may be put better, and more may be told. */
-const skippedFields = ["stage", "task", "path", "offset", "code", "at"];
-
-function contentOf(file: string): string | Uint8Array {
-  if (!file.includes("/_skipped/")) return readFileSync(file);
-  const records = readFileSync(file, "utf8").replaceAll(dir, "").trimEnd().split("\n");
-  return records.map((record) => JSON.stringify(JSON.parse(record), skippedFields)).join("\n");
-}
-
-/** Of all files of an output but the manifest, which says when and by which job. */
-function digestsOf(out: string): Digests {
-  const files = readdirSync(out, { recursive: true, withFileTypes: true }).filter((file) => file.isFile());
-  const paths = files.map((file) => join(file.parentPath, file.name)).sort();
-  const digests = paths
-    .filter((path) => !path.endsWith("/_SUCCESS"))
-    .map((path) => [relative(out, path), createHash("sha256").update(contentOf(path)).digest("hex")]);
-  return Object.fromEntries(digests) as Digests;
-}
 
 let api: Pick<typeof import("fanfold"), "LocalCluster" | "submitJob">;
 let cluster: LocalCluster;
@@ -91,7 +70,7 @@ async function publish(name: string, options: SubmitOptions): Promise<Digests> {
   });
   await run.result();
   run.close();
-  return digestsOf(out);
+  return digestsOf(out, dir);
 }
 
 if (source === undefined) {

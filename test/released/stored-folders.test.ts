@@ -1,12 +1,10 @@
 /** What the released version has stored, under today's command: see `README.md` beside this file. */
-import { type ChildProcess, execFileSync, spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdirSync, readFileSync, rmSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { expect, it } from "vitest";
 import { outputLines, startWorker, token } from "../cluster/fanfold-process.js";
-import { Replicas } from "../cluster/replicas.js";
+import { essence, openedThreeTimes, unpackedForTests } from "./stored-cluster.js";
 
 /** The stored jobs name their files here. */
 const dir = "/tmp/fanfold-compat";
@@ -15,61 +13,13 @@ const { routes } = JSON.parse(readFileSync(join(released, "surface.json"), "utf8
   readonly routes: readonly string[];
 };
 
-interface Job {
-  readonly id: string;
-  readonly name: string;
-  readonly state: string;
-  readonly out: string;
-}
-
-function essence(text: string): Job[] {
-  const jobs = JSON.parse(text) as readonly Job[];
-  return jobs
-    .map(({ id, name, state, out }) => ({ id, name, state, out }))
-    .sort((a, b) => a.id.localeCompare(b.id));
-}
-
-let lock: ChildProcess | undefined;
-
-/**
- * Waits for the folder until no other run of this test, nor `store.sh`, uses it. `flock` keeps it until `cat` reads the end of its input,
- * which also comes when this process is killed.
- */
-async function lockFolder(): Promise<ChildProcess> {
-  const holder = spawn("flock", [`${dir}.lock`, "sh", "-c", "echo locked; exec cat"], {
-    stdio: ["pipe", "pipe", "inherit"],
-  });
-  await once(holder, "spawn");
-  const { done } = await holder.stdout.iterator({ destroyOnReturn: false }).next();
-  if (done === true) throw new Error(`${dir}.lock cannot be locked`);
-  return holder;
-}
-
-beforeAll(async () => {
-  lock = await lockFolder();
-  rmSync(dir, { recursive: true, force: true });
-  mkdirSync(dir);
-  execFileSync("tar", ["xzf", join(released, "stored.tar.gz"), "-C", dir]);
-});
-
-afterAll(() => {
-  if (lock === undefined) return;
-  rmSync(dir, { recursive: true, force: true });
-  lock.stdin?.end();
-});
+unpackedForTests("e699c5b", dir);
 
 it("opens three times in a row, each time whole, knows its keys, and ends the job that was paused", async () => {
   const before = essence(readFileSync(join(dir, "jobs.json"), "utf8"));
   const [paused] = before.filter(({ state }) => state === "paused");
   const nightly = before.find(({ out }) => out.endsWith("/nightly"));
-  const open = (): Promise<Replicas> => Replicas.start(join(dir, "data"));
-  let replicas = await open();
-  for (let again = 0; again < 2; again += 1) {
-    expect(essence((await replicas.run(["jobs", "--json"])).stdout)).toEqual(before);
-    await Promise.all(replicas.all.map((replica) => replicas.kill(replica)));
-    replicas = await open();
-  }
-  expect(essence((await replicas.run(["jobs", "--json"])).stdout)).toEqual(before);
+  const replicas = await openedThreeTimes(dir);
 
   const url = replicas.all[0]?.url.replace("ws:", "http:") ?? "";
   const headers = { authorization: `Bearer ${token}` };

@@ -20,8 +20,13 @@ interface Surface {
 const root: string = fileURLToPath(new URL("../../", import.meta.url));
 /** Inside the checkout, so that `fanfold` resolves as it does for any package here; ignored by git. */
 const dir = join(root, ".fanfold", `surface-${process.pid}`);
-const text = readFileSync(new URL("e699c5b/surface.json", import.meta.url), "utf8");
-const { exports, commands } = JSON.parse(text) as Surface;
+const entries: Readonly<Record<string, string>> = {
+  fanfold: "index",
+  "fanfold/laws": "laws/index",
+  "fanfold/postgres": "postgres",
+  "fanfold/testing": "testing/index",
+  "fanfold/job-entry": "job-entry",
+};
 
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
@@ -33,8 +38,8 @@ function typeParameters(declaration: string): number {
 }
 
 /** A program that compiles only if every exported name is there, with every member. */
-function programOf(module: string, entry: string): string {
-  const names = new ExportedNames(join(root, "packages")).of(entry);
+function programOf({ exports }: Surface, module: string): string {
+  const names = new ExportedNames(join(root, "packages")).of(`fanfold/dist/${entries[module]}.d.ts`);
   const { values, types } = exports[module] ?? { values: [], types: {} };
   const members = Object.entries(types).flatMap(([type, keys]) => {
     const count = typeParameters(names.get(type)?.[0]?.text ?? "");
@@ -45,7 +50,11 @@ function programOf(module: string, entry: string): string {
   return [`import * as all from "${module}";`, ...uses, ...members, ""].join("\n");
 }
 
-describe("the released surface", () => {
+describe.each(["e699c5b", "0f7a39b"])("the surface of %s", (release) => {
+  const surface = JSON.parse(
+    readFileSync(new URL(`${release}/surface.json`, import.meta.url), "utf8"),
+  ) as Surface;
+
   it("compiles: every function, type and member", () => {
     mkdirSync(dir, { recursive: true });
     const compilerOptions = {
@@ -56,15 +65,15 @@ describe("the released surface", () => {
     };
     const config = { extends: join(root, "tsconfig.base.json"), compilerOptions, include: ["*.ts"] };
     writeFileSync(join(dir, "tsconfig.json"), JSON.stringify(config));
-    writeFileSync(join(dir, "api.ts"), programOf("fanfold", "fanfold/dist/index.d.ts"));
-    writeFileSync(join(dir, "laws.ts"), programOf("fanfold/laws", "fanfold/dist/laws/index.d.ts"));
+    for (const [index, module] of Object.keys(surface.exports).entries())
+      writeFileSync(join(dir, `${index}.ts`), programOf(surface, module));
     const tsc = join(root, "node_modules", ".bin", "tsc");
     expect(spawnSync(tsc, ["-p", dir], { encoding: "utf8" }).stdout).toBe("");
   });
 
   it("runs: every command takes its flags", async () => {
     const missing: string[] = [];
-    for (const [name, { flags }] of Object.entries(commands)) {
+    for (const [name, { flags }] of Object.entries(surface.commands)) {
       const words = name === "fanfold" ? [] : name.split(" ");
       const { stdout } = await fanfold([...words, "--help"]);
       missing.push(...flags.filter((flag) => !stdout.includes(flag)).map((flag) => `${name} ${flag}`));

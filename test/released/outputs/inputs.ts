@@ -1,6 +1,6 @@
 /** The input of the jobs in `jobs/`: the same bytes each time, of all kinds that the readers know. */
 import { mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 
 const words =
@@ -61,4 +61,33 @@ export function writeInputs(dir: string): void {
   };
   mkdirSync(join(dir, "text"), { recursive: true });
   for (const [name, content] of Object.entries(files)) writeFileSync(join(dir, name), content);
+}
+
+/** Writes the input of the pipelines in `jobs/pipelines/`. */
+export function writePipelineInputs(dir: string): void {
+  const dice = new Dice();
+  const lines = (count: number, line: (index: number) => string): string =>
+    Array.from({ length: count }, (_, index) => `${line(index)}\n`).join("");
+  const vertex = (): string => String(1 + dice.below(12));
+  const sentence = (): string => dice.many(8, () => dice.of(words)).join(" ");
+  const point = (i: number): string => `${(i % 4) * 10 + dice.below(30) / 10},${i / 8 + dice.below(20) / 10}`;
+  const sale = (): string => `${dice.of(shops)},2026-01-1${dice.below(9)},${(1 + dice.below(9_990)) / 100}`;
+  const order = (i: number): string => JSON.stringify({ order: i, customer: dice.below(30), amount: i / 4 });
+  const files: Readonly<Record<string, string>> = {
+    "graph.txt": lines(12, (i) => [i + 1, ...new Set(dice.many(dice.below(4), vertex))].join(" ")),
+    "edges.txt": lines(24, () => `${vertex()} ${vertex()} ${1 + dice.below(9)}`),
+    "books/ann-one.txt": lines(90, sentence),
+    "books/ann-two.txt": lines(20, () => `${dice.of(items.slice(0, 2))} of the sea`),
+    "books/bo-one.txt": lines(40, sentence),
+    "points.csv": `x,y\n${lines(400, point)}`,
+    "shops.csv": `shop,day,price\n${lines(300, sale)}`,
+    "orders.jsonl": lines(200, order),
+    "customers.csv": `id,name,country\n${lines(20, (i) => `${2 * i},c${i},${dice.of(shops)}`)}`,
+    "a/1.jsonl": lines(60, (i) => String((i * 37) % 101)),
+    "b/1.jsonl": lines(25, (i) => String((i * 53) % 89)),
+  };
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(dir, name)), { recursive: true });
+    writeFileSync(join(dir, name), content);
+  }
 }

@@ -1,0 +1,97 @@
+/**
+ * Pipelines written for 0f7a39b have the same digest and publish the same bytes, both by today's plan and by the plan that the release
+ * stored in its log. See `README.md` beside this file.
+ */
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { isDeepStrictEqual } from "node:util";
+import { gunzipSync, gzipSync } from "node:zlib";
+import type { LocalCluster, Plan } from "fanfold";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { type Digests, digestsOf } from "./outputs/digests.js";
+import { writePipelineInputs } from "./outputs/inputs.js";
+
+const source = process.env["FANFOLD_RELEASED"];
+const checkout: string = source ?? fileURLToPath(new URL("../../", import.meta.url));
+const recordsFile: string = fileURLToPath(new URL("0f7a39b/pipelines.json.gz", import.meta.url));
+const dir: string = mkdtempSync(join(tmpdir(), "fanfold-pipelines-"));
+
+/** The inputs of each pipeline. A number after the name is the seed. */
+const runs: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  "breadth-first-search": { graph: "graph.txt" },
+  "connected-components": { graph: "graph.txt" },
+  pagerank: { graph: "graph.txt" },
+  "shortest-paths": { edges: "edges.txt" },
+  "k-means": { points: "points.csv" },
+  "linear-regression": { points: "points.csv" },
+  "orders-with-customers": { orders: "orders.jsonl", customers: "customers.csv" },
+  "shop-figures": { sales: "shops.csv" },
+  "tf-idf": { texts: "books" },
+  "top-words": { books: "books" },
+  ...Object.fromEntries(Array.from({ length: 40 }, (_, seed) => [`random ${seed}`, { a: "a", b: "b" }])),
+};
+
+interface Published {
+  readonly plan: Plan;
+  readonly files: Digests;
+}
+
+let api: typeof import("fanfold");
+let cluster: LocalCluster;
+let submitted = 0;
+
+beforeAll(async () => {
+  cpSync(fileURLToPath(new URL("outputs/jobs/pipelines", import.meta.url)), join(dir, "jobs"), {
+    recursive: true,
+  });
+  writePipelineInputs(join(dir, "in"));
+  api = (await import(pathToFileURL(join(checkout, "dist/index.js")).href)) as typeof api;
+  cluster = await api.LocalCluster.start({ workers: 2, tempDir: dir });
+});
+
+afterAll(async () => {
+  await cluster.close();
+  rmSync(dir, { recursive: true, force: true });
+});
+
+async function publish(name: string, stored?: Plan): Promise<Published> {
+  const [file, seed = "0"] = name.split(" ");
+  submitted += 1;
+  const out = join(dir, `out-${submitted}`);
+  const inputs = Object.fromEntries(
+    Object.entries(runs[name]!).map(([input, path]) => [input, join(dir, "in", path)]),
+  );
+  const options = { inputs, out, params: { seed }, reducers: 2, splitBytes: 3_000 };
+  const bundle = await api.bundleJob(join(dir, "jobs", `${file}.ts`));
+  const { spec } = await api.prepareRun(bundle, options, { dir, collectRecords: false });
+  const plan = stored ?? spec.plan;
+  const target = { coordinators: [cluster.url], token: cluster.token };
+  const client = await api.CoordinatorClient.connect(target);
+  await client.request({ type: "putBundle", digest: bundle.digest, code: bundle.code });
+  const answer = await client.request({ type: "submit", key: `run-${submitted}`, spec: { ...spec, plan } });
+  client.close();
+  if (answer.type !== "accepted") throw new Error(`unexpected answer ${answer.type}`);
+  const run = new api.JobRun({ ...target, jobId: answer.jobId });
+  await run.follow();
+  await run.result();
+  return { plan, files: digestsOf(out, dir) };
+}
+
+if (source === undefined) {
+  const released = JSON.parse(gunzipSync(readFileSync(recordsFile)).toString()) as Record<string, Published>;
+  it.each(Object.keys(runs))("%s publishes what it did", async (name) => {
+    const { plan, files } = released[name]!;
+    const today = await publish(name);
+    expect(today.plan.digest).toBe(plan.digest);
+    expect(today.files).toEqual(files);
+    if (!isDeepStrictEqual(today.plan, plan)) expect((await publish(name, plan)).files).toEqual(files);
+  });
+} else {
+  it("records the plans and what they publish", async () => {
+    const published: Record<string, Published> = {};
+    for (const name of Object.keys(runs)) published[name] = await publish(name);
+    writeFileSync(recordsFile, gzipSync(JSON.stringify(published)));
+  });
+}
