@@ -28,8 +28,8 @@ const nextSteps: Partial<Readonly<Record<ErrorCode, string>>> = {
 /** Of a pipeline whose cluster has ended with it. */
 export function withoutResults(thrown: unknown): unknown {
   if (!(thrown instanceof FanfoldError) || thrown.code === "JOB_CANCELLED") return thrown;
-  // A cluster keeps nothing either when a sink fails.
-  if (/\bof sink "/.test(thrown.message)) return thrown;
+  // No work has been done when a check fails.
+  if (/\bcheck of sink "/.test(thrown.message)) return thrown;
   const report = thrown.toReport();
   return FanfoldError.fromReport({ ...report, details: { ...report.details, resumable: false } });
 }

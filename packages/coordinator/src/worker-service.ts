@@ -331,8 +331,8 @@ export class WorkerService {
         return;
       }
       case "outputPublished": {
-        const { jobId, step, participant, manifest, error } = message;
-        const answer = { type: "outputPublished" as const, workerId, jobId, step, participant };
+        const { jobId, step, participant, round, manifest, error } = message;
+        const answer = { type: "outputPublished" as const, workerId, jobId, step, participant, round };
         if (error !== undefined) handle({ ...answer, outcome: { error } });
         else if (manifest !== undefined) handle({ ...answer, outcome: { manifest } });
         return;

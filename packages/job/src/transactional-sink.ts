@@ -2,12 +2,15 @@
 
 /** Which publication a step belongs to: the same in every repetition, and in no other job. */
 export interface SinkTransaction {
+  /** The job's id. A job that is resumed after its sinks were aborted gets a suffix: `-2`, `-3` and so on. */
   readonly jobId: string;
   readonly jobName: string;
   /** The named output that the sink takes. */
   readonly output: string;
   /** Parameters of the run. */
   readonly params: unknown;
+  /** The process on this machine that the job cannot outlive, such as `fanfold run`. Absent on a cluster, and in `check`. */
+  readonly ownerPid?: number;
 }
 
 /**

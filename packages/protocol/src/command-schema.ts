@@ -100,7 +100,13 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     atMs,
     manifest: s.manifestSummary,
   }),
-  jobFailed: s.record<Kind<"jobFailed">>({ type: s.literal("jobFailed"), jobId, atMs, error: s.errorReport }),
+  jobFailed: s.record<Kind<"jobFailed">>({
+    type: s.literal("jobFailed"),
+    jobId,
+    atMs,
+    error: s.errorReport,
+    isResumable: s.optional(s.literalTrue),
+  }),
   jobDiscarded: s.record<Kind<"jobDiscarded">>({ type: s.literal("jobDiscarded"), jobId, atMs }),
   fleetChanged: s.record<Kind<"fleetChanged">>({
     type: s.literal("fleetChanged"),

@@ -65,6 +65,7 @@ export type WorkerToCoordinator =
       readonly jobId: string;
       readonly step: PublicationStep;
       readonly participant: number;
+      readonly round?: number;
       readonly manifest?: ManifestSummary;
       readonly error?: ErrorReport;
     }
@@ -158,6 +159,7 @@ const workerToCoordinator = s.variant<WorkerToCoordinator>("type", [
     jobId: s.name,
     step: publicationStep,
     participant: s.whole,
+    round: s.optional(s.whole),
     manifest: s.optional(s.manifestSummary),
     error: s.optional(s.errorReport),
   }),
@@ -246,6 +248,7 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
     jobName: s.name,
     step: publicationStep,
     participant: s.whole,
+    round: s.optional(s.whole),
     kind: s.oneOf(["folder", "sink"]),
     name: s.name,
     out: s.orNull(s.path),

@@ -73,7 +73,7 @@ async function perform(
   if (participant.kind === "sink") {
     const params = Buffer.from(spec.params as Uint8Array).toString("base64");
     const paths = step === "prepare" ? await valuePaths(winners, publication) : [];
-    const job = { bundlePath, jobId, jobName: spec.name, params };
+    const job = { bundlePath, jobId, jobName: spec.name, params, ownerPid: process.pid };
     await performSinkStep({ ...job, sinkStep: step, output: participant.name, paths });
     return [];
   }

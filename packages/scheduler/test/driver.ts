@@ -379,11 +379,11 @@ export class Driver {
       }
       case "publishOutput": {
         if (effect.step === "commit") this.publications.push(effect);
-        const { jobId, step, participant } = effect;
+        const { jobId, step, participant, round } = effect;
         const answer = this.options.step ?? (step === "commit" ? this.options.publish : undefined);
         const outcome = answer ? answer(effect) : { manifest: manifestOf(effect) };
         if (outcome)
-          this.#inputs.push({ type: "outputPublished", workerId, jobId, step, participant, outcome });
+          this.#inputs.push({ type: "outputPublished", workerId, jobId, step, participant, round, outcome });
         break;
       }
     }

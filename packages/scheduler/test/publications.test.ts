@@ -4,7 +4,7 @@
  */
 import type { ErrorReport } from "@fanfold/job";
 import { describe, expect, it } from "vitest";
-import type { PublishOutput } from "../src/index.js";
+import { JobTable, type PublishOutput } from "../src/index.js";
 import { Driver } from "./driver.js";
 import { spec } from "./specs.js";
 
@@ -239,5 +239,93 @@ describe("publication", () => {
     driver.submit(spec(1, 1, { out: "/out", folders: [{ output: "errors", out: "/errors" }] }));
     driver.submit(spec(1, 1, { out: "/errors" }), "job-2");
     expect(driver.table.job("job-2")).toBeUndefined();
+  });
+});
+
+describe("a kept job whose publication failed", () => {
+  const resume = { type: "resume", requestId: "r", jobId: "job-1" } as const;
+
+  /** The sink "audit" fails at `failing` until `state.isBroken` is cleared. Steps named in `state.held` get no answer. */
+  function failedAt(failing: "prepare" | "commit", held: string[] = []) {
+    const state = { isBroken: true, held, steps: [] as string[] };
+    const driver: Driver = new Driver({
+      step: ({ step, name, round = 0 }) => {
+        state.steps.push(`${step} ${name} ${round}`);
+        if (state.held.includes(step)) return undefined;
+        return step === failing && name === "audit" && state.isBroken ? { error } : answer;
+      },
+    });
+    driver.join("w1", 1);
+    const folders = [{ output: "errors", out: "/errors" }];
+    driver.submit(
+      spec(1, 1, { out: "/out", folders, sinks: ["totals", "audit"], options: { keepMs: 3_600_000 } }),
+    );
+    driver.finishAll();
+    for (let i = 0; i < 10; i++) driver.tick(3_000);
+    expect(driver.job()).toMatchObject({ state: "failed", isKept: true });
+    return { driver, state };
+  }
+
+  it("aborts its sinks but not its folders, and publishes in a new round without a task", () => {
+    const { driver, state } = failedAt("prepare");
+    expect(state.steps.splice(0).filter((step) => step.startsWith("abort"))).toEqual([
+      "abort totals 0",
+      "abort audit 0",
+    ]);
+    driver.send(resume);
+    expect(driver.job()).toMatchObject({ state: "failed", isKept: true });
+    expect(state.steps.splice(0)).toContain("abort totals 1");
+    state.isBroken = false;
+    driver.send(resume);
+    expect(driver.job().state).toBe("succeeded");
+    const names = ["audit", "errors", "out", "totals"];
+    expect(state.steps.sort()).toEqual(
+      ["commit", "prepare"].flatMap((step) => names.map((name) => `${step} ${name} 2`)),
+    );
+  });
+
+  it("aborts its folders when it is given up", () => {
+    const { driver, state } = failedAt("prepare");
+    state.steps.length = 0;
+    driver.send({ ...resume, type: "cancel" });
+    expect(state.steps).toEqual(["abort errors 0"]);
+  });
+
+  it("is not resumed before its sinks have aborted", () => {
+    const { driver } = failedAt("prepare", ["abort"]);
+    driver.send(resume);
+    expect(driver.job()).toMatchObject({ state: "failed", publicationRound: 0 });
+    expect(driver.events.at(-1)).toMatchObject({ type: "jobRefused", error: { code: "OUTPUT_BUSY" } });
+  });
+
+  it("takes no late vote of the round before, and keeps its round in a snapshot", () => {
+    const { driver, state } = failedAt("prepare");
+    state.held = ["prepare"];
+    driver.send(resume);
+    const vote = {
+      type: "outputPublished",
+      jobId: "job-1",
+      workerId: "w1",
+      step: "prepare",
+      participant: 2,
+      outcome: answer,
+    } as const;
+    driver.send(vote);
+    expect(driver.job().participants[2]!.state).toBe("open");
+    driver.send({ ...vote, round: 1 });
+    expect(driver.job().participants[2]!.state).toBe("prepared");
+    expect(JobTable.fromSnapshot(driver.table.toSnapshot()).job("job-1")!.publicationRound).toBe(1);
+  });
+
+  it("after the decision repeats only the commits that are missing", () => {
+    const { driver, state } = failedAt("commit");
+    expect(state.steps.splice(0).filter((step) => step.startsWith("abort"))).toEqual([]);
+    const { bundle, plan, options } = driver.job().spec;
+    driver.send({ ...resume, change: { bundle, plan, options, anew: [0] } });
+    expect(driver.events.at(-1)).toMatchObject({ type: "jobRefused", error: { code: "USAGE" } });
+    state.isBroken = false;
+    driver.send(resume);
+    expect(state.steps).toEqual(["commit audit 0", "commit out 0"]);
+    expect(driver.job().state).toBe("succeeded");
   });
 });

@@ -1,5 +1,6 @@
 /** A paused job, or one that has failed and kept its results, goes on. */
 import { rmSync } from "node:fs";
+import { setTimeout as pause } from "node:timers/promises";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -49,7 +50,9 @@ export async function resumeJob<J extends AnyJob | AnyPipeline = AnyJob>(
     const client = await CoordinatorClient.connect(target);
     try {
       if (code !== undefined) await client.storeBundle(code);
-      await client.request({ type: "resume", jobId, ...(change === undefined ? {} : { change }) });
+      await afterAborts(() =>
+        client.request({ type: "resume", jobId, ...(change === undefined ? {} : { change }) }),
+      );
     } finally {
       client.close();
     }
@@ -57,6 +60,24 @@ export async function resumeJob<J extends AnyJob | AnyPipeline = AnyJob>(
   const run = new JobRun<J>({ ...target, jobId });
   await run.follow();
   return run;
+}
+
+const abortPollMs = 250;
+/** A cluster without workers cannot roll anything back. */
+const abortWaitMs = 120_000;
+
+/** Repeats the request while the job's sinks roll back. */
+async function afterAborts(request: () => Promise<unknown>): Promise<unknown> {
+  const untilMs = performance.now() + abortWaitMs;
+  for (;;) {
+    try {
+      return await request();
+    } catch (error) {
+      const isAborting = error instanceof FanfoldError && error.details["isAborting"] === true;
+      if (!isAborting || performance.now() > untilMs) throw error;
+      await pause(abortPollMs);
+    }
+  }
 }
 
 /** @throws `USAGE` */

@@ -102,6 +102,7 @@ export function publicationOf(
     jobName: spec.name,
     step,
     participant: index,
+    ...(job.publicationRound === 0 ? {} : { round: job.publicationRound }),
     kind: participant.kind,
     name: participant.name,
     out: participant.kind === "folder" ? participant.out : null,

@@ -76,9 +76,10 @@ export class Publications {
   }
 
   answered(answer: OutputPublished, run: JobRun | undefined, nowMs: number): void {
-    const { jobId, workerId, step, participant, outcome } = answer;
+    const { jobId, workerId, step, participant, round = 0, outcome } = answer;
     const asked = this.#asked.get(nameOf(jobId, step, participant));
     if (asked === undefined || asked.publisherId !== workerId || asked.isAnswered) return;
+    if (round !== asked.job.publicationRound) return;
     asked.publisherId = undefined;
     if ("error" in outcome) this.#failed(asked, run, outcome.error, nowMs);
     else this.#done(asked, outcome.manifest, nowMs);
@@ -162,7 +163,8 @@ export class Publications {
     asked.isAnswered = true;
     if (run !== undefined) run.isOutcomeProposed = true;
     const failed = isFinal || isAlone ? error : halfCommitted(job, participant, error);
-    this.#outbox.propose({ type: "jobFailed", jobId: job.id, atMs: nowMs, error: failed });
+    const resumable = isAlone ? {} : { isResumable: true as const };
+    this.#outbox.propose({ type: "jobFailed", jobId: job.id, atMs: nowMs, error: failed, ...resumable });
   }
 }
 

@@ -171,6 +171,8 @@ export interface PublishOutput {
   readonly step: PublicationStep;
   /** Index in `participantsOf` the job. */
   readonly participant: number;
+  /** The job's `publicationRound`; absent for 0. The answer repeats it. */
+  readonly round?: number;
   readonly kind: "folder" | "sink";
   /** The participant's name: `out`, or its named output. */
   readonly name: string;

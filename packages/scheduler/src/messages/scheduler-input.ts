@@ -66,6 +66,7 @@ export type SchedulerInput =
       readonly jobId: string;
       readonly step: PublicationStep;
       readonly participant: number;
+      readonly round?: number | undefined;
       readonly outcome: { readonly manifest: ManifestSummary } | { readonly error: ErrorReport };
     };
 

@@ -141,6 +141,8 @@ export interface JobPublished extends JobCommand {
 export interface JobFailed extends JobCommand {
   readonly type: "jobFailed";
   readonly error: ErrorReport;
+  /** A publication with several participants failed, and may be tried again. Entries of earlier versions keep nothing in that case. */
+  readonly isResumable?: true;
 }
 
 /** An old finished job is forgotten. */

@@ -33,6 +33,8 @@ export class JobRecord {
   isKept = false;
   /** No attempt on an earlier version of its inputs counts: those were begun before the job failed and went on. */
   firstVersion = 0;
+  /** How often its sinks were aborted before it was resumed. Each round is a new transaction for them. */
+  publicationRound = 0;
   readonly counters: Totals = new Map();
   readonly skips: Skips = new Map();
   error: ErrorReport | undefined = undefined;
@@ -70,16 +72,17 @@ export class JobRecord {
 
   /**
    * Participants of a job that came to nothing who have not been told so. That of the output folder goes with the job, and sinks have
-   * nothing before they are asked to prepare.
+   * nothing before they are asked to prepare. A job that can be resumed aborts its sinks, which may hold locks, but its folders
+   * stay: they have the tasks' files.
    */
   get owedAborts(): number[] {
-    if (!this.isFinished || this.isKept || this.state === "succeeded" || this.committedMs !== null) return [];
+    if (!this.isFinished || this.state === "succeeded" || this.committedMs !== null) return [];
     const kinds = participantsOf(this.spec).map(({ kind }) => kind);
     return [...this.participants.keys()].filter(
       (index) =>
         index !== mainParticipant &&
         this.participants[index]!.state !== "aborted" &&
-        (kinds[index] === "folder" || this.preparedMs !== null),
+        (kinds[index] === "folder" ? !this.isKept : this.preparedMs !== null),
     );
   }
 
@@ -162,11 +165,11 @@ export class JobRecord {
     events.push({ type: "jobStateChanged", jobId: this.id, from, state });
   }
 
-  fail(error: ErrorReport, atMs: number, events: TableEvent[]): void {
+  fail(error: ErrorReport, atMs: number, events: TableEvent[], isResumable = false): void {
     this.error = clipError(error);
-    // What others have voted for must not wait for somebody to mend the job.
     const isAlone = this.participants.length === 1 || this.state !== "preparing";
-    this.isKept = this.isPlanned && this.committedMs === null && isAlone && keepMsOf(this.spec) > 0;
+    this.isKept =
+      this.isPlanned && (isResumable || (this.committedMs === null && isAlone)) && keepMsOf(this.spec) > 0;
     this.changeState("failed", atMs, events);
   }
 

@@ -24,7 +24,7 @@ import { listChecksum, plainChecksum } from "./plain-checksum.js";
 import { checkPlan, createStages, openStages } from "./plan-rules.js";
 import { loseCopies } from "./replica-rules.js";
 import { applyResult } from "./result-rules.js";
-import { resumeFailed } from "./resume-rules.js";
+import { publicationRefusal, resumeFailed } from "./resume-rules.js";
 import { checkSnapshot } from "./snapshot-fields.js";
 import type { TableEvent } from "./table-event.js";
 import { restoreJob, type TableSnapshot, tableFormat, takeJob } from "./table-snapshot.js";
@@ -181,8 +181,9 @@ export class JobTable {
     else events.push({ type: "jobRefused", requestedJobId: job.id, error });
   }
 
-  #resumeRefusal({ spec }: JobRecord, { change }: JobResumed): ErrorReport | undefined {
-    return this.#refusal({ ...spec, plan: change?.plan ?? spec.plan });
+  #resumeRefusal(job: JobRecord, { change }: JobResumed): ErrorReport | undefined {
+    const { spec } = job;
+    return publicationRefusal(job, change) ?? this.#refusal({ ...spec, plan: change?.plan ?? spec.plan });
   }
 
   #submit(command: JobSubmitted, events: TableEvent[]): void {
@@ -260,7 +261,7 @@ function applyToJob(job: JobRecord, command: JobCommand, events: TableEvent[]): 
       noteParticipant(job, command, events);
       break;
     case "jobFailed":
-      job.fail(command.error, command.atMs, events);
+      job.fail(command.error, command.atMs, events, command.isResumable);
       break;
     default: {
       const state = nextState(job, command);

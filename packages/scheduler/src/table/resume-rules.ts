@@ -6,7 +6,7 @@
  * and those of stages that have never been complete, since half of a stage by one code and half by another would fit nobody.
  * Attempts that were begun before are refused by the version of their inputs (`firstVersion`).
  */
-import type { Plan } from "@fanfold/job";
+import type { ErrorReport, Plan } from "@fanfold/job";
 import type { JobChange, JobResumed } from "./command.js";
 import { loseOutputs } from "./failure-rules.js";
 import type { JobRecord } from "./job-record.js";
@@ -16,11 +16,28 @@ import type { StageTable } from "./stage-table.js";
 import type { TableEvent } from "./table-event.js";
 import { taskDone } from "./task-columns.js";
 
+/** Returns why the job's failed publication does not allow it to resume. */
+export function publicationRefusal(job: JobRecord, change: JobChange | undefined): ErrorReport | undefined {
+  if (job.owedAborts.length > 0) {
+    const message = `job ${job.id} is still rolling back its sinks; try again in a moment`;
+    return { code: "OUTPUT_BUSY", message, details: { isAborting: true } };
+  }
+  if (job.committedMs === null || change === undefined) return undefined;
+  const message = `job ${job.id} failed while it committed its outputs; resume it without other code or options`;
+  return { code: "USAGE", message };
+}
+
 export function resumeFailed(job: JobRecord, { atMs, change }: JobResumed, events: TableEvent[]): void {
-  job.firstVersion = 1 + Math.max(...job.stages.map((stage) => job.inputsVersionOf(stage)));
   job.isKept = false;
   job.error = undefined;
   job.finishedMs = null;
+  if (job.committedMs !== null) {
+    // The decision stands, and so do the commits that succeeded.
+    job.changeState("committing", atMs, events);
+    return;
+  }
+  job.firstVersion = 1 + Math.max(...job.stages.map((stage) => job.inputsVersionOf(stage)));
+  if (job.preparedMs !== null && job.participants.length > 1) job.publicationRound += 1;
   job.preparedMs = null;
   for (const participant of job.participants) Object.assign(participant, { state: "open", files: [] });
   job.state = "running";

@@ -42,8 +42,12 @@ const jobFields: { readonly [K in keyof Required<Omit<JobSnapshot, JobOption>>]:
 };
 
 /** Fields that only some jobs have. */
-const jobOptionalFields: { readonly [K in JobOption]: true } = { isKept: true, firstVersion: true };
-type JobOption = "isKept" | "firstVersion";
+const jobOptionalFields: { readonly [K in JobOption]: true } = {
+  isKept: true,
+  firstVersion: true,
+  publicationRound: true,
+};
+type JobOption = "isKept" | "firstVersion" | "publicationRound";
 
 const stageFields: { readonly [K in keyof Required<Omit<StageSnapshot, StageOption>>]: true } = {
   tasks: true,

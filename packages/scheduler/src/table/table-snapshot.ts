@@ -60,6 +60,7 @@ export interface JobSnapshot {
   /** Only where it is so; format 3 knew no jobs that go on after a failure. */
   readonly isKept?: true;
   readonly firstVersion?: number;
+  readonly publicationRound?: number;
 }
 
 export interface StageSnapshot {
@@ -132,6 +133,7 @@ export function takeJob(job: JobRecord): JobSnapshot {
     finishedMs: job.finishedMs,
     ...(job.isKept ? { isKept: true as const } : {}),
     ...(job.firstVersion === 0 ? {} : { firstVersion: job.firstVersion }),
+    ...(job.publicationRound === 0 ? {} : { publicationRound: job.publicationRound }),
   };
 }
 
@@ -156,6 +158,7 @@ export function restoreJob(taken: JobSnapshot): JobRecord {
   job.finishedMs = taken.finishedMs;
   job.isKept = taken.isKept ?? false;
   job.firstVersion = taken.firstVersion ?? 0;
+  job.publicationRound = taken.publicationRound ?? 0;
   return job;
 }
 

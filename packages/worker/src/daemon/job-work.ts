@@ -3,8 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import { JobOpenings } from "../executor/job-opening.js";
-import { SinkSteps } from "../executor/sink-step.js";
-import type { UserProcessOptions } from "../executor/user-process.js";
+import { SinkSteps, type SinkStepsOptions } from "../executor/sink-step.js";
 import type { JobFolders } from "../job-folders.js";
 import type { BundleCache } from "./bundle-cache.js";
 import type { JobLogBuffer } from "./job-log-buffer.js";
@@ -28,7 +27,7 @@ export class JobWork {
     { readonly order: ListOrder; readonly answer: Promise<WorkerToCoordinator> }
   >();
 
-  constructor(options: UserProcessOptions, dependencies: JobWorkDependencies) {
+  constructor(options: SinkStepsOptions, dependencies: JobWorkDependencies) {
     this.#dependencies = dependencies;
     this.#sinkSteps = new SinkSteps(options, dependencies.folders, (jobId, message) =>
       dependencies.lines.addJobWarning(jobId, "publishing", message),
@@ -53,11 +52,13 @@ export class JobWork {
     return outputs.listInputs(order, open, (message) => lines.addJobWarning(jobId, "planning", message));
   }
 
-  publish(order: Extract<WorkerOrder, { type: "publishOutput" }>): Promise<WorkerToCoordinator> {
+  async publish(order: Extract<WorkerOrder, { type: "publishOutput" }>): Promise<WorkerToCoordinator> {
     const { outputs, folders, bundles } = this.#dependencies;
-    const { kind, jobId, bundle } = order;
-    if (kind === "folder") return outputs.publishOutput(order, folders.recordsDir(jobId));
-    return this.#sinkSteps.run(order, bundles.pathOf(bundle));
+    const { kind, jobId, bundle, round } = order;
+    const answer = await (kind === "folder"
+      ? outputs.publishOutput(order, folders.recordsDir(jobId))
+      : this.#sinkSteps.run(order, bundles.pathOf(bundle)));
+    return round !== undefined && answer.type === "outputPublished" ? { ...answer, round } : answer;
   }
 
   /** Ends what the code of a job that is over still does before the first task. */

@@ -38,10 +38,17 @@ export interface SinkStepOrder {
   readonly params: string;
   /** Of the winning attempts, in the order of tasks. */
   readonly paths: readonly string[];
+  readonly ownerPid?: number | undefined;
+}
+
+export interface SinkStepsOptions extends UserProcessOptions {
+  /** The coordinator is in this process too, so jobs end with it. */
+  readonly isAlone?: boolean;
 }
 
 interface RunningStep {
   readonly step: PublicationStep;
+  readonly round: number | undefined;
   readonly error: Promise<ErrorReport | undefined>;
   stop(): void;
 }
@@ -51,13 +58,13 @@ interface RunningStep {
  * again, and another one ends it first, so that a slow `prepare` cannot leave anything behind the `abort`.
  */
 export class SinkSteps {
-  readonly #options: UserProcessOptions;
+  readonly #options: SinkStepsOptions;
   readonly #folders: JobFolders;
   readonly #warn: (jobId: string, message: string) => void;
   readonly #running = new Map<string, RunningStep>();
 
   constructor(
-    options: UserProcessOptions,
+    options: SinkStepsOptions,
     folders: JobFolders,
     warn: (jobId: string, message: string) => void,
   ) {
@@ -82,7 +89,7 @@ export class SinkSteps {
   #errorOf(order: PublishOrder, bundlePath: Promise<string>): Promise<ErrorReport | undefined> {
     const key = `${order.jobId}/${order.participant}`;
     const before = this.#running.get(key);
-    if (before?.step === order.step) return before.error;
+    if (before?.step === order.step && before.round === order.round) return before.error;
     before?.stop();
     const stopped = new AbortController();
     const begin = async (): Promise<ErrorReport | undefined> => {
@@ -95,7 +102,12 @@ export class SinkSteps {
         if (this.#running.get(key) === running) this.#running.delete(key);
       }
     };
-    const running: RunningStep = { step: order.step, error: begin(), stop: () => stopped.abort() };
+    const running: RunningStep = {
+      step: order.step,
+      round: order.round,
+      error: begin(),
+      stop: () => stopped.abort(),
+    };
     this.#running.set(key, running);
     return running.error;
   }
@@ -105,8 +117,9 @@ export class SinkSteps {
     const what = `${step} of sink "${name}"`;
     const onPrinted = (line: string): void => this.#warn(jobId, `${what}: ${line}`);
     const options = { ...this.#options, what, stopped: signal, onPrinted };
+    const ownerPid = this.#options.isAlone === true ? process.pid : undefined;
     const runWith = (paths: readonly string[]): Promise<UserAnswer> =>
-      inUserProcess(stepOf(order, bundlePath, paths), options);
+      inUserProcess({ ...stepOf(order, bundlePath, paths), ownerPid }, options);
     if (step !== "prepare") return runWith([]);
     const files = winners.flatMap(({ outputs }) => outputs);
     if (out === null || !isInStore(out)) return runWith(files.map(({ path }) => path));
@@ -124,7 +137,8 @@ function stepOf(order: PublishOrder, bundlePath: string, paths: readonly string[
   return {
     sinkStep: order.step,
     bundlePath,
-    jobId: order.jobId,
+    // A sink may remember that it aborted a job, to stop a late `prepare`.
+    jobId: order.round === undefined ? order.jobId : `${order.jobId}-${order.round + 1}`,
     jobName: order.jobName,
     output: order.name,
     params: Buffer.from(order.params as Uint8Array).toString("base64"),
@@ -134,12 +148,12 @@ function stepOf(order: PublishOrder, bundlePath: string, paths: readonly string[
 
 /** The step itself; called in its process. @throws what the sink throws, as `USER_CODE_FAILED`. */
 export async function performSinkStep(order: SinkStepOrder): Promise<void> {
-  const { sinkStep, bundlePath, jobId, jobName, output, paths } = order;
+  const { sinkStep, bundlePath, jobId, jobName, output, paths, ownerPid } = order;
   const job = await loadDefinition(bundlePath, jobName);
   const params = await resolveParams(job, decodeValue(Buffer.from(order.params, "base64")));
   const sink = sinksOf(job, params)[output];
   if (sink === undefined) throw new FanfoldError("JOB_INVALID", `the job has no sink "${output}"`);
-  const transaction = { jobId, jobName, output, params };
+  const transaction = { jobId, jobName, output, params, ...(ownerPid === undefined ? {} : { ownerPid }) };
   try {
     if (sinkStep === "prepare") await prepare(sink, transaction, paths);
     else await sink[sinkStep](transaction);
