@@ -8,6 +8,11 @@ overrides:
   strip-json-comments@>=5.1: 5.0.3
   '@aws-sdk/credential-providers': '-'
 
+patchedDependencies:
+  hyparquet@1.31.5:
+    hash: 7a8c495143fb28d76e795edd5760aa0437fe169398e83c744693c27071226998
+    path: patches/hyparquet@1.31.5.patch
+
 importers:
 
   .:
@@ -467,7 +472,7 @@ importers:
         version: 1.13.2
       hyparquet:
         specifier: 1.31.5
-        version: 1.31.5
+        version: 1.31.5(patch_hash=7a8c495143fb28d76e795edd5760aa0437fe169398e83c744693c27071226998)
       hyparquet-compressors:
         specifier: ^1.1.2
         version: 1.1.2
@@ -3029,9 +3034,9 @@ snapshots:
 
   hyparquet-writer@0.17.0:
     dependencies:
-      hyparquet: 1.31.5
+      hyparquet: 1.31.5(patch_hash=7a8c495143fb28d76e795edd5760aa0437fe169398e83c744693c27071226998)
 
-  hyparquet@1.31.5: {}
+  hyparquet@1.31.5(patch_hash=7a8c495143fb28d76e795edd5760aa0437fe169398e83c744693c27071226998): {}
 
   hysnappy@1.1.1: {}
 
