@@ -16,6 +16,7 @@ export { collectGarbage } from "./collect-garbage.js";
 export { keepsNumbers } from "./fold/combine-groups.js";
 export { partialAggregatorOf } from "./fold/partial-aggregation.js";
 export { heavyKeyOf } from "./group/heavy-keys.js";
+export { hasRoomForWasm } from "./kernel/address-space.js";
 export type { ColumnReader } from "./kernel/column-reader.js";
 export type { FieldLayout } from "./kernel/field-scanner.js";
 export { areKernelsOn } from "./kernel/kernel.js";

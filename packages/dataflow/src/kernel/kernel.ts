@@ -7,6 +7,7 @@
  * `FANFOLD_KERNELS=off`, jobs are slower but have the same result.
  */
 import { env } from "node:process";
+import { hasRoomForWasm } from "./address-space.js";
 import { kernelBinary } from "./kernel-binary.js";
 
 /** Addresses are returned as signed numbers; `>>> 0` corrects those beyond 2 GiB. */
@@ -302,9 +303,9 @@ export function dropKernel(kernel: Kernel): void {
   kept.length = 0;
 }
 
-/** Returns whether there are kernels. `FANFOLD_KERNELS=off` turns them off. */
+/** Returns whether there are kernels. `FANFOLD_KERNELS=off` turns them off, and so does a limit of the address space. */
 export function areKernelsOn(): boolean {
-  return typeof webAssembly() === "object" && env["FANFOLD_KERNELS"] !== "off";
+  return typeof webAssembly() === "object" && env["FANFOLD_KERNELS"] !== "off" && hasRoomForWasm();
 }
 
 /** The used part of the platform's `WebAssembly`. Its types exist only for browsers. */

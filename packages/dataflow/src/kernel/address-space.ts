@@ -1,0 +1,25 @@
+/** Tells whether WebAssembly can be used. Batch systems limit a process's address space (`ulimit -v`). */
+import { readFileSync } from "node:fs";
+import { env, execArgv } from "node:process";
+
+/** V8 reserves 10 GiB for each instance, and a task has several that the garbage collector frees late. */
+const addressBytesMin = 128 * 2 ** 30;
+
+let hasRoom: boolean | undefined;
+
+export function hasRoomForWasm(): boolean {
+  // With this flag V8 reserves only what it can get.
+  hasRoom ??=
+    `${execArgv} ${env["NODE_OPTIONS"]}`.includes("--disable-wasm-trap-handler") ||
+    addressLimit() >= addressBytesMin;
+  return hasRoom;
+}
+
+function addressLimit(): number {
+  try {
+    const bytes = /^Max address space +(\d+)/m.exec(readFileSync("/proc/self/limits", "latin1"))?.[1];
+    return Number(bytes ?? Number.POSITIVE_INFINITY);
+  } catch {
+    return Number.POSITIVE_INFINITY;
+  }
+}
