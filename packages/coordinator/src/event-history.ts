@@ -50,7 +50,8 @@ export class EventHistory {
       }
       case "workerLost":
         this.#workers.delete(input.workerId);
-        this.#note("workerLost", atMs, `worker ${input.workerId} is gone`);
+        if (input.isDrained) this.#note("workerLeft", atMs, `worker ${input.workerId} has left`);
+        else this.#note("workerLost", atMs, `worker ${input.workerId} is gone`);
         return;
       case "workerDraining":
         this.#note("workerDraining", atMs, `worker ${input.workerId} takes nothing new`);

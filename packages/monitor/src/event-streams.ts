@@ -8,6 +8,7 @@ import type { ServerResponse } from "node:http";
 import type { HistoryEvent } from "@fanfold/history";
 import type { JobLogEntry } from "@fanfold/protocol";
 import type { JobSummary } from "@fanfold/scheduler";
+import { withType } from "./event-types.js";
 
 /** Open pages at the same time, of all users of this coordinator. */
 export const streamsMax = 200;
@@ -159,7 +160,7 @@ export class EventStreams {
 
   #sendEvents(stream: Stream, events: readonly HistoryEvent[]): void {
     const last = events.at(-1);
-    if (last !== undefined) this.#send(stream, "events", { events }, last.id);
+    if (last !== undefined) this.#send(stream, "events", { events: events.map(withType) }, last.id);
   }
 
   #send(stream: Stream, event: string, data: object, id?: string): void {

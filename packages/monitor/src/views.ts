@@ -21,6 +21,7 @@ import type {
   WorkersView,
 } from "@fanfold/protocol";
 import { failedAttemptsMax, type JobRecord, type JobSummary } from "@fanfold/scheduler";
+import { withType } from "./event-types.js";
 import type { Query } from "./query.js";
 import type { FoundRoute } from "./routes.js";
 
@@ -203,5 +204,5 @@ function eventsView(sources: ViewSources, query: Query, jobId: string | undefine
     throw new FanfoldError("USAGE", '"after" must be the id of an event.');
   const events = sources.history.events(jobId, after);
   // Without a starting point, the latest lines are returned.
-  return { events: after === "" ? events.slice(-limit) : events.slice(0, limit) };
+  return { events: (after === "" ? events.slice(-limit) : events.slice(0, limit)).map(withType) };
 }

@@ -19,6 +19,7 @@ export const clusterEventTypes = [
   "leaderChanged",
   "workerJoined",
   "workerLost",
+  "workerLeft",
   "workerDraining",
   "workerQuarantined",
   "quarantineEnded",
