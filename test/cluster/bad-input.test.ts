@@ -140,7 +140,7 @@ describe("user code", () => {
     expect(stderr).toMatch(/throws\.ts:7:\d+/);
     expect(stderr).toContain(input);
     expect(stderr).toMatch(/byte 5\b/);
-    expect(stderr).toContain("map task 0 failed 2 times, each time at the same record: map threw");
+    expect(stderr).toContain("map task 0 failed 4 times, each time at the same record: map threw");
   });
 
   it.each(["function", "cycle", "symbol"])(

@@ -5,7 +5,8 @@
  *
  * More tries of what is wrong in code or data only cost time. Attempts know what they threw, and say in the error's field
  * `retry` what it deserves. After "never" the job ends at once; after "once" it ends when the task fails a second time at
- * the same record and with the same message. Without the field, as after a lost connection, the task has all its tries,
+ * the same record and with the same message. After "atOnce" it has all its tries, without delays.
+ * Without the field, as after a lost connection, the task has all its tries,
  * which go to different workers while there are others, after delays (`leader/retry-backoff.ts`); they too end when the same record has failed on several.
  */
 import type { ErrorDetails, ErrorReport } from "@fanfold/job";

@@ -121,6 +121,16 @@ function judged(report: ErrorReport, isLocal = false): ErrorReport {
   return isLasting ? { ...report, details: { retry: "once", ...report.details } } : report;
 }
 
+/** An attempt that fails sooner than this is cheap to repeat. */
+const cheapAttemptMsMax = 5_000;
+
+/** Code that throws may wait for something, so it gets all its attempts as long as they are cheap. */
+function afterTime(report: ErrorReport, tookMs: number): ErrorReport {
+  const isCheap =
+    report.code === "USER_CODE_FAILED" && report.details?.["retry"] === "once" && tookMs < cheapAttemptMsMax;
+  return isCheap ? { ...report, details: { ...report.details, retry: "atOnce" } } : report;
+}
+
 /** A log line is cut here; the rest says nothing to anybody. */
 const logCharsMax = 16 * 1024;
 
@@ -184,6 +194,8 @@ export class Executor {
       run.node === undefined
         ? undefined
         : new FetchSnapshot(run.node, attempt, (message) => this.#link.send(message));
+    const { clock = systemSurroundings.clock } = this.#means;
+    const startedMs = clock.nowMs();
     let isStray = false;
     let running: Running | undefined;
     const stray = new Promise<never>((_resolve, reject) => {
@@ -211,7 +223,8 @@ export class Executor {
       if (error instanceof FetchFailure) {
         this.#link.send({ type: "fetchFailed", attempt, error: error.report, missing: error.missing });
       } else {
-        this.#link.send({ type: "failed", attempt, error: judged(reportOf(error), run.isLocal) });
+        const report = judged(reportOf(error), run.isLocal);
+        this.#link.send({ type: "failed", attempt, error: afterTime(report, clock.nowMs() - startedMs) });
       }
     } finally {
       this.#running = undefined;
