@@ -260,6 +260,7 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
     params: s.bytes as s.SchemaOf<unknown>,
     createdMs: s.amount,
     inFolders: s.flag,
+    outputNames: s.optional(s.list(s.name)),
     winners: s.list(s.publicationWinner),
     counters: s.numbersByName,
   }),

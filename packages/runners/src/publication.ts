@@ -9,6 +9,7 @@ import { FanfoldError } from "@fanfold/job";
 import {
   foldersOf,
   type JobSpec,
+  outputNamesOf,
   type Participant,
   type PublicationStep,
   type PublicationWinner,
@@ -93,6 +94,7 @@ async function perform(
     params: spec.params,
     createdMs,
     inFolders: spec.plan.digest !== undefined,
+    outputNames: isMain ? outputNamesOf(spec) : [],
     winners,
     counters,
   };

@@ -34,7 +34,13 @@ export {
   type SpecOptions,
 } from "./table/job-spec.js";
 export { JobTable } from "./table/job-table.js";
-export { foldersOf, type Participant, type PublicationStep, participantsOf } from "./table/participants.js";
+export {
+  foldersOf,
+  outputNamesOf,
+  type Participant,
+  type PublicationStep,
+  participantsOf,
+} from "./table/participants.js";
 export { decodeSize, encodePartitionSizes, partitionsPerGroup } from "./table/partition-sizes.js";
 export { partitionsFor } from "./table/plan-rules.js";
 export { noteSkipped, type Skips, skipError } from "./table/skip-rules.js";

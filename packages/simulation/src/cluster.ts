@@ -205,7 +205,9 @@ export class Cluster {
       },
       publishOutput: async (order, recordsDir) => {
         await takesTime();
-        const answer = await world.work(() => publishOutput(order, recordsDir, this.#crashOf(process)));
+        const answer = await world.work(() =>
+          publishOutput(order, recordsDir, { warn: () => undefined, afterStep: this.#crashOf(process) }),
+        );
         await takesTime();
         return answer;
       },

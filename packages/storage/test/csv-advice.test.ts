@@ -32,11 +32,11 @@ describe("with the names of its columns, a table", () => {
 
 test("a short last line is called a footer, and can be left out as the message says", async () => {
   const text = "isle|ferry\nMön|no\nHven|yes\n2 isles\n";
-  await expect(rowsOf(text)).rejects.toThrow(
+  await expect(rowsOf(text, { fill: false })).rejects.toThrow(
     'seems to be a footer: leave it out of the file, or say csv({ comment: "2 isles" })',
   );
   expect(await rowsOf(text, { comment: "2 isles" })).toHaveLength(2);
-  await expect(rowsOf("isle|ferry\nMön\nHven|yes\n")).rejects.toThrow("csv({ fill: true })");
+  await expect(rowsOf("isle|ferry\nMön\nHven|yes\n", { fill: false })).rejects.toThrow("csv({ fill: true })");
 });
 
 test("comments above a header are called so, with a delimiter in them too", async () => {
@@ -68,7 +68,7 @@ describe("a file that is no table is told with the way to get one", () => {
 
 test("the fence of a table from Markdown can be left out as the message says", async () => {
   const text = "```csv\nisle,houses\nMön,12\nHven,7\n```\n";
-  await expect(rowsOf(text)).rejects.toThrow('csv({ comment: "```" })');
+  await expect(rowsOf(text, { fill: false })).rejects.toThrow('csv({ comment: "```" })');
   expect(await rowsOf(text, { comment: "```" })).toHaveLength(2);
 });
 

@@ -51,8 +51,15 @@ describe("a table is read as it is written", () => {
     const flowers = "5.1,3.5,setosa\n4.9,3.0,setosa\n7.0,3.2,versicolor\n";
     const measures = "5.1,-3.5\n4.9,3.0\n7,3.25\n";
     const saved = "1.000000e+00,2.500000e+00\n3.000000e+00,4.500000e+00\n";
-    for (const text of [cities, flowers, measures, saved])
+    for (const text of [cities, flowers])
       await expect(rowsOf(text)).rejects.toThrow('name the columns: csv({ header: ["…"] })');
+    // Columns may be named by numbers, so these are refused only on request.
+    for (const text of [measures, saved]) {
+      expect(await toldOf(text)).toContain("may be data");
+      await expect(rowsOf(text, { strict: true })).rejects.toThrow(
+        'name the columns: csv({ header: ["…"] })',
+      );
+    }
     expect(await rowsOf(flowers, { header: ["length", "width", "kind"] })).toHaveLength(3);
     expect(await rowsOf(flowers, { skip: 0 })).toHaveLength(2);
     expect(await rowsOf("1.1,1.2\n12,7\n")).toEqual([{ "1.1": "12", "1.2": "7" }]);
@@ -133,8 +140,11 @@ describe("a table of one column, whose texts have commas in them", () => {
     ["Smith, John\nDoe, Jane\n", { header: ["name"] }],
     [`price\n${"12,50\n".repeat(30)}`, {}],
     [`url\n${"http://a/?x=1;y=2\n".repeat(30)}`, {}],
-  ])("is refused, and read with the option that the message names: %j", async (text, options) => {
-    const message = await rowsOf(text, options).then(String, (error: Error) => error.message);
+  ])("is refused by strict, and read with the option that the message names: %j", async (text, options) => {
+    const message = await rowsOf(text, { ...options, strict: true }).then(
+      String,
+      (error: Error) => error.message,
+    );
     const told = /if the table has one column, csv\(\{ delimiter: (".+?") \}\)/.exec(message)?.[1];
     expect(message).not.toContain("1 columns");
     const rows = await rowsOf(text, { ...options, delimiter: JSON.parse(told!) as string });
@@ -160,11 +170,11 @@ async function toldOf(text: string, options: Options = {}): Promise<string> {
 
 describe("the first row of a table that may have no header", () => {
   test.each(["5,3\n7,2\n", "7\n5\n9\n", "118,5\n141,7\n9,4\n"])(
-    "is refused if it is data: %j",
+    "is refused by strict if it is all numbers: %j",
     async (text) => {
-      expect(await toldOf(text)).toContain(
-        'seems to be data; if it is, name the columns: csv({ header: ["…"] })',
-      );
+      const reason = 'may be data; if it is, name the columns: csv({ header: ["…"] })';
+      expect(await toldOf(text)).toContain(reason);
+      await expect(rowsOf(text, { strict: true })).rejects.toThrow(reason);
       expect(await toldOf(text, { skip: 0 })).toBe("");
       expect(await toldOf(text, { fields: { [/^\d+/.exec(text)![0]]: "number" } })).toBe("");
     },
@@ -268,8 +278,8 @@ describe("what a job says of its files", () => {
 });
 
 describe("rows that lack cells", () => {
-  test("are refused, unless the job or the file's habit says that these are empty", async () => {
-    await expect(rowsOf("a,b,c\n1,2,3\n4,5\n")).rejects.toThrow(
+  test("are refused by strict, unless the job or the file's habit says that these are empty", async () => {
+    await expect(rowsOf("a,b,c\n1,2,3\n4,5\n", { strict: true })).rejects.toThrow(
       "2 fields for 3 columns; if the missing ones",
     );
     const filled = { a: "4", b: "5", c: "" };

@@ -80,7 +80,7 @@ describe("reading CSV", () => {
     ["a,b\r1,2\n", 0, "lines end in \\r alone"],
   ])("%j is refused as malformed at byte %i", async (text, offset, reason) => {
     for (const blockBytes of [1, 6, 1000]) {
-      await expect(rowsOf(text, reader, blockBytes)).rejects.toMatchObject({
+      await expect(rowsOf(text, csv({ fill: false }).reader, blockBytes)).rejects.toMatchObject({
         code: "RECORD_MALFORMED",
         details: { offset },
         message: expect.stringContaining(reason),

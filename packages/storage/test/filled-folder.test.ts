@@ -130,16 +130,16 @@ describe("an output folder that cannot be replaced by a rename", () => {
     expect((await planSplits(reading)).length).toBeGreaterThan(0);
   });
 
-  test("keeps what somebody writes there while the job runs, and the job fails", async () => {
+  test("keeps a part that somebody writes there while the job runs, and the job fails", async () => {
     const request = linkedJob(true);
     await preparePublication(request);
     const writing = commitPublication(request, (step) => {
-      if (step === "announce") writeFileSync(join(request.out, "notes.txt"), "mine");
+      if (step === "announce") writeFileSync(join(request.out, "notes-00007.txt"), "mine");
     });
     await expect(writing).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
     discardStaging(request.out, request.jobId);
-    expect(readFileSync(join(request.out, "notes.txt"), "utf8")).toBe("mine");
-    expect(readdirSync(request.out).sort()).toEqual([...oldNames, "notes.txt"].sort());
+    expect(readFileSync(join(request.out, "notes-00007.txt"), "utf8")).toBe("mine");
+    expect(readdirSync(request.out).sort()).toEqual([...oldNames, "notes-00007.txt"].sort());
   });
 
   test("is freed of what a job that was killed has half done, by the next that may replace it", async () => {

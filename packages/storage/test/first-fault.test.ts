@@ -25,7 +25,7 @@ describe.each([1, 8, 4096])("of a file with two faults the first is told (blocks
   test.each([
     ["a line that is no JSON", jsonLines(), "1\nno\n\xff\n", "RECORD_MALFORMED 2"],
     ["a line with too few fields", splitFields({ fields: [1] }), "a\tb\nc\n\xff\n", "RECORD_MALFORMED 4"],
-    ["a row with too few cells", csv(), "a,b\n1,2\n3\n\xff,4\n", "RECORD_MALFORMED 8"],
+    ["a row with too few cells", csv({ fill: false }), "a,b\n1,2\n3\n\xff,4\n", "RECORD_MALFORMED 8"],
   ])("%s before bytes that are not UTF-8", async (_, { reader }, text, expected) => {
     expect((await read(reader, bytesOf(text), blockBytes)).at(-1)).toBe(expected);
   });

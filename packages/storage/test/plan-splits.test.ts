@@ -135,7 +135,7 @@ describe("which files an input means", () => {
         planSplits({ inputs: [input], reader: text, splitBytes: undefined }),
       ).rejects.toMatchObject({
         code: "INPUT_NOT_FOUND",
-        message: `No file matches the input ${input}.`,
+        message: `No file matches the input ${input}.${name.includes("[") ? " If brackets in it are part of a name, escape each with a backslash." : ""}`,
         details: { path: input },
       });
     },

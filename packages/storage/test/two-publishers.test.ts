@@ -16,7 +16,14 @@ import { asideName } from "../src/output/earlier-output.js";
 import { renameIfAny } from "../src/output/raced-files.js";
 import { closeGates, openGate } from "../src/output/replaced-output.js";
 import { fileOf } from "./files.js";
-import { expectPublished, finishedJob, linkedOut, oldNames, oldOutput } from "./finished-job.js";
+import {
+  expectPublished,
+  finishedJob,
+  linkedOut,
+  oldNames,
+  oldOutput,
+  publishedNames,
+} from "./finished-job.js";
 
 function replacingJob(options: Partial<PublishRequest> = {}): PublishRequest {
   const request = finishedJob({ ...options, force: true });
@@ -64,9 +71,8 @@ test("a user's file that went aside with the old output comes back, also if anot
   const { out, jobId } = request;
   publishUntil(request, "move the old output aside");
   fileOf(closeGates(stagingDirOf(out, jobId))[0]!, "thesis.txt", "mine");
-  await expect(commitPublication(request)).rejects.toThrow("(thesis.txt)");
-  discardStaging(out, jobId);
-  expect(readdirSync(out).sort()).toEqual([...oldNames, "thesis.txt"]);
+  await commitPublication(request);
+  expect(readdirSync(out).sort()).toEqual([...publishedNames, "thesis.txt"]);
 });
 
 test("a worker that is late to move the old output aside cannot take the new one", async () => {

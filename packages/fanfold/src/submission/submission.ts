@@ -19,6 +19,7 @@ import {
   isOutputName,
   isPipeline,
   loggedReader,
+  mapperSpecOf,
   sinksOfSteps,
 } from "@fanfold/job";
 import type { JobSpec } from "@fanfold/scheduler";
@@ -38,7 +39,7 @@ export interface SubmitOptions extends BundleOptions, JobOptions {
   readonly inputs?: GivenInputs;
   /** Output folder, made with its parents; must be empty if it exists. Without it nothing is published, and `run.output()` has the result. */
   readonly out?: string;
-  /** Replace an earlier output in that folder, at the moment of publication. A folder with other files is refused. */
+  /** Replace an earlier output in that folder, at the moment of publication. Files added to it are kept. */
   readonly force?: boolean;
   /**
    * Named outputs that go to folders of their own, by the output's name. They appear together with `out`, or not at
@@ -139,9 +140,15 @@ function jobPart(
     name: job.name,
     plan: compilePlan(job),
     inputs,
-    reader: loggedReader(reader),
+    reader: loggedReader(keepsFilesWhole(job) ? ({ ...reader, isUnsplit: true } as typeof reader) : reader),
     ...participantsOf(job, options),
   };
+}
+
+/** A job with `setup` or `teardown` and a `map` of its own may keep state from row to row, so by default one task reads each CSV file. */
+export function keepsFilesWhole({ input: { reader }, map, setup, teardown }: AnyJob): boolean {
+  const hasState = (setup ?? teardown) !== undefined && mapperSpecOf(map) === undefined;
+  return hasState && reader.kind === "csv" && reader.isMultiline;
 }
 
 /** What is odd about the parts that the job was put together from. */

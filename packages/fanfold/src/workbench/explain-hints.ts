@@ -18,6 +18,9 @@ const reasons: Readonly<Record<Exclude<Obstacle, "undeclaredFields">, string>> =
     "each record and key is tried by itself, so that bad ones can be skipped; without skipBadRecords, kernels work on many at once",
 };
 
+export const unsplitHint: string =
+  "one task reads each CSV file, because setup or teardown may keep state from row to row; if they do not, --split-size or csv({ multiline: false }) splits large files";
+
 export function reasonOf(obstacle: Obstacle, program: Program): string {
   return obstacle === "undeclaredFields"
     ? `${program.kind === "map" ? program.reader.kind : "the reader"}() makes an object of each record; with { fields } it reads only those that are declared`

@@ -18,8 +18,8 @@ import { lookAtInput, makeTemporaryFolder } from "@fanfold/storage";
 import { availableCores, resolveParams } from "@fanfold/worker";
 import { checkCall } from "../call-options.js";
 import { bundleJob } from "../submission/bundle-job.js";
-import { prepareRun, type SubmitOptions } from "../submission/submission.js";
-import { hintsOf } from "./explain-hints.js";
+import { keepsFilesWhole, prepareRun, type SubmitOptions } from "../submission/submission.js";
+import { hintsOf, unsplitHint } from "./explain-hints.js";
 import { hintsOfPipeline, stepsOfStage } from "./explain-pipeline.js";
 import { type ExplainedStep, stepsOf } from "./explain-steps.js";
 import { splitsOfInputs } from "./input-splits.js";
@@ -135,7 +135,12 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
       memoryBytes: spec.options.memoryBytes,
       hints:
         prepared.steps === undefined
-          ? hintsOf(prepared.job, spec.options)
+          ? [
+              ...hintsOf(prepared.job, spec.options),
+              ...(keepsFilesWhole(prepared.job) && spec.options.splitBytes === undefined
+                ? [unsplitHint]
+                : []),
+            ]
           : hintsOfPipeline(prepared.steps, spec.plan.stages, spec.options),
     };
   } catch (error) {

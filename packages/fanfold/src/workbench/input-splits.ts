@@ -1,6 +1,6 @@
 /** The splits of a job's inputs, planned in this process. */
 import type { AnyJob, AnyPipeline, Split } from "@fanfold/job";
-import { isPipeline } from "@fanfold/job";
+import { fileReaderOf, isPipeline } from "@fanfold/job";
 import type { JobSpec } from "@fanfold/scheduler";
 import { planSplits, splitsOfSource } from "@fanfold/storage";
 
@@ -23,7 +23,13 @@ export async function splitsOfInputs(
     splits.push(
       reader.kind === "source"
         ? await splitsOfSource(reader, { params, splitBytes })
-        : await planSplits({ inputs: given.inputs, reader, splitBytes, keepsNumbers, excludes }),
+        : await planSplits({
+            inputs: given.inputs,
+            reader: fileReaderOf(given.reader),
+            splitBytes,
+            keepsNumbers,
+            excludes,
+          }),
     );
   }
   return splits;

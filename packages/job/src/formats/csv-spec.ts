@@ -15,6 +15,16 @@ export interface CsvReaderSpec {
   readonly escape?: string;
   /** Whether cells that are missing at the end of a row are empty. */
   readonly fill?: boolean;
+  /** Whether a backslash in a cell without quotes makes the next delimiter, quote or backslash data. */
+  readonly unquotedEscapes?: boolean;
+  readonly emptyRows?: "skip" | "keep";
+  readonly repeatedHeaders?: "skip" | "keep";
+  /** Whether a doubt about the header, the delimiter or a short row is an error. */
+  readonly strict?: boolean;
+  readonly currency?: string;
+  readonly longNumbers?: "exact" | "round";
+  /** Each file is read by one task, unless the run sets a split size. */
+  readonly isUnsplit?: true;
   /** False: a row is a line, so that a file may be cut at any line end. */
   readonly isMultiline: boolean;
   readonly fields?: readonly FieldSpec[];

@@ -27,10 +27,25 @@ export interface CsvOptions extends TextOptions {
    */
   readonly escape?: '"' | "\\";
   /**
-   * Reading: whether cells that are missing at the end of a row are empty, rather than an error. By default, they are in
-   * files that have many such rows at their beginning.
+   * Reading: whether cells that are missing at the end of a row are empty, rather than an error. By default they are, with
+   * a warning unless the file begins with many such rows.
    */
   readonly fill?: boolean;
+  /** Reading: fail instead of warning when the header or the delimiter is doubtful, or a row lacks cells. Default `false`. */
+  readonly strict?: boolean;
+  /** Reading: whether `\,` in a cell without quotes is a comma, and `\\` a backslash. Default `false`. */
+  readonly unquotedEscapes?: boolean;
+  /** Reading: whether a row of nothing but delimiters is skipped (the default) or is a record. */
+  readonly emptyRows?: "skip" | "keep";
+  /** Reading: `"keep"` makes a record of every row that repeats the column names, also of the first where `header` gives them. */
+  readonly repeatedHeaders?: "skip" | "keep";
+  /**
+   * Reading declared numbers: the sign or code around amounts, such as `$` or `EUR`, or `""` for none. `(7.25)`, `7.25-` and `−7.25` are
+   * then negative numbers. It needs `decimal`.
+   */
+  readonly currency?: string;
+  /** Reading a field declared as `"number"`: whether a whole number that a double cannot hold is refused (`"exact"`, the default) or rounded. */
+  readonly longNumbers?: "exact" | "round";
   /**
    * The decimal separator of numbers, in declared fields and in what is written. Reading: by default as the first rows of each file
    * show. Where it is known, numbers may also have thousands separators, in groups of three digits: blanks, apostrophes, and the
@@ -71,6 +86,12 @@ const csvOptions: OptionNames<CsvOptions & FieldOptions<FieldDeclaration>> = {
   quote: ["quoteChar"],
   escape: ["escapeChar"],
   fill: [],
+  strict: [],
+  unquotedEscapes: [],
+  emptyRows: [],
+  repeatedHeaders: [],
+  currency: [],
+  longNumbers: [],
   decimal: ["decimalSeparator"],
   nulls: ["null", "na", "naValues", "nullValues"],
   multiline: [],
@@ -89,7 +110,7 @@ export type CsvRow = Readonly<Record<string, string>>;
  * differ from the header in case and spaces if only one column matches. An unnamed third column is `column3`, and a
  * second column called `name` is `name_2`.
  *
- * @throws `RECORD_MALFORMED` for an unclosed quote, a row with too many or too few fields, a cell that is not of its declared
+ * @throws `RECORD_MALFORMED` for an unclosed quote, a row with too many fields, a cell that is not of its declared
  * type, and a file that is not as the options say.
  */
 export function csv<const F extends FieldDeclaration>(
@@ -115,7 +136,10 @@ function readerOf(
 ): CsvReaderSpec & TextDecoding {
   const { delimiter, skip, comment, fill, decimal, nulls, fields, multiline } = options;
   const declared = fields === undefined ? undefined : fieldSpecs("csv", fields);
-  const told = { delimiter, skip, comment, fill, decimal, nulls, ...quotingOf(options), fields: declared };
+  const { strict, unquotedEscapes, emptyRows, repeatedHeaders, currency, longNumbers } = options;
+  const rows = { skip, comment, fill, strict, emptyRows, repeatedHeaders };
+  const cells = { decimal, nulls, currency, longNumbers, unquotedEscapes, ...quotingOf(options) };
+  const told = { delimiter, ...rows, ...cells, fields: declared };
   const isMultiline = multiline ?? true;
   return { kind: "csv", header, isMultiline, ...decodingOf("csv", options), ...withoutUndefined(told) };
 }
@@ -159,6 +183,19 @@ function checkValues(options: CsvOptions): void {
     [typeof multiline === "boolean", "multiline must be true or false"],
     [typeof fill === "boolean", "fill must be true or false"],
     [typeof spreadsheet === "boolean", "spreadsheet must be true or false"],
+    ...(["strict", "unquotedEscapes"] as const).map(
+      (name) => [typeof (options[name] ?? false) === "boolean", `${name} must be true or false`] as const,
+    ),
+    ...(["emptyRows", "repeatedHeaders"] as const).map(
+      (name) =>
+        [["skip", "keep"].includes(options[name] ?? "skip"), `${name} must be "skip" or "keep"`] as const,
+    ),
+    [["exact", "round"].includes(options.longNumbers ?? "exact"), 'longNumbers must be "exact" or "round"'],
+    [
+      options.currency === undefined ||
+        (typeof options.currency === "string" && options.decimal !== undefined),
+      'currency must be a text such as "$", and needs decimal: "." or decimal: ","',
+    ],
   ];
   const broken = rules.find(([isRight]) => !isRight);
   if (broken !== undefined) throw formatInvalid(`csv: ${broken[1]}`);

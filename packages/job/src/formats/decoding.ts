@@ -6,6 +6,7 @@ export interface TextOptions {
   /**
    * Any encoding that `TextDecoder` knows by name, such as `windows-1252`, `shift_jis` or `utf-16le`; default `utf-8`.
    * A byte-order mark at the start of a file overrides it, so UTF-16 files that have one need no option.
+   * `binary` is ISO 8859-1 proper, in which each byte is the code point of its value.
    */
   readonly encoding?: TextEncoding;
   /**
@@ -13,14 +14,16 @@ export interface TextOptions {
    * two different keys equal) or put U+FFFD (`replace`).
    */
   readonly invalid?: "error" | "replace";
+  /** `"\n"`: a `\r` alone never ends a line. By default it does in files that have no `\n` in their first 64 KiB. */
+  readonly lineEnd?: "\n";
 }
 
-export const textOptions: OptionNames<TextOptions> = { encoding: ["charset"], invalid: [] };
+export const textOptions: OptionNames<TextOptions> = { encoding: ["charset"], invalid: [], lineEnd: [] };
 
 /** Returns the text options of the reader `format`, for its spec. @throws `JOB_INVALID` */
 export function decodingOf(format: string, options: TextOptions): TextDecoding {
-  const { encoding = "utf-8", invalid = "error" } = options;
-  if (!isEncoding(encoding)) {
+  const { encoding = "utf-8", invalid = "error", lineEnd } = options;
+  if (encoding !== "binary" && !isEncoding(encoding)) {
     const known = "the name of an encoding that TextDecoder has";
     throw formatInvalid(`${format}: encoding must be ${known}, not ${shown(encoding, commonEncodings)}`);
   }
@@ -28,7 +31,9 @@ export function decodingOf(format: string, options: TextOptions): TextDecoding {
     const known = shown(invalid, ["error", "replace"]);
     throw formatInvalid(`${format}: invalid must be "error" or "replace", not ${known}`);
   }
-  return { encoding, invalid };
+  if (lineEnd === undefined) return { encoding, invalid };
+  if (lineEnd !== "\n") throw formatInvalid(`${format}: lineEnd must be "\\n", or left out`);
+  return { encoding, invalid, lineEnd };
 }
 
 /** The platform's own: this package is compiled without its types. */

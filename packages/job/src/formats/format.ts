@@ -29,12 +29,14 @@ export interface Writer extends Warned {
   readonly writer: WriterSpec;
 }
 
-/** Any name that `TextDecoder` takes; `latin1` is Windows-1252, as there. */
+/** Any name that `TextDecoder` takes; `latin1` is Windows-1252, as there. `binary` gives each byte the code point of its value. */
 export type TextEncoding = "utf-8" | "latin1" | "windows-1252" | (string & Record<never, never>);
 
 export interface TextDecoding {
   readonly encoding: TextEncoding;
   readonly invalid: "error" | "replace";
+  /** Present where a `\r` alone never ends a line. */
+  readonly lineEnd?: "\n";
 }
 
 /** Readers of text. What earlier versions have stored may lack the decoding, which is then UTF-8 with errors. */
@@ -59,6 +61,7 @@ export type TextReaderSpec = Partial<TextDecoding> &
         readonly fields?: readonly FieldSpec[];
         /** Never is a file one array: each value in it is a record. */
         readonly lines?: true;
+        readonly longNumbers?: "round";
       }
     | CsvReaderSpec
   );

@@ -8,6 +8,11 @@ export type FolderValue = string | number | boolean | null;
 export interface InFoldersOptions<N extends string> {
   /** Reading: the folders to read, by column. The files in others are not opened. */
   readonly only?: Readonly<Partial<Record<N, readonly (FolderValue | bigint | Date)[]>>>;
+  /**
+   * Reading: values of folders that stand for null, besides Hive's name for it. By default `NULL` does, as DuckDB writes it, in columns
+   * that are declared as another type than text.
+   */
+  readonly nulls?: readonly string[];
 }
 
 /** What a reader or writer is told of its folders. */
@@ -15,9 +20,10 @@ export interface FolderSpec {
   /** Columns, from the outermost folder to the innermost. */
   readonly names: readonly string[];
   readonly only?: Readonly<Record<string, readonly FolderValue[]>>;
+  readonly nulls?: readonly string[];
 }
 
-const options: OptionNames<InFoldersOptions<string>> = { only: ["where", "filter"] };
+const options: OptionNames<InFoldersOptions<string>> = { only: ["where", "filter"], nulls: [] };
 const kinds: ReadonlySet<string> = new Set(["csv", "jsonLines", "parquet"]);
 const namesMax = 16;
 
@@ -36,7 +42,7 @@ export function inFolders<const N extends string, F extends Reader<unknown> & Wr
   format: F,
   given: InFoldersOptions<N> = {},
 ): F {
-  const { only } = given;
+  const { only, nulls } = given;
   const { reader, writer, warnings: others = [] } = format;
   checkNames(names);
   if (!kinds.has(reader?.kind) || !kinds.has(writer?.kind)) {
@@ -47,7 +53,13 @@ export function inFolders<const N extends string, F extends Reader<unknown> & Wr
   const chosen = Object.entries(only ?? {}).map(
     ([name, values]) => [name, chosenValues(name, values)] as const,
   );
-  const folders: FolderSpec = only === undefined ? { names } : { names, only: Object.fromEntries(chosen) };
+  if (nulls !== undefined && !(Array.isArray(nulls) && nulls.every((text) => typeof text === "string")))
+    throw formatInvalid("inFolders: nulls must be an array of texts");
+  const folders: FolderSpec = {
+    names,
+    ...(only === undefined ? {} : { only: Object.fromEntries(chosen) }),
+    ...(nulls === undefined ? {} : { nulls }),
+  };
   return {
     ...format,
     reader: { ...reader, folders },

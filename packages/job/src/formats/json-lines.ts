@@ -7,7 +7,7 @@ import {
   fieldOptions,
   fieldSpecs,
 } from "./fields.js";
-import type { Reader, ReaderSpec, Writer } from "./format.js";
+import { formatInvalid, type Reader, type ReaderSpec, type Writer } from "./format.js";
 
 export interface JsonLinesOptions extends TextOptions {
   /**
@@ -15,9 +15,14 @@ export interface JsonLinesOptions extends TextOptions {
    * elements are the records.
    */
   readonly lines?: boolean;
+  /**
+   * Whole numbers that a double cannot hold are bigints, or refused in a field declared as `"number"` (`"exact"`, the default). With
+   * `"round"` they are the nearest double, as `JSON.parse` gives it.
+   */
+  readonly longNumbers?: "exact" | "round";
 }
 
-const ownOptions: OptionNames<JsonLinesOptions> = { ...textOptions, lines: [] };
+const ownOptions: OptionNames<JsonLinesOptions> = { ...textOptions, lines: [], longNumbers: [] };
 
 /**
  * Reads JSON values, one per line or as the elements of an array. With `fields`, it reads only those fields of each
@@ -38,7 +43,11 @@ export function jsonLines(
 ): Reader<unknown> & Writer {
   const warnings = warned("jsonLines", options, { ...fieldOptions, ...ownOptions });
   const lines = options.lines === true ? { lines: true as const } : {};
-  const spec = { kind: "jsonLines", ...decodingOf("jsonLines", options), ...lines } as const;
+  const { longNumbers = "exact" } = options;
+  if (longNumbers !== "exact" && longNumbers !== "round")
+    throw formatInvalid('jsonLines: longNumbers must be "exact" or "round"');
+  const rounding = longNumbers === "round" ? { longNumbers } : {};
+  const spec = { kind: "jsonLines", ...decodingOf("jsonLines", options), ...lines, ...rounding } as const;
   const { fields } = options;
   const reader: ReaderSpec =
     fields === undefined ? spec : { ...spec, fields: fieldSpecs("jsonLines", fields) };

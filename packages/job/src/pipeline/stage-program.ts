@@ -3,6 +3,7 @@
  *
  * A row goes down through plain calls to wherever it leaves the stage; pairs on their way to an exchange are never made into rows.
  */
+
 import { identityOf } from "../aggregators.js";
 import type { AnyJob, MapContext } from "../definition.js";
 import { FanfoldError } from "../fanfold-error.js";
@@ -11,6 +12,7 @@ import type { Emit, Key } from "../key.js";
 import { identity } from "../mappers.js";
 import type { Stage, StageSteps } from "../plan.js";
 import type { FusedSteps, JoinFold, JoinSpec, Program, Shuffle, StageWriter } from "../program.js";
+import { withNumericOrder } from "./numeric-order.js";
 import {
   isRowStep,
   isValueStep,
@@ -277,7 +279,8 @@ class Fused implements FusedSteps {
         };
       }
       case "sortBy": {
-        const { key, isDescending } = step;
+        const { isDescending } = step;
+        const key = withNumericOrder(step.key, step.name);
         const { descending } = this.#writer!;
         return isDescending ? (row) => emit(descending(key(row)), row) : (row) => emit(key(row), row);
       }

@@ -9,6 +9,7 @@ import type { JobRecord } from "../table/job-record.js";
 import {
   foldersOf,
   mainParticipant,
+  outputNamesOf,
   type Participant,
   type PublicationStep,
   participantsOf,
@@ -114,6 +115,9 @@ export function publicationOf(
     params: spec.params,
     createdMs: job.preparedMs ?? 0,
     inFolders: spec.plan.digest !== undefined,
+    ...(index === mainParticipant && spec.plan.digest !== undefined
+      ? { outputNames: outputNamesOf(spec) }
+      : {}),
     winners: step === "abort" ? [] : winnersFor(job, index, participants),
     counters: Object.fromEntries(job.counters),
   };

@@ -190,6 +190,8 @@ export interface PublishOutput {
   readonly createdMs: number;
   /** Each output gets a folder of its own: of a pipeline. */
   readonly inFolders: boolean;
+  /** The outputs of a pipeline that this participant has a folder for, even if they have no rows. */
+  readonly outputNames?: readonly string[];
   /** The winners, with this participant's files only; empty for an abort. */
   readonly winners: readonly PublicationWinner[];
   readonly counters: Readonly<Record<string, number>>;

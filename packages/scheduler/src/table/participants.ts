@@ -52,3 +52,15 @@ export function foldersOf(spec: JobSpec): string[] {
     participant.kind === "folder" && participant.out !== null ? [participant.out] : [],
   );
 }
+
+/** Returns the outputs of a pipeline that are folders in its output folder. */
+export function outputNamesOf(spec: JobSpec): string[] {
+  const others = new Set(
+    participantsOf(spec)
+      .slice(mainParticipant + 1)
+      .map(({ name }) => name),
+  );
+  return [...new Set(spec.plan.stages.flatMap(({ steps }) => steps?.outputs ?? []))].filter(
+    (name) => !others.has(name),
+  );
+}

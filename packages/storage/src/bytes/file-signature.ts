@@ -77,6 +77,23 @@ const table: readonly (readonly [Signature, ...Magic[]])[] = [
   [{ is: "a Parquet file", reader: "parquet()" }, [0, "PAR1\x15"]],
   [{ is: "an Avro file" }, [0, "Obj\x01"]],
   [{ is: "an Arrow file" }, [0, "ARROW1\0\0"]],
+  [{ is: "an Arrow stream" }, [0, "\xff\xff\xff\xff"], [7, "\0\x10\0\0\0"]],
+  [{ is: "an Arrow file (Feather 1)" }, [0, "FEA1\0"]],
+  [{ is: "an encrypted Parquet file" }, [0, "PARE"], [6, "\0\0"]],
+  [{ is: "a Hadoop SequenceFile" }, [0, "SEQ\x06"]],
+  [{ is: "a Stata file" }, [0, "<stata_dta><header>"]],
+  [{ is: "an SPSS file" }, [0, "$FL"], [4, "@(#)"]],
+  [{ is: "a SAS file" }, [0, `${"\0".repeat(12)}\xc2\xea\x81\x60`]],
+  [{ is: "a SAS transport file" }, [0, "HEADER RECORD*******LIB"]],
+  [{ is: "an R data file" }, [0, "RDX"], [4, "\nX\n\0"]],
+  [{ is: "an R data file" }, [0, "X\n\0\0\0"]],
+  [{ is: "a NumPy file" }, [0, "\x93NUMPY"]],
+  ...["\x04", "\x05"].map(
+    (version) =>
+      [{ is: "a Python pickle" }, [0, `\x80${version}\x95`]] satisfies readonly [Signature, ...Magic[]],
+  ),
+  [{ is: "a MATLAB file" }, [0, "MATLAB "], [10, " MAT-file"]],
+  [{ is: "an Access database" }, [0, "\0\x01\0\0Standard "]],
   [{ is: "an HDF5 file" }, [0, "\x89HDF\r\n\x1a\n"]],
   [sqlite, [0, "SQLite format 3\0"]],
   [richText, [0, "{\\rtf1"]],
@@ -101,10 +118,18 @@ const tarChecksum = { start: 148, end: 156 } as const;
 
 /** What the file is that starts with `head`, or `undefined` for text and for anything unknown. */
 export function signatureOf(head: Buffer): Signature | undefined {
-  if (!firstBytes.has(head[0]) && !secondBytes.has(head[1])) return isTar(head) ? tar : undefined;
+  if (!firstBytes.has(head[0]) && !secondBytes.has(head[1])) return unmarkedSignatureOf(head);
   const start = head.toString("latin1", 0, magicBytesMax);
   const found = table.find(([, ...magic]) => magic.every(([at, bytes]) => start.startsWith(bytes, at)));
-  return found?.[0] ?? (isTar(head) ? tar : undefined);
+  return found?.[0] ?? unmarkedSignatureOf(head);
+}
+
+/** Formats without a mark at their start, or with one that a text may have too. */
+function unmarkedSignatureOf(head: Buffer): Signature | undefined {
+  if (head.toString("latin1", 0, 3) === "ORC" && head.subarray(0, magicBytesMax).includes(0))
+    return { is: "an ORC file" };
+  if (head.toString("latin1", 8, 12) === "DUCK" && head[15] === 0) return { is: "a DuckDB database" };
+  return isTar(head) ? tar : undefined;
 }
 
 /** The signature of a file packed by `program` that holds what `inner` says. `tar` unpacks both at once. */

@@ -10,7 +10,7 @@ export class HeldBytes implements ByteReader {
   }
 
   seek(position: number): void {
-    this.#position = position;
+    this.#position = Math.min(position, this.#bytes.length);
   }
 
   read(target: Buffer, at: number, length: number): number {

@@ -180,7 +180,7 @@ export class LineBlocks {
   async #fill(): Promise<void> {
     while (!this.#isAtEnd && this.#filled < this.#room) {
       const missing = this.#end - this.#offset - this.#filled;
-      if (missing <= 0 && this.#filled > this.#scanned) return;
+      if (missing <= 0 && this.#wholeFilled > this.#scanned) return;
       const length = Math.min(this.#room - this.#filled, missing > 0 ? missing : this.#overread);
       if (missing <= 0) this.#overread *= 2;
       const result = this.#reader.read(this.#buffer, this.#filled, length);

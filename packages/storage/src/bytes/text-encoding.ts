@@ -40,6 +40,8 @@ const windows1252: TextEncoding = {
   bytesPerCharacter: 1,
 };
 
+const binary: TextEncoding = { ...windows1252, name: "binary", textOf: (bytes) => bytes.toString("latin1") };
+
 /** Bytes 0x80 to 0x9f. */
 const windows1252Characters =
   "\u20AC\x81\u201A\u0192\u201E\u2026\u2020\u2021\u02C6\u2030\u0160\u2039\u0152\x8D\u017D\x8F" +
@@ -72,6 +74,7 @@ export function encodingOf(label = "utf-8"): TextEncoding | undefined {
 }
 
 function newEncoding(label: string): TextEncoding | undefined {
+  if (label === binary.name) return binary;
   const decoder = new TextDecoder(label, { ignoreBOM: true });
   const name = decoder.encoding;
   if (name === "utf-8") return undefined;

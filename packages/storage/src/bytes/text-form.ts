@@ -27,7 +27,7 @@ export function textFormOf(path: string, head: Buffer, decoding: Partial<TextDec
   const encoding = textEncodingOf(head, decoding);
   if (encoding === undefined) checkHasNoZeros(path, head);
   const doubt = encodingDoubt(path, head, encoding, decoding.encoding);
-  const form = { encoding, endsInReturns: hasOnlyReturns(head, encoding) };
+  const form = { encoding, endsInReturns: decoding.lineEnd === undefined && hasOnlyReturns(head, encoding) };
   return doubt === undefined ? form : { ...form, doubt };
 }
 
@@ -57,7 +57,7 @@ export function encodingDoubt(
   encoding: TextEncoding | undefined,
   told: string | undefined,
 ): string | undefined {
-  if (encoding?.bytesPerCharacter !== 1 || isAscii(head)) return undefined;
+  if (encoding?.bytesPerCharacter !== 1 || told === "binary" || isAscii(head)) return undefined;
   // The last character may be cut.
   const end = head.length < textHeadBytes ? head.length : head.lastIndexOf(lineFeed) + 1;
   const text = head.subarray(0, end);

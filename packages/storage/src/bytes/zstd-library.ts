@@ -2,6 +2,7 @@
  * The format's own library, compiled to WebAssembly. The package that carries it has functions of its own to call it, which take no notice
  * of errors in streams; so only the library itself is used.
  */
+import { FanfoldError } from "@fanfold/job";
 
 export interface ZstdLibrary {
   readonly memory: { readonly buffer: ArrayBuffer };
@@ -36,8 +37,16 @@ async function loaded(): Promise<ZstdLibrary> {
       start(result);
       resolve(result.instance.exports as unknown as ZstdLibrary);
     };
-    decoder.init().catch(reject);
+    decoder
+      .init()
+      .catch((error: unknown) => reject(error instanceof RangeError ? noAddressSpace(error) : error));
   });
+}
+
+function noAddressSpace(cause: Error): FanfoldError {
+  const message =
+    "zstd is decompressed by WebAssembly, which reserves 10 GB of address space, and the system refuses that; raise ulimit -v, or set NODE_OPTIONS=--disable-wasm-trap-handler";
+  return new FanfoldError("LIMIT_EXCEEDED", message, { cause });
 }
 
 const errorCodesMax = 120;

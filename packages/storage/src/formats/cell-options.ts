@@ -17,6 +17,9 @@ export interface CellOptions {
   readonly warnOfPoint?: (text: string) => void;
   /** What stands for a missing value, besides nothing. */
   readonly nulls?: readonly string[];
+  /** The sign or code around amounts of money. */
+  readonly currency?: string | undefined;
+  readonly longNumbers?: "exact" | "round" | undefined;
 }
 
 /** Where faults and doubts of a file's beginning go. */
@@ -27,6 +30,16 @@ export interface TableReports {
 
 /** `data` is the text from the first row on. @throws by `problem` for a number that can be read in two ways. */
 export function cellOptionsOf(
+  spec: CsvReaderSpec,
+  dialect: CsvDialect,
+  data: CsvSample,
+  reports: TableReports,
+): CellOptions {
+  const { currency, longNumbers } = spec;
+  return { ...decimalOptionsOf(spec, dialect, data, reports), currency, longNumbers };
+}
+
+function decimalOptionsOf(
   { fields = [], decimal, delimiter, nulls = [] }: CsvReaderSpec,
   { style, columns, dataAt }: CsvDialect,
   data: CsvSample,

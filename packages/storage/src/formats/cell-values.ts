@@ -8,7 +8,7 @@ import { isHeldByDouble, isShortenedId, shortenedIdAdvice, wholeDigits } from ".
 export type CellProblem = (reason: string) => FanfoldError;
 
 /** What may be a number in a cell: signs, leading zeros and missing digits on one side of the point included. */
-const numberText = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?$/;
+const numberText = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?$/;
 /** As pandas, R and PostgreSQL write it. */
 const infinityText = /^[+-]?inf(?:inity)?$/i;
 /** Three digits each, with the same sign between them. With a leading zero, as in `0.125`, they are decimals. */
@@ -23,23 +23,48 @@ export function cellValue(
   options: CellOptions,
   problem: CellProblem,
 ): unknown {
-  const content = field.type === "string" ? text : text.trim();
-  const isNull = options.nulls?.includes(content) === true;
-  if (field.isOptional && (content === "" || isNull)) return undefined;
+  const trimmed = field.type === "string" ? text : text.trim();
+  const isNull = options.nulls?.includes(trimmed) === true;
+  if (field.isOptional && (trimmed === "" || isNull)) return undefined;
   if (isNull)
     throw problem(`${shown(text, field)}, which stands for a missing value: declare it as "${field.type}?"`);
   const isNumber = field.type !== "string" && field.type !== "boolean";
+  const content = isNumber && options.currency !== undefined ? amountOf(trimmed, options.currency) : trimmed;
   const hasOwnPoint = isNumber && hasUnexpectedPoint(content, field, options);
   if ((hasOwnPoint || (isNumber && options.isDecimalOpen === true)) && isOpenNumber(content)) {
     if (options.warnOfPoint === undefined) throw problem(`the field "${field.name}": ${openNumber(text)}`);
     options.warnOfPoint(text);
   }
-  const value = typedValue(content, field, hasOwnPoint ? {} : options);
+  const value = typedValue(content, field, hasOwnPoint ? { longNumbers: options.longNumbers } : options);
   if (value !== undefined) return value;
   if (field.type === "number" && !isHeldByDouble(plainNumber(content, options.decimal))) {
-    throw problem(`${shown(text, field)}, which a number cannot hold: declare it as "bigint" or "string"`);
+    throw problem(
+      `${shown(text, field)}, which a number cannot hold: declare it as "bigint" or "string", or say csv({ longNumbers: "round" })`,
+    );
   }
   throw problem(`${shown(text, field)}, not ${typeNamed(field)}${advice(content, field, options)}`);
+}
+
+/** Returns an amount without its currency, and with a minus in front for any of the ways that accountants write one. */
+function amountOf(text: string, currency: string): string {
+  const bare = text.replace(currency, "");
+  // Only around the number: "1$2" is not 12.
+  if (
+    bare !== text &&
+    /\d/.test(text.slice(0, text.indexOf(currency))) &&
+    /\d/.test(text.slice(text.indexOf(currency) + currency.length))
+  )
+    return text;
+  const amount = bare.trim().replace("\u2212", "-");
+  const negative = /^\((.*)\)$/.exec(amount) ?? /^-(.*)$/.exec(amount) ?? /^(.*)-$/.exec(amount);
+  return negative === null ? amount || text : `-${negative[1]!.trim()}`;
+}
+
+/** Returns the currency of a text that looks like an amount of money, or "" if only its sign is unusual. */
+function currencyIn(text: string): string | undefined {
+  const currency = /[A-Z]{0,2}\p{Sc}|\b[A-Z]{3}\b/u.exec(text)?.[0] ?? "";
+  const amount = amountOf(text, currency);
+  return amount !== text && /^-?\d[\d.,'\u2019\s]*$/.test(amount) ? currency : undefined;
 }
 
 /** Whether a number may have a decimal point, although other columns have decimal commas. */
@@ -56,7 +81,7 @@ function shown(text: string, { name }: FieldSpec): string {
   return `the field "${name}" is ${quotedStart(text)}`;
 }
 
-function typedValue(text: string, { type }: FieldSpec, { decimal }: CellOptions): unknown {
+function typedValue(text: string, { type }: FieldSpec, { decimal, longNumbers }: CellOptions): unknown {
   if (type === "string") return text;
   if (type === "boolean") {
     if (/^t(?:rue)?$/i.test(text)) return true;
@@ -71,7 +96,7 @@ function typedValue(text: string, { type }: FieldSpec, { decimal }: CellOptions)
   if (!numberText.test(plain)) return undefined;
   const value = Number(plain);
   if (type === "int32") return value === (value | 0) ? value | 0 : undefined;
-  return Number.isFinite(value) && isHeldByDouble(plain) ? value : undefined;
+  return Number.isFinite(value) && (longNumbers === "round" || isHeldByDouble(plain)) ? value : undefined;
 }
 
 /** The number without thousands separators, and with a point. They are taken for such only where the job names the decimal separator. */
@@ -95,6 +120,11 @@ function advice(
     return `; if that stands for a missing value, say csv({ nulls: [${JSON.stringify(text)}] })${optional}`;
   }
   if (isShortenedId(text)) return `; ${shortenedIdAdvice}`;
+  const currency = type === "boolean" ? undefined : currencyIn(text);
+  if (currency !== undefined) {
+    const point = /,\d\d?(?!\d)/.test(text) ? "," : (decimal ?? ".");
+    return `; if it is an amount of money, say csv({ currency: ${JSON.stringify(currency)}, decimal: "${point}" }), or declare it as "string"`;
+  }
   const isOpen = decimal === undefined || isDecimalFound === true;
   const isNumber = type !== "boolean" && isOpen && /^[+-]?\d[\d.,'\u2019 \u00a0\u2009\u202f]*$/.test(text);
   return isNumber

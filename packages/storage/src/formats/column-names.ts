@@ -21,18 +21,10 @@ export class ColumnNames {
    */
   static ofHeader(cells: readonly string[]): ColumnNames {
     const trimmed = cells.map((cell, index) => (cell.trim() === "" ? `column${index + 1}` : cell.trim()));
-    const taken = new Set(trimmed);
-    const seen = new Set<string>();
-    const names = trimmed.map((name) => {
-      let own = name;
-      for (let count = 2; seen.has(own); count += 1) {
-        const next = `${name}_${count}`;
-        if (!taken.has(next)) own = next;
-      }
-      seen.add(own);
-      return own;
-    });
-    return new ColumnNames(names, '; if these are data, name the columns: csv({ header: ["…"] })');
+    return new ColumnNames(
+      distinctNames(trimmed),
+      '; if these are data, name the columns: csv({ header: ["…"] })',
+    );
   }
 
   /** The column of this name or, if there is none, the only one whose name differs just in case and blanks; else -1. */
@@ -51,6 +43,18 @@ export class ColumnNames {
     const others = this.names.length - shown.length;
     return others > 0 ? `${shown.join(", ")} and ${others} more` : shown.join(", ");
   }
+}
+
+/** Returns the names with `name_2` for the second that is called `name`, and so on. */
+export function distinctNames(names: readonly string[]): string[] {
+  const taken = new Set(names);
+  const counts = new Map<string, number>();
+  return names.map((name) => {
+    let count = (counts.get(name) ?? 0) + 1;
+    while (count > 1 && taken.has(`${name}_${count}`)) count += 1;
+    counts.set(name, count);
+    return count === 1 ? name : `${name}_${count}`;
+  });
 }
 
 function plainName(name: string): string {

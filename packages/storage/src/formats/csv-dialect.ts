@@ -4,7 +4,7 @@
  */
 import type { CsvReaderSpec } from "@fanfold/job";
 import { ColumnNames } from "./column-names.js";
-import { commentAbove, findHeader, firstRowOf, usualWidth } from "./csv-header.js";
+import { commentAbove, findHeader, firstRowOf, shortTableAt, usualWidth } from "./csv-header.js";
 import type { CsvStyle } from "./csv-rows.js";
 import {
   type CsvSample,
@@ -12,10 +12,11 @@ import {
   hasOnlyDecimalCommas,
   sampleChars,
   separatorBesides,
+  separators,
   type Trial,
   tryStyle,
 } from "./csv-separator.js";
-import { otherThanCsv } from "./other-than-csv.js";
+import { lookalikeOf, otherDocument, otherThanCsv } from "./other-than-csv.js";
 import { usualDialect } from "./usual-dialect.js";
 
 export interface CsvDialect {
@@ -62,7 +63,8 @@ export function studiedDialect(
   spec: CsvReaderSpec,
   problem: DialectProblem,
 ): CsvDialect | undefined {
-  const other = otherThanCsv(text);
+  const isTold = Array.isArray(spec.header) || spec.skip !== undefined;
+  const other = otherThanCsv(text) ?? (isTold ? undefined : otherDocument(text));
   if (other !== undefined) throw problem(0, other);
   const start = tableStart(text, spec, problem);
   const options = start.separator === undefined ? spec : { ...spec, delimiter: start.separator };
@@ -76,12 +78,33 @@ export function studiedDialect(
       throw problem(start.at + first.at, first.reason);
     }
     const isEnough = trial.rows.length > (isAll ? 0 : 1) || sample.isWhole;
-    if (isEnough) return withColumns(trial, text, start.at, spec, problem);
+    if (isEnough) {
+      const dialect = withColumns(trial, text, start.at, spec, problem);
+      const doubt = isTold ? undefined : (lookalikeOf(text) ?? hiddenTable(sample, dialect, spec));
+      return doubt === undefined ? dialect : { ...dialect, doubt };
+    }
     if (isAll && sample.text.split("\n", headerLinesMax + 1).length > headerLinesMax) {
       throw problem(start.at, "a quote is never closed");
     }
     if (isAll) return undefined;
   }
+}
+
+/** Returns a warning for a short table that is read as one column, because it has more notes above it than rows. */
+function hiddenTable(
+  sample: CsvSample,
+  { columns, style }: CsvDialect,
+  spec: CsvReaderSpec,
+): string | undefined {
+  if (columns.names.length > 1 || !sample.isWhole) return undefined;
+  for (const delimiter of spec.delimiter === undefined ? separators : [spec.delimiter]) {
+    const { rows, starts } = tryStyle(sample, { ...style, delimiter });
+    const index = shortTableAt(rows);
+    if (index === undefined) continue;
+    const above = countOf("\n", sample.text.slice(0, starts[index]));
+    return `it is read as one column, but a table seems to begin in line ${above + 1}; if so, say csv({ skip: ${above} })`;
+  }
+  return undefined;
 }
 
 /** Behind the lines that the job skips, or behind the line by which Excel is told the separator. */
@@ -124,6 +147,8 @@ function bestTrial(
     hasBackslashes: spec.escape === "\\",
     comment: spec.comment ?? null,
     hasBlanks: false,
+    ...(spec.unquotedEscapes === true ? { hasUnquotedEscapes: true } : {}),
+    ...(/^[^\n]*\r\r\n/.test(sample.text) ? { hasDoubledReturns: true } : {}),
   };
   const plain = trialOf(sample, style, spec);
   const isEscaped = escaped !== undefined && hasBackslashes(escaped, plain.style);
@@ -145,9 +170,21 @@ function trialOf(sample: CsvSample, style: CsvStyle, spec: CsvReaderSpec): Trial
   if (spec.delimiter !== undefined) return cut(spec.delimiter);
   const { separator = style.delimiter, rival } = findSeparator(sample, style) ?? {};
   const trial = cut(separator);
+  if (separator !== style.delimiter && mayBeOneColumn(trial, spec)) {
+    const column = cut(style.delimiter);
+    if (column.malformed.length === 0 && column.rows.every((row) => row.length === 1))
+      return { ...column, unused: separator };
+  }
   if (rival === undefined || hasFields(trial.rows, spec)) return trial;
   const other = cut(rival);
   return hasFields(other.rows, spec) ? other : { ...trial, rival };
+}
+
+/** Whether the first row lacks the delimiter, and no row below it is sure to be the header. */
+function mayBeOneColumn({ rows }: Trial, { header }: CsvReaderSpec): boolean {
+  if (Array.isArray(header)) return header.length === 1;
+  const { index, isSure } = findHeader(rows);
+  return rows[0]?.length === 1 && (index === 0 || !isSure);
 }
 
 /**
@@ -220,12 +257,17 @@ function withColumns(
   spec: CsvReaderSpec,
   problem: DialectProblem,
 ): CsvDialect {
-  const { style, rival } = trial;
+  const { style, rival, unused } = trial;
   const table = Array.isArray(spec.header)
-    ? withNames(trial, text, start, spec.header)
+    ? withNames(trial, text, start, spec.header, spec.repeatedHeaders === "keep")
     : withHeader(trial, text, start, spec, problem);
   const fills = spec.fill ?? leavesCellsOut(text.slice(table.dataAt), style, table.columns.names.length);
   const dialect = { style, fills, ...table };
+  if (unused !== undefined && spec.skip === undefined) {
+    const shown = JSON.stringify(unused);
+    const doubt = `it is read as one column, though rows have ${shown} in them; if that is between the cells, say csv({ delimiter: ${shown} }), with skip for a title; ${oneColumn(text)}`;
+    return { ...dialect, doubt };
+  }
   return rival === undefined ? dialect : { ...dialect, doubt: openDelimiter(style.delimiter, rival) };
 }
 
@@ -235,8 +277,9 @@ function withNames(
   text: string,
   start: number,
   names: readonly string[],
+  keepsHeader: boolean,
 ): Omit<CsvDialect, "style" | "fills"> {
-  const isHeader = first !== undefined && areNames(first, names);
+  const isHeader = !keepsHeader && first !== undefined && areNames(first, names);
   const end = isHeader ? edges.find((at) => at > starts[0]!)! : 0;
   const hasData = others.length > 0 || (first !== undefined && !isHeader);
   const headerText = isHeader
@@ -248,7 +291,10 @@ function withNames(
 /** The row that a text begins with, without its line end and the empty lines or comments below it. */
 function rowText(text: string, cells: readonly string[]): string {
   const lines = countOf("\n", cells.join("")) + 1;
-  return text.split("\n", lines).join("\n").replace(/\r$/, "");
+  return text
+    .split("\n", lines)
+    .join("\n")
+    .replace(/\r\r?$/, "");
 }
 
 /** Whether a row has the names of the columns, and maybe empty cells behind them. */
@@ -280,20 +326,29 @@ function withHeader(
   }
   const header = rows[index] ?? [];
   const columns = ColumnNames.ofHeader(header.slice(0, Math.max(found.width, namedCells(header))));
-  const isNamed = skip !== undefined || index > 0 || fields.some(({ name }) => columns.indexOf(name) >= 0);
+  const isDeclared = fields.some(({ name }) => columns.indexOf(name) >= 0);
+  const isNamed = skip !== undefined || index > 0 || isDeclared;
   const firstRow = isNamed ? "header" : firstRowOf(rows);
   if (firstRow === "data") throw problem(0, `the first row seems to be data; ${headerAdvice}`);
   if (header.some((name) => /\r(?!\n)/.test(name))) throw problem(0, "lines end in \\r alone, not in \\n");
+  const rival = isDeclared || skip !== undefined ? undefined : found.rival;
+  const doubt =
+    rival !== undefined
+      ? otherHeader(headerLine, 1 + countOf("\n", text.slice(0, start + starts[rival]!))) +
+        (header.length === 1 ? `; ${oneColumn(text)}` : "")
+      : firstRow === "open" && `the first row is read as the header, but may be data; ${headerAdvice}`;
   return {
     columns,
-    ...(firstRow === "open"
-      ? { doubt: `the first row is read as the header, but may be data; ${headerAdvice}` }
-      : {}),
+    ...(doubt === false ? {} : { doubt }),
     dataAt: start + (rows.length === 0 ? 0 : edges.find((at) => at > headerAt)!),
     headerLine,
     headerText: rowText(text.slice(start + headerAt), header),
     hasData: rows.length > index + 1,
   };
+}
+
+function otherHeader(taken: number, rival: number): string {
+  return `line ${taken} is read as the header, but it may be line ${rival}; say csv({ skip: ${taken - 1} }) or csv({ skip: ${rival - 1} })`;
 }
 
 const headerAdvice =

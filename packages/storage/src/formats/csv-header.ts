@@ -10,6 +10,8 @@ export interface FoundHeader {
   readonly width: number;
   /** Whether nothing else is likely. */
   readonly isSure: boolean;
+  /** Another row that may be the header, where that deserves a warning but no refusal. */
+  readonly rival?: number;
 }
 
 /** Looks for the header in the first rows of a file; the first of them is it unless that lacks cells or names. */
@@ -20,11 +22,66 @@ export function findHeader(rows: readonly (readonly string[])[]): FoundHeader {
   const first = { index: 0, width, isSure: true };
   if (rows.length > 0 && isHeaderWithGap(rows[0]!, width)) return first;
   if (rows.length === 0 || (isHeader(rows[0]!) && !isComment(rows, width))) return first;
-  for (let index = 1; index < Math.min(rows.length, titleRowsMax); index += 1) {
-    if (!isHeader(rows[index]!) || rows[index]!.some(isNumeric)) continue;
-    return { index, width, isSure: hasNumbersBelow(rows.slice(index), width) };
+  const near = rows.slice(0, titleRowsMax);
+  const index = near.findIndex(
+    (row, at) =>
+      at > 0 && isHeader(row) && (!row.some(isNumeric) || isOfPeriods(rows.slice(at), rows[0]!, width)),
+  );
+  if (index < 0) {
+    const rival = isLikeTitle(rows[0]!, width) ? near.findIndex((row, at) => at > 0 && isHeader(row)) : -1;
+    return rival < 0 ? first : { ...first, rival };
   }
-  return first;
+  const above = rows.slice(0, index).filter((row) => !commentMark.test(row[0]!));
+  const hasDataAbove = above.slice(1).some((row) => isLikeRow(row, width) && row.some(isNumeric));
+  // Then the row that was found is data that happens to have no number.
+  if (hasDataAbove && !isLikeTitle(rows[0]!, width) && !rows[0]!.some(isNumeric))
+    return { ...first, rival: index };
+  const isSure = rows[index]!.some(isNumeric) || hasNumbersBelow(rows.slice(index), width);
+  return above.some((row) => isLikeRow(row, width))
+    ? { index, width, isSure, rival: 0 }
+    : { index, width, isSure };
+}
+
+function filledCells(row: readonly string[]): number {
+  return row.filter((cell) => !isBlank(cell)).length;
+}
+
+/** Notes have a cell or two, and rows of the table have most. */
+function isLikeRow(row: readonly string[], width: number): boolean {
+  return row.length >= width && filledCells(row) > Math.max(1, width / 2);
+}
+
+/** Whether a row is at most half filled. Columns before the first name do not count: pandas leaves those of its index unnamed. */
+function isLikeTitle(row: readonly string[], width: number): boolean {
+  const start = row.findIndex((cell) => !isBlank(cell));
+  return filledCells(row) * 2 <= width - start;
+}
+
+/** Whether the first row names its columns by years, months or days, has other things below them, and only a title above. */
+function isOfPeriods(
+  [names = [], ...rows]: readonly (readonly string[])[],
+  top: readonly string[],
+  width: number,
+): boolean {
+  const isPeriod = (cell: string): boolean =>
+    isYear(cell) || isDate(cell) || /^\s*(?:19|20)\d\d[-/]\d\d\s*$/.test(cell);
+  const hasOthersBelow = (column: number): boolean => {
+    const cells = rows.map((row) => row[column] ?? "").filter((cell) => !isBlank(cell));
+    return cells.length > 0 && !cells.some(isPeriod);
+  };
+  return (
+    isLikeTitle(top, width) &&
+    names.every((name, column) => !isNumeric(name) || (isPeriod(name) && hasOthersBelow(column)))
+  );
+}
+
+/** Returns the row at which a table begins whose title and notes outnumber its rows, so that the file seems to have one column. */
+export function shortTableAt(rows: readonly (readonly string[])[]): number | undefined {
+  const index = rows.findIndex((row) => row.length > 1);
+  const table = rows.slice(index);
+  const isTable =
+    index > 0 && table.every((row) => row.length === table[0]!.length) && hasNameAboveNumbers(table);
+  return isTable ? index : undefined;
 }
 
 /** What a line that is no row may begin with. */
@@ -45,6 +102,7 @@ export type FirstRow = "header" | "data" | "open";
 /** Looks for what tells names from data in the columns below them. */
 export function firstRowOf(rows: readonly (readonly string[])[]): FirstRow {
   if (beginsWithData(rows)) return "data";
+  if (hasDecimalsAboveDecimals(rows)) return "open";
   if (hasNameAboveNumbers(rows)) return "header";
   const [first = [], ...others] = rows;
   const columns = first
@@ -63,9 +121,8 @@ export function firstRowOf(rows: readonly (readonly string[])[]): FirstRow {
   const hasOnlyNumbers = numbers.length === columns.length;
   if (numbers.every(({ name, cells }) => isYear(name) && !cells.every(isYear))) return "header";
   if (names.length > 2 && isCounted(names, hasOnlyNumbers ? [0] : [0, 1])) return "header";
-  const isAscending =
-    names.length > 1 && names.every((name, index) => index === 0 || name > names[index - 1]!);
-  return hasOnlyNumbers && !isAscending ? "data" : "open";
+  // Different numbers may be names, such as status codes.
+  return hasOnlyNumbers && new Set(names).size < names.length ? "data" : "open";
 }
 
 /** Whether a column has a word in the first row and numbers in all others, apart from repetitions of the first row. */
@@ -109,9 +166,8 @@ function isYear(cell: string): boolean {
 }
 
 /**
- * Whether the first row is most likely data: a date above dates, a number above numbers beside a word that stands below it again, or
- * nothing but numbers, with decimals above decimals. Names of columns may be numbers and dates too, but those have other things
- * below.
+ * Whether the first row is most likely data: a date above dates, or a number above numbers beside a word that stands below it again.
+ * Names of columns may be numbers and dates too, but those have other things below.
  */
 function beginsWithData([first = [], ...others]: readonly (readonly string[])[]): boolean {
   const isLike = (is: (cell: string) => boolean) => (cell: string, column: number) => {
@@ -120,13 +176,20 @@ function beginsWithData([first = [], ...others]: readonly (readonly string[])[])
     return below.length > 0 && below.every(is);
   };
   if (first.some(isLike(isDate))) return true;
-  if (first.every((cell) => isNumeric(cell) || hasDecimals(cell)) && first.some(isLike(hasDecimals)))
-    return true;
   if (!first.some(isLike(isNumeric))) return false;
   const isRepeated = others.some((row) => row.join("\n") === first.join("\n"));
   const comesAgain = (cell: string, column: number): boolean =>
     hasLetters(cell) && others.some((row) => row[column] === cell);
   return !isRepeated && first.some(comesAgain);
+}
+
+/** Such a row is mostly data, but columns may be named by quantiles or wavelengths. */
+function hasDecimalsAboveDecimals([first = [], second = []]: readonly (readonly string[])[]): boolean {
+  const isNumber = (cell: string): boolean => isNumeric(cell) || hasDecimals(cell);
+  return (
+    first.every(isNumber) &&
+    first.some((cell, column) => hasDecimals(cell) && hasDecimals(second[column] ?? ""))
+  );
 }
 
 function isDate(cell: string): boolean {

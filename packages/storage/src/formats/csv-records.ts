@@ -13,6 +13,7 @@ import { CsvScanner, type CsvStyle } from "./csv-rows.js";
 import type { CsvSample } from "./csv-separator.js";
 import { ColumnRecords, objectMaker, type RecordMaker } from "./declared-fields.js";
 import { invalidText } from "./encoding-error.js";
+import { quotedStart } from "./quoted-start.js";
 import type { Warn } from "./reader-warning.js";
 import { RepeatedHeader } from "./repeated-header.js";
 import { type RowMaker, rowMaker } from "./row-maker.js";
@@ -79,6 +80,7 @@ export class CsvRecords {
     if (!head.isValid) new TextBlock(path, { bytes, length: dataAt, offset: 0 }, context.decoding);
     const data = { text: head.text.slice(dialect.dataAt), isWhole };
     const warn = (kind: string, reason: string): void => context.warn?.(kind, `${path}: ${reason}`);
+    if (dialect.doubt !== undefined && this.#spec.strict === true) throw problem(0, dialect.doubt);
     if (dialect.doubt !== undefined) warn("dialect", dialect.doubt);
     this.#table = this.#tableOf(head.named(dialect), data, { problem, warn });
     return dataAt;
@@ -145,7 +147,8 @@ export class CsvRecords {
     { names }: RepeatedHeader,
   ): BlockFormat | undefined {
     const { fields, isMultiline } = this.#spec;
-    const isUsual = style.quote === '"' && !style.hasBackslashes && !style.hasBlanks;
+    const isOdd = style.hasUnquotedEscapes || style.hasDoubledReturns || this.#spec.emptyRows === "keep";
+    const isUsual = style.quote === '"' && !style.hasBackslashes && !style.hasBlanks && !isOdd;
     // Kernels look for these where there is no value.
     const mayBeValues = nulls.some((text) => /\d|^(?:true|false)$/i.test(text));
     if (fields === undefined || !isUsual || mayBeValues) return undefined;
@@ -238,6 +241,7 @@ export class CsvRecords {
    */
   #isBlankRow(row: readonly string[], text: string): boolean {
     const { columns, style } = this.#table!.dialect;
+    if (this.#spec.emptyRows === "keep") return false;
     const mayBe = row.length === 1 ? columns.names.length > 1 : row.length > 2;
     return mayBe && row.every(isBlank) && (style.quote === null || !text.includes(style.quote));
   }
@@ -251,9 +255,7 @@ export class CsvRecords {
   ): { readonly record?: unknown; readonly error?: FanfoldError } {
     const { dialect, makeRow } = this.#table!;
     const width = dialect.columns.names.length;
-    if (row.length !== width && !isFilled(row, dialect)) {
-      return { error: problem(at, wrongWidth(row, dialect, this.#spec, isLast)) };
-    }
+    if (row.length !== width && !isFilled(row, dialect)) return this.#madeOfOdd(row, at, isLast, problem);
     const { fields } = this.#spec;
     if (fields === undefined) return { record: makeRow!(row) };
     try {
@@ -262,6 +264,30 @@ export class CsvRecords {
       if (error instanceof FanfoldError) return { error };
       throw error;
     }
+  }
+
+  /** A short row is read with empty cells and a warning, unless the job has a say: by its options, or by skipping bad records. */
+  #madeOfOdd(
+    row: string[],
+    at: number,
+    isLast: boolean,
+    problem: Problem,
+  ): { readonly record?: unknown; readonly error?: FanfoldError } {
+    const { dialect, warn } = this.#table!;
+    const { fill, strict } = this.#spec;
+    const reason = wrongWidth(row, dialect, this.#spec, isLast);
+    const lacking = dialect.columns.names.length - row.length;
+    const isRead = lacking > 0 && fill === undefined && strict !== true && !this.#keepsGoing;
+    const made = isRead
+      ? this.#made(row.concat(new Array(lacking).fill("")), at, isLast, problem)
+      : undefined;
+    if (made === undefined || made.error !== undefined) return { error: problem(at, reason) };
+    const shown = quotedStart(row.join(dialect.style.delimiter));
+    warn(
+      "short",
+      `the row ${shown} is read with empty cells at its end: it has ${reason}; to refuse such rows, csv({ fill: false })`,
+    );
+    return made;
   }
 
   #declared(
@@ -308,6 +334,8 @@ function wrongWidth(
 ): string {
   const width = columns.names.length;
   const found = `${row.length} ${row.length === 1 ? "field" : "fields"} for ${width} ${width === 1 ? "column" : "columns"}`;
+  if (row.length > width && row.slice(0, -1).some((cell) => cell.endsWith("\\")))
+    return `${found}; if a backslash makes the delimiter behind it data, say csv({ unquotedEscapes: true })`;
   if (row.length > width) return width === 1 ? `${found}; ${oneColumn(row.join())}` : found;
   const comment = commentMark.exec(row[0]!)?.[0];
   if (comment !== undefined) return `${found}; to skip such lines, say csv({ comment: "${comment}" })`;

@@ -29,6 +29,10 @@ export interface CsvStyle {
   readonly comment: string | null;
   /** Cells have blanks around them that are not part of them. */
   readonly hasBlanks: boolean;
+  /** In cells without quotes, a backslash makes the next delimiter, quote or backslash data. */
+  readonly hasUnquotedEscapes?: true;
+  /** Lines may end in `\r\r\n`, as Python's csv module writes them on Windows without `newline=""`. */
+  readonly hasDoubledReturns?: true;
 }
 
 /** What is wrong with the row that starts at `at`. */
@@ -50,6 +54,8 @@ export class CsvScanner {
   readonly #comment: string | null;
   readonly #hasBlanks: boolean;
   readonly #isMultiline: boolean;
+  readonly #hasUnquotedEscapes: boolean;
+  readonly #hasDoubledReturns: boolean;
   #text = "";
   #fields: string[] = [];
   #isLast = false;
@@ -65,6 +71,8 @@ export class CsvScanner {
     this.#escapes = style.hasBackslashes ? escapesOf(this.#quoteText) : undefined;
     this.#comment = style.comment;
     this.#hasBlanks = style.hasBlanks;
+    this.#hasUnquotedEscapes = style.hasUnquotedEscapes === true;
+    this.#hasDoubledReturns = style.hasDoubledReturns === true;
   }
 
   /**
@@ -118,6 +126,7 @@ export class CsvScanner {
     const text = this.#text;
     if (text.charCodeAt(start) === lineFeed) return start + 1;
     if (text.startsWith("\r\n", start)) return start + 2;
+    if (this.#isDoubledReturn(start)) return start + 3;
     if (this.#comment !== null && text.startsWith(this.#comment, start)) return this.#lineEnd(start);
     let at = start;
     while (true) {
@@ -128,16 +137,40 @@ export class CsvScanner {
       if (next >= text.length) return this.#isLast ? next : incomplete;
       const code = text.charCodeAt(next);
       if (code === lineFeed) return next + 1;
-      if (code === carriageReturn) return next + 2;
+      if (code === carriageReturn) return next + (this.#isDoubledReturn(next) ? 3 : 2);
       at = next + 1;
     }
+  }
+
+  #isDoubledReturn(at: number): boolean {
+    return this.#hasDoubledReturns && this.#text.startsWith("\r\r\n", at);
+  }
+
+  /** Returns the index of a cell's last escaped character, or `start` if it has none, and the unescaped text before that. */
+  #lastEscape(start: number): readonly [at: number, before: string] {
+    const text = this.#text;
+    let [cell, from, at] = ["", start, start];
+    for (; at < text.length; at += 1) {
+      const code = text.charCodeAt(at);
+      if (code === this.#delimiter || code === lineFeed) break;
+      const next = text.charCodeAt(at + 1);
+      if (code !== backslash || (next !== this.#delimiter && next !== this.#quote && next !== backslash))
+        continue;
+      cell += text.slice(from, at);
+      at += 1;
+      from = at;
+    }
+    return [from, cell];
   }
 
   /** Ends before the delimiter, before the line end, or at the end of the text. */
   #plainField(start: number): number {
     const text = this.#text;
     const delimiter = this.#delimiter;
-    let at = start;
+    let from = start;
+    let before = "";
+    if (this.#hasUnquotedEscapes) [from, before] = this.#lastEscape(start);
+    let at = from === start ? start : from + 1;
     for (; at < text.length; at += 1) {
       const code = text.charCodeAt(at);
       if (code === delimiter || code === lineFeed) break;
@@ -145,10 +178,11 @@ export class CsvScanner {
     if (at === text.length && !this.#isLast) return incomplete;
     const isBeforeReturn =
       at > start && text.charCodeAt(at) === lineFeed && text.charCodeAt(at - 1) === carriageReturn;
-    const end = isBeforeReturn ? at - 1 : at;
+    const returns = isBeforeReturn && at - 2 >= start && this.#isDoubledReturn(at - 2) ? 2 : 1;
+    const end = isBeforeReturn ? at - returns : at;
     let last = end;
     if (this.#hasBlanks) while (last > start && text.charCodeAt(last - 1) === blank) last -= 1;
-    this.#fields.push(text.slice(start, last));
+    this.#fields.push(before + text.slice(from, last));
     return end;
   }
 
@@ -219,7 +253,7 @@ export class CsvScanner {
     return (
       code === this.#delimiter ||
       code === lineFeed ||
-      (code === carriageReturn && text.charCodeAt(at + 1) === lineFeed)
+      (code === carriageReturn && (text.charCodeAt(at + 1) === lineFeed || this.#isDoubledReturn(at)))
     );
   }
 }

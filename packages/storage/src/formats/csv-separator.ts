@@ -4,7 +4,7 @@ import { isBlank, usualWidth } from "./csv-header.js";
 import { type CsvRows, CsvScanner, type CsvStyle } from "./csv-rows.js";
 
 /** The more usual ones first, which win where two would do. */
-const separators: readonly string[] = [",", ";", "\t", "|"];
+export const separators: readonly string[] = [",", ";", "\t", "|"];
 
 /** Characters looked at, unless the first row is longer: the first rows of a file say how it is written. */
 export const sampleChars: number = 4 * 1024;
@@ -26,6 +26,8 @@ export interface Trial {
   readonly malformed: readonly { readonly at: number; readonly reason: string }[];
   /** Another delimiter that does as well as that of the style. */
   readonly rival?: string;
+  /** A delimiter that many rows have, where the file is read as one column. */
+  readonly unused?: string;
 }
 
 export function tryStyle({ text, isWhole }: CsvSample, style: CsvStyle): Trial {
@@ -48,7 +50,9 @@ export function tryStyle({ text, isWhole }: CsvSample, style: CsvStyle): Trial {
 }
 
 /** Whether a text can be cut without a look at each character, which would cost a process that reads one file more than the rest. */
-function isPlain(text: string, { quote, comment, hasBlanks }: CsvStyle): boolean {
+function isPlain(text: string, style: CsvStyle): boolean {
+  const { quote, comment, hasBlanks } = style;
+  if (style.hasUnquotedEscapes || style.hasDoubledReturns) return false;
   return comment === null && !hasBlanks && (quote === null || !text.includes(quote));
 }
 

@@ -19,6 +19,7 @@ import { type CsvWriterSpec, FanfoldError } from "@fanfold/job";
 import { OutputFile } from "../bytes/output-file.js";
 import { CellWriter } from "./cell-writer.js";
 import { isFields } from "./json-text.js";
+import { UnusedColumns } from "./unused-columns.js";
 
 export class CsvSink implements RecordSink {
   readonly #file: OutputFile;
@@ -30,8 +31,13 @@ export class CsvSink implements RecordSink {
   /** Excel takes a text without this byte-order mark for one in the encoding of its Windows. */
   readonly #mark: string;
   readonly #cells: CellWriter;
+  readonly #unused: UnusedColumns;
+  readonly #takesPairs: boolean;
 
-  constructor(path: string, spec: CsvWriterSpec) {
+  /** @param takesPairs whether all rows are known to be pairs, so that a file without any can have their header */
+  constructor(path: string, spec: CsvWriterSpec, takesPairs: boolean) {
+    this.#takesPairs = takesPairs;
+    this.#unused = new UnusedColumns(spec, spec.columns);
     this.#delimiter = spec.delimiter;
     this.#columns = spec.columns;
     this.#mark = spec.isForSpreadsheets === true ? "\uFEFF" : "";
@@ -41,6 +47,7 @@ export class CsvSink implements RecordSink {
 
   writePair(key: unknown, value: unknown): void {
     const cells = this.#columns === undefined ? [key, value] : pairCells(this.#columns, key, value);
+    this.#unused.see(cells, value);
     this.#writeHeader(this.#columns ?? ["key", "value"]);
     this.#file.writeRecord(this.#row(cells));
   }
@@ -49,6 +56,7 @@ export class CsvSink implements RecordSink {
     const columns = this.#columns ?? this.#foundColumns ?? (isFields(value) ? Object.keys(value) : ["value"]);
     const cells = valueCells(columns, value, this.#columns === undefined);
     this.#foundColumns = columns;
+    this.#unused.see(cells, value);
     this.#writeHeader(columns);
     this.#file.writeRecord(this.#row(cells));
   }
@@ -57,7 +65,13 @@ export class CsvSink implements RecordSink {
     return this.#file.settled();
   }
 
+  /** An invented header would differ from that of the other parts, and DuckDB would refuse them all. */
+  get hasNothing(): boolean {
+    return !this.#hasHeader && this.#columns === undefined && !this.#takesPairs;
+  }
+
   close(): SinkSummary {
+    this.#unused.warn();
     this.#writeHeader(this.#columns ?? ["key", "value"]);
     return this.#file.close();
   }

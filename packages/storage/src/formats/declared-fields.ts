@@ -71,7 +71,7 @@ export function jsonField(
   }
   if (typeof value === "bigint") {
     throw problem(
-      `the field "${field.name}" is ${value}, which a number cannot hold: declare it as "bigint"`,
+      `the field "${field.name}" is ${value}, which a number cannot hold: declare it as "bigint", or say jsonLines({ longNumbers: "round" })`,
     );
   }
   throw problem(`the field "${field.name}" is ${describe(value)}, not ${typeNamed(field)}`);

@@ -41,9 +41,39 @@ function adviceFor(near: string, line: Buffer, column: number, rules: TextRules)
   const wrong = others.filter((character) => character === "\uFFFD").length;
   // A few bytes that are wrong do not make another encoding likely.
   if (rules.encoding !== "UTF-8" || wrong < others.length / 3) return replace;
-  const text = encodingOf("latin1")!.textOf(line).trimEnd();
-  const shown = text.slice(Math.max(0, column - shownCharacters), column + shownCharacters);
-  return `${withOption(rules, 'encoding: "latin1"')} reads it as ${JSON.stringify(shown)}, ${replace}`;
+  const readings = likelyEncodings(line).map((name) => {
+    const text = encodingOf(name)!.textOf(line).trimEnd();
+    const shown = text.slice(Math.max(0, column - shownCharacters), column + shownCharacters);
+    return `${withOption(rules, `encoding: "${name}"`)} reads it as ${JSON.stringify(shown)}`;
+  });
+  return `${readings.join(", ")}, ${replace}`;
+}
+
+/** Encodings of other scripts than Latin, each with the letters of its script. Those that fit the fewest texts come first. */
+const scripts: readonly (readonly [encoding: string, words: RegExp])[] = [
+  ["euc-kr", /^[\p{sc=Hangul}\P{L}]+$/u],
+  ["shift_jis", /^[\p{sc=Han}\u3040-\u30ff\P{L}]+$/u],
+  ["windows-1251", /^(?:\p{Lu}+|\p{Lu}?\p{Ll}+|\P{L})$/u],
+  ["gbk", /^[\p{sc=Han}\P{L}]+$/u],
+  ["big5", /^[\p{sc=Han}\P{L}]+$/u],
+  ["windows-1253", /^(?:\p{Lu}+|\p{Lu}?\p{Ll}+|\P{L})$/u],
+  ["koi8-r", /^(?:\p{Lu}?\p{Ll}+|\P{L})$/u],
+  ["ibm866", /^(?:\p{Lu}?\p{Ll}+|\P{L})$/u],
+  ["windows-1255", /^[\p{sc=Hebrew}\P{L}]+$/u],
+  ["windows-1256", /^[\p{sc=Arabic}\P{L}]+$/u],
+];
+const readingsMax = 4;
+
+/** Latin text has single letters beyond ASCII, and other scripts have whole words of them. Only a reader of the script can choose. */
+function likelyEncodings(line: Buffer): readonly string[] {
+  const start = line.subarray(0, nearBytes);
+  if (!/[\x80-\xff]{3}/.test(start.toString("latin1"))) return ["latin1"];
+  const fitting = scripts.filter(([name, letters]) => {
+    const text = encodingOf(name)!.textOf(start);
+    const words = text.match(/(?:(?![a-z])\p{L})+/giu) ?? [];
+    return !/[\uFFFD\p{Co}]/u.test(text) && words.length > 0 && words.every((word) => letters.test(word));
+  });
+  return fitting.length === 0 ? ["latin1"] : fitting.slice(0, readingsMax).map(([name]) => name);
 }
 
 function withOption({ reader, hasOptions }: TextRules, option: string): string {

@@ -10,6 +10,7 @@ import {
 import { inputName } from "../bytes/standard-input.js";
 import { cellValue } from "./cell-values.js";
 import { folderDate, folderValues } from "./folder-names.js";
+import { warnOnce } from "./reader-warning.js";
 import { isWholeDay } from "./whole-days.js";
 
 type Column = FieldSpec | ColumnSpec;
@@ -40,17 +41,35 @@ export function fileWriter(writer: WriterSpec): WriterSpec {
   return rest as WriterSpec;
 }
 
+/** Returns the fields that a reader declares by name. */
+export function declaredFields(reader: ReaderSpec): readonly Column[] | undefined {
+  return "fields" in reader && reader.kind !== "splitFields" ? reader.fields : undefined;
+}
+
+function columnOf(reader: ReaderSpec, name: string): Column {
+  return (
+    declaredFields(reader)?.find((field) => field.name === name) ?? { name, type: "string", isOptional: true }
+  );
+}
+
+const duckdbNull = "NULL";
+
+/** Returns the values in the names of a column's folders that stand for null, besides Hive's. */
+export function folderNulls(reader: ReaderSpec, name: string): readonly string[] {
+  const { nulls = [] } = reader.folders ?? {};
+  return ["string", "any", "bytes"].includes(columnOf(reader, name).type) ? nulls : [duckdbNull, ...nulls];
+}
+
 /** Adds the columns to the rows of files. */
 export class FolderColumns {
+  readonly #reader: ReaderSpec;
   readonly #columns: readonly Column[];
   #path = "";
   #values: Readonly<Record<string, unknown>> = {};
 
-  constructor({ folders, ...reader }: ReaderSpec) {
-    const fields = "fields" in reader ? ((reader.fields ?? []) as readonly Column[]) : [];
-    this.#columns = (folders?.names ?? []).map(
-      (name) => fields.find((field) => field.name === name) ?? { name, type: "string", isOptional: true },
-    );
+  constructor(reader: ReaderSpec) {
+    this.#reader = reader;
+    this.#columns = (reader.folders?.names ?? []).map((name) => columnOf(reader, name));
   }
 
   /** @throws `RECORD_MALFORMED` for a file that is not in such folders. */
@@ -74,9 +93,17 @@ export class FolderColumns {
             details: { path, retry: "never" },
           });
         if (text === undefined) throw problem(`none is named ${column.name}=…`);
-        return [column.name, valueOfText(text, column, problem)];
+        const isNull = text === null || folderNulls(this.#reader, column.name).includes(text);
+        if (!isNull && text === duckdbNull && this.#reader.folders?.nulls === undefined)
+          this.#warnOfNull(column);
+        return [column.name, valueOfText(isNull ? null : text, column, problem)];
       }),
     );
+  }
+
+  #warnOfNull({ name }: Column): void {
+    const message = `the folder ${name}=NULL is read as the text "NULL", but DuckDB names the folder of nulls so; give inFolders the option nulls: ["NULL"] if it means null, or nulls: [] if it is text`;
+    warnOnce(this.#reader, `null ${name}`, message);
   }
 }
 
@@ -94,7 +121,12 @@ function valueOfText(
   const { type } = column;
   if (type === "any") return text;
   if (type === "bytes") return Buffer.from(text);
-  if (type !== "date" && type !== "timestamp") return cellValue(text, { ...column, type }, {}, problem);
+  // No option of csv() applies to a folder.
+  const ofFolder = (reason: string): FanfoldError =>
+    problem(
+      reason.replace("say csv({ nulls", "say inFolders(…, { nulls").replace(/[;,] [^;,]*csv\(\{.*/, ""),
+    );
+  if (type !== "date" && type !== "timestamp") return cellValue(text, { ...column, type }, {}, ofFolder);
   const date = folderDate(text);
   if (Number.isNaN(date.getTime())) throw problem(`${column.name}=${text} is not a date such as 2026-12-21`);
   if (type === "date" && !isWholeDay(date))

@@ -58,8 +58,13 @@ function unescaped(text: string): string {
 }
 
 /** Returns a test of whether a file or folder may be read, as far as its path tells. */
-export function folderChoice({ only = {} }: FolderSpec): (path: string) => boolean {
-  const tests = Object.entries(only).map(([column, wanted]) => [column, valueChoice(wanted)] as const);
+export function folderChoice(
+  { only = {} }: FolderSpec,
+  nullsOf: (column: string) => readonly string[] = () => [],
+): (path: string) => boolean {
+  const tests = Object.entries(only).map(
+    ([column, wanted]) => [column, valueChoice(wanted, nullsOf(column))] as const,
+  );
   return (path) => {
     const values = folderValues(`${path}/`);
     return tests.every(([column, isWanted]) => !values.has(column) || isWanted(values.get(column)!));
@@ -67,14 +72,17 @@ export function folderChoice({ only = {} }: FolderSpec): (path: string) => boole
 }
 
 /** Others write `month=01`, `paid=True` and `hour=2026-12-21 10:00:00`. */
-function valueChoice(wanted: readonly FolderValue[]): (text: string | null) => boolean {
+function valueChoice(
+  wanted: readonly FolderValue[],
+  nulls: readonly string[],
+): (text: string | null) => boolean {
   const values = new Set(wanted);
   const times = new Set(
     wanted.map((each) => (typeof each === "string" ? folderDate(each).getTime() : Number.NaN)),
   );
   times.delete(Number.NaN);
   return (text) => {
-    if (text === null) return values.has(null) || values.has("");
+    if (text === null || nulls.includes(text)) return values.has(null) || values.has("");
     if (text !== "" && values.has(text)) return true;
     if (/^t(?:rue)?$/i.test(text)) return values.has(true);
     if (/^f(?:alse)?$/i.test(text)) return values.has(false);

@@ -4,11 +4,11 @@
  * Rows come in any order, and there may be more folders than files can be open. So rows are sorted by folder and written when all are
  * there, one folder after the other. The sink's summary is that of the list of its files (`file-list.ts`).
  */
-import { mkdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { RecordSink, SinkSummary } from "@fanfold/dataflow";
 import { type ColumnSpec, FanfoldError, type WriterSpec } from "@fanfold/job";
 import { DiskSort } from "../disk-sort.js";
+import { ExactFolders } from "../exact-folders.js";
 import { osCodeOf, outputError } from "../os-error.js";
 import { valueFolderRemoval } from "../removed-tree.js";
 import { atOnce } from "../steps.js";
@@ -30,6 +30,9 @@ export class FolderSink implements RecordSink {
   readonly #unseen: Set<string>;
   readonly #stem: string;
   readonly #rows = new DiskSort<object>(() => dirname(this.#stemIn("")));
+  readonly #folders = new ExactFolders();
+  /** The folder of the latest file, with a final slash. Its parents need not be made again. */
+  #latest = "";
   #list: FileList | undefined;
   #summary: SinkSummary | undefined;
   #current: RecordSink | undefined;
@@ -115,15 +118,16 @@ export class FolderSink implements RecordSink {
     for (const part of [dirname(this.#stem), ...parts]) {
       path = join(path, part);
       try {
-        mkdirSync(path);
+        if (!this.#latest.startsWith(`${path}/`)) this.#folders.make(path);
       } catch (error) {
         if (osCodeOf(error) === "ENAMETOOLONG" && parts.includes(part)) {
           const message = `inFolders: "${part.slice(0, 60)}…" is too long for the name of a folder; shorten the values, or name the folders by another column`;
           throw new FanfoldError("VALUE_UNSUPPORTED", message);
         }
-        if (osCodeOf(error) !== "EEXIST") throw outputError(path, error);
+        throw outputError(path, error);
       }
     }
+    this.#latest = `${path}/`;
     return join(path, basename(this.#stem));
   }
 }

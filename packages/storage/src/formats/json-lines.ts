@@ -12,6 +12,7 @@ import { type BlockContext, type Lines, linesOf } from "./text-lines.js";
 export function jsonFieldParser(
   fields: readonly FieldSpec[],
   session: ReadSession,
+  rounds: boolean,
 ): (block: LineBlock, context: BlockContext) => RecordBatch {
   const layout = { kind: "json", fields } as const;
   const make = objectMaker(fields);
@@ -23,9 +24,10 @@ export function jsonFieldParser(
         if (typeof value !== "object" || value === null || Array.isArray(value)) {
           throw problem("it is no object, but fields are declared");
         }
-        return make(
-          fields.map((field) => jsonField(value as Readonly<Record<string, unknown>>, field, problem)),
-        );
+        const record = value as Record<string, unknown>;
+        for (const { name, type } of rounds ? fields : [])
+          if (type === "number" && typeof record[name] === "bigint") record[name] = Number(record[name]);
+        return make(fields.map((field) => jsonField(record, field, problem)));
       }),
     make: (block, numberer) => columns.read(block, numberer),
   };
@@ -35,6 +37,20 @@ export function jsonFieldParser(
     if (absent !== undefined) context.warn?.("fields", `${context.path}: ${absent}`);
     return blockBatch(format, block, context, session);
   };
+}
+
+/** Returns the value with the nearest double in place of each bigint. */
+export function rounded(value: unknown): unknown {
+  if (typeof value === "bigint") return Number(value);
+  const open = [value];
+  for (let next = open.pop(); next !== undefined; next = open.pop()) {
+    if (typeof next !== "object" || next === null) continue;
+    for (const [name, inner] of Object.entries(next)) {
+      if (typeof inner === "bigint") (next as Record<string, unknown>)[name] = Number(inner);
+      else open.push(inner);
+    }
+  }
+  return value;
 }
 
 /** What is to be made of a JSON value. */
@@ -98,7 +114,7 @@ function severalOf(line: string, index: number, lines: Lines, path: string): rea
 function reasonOf(line: string): string {
   try {
     JSON.parse(line);
-    return "";
+    return "it is nested too deeply for its long whole numbers to be read exactly";
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     const position = /^(.*?)(?: in JSON)? at position (\d+)/.exec(reason);

@@ -13,16 +13,18 @@
  * | Map | array of `[key, value]` pairs |
  * | Set | array |
  * | RegExp, Error | string |
+ * | an instance without fields of its own, such as a URL | the result of its `toJSON()`; without one `{}`, with a warning |
  *
  * Lone surrogates are escaped, hence kept. Nothing becomes `null` or is left out silently that was something.
  */
 import { isPlainPrototype } from "@fanfold/dataflow";
 import { FanfoldError } from "@fanfold/job";
+import { isFirstWarning } from "./reader-warning.js";
 
 /** Deeper values are taken for cycles. */
 const depthMax = 256;
 
-/** @throws `VALUE_UNSUPPORTED` for functions, symbols and cycles. */
+/** @throws `VALUE_UNSUPPORTED` for functions, symbols, promises and cycles. */
 export function jsonTextOf(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value);
   return isPlainJson(value, 0) ? JSON.stringify(value) : convert(value, 0);
@@ -71,6 +73,8 @@ function convertObject(value: object, depth: number): string {
   }
   const simple = simpleTextOf(value);
   if (simple !== undefined) return JSON.stringify(simple);
+  if (hasOnlyJson(value)) return convert(value.toJSON(), depth);
+  checkInstance(value);
   if (Array.isArray(value) || value instanceof Set || ArrayBuffer.isView(value)) {
     const elements = Array.from(value as Iterable<unknown>);
     return `[${elements.map((element) => convert(element, depth)).join(",")}]`;
@@ -92,13 +96,42 @@ export function simpleTextOf(value: object): string | undefined {
     return Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("base64");
   }
   if (value instanceof ArrayBuffer) return Buffer.from(value).toString("base64");
+  if (value instanceof DataView)
+    return simpleTextOf(new Uint8Array(value.buffer, value.byteOffset, value.byteLength));
   if (value instanceof RegExp || value instanceof Error) return String(value);
   return undefined;
 }
 
-/** An object that is fields by name, rather than a date, an array or a collection. */
+/** An object that is fields by name, rather than a date, an array or a collection. @throws `VALUE_UNSUPPORTED` for a promise */
 export function isFields(value: unknown): value is Readonly<Record<string, unknown>> {
   if (typeof value !== "object" || value === null || Array.isArray(value) || ArrayBuffer.isView(value))
     return false;
-  return !(value instanceof Map || value instanceof Set) && simpleTextOf(value) === undefined;
+  if (isPlainPrototype(Object.getPrototypeOf(value))) return true;
+  if (value instanceof Map || value instanceof Set || simpleTextOf(value) !== undefined) return false;
+  if (hasOnlyJson(value)) return false;
+  checkInstance(value);
+  return true;
+}
+
+function hasOnlyJson(value: object): value is { toJSON(): unknown } {
+  return (
+    typeof (value as { readonly toJSON?: unknown }).toJSON === "function" && Object.keys(value).length === 0
+  );
+}
+
+/** Only an object's own fields are written, and the content of a promise, an iterator or a WeakMap is not among them. */
+function checkInstance(value: object): void {
+  const prototype: object | null = Object.getPrototypeOf(value);
+  if (prototype === null || isPlainPrototype(prototype) || Array.isArray(value)) return;
+  if (typeof (value as { readonly then?: unknown }).then === "function") {
+    const message =
+      "a promise cannot be written: it is the result of an async function that nothing has awaited";
+    throw new FanfoldError("VALUE_UNSUPPORTED", message);
+  }
+  if (value instanceof Map || value instanceof Set || ArrayBuffer.isView(value)) return;
+  if (Object.keys(value).length > 0 || !isFirstWarning(prototype, "no fields")) return;
+  const name = value.constructor?.name || Object.prototype.toString.call(value).slice("[object ".length, -1);
+  console.warn(
+    `an instance of ${name} has no fields of its own, so it is written as an empty object; convert it to a plain object, an array or a string first`,
+  );
 }

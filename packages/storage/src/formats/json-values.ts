@@ -41,7 +41,7 @@ export function isPlainLine(text: string): boolean {
 
 /** The value of a line that is not plain. @throws `SyntaxError` */
 export function exactValue(line: string): unknown {
-  const text = line.includes("\\u0023") ? line.replace(escapes, withoutEscape) : line;
+  const text = line.includes("\\u00") ? line.replace(escapes, withoutEscape) : line;
   const marks = new NumberMarks(text);
   try {
     // Within a string, the quotes of a mark end it, and the mark itself is no JSON then.
@@ -62,9 +62,10 @@ export function severalValues(text: string): unknown[] | undefined {
   }
 }
 
-/** A mark is known by how it is written, so its character may not be written otherwise. */
-const escapes = /\\(?:u0023|.)/g;
-const withoutEscape = (pair: string): string => (pair === "\\u0023" ? "#" : pair);
+/** A mark is known by how it is written, so its characters may not be written otherwise. */
+const escapes = /\\(?:u00(?:23|3\d)|.)/g;
+const withoutEscape = (pair: string): string =>
+  pair.length > 2 ? String.fromCharCode(Number.parseInt(pair.slice(2), 16)) : pair;
 const longNumbers = /(?<=^|[\s:,[])-?\d{16,}(?:\.0+)?(?=[\s,}\]]|$)/g;
 /** Numbers, and the words that Python writes for some. */
 const numbers = /-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|-?\bInfinity\b|\bNaN\b/g;
@@ -76,9 +77,10 @@ class NumberMarks {
   #hasMarks = false;
 
   constructor(text: string) {
-    let mark = "#";
-    while (text.includes(`"${mark}`)) mark += "#";
-    this.#mark = mark;
+    const taken = new Set(text.match(/"#\d+#/g));
+    let count = 0;
+    while (taken.has(`"#${count}#`)) count += 1;
+    this.#mark = `#${count}#`;
   }
 
   marked(number: string): string {

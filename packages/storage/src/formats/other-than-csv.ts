@@ -16,3 +16,38 @@ export function otherThanCsv(text: string): string | undefined {
     return "it is a pointer of Git LFS, not the file itself; to get that, run: git lfs pull";
   return sqlDump.test(text) ? dumpAdvice : undefined;
 }
+
+const jsonStart = /^\s*(?:\[\s*)?\{\s*"(?:[^"\\\n]|\\.){0,200}"\s*:/;
+const xmlStart = /^\s*<(?:\?xml\s|!--|!DOCTYPE\s)/i;
+
+/** The same for formats whose lines a job may mean to read as cells, which it shows by giving the names of the columns. */
+export function otherDocument(text: string): string | undefined {
+  if (jsonStart.test(text)) return "it is JSON, not CSV; read it with jsonLines()";
+  const element = /^\s*<([\w:.-]+)(?:\s[^<>]*)?>\s*</.exec(text)?.[1];
+  const isXml = xmlStart.test(text) || (element !== undefined && text.includes("</"));
+  return isXml ? "it is XML, not CSV; convert it, or read it with wholeFiles() and an XML parser" : undefined;
+}
+
+const lookalikes: readonly (readonly [start: RegExp, name: string])[] = [
+  [
+    /^[^\n]*\n[|: ]*-{3}[-: ]*[|+][-:|+ ]*\r?\n|^\+-[-+]*\+\r?\n/,
+    "a table drawn in text, as in Markdown or by psql",
+  ],
+  [
+    /^(?:%YAML |---\r?\n)|^(?:- )?[\w-]+:(?: [^\n]*)?\r?\n *(?:- )?[\w-]+:\s[^\n]*\n? *(?:- |[\w-]+:\s)/,
+    "YAML",
+  ],
+  [/^\[[\w. -]+\]\r?\n[\w.-]+ *=/, "an INI or TOML file"],
+  [/^BEGIN:V(?:CARD|CALENDAR)/i, "a vCard or iCalendar file"],
+  [/^@relation\s/im, "an ARFF file"],
+  [/^\s*\[\s*(?:\[|"[^"\n]*"\s*,|-?\d[\d.]*\s*,)/, "JSON, which jsonLines() reads"],
+];
+
+/** Returns a warning for a text that is probably in another format, though it can be read as CSV. */
+export function lookalikeOf(text: string): string | undefined {
+  const start = text.slice(0, 1024);
+  const name = lookalikes.find(([pattern]) => pattern.test(start))?.[1];
+  return (
+    name && `it is read as CSV, but seems to be ${name}; convert it, or say csv({ skip: 0 }) if it is CSV`
+  );
+}

@@ -53,6 +53,8 @@ function common(a: ColumnType, b: ColumnType, name: string): ColumnType {
     return { kind: "object", fields };
   }
   if (a.kind === b.kind) return a;
+  // A column of 64-bit integers is read as both. A fraction among them is refused when it is stored.
+  if ([a, b].every(({ kind }) => kind === "number" || kind === "bigint")) return { kind: "bigint" };
   throw unfit(name, `holds values of the types ${a.kind} and ${b.kind}`);
 }
 

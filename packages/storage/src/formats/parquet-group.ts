@@ -32,7 +32,11 @@ export function groupColumnsOf(
     const parsers = { ...library.DEFAULT_PARSERS, ...(schemaPath.some(isVariant) ? {} : parsersOf()) };
     const { meta, ...span } = group.chunkOf(pathInSchema);
     const encoding = { type: meta.type, codec: meta.codec, compressors, utf8: false, parsers };
-    return new ChunkPages(file, { pathInSchema, element, schemaPath, ...encoding }, { ...span, readBytes });
+    return new ChunkPages(
+      file,
+      { pathInSchema, element, schemaPath, ...encoding },
+      { ...span, readBytes, entries: Number(meta.num_values) },
+    );
   };
   const columnOf = (tree: SchemaTree): GroupColumn => {
     const { name, repetition_type: repetition } = tree.element;
@@ -114,7 +118,10 @@ class NestedLeaf {
   constructor(library: ParquetLibrary, path: SchemaTree[], pages: ChunkPages) {
     this.name = path.at(-1)!.path.join(".");
     this.#library = library;
-    this.#path = path;
+    // The library reads an empty repeated value as null, and an empty repeated group rightly as an empty list.
+    const leaf = path.at(-1)!;
+    const element = { ...leaf.element, repetition_type: "REQUIRED" } as const;
+    this.#path = leaf.element.repetition_type === "REPEATED" ? [...path, { ...leaf, element }] : path;
     this.#pages = pages;
     this.#defined = path.slice(1).filter(({ element }) => element.repetition_type !== "REQUIRED").length;
   }

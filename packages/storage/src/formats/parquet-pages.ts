@@ -29,13 +29,20 @@ export class ChunkPages {
   #held: Uint8Array = new Uint8Array();
   #dictionary: DecodedArray | undefined;
 
-  /** @param readBytes how much is read from the file at a time */
-  constructor(file: ParquetFile, decoder: ColumnDecoder, span: ByteSpan & { readonly readBytes: number }) {
+  #entriesLeft: number;
+
+  /** @param span `readBytes` is how much is read from the file at a time, `entries` how many the footer gives the chunk */
+  constructor(
+    file: ParquetFile,
+    decoder: ColumnDecoder,
+    span: ByteSpan & { readonly readBytes: number; readonly entries: number },
+  ) {
     this.#file = file;
     this.#decoder = decoder;
     this.#position = span.start;
     this.#end = span.end;
     this.#readBytes = span.readBytes;
+    this.#entriesLeft = span.entries;
   }
 
   /** Returns undefined after the last page. */
@@ -43,12 +50,36 @@ export class ChunkPages {
     const { readPage, convert } = this.#file.library;
     while (this.#held.length > 0 || this.#position < this.#end) {
       const header = await this.#header();
+      this.#checkCounts(header);
       const bytes = await this.#body(header);
       if (header.type !== "DICTIONARY_PAGE") return this.#decoded(bytes, header);
       const { data = [] } = readPage(readerOf(bytes), header, this.#decoder, undefined, undefined, 0);
       this.#dictionary = convert(data, this.#decoder);
     }
     return undefined;
+  }
+
+  /** The library allocates what a header asks for, so a damaged one could exhaust the memory. */
+  #checkCounts(header: PageHeader): void {
+    const {
+      uncompressed_page_size: bytes,
+      dictionary_page_header: dictionary,
+      data_page_header_v2: second,
+    } = header;
+    const { num_values: entries } = header.data_page_header ?? second ?? { num_values: 0 };
+    const isUpTo = (count: number, most: number): boolean =>
+      Number.isInteger(count) && count >= 0 && count <= most;
+    const isPossible =
+      isUpTo(entries, this.#entriesLeft) &&
+      (second === undefined ||
+        (isUpTo(second.num_nulls, entries) &&
+          isUpTo(second.repetition_levels_byte_length, header.compressed_page_size) &&
+          isUpTo(second.definition_levels_byte_length, header.compressed_page_size))) &&
+      isUpTo(dictionary?.num_values ?? 0, 8 * bytes) &&
+      isUpTo(bytes, Number.POSITIVE_INFINITY);
+    if (!isPossible)
+      throw new Error(`a page of the column "${this.#decoder.pathInSchema.join(".")}" has impossible counts`);
+    this.#entriesLeft -= entries;
   }
 
   /** A header does not say how long it is. */

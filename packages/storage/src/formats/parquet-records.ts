@@ -8,10 +8,19 @@ import type { InputFile } from "../bytes/input-file.js";
 import { inputName } from "../bytes/standard-input.js";
 import { ColumnNames } from "./column-names.js";
 import { type ColumnsMaker, columnsMaker } from "./declared-fields.js";
-import { corrupt, openParquet, type ParquetFile, type RowGroup, rowGroupsOf } from "./parquet-file.js";
+import {
+  checkNotEncrypted,
+  corrupt,
+  openParquet,
+  type ParquetFile,
+  type RowGroup,
+  rowGroupsOf,
+} from "./parquet-file.js";
+import { calendarOf, pandasRangeOf, type RangeColumn } from "./parquet-footer.js";
 import { groupColumnsOf } from "./parquet-group.js";
 import { fieldValue } from "./parquet-types.js";
-import { type Conversion, conversionOf } from "./parquet-values.js";
+import { type Conversion, conversionOf, hasDecimals, meaningOf } from "./parquet-values.js";
+import type { Warn } from "./reader-warning.js";
 
 /** Rows that are made at once; more would only be garbage that lives longer. */
 const batchRows = 512;
@@ -21,6 +30,7 @@ export interface ParquetInput {
   readonly head: Buffer;
   /** Name malformed rows in the batch, and go on. */
   readonly keepsGoing: boolean;
+  readonly warn?: Warn | undefined;
 }
 
 interface Column {
@@ -28,6 +38,8 @@ interface Column {
   readonly name: string;
   /** In the file; undefined where it has no such column. */
   readonly source: string | undefined;
+  /** Gives the values instead, where they are only in the footer. */
+  readonly range?: RangeColumn;
   readonly conversion: Conversion;
   readonly field: ColumnSpec | undefined;
 }
@@ -44,10 +56,10 @@ export async function* parquetBatches(
   const { file } = input;
   const { path, start, end } = file.range;
   const opened = await openParquet(file, input.head);
-  const columns = columnsOf(opened, spec, path);
-  const wanted = new Set(columns.flatMap(({ source }) => source ?? []));
+  const warn: Warn = (kind, reason) => input.warn?.(kind, `${inputName(path)}: ${reason}`);
+  const { columns, wanted, rowGroups } = layoutOf(opened, spec, file.range, warn);
   const rows = new RowMaker(columns, path, input.keepsGoing);
-  const groups = rowGroupsOf(opened).filter((group) => group.start >= start && group.start < end);
+  const groups = rowGroups.filter((group) => group.start >= start && group.start < end);
   file.willRead?.(groups.flatMap((group) => group.spansOf(wanted)));
   for (const group of groups) {
     for await (const { data, from, to } of batchesOf(opened, group, wanted, file.range))
@@ -77,32 +89,107 @@ async function* batchesOf(
 }
 
 /** Says what a file has. @throws as `parquetBatches` does before the first row. */
-export async function describeParquet(spec: ParquetSpec, file: InputFile, head: Buffer): Promise<string> {
+export async function describeParquet(
+  spec: ParquetSpec,
+  file: InputFile,
+  head: Buffer,
+): Promise<{ readonly written: string; readonly columns: ColumnNames }> {
   const opened = await openParquet(file, head);
-  columnsOf(opened, spec, file.range.path);
-  const { columns, metadata } = opened;
+  const { names: columns, rowGroups } = layoutOf(opened, spec, file.range, () => undefined);
   const read = spec.fields === undefined ? "" : `${spec.fields.length} of `;
-  const groups = metadata.row_groups.length;
-  return `${read}${columns.length} columns, ${metadata.num_rows} rows in ${groups} row group${groups === 1 ? "" : "s"}`;
+  const groups = `${rowGroups.length} row group${rowGroups.length === 1 ? "" : "s"}`;
+  return {
+    written: `${read}${columns.names.length} columns, ${opened.metadata.num_rows} rows in ${groups}`,
+    columns,
+  };
 }
 
-function columnsOf({ columns }: ParquetFile, { fields }: ParquetSpec, path: string): Column[] {
-  const names = new ColumnNames(columns.map(({ element }) => element.name));
-  if (fields === undefined) {
-    return columns.map((tree) => {
-      const { name } = tree.element;
-      return { name, source: name, conversion: conversionOf(tree), field: undefined };
-    });
+interface Layout {
+  /** All columns of the file. */
+  readonly names: ColumnNames;
+  /** The columns of a record. */
+  readonly columns: readonly Column[];
+  /** The columns that must be read. */
+  readonly wanted: ReadonlySet<string>;
+  readonly rowGroups: readonly RowGroup[];
+}
+
+function layoutOf(file: ParquetFile, spec: ParquetSpec, range: InputRange, warn: Warn): Layout {
+  try {
+    const { names, columns } = columnsOf(file, spec, range.path, warn);
+    const wanted = new Set(columns.flatMap(({ source }) => source ?? []));
+    checkNotEncrypted(file, wanted, range.path);
+    return { names, columns, wanted, rowGroups: rowGroupsOf(file) };
+  } catch (error) {
+    throw corrupt(range, error);
   }
-  return fields.map((field) => {
-    const tree = columns[names.indexOf(field.name)];
-    if (tree === undefined && !field.isOptional) {
-      const message = `${inputName(path)} has no column "${field.name}", but ${names}; declare it with "?" if files may lack it`;
-      throw new FanfoldError("RECORD_MALFORMED", message, { details: { path, retry: "never" } });
+}
+
+function columnsOf(
+  { columns: trees, metadata }: ParquetFile,
+  { fields }: ParquetSpec,
+  path: string,
+  warn: Warn,
+): Pick<Layout, "names" | "columns"> {
+  const calendar = calendarOf(metadata, (message) => warn("calendar", message));
+  const stored = trees.map(({ element }) => element.name);
+  const range = pandasRangeOf(metadata);
+  const names = new ColumnNames(
+    range === undefined || stored.includes(range.name) ? stored : [...stored, range.name],
+  );
+  const columnAt = (index: number, name: string, field?: ColumnSpec): Column => {
+    const tree = trees[index];
+    if (tree === undefined) {
+      const inFooter = index < 0 || range === undefined ? {} : { range };
+      return { name, source: undefined, conversion: undefined, field, ...inFooter };
     }
-    const conversion = tree === undefined ? undefined : conversionOf(tree, field.type === "string");
-    return { name: field.name, source: tree?.element.name, conversion, field };
-  });
+    const conversion = conversionOf(tree, calendar, field?.type === "string");
+    const isWatched =
+      field === undefined && tree.element.type === "INT64" && meaningOf(tree.element) === "plain";
+    return {
+      name,
+      source: tree.element.name,
+      conversion: isWatched ? withMixWarning(conversion!, name, warn) : conversion,
+      field,
+    };
+  };
+  if (fields === undefined) {
+    const decimals = trees.filter(hasDecimals).map(({ element }) => element.name);
+    if (decimals.length > 0) warn("decimals", asText(new ColumnNames(decimals)));
+    return { names, columns: names.names.map((name, index) => columnAt(index, name)) };
+  }
+  const absent = fields.filter(({ name }) => names.indexOf(name) < 0);
+  const needed = absent.find(({ isOptional }) => !isOptional);
+  if (needed !== undefined) {
+    const message = `${inputName(path)} has no column "${needed.name}", but ${names}; declare it with "?" if files may lack it`;
+    throw new FanfoldError("RECORD_MALFORMED", message, { details: { path, retry: "never" } });
+  }
+  if (absent.length > 0 && metadata.num_rows > 0n) {
+    const which = absent.map(({ name }) => `"${name}"`).join(" or ");
+    warn("fields", `undefined in all rows: there is no column ${which}; the columns are ${names}`);
+  }
+  return { names, columns: fields.map((field) => columnAt(names.indexOf(field.name), field.name, field)) };
+}
+
+function asText(decimals: ColumnNames): string {
+  const field = JSON.stringify(decimals.names[0]);
+  return `the decimals of ${decimals} are read as strings, so + joins them and "10" sorts before "9"; declare them, as in parquet({ fields: { ${field}: "number" } }), or as "string" to keep all digits`;
+}
+
+/** A warning and no change of type: other files of the table may have only numbers, and their keys must go on matching. */
+function withMixWarning(conversion: (raw: unknown) => unknown, name: string, warn: Warn): Conversion {
+  let hasWarned = false;
+  const column = JSON.stringify(name);
+  return (raw) => {
+    const value = conversion(raw);
+    if (hasWarned || typeof value !== "bigint") return value;
+    hasWarned = true;
+    warn(
+      "bigints",
+      `the column ${column} gives bigints from 2^53 on and numbers below, which cannot be added or sorted together; declare it: parquet({ fields: { ${column}: "bigint" } })`,
+    );
+    return value;
+  };
 }
 
 type ColumnData = ReadonlyMap<string, ArrayLike<unknown>>;
@@ -126,7 +213,7 @@ class RowMaker {
   make(data: ColumnData, from: number, to: number): Omit<RecordBatch, "inputBytes"> {
     const malformed = new Map<number, FanfoldError>();
     const cells = this.#columns.map((column) => {
-      const source = column.source === undefined ? undefined : data.get(column.source);
+      const source = column.source === undefined ? rangeValues(column, from, to) : data.get(column.source);
       const values: unknown[] = [];
       for (let row = from; row < to; row += 1) {
         try {
@@ -157,6 +244,10 @@ class RowMaker {
     const message = `row ${row + 1} of ${inputName(this.#path)}: the column "${name}" ${reason}`;
     return new FanfoldError("RECORD_MALFORMED", message, { details: { path: this.#path, offset: row } });
   }
+}
+
+function rangeValues({ range }: Column, from: number, to: number): readonly number[] | undefined {
+  return range && Array.from({ length: to - from }, (_, index) => range.start + (from + index) * range.step);
 }
 
 /** @throws what is wrong with the value. */

@@ -19,6 +19,7 @@ import {
   unfit,
 } from "./parquet-columns.js";
 import { warnOnce } from "./reader-warning.js";
+import { UnusedColumns } from "./unused-columns.js";
 
 /** A row group is what other programs read in one piece. With more rows, most of the time goes to garbage collection. */
 const groupRowsMax = 64 * 1024;
@@ -45,6 +46,7 @@ export class ParquetSink implements RecordSink {
   readonly #names: readonly string[] | undefined;
   readonly #endsInList: boolean;
   readonly #columns: Map<string, Column> = new Map();
+  readonly #unused: UnusedColumns;
   #writer: ParquetWriter | undefined;
   #rows = 0;
   #bytes = 0;
@@ -53,6 +55,7 @@ export class ParquetSink implements RecordSink {
     const { fields } = spec;
     this.#spec = spec;
     this.#names = fields?.map(({ name }) => name);
+    this.#unused = new UnusedColumns(spec, this.#names);
     this.#endsInList = fields?.at(-1)?.elements !== undefined;
     for (const field of fields ?? []) {
       this.#columns.set(field.name, { ...field, type: declaredType(field), values: [] });
@@ -62,7 +65,12 @@ export class ParquetSink implements RecordSink {
 
   writePair(key: unknown, value: unknown): void {
     if (this.#names === undefined) this.#add(["key", "value"], [key, value]);
-    else this.#add(this.#names, pairCells(this.#names, key, this.#isOneList(key, value) ? [value] : value));
+    else this.#addDeclared(pairCells(this.#names, key, this.#isOneList(key, value) ? [value] : value), value);
+  }
+
+  #addDeclared(cells: readonly unknown[], value: unknown): void {
+    this.#add(this.#names!, cells);
+    this.#unused.see(cells, value);
   }
 
   /** An array is spread over the columns after the key's, unless only one is left and that is declared as a list. */
@@ -72,7 +80,7 @@ export class ParquetSink implements RecordSink {
   }
 
   writeValue(value: unknown): void {
-    if (this.#names !== undefined) this.#add(this.#names, valueCells(this.#names, value, false));
+    if (this.#names !== undefined) this.#addDeclared(valueCells(this.#names, value, false), value);
     else if (isFields(value)) this.#add(Object.keys(value), Object.values(value));
     else this.#add(["value"], [value]);
   }
@@ -87,6 +95,7 @@ export class ParquetSink implements RecordSink {
   }
 
   close(): SinkSummary {
+    this.#unused.warn();
     this.#writeGroup().finish();
     return this.#file.close();
   }
@@ -123,6 +132,7 @@ export class ParquetSink implements RecordSink {
       while (column.values.length < this.#rows) column.values.push(null);
       if (column.type !== undefined) continue;
       const type = typeOfAll(column.values, column.name);
+      if (type.kind === "bigint" && column.values.some(Number.isInteger)) warnOfMix(this.#spec, column.name);
       column.values = column.values.map((value) => storedValue(value, type, column.name));
       column.type = type;
       if (this.#rows > 0 && lacksType(type)) warnOfNulls(this.#spec, column.name);
@@ -157,6 +167,11 @@ function warnOfNulls(spec: ParquetSpec, name: string): void {
   warnOnce(spec, `nulls ${name}`, message);
 }
 
+function warnOfMix(spec: ParquetSpec, name: string): void {
+  const message = `the column "${name}" has numbers and bigints and is written as 64-bit integers, but a file with only numbers in it gets doubles; declare it as "bigint" by parquet({ fields })`;
+  warnOnce(spec, `mix ${name}`, message);
+}
+
 const nothing: Buffer = Buffer.alloc(0);
 
 /** The value as it is to be written, or a copy: the caller may change what it has written. */
@@ -175,7 +190,11 @@ function keptValue(value: unknown, column: Column): unknown {
     return value;
   }
   typeOfAll([value], name);
-  return structuredClone(value);
+  try {
+    return structuredClone(value);
+  } catch {
+    throw unfit(name, "cannot hold an object that cannot be copied, such as a WeakMap or an iterator");
+  }
 }
 
 function bytesOf(value: unknown): number {

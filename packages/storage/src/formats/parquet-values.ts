@@ -15,6 +15,7 @@
 import type { ParquetParsers, SchemaElement, SchemaTree } from "hyparquet";
 import { jsonTextOf, simpleTextOf } from "./json-text.js";
 import { exactValue } from "./json-values.js";
+import { type Calendar, gregorianDay } from "./parquet-footer.js";
 import { msPerDay } from "./whole-days.js";
 
 /** Makes the value of what the library gives; undefined where that is the value. */
@@ -60,15 +61,16 @@ export function plainElements(tree: SchemaTree, isInVariant = false): SchemaElem
   // The library puts a variant together, and needs the types of its parts for that.
   const isKept = isInVariant || isVariant(tree);
   return [
-    isKept ? tree.element : plainElement(tree.element),
+    isKept ? tree.element : plainElement(tree),
     ...tree.children.flatMap((child) => plainElements(child, isKept)),
   ];
 }
 
-function plainElement(element: SchemaElement): SchemaElement {
+function plainElement(tree: SchemaTree): SchemaElement {
+  const { element } = tree;
   const { converted_type: _, logical_type: __, ...rest } = element;
   // The library would make the names of an object of a map's keys as they are stored.
-  if (isMap(element)) return rest;
+  if (isMap(element) || isOldStructList(tree)) return rest;
   if (element.logical_type?.type === "LIST") return { ...rest, converted_type: "LIST" };
   if (element.type === undefined) return element;
   const meaning = meaningOf(element);
@@ -79,6 +81,14 @@ function plainElement(element: SchemaElement): SchemaElement {
 
 export function isVariant({ element }: SchemaTree): boolean {
   return element.logical_type?.type === "VARIANT";
+}
+
+/** Whether a list has no level for its elements, which are structs. Parquet's rules for old files tell that by the names. */
+function isOldStructList({ element, children: [inner] }: SchemaTree): boolean {
+  if ((element.converted_type ?? element.logical_type?.type) !== "LIST" || inner === undefined) return false;
+  if (inner.children.length !== 1) return inner.children.length > 1;
+  const { name, converted_type: converted, logical_type: logical } = inner.element;
+  return (converted ?? logical) === undefined && (name === "array" || name === `${element.name}_tuple`);
 }
 
 function isMap({ converted_type: converted, logical_type: logical }: SchemaElement): boolean {
@@ -100,9 +110,10 @@ export function parsersOf(): Partial<ParquetParsers> {
 }
 
 /** The conversion of a column, or of a part of it; `asText` keeps all digits of times. */
-export function conversionOf(tree: SchemaTree, asText = false): Conversion {
+export function conversionOf(tree: SchemaTree, calendar: Calendar, asText = false): Conversion {
   const { element, children } = tree;
-  const own = children.length > 0 ? nested(tree, asText) : leaf(element, asText);
+  const own =
+    children.length > 0 ? nested(tree, calendar, asText) : rebased(element, calendar, leaf(element, asText));
   if (element.repetition_type !== "REPEATED" || own === undefined) return own;
   return (raw) => (Array.isArray(raw) ? raw.map((each) => converted(own, each)) : null);
 }
@@ -112,25 +123,27 @@ function converted(conversion: Conversion, raw: unknown): unknown {
   return conversion === undefined ? raw : conversion(raw);
 }
 
-function nested({ element, children }: SchemaTree, asText: boolean): Conversion {
+function nested(tree: SchemaTree, calendar: Calendar, asText: boolean): Conversion {
+  const { element, children } = tree;
   const kind = element.converted_type ?? element.logical_type?.type;
   if (kind === "VARIANT") return undefined;
   const [inner] = children;
   if (kind === "LIST" && children.length === 1 && inner !== undefined) {
+    const isOld = isOldStructList(tree);
     const item = conversionOf(
-      inner.children.length === 1
+      inner.children.length === 1 && !isOld
         ? inner.children[0]!
         : { ...inner, element: { ...inner.element, repetition_type: "REQUIRED" } },
+      calendar,
       asText,
     );
     // The library takes a list of structs in the old layout, without a level for the element, for a struct.
-    const itemsOf = (raw: unknown): unknown[] =>
-      inner.children.length > 1 ? entriesOf(raw) : (raw as unknown[]);
+    const itemsOf = (raw: unknown): unknown[] => (isOld ? entriesOf(raw) : (raw as unknown[]));
     return (raw) => itemsOf(raw).map((each) => converted(item, each));
   }
   if (isMap(element) && inner?.children.length === 2)
-    return mapConversion(inner.children[0]!, inner.children[1]!);
-  const fields = new Map(children.map((child) => [child.element.name, conversionOf(child)]));
+    return mapConversion(inner.children[0]!, inner.children[1]!, calendar);
+  const fields = new Map(children.map((child) => [child.element.name, conversionOf(child, calendar)]));
   return (raw) =>
     Object.fromEntries(
       Object.entries(raw as object).map(([name, value]) => [name, converted(fields.get(name), value)]),
@@ -142,8 +155,8 @@ function entriesOf(raw: unknown): Readonly<Record<string, unknown>>[] {
   return Object.values(raw as object)[0] ?? [];
 }
 
-function mapConversion(keys: SchemaTree, values: SchemaTree): Conversion {
-  const [key, value] = [conversionOf(keys, true), conversionOf(values)];
+function mapConversion(keys: SchemaTree, values: SchemaTree, calendar: Calendar): Conversion {
+  const [key, value] = [conversionOf(keys, calendar, true), conversionOf(values, calendar)];
   return (raw) =>
     Object.fromEntries(
       entriesOf(raw).map((entry) => [
@@ -163,6 +176,8 @@ function leaf(element: SchemaElement, asText: boolean): Conversion {
   switch (meaningOf(element)) {
     case "decimal": {
       const digitsAfterPoint = element.logical_type?.type === "DECIMAL" ? element.logical_type.scale : scale;
+      if (!(Math.abs(digitsAfterPoint) <= scaleMax))
+        throw new Error(`the column "${element.name}" has an impossible scale`);
       return (raw) => decimalText(wholeNumberOf(raw), digitsAfterPoint);
     }
     case "date":
@@ -193,6 +208,31 @@ function leaf(element: SchemaElement, asText: boolean): Conversion {
   }
 }
 
+/** Moves dates and timestamps of the Julian calendar to the Gregorian one, which JavaScript has for all times. */
+function rebased(element: SchemaElement, calendar: Calendar, conversion: Conversion): Conversion {
+  const { type, logical_type: logical } = element;
+  const meaning = meaningOf(element);
+  if (conversion === undefined || !(type === "INT96" ? calendar.isInt96Julian : calendar.isJulian))
+    return conversion;
+  if (meaning === "date") return (raw) => conversion(gregorianDay(raw as number));
+  // Spark stores timestamps without a time zone in the Gregorian calendar always.
+  if (meaning !== "timestamp" || (logical?.type === "TIMESTAMP" && !logical.isAdjustedToUTC))
+    return conversion;
+  const perDay = nanosPerDay / nanosOf[unitOf(element)];
+  return (raw) => {
+    const day = Number(floorDivided(raw as bigint, perDay));
+    calendar.onTime?.(day * msPerDay);
+    return conversion((raw as bigint) + BigInt(gregorianDay(day) - day) * perDay);
+  };
+}
+
+/** Whether a column, or a part of it, has decimals that are read as strings. */
+export function hasDecimals(tree: SchemaTree): boolean {
+  return !isVariant(tree) && (meaningOf(tree.element) === "decimal" || tree.children.some(hasDecimals));
+}
+
+/** More digits after the point than PostgreSQL has, and it has the most. */
+const scaleMax = 20_000;
 const isoDateLength = "1970-01-01T".length;
 const nanosPerDay = 86_400_000_000_000n;
 

@@ -22,13 +22,14 @@ import {
   recordTooLarge,
 } from "../bytes/line-blocks.js";
 import { textHeadBytes } from "../bytes/text-form.js";
+import { withBigintAdvice } from "./bigint-advice.js";
 import { ReadSession, wasMapped } from "./block-batch.js";
 import type { ColumnNames } from "./column-names.js";
 import { CsvRecords } from "./csv-records.js";
 import { hasLines, withLineNumber } from "./error-line.js";
 import { fixedRecordBatches } from "./fixed-records.js";
 import { FolderColumns, fileReader } from "./folder-columns.js";
-import { jsonFieldParser, jsonLineBatch } from "./json-lines.js";
+import { jsonFieldParser, jsonLineBatch, rounded } from "./json-lines.js";
 import { SplitLineNumbers } from "./line-numbers.js";
 import { goingOn, isMalformed } from "./malformed.js";
 import { type OpenInput, openRange } from "./open-input.js";
@@ -93,7 +94,7 @@ export async function lookAtInput(reader: ReaderSpec, range: InputRange): Promis
 export interface FileLook {
   /** How it is written, in words. */
   readonly written?: string;
-  /** Of CSV. */
+  /** For CSV and Parquet. */
   readonly columns?: ColumnNames;
 }
 
@@ -141,6 +142,8 @@ export async function rowStartsIn(
 
 class FileRecordSource implements RecordSource {
   readonly #reader: ReaderSpec;
+  /** The reader as the job has it: the same object in all its tasks. */
+  readonly #given: ReaderSpec;
   /** Where some columns are not in the files. */
   readonly #folders: FolderColumns | undefined;
   readonly #blockBytes: number;
@@ -148,8 +151,10 @@ class FileRecordSource implements RecordSource {
   readonly #chunkBytes: number | undefined;
   readonly #recordBytesMax: number;
   readonly #keepsGoing: boolean;
+  #latest: RecordBatch | undefined;
 
   constructor(reader: ReaderSpec, limits: RecordSourceLimits) {
+    this.#given = reader;
     this.#reader = fileReader(reader);
     this.#folders = reader.folders === undefined ? undefined : new FolderColumns(reader);
     this.#blockBytes = limits.blockBytes ?? blockBytesDefault;
@@ -162,7 +167,10 @@ class FileRecordSource implements RecordSource {
     const session = new ReadSession(this.#keepsGoing);
     try {
       for (const range of split.ranges) {
-        for await (const batch of this.#readRange(range, session)) yield this.#folders?.added(batch) ?? batch;
+        for await (const batch of this.#readRange(range, session)) {
+          this.#latest = batch;
+          yield this.#folders?.added(batch) ?? batch;
+        }
       }
     } finally {
       session.end();
@@ -174,8 +182,7 @@ class FileRecordSource implements RecordSource {
     if (reader.kind !== "csv" && reader.kind !== "parquet") return {};
     const input = await openRange(range);
     try {
-      if (reader.kind === "parquet")
-        return { written: await describeParquet(reader, input.file, input.head) };
+      if (reader.kind === "parquet") return await describeParquet(reader, input.file, input.head);
       const text = await textInputOf(input, reader);
       const records = new CsvRecords(reader, new ReadSession(false));
       const { warn: _, ...context } = this.#contextOf(range, text);
@@ -189,7 +196,7 @@ class FileRecordSource implements RecordSource {
   }
 
   withLine(error: FanfoldError, split: Split): Promise<FanfoldError> {
-    return withLineNumber(error, this.#reader, split);
+    return withLineNumber(withBigintAdvice(error, this.#reader, this.#latest), this.#reader, split);
   }
 
   lineNumbers(split: Split): LineNumbers | undefined {
@@ -211,7 +218,7 @@ class FileRecordSource implements RecordSource {
       path,
       decoding: rulesOf(this.#reader, text?.form),
       recordBytesMax: this.#recordBytesMax,
-      warn: (kind, message) => warnOnce(this.#reader, kind, message),
+      warn: (kind, message) => warnOnce(this.#given, kind, message),
     };
   }
 
@@ -233,7 +240,11 @@ class FileRecordSource implements RecordSource {
       return;
     }
     if (reader.kind === "parquet") {
-      yield* parquetBatches(reader, { ...input, keepsGoing: this.#keepsGoing });
+      yield* parquetBatches(reader, {
+        ...input,
+        keepsGoing: this.#keepsGoing,
+        warn: this.#contextOf(file.range).warn,
+      });
       return;
     }
     const text = await textInputOf(input, reader);
@@ -337,9 +348,11 @@ function lineParserOf(
       return wordParser(reader, session);
     case "splitFields":
       return splitFieldsParser(reader, session);
-    case "jsonLines":
-      if (reader.fields !== undefined) return jsonFieldParser(reader.fields, session);
-      return (block, context) => jsonLineBatch(block, context);
+    case "jsonLines": {
+      const rounds = reader.longNumbers === "round";
+      if (reader.fields !== undefined) return jsonFieldParser(reader.fields, session, rounds);
+      return (block, context) => jsonLineBatch(block, context, rounds ? rounded : undefined);
+    }
   }
 }
 

@@ -25,7 +25,7 @@ export class RepeatedHeader {
     this.#data = data;
     this.#text = dialect.headerText;
     const [cells = []] = tryStyle({ text: this.#text, isWhole: true }, dialect.style).rows;
-    this.names = cells.some(hasLetters) ? cells.map(lowerCase) : [];
+    this.names = spec.repeatedHeaders !== "keep" && cells.some(hasLetters) ? cells.map(lowerCase) : [];
     for (const name of this.names) this.#signatures[signatureOf(name)] = 1;
   }
 
@@ -37,9 +37,8 @@ export class RepeatedHeader {
     if (this.#signatures[signatureOf(last)] === 0 || !names.includes(lowerCase(last))) return undefined;
     const cells = row.map(withoutMark).map(lowerCase);
     if (cells.every((cell, index) => cell === names[index])) return "same";
-    return cells.every((cell) => names.includes(cell)) && names.every((name) => cells.includes(name))
-      ? "reordered"
-      : undefined;
+    const [known, found] = [new Set(names), new Set(cells)];
+    return known.size === found.size && cells.every((cell) => known.has(cell)) ? "reordered" : undefined;
   }
 
   /** Whether such a row is left out. Among words it may be data, like `word` in a list of words: then it stays, with a warning. */

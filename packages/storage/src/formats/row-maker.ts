@@ -1,6 +1,7 @@
 /** Rows of a table as objects by column name. */
 import { addPlainPrototype } from "@fanfold/dataflow";
 import type { ColumnNames } from "./column-names.js";
+import { isFirstWarning } from "./reader-warning.js";
 
 /** Makes an object of the cells of a row. */
 export type RowMaker = (cells: readonly string[]) => unknown;
@@ -11,7 +12,7 @@ const makersMax = 32;
 
 /**
  * Objects of one shape, several times as fast as naming column by column. One that is asked for a column which it does not
- * have gives the one whose name differs just in case and blanks; if there is none either, it warns, once for each name.
+ * have gives the one whose name differs just in case and blanks; if there is none either, it warns, once per name and job.
  */
 export function rowMaker(columns: ColumnNames): RowMaker {
   const header = JSON.stringify(columns.names);
@@ -31,15 +32,13 @@ export function rowMaker(columns: ColumnNames): RowMaker {
 }
 
 function addLookUp(prototype: object, columns: ColumnNames): void {
-  const told = new Set<string>();
   const names = new Proxy(Object.prototype, {
     get(plain, name, row: Readonly<Record<string, unknown>>) {
       if (typeof name !== "string" || name in plain) return Reflect.get(plain, name, row);
       const found = columns.names[columns.indexOf(name)];
       if (found !== undefined && found !== name) return row[found];
       // Asked of anything that is awaited.
-      if (name !== "then" && !told.has(name)) warn(name, columns);
-      told.add(name);
+      if (name !== "then" && isFirstWarning(prototype, name)) warn(name, columns);
       return undefined;
     },
   });

@@ -36,7 +36,8 @@ export class RowStarts {
   }
 
   /** Whether rows can be told by quotes alone, whatever the file holds. */
-  static canTell({ delimiter, quote, comment }: CsvStyle): boolean {
+  static canTell({ delimiter, quote, comment, hasUnquotedEscapes }: CsvStyle): boolean {
+    if (hasUnquotedEscapes) return false;
     return comment === null && delimiter.charCodeAt(0) < 0x80 && (quote ?? '"').charCodeAt(0) < 0x80;
   }
 

@@ -1,4 +1,5 @@
 /** Which sink writes which format, and what its files are called. */
+import { basename } from "node:path";
 import type { InternalWriterSpec, RecordSink, SinkFactory } from "@fanfold/dataflow";
 import { CsvSink } from "./csv-sink.js";
 import { FixedRecordsSink } from "./fixed-records.js";
@@ -7,6 +8,9 @@ import { OwnSink } from "./own-format.js";
 import { loadParquetWriter, ParquetSink } from "./parquet-sink.js";
 import { RecordFileSink } from "./record-file.js";
 import { JsonLinesSink, LinesSink, TsvSink } from "./text-sinks.js";
+
+/** The output of a job, which takes pairs. No other output can have this name. */
+const mainOutputName = "part";
 
 const extensions: Readonly<Record<Exclude<InternalWriterSpec["kind"], "own">, string>> = {
   tsv: ".tsv",
@@ -43,7 +47,7 @@ function openSink(writer: InternalWriterSpec, fileStem: string): RecordSink {
     case "jsonLines":
       return new JsonLinesSink(path);
     case "csv":
-      return new CsvSink(path, writer);
+      return new CsvSink(path, writer, basename(fileStem) === mainOutputName);
     case "parquet":
       return new ParquetSink(path, writer);
     case "fixedRecords":

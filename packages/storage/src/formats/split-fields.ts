@@ -30,12 +30,29 @@ export function splitFieldsParser(
     make: (block, numberer) => columns.read(block, numberer),
   };
   return (block, context) => {
+    if (spec.hasEscapes !== true) lookForEscapes(spec, block, context);
     if (block.offset === 0) lookForQuotes(spec, block, context);
     if (block.offset === 0 || block.isLast) lookForOtherRows(spec, block, context);
     return spec.hasEscapes === true && block.bytes.subarray(0, block.length).includes(backslash)
       ? fallback(block, context)
       : blockBatch(format, block, context, session);
   };
+}
+
+/** Warns of a file that `tsv()` has written, as its name shows, and that has escapes. Each job in a chain would double its backslashes. */
+function lookForEscapes(
+  { delimiter }: SplitFieldsSpec,
+  { bytes, length }: LineBlock,
+  { path, warn }: BlockContext,
+): void {
+  if (delimiter !== "\t" || !/-\d{5,}\.tsv$/.test(path)) return;
+  const at = bytes.subarray(0, length).indexOf(backslash);
+  if (at < 0 || !/\\[tnr\\]/.test(bytes.toString("latin1", at, length))) return;
+  const advice = "say splitFields({ …, escapes: true }) to get the values that were written";
+  warn?.(
+    "escapes",
+    `${path} seems to be an output of tsv(), and its escapes such as \\\\ and \\t are read as they stand; ${advice}`,
+  );
 }
 
 /** Warns of a file whose first line has all its fields in quotes, as spreadsheets write them. */

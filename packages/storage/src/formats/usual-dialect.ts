@@ -26,7 +26,14 @@ export function usualDialect({ text }: CsvSample, spec: CsvReaderSpec): CsvDiale
   const { delimiter, fill = false, header, skip, comment, quote = '"', escape: escaping } = spec;
   const isTold = Array.isArray(header) || (skip ?? comment ?? escaping) !== undefined || quote !== '"';
   const end = text.indexOf("\n");
-  if (isTold || text.indexOf("\n", end + 1) <= end || text.includes('"')) return undefined;
+  if (
+    isTold ||
+    spec.unquotedEscapes === true ||
+    text.startsWith("---", end + 1) ||
+    text.indexOf("\n", end + 1) <= end ||
+    text.includes('"')
+  )
+    return undefined;
   const line = text.slice(0, text[end - 1] === "\r" ? end - 1 : end);
   const found = latest?.line === line ? latest : headerOf(line);
   if (found === undefined) return undefined;

@@ -4,8 +4,8 @@
  * The list is the same whoever makes it: inputs in the order they were given, the files of one input by path in byte
  * order. A file that several inputs lead to (also by another name of a symbolic link) is read once, at its first place.
  * Inside folders, entries starting with `.` or `_` are left out, as Hadoop does, so that the output of one job, with
- * its `_SUCCESS`, is input of the next. So are links that lead nowhere and entries that vanish meanwhile, as Hadoop and
- * `grep -r` do: folders of logs have them all the time. Named as an input, such a link is refused.
+ * its `_SUCCESS`, is input of the next. So are entries that vanish meanwhile and, with a warning, links that lead
+ * nowhere: folders of logs have them all the time. Named as an input, such a link is refused.
  */
 import { isUtf8 } from "node:buffer";
 import { closeSync, lstatSync, readdirSync, readlinkSync, realpathSync, type Stats, statSync } from "node:fs";
@@ -13,6 +13,7 @@ import { readdir } from "node:fs/promises";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { FanfoldError } from "@fanfold/job";
+import picomatch from "picomatch";
 import { edgesCrcOf, headOf } from "../bytes/input-change.js";
 import { openInput, statOf, unsupportedInput } from "../bytes/local-file.js";
 import { checkIsText, type Packing, packingOf } from "../formats/input-content.js";
@@ -22,6 +23,7 @@ import { isInStore, isWithin } from "../stores/object-place.js";
 import { sortByBytes } from "./byte-order.js";
 import { type GlobVisitor, globFiles } from "./glob-files.js";
 import { globReach } from "./glob-reach.js";
+import { mixedOutputWarning } from "./mixed-outputs.js";
 import { namesIfAny } from "./moved-output.js";
 import { isManifestName, isSignOfOutput, OutputWatch } from "./pending-input.js";
 
@@ -53,6 +55,8 @@ export interface ListOptions {
   readonly isText?: boolean;
   /** Whether a file or folder below an input may be read; others are not looked into. */
   readonly isChosen?: ((path: string) => boolean) | undefined;
+  /** Takes warnings about files that are left out, or read though they may not be meant. */
+  readonly warn?: ((message: string) => void) | undefined;
 }
 
 /**
@@ -83,6 +87,8 @@ class InputWalk {
   readonly #excluded: ReadonlySet<string>;
   readonly #seen = new Set<string>();
   readonly #outputs = new OutputWatch();
+  /** The first link that leads nowhere, of those that the present input's glob matches. */
+  #brokenMatch: string | undefined;
   #looked = 0;
 
   constructor(options: ListOptions) {
@@ -106,8 +112,9 @@ class InputWalk {
   async addInput(input: string): Promise<void> {
     const stats = statIfAny(input);
     if (stats === undefined) this.#outputs.addWithParents(realPathIfAny(globRoot(input)));
+    this.#brokenMatch = undefined;
     const matches =
-      stats === undefined ? await matchesOf(input, (reaches) => this.#globVisitor(reaches)) : [input];
+      stats === undefined ? await matchesOf(input, (tests) => this.#globVisitor(tests)) : [input];
     for (const match of matches) {
       await this.#takeTurn();
       const real = realPathIfAny(match);
@@ -123,13 +130,18 @@ class InputWalk {
       if (this.#note(match, matched, found)) await this.#walk(match, found);
     }
     found.folders.clear();
-    if (found.paths.length === 0 && found.brokenLink !== undefined) throw leadsNowhere(found.brokenLink);
+    const brokenLink = found.brokenLink ?? this.#brokenMatch;
+    if (brokenLink !== undefined && found.paths.length === 0) throw leadsNowhere(brokenLink);
+    if (brokenLink !== undefined) this.#options.warn?.(leftOut(brokenLink));
     const hasNone = found.paths.length === 0 && stats === undefined;
     if (hasNone && (matches.length === 0 || this.#isChosen === undefined)) throw nothingMatches(input);
+    const added: string[] = [];
     for (const path of sortByBytes(found.paths, String)) {
-      if (path === input) await this.#addFile(path);
-      else await unlessVanished(() => this.#addFile(path));
+      if (path === input) await this.#addFile(path, added);
+      else await unlessVanished(() => this.#addFile(path, added));
     }
+    const mixed = mixedOutputWarning(input, added, this.#outputs.published);
+    if (mixed !== undefined) this.#options.warn?.(mixed);
   }
 
   async end(): Promise<void> {
@@ -137,7 +149,7 @@ class InputWalk {
   }
 
   /** Watches the outputs that a glob reaches, because their matches may be yet to appear. */
-  #globVisitor(reaches: (path: string) => boolean): GlobVisitor {
+  #globVisitor({ reaches, matches }: GlobTests): GlobVisitor {
     const isWanted = (path: string): boolean => reaches(path) && this.#isChosen?.(path) !== false;
     const watch = (path: string, names: readonly string[]): boolean => {
       if (!names.some(isSignOfOutput) || !isWanted(path)) return false;
@@ -162,6 +174,7 @@ class InputWalk {
         const stats = quietly(() => statSync(path));
         // A file is watched if it matches.
         if (stats?.isFile() === true) return;
+        if (stats === undefined && matches(path)) this.#brokenMatch ??= path;
         this.#watchLink(path, stats);
         watch(path, namesIfAny(path));
       },
@@ -226,12 +239,14 @@ class InputWalk {
     }
   }
 
-  async #addFile(path: string): Promise<void> {
+  /** Appends its real path to `added`. */
+  async #addFile(path: string, added: string[]): Promise<void> {
     await this.#takeTurn();
     const real = realPathOf(path);
     if (this.#seen.has(real) || this.#excluded.has(real)) return;
     this.#refuseExcluded(path, real);
     this.#seen.add(real);
+    added.push(real);
     checkFileCount(this.files.push(this.#lookInto(path)));
   }
 
@@ -282,26 +297,30 @@ class FoundFiles {
   brokenLink: string | undefined;
 }
 
+interface GlobTests {
+  /** Whether a folder may hold a match. */
+  reaches(path: string): boolean;
+  matches(path: string): boolean;
+}
+
 /**
- * The files that a glob matches, and those in folders that it matches. The part before its first special character is
- * taken literally. Hidden entries are left out as in folders, unless the pattern itself names one. Links are followed;
+ * The files that a glob matches, and those in folders that it matches. Its leading folders are taken literally as far as
+ * they exist. Hidden entries are left out as in folders, unless the pattern itself names one. Links are followed;
  * a loop of them is gone through once, and gives no file twice.
  */
-async function matchesOf(
-  pattern: string,
-  visitorOf: (reaches: (path: string) => boolean) => GlobVisitor,
-): Promise<string[]> {
+async function matchesOf(pattern: string, visitorOf: (tests: GlobTests) => GlobVisitor): Promise<string[]> {
   if (!specialCharacters.test(pattern)) throw nothingMatches(pattern);
   const root = globRoot(pattern);
   const rest = pattern.slice(root.length).replace(/\/+$/, "");
-  if (statIfAny(root) === undefined) throw nothingMatches(pattern);
+  if (rest === "" || statIfAny(root) === undefined) throw nothingMatches(pattern);
   const namesHidden = /(^|[/{,(])_/.test(rest);
   const isShown = (name: string): boolean => namesHidden || !/(^|\/)_/.test(name);
   try {
     const reaches = globReach(rest, false);
-    const visitor = visitorOf((path) => {
-      const name = relative(root, path);
-      return isShown(name) && reaches(name);
+    const matches = picomatch([rest, `${rest}/**`]);
+    const visitor = visitorOf({
+      reaches: (path) => isShown(relative(root, path)) && reaches(relative(root, path)),
+      matches: (path) => matches(relative(root, path)),
     });
     // What a folder holds is asked for by a pattern too, since links to folders do not match by themselves.
     const shown: string[] = [];
@@ -313,10 +332,26 @@ async function matchesOf(
   }
 }
 
-/** The folder before the first special character; without one, the path's parent. */
+/** The folder before the first name with a special character that is not a folder as it stands; without one, the path's parent. */
 function globRoot(pattern: string): string {
-  const special = pattern.search(specialCharacters);
-  return pattern.slice(0, pattern.lastIndexOf("/", special < 0 ? undefined : special) + 1);
+  const isFolder = (path: string): boolean => quietly(() => statSync(path))?.isDirectory() === true;
+  const roots = possibleRoots(pattern);
+  return roots.find((_, index) => index === roots.length - 1 || !isFolder(roots[index + 1]!))!;
+}
+
+/** Returns the beginnings of a pattern that end before a name with a special character, or before its last name. */
+export function possibleRoots(pattern: string): string[] {
+  const names = pattern.split("/");
+  const isRoot = (name: string, index: number): boolean =>
+    specialCharacters.test(name) || index === names.length - 1;
+  return names.flatMap((name, index) =>
+    isRoot(name, index)
+      ? names
+          .slice(0, index)
+          .map((each) => `${each}/`)
+          .join("")
+      : [],
+  );
 }
 
 export function checkFileCount(count: number): void {
@@ -326,7 +361,10 @@ export function checkFileCount(count: number): void {
 }
 
 export function nothingMatches(input: string): FanfoldError {
-  return new FanfoldError("INPUT_NOT_FOUND", `No file matches the input ${input}.`, {
+  const advice = /[([{]/.test(input)
+    ? " If brackets in it are part of a name, escape each with a backslash."
+    : "";
+  return new FanfoldError("INPUT_NOT_FOUND", `No file matches the input ${input}.${advice}`, {
     details: { path: input },
   });
 }
@@ -335,6 +373,11 @@ export function nothingMatches(input: string): FanfoldError {
 function withoutSize(path: string): FanfoldError {
   const message = `${path} has content but no size, as files of the system do; copy it first, with cp, or give its content to standard input`;
   return new FanfoldError("INPUT_UNSUPPORTED", message, { details: { path } });
+}
+
+function leftOut(link: string): string {
+  const target = quietly(() => readlinkSync(link)) ?? "a file";
+  return `${link} is a link to ${target}, which leads to no file, so it is left out; restore that file, or delete the link`;
 }
 
 function leadsNowhere(path: string): FanfoldError {

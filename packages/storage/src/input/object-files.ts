@@ -19,8 +19,10 @@ import {
   type ListOptions,
   nothingMatches,
   type PlannedFile,
+  possibleRoots,
   specialCharacters,
 } from "./input-files.js";
+import { mixedOutputWarning } from "./mixed-outputs.js";
 import { beingPublished } from "./pending-input.js";
 import { ListedOutputs, watchOutputs } from "./pending-objects.js";
 
@@ -39,11 +41,15 @@ export async function listObjects(input: string, options: ListOptions): Promise<
   const { store, key } = await storeOf(input);
   const pathOf = (object: StoredObject): string => objectLocation({ ...place, key: object.key });
   try {
+    const outputs = new Set<string>();
     const objects = await objectsOf(store, key, {
+      outputs,
       locationOf: (key) => objectLocation({ ...place, key }),
       isChosen: (path) => isChosen(path) && !excludes.some((excluded) => isWithin(path, excluded)),
     });
     if (objects === undefined) throw nothingMatches(input);
+    const mixed = outputs.size === 0 ? undefined : mixedOutputWarning(input, objects.map(pathOf), outputs);
+    if (mixed !== undefined) options.warn?.(mixed);
     // Services list in orders of their own.
     sortByBytes(objects, (object) => object.key);
     return await inParallel(objects, looksAtATime, (object) =>
@@ -57,6 +63,8 @@ export async function listObjects(input: string, options: ListOptions): Promise<
 }
 
 interface Choice {
+  /** Takes the locations of the outputs that the listing comes across. */
+  readonly outputs: Set<string>;
   locationOf(key: string): string;
   isChosen(location: string): boolean;
 }
@@ -81,21 +89,39 @@ async function objectsOf(
   const special = key.search(specialCharacters);
   // An output without rows has only its manifest.
   if (special < 0) return (await store.find(folder + manifestName)) && [];
-  const root = key.slice(0, key.lastIndexOf("/", special) + 1);
+  const root = await globRoot(store, key);
   const pattern = key.slice(root.length);
+  const literal = pattern.search(specialCharacters);
+  if (literal < 0) return undefined;
   const showsHidden = /(^|[/{,(])[._]/.test(pattern);
   const matches = picomatch([pattern, `${pattern}/**`], { dot: showsHidden });
   return shownBelow(
     store,
     {
       folder: root,
-      prefix: key.slice(0, special),
+      prefix: root + pattern.slice(0, literal),
       isWanted: matches,
       reaches: globReach(pattern, showsHidden),
       showsHidden,
     },
     choice,
   );
+}
+
+/** Leading folders are taken literally as far as they exist. Names with `*` or `?` are not asked for: they are patterns nearly always. */
+async function globRoot(store: InputStore, key: string): Promise<string> {
+  const [first = "", ...others] = possibleRoots(key);
+  let root = first;
+  for (const next of others) {
+    if (/[*?]/.test(next) || !(await hasObjects(store, next))) break;
+    root = next;
+  }
+  return root;
+}
+
+async function hasObjects(store: InputStore, prefix: string): Promise<boolean> {
+  for await (const page of store.list(prefix)) if (page.length > 0) return true;
+  return false;
 }
 
 /** Like `objectsOf`, for one folder. @throws `INPUT_UNREADABLE` for what a job is about to publish */
@@ -108,7 +134,7 @@ async function shownBelow(
     readonly reaches: (folder: string) => boolean;
     readonly showsHidden?: boolean;
   },
-  { locationOf, isChosen }: Choice,
+  { locationOf, isChosen, outputs: published }: Choice,
 ): Promise<StoredObject[] | undefined> {
   const isVisible = (name: string): boolean => wanted.showsHidden === true || !/(^|\/)[._]/.test(name);
   const isShown = ({ key }: StoredObject): boolean => {
@@ -131,6 +157,10 @@ async function shownBelow(
     for await (const page of store.list(wanted.prefix)) {
       mustList = outputs.add(page, previousKey) || mustList;
       previousKey = page.at(-1)?.key ?? previousKey;
+      // The `_SUCCESS` of other programs is empty.
+      for (const { key, bytes } of page)
+        if (bytes > 0 && key.endsWith(`/${manifestName}`))
+          published.add(locationOf(key.slice(0, -manifestName.length - 1)));
       const shown = page.filter(isShown);
       hasShown ||= shown.length > 0;
       for (const object of shown) if (isChosen(locationOf(object.key))) chosen.push(object);

@@ -15,6 +15,7 @@ import { checkNotMoved, isStagingName, namesIfAny, outputNameOf } from "./moved-
 export class OutputWatch {
   /** Folder → the job whose output it is. */
   readonly #jobs = new Map<string, string | undefined>();
+  readonly #published = new Set<string>();
   /** Folder → the staging folders in it. Many missing paths may share a large parent. */
   readonly #stagings = new Map<string, string[]>();
 
@@ -26,7 +27,11 @@ export class OutputWatch {
 
   /** Adds the folders above as well: an input may be one table of an output. @throws `INPUT_UNREADABLE` */
   addWithParents(folder: string): void {
-    for (let at = folder; !this.#jobs.has(at); at = dirname(at)) this.#jobs.set(at, publisherOf(at));
+    for (let at = folder; !this.#jobs.has(at); at = dirname(at)) {
+      const jobId = publisherOf(at);
+      this.#jobs.set(at, jobId);
+      if (jobId !== undefined) this.#published.add(at);
+    }
   }
 
   /** Adds the wanted outputs that have a staging folder among the `names` in `folder`. @throws `INPUT_UNREADABLE` */
@@ -48,6 +53,11 @@ export class OutputWatch {
     const stagings = this.#stagings.get(folder) ?? namesIfAny(folder).filter(isStagingName);
     this.#stagings.set(folder, stagings);
     this.addStaged(folder, [name, ...stagings], (each) => each === name);
+  }
+
+  /** The folders met so far that a job has published. */
+  get published(): ReadonlySet<string> {
+    return this.#published;
   }
 
   /** Call it after the listing. @throws `INPUT_CHANGED`, `INPUT_UNREADABLE` */

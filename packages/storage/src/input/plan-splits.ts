@@ -8,13 +8,14 @@
  */
 import { FanfoldError, type InputRange, type ReaderSpec, type Split } from "@fanfold/job";
 import { FileHeaders } from "../formats/file-headers.js";
-import { fileReader } from "../formats/folder-columns.js";
+import { fileReader, folderNulls } from "../formats/folder-columns.js";
 import { folderChoice } from "../formats/folder-names.js";
 import { readsText } from "../formats/input-content.js";
 import { lookIntoFile, rowStartsIn } from "../formats/record-source.js";
 import { isOneDocument } from "../formats/text-input.js";
 import { inTurns, type Steps } from "../steps.js";
 import { listInputFiles, type PlannedFile } from "./input-files.js";
+import { unreadFoldersWarning } from "./unread-folders.js";
 
 export interface SplitRequest {
   /** Absolute paths of files or folders, or absolute globs. */
@@ -68,15 +69,21 @@ export async function planSplits(request: SplitRequest): Promise<Split[]> {
   const { excludes = [], inputs, warn = console.warn } = request;
   const { folders } = request.reader;
   const reader = fileReader(request.reader);
-  const isChosen = folders?.only === undefined ? undefined : folderChoice(folders);
-  const listed = await listInputFiles(inputs, { excludes, isText: readsText(reader), isChosen });
+  const isChosen =
+    folders?.only === undefined
+      ? undefined
+      : folderChoice(folders, (name) => folderNulls(request.reader, name));
+  const listed = await listInputFiles(inputs, { excludes, isText: readsText(reader), isChosen, warn });
   if (isChosen !== undefined && listed.length === 0)
     warn(
       `inFolders: no file is in the folders that only chooses by ${Object.keys(folders?.only ?? {}).join(" and ")}`,
     );
   const files = listed.filter((file) => keepsEmpty || file.bytes > 0);
+  const unread = files[0] && (await unreadFoldersWarning(request.reader, inputs, wholeOf(files[0])));
+  if (unread !== undefined) warn(unread);
   const splitBytes = splitBytesFor(files, request);
-  const whole = await wholeFilesOf(files, splitBytes, reader);
+  const isUnsplit = reader.kind === "csv" && reader.isUnsplit === true && request.splitBytes === undefined;
+  const whole = isUnsplit ? new Set(files) : await wholeFilesOf(files, splitBytes, reader);
   const partsOf = (file: PlannedFile): number =>
     whole.has(file) ? 1 : Math.max(1, Math.ceil(file.bytes / splitBytes));
   const uncut = files.filter((file) => partsOf(file) === 1).length;

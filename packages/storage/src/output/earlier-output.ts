@@ -1,13 +1,13 @@
 /**
  * Decides what in an output folder Fanfold wrote: what the manifests there name. Only that may be replaced, since the
- * rest is somebody's own, and replacing the folder would delete it.
+ * rest is somebody's own (see `kept-files.ts`).
  *
  * Manifests are read before the folder is listed: publishing moves files only after the manifest that names them.
  */
 import { type Dirent, lstatSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { entriesIn } from "../folder-entries.js";
-import { manifestName, manifestParts, namesOf, pendingName } from "../manifest.js";
+import { manifestIfAny, manifestName, manifestParts, namesOf, pendingName } from "../manifest.js";
 import type { Steps } from "../steps.js";
 import { unlistedEntries } from "./unlisted-entries.js";
 
@@ -42,19 +42,36 @@ function* shownEntries(out: string): Generator<Dirent> {
   for (const entry of entriesIn(out)) if (isShown(out, entry.name)) yield entry;
 }
 
+/** Whether a job has published to the folder. Its manifest may have been moved aside by a job that fills the folder. */
+export function* hasEarlierOutput(out: string): Steps<boolean> {
+  const asides = (yield* phasesInside(out)).flatMap((folder) => [
+    join(folder, asideName),
+    join(folder, retiredName),
+  ]);
+  return [out, ...asides].some((folder) => manifestIfAny(folder) !== undefined);
+}
+
+function* phasesInside(out: string): Steps<string[]> {
+  return (yield* stagingInside(out)).flatMap((name) => fillingPhases.map((phase) => join(out, name, phase)));
+}
+
 /** Returns a few of the files in the folder that Fanfold did not write, by their path in it. */
 export function* foreignFiles(out: string): Steps<string[]> {
-  const phases = (yield* stagingInside(out)).flatMap((name) =>
-    fillingPhases.map((phase) => join(out, name, phase)),
-  );
+  const entries = yield* foreignEntries(out, namedMax);
+  return entries.map((name) => (name.endsWith("/") ? exampleIn(out, name.slice(0, -1)) : name));
+}
+
+/** Returns at most `enough` entries that Fanfold did not write. A folder ends in a slash, and stands for all that is in it. */
+export function* foreignEntries(out: string, enough: number): Steps<string[]> {
+  const phases = yield* phasesInside(out);
   const listed = writtenNames([
     out,
     ...phases.flatMap((folder) => [folder, join(folder, asideName), join(folder, retiredName)]),
   ]);
   const found: string[] = [];
-  for (const name of unlistedEntries({ folder: out, listed, entriesOf: shownEntries, enough: namedMax })) {
-    if (name !== undefined) found.push(name.endsWith("/") ? exampleIn(out, name.slice(0, -1)) : name);
-    if (found.length === namedMax) break;
+  for (const name of unlistedEntries({ folder: out, listed, entriesOf: shownEntries, enough })) {
+    if (name !== undefined) found.push(name);
+    if (found.length === enough) break;
     yield;
   }
   return found;

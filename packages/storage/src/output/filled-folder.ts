@@ -30,12 +30,13 @@ import {
   asideName,
   discardedSuffix,
   fillingPhases,
-  foreignFiles,
   insidePrefix,
   isShown,
+  namedMax,
   retiredName,
   stagingInside,
 } from "./earlier-output.js";
+import { obstaclesIn, returnKeptFiles } from "./kept-files.js";
 import { checkReplaceable, holdsForeignFiles, type TargetOptions } from "./output-target.js";
 import { settlePending } from "./pending-folder.js";
 import { makeIfParent, removeIfEmpty, renameIfAny } from "./raced-files.js";
@@ -127,9 +128,14 @@ function* moveFilesAside({ out, afterStep }: Filling, clearing: string): Steps {
     afterStep(`move ${name} aside`);
     yield;
   }
-  // Written since they were looked for. The job fails, and they are put back.
-  const foreign = yield* foreignFiles(aside);
-  if (foreign.length > 0) throw holdsForeignFiles(out, foreign);
+  // If there are any, the job fails, and all is put back.
+  const foreign = yield* obstaclesIn(aside, clearing);
+  if (foreign.length > 0) throw holdsForeignFiles(out, foreign.slice(0, namedMax));
+}
+
+/** Returns where the old output lies once the folder has been filled. */
+export function retiredFolderOf(staging: string): string {
+  return join(staging, "moving", retiredName);
 }
 
 function* retireOldFiles(moving: string): Steps {
@@ -163,12 +169,13 @@ function hasBegun(staging: string): boolean {
 }
 
 /**
- * Takes out again what a job that came to nothing has moved in, and puts the old output back. Does nothing once the
- * output is complete. Idempotent, and all workers may do it at once.
+ * Takes out again what a job that came to nothing has moved in, and puts the old output back. Once the
+ * output is complete, it only returns the files that were added to the old one. Idempotent, and all workers may do it at once.
  */
 export function* undoFilling(out: string, staging: string, jobId: string): Steps {
   const [undone, restoring] = [join(staging, "undone"), join(staging, "restoring")];
-  if (!hasBegun(staging) || isComplete(out, jobId)) return;
+  if (isComplete(out, jobId)) return yield* returnKeptFiles(retiredFolderOf(staging), out);
+  if (!hasBegun(staging)) return;
   // Not under the name of the later phases: a worker that is late to prepare makes `publish` again beside them.
   const stopped = join(staging, "stopped");
   if (!existsSync(stopped)) renameIfAny(join(staging, "publish"), stopped);

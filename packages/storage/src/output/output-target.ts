@@ -17,7 +17,8 @@ import { manifestName } from "../manifest.js";
 import { manifestChunkBytes } from "../manifest-text.js";
 import { osCodeOf, outputError } from "../os-error.js";
 import type { Steps } from "../steps.js";
-import { foreignFiles, holdsOutput, insidePrefix } from "./earlier-output.js";
+import { foreignFiles, hasEarlierOutput, holdsOutput, insidePrefix } from "./earlier-output.js";
+import { isLikeOutput } from "./kept-files.js";
 import { blockedError, existingFolder } from "./made-folders.js";
 import { sizeIfAny } from "./moved-file.js";
 
@@ -55,8 +56,8 @@ function tryToWrite(folder: string): void {
 }
 
 /**
- * Refuses a folder that holds something: an earlier output unless `force`, and files that Fanfold did not write in any
- * case.
+ * Refuses a folder that holds something: an earlier output unless `force`, and in any case files that Fanfold did not write,
+ * unless they were added to an earlier output.
  *
  * @throws `OUTPUT_EXISTS`; `OUTPUT_UNWRITABLE` for what is not a folder.
  */
@@ -65,7 +66,8 @@ export function* checkReplaceable(out: string, { force }: TargetOptions): Steps 
   // The refusal is certain, and a search of many files would only delay it.
   if (!force && (sizeIfAny(join(out, manifestName)) ?? 0) > manifestChunkBytes) throw outputExists(out);
   const foreign = yield* foreignFiles(out);
-  if (foreign.length > 0) throw holdsForeignFiles(out, foreign);
+  const areKept = foreign.length === 0 || (!foreign.some(isLikeOutput) && (yield* hasEarlierOutput(out)));
+  if (!areKept) throw holdsForeignFiles(out, foreign);
   if (!force && holdsOutput(out)) throw outputExists(out);
 }
 

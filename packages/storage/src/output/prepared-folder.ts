@@ -5,15 +5,14 @@
  * files under a name of its own, outside of that folder, and neither undoes a step of the other.
  */
 import { randomUUID } from "node:crypto";
-import { mkdirSync } from "node:fs";
 import { mkdir, open, rename, writeFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, isOutputName } from "@fanfold/job";
+import { ExactFolders } from "../exact-folders.js";
 import { entriesIn } from "../folder-entries.js";
 import { listedFiles } from "../formats/file-list.js";
 import { type ManifestFile, manifestName, manifestParts, namesOf, pendingName } from "../manifest.js";
 import { manifestText } from "../manifest-text.js";
-import { osCodeOf } from "../os-error.js";
 import { removeTree } from "../removed-tree.js";
 import { paced } from "../steps.js";
 import { eachInParallel } from "../stores/in-parallel.js";
@@ -21,7 +20,7 @@ import { isInStore } from "../stores/object-place.js";
 import { confined } from "./confined-path.js";
 import { asideName } from "./earlier-output.js";
 import { joinFiles } from "./joined-file.js";
-import { moveFile } from "./moved-file.js";
+import { missingFile, moveFile, sizeIfAny } from "./moved-file.js";
 import { type AfterStep, manifestOf, type PublishRequest, type WinningFile } from "./publish-request.js";
 import { type NamedFile, namedFiles, recordsFileOf } from "./published-names.js";
 import { type ShortManifest, shortManifest } from "./short-manifest.js";
@@ -41,6 +40,8 @@ export class PreparedFolder {
   readonly #source: string;
   readonly #partial: string;
   readonly #manifestName: string;
+  /** It makes no parents: where staging is gone the job is over, and must not come back to life. */
+  readonly #folders = new ExactFolders();
 
   /** `folder` lies in the job's staging folder. */
   constructor(request: PublishRequest, folder: string, afterStep: AfterStep) {
@@ -58,12 +59,14 @@ export class PreparedFolder {
 
   /** Idempotent. */
   async fill(): Promise<ShortManifest> {
-    makeFolder(this.#folder);
+    this.#folders.make(this.#folder);
     this.#afterStep("make folder");
     const manifest = `${this.#partial}.json`;
     await writeDurably(manifest, manifestText(manifestOf(this.#request), { files: this.#placedFiles() }));
     this.#afterStep("write manifest");
-    await this.#removeStrays(namesOf(manifestParts(manifest)));
+    if (await this.#removeStrays(namesOf(manifestParts(manifest)))) await this.#checkAllThere(manifest);
+    for (const name of this.#request.outputNames?.filter(isOutputName) ?? [])
+      this.#folders.make(join(this.#folder, name));
     await eachInParallel(paced(withFolders(namesOf(manifestParts(manifest)))), syncsAtATime, async (name) => {
       if (name.endsWith("/")) await syncFolderIfAny(join(this.#folder, name));
     });
@@ -80,7 +83,8 @@ export class PreparedFolder {
     let before = "";
     const read = (list: WinningFile): AsyncIterable<WinningFile[]> => listedFiles(this.#checked(list));
     for await (const named of namedFiles(this.#request, read, this.#staging)) {
-      for (const folder of newFolders(named.file.name, before)) makeFolder(join(this.#folder, folder));
+      for (const folder of newFolders(named.file.name, before))
+        this.#folders.make(join(this.#folder, folder));
       before = named.file.name;
       yield await this.#placeFile(named);
     }
@@ -117,8 +121,8 @@ export class PreparedFolder {
     return winner;
   }
 
-  /** Nothing but the winners is published, whatever somebody has put there. */
-  async #removeStrays(listed: Iterable<string>): Promise<void> {
+  /** Nothing but the winners is published, whatever somebody has put there. Returns whether there was anything. */
+  async #removeStrays(listed: Iterable<string>): Promise<boolean> {
     const comparison = {
       folder: this.#folder,
       scratch: this.#staging,
@@ -126,10 +130,22 @@ export class PreparedFolder {
       entriesOf: entriesIn,
       enough: Number.POSITIVE_INFINITY,
     };
+    let hasRemoved = false;
     for await (const name of paced(unlistedEntries(comparison))) {
-      if (name !== this.#manifestName && name !== `${asideName}/`) await removeTree(join(this.#folder, name));
+      if (name === this.#manifestName || name === `${asideName}/`) continue;
+      await removeTree(join(this.#folder, name));
+      hasRemoved = true;
     }
     this.#afterStep("remove strays");
+    return hasRemoved;
+  }
+
+  /** A disk that changes names, or takes two for one, makes a listed file look like a stray. */
+  async #checkAllThere(manifest: string): Promise<void> {
+    for await (const name of paced(namesOf(manifestParts(manifest)))) {
+      const from = join(this.#folder, name);
+      if (sizeIfAny(from) === undefined) throw missingFile({ from, bytes: 0 }, undefined);
+    }
   }
 
   async #keepRecords(): Promise<void> {
@@ -142,15 +158,6 @@ export class PreparedFolder {
         if (name !== undefined) await this.#place(winner, join(recordsDir, name));
       }
     }
-  }
-}
-
-/** Not with its parents: where staging is gone the job is over, and must not come back to life. */
-function makeFolder(path: string): void {
-  try {
-    mkdirSync(path);
-  } catch (error) {
-    if (osCodeOf(error) !== "EEXIST") throw error;
   }
 }
 

@@ -23,14 +23,16 @@ import { valueFolderRemoval, wholeTree } from "../removed-tree.js";
 import { inTurns, paced } from "../steps.js";
 import { isInStore } from "../stores/object-place.js";
 import { objectOutputError } from "../stores/store-errors.js";
-import { foreignFiles, holdsOutput } from "./earlier-output.js";
-import { fillFolder } from "./filled-folder.js";
+import { holdsOutput, namedMax } from "./earlier-output.js";
+import { fillFolder, retiredFolderOf } from "./filled-folder.js";
+import { obstaclesIn, returnKeptFiles } from "./kept-files.js";
 import { checkReplaceable, holdsForeignFiles, outputExists, targetStats } from "./output-target.js";
 import { settlePending } from "./pending-folder.js";
 import { PreparedFolder } from "./prepared-folder.js";
 import type { AfterStep, PublishRequest } from "./publish-request.js";
 import { renameIfAny, unlessGone } from "./raced-files.js";
 import { closeGates, openGate } from "./replaced-output.js";
+import { replacementWarnings } from "./replacement-warnings.js";
 import { type ShortManifest, shortManifest } from "./short-manifest.js";
 import { isInside, stagingDirOf } from "./staging.js";
 import { syncFolderIfAny } from "./sync-folder.js";
@@ -118,10 +120,19 @@ class Publication {
 
   async prepare(): Promise<ShortManifest> {
     await this.#checkTarget();
-    return (
-      (await this.#publishedManifest()) ??
-      new PreparedFolder(this.#request, this.#folder, this.#afterStep).fill()
-    );
+    const published = await this.#publishedManifest();
+    if (published !== undefined) return published;
+    const manifest = await new PreparedFolder(this.#request, this.#folder, this.#afterStep).fill();
+    if (this.#request.force) await this.#warnOfReplacement();
+    return manifest;
+  }
+
+  async #warnOfReplacement(): Promise<void> {
+    const { out, warn } = this.#request;
+    if (warn === undefined) return;
+    // Another worker may move either folder meanwhile. It has given the warnings then.
+    const warnings = await inTurns(replacementWarnings(out, this.#folder)).catch(() => []);
+    if (this.#isPrepared() && !this.#isPublished()) for (const message of warnings) warn(message);
   }
 
   async commit(): Promise<ShortManifest> {
@@ -140,6 +151,8 @@ class Publication {
     // Staging stays, so that an earlier output in it comes back.
     const isSettled = this.#request.main !== undefined || manifestHead(out, manifestName) !== undefined;
     if (published === undefined || !isSettled) fail(out, force);
+    for (const aside of this.#isInPlace ? [retiredFolderOf(this.#staging)] : closeGates(this.#staging))
+      await inTurns(returnKeptFiles(aside, out));
     await inTurns(valueFolderRemoval(this.#staging));
     // Asynchronous, because an earlier output may have large files.
     await rm(this.#staging, wholeTree);
@@ -203,10 +216,10 @@ class Publication {
   async #checkAside(): Promise<void> {
     const { out } = this.#request;
     for (const aside of closeGates(this.#staging)) {
-      const foreign = await inTurns(foreignFiles(aside));
+      const foreign = await inTurns(obstaclesIn(aside, this.#folder));
       if (foreign.length === 0 || this.#isPublished()) continue;
       if (targetStats(out) === undefined) renameSync(aside, out);
-      throw holdsForeignFiles(out, foreign);
+      throw holdsForeignFiles(out, foreign.slice(0, namedMax));
     }
   }
 

@@ -33,6 +33,10 @@ export interface PublishRequest {
   readonly totals: Readonly<Record<string, number>>;
   /** Each output gets a folder of its own, and there is no main one: of a pipeline. */
   readonly inFolders?: boolean;
+  /** The outputs of a pipeline, which get a folder even if they have no file. */
+  readonly outputNames?: readonly string[] | undefined;
+  /** Takes warnings about what is replaced. */
+  readonly warn?: ((message: string) => void) | undefined;
   readonly fanfoldVersion: string;
   /** ISO 8601; the same in every repetition, since the manifest must be. */
   readonly createdAt: string;

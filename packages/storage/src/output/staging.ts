@@ -15,6 +15,7 @@ import { treeRemoval } from "../removed-tree.js";
 import { atOnce, type Steps } from "../steps.js";
 import { discardedSuffix, insidePrefix } from "./earlier-output.js";
 import { undoFilling } from "./filled-folder.js";
+import { returnKeptFiles } from "./kept-files.js";
 import { makeFolders } from "./made-folders.js";
 import { isFixedInPlace, targetStats } from "./output-target.js";
 import { renameIfAny } from "./raced-files.js";
@@ -121,6 +122,8 @@ function* restoreOutput(out: string, staging: string, jobId: string): Steps {
   if (isInside(out, staging)) yield* undoFilling(out, staging, jobId);
   else {
     const [replaced] = closeGates(staging);
-    if (replaced !== undefined && targetStats(out) === undefined) renameIfAny(replaced, out);
+    if (replaced === undefined) return;
+    if (targetStats(out) === undefined) renameIfAny(replaced, out);
+    else yield* returnKeptFiles(replaced, out);
   }
 }

@@ -23,6 +23,8 @@ export interface S3Request {
   readonly query?: Readonly<Record<string, string>>;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Buffer;
+  /** Whether the answer is an XML document. A success without a complete one was cut off, and the request is repeated. */
+  readonly hasResult?: true;
   readonly beforeRetry?: (() => Promise<void>) | undefined;
 }
 
@@ -75,14 +77,19 @@ export async function askS3(bucket: string, request: S3Request): Promise<S3Answe
 }
 
 /** The service begins to answer before an upload is put together, and may fail after that. */
-function hasFailedLate({ method }: S3Request, { body }: S3Answer): boolean {
-  return method === "POST" && textOf(body.toString(), "Error") !== undefined;
+function hasFailedLate({ hasResult }: S3Request, { body }: S3Answer): boolean {
+  if (hasResult === undefined) return false;
+  // Services differ in the rest of the name.
+  const root = /<(\w+)[\s>]/.exec(body.toString("latin1"))?.[1] ?? "";
+  return !/(?:Result|Output|Response)$/.test(root) || !body.includes(`</${root}>`);
 }
 
 function isPassing({ status, code }: S3Error): boolean {
   if (status === 0 || status >= 500 || status === 429 || status === 408) return status !== 501;
-  return code === "RequestTimeout" || code === "SlowDown" || code === "InternalError";
+  return code === "RequestTimeout" || code === "SlowDown" || code === "InternalError" || code === cutAnswer;
 }
+
+const cutAnswer = "IncompleteAnswer";
 
 function isUnreachable({ code }: S3Error): boolean {
   return ["ECONNREFUSED", "ENOTFOUND", "EHOSTUNREACH", "ENETUNREACH"].includes(code);
@@ -90,6 +97,8 @@ function isUnreachable({ code }: S3Error): boolean {
 
 function refusalOf({ status, body }: S3Answer, endpoint: string): S3Error {
   const text = body.toString();
+  if (status < 300 && textOf(text, "Error") === undefined)
+    return new S3Error("the answer ends before its result", { status, code: cutAnswer, endpoint });
   const code = textOf(text, "Code") ?? codesByStatus[status] ?? `HTTP ${status}`;
   return new S3Error(textOf(text, "Message") ?? code, { status, code, endpoint });
 }

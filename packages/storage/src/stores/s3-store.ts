@@ -36,11 +36,15 @@ export class S3Store implements ObjectStore {
         "max-keys": String(this.#keysPerPage),
       };
       const next = token === "" ? {} : { "continuation-token": token };
-      const { body } = await askS3(this.#bucket, { method: "GET", query: { ...query, ...next } });
+      const { body } = await askS3(this.#bucket, {
+        method: "GET",
+        query: { ...query, ...next },
+        hasResult: true,
+      });
       const xml = body.toString();
       const isEncoded = textOf(xml, "EncodingType") === "url";
       yield [...elementsOf(xml, "Contents")].map((each) => objectOf(each, isEncoded));
-      token = textOf(xml, "IsTruncated") === "true" ? textOf(xml, "NextContinuationToken") : undefined;
+      token = this.#nextPage(xml, "NextContinuationToken", token);
     }
   }
 
@@ -88,7 +92,13 @@ export class S3Store implements ObjectStore {
 
   async beginUpload(key: string, owner: string): Promise<Upload> {
     const headers = { [ownerHeader]: owner };
-    const { body } = await askS3(this.#bucket, { method: "POST", key, query: { uploads: "" }, headers });
+    const { body } = await askS3(this.#bucket, {
+      method: "POST",
+      key,
+      query: { uploads: "" },
+      headers,
+      hasResult: true,
+    });
     const id = textOf(body.toString(), "UploadId");
     if (id !== undefined) return { key, id };
     throw new FanfoldError("INTERNAL", "S3 began an upload without naming it.");
@@ -105,7 +115,7 @@ export class S3Store implements ObjectStore {
     const parts = new Map<number, UploadedPart>();
     for (let marker: string | undefined = "0"; marker !== undefined; ) {
       const query = { uploadId: id, "part-number-marker": marker };
-      const answer = await this.#unlessMissing({ method: "GET", key, query });
+      const answer = await this.#unlessMissing({ method: "GET", key, query, hasResult: true });
       if (answer === undefined) return undefined;
       const xml = answer.body.toString();
       for (const part of elementsOf(xml, "Part")) {
@@ -116,7 +126,7 @@ export class S3Store implements ObjectStore {
           bytes: Number(textOf(part, "Size")),
         });
       }
-      marker = textOf(xml, "IsTruncated") === "true" ? textOf(xml, "NextPartNumberMarker") : undefined;
+      marker = this.#nextPage(xml, "NextPartNumberMarker", marker);
     }
     return [...parts.values()];
   }
@@ -127,7 +137,13 @@ export class S3Store implements ObjectStore {
         `<Part><PartNumber>${number}</PartNumber><ETag>${escaped(version)}</ETag></Part>`,
     );
     const body = Buffer.from(`<CompleteMultipartUpload>${list.join("")}</CompleteMultipartUpload>`);
-    const request = { method: "POST", key: upload.key, query: { uploadId: upload.id }, body } as const;
+    const request = {
+      method: "POST",
+      key: upload.key,
+      query: { uploadId: upload.id },
+      body,
+      hasResult: true,
+    } as const;
     try {
       return (await this.#unlessMissing(request)) !== undefined;
     } catch (error) {
@@ -144,6 +160,15 @@ export class S3Store implements ObjectStore {
 
   async dropUpload({ key, id }: Upload): Promise<void> {
     await this.#unlessMissing({ method: "DELETE", key, query: { uploadId: id } });
+  }
+
+  /** Returns the token of the page after `present`; undefined after the last. @throws `INPUT_UNSUPPORTED` */
+  #nextPage(xml: string, element: string, present: string): string | undefined {
+    if (textOf(xml, "IsTruncated") !== "true") return undefined;
+    const next = textOf(xml, element);
+    if (next !== undefined && next !== "" && next !== present) return next;
+    const message = `A listing of s3://${this.#bucket} cannot be continued: the service says that it is truncated, but gives no new ${element}. Fanfold needs a service that supports ListObjectsV2.`;
+    throw new FanfoldError("INPUT_UNSUPPORTED", message, { details: { retry: "never" } });
   }
 
   /** S3 answers 403 for a missing key unless the credentials may list the whole bucket. */

@@ -53,10 +53,11 @@ export class JobWork {
   }
 
   async publish(order: Extract<WorkerOrder, { type: "publishOutput" }>): Promise<WorkerToCoordinator> {
-    const { outputs, folders, bundles } = this.#dependencies;
+    const { outputs, folders, bundles, lines } = this.#dependencies;
     const { kind, jobId, bundle, round } = order;
+    const warn = (message: string): void => lines.addJobWarning(jobId, "publishing", message);
     const answer = await (kind === "folder"
-      ? outputs.publishOutput(order, folders.recordsDir(jobId))
+      ? outputs.publishOutput(order, folders.recordsDir(jobId), { warn })
       : this.#sinkSteps.run(order, bundles.pathOf(bundle)));
     return round !== undefined && answer.type === "outputPublished" ? { ...answer, round } : answer;
   }

@@ -19,10 +19,15 @@ export const fanfoldVersion = "0.1.0";
 
 type PublishOrder = Extract<WorkerOrder, { type: "publishOutput" }>;
 
+interface PublishHooks {
+  readonly warn?: (message: string) => void;
+  readonly afterStep?: AfterStep | undefined;
+}
+
 /** What a daemon has done for a job as a whole. */
 export interface OutputService {
   readonly listInputs: typeof listInputs;
-  publishOutput(order: PublishOrder, recordsDir: string): Promise<WorkerToCoordinator>;
+  publishOutput(order: PublishOrder, recordsDir: string, hooks?: PublishHooks): Promise<WorkerToCoordinator>;
   /** A promise where it takes long. */
   discardOutput(out: string, jobId: string): Promise<void> | undefined;
 }
@@ -31,12 +36,12 @@ export interface OutputService {
 export async function publishOutput(
   order: PublishOrder,
   recordsDir: string,
-  afterStep?: AfterStep,
+  hooks: PublishHooks = {},
 ): Promise<WorkerToCoordinator> {
   const { jobId, step, participant } = order;
   const answer = { type: "outputPublished" as const, jobId, step, participant };
   try {
-    return { ...answer, manifest: await publishFiles(order, recordsDir, afterStep) };
+    return { ...answer, manifest: await publishFiles(order, recordsDir, hooks) };
   } catch (error) {
     return { ...answer, error: FanfoldError.from(error, "OUTPUT_UNWRITABLE").toReport() };
   }
@@ -45,7 +50,7 @@ export async function publishOutput(
 async function publishFiles(
   order: PublishOrder,
   recordsDir: string,
-  afterStep?: AfterStep,
+  { warn = console.warn, afterStep }: PublishHooks,
 ): Promise<ManifestSummary> {
   const { out, jobId, step, winners, collectRecords } = order;
   if (out === null) return { out, files: [] };
@@ -54,7 +59,7 @@ async function publishFiles(
     return { out, files: [] };
   }
   const act = step === "prepare" ? preparePublication : commitPublication;
-  const manifest = await act(publicationOf(order, out, recordsDir), afterStep);
+  const manifest = await act({ ...publicationOf(order, out, recordsDir), warn }, afterStep);
   const files = manifest.files.map((file) => {
     const { name, bytes, records, sha256 } = file;
     return "count" in file ? file : { name, bytes, records, sha256 };
@@ -72,6 +77,7 @@ function publicationOf(order: PublishOrder, out: string, recordsDir: string): Pu
     force,
     counters,
     inFolders,
+    outputNames: order.outputNames,
     ...(main === null || main === out ? {} : { main }),
     others,
     tasks: winners.map(({ attempt, kind, outputs, partition }) => ({

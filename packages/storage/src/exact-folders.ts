@@ -1,0 +1,56 @@
+/** Makes folders that are named by values, and notices when a disk takes two of the names for one. */
+import { existsSync, mkdirSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { FanfoldError } from "@fanfold/job";
+import { entriesIn } from "./folder-entries.js";
+import { osCodeOf } from "./os-error.js";
+
+export class ExactFolders {
+  /** Parent → its names, for the parents that had to be listed. On a disk that tells case apart, there are hardly any. */
+  readonly #listings = new Map<string, ReadonlySet<string>>();
+
+  /**
+   * Makes a folder unless it exists under exactly this name. It makes no parents.
+   *
+   * @throws `OUTPUT_UNWRITABLE` if it exists under another name; what the system says
+   */
+  make(path: string): void {
+    try {
+      mkdirSync(path);
+    } catch (error) {
+      if (osCodeOf(error) !== "EEXIST") throw error;
+      this.#checkName(dirname(path), basename(path));
+    }
+  }
+
+  #checkName(parent: string, name: string): void {
+    const at = name.indexOf("=") + 1;
+    const value = name.slice(at);
+    const spellings = [
+      value.toLowerCase(),
+      value.toUpperCase(),
+      value.normalize("NFC"),
+      value.normalize("NFD"),
+    ];
+    const hasOther =
+      at > 0 &&
+      spellings.some((other) => other !== value && existsSync(join(parent, name.slice(0, at) + other)));
+    if (!hasOther || this.#listings.get(parent)?.has(name) === true) return;
+    const names = new Set(Array.from(entriesIn(parent), (entry) => entry.name));
+    if (this.#listings.size >= listingsMax) this.#listings.clear();
+    this.#listings.set(parent, names);
+    const other = names.has(name) ? undefined : [...names].find((each) => folded(each) === folded(name));
+    if (other === undefined) return;
+    const message = `inFolders: this disk takes ${other} and ${name} for one folder, because it ignores case or the encoding of accents; give the values one spelling, as with toLowerCase() and normalize(), or write to another disk`;
+    throw new FanfoldError("OUTPUT_UNWRITABLE", message, {
+      details: { path: join(parent, name), retry: "never" },
+    });
+  }
+}
+
+/** Folders are made in sorted order, so only those along one path are needed again. */
+const listingsMax = 64;
+
+function folded(name: string): string {
+  return name.toUpperCase().toLowerCase().normalize("NFD");
+}

@@ -1,0 +1,26 @@
+/** Notices an earlier output that lies among an input's own files: its rows would come twice. */
+
+/** Returns a warning if some of the `paths` lie in one of the `outputs`, which are folders, and others in none. */
+export function mixedOutputWarning(
+  input: string,
+  paths: Iterable<string>,
+  outputs: ReadonlySet<string>,
+): string | undefined {
+  if (outputs.size === 0) return undefined;
+  let found: string | undefined;
+  let hasPlain = false;
+  for (const path of paths) {
+    const output = outputAround(path, outputs);
+    found ??= output;
+    hasPlain ||= output === undefined;
+    if (found !== undefined && hasPlain)
+      return `the input ${input} has the output of an earlier job in ${found} beside other files, and both are read; if that is not meant, move the output away, or name the files by a glob`;
+  }
+  return undefined;
+}
+
+function outputAround(path: string, outputs: ReadonlySet<string>): string | undefined {
+  for (let end = path.lastIndexOf("/"); end > 0; end = path.lastIndexOf("/", end - 1))
+    if (outputs.has(path.slice(0, end))) return path.slice(0, end);
+  return undefined;
+}

@@ -1,0 +1,39 @@
+/** Notices a partitioned table that is read without `inFolders`, so that its rows lack the columns in the names of its folders. */
+import type { InputRange, ReaderSpec } from "@fanfold/job";
+import { declaredFields } from "../formats/folder-columns.js";
+import { folderValues } from "../formats/folder-names.js";
+import { beginningOf } from "../formats/open-input.js";
+import { lookIntoFile } from "../formats/record-source.js";
+
+const headBytes = 64 * 1024;
+
+/** Returns a warning if the folders of `file` name columns that the job would get from `inFolders`, and the file lacks. */
+export async function unreadFoldersWarning(
+  reader: ReaderSpec,
+  inputs: readonly string[],
+  file: InputRange,
+): Promise<string | undefined> {
+  const { kind, folders } = reader;
+  if (kind !== "csv" && kind !== "jsonLines" && kind !== "parquet") return undefined;
+  const declared = declaredFields(reader)?.map(({ name }) => name);
+  // Whoever names one partition as the input knows its value.
+  const isNamed = (name: string): boolean =>
+    inputs.some((input) => file.path.startsWith(input) && folderValues(`${input}/`).has(name));
+  const wanted = [...folderValues(file.path).keys()].filter(
+    (name) => folders?.names.includes(name) !== true && (declared?.includes(name) ?? !isNamed(name)),
+  );
+  if (wanted.length === 0) return undefined;
+  const isInFile = await columnTest(reader, file).catch(() => () => true);
+  const lacking = wanted.filter((name) => !isInFile(name));
+  if (lacking.length === 0) return undefined;
+  const names = JSON.stringify([...(folders?.names ?? []), ...lacking]);
+  return `the rows of ${file.path} lack ${lacking.map((name) => `"${name}"`).join(" and ")}, which is in the names of its folders; read the table with inFolders(${names}, ${kind}(…))`;
+}
+
+/** @throws what is wrong with the file, which its reader will report */
+async function columnTest(reader: ReaderSpec, file: InputRange): Promise<(name: string) => boolean> {
+  const { columns } = await lookIntoFile({ ...reader, fields: undefined } as unknown as ReaderSpec, file);
+  if (columns !== undefined) return (name) => columns.indexOf(name) >= 0;
+  const head = await beginningOf(file, headBytes);
+  return (name) => head.includes(JSON.stringify(name));
+}
