@@ -46,6 +46,32 @@ export function mutant(corpus: readonly Uint8Array[], chance: Chance): Buffer {
   return bytes.subarray(0, bytesMax) as Buffer;
 }
 
+/** Changes a few bytes and keeps the length, so that the offsets in a binary file stay valid. */
+export function overwritten(original: Uint8Array, chance: Chance): Buffer {
+  const bytes = Buffer.from(original);
+  for (let times = 1 + chance.whole(3); times > 0; times -= 1) {
+    const at = chance.whole(bytes.length);
+    const kind = chance.whole(4);
+    if (kind === 0) Buffer.from(chance.pick(longVarints), "hex").copy(bytes, at);
+    else bytes[at] = kind === 1 ? chance.pick(telling) : (bytes[at] ?? 0) ^ (1 << chance.whole(8));
+  }
+  return bytes;
+}
+
+const longVarints = ["feffffff07", "feffffff0f", "ffffffff0f", "feffff7f", "feff7f", "feffffffffffffff7f"];
+
+/** Inserts texts that mean something in the format. Some come thousands of times, which shows work that grows faster than the file. */
+export function withTokens(original: Uint8Array, tokens: readonly string[], chance: Chance): Buffer {
+  let bytes = Buffer.from(original);
+  for (let times = 1 + chance.whole(3); times > 0; times -= 1) {
+    const at = chance.whole(bytes.length + 1);
+    const token = chance.pick(tokens) + (chance.whole(3) === 0 ? chance.pick(tokens) : "");
+    const text = token.repeat(chance.whole(30) === 0 ? chance.pick([40, 3_000, 20_000]) : 1);
+    bytes = Buffer.concat([bytes.subarray(0, at), Buffer.from(text), bytes.subarray(at + chance.whole(2))]);
+  }
+  return bytes;
+}
+
 function change(bytes: Buffer, corpus: readonly Uint8Array[], chance: Chance): Buffer<ArrayBuffer> {
   const at = chance.whole(bytes.length + 1);
   const copy = Buffer.from(bytes);

@@ -1,0 +1,30 @@
+/** Reads the files that its parent names. It is a process of its own, so that the parent survives an endless loop or a lack of memory. */
+import { createRecordSource, planSplits } from "../../packages/storage/dist/index.js";
+
+console.warn = () => {};
+
+async function read({ path, reader, splitBytes, limits }) {
+  const source = createRecordSource(reader, limits);
+  let records = 0;
+  for (const split of await planSplits({ inputs: [path], reader, splitBytes })) {
+    try {
+      for await (const batch of source.batches(split)) {
+        records += batch.records.length;
+        if (batch.records.length > 0) batch.offsetOf(batch.records.length - 1);
+      }
+    } catch (error) {
+      throw error?.name === "FanfoldError" ? await source.withLine(error, split) : error;
+    }
+  }
+  return records;
+}
+
+process.on("message", (request) =>
+  read(request).then(
+    (records) => process.send({ records }),
+    (error) => {
+      const isRefusal = error?.name === "FanfoldError" && error.code !== "INTERNAL";
+      process.send(isRefusal ? { refusal: error.message } : { fault: String(error?.stack ?? error) });
+    },
+  ),
+);
