@@ -45,6 +45,8 @@ const files: Readonly<Record<string, readonly [content: string | Buffer, records
   "Fanfold's": ["C:\\\\new\ta\\tb\n", escaped],
   "a program that writes": ['town,people\n# north, south\n"Zoë, Au",12.5\n', texts],
   "a program that leaves": ["town,people\nUlm\n", [{ town: "Ulm", people: "" }]],
+  "a program that escapes": ["town,people\nZoë\\, Au,12.5\n", texts],
+  "a bank": ['town,people\nUlm,"$1,234.50"\n"Zoë, Au",\n', values],
   "a list of": ["name\nLovelace, Ada\nCher\n", [{ name: "Lovelace, Ada" }, { name: "Cher" }]],
 };
 
