@@ -1,6 +1,41 @@
 import { availableParallelism } from "node:os";
-import { defineConfig } from "vitest/config";
+import { defaultExclude, defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
+
+// Every test file is in exactly one of two sets, by its folder: `pnpm test` runs "quick", and `pnpm test:slow` runs "slow".
+const unitTests = ["{packages,examples}/*/test/**/*.test.ts", "scripts/test/**/*.test.ts"];
+const systemTests = ["test/**/*.test.ts", "bench/test/**/*.test.ts"];
+
+/** System tests that are in the quick set, so that it runs the command on real jobs and kills a real leader. */
+const smokeTests = ["test/cluster/run.test.ts", "test/cluster/failover.test.ts"];
+
+/** Unit tests that are in the slow set, because they start a server or need more than five seconds of CPU time. */
+const slowUnitTests = Object.entries({
+  "examples/{databases,graphs,sales-lake}": ["*"],
+  "packages/dataflow": [
+    "collector",
+    "exact-sums",
+    "full-tables",
+    "grouped",
+    "kernel-{entries,folds,records}",
+    "partial-aggregation",
+    "pipeline",
+  ],
+  "packages/fanfold": ["bundle-job", "laws"],
+  "packages/runners": ["run-on-engine"],
+  "packages/scheduler": ["random-faults"],
+  "packages/simulation": ["planted-bugs", "simulation"],
+  "packages/storage": [
+    "*s3*",
+    "kernel-{jobs,readers}",
+    "late-publisher",
+    "many-folders",
+    "packed",
+    "random-jobs",
+    "word-{counts,patterns}",
+  ],
+  "packages/transport": ["folder-lock"],
+}).flatMap(([folder, names]) => names.map((name) => `${folder}/test/**/${name}.test.ts`));
 
 /**
  * Tests of whole systems first: they take longest. Vitest goes by size where it has not run them before, and kept one core idle at the end
@@ -17,12 +52,23 @@ class LongestFirst extends BaseSequencer {
 
 export default defineConfig({
   test: {
-    include: [
-      "packages/*/test/**/*.test.ts",
-      "test/**/*.test.ts",
-      "examples/*/test/**/*.test.ts",
-      "scripts/test/**/*.test.ts",
-      "bench/test/**/*.test.ts",
+    projects: [
+      {
+        extends: true,
+        test: {
+          name: "quick",
+          include: [...unitTests, ...smokeTests],
+          exclude: [...defaultExclude, ...slowUnitTests],
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: "slow",
+          include: [...systemTests, ...slowUnitTests],
+          exclude: [...defaultExclude, ...smokeTests],
+        },
+      },
     ],
     // For what hangs, and not for what is slow: a busy machine takes ten times as long for the same.
     testTimeout: 240_000,
