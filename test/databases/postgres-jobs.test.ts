@@ -5,11 +5,11 @@
 import { existsSync, readFileSync, rmSync, watch, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type JobRun, submitJob } from "fanfold";
+import { type JobRun, resumeJob, submitJob } from "fanfold";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { FanfoldProcess, fanfold, startWorker, tempFolder, token } from "../cluster/fanfold-process.js";
 import { patiently, Replicas } from "../cluster/replicas.js";
-import { hasPostgres, PostgresServer } from "./postgres-server.js";
+import { defaultSettings, hasPostgres, leftoversQuery, PostgresServer } from "./postgres-server.js";
 
 const job = fileURLToPath(new URL("./jobs/order-totals.ts", import.meta.url));
 let server: PostgresServer;
@@ -77,10 +77,18 @@ function reached(moment: string): Promise<number> {
   });
 }
 
-const prepared = (): Promise<readonly object[]> => server.query("SELECT gid FROM pg_prepared_xacts");
+const prepared = (): Promise<readonly object[]> => server.query(leftoversQuery);
 const totals = (): Promise<readonly object[]> => server.query("SELECT * FROM totals ORDER BY customer");
 
-describe.skipIf(!hasPostgres)("a job from table to table", () => {
+describe.skipIf(!hasPostgres).each([
+  ["with default settings", defaultSettings],
+  ["with prepared transactions", { max_prepared_transactions: "10" }],
+])("a job from table to table, on a server %s,", (_name, settings) => {
+  beforeAll(async () => {
+    await server.stop();
+    await server.startAgain(settings);
+  });
+
   it.each([
     ["reading", ["worker"]],
     ["before-prepare", ["worker"]],
@@ -107,6 +115,56 @@ describe.skipIf(!hasPostgres)("a job from table to table", () => {
         "SELECT customer, sum(cents) AS total FROM orders GROUP BY customer ORDER BY customer",
       ),
     );
+    expect(await prepared()).toEqual([]);
+  });
+
+  it("removes what a killed `fanfold run` has left, and writes each row once", async () => {
+    writeFileSync(at("hold"), "after-prepare");
+    const args = [
+      "run",
+      job,
+      "--out",
+      at("out"),
+      "--set",
+      `trace=${at("trace")}`,
+      "--set",
+      `hold=${at("hold")}`,
+    ];
+    const killed = new FanfoldProcess(args, { env: { ...process.env, TMPDIR: dir } });
+    await reached("after-prepare");
+    killed.child.kill("SIGKILL");
+    await killed.finished;
+    rmSync(at("hold"));
+    expect(await prepared()).toHaveLength(1);
+    expect(await fanfold(args)).toMatchObject({
+      exitCode: 0,
+      stderr: expect.stringContaining('rolled back the output "totals"'),
+    });
+    expect(await totals()).toHaveLength(50);
+    expect(await prepared()).toEqual([]);
+  });
+
+  it("resumes a pipeline whose sink failed, without running a task again", async () => {
+    await server.query(
+      `DROP TABLE IF EXISTS few, many; CREATE TABLE few (id int); CREATE TABLE many (id int CONSTRAINT low CHECK (id < 2999))`,
+    );
+    const replicas = await Replicas.start(dir);
+    await replicas.leader();
+    await startWorker("w1", replicas.urls, at("w1"), ["--slots", "2", "--pass-env", "DATABASE_URL"]);
+    const target = { coordinators: replicas.urls.split(","), token };
+    const pipeline = fileURLToPath(new URL("./jobs/two-tables.ts", import.meta.url));
+    const run = await patiently(() =>
+      submitJob(pipeline, { ...target, key: "once", out: at("out"), params: { trace: at("trace") } }),
+    );
+    await expect(run.result()).rejects.toThrow('violates check constraint "low"');
+    const counts = "SELECT (SELECT count(*)::int FROM few) AS few, (SELECT count(*)::int FROM many) AS many";
+    expect(await server.query(counts)).toEqual([{ few: 0, many: 0 }]);
+    const work = readFileSync(at("trace"), "utf8");
+    expect(work).not.toBe("");
+    await server.query("ALTER TABLE many DROP CONSTRAINT low");
+    await (await resumeJob(run.id, target)).result();
+    expect(await server.query(counts)).toEqual([{ few: 10, many: 3_000 }]);
+    expect(readFileSync(at("trace"), "utf8")).toBe(work);
     expect(await prepared()).toEqual([]);
   });
 
@@ -171,11 +229,14 @@ describe.skipIf(!hasPostgres)("what a job says", () => {
     expect(await totals()).toHaveLength(50);
   });
 
-  it("tells how to switch prepared transactions on, before any work", async () => {
-    await server.stop();
-    await server.startAgain({ max_prepared_transactions: "0" });
-    expect(await run({})).toContain(
-      "set max_prepared_transactions = 20 in its postgresql.conf, and restart it",
+  it("warns of an option that a sink does not know, also with --quiet", async () => {
+    await server.query(
+      "DROP TABLE IF EXISTS few, many; CREATE TABLE few (id int); CREATE TABLE many (id int)",
     );
+    const pipeline = fileURLToPath(new URL("./jobs/two-tables.ts", import.meta.url));
+    expect(await fanfold(["run", pipeline, "--quiet", "--set", `trace=${at("trace")}`])).toMatchObject({
+      exitCode: 0,
+      stderr: expect.stringContaining('postgresSink: "batchSize" is not an option'),
+    });
   });
 });

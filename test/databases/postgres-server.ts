@@ -1,12 +1,12 @@
 /** A PostgreSQL server of a test's own: on loopback, on a free port, in a folder that goes with it. */
-import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { type ChildProcess, execFileSync, type SpawnSyncReturns, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { chownSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import pg from "pg";
+import { freePorts } from "../free-ports.js";
 
 /** Where Debian keeps the programs of each version. */
 const debian = "/usr/lib/postgresql";
@@ -26,23 +26,34 @@ export const hasPostgres: boolean = programs !== undefined;
 if (!hasPostgres) console.error("NOT TESTED: sources and sinks of PostgreSQL, which is not installed");
 
 /** The server refuses to run as root. */
-function unprivileged(): { readonly uid?: number; readonly gid?: number } {
+export function unprivileged(): { readonly uid?: number; readonly gid?: number } {
   if (process.getuid?.() !== 0) return {};
   const idOf = (option: string): number =>
     Number(execFileSync("id", [option, "nobody"], { encoding: "utf8" }).trim());
   return { uid: idOf("-u"), gid: idOf("-g") };
 }
 
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as { readonly port: number };
-  server.close();
-  await once(server, "close");
-  return port;
+export const password = "a-password-for-tests-only";
+
+/** Runs one command in PostgreSQL's own client, with only these variables. */
+export function psql(
+  connection: string,
+  command: string,
+  env: Readonly<Record<string, string | undefined>> = {},
+): SpawnSyncReturns<string> {
+  const options = ["--no-psqlrc", "--no-password", "--quiet", "--no-align", "--tuples-only"];
+  return spawnSync(join(programs!, "psql"), [...options, "--dbname", connection, "--command", command], {
+    env,
+    encoding: "utf8",
+  });
 }
 
-export const password = "a-password-for-tests-only";
+/** A server as it is installed has no prepared transactions. */
+export const defaultSettings = { max_prepared_transactions: "0" };
+
+/** Lists the outputs that wait for a commit or an abort. */
+export const leftoversQuery =
+  "SELECT gid AS name FROM pg_prepared_xacts UNION ALL SELECT tablename FROM pg_tables WHERE tablename LIKE 'fanfold_staging%'";
 
 export class PostgresServer {
   readonly port: number;
@@ -56,7 +67,11 @@ export class PostgresServer {
     this.#settings = settings;
   }
 
-  static async start(settings: Readonly<Record<string, string>> = {}): Promise<PostgresServer> {
+  /** @param files for its data folder, by name, such as `pg_hba.conf` and `server.key` */
+  static async start(
+    settings: Readonly<Record<string, string>> = {},
+    files: Readonly<Record<string, string>> = {},
+  ): Promise<PostgresServer> {
     const dir = mkdtempSync(join(tmpdir(), "fanfold-postgres-"));
     const user = unprivileged();
     if (user.uid !== undefined && user.gid !== undefined) chownSync(dir, user.uid, user.gid);
@@ -75,7 +90,12 @@ export class PostgresServer {
       ...user,
       cwd: dir,
     });
-    const server = new PostgresServer(dir, await freePort(), {
+    for (const [name, content] of Object.entries(files)) {
+      writeFileSync(join(dir, "data", name), content, { mode: 0o600 });
+      if (user.uid !== undefined && user.gid !== undefined)
+        chownSync(join(dir, "data", name), user.uid, user.gid);
+    }
+    const server = new PostgresServer(dir, (await freePorts(1))[0]!, {
       max_prepared_transactions: "10",
       ...settings,
     });
@@ -92,6 +112,8 @@ export class PostgresServer {
       PGUSER: "tester",
       PGPASSWORD: password,
       PGDATABASE: "postgres",
+      // Saves the first connection, which only finds out that the server has no TLS.
+      PGSSLMODE: "disable",
     };
   }
 

@@ -1,10 +1,10 @@
 /** What a sink does when its table, its rights, its connection or other transactions are in its way. */
-import type { SinkTransaction } from "fanfold";
 import { postgresSink } from "fanfold/postgres";
 import pg from "pg";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { CuttingProxy } from "./cutting-proxy.js";
-import { hasPostgres, PostgresServer } from "./postgres-server.js";
+import { hasPostgres, leftoversQuery, PostgresServer } from "./postgres-server.js";
+import { jobOf } from "./steps.js";
 
 let server: PostgresServer;
 
@@ -16,68 +16,72 @@ beforeAll(async () => {
 afterEach(() => vi.restoreAllMocks());
 afterAll(() => server?.remove());
 
-const jobOf = (jobId: string, output = "rows"): SinkTransaction => ({
-  jobId,
-  jobName: "job",
-  output,
-  params: {},
-});
 const prepared = (): Promise<readonly object[]> => server.query("SELECT gid FROM pg_prepared_xacts");
 
-describe.skipIf(!hasPostgres)("a sink whose connection breaks at each message in turn", () => {
-  let proxy: CuttingProxy;
-  const direct = postgresSink({ table: "cut" });
-  const sink = postgresSink({ table: "cut", urlFrom: "PROXY_URL" });
-  // More than one message of COPY.
-  const rows = Array.from({ length: 100 }, (_, n) => ({ n, text: "x".repeat(1_000) }));
+describe.skipIf(!hasPostgres).each([false, true])(
+  "a sink with staging: %s whose connection breaks at each message in turn",
+  (staging) => {
+    let proxy: CuttingProxy;
+    const direct = postgresSink({ table: "cut", staging });
+    const sink = postgresSink({ table: "cut", urlFrom: "PROXY_URL", staging });
+    // More than one message of COPY.
+    const rows = Array.from({ length: 100 }, (_, n) => ({ n, text: "x".repeat(1_000) }));
 
-  beforeAll(async () => {
-    await server.query("CREATE TABLE cut (n int, text text)");
-    proxy = await CuttingProxy.start(server.port);
-    process.env["PROXY_URL"] = server.url.replace(`:${server.port}/`, `:${proxy.port}/`);
-  });
-  afterAll(() => proxy.close());
+    beforeAll(async () => {
+      await server.query("CREATE TABLE IF NOT EXISTS cut (n int, text text)");
+      proxy = await CuttingProxy.start(server.port);
+      process.env["PROXY_URL"] = server.url
+        .replace(`:${server.port}/`, `:${proxy.port}/`)
+        .concat("?sslmode=disable");
+    });
+    afterAll(() => proxy.close());
 
-  it.each([
-    ["prepare", "commit"],
-    ["prepare", "abort"],
-    ["commit", "commit"],
-    ["abort", "abort"],
-  ] as const)("of %s has each row once or none, when another worker goes on to %s", async (step, end) => {
-    for (let message = 1; ; message += 1) {
-      const job = jobOf(`${step}-${end}-${message}`);
-      if (step !== "prepare") await direct.prepare(job, rows);
-      const wasCut = await proxy.cutAt(message, () => sink[step](job, rows));
-      if (step === "prepare" && end === "commit") await direct.prepare(job, rows);
-      await direct[end](job);
-      const found = await server.query(
-        `WITH found AS (DELETE FROM cut RETURNING n)
-         SELECT count(*)::int AS rows, count(DISTINCT n)::int AS keys, (SELECT count(*)::int FROM pg_prepared_xacts) AS prepared FROM found`,
+    it.each([
+      ["prepare", "commit"],
+      ["prepare", "abort"],
+      ["commit", "commit"],
+      ["abort", "abort"],
+    ] as const)("of %s has each row once or none, when another worker goes on to %s", async (step, end) => {
+      for (let message = 1; ; message += 1) {
+        const job = jobOf(`${staging}-${step}-${end}-${message}`);
+        if (step !== "prepare") await direct.prepare(job, rows);
+        const wasCut = await proxy.cutAt(message, () => sink[step](job, rows));
+        if (step === "prepare" && end === "commit") await direct.prepare(job, rows);
+        await direct[end](job);
+        const found = await server.query(
+          `WITH found AS (DELETE FROM cut RETURNING n)
+         SELECT count(*)::int AS rows, count(DISTINCT n)::int AS keys, (SELECT count(*)::int FROM (${leftoversQuery}) l) AS prepared FROM found`,
+        );
+        const count = end === "commit" ? rows.length : 0;
+        expect(found, `cut at message ${message}`).toEqual([{ rows: count, keys: count, prepared: 0 }]);
+        if (!wasCut) return expect(message).toBeGreaterThan(8);
+      }
+    });
+
+    it("names the server", async () => {
+      let error: unknown;
+      await proxy.cutAt(12, () =>
+        Promise.resolve(sink.prepare(jobOf(`named-${staging}`), rows)).catch((thrown) => (error = thrown)),
       );
-      const count = end === "commit" ? rows.length : 0;
-      expect(found, `cut at message ${message}`).toEqual([{ rows: count, keys: count, prepared: 0 }]);
-      if (!wasCut) return expect(message).toBeGreaterThan(8);
-    }
-  });
-
-  it("names the server", async () => {
-    let error: unknown;
-    await proxy.cutAt(12, () =>
-      Promise.resolve(sink.prepare(jobOf("named"), rows)).catch((thrown) => (error = thrown)),
-    );
-    expect(String(error)).toContain(`the connection to 127.0.0.1:${proxy.port} was lost`);
-  });
-});
+      expect(String(error)).toContain(`the connection to 127.0.0.1:${proxy.port} was lost`);
+    });
+  },
+);
 
 describe.skipIf(!hasPostgres)("a sink that waits", () => {
-  it.each(["prepare", "abort"] as const)("is ended by the %s of another worker", async (step) => {
-    const table = `held_${step}`;
+  it.each([
+    ["prepare", false],
+    ["abort", false],
+    ["prepare", true],
+    ["abort", true],
+  ] as const)("is ended by the %s of another worker, with staging: %s", async (step, staging) => {
+    const table = `held_${step}_${staging}`;
     // The row 0 waits for a lock that the test holds, as if its worker were frozen.
     await server.query(`CREATE TABLE ${table} (n int CHECK (n > 0 OR pg_advisory_xact_lock(1)::text = ''))`);
     const holder = new pg.Client(server.url);
     await holder.connect();
     await holder.query("SELECT pg_advisory_lock(1)");
-    const [sink, job] = [postgresSink({ table }), jobOf(table)];
+    const [sink, job] = [postgresSink({ table, staging }), jobOf(table)];
     const ended = expect(sink.prepare(job, [{ n: 0 }])).rejects.toThrow(/terminating connection|was lost/);
     await expect
       .poll(() => server.query("SELECT 1 FROM pg_locks WHERE NOT granted"), { timeout: 30_000 })

@@ -4,6 +4,7 @@ import { postgres, postgresSink } from "fanfold/postgres";
 import { sinkContract, sourceContract } from "fanfold/testing";
 import { afterAll, beforeAll, describe, expect, expectTypeOf, it } from "vitest";
 import { hasPostgres, PostgresServer } from "./postgres-server.js";
+import { partsOf, rowsOf } from "./steps.js";
 
 let server: PostgresServer;
 
@@ -13,21 +14,6 @@ beforeAll(async () => {
   Object.assign(process.env, server.environment);
 });
 afterAll(() => server?.remove());
-
-/** The rows of a source, by split. */
-async function partsOf({ reader }: Source<unknown>, params: unknown = {}): Promise<readonly unknown[][]> {
-  const parts: unknown[][] = [];
-  for (const split of await reader.splits!({ params })) {
-    const rows: unknown[] = [];
-    for await (const row of reader.read!(split, { params })) rows.push(row);
-    parts.push(rows);
-  }
-  return parts;
-}
-
-async function rowsOf(source: Source<unknown>, params: unknown = {}): Promise<unknown[]> {
-  return (await partsOf(source, params)).flat();
-}
 
 describe.skipIf(!hasPostgres)("a table as a source", () => {
   const people = Array.from({ length: 500 }, (_, n) => ({

@@ -1,10 +1,9 @@
 /** JavaScript values as the text of columns, as COPY takes it. */
+import { checkLimits, type LimitedColumn } from "./column-limits.js";
+import { jsonText } from "./json-text.js";
 import { PostgresError } from "./server-options.js";
 
-export interface TableColumn {
-  readonly name: string;
-  /** As SQL calls it, such as `integer[]`. */
-  readonly type: string;
+export interface TableColumn extends LimitedColumn {
   /** Separates the elements of an array: a comma for most types, a semicolon for `box`. */
   readonly delimiter: string;
   /** What is left out gets a value from the server: a default, or an identity. */
@@ -15,12 +14,22 @@ export interface TableColumn {
 export function columnText(value: unknown, column: TableColumn): string | null {
   const { name, type } = column;
   if (value === null || value === undefined) return null;
-  if (isJson(type)) return jsonText(value);
+  if (isJson(type)) {
+    if (typeof value === "string" && /^(?:\{\s*".*\}|\[.*\])$/s.test(value))
+      column.warn?.(
+        "string",
+        'gets text that looks like JSON, and stores it as one JSON string; if it is JSON already, name the column in "jsonText"',
+      );
+    return jsonText(value);
+  }
   if (Array.isArray(value) && type.endsWith("[]"))
     return arrayText(value, { ...column, type: type.slice(0, -2) });
   if (Object.is(value, -0) && (type === "real" || type === "double precision")) return "-0";
   const text = scalarText(value);
-  if (text !== undefined) return text;
+  if (text !== undefined) {
+    checkLimits(value as Parameters<typeof checkLimits>[0], text, column);
+    return text;
+  }
   const what = Array.isArray(value)
     ? "an array"
     : value instanceof Date
@@ -58,21 +67,16 @@ function dateText(date: Date): string {
 }
 
 function arrayText(values: readonly unknown[], column: TableColumn): string {
-  const elements = values.map((value) => {
-    if (Array.isArray(value) && !isJson(column.type)) return arrayText(value, column);
+  const elements = Array.from(values, (value) => {
+    // Otherwise the inner array is one element: JSON, or of a domain over an array.
+    if (Array.isArray(value) && !isJson(column.type) && !column.type.endsWith("[]")) {
+      if (value.length > 0) return arrayText(value, column);
+      throw new PostgresError(
+        `the column ${column.name} cannot take an empty array within an array; use jsonb`,
+      );
+    }
     const text = columnText(value, column);
     return text === null ? "NULL" : `"${text.replaceAll(/["\\]/g, "\\$&")}"`;
   });
   return `{${elements.join(column.delimiter)}}`;
-}
-
-const marked = "\u0000whole:";
-const markedText = /"\\u0000whole:(-?\d+)"/g;
-
-/** JSON in which bigints are numbers, as PostgreSQL keeps every digit. */
-function jsonText(value: unknown): string {
-  const text = JSON.stringify(value, (_name, inner: unknown) =>
-    typeof inner === "bigint" ? `${marked}${inner}` : inner,
-  );
-  return text.replaceAll(markedText, "$1");
 }

@@ -3,7 +3,10 @@
  * by that of `jsonLines()` within JSON, and `numeric` stays text.
  */
 import { type ColumnSpec, type ColumnValueType, columnTypeText } from "@fanfold/job";
+import type { Warn } from "./column-warnings.js";
+import { jsonValue } from "./json-text.js";
 import { PostgresError } from "./server-options.js";
+import type { ResolvedType } from "./type-catalog.js";
 
 /** Makes a value of a column's text. */
 export type ColumnParser = (text: string) => unknown;
@@ -26,16 +29,42 @@ export const typeIds = {
   jsonb: 3802,
 } as const;
 
-/** What arrays of a type are made of: by the array's type, its element's type and what separates elements. */
-export type ArrayTypes = ReadonlyMap<number, { readonly element: number; readonly delimiter: string }>;
-
-export function columnParser(type: number, arrays: ArrayTypes): ColumnParser {
-  const array = arrays.get(type);
-  if (array !== undefined) {
-    const element = columnParser(array.element, arrays);
-    return (text) => arrayFrom(text, element, array.delimiter);
+export function columnParser({ id, element, delimiter }: ResolvedType, warn: Warn): ColumnParser {
+  if (element !== undefined) return arrayParser(columnParser(element, warn), delimiter, warn);
+  switch (id) {
+    case typeIds.json:
+    case typeIds.jsonb: {
+      const onRounded = (): void =>
+        warn(
+          "rounded",
+          'has JSON numbers with more digits than a number holds, which are rounded; declare it as "string" to keep them',
+        );
+      return (text) => jsonValue(text, onRounded);
+    }
+    case typeIds.timestamp:
+    case typeIds.timestamptz:
+      return (text) => {
+        if (/\.\d{4}/.test(text))
+          warn(
+            "cut",
+            'has microseconds, which a Date drops; declare it as "string" to keep them, or as "timestamp" to accept that',
+          );
+        return dateFrom(text);
+      };
+    default:
+      return parsers.get(id) ?? asText;
   }
-  return parsers.get(type) ?? asText;
+}
+
+function arrayParser(element: ColumnParser, delimiter: string, warn: Warn): (text: string) => unknown[] {
+  return (text) => {
+    if (text.startsWith("["))
+      warn(
+        "bounds",
+        'has arrays whose first index is not 1, which is lost; declare it as "string" to keep it',
+      );
+    return arrayFrom(text, element, delimiter);
+  };
 }
 
 const asText: ColumnParser = (text) => text;
@@ -47,37 +76,10 @@ const parsers: ReadonlyMap<number, ColumnParser> = new Map<number, ColumnParser>
   [typeIds.int2, Number],
   [typeIds.int4, Number],
   [typeIds.oid, Number],
-  [typeIds.json, jsonFrom],
-  [typeIds.jsonb, jsonFrom],
   [typeIds.float4, Number],
   [typeIds.float8, Number],
   [typeIds.date, dateFrom],
-  [typeIds.timestamp, dateFrom],
-  [typeIds.timestamptz, dateFrom],
 ]);
-
-function wholeNumber(text: string): number | bigint {
-  const value = Number(text);
-  if (String(value) === text) return value;
-  const whole = BigInt(text);
-  // Such numbers are written with an exponent. In JSON they have any length.
-  return Math.abs(value) >= 1e21 && Number.isFinite(value) && BigInt(value) === whole ? value : whole;
-}
-
-/** Numbers of more digits than every double holds. */
-const longNumbers = /"(?:[^"\\]|\\.)*"|(?<![\d.eE+-])-?\d{16,}(?![\d.eE])/g;
-const marked = "\u0000whole:";
-
-function jsonFrom(text: string): unknown {
-  if (!/\d{16}/.test(text)) return JSON.parse(text);
-  const quoted = text.replaceAll(longNumbers, (found) =>
-    found.startsWith('"') ? found : JSON.stringify(marked + found),
-  );
-  // PostgreSQL has no text with a zero character, so that no string of the user's looks like that.
-  return JSON.parse(quoted, (_name, value: unknown) =>
-    typeof value === "string" && value.startsWith(marked) ? wholeNumber(value.slice(marked.length)) : value,
-  );
-}
 
 const datePattern = /^(\d{4,})-(\d\d)-(\d\d)(?: (\d\d):(\d\d):(\d\d)(?:\.(\d{1,6}))?(?:\+00)?)?( BC)?$/;
 
@@ -137,6 +139,7 @@ function wholeDigits(text: string): string | undefined {
 
 /** Two ids must not become one number. What has a fraction is rounded, as any number with one. */
 function isRoundedWhole(text: string, value: number): boolean {
+  if (!Number.isFinite(value)) return /\d/.test(text);
   const whole = wholeDigits(text);
   return whole !== undefined && BigInt(whole) !== BigInt(value);
 }
@@ -158,19 +161,14 @@ const declarable: Readonly<Record<ColumnValueType, readonly number[] | undefined
 };
 
 /** The parser of a column whose type the job declares. @throws `PostgresError` where the column is of another type */
-export function declaredParser(
-  declared: ColumnSpec,
-  column: { readonly type: number; readonly typeName: string },
-  arrays: ArrayTypes,
-): ColumnParser {
+export function declaredParser(declared: ColumnSpec, column: ResolvedType, warn: Warn): ColumnParser {
   const { name, type, elements } = declared;
-  const array = arrays.get(column.type);
-  const valueType = elements === undefined ? column.type : array?.element;
-  if (valueType === undefined || declarable[type]?.includes(valueType) === false)
+  const valueType = elements === undefined ? column : column.element;
+  if (valueType === undefined || declarable[type]?.includes(valueType.id) === false)
     throw new PostgresError(
-      `the column ${name} is of type ${column.typeName}, and the job declares it as "${columnTypeText(declared)}"`,
+      `the column ${name} is of type ${column.name}, and the job declares it as "${columnTypeText(declared)}"`,
     );
-  const parse = valueParser(declared, columnParser(valueType, arrays));
+  const parse = valueParser(declared, columnParser(valueType, warn));
   if (elements === undefined) return parse;
   const parseElement = (element: unknown): unknown => {
     if (typeof element === "string") return parse(element);
@@ -179,7 +177,8 @@ export function declaredParser(
     if (elements.areOptional) return undefined;
     throw new PostgresError(`the column ${name} has null in an array: declare it as "${type}?[]"`);
   };
-  return (text) => arrayFrom(text, asText, array!.delimiter).map(parseElement);
+  const parseArray = arrayParser(asText, column.delimiter, warn);
+  return (text) => parseArray(text).map(parseElement);
 }
 
 /** @param undeclared parses the value as it is read without a declaration */
@@ -194,7 +193,7 @@ function valueParser({ name, type }: ColumnSpec, undeclared: ColumnParser): Colu
     case "date":
     case "timestamp":
       return (text) => {
-        const value = undeclared(text);
+        const value = dateFrom(text);
         if (value instanceof Date) return value;
         throw new PostgresError(
           `the column ${name} has ${text}, which is not a Date: declare it as "string" or "any"`,

@@ -9,6 +9,8 @@ export interface Table {
   readonly name: string;
   /** All that can be written. */
   readonly columns: readonly TableColumn[];
+  /** Says why no column may be written that the rows lack, as in "is kept by an upsert". Otherwise that holds for those with a default. */
+  readonly whyOnlyGiven?: string | undefined;
 }
 
 const chunkChars: number = 64 * 1024;
@@ -34,8 +36,10 @@ export class CopiedRows {
     this.#table = table;
     this.#areNamed = named !== undefined;
     this.columns = named?.map((name) => columnOf(table, name)) ?? columnsFor(first, table);
+    if (this.columns.length === 0)
+      throw new PostgresError(`the first row for ${table.name} has none of its columns`);
     this.#names = new Set(this.columns.map(({ name }) => name));
-    this.#needed = named === undefined ? this.columns.filter(({ hasDefault }) => hasDefault) : [];
+    this.#needed = named === undefined ? this.columns.filter((column) => isOnlyGiven(column, table)) : [];
   }
 
   /** Yields many lines at a time. @throws `PostgresError` with the number of a row that does not fit */
@@ -67,31 +71,44 @@ export class CopiedRows {
   #cellsOf(row: Readonly<Record<string, unknown>>): readonly unknown[] {
     for (const field in row) if (!this.#names.has(field)) throw this.#notCopied(columnOf(this.#table, field));
     for (const column of this.#needed)
-      if (!Object.hasOwn(row, column.name)) throw inSomeRows(column, "gave it");
-    return this.columns.map(({ name }) => row[name]);
+      if (!Object.hasOwn(row, column.name)) throw inSomeRows(column, this.#table, "gave it");
+    return this.columns.map(({ name }) =>
+      name in Object.prototype && !Object.hasOwn(row, name) ? null : row[name],
+    );
   }
 
   #notCopied(column: TableColumn): PostgresError {
     if (this.#areNamed)
       return new PostgresError(`it has the field ${column.name}, which "columns" does not name`);
-    return inSomeRows(column, "left it out");
+    return inSomeRows(column, this.#table, "left it out");
   }
 }
 
-function columnsFor(row: PostgresRow, { columns }: Table): readonly TableColumn[] {
+function columnsFor(row: PostgresRow, table: Table): readonly TableColumn[] {
   if (isTuple(row))
     throw new PostgresError('a row is an array: name the columns that its elements go to, by "columns"');
-  return columns.filter(({ name, hasDefault }) => !hasDefault || Object.hasOwn(row, name));
+  return table.columns.filter((column) => !isOnlyGiven(column, table) || Object.hasOwn(row, column.name));
+}
+
+function isOnlyGiven({ hasDefault }: TableColumn, { whyOnlyGiven }: Table): boolean {
+  return hasDefault || whyOnlyGiven !== undefined;
 }
 
 /** @throws `PostgresError` for what is not a row at all */
 function isTuple(row: PostgresRow): row is readonly unknown[] {
-  if (typeof row !== "object" || row === null) throw new PostgresError("a row must be an object or an array");
-  return Array.isArray(row);
+  if (Array.isArray(row)) return true;
+  // A Map, a Date or a promise has no fields, and would become a row of nulls.
+  const tag = Object.prototype.toString.call(row).slice("[object ".length, -1);
+  if (tag !== "Object") throw new PostgresError(`a row must be an object or an array, not of type ${tag}`);
+  return false;
 }
 
-function inSomeRows({ name }: TableColumn, what: string): PostgresError {
+function inSomeRows(
+  { name }: TableColumn,
+  { whyOnlyGiven = "has a default" }: Table,
+  what: string,
+): PostgresError {
   return new PostgresError(
-    `the column ${name} has a default, and the first row ${what}: give it in all rows or in none, or name the columns by "columns"`,
+    `the column ${name} ${whyOnlyGiven}, and the first row ${what}: give it in all rows or in none, or name the columns by "columns"`,
   );
 }

@@ -7,7 +7,8 @@ import { createHash } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import type { SinkTransaction } from "@fanfold/job";
 import type { Client } from "pg";
-import { quotedIdentifier } from "./server.js";
+import { quotedIdentifier } from "./quoting.js";
+import { begin, type LocalSettings } from "./server.js";
 import { PostgresError } from "./server-options.js";
 
 /** One output of one job, as the server knows it. */
@@ -16,21 +17,34 @@ export interface Entry {
   readonly output: string;
   /** Of the prepared transaction. */
   readonly transaction: string;
-  /** Of the session that prepares it: `application_name`, which has at most 63 characters. */
+  /** The `application_name` of its transactions, which has at most 63 characters. */
   readonly session: string;
+  readonly stagingTable: string;
+}
+
+export interface Note {
+  readonly output: string;
+  readonly state: string;
+  readonly ageMs: number;
 }
 
 export function entryOf({ jobId, output }: Pick<SinkTransaction, "jobId" | "output">): Entry {
   const transaction = `fanfold:${jobId}:${output}`.slice(0, 199);
   const digest = createHash("sha256").update(transaction).digest("hex").slice(0, 32);
-  return { job: jobId, output, transaction, session: `fanfold ${digest}` };
+  return {
+    job: jobId,
+    output,
+    transaction,
+    session: `fanfold ${digest}`,
+    stagingTable: `${stagingPrefix}${digest}`,
+  };
 }
 
+export const stagingPrefix = "fanfold_staging_";
 const tableName = "fanfold_jobs";
 /** Steps of a job do not come this late. */
-const keptDays = 30;
+export const keptDays = 30;
 const insufficientPrivilege = "42501";
-const undefinedTable = "42P01";
 export const lockNotAvailable = "55P03";
 const fencePauseMs = 50;
 
@@ -46,13 +60,18 @@ export class Ledger {
     this.#table = `${schema === undefined ? "" : `${quotedIdentifier(schema)}.`}${tableName}`;
   }
 
-  /** Makes the table if there is none, and forgets jobs of long ago. */
-  async open(): Promise<void> {
-    const { rows } = await this.#client.query<{ exists: boolean }>(
-      "SELECT to_regclass($1) IS NOT NULL AS exists",
+  /** Returns the quoted name of its schema, which also has the staging tables; undefined if no job has made the ledger yet. */
+  async schema(): Promise<string | undefined> {
+    const { rows } = await this.#client.query<{ name: string }>(
+      "SELECT relnamespace::regnamespace::text AS name FROM pg_class WHERE oid = to_regclass($1)",
       [this.#table],
     );
-    if (!rows[0]!.exists) await this.#create();
+    return rows[0]?.name;
+  }
+
+  /** Makes the table if there is none, and forgets jobs of long ago. */
+  async open(): Promise<void> {
+    if ((await this.schema()) === undefined) await this.#create();
     await this.#checkRights();
     await this.#client.query(`DELETE FROM ${this.#table} WHERE at < now() - interval '${keptDays} days'`);
   }
@@ -80,7 +99,7 @@ export class Ledger {
     } catch (error) {
       const { code, message } = error as { readonly code?: string; readonly message: string };
       // Two jobs that make it at once: the other one's is as good.
-      if (code === "23505" || code === "42P07") return;
+      if (code === "23505" || code === "42P07" || code === "42710") return;
       if (code !== insufficientPrivilege) throw error;
       throw new PostgresError(
         `${message}; jobs are noted in a table of their own, which an owner of the schema can make: ${statement}; ${this.#grant}`,
@@ -97,36 +116,70 @@ export class Ledger {
     return rows[0]?.state;
   }
 
-  /** Part of the transaction that has the job's rows. */
-  async noteCommit({ job, output }: Entry): Promise<void> {
-    await this.#client.query(`INSERT INTO ${this.#table} (job, output, state) VALUES ($1, $2, 'committed')`, [
-      job,
-      output,
-    ]);
+  /**
+   * Notes a state in the current transaction, and returns false if the output has one already. It waits for any other transaction that
+   * has noted one, so it also serves as the output's lock.
+   */
+  async note({ job, output }: Pick<Entry, "job" | "output">, state: string): Promise<boolean> {
+    const { rowCount } = await this.#client.query(
+      `INSERT INTO ${this.#table} (job, output, state) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING`,
+      [job, output, state],
+    );
+    return rowCount === 1;
   }
 
-  /** Returns whether it is noted; false while a session that was not there before holds the place. */
-  async noteAbort({ job, output }: Entry): Promise<boolean> {
-    try {
-      await this.#client.query("SET lock_timeout = '1s'");
-      await this.#client.query(
-        `INSERT INTO ${this.#table} (job, output, state) VALUES ($1, $2, 'aborted') ON CONFLICT DO NOTHING`,
-        [job, output],
-      );
-      return true;
-    } catch (error) {
-      const { code } = error as { readonly code?: string };
-      // Without the table, nothing was ever prepared.
-      if (code === undefinedTable) return true;
-      if (code === lockNotAvailable) return false;
-      throw error;
-    }
+  /** Takes back a note of the current transaction. */
+  async erase({ job, output }: Entry): Promise<void> {
+    await this.#client.query(`DELETE FROM ${this.#table} WHERE job = $1 AND output = $2`, [job, output]);
+  }
+
+  /** Returns the notes about a job in this ledger and in the role's own ledgers in other schemas. */
+  async notesOf(job: string): Promise<readonly Note[]> {
+    const ledgers = await this.#client.query<{ name: string }>(
+      `SELECT oid::regclass::text AS name FROM pg_class WHERE oid = $1::regclass OR relname = '${tableName}' AND relkind = 'r'
+         AND pg_get_userbyid(relowner) = current_user AND has_schema_privilege(relnamespace, 'USAGE')`,
+      [this.#table],
+    );
+    const selects = ledgers.rows.map(
+      ({ name }) =>
+        `SELECT output, state, extract(epoch FROM now() - at)::float8 * 1000 AS "ageMs" FROM ${name} WHERE job = $1`,
+    );
+    return (await this.#client.query<Note>(selects.join(" UNION ALL "), [job])).rows;
+  }
+
+  /** Whether another job has committed since this one's first note. */
+  async isOvertaken(job: string): Promise<boolean> {
+    const { rowCount } = await this.#client.query(
+      `SELECT FROM ${this.#table} WHERE job <> $1 AND state = 'committed' AND at > (SELECT min(at) FROM ${this.#table} WHERE job = $1) LIMIT 1`,
+      [job],
+    );
+    return rowCount === 1;
   }
 }
 
 export async function isPrepared(client: Client, { transaction }: Entry): Promise<boolean> {
   const { rows } = await client.query("SELECT 1 FROM pg_prepared_xacts WHERE gid = $1", [transaction]);
   return rows.length > 0;
+}
+
+/** Begins a transaction that later runs of the step find by its name, and whose commit survives a crash of the server. */
+export async function beginWriting(
+  client: Client,
+  { session }: Entry,
+  settings: LocalSettings = {},
+): Promise<void> {
+  const { PGTZ: timezone, PGDATESTYLE: datestyle } = process.env;
+  await begin(client, "ISOLATION LEVEL READ COMMITTED", {
+    application_name: session,
+    array_nulls: "on",
+    synchronize_seqscans: "off",
+    ...(timezone ? { timezone } : {}),
+    ...(datestyle ? { datestyle } : {}),
+    ...settings,
+  });
+  await client.query(
+    "SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synchronous_commit') = 'off'",
+  );
 }
 
 /** Ends sessions of earlier runs of a step, whose worker may be frozen, and waits until they have ended. */

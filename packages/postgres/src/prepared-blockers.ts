@@ -4,8 +4,10 @@
  */
 import { setTimeout as pause } from "node:timers/promises";
 import type { Client } from "pg";
+import { close } from "./connection.js";
 import { type Entry, entryOf } from "./ledger.js";
-import { quotedText, withServer } from "./server.js";
+import { quotedText } from "./quoting.js";
+import { withServer } from "./server.js";
 import { PostgresError, type ServerOptions } from "./server-options.js";
 
 const lookEveryMs = 1_000;
@@ -39,12 +41,12 @@ export async function watchingBlockers(
 ): Promise<void> {
   const { rows } = await client.query<{ pid: number }>("SELECT pg_backend_pid() AS pid");
   const ended = new AbortController();
-  const watched = ownBlocker(server, entry, rows[0]!.pid, ended.signal);
+  let output: string | undefined;
+  // Not awaited: behind a full pool, the watcher gets no connection until this one ends.
+  void watch(server, entry, { pid: rows[0]!.pid, signal: ended.signal, onOwn: (own) => (output = own) });
   try {
     await work();
   } catch (error) {
-    ended.abort();
-    const output = await watched;
     if (output === undefined) throw error;
     throw new PostgresError(
       `it needs rows or locks of the output "${output}", which commits only with it: write all rows of a table by one output`,
@@ -54,22 +56,26 @@ export async function watchingBlockers(
   }
 }
 
-/** Returns the output of the same job that the session waits for, after cancelling that wait. Never rejects. */
-async function ownBlocker(
-  server: ServerOptions,
-  { job }: Entry,
-  pid: number,
-  signal: AbortSignal,
-): Promise<string | undefined> {
+interface Watched {
+  readonly pid: number;
+  readonly signal: AbortSignal;
+  /** Gets the output of the same job that the session waits for, before that wait is cancelled. */
+  onOwn(output: string): void;
+}
+
+/** Never rejects. */
+async function watch(server: ServerOptions, { job }: Entry, { pid, signal, onOwn }: Watched): Promise<void> {
   const ownPrefix = entryOf({ jobId: job, output: "" }).transaction;
   const told = new Set<string>();
-  const look = async (watcher: Client): Promise<string> => {
-    for (;;) {
+  const look = async (watcher: Client): Promise<void> => {
+    signal.addEventListener("abort", () => void close(watcher), { once: true });
+    while (!signal.aborted) {
       const { rows } = await watcher.query<Blocker>(blockersQuery, [pid]);
       const own = rows.find(({ gid }) => gid.startsWith(ownPrefix));
       if (own !== undefined) {
+        onOwn(own.gid.slice(ownPrefix.length));
         await watcher.query("SELECT pg_cancel_backend($1)", [pid]);
-        return own.gid.slice(ownPrefix.length);
+        return;
       }
       for (const blocker of rows.filter(({ gid }) => !told.has(gid))) {
         told.add(blocker.gid);
@@ -80,10 +86,9 @@ async function ownBlocker(
   };
   try {
     await pause(lookEveryMs, undefined, { signal });
-    return await withServer(server, look);
+    await withServer(server, look);
   } catch {
     // The work has ended, or the server has no second connection for us: the work does not depend on it.
-    return undefined;
   }
 }
 

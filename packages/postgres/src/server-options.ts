@@ -3,7 +3,7 @@ import { FanfoldError } from "@fanfold/job";
 
 export interface ServerOptions {
   /**
-   * Name of the environment variable that has the server's URL, on every worker. Default: `DATABASE_URL` where it is set, and otherwise
+   * Name of the environment variable that has the server's URL or connection string, on every worker. Default: `DATABASE_URL` where it is set, and otherwise
    * `PGHOST`, `PGUSER`, `PGPASSWORD` and the others that PostgreSQL's own programs read.
    */
   readonly urlFrom?: string;

@@ -10,6 +10,13 @@ export interface PostgresSinkOptions extends ServerOptions {
   readonly create?: Readonly<Record<string, string>>;
   /** The rows take the place of all that the table has, at the moment of the commit. Default: they are added. */
   readonly replace?: boolean;
+  /**
+   * A row whose key is in the table updates the columns that it has; other rows are added. Names the key's columns, which need a unique
+   * index, or is `true` for the primary key.
+   */
+  readonly upsert?: boolean | string | readonly string[];
+  /** Whether rows wait for the commit in a staging table, or else in a prepared transaction. Default: chosen by the server and the table. */
+  readonly staging?: boolean;
   /** Columns of `json` or `jsonb` whose values are JSON text already. In others, a string is written as a JSON string. */
   readonly jsonText?: readonly string[];
 }
@@ -19,6 +26,8 @@ export const optionNames: OptionNames<PostgresSinkOptions> = {
   columns: ["fields"],
   create: ["createTable", "schema"],
   replace: ["overwrite", "truncate", "force"],
+  upsert: [],
+  staging: [],
   jsonText: [],
   urlFrom: ["url", "connectionString", "env"],
 };

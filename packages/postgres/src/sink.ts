@@ -1,41 +1,70 @@
 /**
- * Rows that appear in a table with the job, or not at all.
+ * Rows that appear in a table with the job, or not at all. They wait for the commit in a prepared transaction or in a staging table.
  *
- * | step | what the server does | when it runs again |
- * |---|---|---|
- * | check | tries the table and the rights on it, and looks for room for prepared transactions | the same |
- * | prepare | takes the rows by COPY and a note in the ledger, and ends in `PREPARE TRANSACTION` | finds the transaction, or the note |
- * | commit | `COMMIT PREPARED` | finds the note |
- * | abort | `ROLLBACK PREPARED`, and a note that stops late runs of `prepare` | finds the note |
+ * | step | prepared transaction | staging table | when it runs again |
+ * |---|---|---|---|
+ * | check | tries the table, the rights on it and the way to write it | the same | the same |
+ * | prepare | COPY to the table, a note in the ledger, `PREPARE TRANSACTION` | COPY to the staging table, and a rehearsal of the commit | finds either, or the note |
+ * | commit | `COMMIT PREPARED` | `INSERT … SELECT`, the note and `DROP`, in one transaction | finds the note |
+ * | abort | `ROLLBACK PREPARED`, and a note that stops late runs of `prepare` | `DROP`, and that note | finds the note |
  */
-import { checkOptions, FanfoldError, type SinkTransaction, type TransactionalSink } from "@fanfold/job";
+import { FanfoldError, type SinkTransaction, type TransactionalSink, warned } from "@fanfold/job";
 import type { Client } from "pg";
 import type { PostgresRow } from "./copied-rows.js";
-import { type Entry, endEarlierSessions, entryOf, isPrepared, Ledger, lockNotAvailable } from "./ledger.js";
+import {
+  beginWriting,
+  type Entry,
+  endEarlierSessions,
+  entryOf,
+  isPrepared,
+  Ledger,
+  lockNotAvailable,
+} from "./ledger.js";
+import { noteOwner, settleLeftovers } from "./leftovers.js";
+import { abortOutput, commitOutput, goneError, type SinkSession } from "./outcomes.js";
 import { watchingBlockers } from "./prepared-blockers.js";
-import { quotedText, withServer } from "./server.js";
+import { quotedText } from "./quoting.js";
+import { rowStream } from "./row-stream.js";
+import { withServer } from "./server.js";
+import { codeOf } from "./server-errors.js";
 import { checkServer, PostgresError } from "./server-options.js";
 import { optionNames, type PostgresSinkOptions } from "./sink-options.js";
-import { TargetTable } from "./target-table.js";
+import { StagingTables } from "./staging-tables.js";
+import { checkTarget, usesStaging } from "./target-checks.js";
+import { emptying, openTarget, type TargetTable } from "./target-table.js";
 
 /**
- * A table as the place of an output: its rows become visible when the job succeeds, exactly once, whatever fails.
- *
- * The server must allow prepared transactions (`max_prepared_transactions`), one for each output that is being committed.
+ * A table as the place of an output: its rows become visible when the job succeeds, exactly once, whatever fails. They are added, or
+ * replace the table's rows, or update those with the same key.
  *
  * @throws `JOB_INVALID` for options that make no sense
  */
 export function postgresSink(options: PostgresSinkOptions): TransactionalSink<PostgresRow> {
-  checkOptions("postgresSink", options, optionNames, "JOB_INVALID");
   checkServer("postgresSink", options);
+  const warnings = warned("postgresSink", options, optionNames, oddOptions(options));
   if (typeof options.table !== "string" || options.table === "")
     throw new FanfoldError("JOB_INVALID", "postgresSink: table must be the name of a table");
-  return new PostgresSink(options);
+  const key = typeof options.upsert === "boolean" ? ["primary"] : [options.upsert ?? "none"].flat();
+  if (key.length === 0 || key.some((column) => typeof column !== "string"))
+    throw new FanfoldError("JOB_INVALID", 'postgresSink: upsert must be true, or name the key, as in ["id"]');
+  return Object.assign(new PostgresSink(options), warnings);
 }
 
-/** SQLSTATE of what a prepared transaction that is not there answers. */
-const undefinedObject = "42704";
+function oddOptions(options: PostgresSinkOptions): readonly string[] {
+  const odd = (["replace", "staging"] as const)
+    .filter((name) => typeof (options[name] ?? false) !== "boolean")
+    .map((name) => `postgresSink: ${name} is neither true nor false, and is ignored.`);
+  return options.replace === true && options.upsert
+    ? [...odd, "postgresSink: upsert is ignored, because replace deletes all rows first."]
+    : odd;
+}
+
 const uniqueViolation = "23505";
+const featureNotSupported = "0A000";
+/** A step may take ten minutes. It waits for a server that is starting again, because the job's work is done. */
+const waitForServerMs: number = 5 * 60_000;
+/** An abort is tried several times, and somebody may be waiting for the end of a failed job. */
+const waitForAbortMs: number = 10_000;
 
 class PostgresSink implements TransactionalSink<PostgresRow> {
   readonly #options: PostgresSinkOptions;
@@ -44,79 +73,109 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     this.#options = options;
   }
 
-  async check(): Promise<void> {
+  async check(transaction: SinkTransaction): Promise<void> {
     await withServer(this.#options, async (client) => {
-      const { rows } = await client.query<{ most: string }>(
-        "SELECT current_setting('max_prepared_transactions') AS most",
-      );
-      if (rows[0]!.most === "0")
-        throw new PostgresError(
-          `the server ${client.host}:${client.port} has prepared transactions switched off, and rows appear with the job by one: set max_prepared_transactions = 20 in its postgresql.conf, and restart it`,
-        );
-      await this.#ledger(client).open();
-      // Never committed. A table that another job is creating is checked when the rows are written.
-      await client.query("BEGIN; SET LOCAL lock_timeout = '1s'");
-      await new TargetTable(client, this.#options).open().catch((error: { readonly code?: string }) => {
-        if (error.code !== lockNotAvailable && error.code !== uniqueViolation) throw error;
+      const ledger = this.#ledger(client);
+      await ledger.open();
+      // A table that another job is creating or has locked is checked when the rows are written.
+      await beginWriting(client, entryOf(transaction), { lock_timeout: "1s" });
+      await this.#open(client, ledger).catch((error: unknown) => {
+        if (codeOf(error) !== lockNotAvailable && codeOf(error) !== uniqueViolation) throw error;
       });
+      await client.query("ROLLBACK");
     });
   }
 
   async prepare(transaction: SinkTransaction, values: Iterable<PostgresRow>): Promise<void> {
     const entry = entryOf(transaction);
-    await this.#patiently(entry, async (client) => {
+    await withServer({ ...this.#options, waitMs: waitForServerMs }, async (client) => {
+      await this.#ledger(client).open();
+      const session = (await this.#session(client))!;
+      // First, so that a late run does not end the session of the commit.
+      if (await isDone(session, entry)) return;
       await endEarlierSessions(client, entry);
-      if (await isPrepared(client, entry)) return;
-      const ledger = this.#ledger(client);
-      await ledger.open();
-      const state = await ledger.stateOf(entry);
-      if (state === "committed") return;
-      if (state !== undefined) throw new PostgresError(`job ${entry.job} was given up before`);
-      await client.query("BEGIN ISOLATION LEVEL READ COMMITTED");
-      await ledger.noteCommit(entry);
-      await watchingBlockers({ client, entry, server: this.#options }, async () => {
-        await new TargetTable(client, this.#options).write(values);
-        await client.query(`PREPARE TRANSACTION ${quotedText(entry.transaction)}`);
-      });
+      if (await isDone(session, entry)) return;
+      if (transaction.ownerPid !== undefined) await noteOwner(session, entry, transaction.ownerPid);
+      await settleLeftovers(session, entry);
+      await beginWriting(client, entry);
+      if (
+        (await session.ledger.note(entry, "committed")) &&
+        (await session.staging.find(entry)) === undefined
+      ) {
+        await watchingBlockers({ client, entry, server: this.#options }, () =>
+          this.#write(session, entry, values),
+        );
+      } else {
+        // Another run came between. This throws if it was an abort.
+        await client.query("ROLLBACK");
+        await isDone(session, entry);
+      }
     });
   }
 
   async commit(transaction: SinkTransaction): Promise<void> {
     const entry = entryOf(transaction);
-    await this.#patiently(entry, async (client) => {
-      try {
-        await client.query(`COMMIT PREPARED ${quotedText(entry.transaction)}`);
-      } catch (error) {
-        if ((error as { readonly code?: string }).code !== undefinedObject) throw error;
-        if ((await this.#ledger(client).stateOf(entry)) === "committed") return;
-        throw new PostgresError(
-          `the prepared transaction ${entry.transaction} is gone, and its rows with it: somebody has rolled it back`,
-        );
-      }
+    await withServer({ ...this.#options, waitMs: waitForServerMs }, async (client) => {
+      const session = await this.#session(client);
+      if (session === undefined) throw goneError(entry);
+      await commitOutput(session, entry);
     });
   }
 
   async abort(transaction: SinkTransaction): Promise<void> {
-    const entry = entryOf(transaction);
-    await this.#patiently({ ...entry, waitMs: waitForAbortMs }, async (client) => {
-      do {
-        await endEarlierSessions(client, entry);
-        if (await isPrepared(client, entry))
-          await client.query(`ROLLBACK PREPARED ${quotedText(entry.transaction)}`);
-      } while (!(await this.#ledger(client).noteAbort(entry)));
+    await withServer({ ...this.#options, waitMs: waitForAbortMs }, async (client) => {
+      const session = await this.#session(client);
+      // Without a ledger, nothing was ever prepared.
+      if (session !== undefined) await abortOutput(session, entryOf(transaction));
     });
   }
 
-  /** Waits for a server that is starting again: the job's work is done, and it would be a pity. */
-  #patiently(
-    { session, waitMs = waitForServerMs }: Entry & { readonly waitMs?: number },
-    use: (client: Client) => Promise<void>,
+  async #open(
+    client: Client,
+    ledger: Ledger,
+  ): Promise<{ readonly table: TargetTable; readonly isStaged: boolean }> {
+    const table = await openTarget(client, this.#options);
+    await checkTarget(client, table);
+    return {
+      table,
+      isStaged: await usesStaging(client, table, (await ledger.schema())!, this.#options.staging),
+    };
+  }
+
+  /** Ends the current transaction, which has the ledger's note. */
+  async #write(
+    { client, ledger, staging }: SinkSession,
+    entry: Entry,
+    values: Iterable<PostgresRow>,
   ): Promise<void> {
-    return withServer({ ...this.#options, waitMs }, async (client) => {
-      // Later runs find this session by its name. As an option of the connection, it would lose to a name in the URL.
-      await client.query(`SET application_name = ${quotedText(session)}`);
-      await use(client);
+    await client.query("SAVEPOINT opening");
+    const { table, isStaged } = await this.#open(client, ledger);
+    const rows = rowStream(table, this.#options.columns, values);
+    if (isStaged) {
+      // A new table, like the note, must not appear before the commit.
+      await client.query("ROLLBACK TO SAVEPOINT opening; RELEASE SAVEPOINT opening");
+      await staging.stage(entry, table, rows);
+      await ledger.erase(entry);
+      await client.query("COMMIT");
+      return;
+    }
+    await client.query("RELEASE SAVEPOINT opening");
+    for (const statement of emptying(table)) await client.query(statement);
+    await rows.copyTo(client, table.sqlName);
+    await client.query(`PREPARE TRANSACTION ${quotedText(entry.transaction)}`).catch((error: Error) => {
+      if (codeOf(error) !== featureNotSupported) throw error;
+      throw new PostgresError(
+        `${error.message}: give the sink the option "staging: true"`,
+        featureNotSupported,
+      );
     });
+  }
+
+  /** Returns undefined if the schema has no ledger. */
+  async #session(client: Client): Promise<SinkSession | undefined> {
+    const ledger = this.#ledger(client);
+    const schema = await ledger.schema();
+    return schema === undefined ? undefined : { client, ledger, staging: new StagingTables(client, schema) };
   }
 
   #ledger(client: Client): Ledger {
@@ -125,7 +184,10 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
   }
 }
 
-/** A step may take ten minutes. */
-const waitForServerMs: number = 5 * 60_000;
-/** An abort is tried several times, and somebody may be waiting for the end of a failed job. */
-const waitForAbortMs: number = 10_000;
+/** Whether the output is prepared or committed. @throws `PostgresError` if it was aborted */
+async function isDone({ client, ledger, staging }: SinkSession, entry: Entry): Promise<boolean> {
+  if ((await isPrepared(client, entry)) || (await staging.find(entry)) !== undefined) return true;
+  const state = await ledger.stateOf(entry);
+  if (state === "aborted") throw new PostgresError(`job ${entry.job} was given up before`);
+  return state !== undefined;
+}

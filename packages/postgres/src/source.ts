@@ -12,11 +12,17 @@ import {
   warned,
 } from "@fanfold/job";
 import type { Client, QueryArrayResult } from "pg";
-import { type ArrayTypes, type ColumnParser, columnParser, declaredParser } from "./column-values.js";
+import { type ColumnParser, columnParser, declaredParser } from "./column-values.js";
+import { columnWarnings } from "./column-warnings.js";
+import { close } from "./connection.js";
 import { decodedColumn, linesOf } from "./copy-text.js";
-import { close, connect, quotedIdentifier, quotedText, translated, withServer } from "./server.js";
+import { quotedIdentifier } from "./quoting.js";
+import { hiddenRowsWarning, unstableRowsWarning } from "./relation-warnings.js";
+import { begin, connect, type LocalSettings, withServer } from "./server.js";
+import { translated } from "./server-errors.js";
 import { checkServer, PostgresError, type ServerOptions } from "./server-options.js";
 import { conditionOf, type PostgresSplit, planPostgresSplits, relationText } from "./splits.js";
+import { typeCatalog } from "./type-catalog.js";
 
 export interface PostgresOptions extends ServerOptions {
   /** Name of a table or view, with its schema if need be: `shop.orders`. Capital letters count. */
@@ -72,11 +78,7 @@ export function postgres(
         .replaceAll(/[^\w.-]/g, "_")
         .replace(/^\W/, "_$&")
         .slice(0, 100),
-      splits: (context) =>
-        withSnapshot(reading, context, async (client) => {
-          await describe(client, reading);
-          return await planPostgresSplits(client, reading, context.splitBytes);
-        }),
+      splits: (context) => splitsOf(reading, context),
       read: (split: PostgresSplit, context) => rowsOf(reading, split, context),
     }),
     ...warnings,
@@ -88,41 +90,44 @@ interface Reading extends PostgresOptions {
 }
 
 /** Text that does not depend on the server's settings; and rows in the same order each time. */
-const settings: readonly (readonly [name: string, value: string])[] = [
-  ["datestyle", "ISO, YMD"],
-  ["timezone", "UTC"],
-  ["intervalstyle", "iso_8601"],
-  ["bytea_output", "hex"],
-  ["extra_float_digits", "1"],
-  ["synchronize_seqscans", "off"],
-  ["max_parallel_workers_per_gather", "0"],
-];
+const settings: LocalSettings = {
+  datestyle: "ISO, YMD",
+  timezone: "UTC",
+  intervalstyle: "iso_8601",
+  bytea_output: "hex",
+  extra_float_digits: "1",
+  synchronize_seqscans: "off",
+  max_parallel_workers_per_gather: "0",
+};
 
-async function withSnapshot<T>(
-  options: ServerOptions,
-  context: SourceContext,
-  use: (client: Client) => Promise<T>,
-): Promise<T> {
-  return await withServer(options, async (client) => {
-    await begin(client, context);
-    return await use(client);
+async function beginReading(client: Client, { params }: SourceContext): Promise<void> {
+  const given = Object.entries((params ?? {}) as Readonly<Record<string, unknown>>)
+    .filter(([name]) => /^[A-Za-z_]\w*$/.test(name))
+    .map(([name, value]) => [
+      `fanfold.${name}`,
+      typeof value === "object" ? JSON.stringify(value) : String(value),
+    ]);
+  await begin(client, "ISOLATION LEVEL REPEATABLE READ READ ONLY", {
+    ...settings,
+    ...Object.fromEntries(given),
   });
 }
 
-async function begin(client: Client, { params }: SourceContext): Promise<void> {
-  await client.query("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
-  const given = Object.entries((params ?? {}) as Readonly<Record<string, unknown>>).filter(([name]) =>
-    /^[A-Za-z_]\w*$/.test(name),
-  );
-  const all = [
-    ...settings,
-    ...given.map(([name, value]) => [
-      `fanfold.${name}`,
-      typeof value === "object" ? JSON.stringify(value) : String(value),
-    ]),
-  ];
-  const calls = all.map(([name, value]) => `set_config(${quotedText(name!)}, ${quotedText(value!)}, true)`);
-  await client.query(`SELECT ${calls.join(", ")}`);
+async function splitsOf(
+  reading: Reading,
+  context: SourceContext & { readonly splitBytes?: number | undefined },
+): Promise<readonly PostgresSplit[]> {
+  return await withServer(reading, async (client) => {
+    await beginReading(client, context);
+    await describe(client, reading);
+    const splits = await planPostgresSplits(client, reading, context.splitBytes);
+    const hidden = await hiddenRowsWarning(client, reading);
+    const unstable = splits.length > 1 ? await unstableRowsWarning(client, reading) : undefined;
+    await client.query("COMMIT");
+    const [first, ...others] = unstable === undefined ? splits : [{ by: [] }];
+    const warnings = [hidden, unstable].filter((warning) => warning !== undefined);
+    return warnings.length === 0 ? splits : [{ ...first!, warnings }, ...others];
+  });
 }
 
 interface Column {
@@ -145,27 +150,20 @@ async function describe(client: Client, reading: Reading): Promise<readonly Colu
   const twice = fields.find(({ name }, index) => fields.findIndex((each) => each.name === name) < index);
   if (twice !== undefined)
     throw new PostgresError(`two columns are called ${twice.name}: give one of them another name, by AS`);
-  const ids = fields.map(({ dataTypeID }) => dataTypeID);
-  // Elements of a domain are read as its base type. `int2vector` has elements too, but not the text of an array.
-  const { rows } = await client.query<{ oid: number; element: number; delimiter: string; name: string }>(
-    `SELECT t.oid, coalesce(nullif(e.typbasetype, 0), e.oid) AS element, e.typdelim AS delimiter,
-       format_type(t.oid, NULL) AS name
-     FROM pg_type t LEFT JOIN pg_type e ON e.oid = t.typelem AND e.typarray = t.oid WHERE t.oid = ANY ($1)`,
-    [ids],
-  );
-  const arrays: ArrayTypes = new Map(
-    rows.flatMap(({ oid, element, delimiter }) =>
-      delimiter === null ? [] : [[oid, { element, delimiter }]],
-    ),
+  const typeOf = await typeCatalog(
+    client,
+    fields.map(({ dataTypeID }) => dataTypeID),
   );
   return fields.map(({ name, dataTypeID }, index) => {
-    const spec = declared?.[index];
-    if (spec === undefined)
-      return { name, parse: columnParser(dataTypeID, arrays), isRequired: false, empty: null };
-    const typeName = rows.find(({ oid }) => oid === dataTypeID)?.name ?? String(dataTypeID);
-    const parse = declaredParser(spec, { type: dataTypeID, typeName }, arrays);
-    return { name, parse, isRequired: !spec.isOptional, empty: undefined };
+    const [spec, type] = [declared?.[index], typeOf(dataTypeID)];
+    const warn = columnWarnings(ownerOf(reading), name);
+    if (spec === undefined) return { name, parse: columnParser(type, warn), isRequired: false, empty: null };
+    return { name, parse: declaredParser(spec, type, warn), isRequired: !spec.isOptional, empty: undefined };
   });
+}
+
+function ownerOf({ table }: Reading): string {
+  return `postgres(${table ?? "query"})`;
 }
 
 async function* rowsOf(
@@ -173,9 +171,10 @@ async function* rowsOf(
   split: PostgresSplit,
   context: SourceContext,
 ): AsyncGenerator<unknown, void, undefined> {
+  for (const warning of split.warnings ?? []) console.warn(`${ownerOf(reading)}: ${warning}`);
   const client = await connect(reading);
   try {
-    await begin(client, context);
+    await beginReading(client, context);
     const columns = await describe(client, reading);
     const names = columns.map(({ name }) => quotedIdentifier(name)).join(", ");
     const rows = `SELECT ${names} FROM ${relationText(reading)} WHERE ${conditionOf(split)}`;
@@ -184,6 +183,8 @@ async function* rowsOf(
     for await (const lines of linesOf(client.query(to(`COPY (${rows}) TO STDOUT`)))) {
       for (const line of lines) yield makeRow(line.split("\t"));
     }
+    // A pooler can reuse only a session whose transaction has ended.
+    await client.query("COMMIT");
   } catch (error) {
     throw translated(error, client);
   } finally {

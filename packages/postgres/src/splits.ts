@@ -6,8 +6,9 @@
  * updated, and is in one part whenever that is read. Its place in the table (`ctid`) would change.
  */
 import type { Client } from "pg";
-import { quotedIdentifier, quotedName, quotedText } from "./server.js";
+import { quotedIdentifier, quotedName, quotedText } from "./quoting.js";
 import { PostgresError } from "./server-options.js";
+import { partsOfTable, primaryKeyOf } from "./table-catalog.js";
 
 /** Where a part begins and ends: values of the key's columns as text, or pages of the table. It travels in the job's log. */
 export interface PostgresSplit {
@@ -16,6 +17,8 @@ export interface PostgresSplit {
   readonly from?: readonly string[];
   /** Undefined: to the last row. It is not part of the range. */
   readonly to?: readonly string[];
+  /** Warnings about the whole input, which the task of the first split prints. */
+  readonly warnings?: readonly string[];
 }
 
 export interface Relation {
@@ -89,10 +92,10 @@ interface RelationSize {
 /** Undefined for what does not lie in pages, such as a view. */
 async function tableSize(client: Client, table: string): Promise<RelationSize | undefined> {
   const { rows } = await client.query<{ kind: string; bytes: string; pages: string; rows: string }>(
-    `SELECT c.relkind AS kind, sum(pg_table_size(part.oid)) AS bytes, max(pg_relation_size(part.oid)) / current_setting('block_size')::int AS pages,
+    `WITH RECURSIVE ${partsOfTable}
+     SELECT c.relkind AS kind, sum(pg_table_size(part.oid)) AS bytes, max(pg_relation_size(part.oid)) / current_setting('block_size')::int AS pages,
        sum(greatest(part.reltuples, pg_relation_size(part.oid) / 200)) AS rows
-     FROM pg_class c JOIN pg_class part
-       ON part.oid = c.oid OR c.relkind = 'p' AND part.oid IN (SELECT relid FROM pg_partition_tree(c.oid))
+     FROM pg_class c JOIN pg_class part ON part.oid IN (TABLE parts)
      WHERE c.oid = $1::regclass GROUP BY c.relkind`,
     [quotedName(table)],
   );
@@ -125,14 +128,15 @@ async function splitColumns(
   if (splitBy === byPlace && !hasPlaces) throw new PostgresError('only tables can be split by "ctid"');
   if (splitBy !== undefined) return [splitBy];
   if (!hasPlaces) return [];
-  const { rows } = await client.query<{ name: string }>(
-    `SELECT a.attname AS name FROM pg_index i JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = ANY (i.indkey[0:i.indnkeyatts - 1])
-     WHERE i.indrelid = $1::regclass AND i.indisprimary ORDER BY array_position(i.indkey::int2[], a.attnum)`,
+  const key = await primaryKeyOf(client, table);
+  if (key.length > 0) return key;
+  // TimescaleDB may keep the rows of a table's children compressed, and so not in their pages.
+  const paged = await client.query(
+    `SELECT WHERE current_setting('server_version_num')::int >= ${placeVersion}
+       AND NOT EXISTS (SELECT FROM pg_inherits, pg_extension WHERE inhparent = $1::regclass AND extname = 'timescaledb')`,
     [quotedName(table)],
   );
-  if (rows.length > 0) return rows.map(({ name }) => name);
-  const version = await client.query<{ server_version_num: string }>("SHOW server_version_num");
-  return Number(version.rows[0]!.server_version_num) >= placeVersion ? [byPlace] : [];
+  return paged.rowCount === 1 ? [byPlace] : [];
 }
 
 function pageRanges(pages: number, count: number): readonly PostgresSplit[] {

@@ -1,111 +1,168 @@
-/** The table that a sink writes to, within one transaction: how it is made, checked, emptied and filled. */
-import { Readable } from "node:stream";
-import { pipeline } from "node:stream/promises";
+/** The table that a sink writes to, within one transaction: how it is made and described, and the statements that change it. */
 import type { Client } from "pg";
 import type { TableColumn } from "./column-texts.js";
-import { CopiedRows, columnOf, type PostgresRow, type Table } from "./copied-rows.js";
-import { quotedIdentifier, quotedName } from "./server.js";
+import { columnWarnings } from "./column-warnings.js";
+import { columnOf, type Table } from "./copied-rows.js";
+import { quotedIdentifier, quotedName, quotedText } from "./quoting.js";
 import { PostgresError } from "./server-options.js";
 import type { PostgresSinkOptions } from "./sink-options.js";
+import { partsOfTable, primaryKeyOf } from "./table-catalog.js";
+import { typeCatalog } from "./type-catalog.js";
 
-export class TargetTable {
-  readonly #client: Client;
-  readonly #options: PostgresSinkOptions;
-  readonly #name: string;
-
-  constructor(client: Client, options: PostgresSinkOptions) {
-    this.#client = client;
-    this.#options = options;
-    this.#name = quotedName(options.table);
-  }
-
-  /** Makes the table if that is asked for, and returns it. @throws `PostgresError` if the sink cannot write it */
-  async open(): Promise<Table> {
-    await this.#create();
-    await this.#checkRights();
-    if (this.#options.replace === true) await this.#checkReferences();
-    const { table: name, columns = [], jsonText = [] } = this.#options;
-    const table = { name, columns: await this.#columns() };
-    for (const column of [...columns, ...jsonText]) columnOf(table, column);
-    const asWritten = (column: TableColumn): TableColumn =>
-      jsonText.includes(column.name) ? { ...column, type: column.type.replace(/^jsonb?/, "text") } : column;
-    return { name, columns: table.columns.map(asWritten) };
-  }
-
-  async write(rows: Iterable<PostgresRow>): Promise<void> {
-    const table = await this.open();
-    if (this.#options.replace === true) await this.#empty();
-    const iterator = rows[Symbol.iterator]();
-    const first = iterator.next();
-    if (first.done === true) return;
-    const copied = new CopiedRows(table, this.#options.columns, first.value);
-    const names = copied.columns.map(({ name }) => quotedIdentifier(name)).join(", ");
-    const { from } = await import("pg-copy-streams");
-    await pipeline(
-      Readable.from(copied.lines(chained(first.value, iterator)), { objectMode: true, highWaterMark: 1 }),
-      this.#client.query(from(`COPY ${this.#name} (${names}) FROM STDIN`)),
-    );
-  }
-
-  async #create(): Promise<void> {
-    const { create } = this.#options;
-    if (create === undefined) return;
-    // Even with IF NOT EXISTS, the server asks for the right to create tables.
-    const { rows } = await this.#client.query("SELECT 1 WHERE to_regclass($1) IS NOT NULL", [this.#name]);
-    if (rows.length > 0) return;
-    const columns = Object.entries(create).map(([name, type]) => `${quotedIdentifier(name)} ${type}`);
-    await this.#client.query(`CREATE TABLE IF NOT EXISTS ${this.#name} (${columns.join(", ")})`);
-  }
-
-  async #checkRights(): Promise<void> {
-    const { table, replace = false } = this.#options;
-    const { rows } = await this.#client.query<{ role: string }>(
-      `SELECT current_user AS role
-       WHERE NOT has_any_column_privilege($1::regclass, 'INSERT') OR $2 AND NOT has_table_privilege($1::regclass, 'DELETE')`,
-      [this.#name, replace],
-    );
-    for (const { role } of rows) {
-      const grant = `GRANT ${replace ? "INSERT, DELETE" : "INSERT"} ON ${this.#name} TO ${quotedIdentifier(role)}`;
-      throw new PostgresError(`${role} may not write the table ${table}; its owner can allow it: ${grant}`);
-    }
-  }
-
-  /** Replacing deletes all rows, also those that come back with the same key, and a foreign key may pass that on. */
-  async #checkReferences(): Promise<void> {
-    const { rows } = await this.#client.query<{ name: string; other: string }>(
-      `WITH RECURSIVE parts (id) AS (SELECT $1::regclass::oid UNION SELECT inhrelid FROM pg_inherits JOIN parts ON inhparent = id)
-       SELECT conname AS name, conrelid::regclass::text AS other FROM pg_constraint
-       WHERE confdeltype IN ('c', 'n', 'd') AND confrelid IN (TABLE parts) AND conrelid NOT IN (TABLE parts) ORDER BY oid`,
-      [this.#name],
-    );
-    for (const { name, other } of rows)
-      throw new PostgresError(
-        `replacing the rows of ${this.#options.table} would delete or change rows of ${other}, by ON DELETE of its foreign key ${name}: write another table, and merge it by SQL`,
-      );
-  }
-
-  /** A domain counts as its base type. */
-  async #columns(): Promise<readonly TableColumn[]> {
-    const { rows } = await this.#client.query<TableColumn>(
-      `SELECT attname AS name, format_type(coalesce(nullif(typbasetype, 0), atttypid), NULL) AS type,
-         atthasdef OR attidentity <> '' OR typdefault IS NOT NULL AS "hasDefault", typdelim AS delimiter
-       FROM pg_attribute JOIN pg_type ON pg_type.oid = atttypid
-       WHERE attrelid = $1::regclass AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum`,
-      [this.#name],
-    );
-    return rows;
-  }
-
-  /** Waits for other jobs that replace the table: DELETE does not see their rows before they commit, and would leave them. */
-  async #empty(): Promise<void> {
-    await this.#client.query("SELECT pg_advisory_xact_lock(hashtext('fanfold'), $1::regclass::oid::int)", [
-      this.#name,
-    ]);
-    await this.#client.query(`DELETE FROM ${this.#name}`);
-  }
+export interface TargetColumn extends TableColumn {
+  /** Its type as it was declared, such as `numeric(10,2)`. */
+  readonly declared: string;
+  /** `GENERATED ALWAYS AS IDENTITY`, which no UPDATE may set. */
+  readonly isFixed: boolean;
 }
 
-function* chained<T>(first: T, rest: Iterator<T>): Generator<T> {
-  yield first;
-  for (let next = rest.next(); next.done !== true; next = rest.next()) yield next.value;
+export interface TargetTable extends Table {
+  readonly columns: readonly TargetColumn[];
+  /** Quoted, with its schema. */
+  readonly sqlName: string;
+  /** The columns of an upsert's key. */
+  readonly key: readonly string[] | undefined;
+  readonly isReplaced: boolean;
+  /** The statements that made it in this transaction; none if it was there. */
+  readonly creation: readonly string[];
+  /** `pg_class.relkind`. */
+  readonly kind: string;
+  /** Whether it, a partition or a child has a trigger of a user. */
+  readonly hasTriggers: boolean;
+  readonly hasRowSecurity: boolean;
+  /** A view whose rows the server itself passes on to a table. */
+  readonly isPlainView: boolean;
+}
+
+type Facts = Pick<TargetTable, "sqlName" | "kind" | "hasTriggers" | "hasRowSecurity" | "isPlainView">;
+
+/** Makes the table if that is asked for, and describes it. @throws `PostgresError` for options that do not fit it */
+export async function openTarget(client: Client, options: PostgresSinkOptions): Promise<TargetTable> {
+  const { table: name, columns: named = [], jsonText = [], replace: isReplaced = false } = options;
+  const creation = await creationOf(client, options);
+  for (const statement of creation) await client.query(statement);
+  const facts = await factsOf(client, quotedName(name));
+  const columns = (await columnsOf(client, name)).map((column) =>
+    jsonText.includes(column.name) ? { ...column, type: column.type.replace(/^jsonb?/, "text") } : column,
+  );
+  const key = await keyOf(client, options);
+  for (const column of [...named, ...jsonText, ...(key ?? [])]) columnOf({ name, columns }, column);
+  if (options.columns !== undefined) checkHasKey({ name, key }, named);
+  const whyOnlyGiven =
+    key === undefined
+      ? facts.isPlainView
+        ? "may have a default in the view's table"
+        : undefined
+      : "keeps its value in an upsert unless rows have it";
+  return { ...facts, name, columns, key, isReplaced: isReplaced === true, creation, whyOnlyGiven };
+}
+
+/** @throws `PostgresError` */
+export function checkHasKey(
+  { name, key = [] }: Pick<TargetTable, "name" | "key">,
+  columns: readonly string[],
+): void {
+  const missing = key.find((column) => !columns.includes(column));
+  if (missing !== undefined)
+    throw new PostgresError(`the rows for ${name} lack the column ${missing} of the upsert's key`);
+}
+
+/** Returns the statements that empty a table that is replaced. */
+export function emptying({ sqlName, isReplaced }: TargetTable): readonly string[] {
+  if (!isReplaced) return [];
+  // Waits for other jobs that replace the table: DELETE does not see their rows before they commit, and would leave them.
+  const lock = `SELECT pg_advisory_xact_lock(hashtext('fanfold'), ${quotedText(sqlName)}::regclass::oid::int)`;
+  return [lock, `DELETE FROM ${sqlName}`];
+}
+
+/** Returns the statement that adds or upserts the rows of another table, which has just these columns. */
+export function insertion(
+  { sqlName, key, columns }: TargetTable,
+  given: readonly string[],
+  from: string,
+): string {
+  const names = given.map(quotedIdentifier).join(", ");
+  const insert = `INSERT INTO ${sqlName} (${names}) OVERRIDING SYSTEM VALUE SELECT ${names} FROM ${from}`;
+  if (key === undefined) return insert;
+  const updates = columns
+    .filter(({ name, isFixed }) => given.includes(name) && !key.includes(name) && !isFixed)
+    .map(({ name }) => `${quotedIdentifier(name)} = EXCLUDED.${quotedIdentifier(name)}`);
+  const keys = key.map(quotedIdentifier).join(", ");
+  // In the order of keys, two jobs that upsert the same rows cannot deadlock.
+  return `${insert} ORDER BY ${keys} ON CONFLICT (${keys}) DO ${updates.length === 0 ? "NOTHING" : `UPDATE SET ${updates.join(", ")}`}`;
+}
+
+async function creationOf(
+  client: Client,
+  { table, create }: PostgresSinkOptions,
+): Promise<readonly string[]> {
+  if (create === undefined) return [];
+  // Even with IF NOT EXISTS, the server asks for the right to create tables.
+  const { rows } = await client.query<{ schema: string | null }>(
+    "SELECT current_schema() AS schema WHERE to_regclass($1) IS NULL",
+    [quotedName(table)],
+  );
+  return rows.flatMap(({ schema }) => {
+    const name = `${schema === null || table.includes(".") ? "" : `${quotedIdentifier(schema)}.`}${quotedName(table)}`;
+    const columns = Object.entries(create).map(([column, type]) => `${quotedIdentifier(column)} ${type}`);
+    return [
+      // IF NOT EXISTS fails if another transaction is creating the table.
+      `SELECT pg_advisory_xact_lock(hashtext('fanfold create'), hashtext(${quotedText(name)}))`,
+      `CREATE TABLE IF NOT EXISTS ${name} (${columns.join(", ")})`,
+    ];
+  });
+}
+
+async function factsOf(client: Client, name: string): Promise<Facts> {
+  // The bits of `tgtype` for INSTEAD OF and INSERT.
+  const insteadOfInsert = 64 | 4;
+  const { rows } = await client.query<Facts>(
+    `WITH RECURSIVE ${partsOfTable}
+     SELECT format('%s.%I', relnamespace::regnamespace, relname) AS "sqlName", relkind AS kind, row_security_active(oid) AS "hasRowSecurity",
+       EXISTS (SELECT FROM pg_trigger WHERE tgrelid IN (TABLE parts) AND NOT tgisinternal AND tgenabled <> 'D') AS "hasTriggers",
+       relkind = 'v' AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND tgtype & ${insteadOfInsert} = ${insteadOfInsert}) AS "isPlainView"
+     FROM pg_class c WHERE oid = $1::regclass`,
+    [name],
+  );
+  return rows[0]!;
+}
+
+async function columnsOf(client: Client, table: string): Promise<readonly TargetColumn[]> {
+  type Row = Pick<TargetColumn, "name" | "declared" | "hasDefault" | "isFixed"> &
+    Readonly<Record<"id" | "own" | "cents", number>>;
+  const { rows } = await client.query<Row>(
+    `SELECT attname AS name, atttypid AS id, atttypmod AS own, format_type(atttypid, atttypmod) AS declared, attidentity = 'a' AS "isFixed",
+       atthasdef OR attidentity <> '' OR typdefault IS NOT NULL AS "hasDefault", scale(0::money::numeric) AS cents
+     FROM pg_attribute JOIN pg_type ON pg_type.oid = atttypid
+     WHERE attrelid = $1::regclass AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum`,
+    [quotedName(table)],
+  );
+  const typeOf = await typeCatalog(
+    client,
+    rows.map(({ id }) => id),
+  );
+  return rows.map(({ id, own, cents, ...column }) => {
+    const { name: type, delimiter, modifier: inherited } = typeOf(id);
+    const modifier = /^money(?:\[|$)/.test(type) ? cents : Math.max(own, inherited);
+    return {
+      ...column,
+      type,
+      delimiter,
+      modifier,
+      warn: columnWarnings(`postgresSink(${table})`, column.name),
+    };
+  });
+}
+
+async function keyOf(
+  client: Client,
+  { table, upsert = false, replace }: PostgresSinkOptions,
+): Promise<readonly string[] | undefined> {
+  if (upsert === false || replace === true) return undefined;
+  if (upsert !== true) return [upsert].flat();
+  const key = await primaryKeyOf(client, table);
+  if (key.length > 0) return key;
+  throw new PostgresError(
+    `${table} has no primary key: name the columns of a unique index, as in upsert: ["id"]`,
+  );
 }

@@ -30,22 +30,24 @@ describe("the text of COPY", () => {
 
 describe("columns", () => {
   const column = (type: string) => ({ name: "c", type, delimiter: ",", hasDefault: false });
+  const typeOf = (id: number, name = "type") => ({ id, name, modifier: -1, delimiter: "," });
+  const warn = (): void => undefined;
 
   it("write and read arrays and JSON alike", () => {
     const texts = fc.array(fc.option(fc.string()), { maxLength: 5 });
-    const parse = columnParser(1_009, new Map([[1_009, { element: 25, delimiter: "," }]]));
+    const parse = columnParser({ ...typeOf(1_009), element: typeOf(25) }, warn);
     fc.assert(
       fc.property(texts, (values) => {
         expect(parse(columnText(values, column("text[]"))!)).toEqual(values);
       }),
     );
     const value = { id: 2n ** 70n + 1n, n: [1.5, null], text: '12345678901234567890 "1234567890123456789"' };
-    expect(columnParser(typeIds.jsonb, new Map())(columnText(value, column("jsonb"))!)).toEqual(value);
+    expect(columnParser(typeOf(typeIds.jsonb), warn)(columnText(value, column("jsonb"))!)).toEqual(value);
   });
 
   it("keep what JSON has behind a decimal point", () => {
     const text = "[0.30000000000000004, -0.12345678901234568, 12345678901234567890]";
-    expect(columnParser(typeIds.json, new Map())(text)).toEqual([
+    expect(columnParser(typeOf(typeIds.json), warn)(text)).toEqual([
       0.30000000000000004,
       -0.12345678901234568,
       12345678901234567890n,
@@ -55,8 +57,8 @@ describe("columns", () => {
   it("declared as numbers are never ids that two rows would share", () => {
     const parse = declaredParser(
       { name: "id", type: "number", isOptional: false },
-      { type: typeIds.numeric, typeName: "numeric" },
-      new Map(),
+      typeOf(typeIds.numeric),
+      warn,
     );
     expect(["9007199254740992", "1.50", "0.12345678901234567890", "7"].map(parse)).toEqual([
       9007199254740992, 1.5, 0.12345678901234568, 7,
@@ -66,7 +68,7 @@ describe("columns", () => {
   });
 
   it("refuse dates that a Date does not hold", () => {
-    const parse = columnParser(typeIds.timestamptz, new Map());
+    const parse = columnParser(typeOf(typeIds.timestamptz), warn);
     expect(parse("2026-12-24 08:00:00.5+00")).toEqual(new Date("2026-12-24T08:00:00.500Z"));
     expect(() => parse("294276-01-01 00:00:00+00")).toThrow('declare the column as "string"');
   });

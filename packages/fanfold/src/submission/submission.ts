@@ -202,6 +202,9 @@ function checkHasOut({ out }: SubmitOptions): void {
 }
 
 function sinkPart(sinks: AnyJob["sinks"] = {}): Pick<JobSpec, "sinks" | "checksSinks"> {
+  // A sink of a user's own may have a property of that name for another purpose.
+  for (const { warnings } of Object.values(sinks) as readonly Warned[])
+    if (Array.isArray(warnings)) warnings.forEach(warnOnce);
   if (Object.keys(sinks).length === 0) return {};
   const hasChecks = Object.values(sinks).some(({ check }) => check !== undefined);
   return { sinks: Object.keys(sinks), ...(hasChecks ? { checksSinks: true } : {}) };

@@ -1,0 +1,60 @@
+/** Errors of a server, or of the way to it, in words that say what to do. */
+import type { Client } from "pg";
+import { PostgresError } from "./server-options.js";
+
+interface ErrorFields {
+  readonly message?: unknown;
+  readonly code?: string;
+  readonly detail?: string;
+  readonly hint?: string;
+  readonly where?: string;
+}
+
+/** Where addresses come from. In a cluster, jobs see only those variables that the worker passes on. */
+export const whereFrom: string =
+  "the server is that of DATABASE_URL, or of PGHOST, PGPORT, PGUSER, PGPASSWORD and PGDATABASE, in the environment of the worker, which passes them to jobs by --pass-env NAME";
+
+export function notConnected(error: unknown, { host, port }: Client): PostgresError {
+  if (error instanceof PostgresError) return error;
+  const { code, message } = error as ErrorFields;
+  const place = `${host}:${port}`;
+  if (/^(?:ECONNREFUSED|ENOTFOUND|EHOSTUNREACH|ENOENT)$/.test(code ?? ""))
+    return new PostgresError(`there is no PostgreSQL server at ${place} (${code})`, code);
+  if (code === "ERR_TLS_CERT_ALTNAME_INVALID")
+    return new PostgresError(
+      `the certificate of ${place} is for another name (${message}): connect by that name, or use sslmode=verify-ca`,
+      code,
+    );
+  if (/^(?:SELF_SIGNED_|DEPTH_ZERO_|UNABLE_TO_(?:GET|VERIFY)_)/.test(code ?? ""))
+    return new PostgresError(
+      `the certificate of ${place} is not from a trusted authority (${message}): name the authority's certificate file in sslrootcert or PGSSLROOTCERT`,
+      code,
+    );
+  return new PostgresError(`${place} refused the connection: ${withDetails(error).message}`, code);
+}
+
+export function codeOf(error: unknown): string | undefined {
+  return (error as ErrorFields).code;
+}
+
+/** Returns the error for people; that of a broken connection names the server. */
+export function translated(error: unknown, { host, port }: Client): Error {
+  const { message, code } = error as ErrorFields;
+  const isLost =
+    /^(?:EPIPE|ECONNRESET|ETIMEDOUT)$/.test(code ?? "") ||
+    /^Connection terminated|connection error and is not queryable$/.test(String(message));
+  return isLost
+    ? new PostgresError(`the connection to ${host}:${port} was lost (${code ?? message})`, code)
+    : withDetails(error);
+}
+
+/** With the server's detail, hint and place, and without the many fields that say nothing to people. */
+function withDetails(error: unknown): Error {
+  const { message, code, detail, hint, where } = error as ErrorFields;
+  if (error instanceof PostgresError || typeof code !== "string")
+    return error instanceof Error ? error : new PostgresError(String(message));
+  // Row and column; in other errors, it tells of the inside of the server.
+  const place = where?.startsWith("COPY") === true ? where.split("\n")[0] : undefined;
+  const parts = [String(message), detail, hint, place].filter((part) => part !== undefined && part !== "");
+  return new PostgresError(parts.join("; "), code);
+}
