@@ -217,3 +217,10 @@ test("UTF-16 that ends in half a character is read to its end in any split", asy
   const found = await recordsOf(reader, [rangeOf(path, 0, 10), rangeOf(path, 10)]);
   expect(found.map(({ record }) => record)).toEqual(["ab", "cdefgh\uFFFD"]);
 });
+
+test("rows of nothing but another delimiter are one column", async () => {
+  expect((await read(csv({ delimiter: ";", skip: 0 }), "|\n|\n|\n")).result).toEqual([
+    { "|": "|" },
+    { "|": "|" },
+  ]);
+});

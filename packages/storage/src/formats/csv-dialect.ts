@@ -237,7 +237,7 @@ function hasFields(rows: Trial["rows"], { header, fields = [] }: CsvReaderSpec):
 function hasHeader(sample: CsvSample, style: CsvStyle): boolean {
   const { rows } = tryStyle(sample, style);
   const { index, width, isSure } = findHeader(rows);
-  return isSure && rows[index]!.length >= width;
+  return isSure && (rows[index]?.length ?? 0) >= width;
 }
 
 function otherSeparator(found: string, told: string): string {
