@@ -140,15 +140,17 @@ describe.each([
   });
 });
 
-test("a user's files among the folders are named, and not replaced", async () => {
+test("a user's files among the folders are kept, unless one is named like a part", async () => {
   const request = await jobInFolders();
   await publish(request);
   mkdirSync(join(request.out, "id=x/day=1"), { recursive: true });
   for (const name of ["id=1/notes.txt", "id=x/day=1/a.csv", "id=x/day=1/b.csv"])
     fileOf(request.out, name, "mine");
-  await expect(checkDestination(request.out, { force: true })).rejects.toThrow(
-    "(id=1/notes.txt, id=x/day=1/a.csv)",
-  );
+  await publish({ ...finishedJob({ out: request.out, jobId: "next" }), force: true });
+  expect(readdirSync(join(request.out, "id=1"))).toEqual(["notes.txt"]);
+  expect(readdirSync(join(request.out, "id=x/day=1")).sort()).toEqual(["a.csv", "b.csv"]);
+  fileOf(request.out, "part-00009.csv", "mine");
+  await expect(checkDestination(request.out, { force: true })).rejects.toThrow("part-00009.csv");
 });
 
 test("a worker that dies while it prepares again leaves the manifest for the commit", async () => {

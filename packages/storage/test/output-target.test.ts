@@ -67,8 +67,9 @@ describe("checking a target before any work", () => {
   test("refuses files that Fanfold did not write, with force too, and names some", () => {
     const annotated = earlierOutput("annotated");
     fileOf(annotated, "notes.txt", "mine");
+    fileOf(join(annotated, "_skipped"), "why.txt", "mine");
     expect(refusalOf(annotated, true)).toBeUndefined();
-    fileOf(join(annotated, "_skipped"), "why-00001.txt", "mine");
+    fileOf(annotated, "part-00077.tsv", "mine");
     const own = join(folder, "own");
     mkdirSync(join(own, "2024", "summer"), { recursive: true });
     fileOf(join(own, "2024", "summer"), "lake.jpg", "mine");
@@ -81,7 +82,7 @@ describe("checking a target before any work", () => {
         code: "OUTPUT_EXISTS",
         details: { path: annotated },
       });
-      expect(refusalOf(annotated, force)?.message).toMatch(/_skipped\/why-00001\.txt.*notes\.txt/);
+      expect(refusalOf(annotated, force)?.message).toContain("(part-00077.tsv)");
       expect(refusalOf(own, force)?.message).toContain("(2024/summer/lake.jpg)");
       expect(refusalOf(foreign, force)?.message).toContain("part-00000");
     }

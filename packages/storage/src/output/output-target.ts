@@ -17,8 +17,8 @@ import { manifestName } from "../manifest.js";
 import { manifestChunkBytes } from "../manifest-text.js";
 import { osCodeOf, outputError } from "../os-error.js";
 import type { Steps } from "../steps.js";
-import { foreignFiles, hasEarlierOutput, holdsOutput, insidePrefix } from "./earlier-output.js";
-import { isLikeOutput } from "./kept-files.js";
+import { foreignFiles, hasEarlierOutput, holdsOutput, insidePrefix, namedMax } from "./earlier-output.js";
+import { addedEntries, isLikeOutput } from "./kept-files.js";
 import { blockedError, existingFolder } from "./made-folders.js";
 import { sizeIfAny } from "./moved-file.js";
 
@@ -66,8 +66,11 @@ export function* checkReplaceable(out: string, { force }: TargetOptions): Steps 
   // The refusal is certain, and a search of many files would only delay it.
   if (!force && (sizeIfAny(join(out, manifestName)) ?? 0) > manifestChunkBytes) throw outputExists(out);
   const foreign = yield* foreignFiles(out);
-  const areKept = foreign.length === 0 || (!foreign.some(isLikeOutput) && (yield* hasEarlierOutput(out)));
-  if (!areKept) throw holdsForeignFiles(out, foreign);
+  if (foreign.length > 0) {
+    if (!(yield* hasEarlierOutput(out))) throw holdsForeignFiles(out, foreign);
+    const parts = (yield* addedEntries(out)).filter(isLikeOutput);
+    if (parts.length > 0) throw holdsForeignFiles(out, parts.slice(0, namedMax));
+  }
   if (!force && holdsOutput(out)) throw outputExists(out);
 }
 
