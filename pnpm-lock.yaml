@@ -601,6 +601,9 @@ importers:
       '@fanfold/storage':
         specifier: workspace:^
         version: link:../packages/storage
+      '@fanfold/transport':
+        specifier: workspace:^
+        version: link:../packages/transport
       '@fanfold/worker':
         specifier: workspace:^
         version: link:../packages/worker

@@ -1,7 +1,8 @@
 /**
- * Which fault comes when: a seeded, endless list. The leader is killed at its own beat; between, every few seconds, a
+ * Which fault comes when: a seeded, endless list. The leader is killed or silenced at its own beat; between, every few seconds, a
  * worker or one of its executors is killed or frozen. It names workers by their number and knows of no process.
  */
+import { type Silence, silences } from "./fleet.js";
 import type { Random } from "./random.js";
 
 export type Fault =
@@ -13,7 +14,8 @@ export type Fault =
   | { readonly type: "killExecutor"; readonly worker: number }
   /** SIGSTOP to one of its executors: its daemon's heartbeats go on. */
   | { readonly type: "freezeExecutor"; readonly worker: number; readonly thawMs: number }
-  | { readonly type: "killLeader"; readonly restartMs: number };
+  | { readonly type: "killLeader"; readonly restartMs: number }
+  | { readonly type: "silenceLeader"; readonly way: Silence; readonly forMs: number };
 
 export interface TimedFault {
   /** Since the chaos began. */
@@ -43,14 +45,18 @@ export function* faultPlan(
   let nextLeaderMs = leaderEveryMs;
   for (;;) {
     if (nextLeaderMs <= nextWorkerMs) {
-      const restartMs = random.between(0, restartMsMax);
-      yield { atMs: nextLeaderMs, fault: { type: "killLeader", restartMs } };
+      yield { atMs: nextLeaderMs, fault: leaderFault(random) };
       nextLeaderMs += leaderEveryMs;
     } else {
       yield { atMs: nextWorkerMs, fault: workerFault(options.workers, random) };
       nextWorkerMs += random.between(everyMs / 2, everyMs * 1.5);
     }
   }
+}
+
+function leaderFault(random: Random): Fault {
+  if (random.next() < 0.4) return { type: "killLeader", restartMs: random.between(0, restartMsMax) };
+  return { type: "silenceLeader", way: random.pick(silences), forMs: random.between(500, freezeMsMax) };
 }
 
 function workerFault(workers: number, random: Random): Fault {

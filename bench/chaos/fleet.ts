@@ -5,6 +5,7 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type ClientOptions, CoordinatorClient, FanfoldError } from "fanfold";
+import { type NetworkHost, PrivateNetwork } from "./private-network.js";
 
 export const root: string = fileURLToPath(new URL("../../../", import.meta.url));
 const command = join(root, "packages/cli/bin/fanfold.js");
@@ -22,16 +23,23 @@ export interface FleetOptions {
 /** Set in the environment of every process of a fleet, and so of all that they start: its folder. */
 export const fleetMark = "CHAOS_FLEET";
 
+/** Ways to fail without closing a connection: SIGSTOP, a power cut, or dropped packets from a host, to it, or both. */
+export const silences = ["freeze", "power", "from", "to", "both"] as const;
+export type Silence = (typeof silences)[number];
+
 /** One process of the fleet, which can be started again after it was killed. */
 export class Member {
   readonly name: string;
+  /** `undefined` for the network of this process. */
+  readonly host: NetworkHost | undefined;
   readonly #args: readonly string[];
   readonly #dir: string;
   #process: ChildProcess | undefined;
   #ended: Promise<void> = Promise.resolve();
 
   /** `dir` is the fleet's. */
-  constructor(name: string, args: readonly string[], dir: string) {
+  constructor(name: string, args: readonly string[], dir: string, host?: NetworkHost) {
+    this.host = host;
     this.name = name;
     this.#args = args;
     this.#dir = dir;
@@ -53,7 +61,8 @@ export class Member {
 
   start(): void {
     if (this.#process !== undefined) return;
-    const child = spawn(process.execPath, [command, ...this.#args, "--data-dir", this.dataDir], {
+    const [file = "", ...before] = [...(this.host?.through ?? []), process.execPath];
+    const child = spawn(file, [...before, command, ...this.#args, "--data-dir", this.dataDir], {
       env: { ...process.env, FANFOLD_TOKEN: token, TMPDIR: tempDirOf(this.#dir), [fleetMark]: this.#dir },
       stdio: ["ignore", "ignore", "pipe"],
     });
@@ -85,18 +94,29 @@ export class Fleet {
   readonly coordinators: readonly Member[];
   readonly workers: readonly Member[];
   readonly target: ClientOptions;
+  readonly #network: PrivateNetwork | undefined;
 
   static async start(options: FleetOptions): Promise<Fleet> {
     const { dir } = options;
     const ports = await freePorts(options.coordinators);
     const ids = ports.map((_, index) => String.fromCharCode(97 + index));
-    const peers = ids.map((id, index) => `${id}=127.0.0.1:${ports[index]}`).join(",");
+    const network = PrivateNetwork.open();
+    const hosts: (NetworkHost | undefined)[] = [];
+    for (const _ of ids) hosts.push(await network?.addHost());
+    const addresses = ports.map((port, index) => `${hosts[index]?.address ?? "127.0.0.1"}:${port}`);
+    const peers = ids.map((id, index) => `${id}=${addresses[index]}`).join(",");
     mkdirSync(tempDirOf(dir), { recursive: true });
     const member = (name: string, args: readonly string[]): Member => new Member(name, args, dir);
     const more = options.networkShuffle === true ? ["--network-shuffle"] : [];
-    const urls = ports.map((port) => `ws://127.0.0.1:${port}`);
-    const coordinators = ids.map((id, index) =>
-      member(id, ["coordinator", "--id", id, "--listen", `127.0.0.1:${ports[index]}`, "--peers", peers]),
+    const urls = addresses.map((address) => `ws://${address}`);
+    const coordinators = ids.map(
+      (id, index) =>
+        new Member(
+          id,
+          ["coordinator", "--id", id, "--listen", addresses[index] ?? "", "--peers", peers, "--insecure"],
+          dir,
+          hosts[index],
+        ),
     );
     const workers = Array.from({ length: options.workers }, (_, index) => {
       const name = `w${index + 1}`;
@@ -104,12 +124,18 @@ export class Fleet {
       const args = ["worker", "--name", name, "--slots", slots, "--coordinators", urls.join(",")];
       return member(name, [...args, "--pass-env", fleetMark, ...more]);
     });
-    const fleet = new Fleet(coordinators, workers, { coordinators: urls, token });
+    const fleet = new Fleet(coordinators, workers, { coordinators: urls, token }, network);
     for (const each of [...coordinators, ...workers]) each.start();
     return fleet;
   }
 
-  private constructor(coordinators: readonly Member[], workers: readonly Member[], target: ClientOptions) {
+  private constructor(
+    coordinators: readonly Member[],
+    workers: readonly Member[],
+    target: ClientOptions,
+    network: PrivateNetwork | undefined,
+  ) {
+    this.#network = network;
     this.coordinators = coordinators;
     this.workers = workers;
     this.target = target;
@@ -127,6 +153,27 @@ export class Fleet {
       }
     }
     return undefined;
+  }
+
+  /** The silences that are possible here. */
+  get silences(): readonly Silence[] {
+    return this.#network === undefined ? ["freeze"] : silences;
+  }
+
+  /** Makes a coordinator silent, by SIGSTOP if packets cannot be dropped here. Returns the function that ends this. */
+  silence(member: Member, way: Silence): () => Promise<void> {
+    const { host, pid } = member;
+    if (way === "freeze" || host === undefined || this.#network === undefined) {
+      if (pid !== undefined) process.kill(pid, "SIGSTOP");
+      return async () => void (pid !== undefined && member.pid === pid && process.kill(pid, "SIGCONT"));
+    }
+    const heal = this.#network.cut(host, way === "power" ? "both" : way);
+    const killed = way === "power" ? member.kill() : undefined;
+    return async () => {
+      await killed;
+      heal();
+      member.start();
+    };
   }
 
   async stop(): Promise<void> {

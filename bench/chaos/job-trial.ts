@@ -6,6 +6,7 @@ import {
   FanfoldError,
   isPassing,
   type JobRun,
+  type JobSummary,
   runJob,
   type SubmitOptions,
   submitJob,
@@ -19,6 +20,8 @@ export interface Tally {
   jobs: number;
   /** Tasks that were run again since their attempt was lost, failed, or its output went. */
   runAgain: number;
+  /** Jobs that lost more work than the faults of workers explain. */
+  readonly wasteful: string[];
   readonly wrong: string[];
   readonly hung: string[];
   /** Jobs that failed and should not have, or failed otherwise than they should. */
@@ -26,7 +29,9 @@ export interface Tally {
 }
 
 export class JobTrial {
-  readonly tally: Tally = { jobs: 0, runAgain: 0, wrong: [], hung: [], failed: [] };
+  readonly tally: Tally = { jobs: 0, runAgain: 0, wasteful: [], wrong: [], hung: [], failed: [] };
+  /** Returns how many faults of workers there were since a time of `performance.now()`. */
+  faultsSince: (sinceMs: number) => number = () => 0;
   readonly #dir: string;
   readonly #expected: ReadonlyMap<string, string>;
 
@@ -79,12 +84,21 @@ export class JobTrial {
     if (shown !== (error === undefined ? this.#expected.get(kind.name) : "")) this.tally.wrong.push(name);
   }
 
+  /** Each fault of a worker may cost one more run of each task. */
+  #checkWaste(name: string, stages: JobSummary["stages"], beganMs: number): void {
+    const repeated = stages.reduce((sum, { lost, remade }) => sum + lost + remade, 0);
+    const bound = this.faultsSince(beganMs) * stages.reduce((sum, { tasks }) => sum + tasks, 0);
+    if (repeated > bound)
+      this.tally.wasteful.push(`${name}: ${repeated} tasks were repeated, but at most ${bound} may be`);
+  }
+
   /** Resolves with the error it failed with. */
   async #toEnd(
     target: ClientOptions & { readonly key: string },
     kind: JobKind,
     place: Place,
   ): Promise<FanfoldError | undefined> {
+    const beganMs = performance.now();
     try {
       const run = await submit(kind, { ...target, ...optionsOf(kind, place) });
       try {
@@ -92,6 +106,7 @@ export class JobTrial {
       } finally {
         for (const { lost, failed, remade } of run.job?.stages ?? [])
           this.tally.runAgain += lost + failed + remade;
+        this.#checkWaste(target.key, run.job?.stages ?? [], beganMs);
       }
       return undefined;
     } catch (error) {

@@ -14,7 +14,9 @@ import { Fleet } from "./fleet.js";
 import { type JobKind, jobKinds } from "./job-kinds.js";
 import { JobTrial } from "./job-trial.js";
 import { type Holdings, holdingsOf, type Leaks, leaksNow, leaksOf, survivors, witnessMiB } from "./leaks.js";
+import { runInPrivateNetwork } from "./private-network.js";
 import { Random } from "./random.js";
+import { silenceTrial } from "./silence-trial.js";
 import { electionMs, Tormentor } from "./tormentor.js";
 
 const workers = 4;
@@ -24,11 +26,14 @@ const progressMs = 15_000;
 
 const usage = `pnpm chaos [--minutes 5] [--every 3] [--seed S]
 
-Random kills every so many seconds, and of the leader every 20, while jobs run one after the other.`;
+First the leader goes silent in each way, which may repeat no task. Then workers are killed or frozen every so many seconds, and the leader is
+killed or silenced every 20, while jobs run one after the other.`;
 const values = flagsOf(usage, { minutes: "5", every: "3", seed: String(randomInt(1, 2 ** 31)) });
 const minutes = positive("--minutes", values.minutes);
 const everyMs = positive("--every", values.every) * 1_000;
 const seed = positive("--seed", values.seed);
+const exitCode = runInPrivateNetwork();
+if (exitCode !== undefined) process.exit(exitCode);
 
 const dir = mkdtempSync(join(tmpdir(), "fanfold-chaos-"));
 const outputs = join(dir, "work");
@@ -37,6 +42,7 @@ const kinds = jobKinds(join(dir, "inputs"), new Random(seed));
 const trial = await JobTrial.prepare(outputs, kinds);
 const fleet = await Fleet.start({ dir, coordinators: 3, workers, slots, networkShuffle: true });
 const tormentor = new Tormentor(dir, fleet, new Random(seed + 1));
+trial.faultsSince = (sinceMs) => tormentor.workerFaultsSince(sinceMs);
 const chosen = new Random(seed + 2);
 const beganMs = performance.now();
 const ticker = setInterval(() => process.stderr.write(`${progress()}\n`), progressMs);
@@ -49,6 +55,10 @@ try {
   for (const kind of kinds) await trial.runOne(fleet.target, kind);
   const before = await atRest();
   const mibBefore = witnessMiB(fleet);
+  for (const way of fleet.silences) {
+    const { repeated } = await silenceTrial(fleet, way, join(dir, way), workers * slots);
+    if (repeated > 0) trial.tally.wasteful.push(`a silent leader (${way}): ${repeated} tasks were repeated`);
+  }
   await underFaults();
   const check = { dir, outputs, fleet, before, slots };
   await leaksOf(() => Object.values(leaksNow(check)).flat());
@@ -98,13 +108,15 @@ function progress(): string {
 
 /** True when all is as it should be. */
 function report({ files, sockets, processes }: Leaks, left: readonly string[]): boolean {
-  const { jobs, runAgain, wrong, hung, failed } = trial.tally;
+  const { jobs, runAgain, wasteful, wrong, hung, failed } = trial.tally;
   const { workersKilled, workersFrozen, executorsKilled, executorsFrozen, leadersKilled, leaderless } =
     tormentor.damage;
   const took = ((performance.now() - beganMs) / 60_000).toFixed(1);
-  console.log(`${jobs} jobs of ${kinds.length} kinds in ${took} minutes, ${runAgain} tasks run again`);
   console.log(
-    `killed: ${workersKilled} workers, ${leadersKilled} leaders, ${executorsKilled} executors; frozen: ${workersFrozen} workers, ${executorsFrozen} executors`,
+    `${jobs} jobs of ${kinds.length} kinds in ${took} minutes, ${runAgain} tasks run again, ${wasteful.length} jobs beyond their bound`,
+  );
+  console.log(
+    `killed: ${workersKilled} workers, ${leadersKilled} leaders, ${executorsKilled} executors; frozen: ${workersFrozen} workers, ${executorsFrozen} executors; silenced: ${fleet.silences.length + tormentor.damage.leadersSilenced} leaders`,
   );
   console.log(
     `${wrong.length} wrong outputs, ${hung.length} hangs, ${failed.length} jobs that ended otherwise than they should, ${leaderless} times no leader within ${electionMs / 1_000} s`,
@@ -112,7 +124,12 @@ function report({ files, sockets, processes }: Leaks, left: readonly string[]): 
   console.log(
     `leaked: ${files.length} files, ${sockets.length} sockets, ${processes.length + left.length} processes; the worker that was never killed: ${witness}`,
   );
-  const bad = [...wrong.map((name) => `wrong: ${name}`), ...hung.map((name) => `hangs: ${name}`), ...failed];
+  const bad = [
+    ...wrong.map((name) => `wrong: ${name}`),
+    ...hung.map((name) => `hangs: ${name}`),
+    ...failed,
+    ...wasteful,
+  ];
   for (const line of [...bad, ...files, ...sockets, ...processes, ...left]) console.log(`  ${line}`);
   const isGood =
     jobs > kinds.length &&

@@ -8,12 +8,16 @@ import type { Random } from "./random.js";
 /** A cluster that has no leader for so long has failed. */
 export const electionMs = 30_000;
 
+/** A worker is given up within this time after its fault. */
+const aftermathMs = 10_000;
+
 export interface Damage {
   workersKilled: number;
   workersFrozen: number;
   executorsKilled: number;
   executorsFrozen: number;
   leadersKilled: number;
+  leadersSilenced: number;
   /** Times that nobody led within `electionMs`. */
   leaderless: number;
 }
@@ -25,6 +29,7 @@ export class Tormentor {
     executorsKilled: 0,
     executorsFrozen: 0,
     leadersKilled: 0,
+    leadersSilenced: 0,
     leaderless: 0,
   };
   readonly #dir: string;
@@ -32,6 +37,7 @@ export class Tormentor {
   readonly #random: Random;
   /** What is to be put right again, each in its time. */
   readonly #repairs = new Set<Promise<void>>();
+  readonly #workerFaultsMs: number[] = [];
   readonly #frozen = new Set<number>();
 
   constructor(dir: string, fleet: Fleet, random: Random) {
@@ -52,10 +58,20 @@ export class Tormentor {
     await Promise.all(this.#repairs);
   }
 
+  /** Returns how many faults of workers may have cost work since then. Faults of leaders may cost none. */
+  workerFaultsSince(sinceMs: number): number {
+    return this.#workerFaultsMs.filter((atMs) => atMs >= sinceMs - aftermathMs).length;
+  }
+
   async #do(fault: Fault): Promise<void> {
+    if (fault.type === "killWorker" || fault.type === "freezeWorker")
+      this.#workerFaultsMs.push(performance.now());
     switch (fault.type) {
       case "killLeader":
         await this.#killLeader(fault.restartMs);
+        return;
+      case "silenceLeader":
+        await this.#silenceLeader(fault);
         return;
       case "killWorker":
         if (await this.#kill(this.#fleet.workers[fault.worker], fault.restartMs))
@@ -77,6 +93,15 @@ export class Tormentor {
     const leader = await this.#fleet.leader(performance.now() + electionMs);
     if (leader === undefined) this.damage.leaderless += 1;
     else if (await this.#kill(leader, restartMs)) this.damage.leadersKilled += 1;
+  }
+
+  async #silenceLeader({ way, forMs }: Extract<Fault, { type: "silenceLeader" }>): Promise<void> {
+    const leader = await this.#fleet.leader(performance.now() + electionMs);
+    if (leader === undefined) this.damage.leaderless += 1;
+    else {
+      this.#repair(forMs, this.#fleet.silence(leader, way));
+      this.damage.leadersSilenced += 1;
+    }
   }
 
   async #kill(member: Member | undefined, restartMs: number): Promise<boolean> {
@@ -112,9 +137,9 @@ export class Tormentor {
     return true;
   }
 
-  #repair(afterMs: number, mend: () => void): void {
-    const repair: Promise<void> = sleep(afterMs).then(() => {
-      mend();
+  #repair(afterMs: number, mend: () => unknown): void {
+    const repair: Promise<void> = sleep(afterMs).then(async () => {
+      await mend();
       this.#repairs.delete(repair);
     });
     this.#repairs.add(repair);

@@ -34,7 +34,7 @@ describe("the plan of faults", () => {
     expect(plan(7, 600_000)).not.toEqual(plan(8, 600_000));
   });
 
-  it("has every kind of fault, each in its time, and kills the leader at its own beat", () => {
+  it("has every kind of fault, each in its time, and strikes the leader at its own beat", () => {
     const faults = plan(7, 600_000);
     const kinds = new Set(faults.map(({ fault }) => fault.type));
     expect([...kinds].sort()).toEqual([
@@ -43,10 +43,11 @@ describe("the plan of faults", () => {
       "killExecutor",
       "killLeader",
       "killWorker",
+      "silenceLeader",
     ]);
     const times = faults.map(({ atMs }) => atMs);
     expect(times).toEqual([...times].sort((a, b) => a - b));
-    const leaders = faults.filter(({ fault }) => fault.type === "killLeader");
+    const leaders = faults.filter(({ fault }) => fault.type.endsWith("Leader"));
     expect(leaders.map(({ atMs }) => atMs)).toEqual(Array.from({ length: 30 }, (_, n) => (n + 1) * 20_000));
     expect(faults.length - leaders.length).toBeGreaterThan(150);
   });

@@ -37,10 +37,9 @@ describe("a misspelled address of a peer", () => {
     await replicas.kill(c);
     const port = new URL(c.url).port;
     const peers = `a=${a.url.slice(5)},b=127.0.0.1:1,c=127.0.0.1:${port}`;
-    const wrong = new FanfoldProcess([
-      ...["coordinator", "--id", "c", "--listen", `127.0.0.1:${port}`, "--peers", peers],
-      ...["--data-dir", join(dir, "c")],
-    ]);
+    const args = ["coordinator", "--id", "c", "--listen", `127.0.0.1:${port}`, "--peers", peers];
+    // With its own folder it would not even start; an empty one cannot know better.
+    const wrong = new FanfoldProcess([...args, "--data-dir", join(dir, "empty")]);
     await wrong.printed(
       /peer a at .* refuses: the lists of peers differ: b is ws:\/\/127.0.0.1:\d+ at a, and ws:\/\/127.0.0.1:1 at c/,
     );

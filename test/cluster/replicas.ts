@@ -18,6 +18,7 @@ export interface ClusterView {
   readonly toleratedFailures: number;
   readonly replicas: readonly {
     readonly id: string;
+    readonly url: string;
     readonly role: string;
     readonly reachable: boolean;
     readonly problem: string | null;

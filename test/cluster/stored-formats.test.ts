@@ -70,7 +70,8 @@ it("three folders of the format before make a cluster, under the name it had", a
   const leader = await replicas.leader();
   const { stdout } = await fanfold(["cluster", "--json", "--coordinators", replicas.urls]);
   expect(JSON.parse(stdout)).toMatchObject({ clusterId: "c0ldest" });
-  expect(readdirSync(join(dir, leader.id, "replica")).length).toBe(2);
+  const logs = readdirSync(join(dir, leader.id, "replica")).filter((name) => name.endsWith(".wal"));
+  expect(logs.length).toBe(2);
 });
 
 it("a folder of a format that is not known is refused at once, with its file, what to do, and exit code 2", async () => {

@@ -79,9 +79,10 @@ describe.skipIf(hostsProblem !== undefined || !areAllWanted)("coordinators on ho
       tell("the leader is cut off with its minority", next);
       expect(next.ms).toBeLessThan(within);
       await fleet.process(old).printed(/the term has ended/);
-      expect((await fleet.view([old])).leader).toBeNull();
+      // Asked on its own side of the cut. From the desk, a client would go on to the new leader.
+      expect((await fleet.view([old], old)).leader).toBeNull();
       const refused = await fleet.network
-        .host("desk")
+        .host(old)
         .run([
           "submit",
           "--quiet",

@@ -5,6 +5,7 @@ import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect } from "vitest";
+import { FanfoldProcess, fanfold } from "../cluster/fanfold-process.js";
 import { Replicas } from "../cluster/replicas.js";
 
 interface Job {
@@ -60,10 +61,33 @@ export function unpackedForTests(release: string, dir: string): void {
 /** Starts the coordinators three times, kills them in between, and checks that each start shows the stored jobs. */
 export async function openedThreeTimes(dir: string): Promise<Replicas> {
   const before = essence(readFileSync(join(dir, "jobs.json"), "utf8"));
+  // The folders do not list their members yet. Alone, this one would lead with a log of its own.
+  const alone = await fanfold([
+    "coordinator",
+    "--listen",
+    "127.0.0.1:0",
+    "--data-dir",
+    join(dir, "data", "a"),
+  ]);
+  expect(alone.stderr).toMatch(/FOLDER_MISMATCH.*--peers a=HOST:PORT,b=HOST:PORT,c=HOST:PORT/);
   for (let starts = 1; ; starts += 1) {
     const replicas = await Replicas.start(join(dir, "data"));
     expect(essence((await replicas.run(["jobs", "--json"])).stdout)).toEqual(before);
-    if (starts === 3) return replicas;
+    const [first] = replicas.all;
+    if (starts === 3 && first !== undefined) {
+      // They are migrated: a coordinator finds the others without --peers.
+      await replicas.kill(first);
+      first.process = new FanfoldProcess([
+        "coordinator",
+        "--listen",
+        new URL(first.url).host,
+        "--data-dir",
+        join(dir, "data", "a"),
+      ]);
+      await first.process.printed(/coordinator is listening/);
+      while ((await replicas.view()).toleratedFailures < 1);
+      return replicas;
+    }
     await Promise.all(replicas.all.map((replica) => replicas.kill(replica)));
   }
 }

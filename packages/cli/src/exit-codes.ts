@@ -35,6 +35,8 @@ const usageCodes: ReadonlySet<ErrorCode> = new Set([
   "FOLDER_MISMATCH",
   "FORMAT_UNSUPPORTED",
   "SNAPSHOT_INVALID",
+  "BACKUP_INVALID",
+  "MEMBERS_REFUSED",
 ]);
 const refusedCodes: ReadonlySet<ErrorCode> = new Set([
   "NO_COORDINATOR",

@@ -3,6 +3,7 @@ import { request as httpRequest } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { text } from "node:stream/consumers";
 import { type ErrorReport, FanfoldError } from "@fanfold/job";
+import { AddressBook } from "@fanfold/transport";
 import { type ClusterOptions, targetOf } from "./target.js";
 import { tlsIdentityOf } from "./tls-options.js";
 
@@ -16,7 +17,8 @@ interface Answer {
 /** @throws the coordinator's refusal, `NO_COORDINATOR` */
 export async function httpGet<T>(options: ClusterOptions, path: string): Promise<T> {
   const reasons: string[] = [];
-  for (const url of targetOf(options).coordinators) {
+  const { coordinators, surroundings } = targetOf(options);
+  for (const url of new AddressBook(coordinators, surroundings?.members).urls) {
     let answer: Answer;
     try {
       answer = await ask(`${url.replace(/^ws/, "http").replace(/\/+$/, "")}${path}`, options);

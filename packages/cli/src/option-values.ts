@@ -95,8 +95,17 @@ export function collectUrls(text: string): string[] {
   );
 }
 
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+export function urlOf({ host, port }: Address): string {
+  return `ws://${host.includes(":") ? `[${host}]` : host}:${port}`;
+}
+
 /** `host:port`, `[::1]:port` or a port alone (on loopback). */
-export function parseListen(text: string): { readonly host: string; readonly port: number } {
+export function parseListen(text: string): Address {
   const match = /^(?:\[([^\]]+)\]:|([^:]+):|:)?(\d{1,5})$/.exec(text.trim());
   const port = Number(match?.[3]);
   if (match === null || port > 65_535)
@@ -120,8 +129,7 @@ export function parsePeers(text: string): ReadonlyMap<string, string> {
     const [id, address] = [part.slice(0, Math.max(at, 0)), part.slice(at + 1)];
     if (!replicaIdPattern.test(id) || address === "")
       throw new InvalidArgumentError(`"${part}" does not read id=host:port.`);
-    const { host, port } = parseListen(address);
-    const url = `ws://${host.includes(":") ? `[${host}]` : host}:${port}`;
+    const url = urlOf(parseListen(address));
     if (!URL.canParse(url)) throw new InvalidArgumentError(`${address} is no address.`);
     if (peers.has(id)) throw new InvalidArgumentError(`${id} is named twice.`);
     if ([...peers.values()].includes(url)) throw new InvalidArgumentError(`${address} is named twice.`);

@@ -1,9 +1,12 @@
 /** Finds the cluster that a command should use. */
+import { join } from "node:path";
 import { webSocketUrl } from "@fanfold/transport";
 import type { ClientOptions } from "fanfold";
 import { localCoordinators } from "./local-cluster-place.js";
+import { memberMemoryIn } from "./member-memory.js";
 import { schemed, surroundingsOf, type TlsOptions, tlsIdentityOf } from "./tls-options.js";
 import { hasChosenToken, readToken } from "./token-file.js";
+import { stateFolder } from "./user-folders.js";
 
 export interface ClusterOptions extends TlsOptions {
   readonly coordinators?: readonly string[];
@@ -22,5 +25,6 @@ export function targetOf(options: ClusterOptions): ClientOptions {
   // With a certificate, no token is needed, and one of another cluster must not be sent.
   const hasCertificate = tls?.cert !== undefined && !hasChosenToken(options.tokenFile);
   const token = hasCertificate ? "" : readToken(options.tokenFile);
-  return { coordinators, token, surroundings: surroundingsOf(tls) };
+  const members = memberMemoryIn(join(stateFolder(), "members"));
+  return { coordinators, token, surroundings: { ...surroundingsOf(tls), members } };
 }

@@ -110,7 +110,7 @@ describe("a wrong word", () => {
       /^error USAGE: .* See: fanfold cluster up --help\n$/,
     );
     expect(await refusalOf("cluster", "upp")).toBe(
-      "error USAGE: unknown command 'cluster upp'. It has: up, down, status. See: fanfold cluster --help\n",
+      "error USAGE: unknown command 'cluster upp'. It has: up, down, status, check, add, remove, replace, backup, restore, recover. See: fanfold cluster --help\n",
     );
     for (const id of ["../x", "", "a b", "a/b"])
       expect(await refusalOf("status", id)).toMatch(
@@ -233,18 +233,17 @@ const plainSettings: Readonly<Record<PlainNames, true>> = {
   s3Endpoint: true,
   quiet: true,
 };
+const daemonSettings = { listen: true, dataDir: true, advertise: true } as const;
 const coordinatorSettings: Readonly<Record<keyof CoordinatorConfig, true>> = {
-  listen: true,
-  dataDir: true,
+  ...daemonSettings,
   id: true,
   peers: true,
+  join: true,
 };
 const workerSettings: Readonly<Record<keyof WorkerConfig, true>> = {
-  listen: true,
-  dataDir: true,
+  ...daemonSettings,
   name: true,
   slots: true,
-  advertise: true,
   executorMemory: true,
   drainTimeout: true,
   networkShuffle: true,

@@ -12,8 +12,8 @@ const answerTimeoutMs = 10_000;
 const resendMs = 500;
 
 interface Peers {
-  /** How many of the other coordinators must store a bundle to form a quorum with this one. */
-  readonly needed: number;
+  /** Returns the ids of the other members. */
+  others(): readonly string[];
   send(to: string, message: ReplicaMessage): void;
   /** Sends a message to all peers whose link has room for it. */
   broadcast(message: ReplicaMessage): void;
@@ -23,15 +23,17 @@ interface Peers {
 }
 
 interface Wait {
+  readonly digest: string;
   readonly stored: Set<string>;
-  readonly done: Promise<void>;
+  isEnough(stored: ReadonlySet<string>): boolean;
   settle(error?: Error): void;
 }
 
 export class BundleReplicas {
   readonly #store: BundleStore;
   readonly #peers: Peers;
-  readonly #storing = new Map<string, Wait>();
+  readonly #waits = new Set<Wait>();
+  readonly #storing = new Map<string, Promise<void>>();
   /** Bundles that a quorum has stored since this process started. */
   readonly #stored = new Set<string>();
   readonly #wanted = new Map<string, ((code: Uint8Array | undefined) => void)[]>();
@@ -61,35 +63,74 @@ export class BundleReplicas {
     return this.#replicate(digest, code);
   }
 
+  /** Forgets which bundles a quorum has. */
+  membersChanged(): void {
+    this.#stored.clear();
+  }
+
+  /** Resolves when these peers have all of the bundles that any coordinator has. @throws as `put` */
+  async spread(digests: Iterable<string>, peers: readonly string[]): Promise<void> {
+    for (const digest of digests) {
+      if ((await this.get(digest)) === undefined || peers.length === 0) continue;
+      const offer = (stored: ReadonlySet<string>): void => {
+        for (const to of peers) if (!stored.has(to)) this.#peers.send(to, { type: "offerBundle", digest });
+      };
+      await this.#until(digest, offer, (stored) => peers.every((id) => stored.has(id)));
+    }
+  }
+
   #replicate(digest: string, code: Uint8Array): Promise<void> {
-    if (this.#peers.needed === 0) return Promise.resolve();
-    const known = this.#storing.get(digest);
-    if (known !== undefined) return known.done;
+    const isQuorum = (stored: ReadonlySet<string>): boolean => {
+      const others = this.#peers.others();
+      return others.filter((id) => stored.has(id)).length >= Math.floor((others.length + 1) / 2);
+    };
     const send = (): void => this.#peers.broadcast({ type: "storeBundle", digest, code });
-    // A peer that was away may have connected again.
-    const stopResending = this.#peers.clock.every(resendMs, send);
-    let settle: Wait["settle"] = () => undefined;
-    const done = new Promise<void>((resolve, reject) => {
-      settle = (error) => (error === undefined ? resolve() : reject(error));
-    }).finally(() => {
-      cancelTimeout();
-      stopResending();
-      this.#storing.delete(digest);
-    });
+    if (isQuorum(new Set())) {
+      // For a coordinator that is being added.
+      send();
+      return Promise.resolve();
+    }
+    const storing =
+      this.#storing.get(digest) ??
+      this.#until(digest, send, isQuorum)
+        .then(() => void this.#stored.add(digest))
+        .finally(() => this.#storing.delete(digest));
+    this.#storing.set(digest, storing);
+    return storing;
+  }
+
+  /** Repeats `send` until enough peers have confirmed that they have the bundle. */
+  #until(
+    digest: string,
+    send: (stored: ReadonlySet<string>) => void,
+    isEnough: Wait["isEnough"],
+  ): Promise<void> {
     const { clock, transferredBytes } = this.#peers;
-    const cancelTimeout = afterIdle(clock, answerTimeoutMs, transferredBytes, () => {
-      const message = "The job's code could not be stored on a quorum of coordinators.";
-      settle(new FanfoldError("NOT_LEADER", message));
+    return new Promise((resolve, reject) => {
+      const settle = (error?: Error): void => {
+        cancelTimeout();
+        stopResending();
+        this.#waits.delete(wait);
+        if (error === undefined) resolve();
+        else reject(error);
+      };
+      const wait: Wait = { digest, stored: new Set(), isEnough, settle };
+      // A peer that was away may have connected again.
+      const stopResending = clock.every(resendMs, () => send(wait.stored));
+      const cancelTimeout = afterIdle(clock, answerTimeoutMs, transferredBytes, () => {
+        settle(
+          new FanfoldError("NOT_LEADER", "The job's code could not be stored on a quorum of coordinators."),
+        );
+      });
+      this.#waits.add(wait);
+      send(wait.stored);
     });
-    this.#storing.set(digest, { stored: new Set(), done, settle });
-    send();
-    return done;
   }
 
   /** Returns the bundle from this coordinator or any peer that has it; `undefined` if none has. */
   get(digest: string): Promise<Uint8Array | undefined> {
     const stored = this.#store.get(digest);
-    if (stored !== undefined || this.#peers.needed === 0) return Promise.resolve(stored);
+    if (stored !== undefined || this.#peers.others().length === 0) return Promise.resolve(stored);
     return new Promise((resolve) => {
       const { clock, transferredBytes } = this.#peers;
       const giveUp = (): void => this.#arrived(digest, undefined);
@@ -112,14 +153,16 @@ export class BundleReplicas {
         this.#arrived(digest, message.code);
         this.#peers.send(from, { type: "bundleStored", digest });
         return;
-      case "bundleStored": {
-        const wait = this.#storing.get(digest);
-        wait?.stored.add(from);
-        if (wait === undefined || wait.stored.size < this.#peers.needed) return;
-        this.#stored.add(digest);
-        wait.settle();
+      case "bundleStored":
+        for (const wait of this.#waits)
+          if (wait.digest === digest && wait.isEnough(wait.stored.add(from))) wait.settle();
         return;
-      }
+      case "offerBundle":
+        this.#peers.send(from, {
+          type: this.#store.get(digest) === undefined ? "wantBundle" : "bundleStored",
+          digest,
+        });
+        return;
       case "wantBundle": {
         const code = this.#store.get(digest);
         if (code !== undefined) this.#peers.send(from, { type: "storeBundle", digest, code });

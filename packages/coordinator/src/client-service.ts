@@ -32,6 +32,7 @@ import {
   type Route,
   type Surroundings,
 } from "@fanfold/transport";
+import type { AdminRequest } from "./administration.js";
 import type { EventHistory } from "./event-history.js";
 import type { JobVerb } from "./watcher.js";
 
@@ -61,6 +62,7 @@ export interface ClientServiceDependencies {
   bundleOf(digest: string): Promise<Uint8Array | undefined>;
   specOf(jobId: string): JobSpec | undefined;
   readonly events: EventHistory;
+  administer(request: AdminRequest): Promise<ClientResult>;
   /** @throws `SNAPSHOT_ABORTED` */
   takeSnapshot(timeoutMs: number): Promise<ClusterPicture>;
 }
@@ -83,6 +85,10 @@ export const requestAccess: Readonly<Record<ClientRequest["type"], Access>> = {
   pause: "control",
   resume: "control",
   drainWorker: "control",
+  takeBackup: "control",
+  checkCluster: "control",
+  // The leader sends the cluster's secret to a new member.
+  changeMembers: "replicate",
 };
 
 type ClientLink = Link<CoordinatorToClient>;
@@ -216,7 +222,9 @@ export class ClientService {
           return;
         }
         if (authorize(requestAccess[request.type], peer) !== undefined) {
-          const message = `A token of role ${peer.role} may not do this (${request.type}): it takes one of role client.`;
+          const needed =
+            requestAccess[request.type] === "replicate" ? "the cluster's secret" : "one of role client";
+          const message = `A token of role ${peer.role} may not do this (${request.type}): it takes ${needed}.`;
           this.#refuse(link, requestId, { code: "UNAUTHORIZED", message });
           return;
         }
@@ -271,6 +279,14 @@ export class ClientService {
         return;
       case "takeSnapshot":
         this.#takeSnapshot(link, requestId, request.timeoutMs);
+        return;
+      case "changeMembers":
+      case "takeBackup":
+      case "checkCluster":
+        this.#dependencies.administer(request).then(
+          (result) => this.#answer(link, requestId, result),
+          (error: unknown) => this.#refuse(link, requestId, FanfoldError.from(error).toReport()),
+        );
         return;
       case "describeCluster":
         this.#answer(link, requestId, { type: "cluster", cluster: this.#dependencies.describeCluster() });

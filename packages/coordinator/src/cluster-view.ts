@@ -9,6 +9,7 @@ import type { PeerStatus } from "./replica-network.js";
 export interface ClusterViewSources {
   readonly log: LogSummary;
   readonly clusterId: string | null;
+  readonly formerClusters?: readonly string[];
   /** Undefined where this coordinator does not lead. */
   readonly epoch: number | undefined;
   readonly url: string;
@@ -20,7 +21,7 @@ export interface ClusterViewSources {
 }
 
 export function clusterView(sources: ClusterViewSources): ClusterSummary {
-  const { log, epoch, clusterId } = sources;
+  const { log, epoch, clusterId, formerClusters = [] } = sources;
   const replicas = log.members.map((id) => replicaView(id, sources));
   const voting = replicas.filter(
     ({ reachable, role }) => reachable && role !== "rejoining" && role !== "halted",
@@ -30,6 +31,7 @@ export function clusterView(sources: ClusterViewSources): ClusterSummary {
   const believed = replicas.find(({ id }) => id === log.believedLeader);
   return {
     clusterId,
+    ...(formerClusters.length === 0 ? {} : { formerClusters }),
     leader: believed?.reachable === true && voting.length >= quorum ? believed.id : null,
     isLeader: epoch !== undefined,
     epoch: epoch ?? 0,
@@ -51,7 +53,7 @@ function replicaView(id: string, sources: ClusterViewSources): ClusterReplica {
   const problem = sources.problemOf(id) ?? null;
   if (status === undefined)
     return { id, url, role: "unknown", reachable: false, problem, decidedIndex: null };
-  const { role, decidedIndex, hearsUs } = status;
+  const { role, decidedIndex, hearsUs, clockSkewMs } = status;
   return {
     id,
     url,
@@ -59,6 +61,7 @@ function replicaView(id: string, sources: ClusterViewSources): ClusterReplica {
     reachable: hearsUs,
     problem: hearsUs ? null : (problem ?? `does not hear ${log.id}`),
     decidedIndex,
+    ...(clockSkewMs === undefined ? {} : { clockSkewMs }),
   };
 }
 
@@ -68,6 +71,6 @@ export function leaderText(view: ClusterSummary): string {
   const missing = view.replicas.filter(({ reachable }) => !reachable).map(({ id }) => id);
   const quorum = Math.floor(view.replicas.length / 2) + 1;
   if (view.toleratedFailures >= 0) return "no leader yet: an election is under way";
-  if (missing.length === 0) return "no leader yet: other replicas are rejoining";
+  if (missing.length === 0) return "no leader: too many replicas have lost their data, and cannot vote";
   return `no leader: ${missing.join(", ")} cannot be reached, and ${quorum} of ${view.replicas.length} replicas are needed`;
 }

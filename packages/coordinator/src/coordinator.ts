@@ -28,19 +28,24 @@ import {
   type Surroundings,
   systemSurroundings,
 } from "@fanfold/transport";
+import { administer } from "./administration.js";
 import { BundleReplicas } from "./bundle-replicas.js";
 import { BundleStore } from "./bundle-store.js";
 import { ClientService } from "./client-service.js";
+import { ClusterChecks } from "./cluster-checks.js";
 import { newClusterId } from "./cluster-id.js";
 import { ClusterSnapshot } from "./cluster-snapshot.js";
 import { clusterView, leaderText } from "./cluster-view.js";
-import { Engine, type OutwardEffect } from "./engine.js";
+import { Engine } from "./engine.js";
 import { EventHistory } from "./event-history.js";
 import type { LogFiles } from "./log-files.js";
 import { MemoryLog } from "./memory-log.js";
-import { openPaxosLog, type ReplicatedLog } from "./open-paxos-log.js";
+import { openPaxosLog } from "./open-paxos-log.js";
+import { performEffect } from "./perform-effect.js";
 import type { CommandLog, CommandLogEvents, NodeLog } from "./ports.js";
 import type { ReplicaNetwork } from "./replica-network.js";
+import type { ReplicatedLog } from "./replicated-log.js";
+import type { ReplicaPlace } from "./starting-members.js";
 import type { CoordinatorInside, CoordinatorWatcher } from "./watcher.js";
 import { WorkerService } from "./worker-service.js";
 
@@ -59,14 +64,6 @@ export interface CoordinatorOptions {
   readonly reconnectGraceMs?: number;
 }
 
-export interface ReplicaPlace {
-  readonly id: string;
-  /** The address of each replica, including this one. All replicas must have the same list. */
-  readonly peers: ReadonlyMap<string, string>;
-  /** The folder for the log and bundles of this replica. */
-  readonly dataDir: string;
-}
-
 export interface CoordinatorDependencies {
   readonly log: NodeLog;
   /** Default: those of this machine. */
@@ -77,6 +74,8 @@ export interface CoordinatorDependencies {
   readonly watcher?: CoordinatorWatcher;
   /** Called when the log cannot be written any more. The process must end. */
   onFatal(error: Error): void;
+  /** Called when the other members have removed this one. The process should end. */
+  onRemoved?(): void;
 }
 
 const defaultHeartbeatIntervalMs = 500;
@@ -90,6 +89,10 @@ export class Coordinator implements CommandLogEvents {
   readonly #surroundings: Surroundings;
   readonly #log: CommandLog;
   readonly #network: ReplicaNetwork | undefined;
+  readonly #replicated: ReplicatedLog | undefined;
+  /** The names under which it may be called; its own address adds one. */
+  readonly #hostNames: Set<string>;
+  readonly #checks: ClusterChecks;
   readonly #bundles: BundleReplicas;
   readonly #snapshot: ClusterSnapshot;
   readonly #workers: WorkerService;
@@ -132,6 +135,7 @@ export class Coordinator implements CommandLogEvents {
           },
           onBundle: (from, message) => coordinator.#bundles.receive(from, message),
           onJobLog: (entries) => coordinator.#takeLog(entries),
+          onMembersChanged: () => coordinator.#membersChanged(),
           onSynced: (elapsedMs) => dependencies.watcher?.notice({ type: "synced", elapsedMs }),
         },
       );
@@ -146,7 +150,7 @@ export class Coordinator implements CommandLogEvents {
         ...(watcher === undefined ? {} : { serve: (request, response) => watcher.serve(request, response) }),
         frameBytesMax,
         authenticator: coordinator.#authenticator,
-        hostNames: hostNamesOf(options),
+        hostNames: coordinator.#hostNames,
         onRefused: (refused) => dependencies.log.warn(refused, refusedPeerText(refused)),
         onLinkCut: (cut) => {
           dependencies.log.warn(cut, `a link was closed: its peer does not keep to the rules (${cut.why})`);
@@ -170,10 +174,13 @@ export class Coordinator implements CommandLogEvents {
     this.#surroundings = dependencies.surroundings ?? systemSurroundings;
     this.#log = replicated?.log ?? new MemoryLog(newClusterId(this.#surroundings));
     this.#network = replicated?.network;
+    this.#replicated = replicated;
+    this.#hostNames = new Set(options.hostNames?.map(hostNameOf));
+    this.#noteHostNames();
     const { replica } = options;
     const store = new BundleStore(replica === undefined ? undefined : join(replica.dataDir, "bundles"));
     this.#bundles = new BundleReplicas(store, {
-      needed: Math.floor((replica?.peers.size ?? 1) / 2),
+      others: () => [...(replicated?.peers.keys() ?? [])].filter((id) => id !== replica?.id),
       send: (to, message: ReplicaMessage) => this.#network?.send(to, message),
       broadcast: (message) => this.#network?.broadcast(message),
       transferredBytes: () => this.#network?.transferredBytes ?? 0,
@@ -190,6 +197,11 @@ export class Coordinator implements CommandLogEvents {
     this.#authenticator = new Authenticator({ secret: options.token, nowMs: () => clock.nowMs() });
     this.#workers = this.#createWorkerService();
     this.#clients = this.#createClientService();
+    this.#checks = new ClusterChecks({
+      surroundings: this.#surroundings,
+      workers: () => this.#workers.workers(),
+      send: (workerId, probe) => this.#workers.send(workerId, { ...probe, epoch: this.#engine?.epoch ?? 0 }),
+    });
   }
 
   /** `ws://host:port`. */
@@ -199,13 +211,21 @@ export class Coordinator implements CommandLogEvents {
 
   termBegan(epoch: number): void {
     this.#snapshot.abortAll(`${this.#log.describe().id} has begun to lead`);
+    const { clock } = this.#surroundings;
+    const { log, watcher } = this.#dependencies;
+    const targets = { workers: this.#workers, clients: this.#clients, events: this.#events, log, clock };
     this.#engine = new Engine({
       log: this.#log,
       epoch,
-      nowMs: () => this.#surroundings.clock.nowMs(),
-      perform: (effect) => this.#perform(effect, epoch),
+      clock,
+      perform: (effect) => {
+        watcher?.notice({ type: "ordered", effect });
+        performEffect(effect, epoch, targets);
+      },
     });
-    this.#engine.handle({ type: "tick", nowMs: this.#surroundings.clock.nowMs() });
+    this.#engine.handle();
+    this.#replicated?.changes.reconcile();
+    this.#workers.announce();
   }
 
   termEnded(): void {
@@ -256,7 +276,7 @@ export class Coordinator implements CommandLogEvents {
   }
 
   #begin(): void {
-    this.#network?.start();
+    this.#replicated?.start(this.url);
     this.#log.start(this);
     const interval = this.#options.heartbeatIntervalMs ?? defaultHeartbeatIntervalMs;
     this.#stopTimer = this.#surroundings.clock.every(interval, () => this.#tick());
@@ -264,11 +284,11 @@ export class Coordinator implements CommandLogEvents {
 
   #tick(): void {
     this.#dependencies.watcher?.notice({ type: "beat" });
-    const { role, decidedIndex } = this.#log.describe();
-    this.#network?.tellStatus(role, decidedIndex);
+    this.#replicated?.tick();
+    this.#noteHostNames();
     this.#snapshot.tick();
     if (this.#engine === undefined) return;
-    this.#engine.handle({ type: "tick", nowMs: this.#surroundings.clock.nowMs() });
+    this.#engine.handle();
     this.#workers.beat(this.#surroundings.clock.elapsedMs());
     for (const jobId of this.#clients.watchedJobs()) this.#clients.jobChanged(jobId);
   }
@@ -286,9 +306,10 @@ export class Coordinator implements CommandLogEvents {
       log: this.#log.describe(),
       epoch: this.#engine?.epoch,
       url: this.url,
-      peers: this.#options.replica?.peers ?? new Map(),
+      peers: this.#replicated?.peers ?? new Map(),
       workers: this.#describeWorkers(),
       clusterId: this.#log.clusterId,
+      formerClusters: this.#log.table.formerClusters,
       statusOf: (id) => this.#network?.statusOf(id),
       problemOf: (id) => this.#network?.problemOf(id),
     });
@@ -301,7 +322,7 @@ export class Coordinator implements CommandLogEvents {
       const { state = "active", quarantine = null } = opinions.get(workerId) ?? {};
       const running = this.#workers.runningOn(workerId);
       const phi = Math.round(100 * this.#workers.phiOf(workerId, nowMs)) / 100;
-      return { workerId, name, slots, running, state, quarantine, phi };
+      return { workerId, name, slots, running, state, quarantine, phi, ...this.#workers.skewOf(workerId) };
     });
   }
 
@@ -353,7 +374,13 @@ export class Coordinator implements CommandLogEvents {
         clock: this.#surroundings.clock,
         snapshot: this.#snapshot,
         epoch: () => this.#engine?.epoch,
-        clusterId: () => this.#log.clusterId ?? "",
+        members: () => ({
+          clusterId: this.#log.clusterId,
+          formerClusters: this.#log.table.formerClusters,
+          members: this.#replicated?.members.voters ?? [],
+        }),
+        confirmLeading: () => this.#log.confirm(),
+        onProbed: (workerId, answer) => this.#checks.answered(workerId, answer),
         leaderText: () => leaderText(this.#view()),
         handle: (input) => {
           this.#events.heard(input, this.#surroundings.clock.nowMs());
@@ -383,6 +410,14 @@ export class Coordinator implements CommandLogEvents {
       },
       drainWorker: (nameOrId) => this.#workers.drain(nameOrId),
       confirmLeading: () => this.#log.confirm(),
+      administer: (request) =>
+        administer(request, {
+          log: this.#log,
+          changes: this.#replicated?.changes,
+          bundles: this.#bundles,
+          checks: this.#checks,
+          view: () => this.#view(),
+        }),
       takeSnapshot: (timeoutMs) => this.#takeSnapshot(timeoutMs),
       hasBundle: (digest) => this.#bundles.has(digest),
       putBundle: (digest, code) => this.#bundles.put(digest, code),
@@ -403,7 +438,8 @@ export class Coordinator implements CommandLogEvents {
     const { replica, token } = this.#options;
     return {
       id: replica?.id ?? "local",
-      peers: replica?.peers ?? new Map(),
+      peers: this.#replicated?.peers ?? new Map(),
+      hostNames: this.#hostNames,
       token,
       authenticator: this.#authenticator,
       events: this.#events,
@@ -422,71 +458,12 @@ export class Coordinator implements CommandLogEvents {
     };
   }
 
-  /**
-   * Sends an effect to workers or clients. Orders have the epoch of their term, so that workers can refuse those of
-   * an earlier term.
-   */
-  #perform(effect: OutwardEffect, epoch: number): void {
-    this.#dependencies.watcher?.notice({ type: "ordered", effect });
-    switch (effect.type) {
-      case "assignTask": {
-        const { workerId, ...order } = effect;
-        this.#workers.assign(workerId, { ...order, epoch });
-        return;
-      }
-      case "stopAttempt":
-      case "settleAttempt":
-      case "sendMapOutputs":
-      case "sendBoundaries":
-      case "releaseWorker":
-      case "listInputs":
-      case "publishOutput": {
-        const { workerId, ...order } = effect;
-        this.#workers.send(workerId, { ...order, epoch });
-        return;
-      }
-      case "dropOutputs":
-        for (const workerId of effect.workerIds) {
-          const { jobId, stage } = effect;
-          this.#workers.send(workerId, { type: "dropOutputs", jobId, stage, epoch });
-        }
-        return;
-      case "discardJob":
-        for (const workerId of effect.workerIds) {
-          const { jobId, out } = effect;
-          this.#workers.send(workerId, { type: "discardJob", jobId, out, epoch });
-        }
-        return;
-      case "workerQuarantined": {
-        const { workerId: worker, quarantine } = effect;
-        const { text, ...fields } = quarantine;
-        const until = new Date(quarantine.untilMs).toISOString();
-        this.#events.quarantined(worker, quarantine, this.#surroundings.clock.nowMs());
-        this.#dependencies.log.warn(
-          { worker, ...fields },
-          `worker quarantined: ${text}: it gets no tasks until ${until}`,
-        );
-        return;
-      }
-      case "quarantineEnded":
-        this.#events.quarantined(effect.workerId, undefined, this.#surroundings.clock.nowMs());
-        this.#dependencies.log.info({ worker: effect.workerId }, "worker is tried again");
-        return;
-      case "jobChanged":
-        this.#clients.jobChanged(effect.jobId);
-        return;
-      case "reply":
-        this.#clients.reply(effect.requestId, effect.outcome);
-        return;
-    }
+  #membersChanged(): void {
+    this.#bundles.membersChanged();
+    this.#workers.announce();
   }
-}
 
-/** Returns the host names that callers may use: from the list of peers and from the options. */
-function hostNamesOf({ hostNames, replica }: CoordinatorOptions): ReadonlySet<string> {
-  const own = replica?.peers.get(replica.id);
-  return new Set([
-    ...(hostNames ?? []).map(hostNameOf),
-    ...(own === undefined ? [] : [hostNameOf(own.replace(/^\w+:\/\//, ""))]),
-  ]);
+  #noteHostNames(): void {
+    for (const name of this.#replicated?.hostNames ?? []) this.#hostNames.add(name);
+  }
 }

@@ -7,10 +7,12 @@ import {
   type Effect,
   formatAttemptId,
   type JobSummary,
+  type Quarantine,
   Scheduler,
   type SchedulerInput,
   type WorkerSummary,
 } from "@fanfold/scheduler";
+import type { Clock } from "@fanfold/transport";
 import type { CommandLog } from "./ports.js";
 
 /** All effects except `propose`, which the engine handles itself. */
@@ -19,19 +21,24 @@ export type OutwardEffect = Exclude<Effect, { type: "propose" }>;
 export interface EngineDependencies {
   readonly log: CommandLog;
   readonly epoch: number;
-  /** Milliseconds since 1970. */
-  nowMs(): number;
+  readonly clock: Pick<Clock, "nowMs" | "elapsedMs">;
   perform(effect: OutwardEffect): void;
 }
 
 /** The precision of job times. */
 const clockStepMs = 5;
+/** A smaller difference between the system's clock and the monotonic one is noise, not a step. */
+const stepMinMs = 100;
 
 export class Engine {
   readonly epoch: number;
   readonly #log: CommandLog;
   readonly #scheduler: Scheduler;
-  readonly #nowMs: () => number;
+  readonly #clock: EngineDependencies["clock"];
+  /** The scheduler's time is the monotonic clock plus this, so a step of the system's clock changes no duration. */
+  readonly #originMs: number;
+  /** How far the system's clock has been set ahead since. Times for people and for the log include it. */
+  #stepMs = 0;
   readonly #perform: (effect: OutwardEffect) => void;
   readonly #queue: SchedulerInput[] = [];
   #isDraining = false;
@@ -40,20 +47,25 @@ export class Engine {
   constructor(dependencies: EngineDependencies) {
     this.epoch = dependencies.epoch;
     this.#log = dependencies.log;
-    this.#nowMs = () => dependencies.nowMs();
+    this.#clock = dependencies.clock;
+    this.#originMs = this.#clock.nowMs() - Math.floor(this.#clock.elapsedMs());
     this.#perform = (effect) => dependencies.perform(effect);
     this.#scheduler = new Scheduler({ table: dependencies.log.table, epoch: dependencies.epoch });
   }
 
-  handle(input: SchedulerInput): void {
-    this.#tick();
-    this.#queue.push(input);
+  /** Processes an input; without one, only the time that has passed. */
+  handle(input?: SchedulerInput): void {
+    this.#tick(input === undefined);
+    if (input !== undefined) this.#queue.push(input);
     if (this.#isDraining) return;
     this.#isDraining = true;
     try {
       for (let next = this.#queue.shift(); next !== undefined; next = this.#queue.shift()) {
         for (const effect of this.#scheduler.step(next)) {
-          if (effect.type === "propose") this.#log.propose(effect.command);
+          if (effect.type === "propose")
+            this.#log.propose({ ...effect.command, atMs: effect.command.atMs + this.#stepMs });
+          else if (effect.type === "workerQuarantined")
+            this.#perform({ ...effect, quarantine: this.#shown(effect.quarantine) });
           else this.#perform(effect);
         }
       }
@@ -63,11 +75,17 @@ export class Engine {
   }
 
   /** Commands get the time of the latest tick, so ticks are frequent. */
-  #tick(): void {
-    const nowMs = this.#nowMs();
-    if (nowMs - this.#toldMs < clockStepMs) return;
+  #tick(isDue: boolean): void {
+    const nowMs = this.#originMs + Math.floor(this.#clock.elapsedMs());
+    if (!isDue && nowMs - this.#toldMs < clockStepMs) return;
     this.#toldMs = nowMs;
-    this.#queue.push({ type: "tick", nowMs });
+    const stepMs = this.#clock.nowMs() - nowMs;
+    if (Math.abs(stepMs - this.#stepMs) >= stepMinMs) this.#stepMs = stepMs;
+    this.#queue.push({ type: "tick", nowMs, stepMs: this.#stepMs });
+  }
+
+  #shown(quarantine: Quarantine): Quarantine {
+    return { ...quarantine, untilMs: quarantine.untilMs + this.#stepMs };
   }
 
   /** Returns this term's attempts, for a snapshot of the cluster. */
@@ -82,7 +100,9 @@ export class Engine {
   }
 
   describeWorkers(): WorkerSummary[] {
-    return this.#scheduler.describeWorkers();
+    return this.#scheduler
+      .describeWorkers()
+      .map((worker) => ({ ...worker, quarantine: worker.quarantine && this.#shown(worker.quarantine) }));
   }
 
   describeJobs(): JobSummary[] {

@@ -129,6 +129,18 @@ function ofCommand(command: Command, events: readonly TableEvent[], table: JobTa
   switch (command.type) {
     case "reignBegan":
       return [{ type: "leaderChanged", atMs, jobId: null, text: `${command.leader} leads` }];
+    case "membersChanged": {
+      const members = command.members.map(({ id, url }) => `${id} (${url})`).join(", ");
+      const isChange = command.joining === undefined && table.roster?.version !== 1;
+      return isChange
+        ? [{ type: "membersChanged", atMs, jobId: null, text: `the coordinators are ${members}` }]
+        : [];
+    }
+    case "outputsFound": {
+      if (!events.some((event) => event.type === "outputFound")) return [];
+      const text = `worker ${command.workerId} is back with its outputs, which need not be made again`;
+      return [{ type: "outputsFound", atMs, jobId: command.jobId, text }];
+    }
     case "jobSubmitted": {
       const isNew = events.some((event) => event.type === "jobAccepted" && event.isNew);
       const text = `${command.spec.name} was submitted`;

@@ -1,29 +1,27 @@
-/** Puts a replica together: its storage on disk, its log, and its links to the others. */
+/** Puts a replica together: its storage on disk, its log, its members, and its links to the others. */
+import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { FanfoldError } from "@fanfold/job";
 import type { JobLogEntry, ReplicaMessage } from "@fanfold/protocol";
 import type { Surroundings } from "@fanfold/transport";
 import { newClusterId } from "./cluster-id.js";
 import type { LogFiles } from "./log-files.js";
+import { type MemberFile, readMemberFile, writeMemberFile } from "./member-file.js";
+import { Members } from "./members.js";
 import { NodeLogFiles } from "./node-log-files.js";
 import { PaxosLog } from "./paxos-log.js";
 import { decodeMessage, encodeMessage } from "./paxos-message.js";
-import type { CommandLog, NodeLog } from "./ports.js";
+import type { NodeLog } from "./ports.js";
 import { type PeerLinks, ReplicaNetwork } from "./replica-network.js";
 import { ReplicaStorage } from "./replica-storage.js";
+import { ReplicatedLog } from "./replicated-log.js";
+import { checkPeers, type ReplicaPlace, startingMembers } from "./starting-members.js";
 import { checkStoredTable } from "./stored-table.js";
 import { timedStorage } from "./timed-storage.js";
 
-export interface ReplicatedLog {
-  readonly log: CommandLog;
-  readonly network: ReplicaNetwork;
-}
-
-interface Place {
-  readonly id: string;
-  readonly peers: ReadonlyMap<string, string>;
-  readonly dataDir: string;
-  readonly token: string;
-}
+/** The folder of the log in a data folder, and the one in which a restore or a recovery prepares it. */
+export const logFolder = "replica";
+export const newLogFolder = "replica.new";
 
 interface Dependencies {
   readonly log: NodeLog;
@@ -31,6 +29,7 @@ interface Dependencies {
   /** Opens the folder of the log; default on this machine's disk. */
   openFiles?(dir: string): Promise<LogFiles>;
   onFatal(error: Error): void;
+  onRemoved?(): void;
 }
 
 interface Handlers {
@@ -38,32 +37,65 @@ interface Handlers {
   onJobLog(entries: readonly JobLogEntry[]): void;
   /** A record is durable, so long after it was handed over. */
   onSynced(elapsedMs: number): void;
+  onMembersChanged(): void;
   readonly snapshot: PeerLinks;
 }
 
 /** @throws `FOLDER_MISMATCH`; `FORMAT_UNSUPPORTED`; `LOG_CORRUPT` when the disk does not hold what was acknowledged. */
 export async function openPaxosLog(
-  place: Place,
-  { log, surroundings, openFiles = (dir) => NodeLogFiles.open(dir), onFatal }: Dependencies,
-  { onBundle, onJobLog, onSynced, snapshot }: Handlers,
+  place: ReplicaPlace & { readonly token: string },
+  { log, surroundings, openFiles = (dir) => NodeLogFiles.open(dir), onFatal, onRemoved }: Dependencies,
+  { onBundle, onJobLog, onSynced, onMembersChanged, snapshot }: Handlers,
 ): Promise<ReplicatedLog> {
-  const dir = join(place.dataDir, "replica");
+  const { id, token, dataDir } = place;
+  const dir = join(dataDir, logFolder);
+  if (existsSync(join(dataDir, newLogFolder)))
+    throw new FanfoldError(
+      "FOLDER_MISMATCH",
+      `A restore or recovery in ${dataDir} was interrupted. Run it again.`,
+    );
   const random = (): number => surroundings.randomBytes(4).readUInt32LE();
+  const files = await openFiles(dir);
+  const found = await readMemberFile(files, dir);
   const opened = await ReplicaStorage.open(
     dir,
-    { replica: place.id, checkStored: checkStoredTable },
-    { onFatal, random, files: await openFiles(dir) },
+    { replica: id, checkStored: checkStoredTable },
+    { onFatal, random, files },
   );
   if (opened.damage !== undefined) throw opened.damage;
   const { storage, stored } = opened;
+  const file = await startingMembers(place, found, stored);
+  const store = (changed: MemberFile): Promise<void> => writeMemberFile(files, changed);
+  if (file !== found) await store(file);
+  const isNewcomer = file !== found && file.joins !== undefined && file.hasJoined !== true;
+  const paxosLog = new PaxosLog(
+    { id, members: file.members.map((member) => member.id), seed: random() >>> 1, isNewcomer },
+    {
+      storage: timedStorage(storage, surroundings.clock, onSynced),
+      stored,
+      log,
+      clock: surroundings.clock,
+      newClusterId: () => newClusterId(surroundings),
+      nameCluster: (clusterId) => storage.nameCluster(clusterId),
+      onMembersChanged: () => replicated.refresh(),
+      closeStorage: () => storage.close(),
+      send: (to, message) => network.send(to, { type: "paxos", message: encodeMessage(message) }),
+    },
+  );
+  const members = new Members(place, file, {
+    voters: () => paxosLog.describe().members,
+    roster: () => paxosLog.table.roster,
+  });
+  checkPeers(place, members.voters, paxosLog.table.roster !== undefined);
   const network = new ReplicaNetwork(
     {
-      id: place.id,
-      peers: place.peers,
-      token: place.token,
+      id,
+      peers: members.plan.peers,
+      token,
       surroundings,
       // What the disk says counts until the log has been replayed.
-      clusterId: () => storage.cluster,
+      clusterId: () => paxosLog.clusterId ?? storage.cluster ?? file.joins ?? null,
+      formerClusters: () => paxosLog.table.formerClusters,
     },
     {
       snapshot,
@@ -72,26 +104,21 @@ export async function openPaxosLog(
         else if (message.type !== "paxos") onBundle(from, message);
         else paxosLog.receive(from, decodeMessage(message.message));
       },
+      onSuperseded: (successor) => replicated.fence(successor),
       onFatal,
     },
     log,
   );
-  const seed = random() >>> 1;
-  const paxosLog = new PaxosLog(
-    { id: place.id, members: [...place.peers.keys()], seed },
+  const replicated = new ReplicatedLog(
+    { place, file, log: paxosLog, members, network },
     {
-      storage: timedStorage(storage, surroundings.clock, onSynced),
-      stored,
-      log,
+      nodeLog: log,
       clock: surroundings.clock,
-      newClusterId: () => newClusterId(surroundings),
-      nameCluster: (clusterId) => {
-        storage.nameCluster(clusterId);
-        network.clusterNamed();
-      },
-      closeStorage: () => storage.close(),
-      send: (to, message) => network.send(to, { type: "paxos", message: encodeMessage(message) }),
+      store,
+      onMembersChanged,
+      onFatal,
+      onRemoved: () => onRemoved?.(),
     },
   );
-  return { log: paxosLog, network };
+  return replicated;
 }

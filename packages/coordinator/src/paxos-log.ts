@@ -11,6 +11,7 @@ import {
   type DurableState,
   formatBallot,
   type HaltReason,
+  type MembershipChange,
   type Message,
   PaxosNode,
   type PaxosStorage,
@@ -33,6 +34,7 @@ export interface PaxosLogOptions {
   readonly members: readonly string[];
   /** The seed of the replica's random numbers. */
   readonly seed: number;
+  readonly isNewcomer?: boolean;
 }
 
 export interface PaxosLogDependencies {
@@ -42,6 +44,8 @@ export interface PaxosLogDependencies {
   readonly clock: Clock;
   /** Called when the log has named the cluster. */
   nameCluster(clusterId: string): void;
+  /** Called when the voters, the roster or the name of the cluster have changed, but not while the log is replayed at the start. */
+  onMembersChanged?(): void;
   /** Returns a random name for the cluster. */
   newClusterId(): string;
   /** Resolves when everything is written. */
@@ -59,6 +63,7 @@ export class PaxosLog implements CommandLog {
   readonly #closeStorage: () => Promise<void>;
   readonly #nameCluster: (clusterId: string) => void;
   readonly #newClusterId: () => string;
+  readonly #onMembersChanged: () => void;
   readonly #overloaded: Command[] = [];
   #table = new JobTable();
   #events: CommandLogEvents | undefined;
@@ -77,6 +82,9 @@ export class PaxosLog implements CommandLog {
     this.#closeStorage = () => dependencies.closeStorage();
     this.#nameCluster = (clusterId) => dependencies.nameCluster(clusterId);
     this.#newClusterId = () => dependencies.newClusterId();
+    this.#onMembersChanged = () => {
+      if (this.#events !== undefined) dependencies.onMembersChanged?.();
+    };
     const { storage, stored, send } = dependencies;
     this.#node = new PaxosNode(
       // An empty disk is trusted only if no peer remembers this replica; see `rejoin` in package `paxos`.
@@ -87,7 +95,13 @@ export class PaxosLog implements CommandLog {
         storage,
         ...(stored === undefined ? {} : { stored }),
         events: {
-          leaderChanged: ({ ballot, isLeader }) => this.#leaderChanged(formatBallot(ballot), isLeader),
+          leaderChanged: ({ ballot, isLeader, believedLeader }) => {
+            // After a change of the members, the leader waits for promises of the new ones. Its term goes on meanwhile.
+            const isSameTerm =
+              this.#isLeading && believedLeader === options.id && formatBallot(ballot) === this.#ballot;
+            if (!isSameTerm) this.#leaderChanged(formatBallot(ballot), isLeader);
+          },
+          membershipChanged: () => this.#onMembersChanged(),
           halted: (reason) => this.#halted(reason),
         },
       },
@@ -100,6 +114,10 @@ export class PaxosLog implements CommandLog {
 
   get clusterId(): string | null {
     return this.#clusterId;
+  }
+
+  get isLeading(): boolean {
+    return this.#isLeading;
   }
 
   start(events: CommandLogEvents): void {
@@ -126,14 +144,34 @@ export class PaxosLog implements CommandLog {
     });
   }
 
+  /** Proposes a command and resolves when it is applied. @throws `NOT_LEADER` */
+  decide(command: Command): Promise<void> {
+    return this.#asked((done) => this.#node.propose(encodeCommand(command), done));
+  }
+
+  /** Resolves when the change is decided. @throws `NOT_LEADER` */
+  changeVoters(change: MembershipChange): Promise<void> {
+    return this.#asked((done) => this.#node.changeMembership(change, done));
+  }
+
+  /** Stops voting and leading at once. */
+  stop(): void {
+    this.#stuck ??= new FanfoldError("NOT_LEADER", "This coordinator has stopped.");
+    this.#leaderChanged("", false);
+  }
+
+  #asked(ask: (done: (answer: Answer<unknown>) => void) => void): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const refuse = (): void =>
+        reject(new FanfoldError("NOT_LEADER", "This coordinator does not lead, or no longer."));
+      if (this.#isLeading) ask((answer) => (answer.type === "decided" ? resolve() : refuse()));
+      else refuse();
+    });
+  }
+
   confirm(): Promise<void> {
     this.#tick();
-    return new Promise((resolve, reject) => {
-      this.#node.read((answer) => {
-        if (answer.type === "decided") resolve();
-        else reject(new FanfoldError("NOT_LEADER", "This coordinator does not lead, or no longer."));
-      });
-    });
+    return this.#asked((done) => this.#node.read(done));
   }
 
   describe(): LogSummary {
@@ -158,6 +196,7 @@ export class PaxosLog implements CommandLog {
       apply: (bytes, index) => {
         const { command, events } = this.#applied(bytes, index);
         this.#learnName();
+        if (command.type === "membersChanged") this.#onMembersChanged();
         // Runs at once, because the scheduler must see the table exactly as it is after this command.
         this.#events?.decided(index, command, events);
         return null;
@@ -202,6 +241,7 @@ export class PaxosLog implements CommandLog {
     if (clusterId === null || clusterId === this.#clusterId) return;
     this.#clusterId = clusterId;
     this.#nameCluster(clusterId);
+    this.#onMembersChanged();
   }
 
   #tick(): void {

@@ -62,6 +62,10 @@ export class PeerDialler {
     return this.#isWelcome ? this.#dialled : undefined;
   }
 
+  get url(): string {
+    return this.#options.url;
+  }
+
   get problem(): string | undefined {
     return this.#health.problem;
   }
@@ -92,6 +96,9 @@ export class PeerDialler {
   close(): void {
     this.#isClosed = true;
     this.#stopTimer?.();
+    // At once, because another dialler may take this one's place before the link has closed.
+    if (this.#isWelcome) this.#handlers.onLost("the link was given up");
+    this.#isWelcome = false;
     this.#dialled?.close("the coordinator is going");
   }
 
@@ -107,6 +114,7 @@ export class PeerDialler {
   }
 
   #receive(message: ReplicaMessage): void {
+    if (this.#isClosed) return;
     if (message.type === "replicaWelcome") {
       this.#stopTimer?.();
       this.#isWelcome = true;
@@ -156,6 +164,7 @@ export class PeerDialler {
   }
 
   #tell(news: PeerNews, code: string): void {
+    if (this.#isClosed) return;
     const { id, url } = this.#options;
     if (news === "up") this.#log.info({ peer: id, url }, `peer ${id} can be reached again`);
     else if (news !== undefined) {

@@ -1,7 +1,8 @@
 /**
  * Decides whether two replicas agree about the cluster. A link is accepted only if it reaches the right replica, both
- * have the same list of replicas and addresses, and both belong to the same cluster. With different lists, quorums
- * may not intersect, and a replica that cannot be dialled looks alive to those that it dials.
+ * belong to the same cluster, and both have the same list of replicas and addresses. With different lists, quorums
+ * may not intersect, and a replica that cannot be dialled looks alive to those that it dials. Lists from different
+ * points of one log may differ: the replica that is behind learns the change over this link.
  */
 import type { ErrorReport } from "@fanfold/job";
 import { type PeerAddress, protocolVersion, type ReplicaMessage } from "@fanfold/protocol";
@@ -16,11 +17,15 @@ export interface OwnPlace {
   readonly clusterId: string | null;
   /** The address of each replica, including this one. */
   readonly peers: ReadonlyMap<string, string>;
+  /** The version of the roster that `peers` is from; 0 if the log has none yet. */
+  readonly version: number;
+  readonly url: string;
+  readonly formerClusters: readonly string[];
 }
 
-export function helloTo(to: string, { id, clusterId, peers }: OwnPlace): ReplicaHello {
-  const list = [...peers].map(([peer, url]): PeerAddress => ({ id: peer, url }));
-  return { type: "replicaHello", protocolVersion, tableFormat, id, to, clusterId, peers: list };
+export function helloTo(to: string, { id, clusterId, peers, version, url }: OwnPlace): ReplicaHello {
+  const list = [...peers].map(([peer, at]): PeerAddress => ({ id: peer, url: at }));
+  return { type: "replicaHello", protocolVersion, tableFormat, id, to, clusterId, peers: list, version, url };
 }
 
 /** Returns why the greeting is refused, or `undefined`. `details.reason` is for programs. */
@@ -33,6 +38,11 @@ export function refusalOf(hello: ReplicaHello, own: OwnPlace): ErrorReport | und
     const message = `replica ${own.id} keeps job tables of format ${tableFormat}, ${hello.id} of format ${hello.tableFormat}`;
     return { code: "PROTOCOL_MISMATCH", message };
   }
+  if (hello.clusterId !== null && own.formerClusters.includes(hello.clusterId))
+    return mismatch(
+      "superseded",
+      `cluster ${hello.clusterId} of ${hello.id} was replaced by cluster ${own.clusterId}`,
+    );
   if (hello.to !== own.id) {
     const url = hello.peers.find(({ id }) => id === hello.to)?.url ?? "that address";
     return mismatch("wrongReplica", `replica ${own.id} is at ${url}, not ${hello.to}`);
@@ -41,6 +51,9 @@ export function refusalOf(hello: ReplicaHello, own: OwnPlace): ErrorReport | und
     const text = `replica ${own.id} is of cluster ${own.clusterId}, ${hello.id} of cluster ${hello.clusterId}`;
     return mismatch("otherCluster", text);
   }
+  if (hello.id === own.id) return mismatch("peersDiffer", `${hello.id} is no other member of the cluster`);
+  const isOneCluster = hello.clusterId !== null && own.clusterId !== null;
+  if (isOneCluster && hello.version !== own.version) return undefined;
   const difference = peerDifference(hello, own);
   return difference === undefined ? undefined : mismatch("peersDiffer", difference);
 }
@@ -54,14 +67,18 @@ function mismatch(reason: string, message: string): ErrorReport {
   return { code: "PEER_MISMATCH", message, details: { reason } };
 }
 
+const changeAdvice =
+  ". Start a new coordinator with --join instead of --peers, and change members or addresses with fanfold cluster add or replace";
+
 function peerDifference(hello: ReplicaHello, own: OwnPlace): string | undefined {
   const theirs = new Map(hello.peers.map(({ id, url }) => [id, url]));
   for (const id of [...new Set([...own.peers.keys(), ...theirs.keys()])].sort()) {
     const [here, there] = [own.peers.get(id), theirs.get(id)];
     if (here === there) continue;
-    return `the lists of peers differ: ${id} is ${here ?? "not listed"} at ${own.id}, and ${there ?? "not listed"} at ${hello.id}`;
+    return `the lists of peers differ: ${id} is ${here ?? "not listed"} at ${own.id}, and ${there ?? "not listed"} at ${hello.id}${own.version > 0 ? changeAdvice : ""}`;
   }
-  return hello.id !== own.id && own.peers.has(hello.id)
+  // A replica that is about to be added, or was removed, knows the cluster by name.
+  return own.peers.has(hello.id) || hello.clusterId !== null
     ? undefined
     : `${hello.id} is no other member of the cluster`;
 }

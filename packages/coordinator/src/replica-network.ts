@@ -2,6 +2,9 @@
  * The links between coordinators. Each coordinator dials all others and sends only on the links that it dialled. So
  * each direction has its own link, and a half-open one does no harm. Messages for a peer that is away are dropped,
  * because Paxos repeats them.
+ *
+ * A replica of the same cluster that is not in the list is dialled back as long as it stays connected. It is new, was
+ * removed, or was added while this one was down; either way one of the two has to learn it from the other's log.
  */
 import { type ErrorReport, FanfoldError } from "@fanfold/job";
 import {
@@ -15,7 +18,14 @@ import {
   replicaMessageBytesMax,
   smallPaxosBytesMax,
 } from "@fanfold/protocol";
-import type { Link, LinkHandlers, Route, Surroundings } from "@fanfold/transport";
+import {
+  isWildcardUrl,
+  type Link,
+  type LinkHandlers,
+  type Route,
+  type Surroundings,
+} from "@fanfold/transport";
+import { ClockSkew } from "./clock-skew.js";
 import { PeerDialler } from "./peer-dialler.js";
 import type { NodeLog } from "./ports.js";
 import { isOtherCluster, type OwnPlace, type ReplicaHello, refusalOf } from "./replica-handshake.js";
@@ -41,12 +51,19 @@ const malformedToldMs = 60_000;
 
 export interface ReplicaNetworkOptions {
   readonly id: string;
-  /** The address of each member, including this one. */
+  /** The address of each member, including this one, until `follow` says otherwise. */
   readonly peers: ReadonlyMap<string, string>;
   readonly token: string;
   readonly surroundings: Surroundings;
   /** The cluster's name; `null` until it is known. */
   readonly clusterId: () => string | null;
+  readonly formerClusters?: () => readonly string[];
+}
+
+/** The peers as a replica knows them at present. */
+export interface PeerPlan extends Pick<OwnPlace, "peers" | "version" | "url"> {
+  /** The replicas to keep links to. */
+  readonly dialled: ReadonlyMap<string, string>;
 }
 
 export interface ReplicaNetworkHandlers {
@@ -54,6 +71,8 @@ export interface ReplicaNetworkHandlers {
   readonly snapshot: PeerLinks;
   /** Processes a message. If it throws `MESSAGE_INVALID`, only that link is closed. */
   onMessage(from: string, message: PeerMessage): void;
+  /** A peer says that its cluster has replaced this one. */
+  onSuperseded?(successor: string): void;
   /** This process must end, because it does not belong to this cluster. */
   onFatal(error: Error): void;
 }
@@ -75,11 +94,14 @@ export interface PeerStatus {
   readonly decidedIndex: number;
   /** Whether the peer hears this replica. */
   readonly hearsUs: boolean;
+  /** As in `ClusterReplica`. */
+  readonly clockSkewMs?: number;
 }
 
 interface HeardStatus extends PeerStatus {
   readonly heardMs: number;
   readonly heardBeat: number;
+  readonly skew: ClockSkew;
 }
 
 export class ReplicaNetwork {
@@ -90,11 +112,10 @@ export class ReplicaNetwork {
   readonly #statuses = new Map<string, HeardStatus>();
   /** Heartbeats of this replica so far. */
   #beats = 0;
-  /** Accepted links that peers have dialled, with the cluster that they named. */
-  readonly #accepted = new Map<
-    Link<ReplicaMessage>,
-    { readonly from: string; readonly clusterId: string | null }
-  >();
+  /** Accepted links that peers have dialled, with their greetings. */
+  readonly #accepted = new Map<Link<ReplicaMessage>, ReplicaHello>();
+  #plan: PeerPlan;
+  #isRunning = false;
   /** Peers that belong to another cluster, with its name. */
   readonly #strangers = new Map<string, string>();
   /** The latest log line about each refused peer, so that it is logged once. */
@@ -106,6 +127,8 @@ export class ReplicaNetwork {
     this.#options = options;
     this.#handlers = handlers;
     this.#log = log;
+    const { id, peers } = options;
+    this.#plan = { version: 0, peers, dialled: peers, url: peers.get(id) ?? "" };
   }
 
   route(): Route {
@@ -119,31 +142,50 @@ export class ReplicaNetwork {
   }
 
   start(): void {
-    for (const [id, url] of this.#options.peers) {
-      if (id === this.#options.id) continue;
-      const dialler = new PeerDialler(
-        {
-          id,
-          url,
-          path: replicaPath,
-          token: this.#options.token,
-          frameBytesMax,
-          surroundings: this.#options.surroundings,
-        },
-        {
-          own: () => this.#own(),
-          onRefused: (error, clusterId) => this.#refusedBy(id, error, clusterId),
-          onWelcome: () => {
-            this.#strangers.delete(id);
-            this.#handlers.snapshot.peerReached(id, (message) => dialler.link?.send(message));
-          },
-          onLost: (reason) => this.#handlers.snapshot.peerGone(id, reason),
-        },
-        this.#log,
-      );
-      this.#diallers.set(id, dialler);
-      dialler.start();
+    this.#isRunning = true;
+    this.#redial();
+  }
+
+  /** Dials new members, and lets go of former ones. */
+  follow(plan: PeerPlan): void {
+    this.#plan = plan;
+    // Links that were accepted before the cluster had its name were not checked against it.
+    for (const [link, hello] of this.#accepted)
+      if (isOtherCluster(hello.clusterId, this.#options.clusterId())) link.close("another cluster");
+    this.#redial();
+  }
+
+  #redial(): void {
+    if (!this.#isRunning) return;
+    const wanted = new Map(this.#plan.dialled);
+    for (const { id, url, version } of this.#accepted.values())
+      if ((!wanted.has(id) || version > this.#plan.version) && !isWildcardUrl(url)) wanted.set(id, url);
+    wanted.delete(this.#options.id);
+    for (const [id, dialler] of this.#diallers) {
+      if (wanted.get(id) === dialler.url) continue;
+      this.#diallers.delete(id);
+      dialler.close();
     }
+    for (const [id, url] of wanted) if (!this.#diallers.has(id)) this.#dial(id, url);
+  }
+
+  #dial(id: string, url: string): void {
+    const { token, surroundings } = this.#options;
+    const dialler = new PeerDialler(
+      { id, url, path: replicaPath, token, frameBytesMax, surroundings },
+      {
+        own: () => this.#own(),
+        onRefused: (error, clusterId) => this.#refusedBy(id, error, clusterId),
+        onWelcome: () => {
+          this.#strangers.delete(id);
+          this.#handlers.snapshot.peerReached(id, (message) => dialler.link?.send(message));
+        },
+        onLost: (reason) => this.#handlers.snapshot.peerGone(id, reason),
+      },
+      this.#log,
+    );
+    this.#diallers.set(id, dialler);
+    dialler.start();
   }
 
   send(to: string, message: ReplicaMessage): void {
@@ -181,8 +223,9 @@ export class ReplicaNetwork {
    */
   tellStatus(role: ReplicaRole, decidedIndex: number): void {
     this.#beats += 1;
-    const hears = [...this.#options.peers.keys()].filter((id) => this.statusOf(id) !== undefined);
-    this.broadcast({ type: "replicaStatus", role, decidedIndex, hears });
+    const hears = [...this.#diallers.keys()].filter((id) => this.statusOf(id) !== undefined);
+    const clockMs = this.#options.surroundings.clock.nowMs();
+    this.broadcast({ type: "replicaStatus", role, decidedIndex, hears, clockMs });
     for (const [id, dialler] of this.#diallers) dialler.noteHearsUs(this.statusOf(id)?.hearsUs === true);
   }
 
@@ -195,26 +238,31 @@ export class ReplicaNetwork {
     return isOld ? undefined : status;
   }
 
+  /** Returns the latest state of a peer that says it leads. */
+  get leaderStatus(): PeerStatus | undefined {
+    return [...this.#statuses.keys()]
+      .map((id) => this.statusOf(id))
+      .find((status) => status?.role === "leader");
+  }
+
+  /** Changes while a large message is on its way to this peer. */
+  transferredTo(id: string): number {
+    return this.#diallers.get(id)?.link?.transferredBytes ?? 0;
+  }
+
   /** Returns why a peer cannot be reached, for people. */
   problemOf(id: string): string | undefined {
     return this.#diallers.get(id)?.problem;
   }
 
-  /** The cluster has got its name. Older links are closed, because their peers were not checked against it. */
-  clusterNamed(): void {
-    const { clusterId } = this.#own();
-    for (const [link, peer] of this.#accepted) {
-      if (isOtherCluster(peer.clusterId, clusterId)) link.close("another cluster");
-    }
-  }
-
   close(): void {
+    this.#isRunning = false;
     for (const dialler of this.#diallers.values()) dialler.close();
   }
 
   #own(): OwnPlace {
-    const { id, peers, clusterId } = this.#options;
-    return { id, peers, clusterId: clusterId() };
+    const { id, clusterId, formerClusters } = this.#options;
+    return { ...this.#plan, id, clusterId: clusterId(), formerClusters: formerClusters?.() ?? [] };
   }
 
   #accept(link: Link<ReplicaMessage>): LinkHandlers<ReplicaMessage> {
@@ -232,8 +280,9 @@ export class ReplicaNetwork {
       onClose: (reason) => {
         if (from !== undefined) this.#handlers.snapshot.peerLeft(name, reason);
         this.#accepted.delete(link);
-        const isLast = ![...this.#accepted.values()].some((peer) => peer.from === from);
+        const isLast = ![...this.#accepted.values()].some((peer) => peer.id === from);
         if (from !== undefined && isLast) this.#statuses.delete(from);
+        this.#redial();
       },
     };
   }
@@ -243,7 +292,13 @@ export class ReplicaNetwork {
       case "replicaStatus": {
         const { role, decidedIndex, hears } = message;
         const hearsUs = hears.includes(this.#options.id);
+        const skew =
+          this.#statuses.get(from)?.skew ??
+          new ClockSkew(`coordinator ${from}`, this.#options.surroundings.clock, this.#log);
+        skew.heard(message.clockMs);
         this.#statuses.set(from, {
+          skew,
+          ...skew.field,
           role,
           decidedIndex,
           hearsUs,
@@ -291,8 +346,9 @@ export class ReplicaNetwork {
     const error = refusalOf(hello, own);
     if (error === undefined) {
       this.#told.delete(hello.id);
-      this.#accepted.set(link, { from: hello.id, clusterId: hello.clusterId });
+      this.#accepted.set(link, hello);
       link.send({ type: "replicaWelcome", id, clusterId });
+      this.#redial();
       return hello.id;
     }
     if (this.#told.get(hello.id) !== error.message) {
@@ -307,6 +363,7 @@ export class ReplicaNetwork {
   /** If one peer is of another cluster, that peer has the wrong folder. If a quorum is, this replica has it. */
   #refusedBy(peer: string, error: ErrorReport, theirs: string | null): void {
     const { id, clusterId, peers } = this.#own();
+    if (error.details?.["reason"] === "superseded" && theirs !== null) this.#handlers.onSuperseded?.(theirs);
     if (error.details?.["reason"] !== "otherCluster" || theirs === null || theirs === clusterId) return;
     this.#strangers.set(peer, theirs);
     const alike = [...this.#strangers.values()].filter((other) => other === theirs).length;

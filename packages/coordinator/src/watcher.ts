@@ -41,8 +41,10 @@ export interface CoordinatorWatcher {
 /** The questions and requests that a watcher may make. */
 export interface CoordinatorInside {
   readonly id: string;
-  /** The address of each replica; empty for a coordinator without replicas. */
+  /** The address of each replica; empty for a coordinator without replicas. It changes with the members. */
   readonly peers: ReadonlyMap<string, string>;
+  /** The names under which it may be called, besides loopback and bare addresses. */
+  readonly hostNames: ReadonlySet<string>;
   readonly token: string;
   /** Identifies callers. */
   readonly authenticator: Authenticator;

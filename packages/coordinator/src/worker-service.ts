@@ -1,17 +1,21 @@
 /** Serves workers: their links and heartbeats, and the decision that a worker is lost. */
 import {
+  type ClusterMembers,
   type CoordinatorToWorker,
   coordinatorCodec,
   type HostLoad,
   type JobLogEntry,
   ListingJoiner,
+  type Probed,
   protocolVersion,
   type WorkerToCoordinator,
 } from "@fanfold/protocol";
 import { PhiAccrual, type SchedulerInput, type WorkerInfo } from "@fanfold/scheduler";
 import type { Authenticator, Cancel, Clock, Link, LinkHandlers, Peer, Route } from "@fanfold/transport";
+import { ClockSkew } from "./clock-skew.js";
 import type { ClusterSnapshot } from "./cluster-snapshot.js";
 import type { NodeLog } from "./ports.js";
+import { SegmentTokens } from "./segment-tokens.js";
 
 export const workerPath = "/v1/worker";
 
@@ -44,8 +48,11 @@ export interface WorkerServiceDependencies {
   readonly snapshot: ClusterSnapshot;
   /** The epoch of the current term; `undefined` if this coordinator does not lead. */
   epoch(): number | undefined;
-  /** The cluster's name; known whenever there is an epoch. */
-  clusterId(): string;
+  /** The cluster's name is known whenever there is an epoch. */
+  members(): ClusterMembers;
+  /** Resolves if a quorum follows this coordinator. */
+  confirmLeading(): Promise<void>;
+  onProbed(workerId: string, answer: Probed): void;
   /** Describes the leader, for people. */
   leaderText(): string;
   handle(input: SchedulerInput): void;
@@ -56,11 +63,7 @@ export interface WorkerServiceDependencies {
   readonly authenticator?: Authenticator;
 }
 
-/** How many jobs keep their token for the next assignment. A forgotten job gets a new one. */
-const jobTokensMax = 1_000;
-/** How long a token for fetching segments is valid, and how often a worker gets a new one in this time. */
-const segmentsTokenTtlMs: number = 24 * 3_600_000;
-const tokenRenewals = 8;
+type Hello = Extract<WorkerToCoordinator, { type: "workerHello" }>;
 
 interface Session {
   /** When the worker got its latest token. */
@@ -69,6 +72,7 @@ interface Session {
   link: Link<CoordinatorToWorker> | undefined;
   /** Updated by heartbeats only, because other messages are not regular. */
   detector: PhiAccrual;
+  readonly skew: ClockSkew;
   heardMs: number;
   /** Bytes received over the link until the last heartbeat, including those of incomplete messages. */
   heardBytes: number;
@@ -82,12 +86,15 @@ export class WorkerService {
   readonly #options: WorkerServiceOptions;
   readonly #dependencies: WorkerServiceDependencies;
   readonly #sessions = new Map<string, Session>();
-  readonly #jobTokens = new Map<string, { readonly token: string; readonly madeMs: number }>();
+  /** Links on which workers wait for this coordinator to lead. */
+  readonly #awaiting = new Set<Link<CoordinatorToWorker>>();
+  readonly #tokens: SegmentTokens;
   #beatMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: WorkerServiceOptions, dependencies: WorkerServiceDependencies) {
     this.#options = options;
     this.#dependencies = dependencies;
+    this.#tokens = new SegmentTokens(dependencies.authenticator?.signer, dependencies.clock);
   }
 
   route(): Route {
@@ -113,7 +120,7 @@ export class WorkerService {
   /** Assigns a task, with the token that lets it fetch map outputs of its own job only. */
   assign(workerId: string, order: Extract<CoordinatorToWorker, { type: "assignTask" }>): void {
     const { reads, attempt } = order.assignment;
-    const segmentsToken = reads === undefined ? undefined : this.#jobToken(attempt.jobId);
+    const segmentsToken = reads === undefined ? undefined : this.#tokens.ofJob(attempt.jobId);
     this.send(workerId, segmentsToken === undefined ? order : { ...order, segmentsToken });
   }
 
@@ -128,6 +135,10 @@ export class WorkerService {
 
   runningOn(workerId: string): number {
     return this.#sessions.get(workerId)?.running ?? 0;
+  }
+
+  skewOf(workerId: string): ClockSkew["field"] {
+    return this.#sessions.get(workerId)?.skew.field ?? {};
   }
 
   /** Returns how certainly a worker is dead: 0 when it has just been heard. */
@@ -172,41 +183,24 @@ export class WorkerService {
   }
 
   #giveCredentials(session: Session, epoch: number): void {
-    const { authenticator, clock } = this.#dependencies;
-    const nowMs = clock.nowMs();
-    const isFresh = nowMs - session.credentialsMs < segmentsTokenTtlMs / tokenRenewals;
-    if (isFresh || authenticator?.signer === undefined) return;
-    session.credentialsMs = nowMs;
-    const segmentsToken = authenticator.signer.create({
-      role: "segments",
-      ttlMs: segmentsTokenTtlMs,
-      name: session.info.workerId,
-      nowMs,
-    });
-    session.link?.send({
-      type: "credentials",
-      epoch,
-      tokenKey: authenticator.signer.publicKey,
-      segmentsToken,
-    });
+    if (this.#tokens.isFresh(session.credentialsMs)) return;
+    session.credentialsMs = this.#dependencies.clock.nowMs();
+    const credentials = this.#tokens.credentialsOf(session.info.workerId);
+    if (credentials !== undefined) session.link?.send({ ...credentials, epoch });
   }
 
-  #jobToken(jobId: string): string | undefined {
-    const { authenticator, clock } = this.#dependencies;
-    const nowMs = clock.nowMs();
-    const known = this.#jobTokens.get(jobId);
-    if (known !== undefined && nowMs - known.madeMs < segmentsTokenTtlMs / tokenRenewals) return known.token;
-    if (authenticator?.signer === undefined) return undefined;
-    const token = authenticator.signer.create({
-      role: "segments",
-      job: jobId,
-      ttlMs: segmentsTokenTtlMs,
-      nowMs,
+  /** Sends the members to all workers, also to those that wait for a leader. Call it when they change or a term begins. */
+  announce(): void {
+    for (const link of this.#awaiting) this.#announceTo(link);
+    for (const { link } of this.#sessions.values()) if (link !== undefined) this.#announceTo(link);
+  }
+
+  #announceTo(link: Link<CoordinatorToWorker>): void {
+    link.send({
+      type: "members",
+      cluster: this.#dependencies.members(),
+      epoch: this.#dependencies.epoch() ?? 0,
     });
-    this.#jobTokens.set(jobId, { token, madeMs: nowMs });
-    const [oldest] = this.#jobTokens.keys();
-    if (this.#jobTokens.size > jobTokensMax && oldest !== undefined) this.#jobTokens.delete(oldest);
-    return token;
   }
 
   /** Sends all workers to the next leader, which will learn from them what they run. */
@@ -225,8 +219,15 @@ export class WorkerService {
     const listings = new ListingJoiner();
     return {
       onMessage: (message) => {
+        if (message.type === "awaitLeader") {
+          this.#awaiting.add(link);
+          this.#announceTo(link);
+          return;
+        }
         if (message.type === "workerHello") {
-          session = this.#greet(message, link, peer);
+          this.#greet(message, link, peer, (isRolledBack) => {
+            session = this.#welcome(message, link, isRolledBack);
+          });
           return;
         }
         if (session === undefined || session.link !== link) {
@@ -238,33 +239,59 @@ export class WorkerService {
         if (message.type === "heartbeat") {
           session.running = message.progress.length;
           session.detector = session.detector.heard(session.heardMs);
+          if (message.clockMs !== undefined) session.skew.heard(message.clockMs);
         }
         const whole = listings.add(message);
         if (whole !== undefined) this.#take(session.info.workerId, whole, link);
       },
       onClose: (reason) => {
+        this.#awaiting.delete(link);
         if (session !== undefined && session.link === link) this.#linkLost(session, reason);
       },
     };
   }
 
   #greet(
-    hello: Extract<WorkerToCoordinator, { type: "workerHello" }>,
+    hello: Hello,
     link: Link<CoordinatorToWorker>,
     peer: Peer,
-  ): Session | undefined {
+    welcome: (isRolledBack: boolean) => void,
+  ): void {
     if (hello.protocolVersion !== protocolVersion) {
       link.close(`this coordinator speaks protocol ${protocolVersion}, not ${hello.protocolVersion}`);
-      return undefined;
+      return;
     }
     // A worker's token does not allow it to speak for another worker.
     if (peer.name !== undefined && peer.name !== hello.worker.name) {
       link.close(`the token is made out to ${peer.name}, not to ${hello.worker.name}`);
-      return undefined;
+      return;
     }
+    const { followed } = hello;
+    const { epoch, members, confirmLeading, leaderText } = this.#dependencies;
+    const isBehind =
+      followed?.clusterId === members().clusterId && followed.epoch > (epoch() ?? Number.POSITIVE_INFINITY);
+    // Either this leader has been replaced and does not know it, or the log was put back to a copy. Only a quorum can tell.
+    if (isBehind)
+      confirmLeading().then(
+        () => link.isOpen && welcome(true),
+        () => link.close(leaderText()),
+      );
+    else welcome(false);
+  }
+
+  #welcome(hello: Hello, link: Link<CoordinatorToWorker>, isRolledBack: boolean): Session | undefined {
     const epoch = this.#dependencies.epoch();
+    this.#announceTo(link);
     if (epoch === undefined) {
       link.close(this.#dependencies.leaderText());
+      return undefined;
+    }
+    const { heartbeatIntervalMs, leaseMs } = this.#options;
+    const clusterId = this.#dependencies.members().clusterId ?? "";
+    const welcome = { type: "welcome", clusterId, epoch, heartbeatIntervalMs, leaseMs } as const;
+    // The worker drops what it has of the other log, and says hello again.
+    if (isRolledBack || (hello.followed !== undefined && hello.followed.clusterId !== clusterId)) {
+      link.send({ ...welcome, snapshots: [], isRolledBack });
       return undefined;
     }
     const { workerId } = hello.worker;
@@ -285,27 +312,26 @@ export class WorkerService {
       info: hello.worker,
       link,
       detector: this.#detector(),
+      skew:
+        known?.skew ?? new ClockSkew(`worker ${workerId}`, this.#dependencies.clock, this.#dependencies.log),
       heardMs: this.#dependencies.clock.elapsedMs(),
       heardBytes: link.receivedBytes,
       running: 0,
       endGrace: undefined,
     };
     this.#sessions.set(workerId, session);
-    const { heartbeatIntervalMs, leaseMs } = this.#options;
-    const clusterId = this.#dependencies.clusterId();
-    const { names: snapshots } = snapshot;
-    link.send({ type: "welcome", clusterId, epoch, heartbeatIntervalMs, leaseMs, snapshots });
+    link.send({ ...welcome, snapshots: snapshot.names });
     snapshot.workerJoined(workerId, (order) => link.send(order));
     this.#giveCredentials(session, epoch);
     this.#dependencies.log.info({ worker: workerId, slots: hello.worker.slots }, "worker joined");
-    const { worker, running, heldJobs } = hello;
-    this.#dependencies.handle({ type: "workerJoined", worker, running, heldJobs });
+    const { worker, running, heldJobs, heldOutputs } = hello;
+    this.#dependencies.handle({ type: "workerJoined", worker, running, heldJobs, heldOutputs });
     return session;
   }
 
   #take(
     workerId: string,
-    message: Exclude<WorkerToCoordinator, { type: "workerHello" }>,
+    message: Exclude<WorkerToCoordinator, { type: "workerHello" | "awaitLeader" }>,
     link: Link<CoordinatorToWorker>,
   ): void {
     const { handle } = this.#dependencies;
@@ -321,15 +347,22 @@ export class WorkerService {
         handle({ type: "attemptReported", workerId, report: message.report });
         return;
       case "inputsListed": {
-        const { jobId, splits, error } = message;
+        const { jobId, splits, error, view } = message;
         handle({
           type: "inputsListed",
           workerId,
           jobId,
           outcome: error ? { error } : { splits: splits ?? [] },
+          view,
         });
         return;
       }
+      case "storageChecked":
+        handle({ ...message, workerId });
+        return;
+      case "probed":
+        this.#dependencies.onProbed(workerId, message);
+        return;
       case "outputPublished": {
         const { jobId, step, participant, round, manifest, error } = message;
         const answer = { type: "outputPublished" as const, workerId, jobId, step, participant, round };

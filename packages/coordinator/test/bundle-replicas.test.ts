@@ -32,7 +32,7 @@ class Bench {
       every: (everyMs, call) => start(everyMs, call, { everyMs }),
     };
     this.bundles = new BundleReplicas(this.store, {
-      ...{ needed: 1, clock, broadcast: send, transferredBytes: () => this.movedBytes },
+      ...{ others: () => ["b", "c"], clock, broadcast: send, transferredBytes: () => this.movedBytes },
       send: (_to, message) => send(message),
     });
   }

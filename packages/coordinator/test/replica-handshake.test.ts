@@ -10,6 +10,9 @@ const place = (id: string, change: Partial<OwnPlace> = {}): OwnPlace => ({
   id,
   clusterId: "c1",
   peers,
+  version: 0,
+  url: peers.get(id) ?? "ws://127.0.0.1:9",
+  formerClusters: [],
   ...change,
 });
 
@@ -22,6 +25,17 @@ describe("two replicas that meet", () => {
   it("get on when one does not know its cluster yet", () => {
     expect(refusalOf(helloTo("b", place("a", { clusterId: null })), place("b"))).toBeUndefined();
     expect(refusalOf(helloTo("b", place("a")), place("b", { clusterId: null }))).toBeUndefined();
+  });
+
+  it("get on when their lists are from different points of one log, but not when one has an empty disk", () => {
+    const later = place("b", { version: 3, peers: new Map([...peers, ["d", "ws://127.0.0.1:4"]]) });
+    expect(refusalOf(helloTo("b", place("a", { version: 1 })), later)).toBeUndefined();
+    expect(refusalOf(helloTo("b", place("a", { clusterId: null })), later)?.message).toContain("--join");
+  });
+
+  it("do not when the greeter's cluster was replaced, whomever it meant to reach", () => {
+    const successor = place("z", { clusterId: "c2", formerClusters: ["c0", "c1"] });
+    expect(refusalOf(helloTo("b", place("a")), successor)?.details).toEqual({ reason: "superseded" });
   });
 
   it.each([
@@ -41,7 +55,7 @@ describe("two replicas that meet", () => {
       helloTo("b", place("a", { peers: new Map([...peers].slice(0, 2)) })),
       "peersDiffer",
     ],
-    ["the greeter is no member", helloTo("b", place("d")), "peersDiffer"],
+    ["the greeter is no member", helloTo("b", place("d", { clusterId: null })), "peersDiffer"],
     ["the greeter has this replica's own name", helloTo("b", place("b")), "peersDiffer"],
     ["they are of different clusters", helloTo("b", place("a", { clusterId: "c2" })), "otherCluster"],
   ])("do not when %s", (_when, hello, reason) => {

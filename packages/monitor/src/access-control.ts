@@ -15,18 +15,16 @@ export interface AccessControlOptions {
   /** Host names of this process, besides loopback and bare addresses. */
   readonly hostNames: ReadonlySet<string>;
   /** The URLs of the other coordinators. The page moves to one of them when its own is gone. */
-  readonly peers: readonly string[];
+  readonly peers: () => readonly string[];
 }
 
 export type Refusal = { readonly status: 401 | 403; readonly code: "UNAUTHORIZED"; readonly message: string };
 
 export class AccessControl {
   readonly #options: AccessControlOptions;
-  readonly #origins: ReadonlySet<string>;
 
   constructor(options: AccessControlOptions) {
     this.#options = options;
-    this.#origins = new Set(options.peers.map((url) => comparable(originOf(url))));
   }
 
   /** Checks Host and Origin, on every route, including open ones. */
@@ -45,7 +43,7 @@ export class AccessControl {
     return (
       ours === comparable(`http://${host}`) ||
       ours === comparable(`https://${host}`) ||
-      this.#origins.has(ours)
+      this.#options.peers().some((url) => comparable(originOf(url)) === ours)
     );
   }
 

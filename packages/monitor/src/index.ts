@@ -1,3 +1,4 @@
+export { type Expiry, expiryWarningMs } from "./credential-samples.js";
 export { grafanaDashboard, metricsTable } from "./grafana-dashboard.js";
 export { attemptSpansMax, JobTraces, type TracedAttempt } from "./job-traces.js";
 export { metricPrefix, metrics } from "./metrics-list.js";

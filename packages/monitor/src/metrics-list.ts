@@ -36,7 +36,11 @@ function metric(
 }
 
 /** Metrics of the own process that only coordinators have. */
-const coordinatorsOwn: ReadonlySet<string> = new Set(["event_loop_lag_seconds", "event_streams"]);
+const coordinatorsOwn: ReadonlySet<string> = new Set([
+  "event_loop_lag_seconds",
+  "event_streams",
+  "clock_skew_seconds",
+]);
 
 function sourceOf(group: Metric["group"], name: string): MetricSource {
   if (group === "At a worker") return "workers";
@@ -232,6 +236,28 @@ export const metrics: readonly Metric[] = [
     "short",
     "Links that were closed on a peer: it said too much, what does not fit, or nothing.",
     ["why"],
+  ),
+  metric(
+    "Process",
+    "gauge",
+    "credential_expiry_seconds",
+    "s",
+    "Time until its token, certificate or authority expires.",
+    ["credential"],
+  ),
+  metric(
+    "Process",
+    "gauge",
+    "credentials_expiring",
+    "short",
+    "Its credentials that expire within 14 days, or have expired.",
+  ),
+  metric(
+    "Process",
+    "gauge",
+    "clock_skew_seconds",
+    "s",
+    "Largest difference to the clock of a worker or coordinator; 0 below 5 s.",
   ),
   metric("Process", "gauge", "event_streams", "short", "Pages that listen for news."),
 ];

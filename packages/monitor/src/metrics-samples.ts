@@ -26,7 +26,13 @@ export function metricsSamples(sources: MetricsSources): Sample[] {
     ...workerSamples(sources),
     ...consensusSamples(sources),
     ...processSamples(sources),
+    skewSample(sources.cluster),
   ];
+}
+
+function skewSample({ replicas, workers }: ClusterSummary): Sample {
+  const skewsMs = [...replicas, ...workers].map(({ clockSkewMs = 0 }) => Math.abs(clockSkewMs));
+  return { name: "clock_skew_seconds", value: Math.max(0, ...skewsMs) / 1_000 };
 }
 
 function jobSamples({ jobs, counts, cluster }: MetricsSources): Sample[] {

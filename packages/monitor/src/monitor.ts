@@ -11,9 +11,10 @@ import type {
 import { ClusterHistory, type HistoryEvent } from "@fanfold/history";
 import { FanfoldError } from "@fanfold/job";
 import { isFinalState, type JobSummary, type SchedulerInput } from "@fanfold/scheduler";
-import { hostNameOf, type RateLimit, type TlsIdentity } from "@fanfold/transport";
+import type { RateLimit, TlsIdentity } from "@fanfold/transport";
 import { type Tracer, trace } from "@opentelemetry/api";
 import { originOf } from "./access-control.js";
+import { credentialSamples, type Expiry } from "./credential-samples.js";
 import { EventStreams } from "./event-streams.js";
 import { HistoryFile } from "./history-file.js";
 import { HttpSide } from "./http-side.js";
@@ -33,8 +34,7 @@ export interface MonitorOptions {
   readonly version: string;
   /** Where the history of jobs outlives the process; without it, it begins with the process. */
   readonly historyPath?: string;
-  /** Host names that browsers may use, besides loopback and the address that it listens on. */
-  readonly hostNames?: readonly string[];
+  readonly expiries?: () => readonly Expiry[];
   /** For requests to other replicas by https://. */
   readonly tls?: TlsIdentity;
   /** The rate of HTTP requests per address. */
@@ -104,19 +104,13 @@ export class Monitor implements CoordinatorWatcher {
     if (historyPath !== undefined)
       this.#file = new HistoryFile(historyPath, { history: this.#history, events: inside.events, log });
     this.#file?.read();
-    const others = [...inside.peers].filter(([id]) => id !== inside.id).map(([, url]) => url);
-    const own = inside.peers.get(inside.id);
-    const hostNames = new Set([
-      ...(this.#options.hostNames ?? []).map(hostNameOf),
-      ...(own === undefined ? [] : [hostOf(own)]),
-    ]);
     const { pageDir, tls, requestRate } = this.#options;
     this.#http = new HttpSide(
       {
         ownId: inside.id,
         authenticator: inside.authenticator,
-        hostNames,
-        peers: others,
+        hostNames: inside.hostNames,
+        peers: () => [...inside.peers].filter(([id]) => id !== inside.id).map(([, url]) => url),
         pageDir,
         tls,
         requestRate,
@@ -298,22 +292,21 @@ export class Monitor implements CoordinatorWatcher {
 
   #metricsText(): string {
     return metricsText(
-      metricsSamples({
-        counts: this.#counts,
-        sync: this.#sync,
-        cluster: this.#inside.describeCluster(),
-        jobs: this.#jobs(),
-        workers: this.#workers.views(this.#inside.describeWorkers(), Date.now()),
-        terms: this.#history.terms.length,
-        streams: this.#streams.size,
-        loopLagMs: this.#loopLagMs,
-        startedMs: this.#startedMs,
-      }),
+      [
+        ...credentialSamples(this.#options.expiries?.() ?? []),
+        ...metricsSamples({
+          counts: this.#counts,
+          sync: this.#sync,
+          cluster: this.#inside.describeCluster(),
+          jobs: this.#jobs(),
+          workers: this.#workers.views(this.#inside.describeWorkers(), Date.now()),
+          terms: this.#history.terms.length,
+          streams: this.#streams.size,
+          loopLagMs: this.#loopLagMs,
+          startedMs: this.#startedMs,
+        }),
+      ],
       "coordinators",
     );
   }
-}
-
-function hostOf(url: string): string {
-  return new URL(url.replace(/^ws/, "http")).hostname;
 }

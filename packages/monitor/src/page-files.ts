@@ -22,18 +22,22 @@ const missing = `<!doctype html><title>Fanfold</title><p>This coordinator was st
 
 export class PageFiles {
   readonly #directory: string | undefined;
-  readonly #policy: string;
+  readonly #peers: () => readonly string[];
   readonly #files = new Map<string, Promise<PageFile>>();
 
-  /** `peers` are the URLs of the other coordinators, to which the page may move. */
-  constructor(directory: string | undefined, peers: readonly string[]) {
+  /** `peers` returns the URLs of the other coordinators, to which the page may move. */
+  constructor(directory: string | undefined, peers: () => readonly string[]) {
     this.#directory = directory;
-    this.#policy = [
+    this.#peers = peers;
+  }
+
+  get #policy(): string {
+    return [
       "default-src 'none'",
       "script-src 'self'",
       "style-src 'self'",
       "img-src 'self' data:",
-      `connect-src 'self' ${peers.map(originOf).join(" ")}`.trim(),
+      `connect-src 'self' ${this.#peers().map(originOf).join(" ")}`.trim(),
       "base-uri 'none'",
       "form-action 'none'",
       "frame-ancestors 'none'",

@@ -3,6 +3,7 @@ import { statfsSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { RateLimit } from "@fanfold/transport";
 import type { WorkerEvent, WorkerInside, WorkerStatus, WorkerWatcher } from "@fanfold/worker";
+import { credentialSamples, type Expiry } from "./credential-samples.js";
 import { metricsText, type Sample } from "./metrics-text.js";
 import type { RecentLines } from "./recent-lines.js";
 import { RequestRouter } from "./request-router.js";
@@ -12,6 +13,9 @@ import { WorkerCounts } from "./worker-counts.js";
 export interface WorkerMonitorOptions {
   /** Returns the memory of a process; 0 if it is gone. */
   readonly rssOf: (pid: number) => number;
+  /** Returns why the machine is unfit for tasks, if it is. */
+  readonly problem?: () => string | undefined;
+  readonly expiries?: () => readonly Expiry[];
   /** The worker's own log. */
   readonly lines?: RecentLines;
   /** The rate of HTTP requests per address. */
@@ -33,13 +37,21 @@ export class WorkerMonitor implements WorkerWatcher {
     const { authenticator, hostNames } = inside;
     const { requestRate } = this.#options;
     this.#router = new RequestRouter(
-      { authenticator, hostNames, peers: [], routes: workerRoutes, exposedHeaders: [], requestRate },
+      { authenticator, hostNames, peers: () => [], routes: workerRoutes, exposedHeaders: [], requestRate },
       {
         // The router answers all routes of a worker.
         answer: () => undefined,
         answered: (route, status) => this.#counts.answered(route, status),
-        readiness: () => readiness(inside.status()),
-        metricsText: () => metricsText([...this.#samples(), ...this.#counts.samples()], "workers"),
+        readiness: () => this.#options.problem?.() ?? readiness(inside.status()),
+        metricsText: () =>
+          metricsText(
+            [
+              ...this.#samples(),
+              ...this.#counts.samples(),
+              ...credentialSamples(this.#options.expiries?.() ?? []),
+            ],
+            "workers",
+          ),
         log: () => this.#options.lines?.view() ?? { entries: [] },
       },
     );
@@ -72,9 +84,11 @@ export class WorkerMonitor implements WorkerWatcher {
 }
 
 /** Returns whether the worker can get tasks: not while it drains, and not without a leader. */
-function readiness({ isConnected, isDraining }: WorkerStatus): "ok" | "draining" | "no leader" {
+function readiness({ isConnected, isDraining, problem }: WorkerStatus): string {
   if (isDraining) return "draining";
-  return isConnected ? "ok" : "no leader";
+  if (isConnected) return "ok";
+  // The probe needs no token, so the reason is only in the log.
+  return problem === undefined ? "no leader" : "refused by the coordinators";
 }
 
 /** Returns no samples if the file system does not report its size. */

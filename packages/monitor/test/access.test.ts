@@ -11,7 +11,7 @@ const signer = new TokenSigner(secret);
 const access = new AccessControl({
   authenticator: new Authenticator({ secret, nowMs: () => nowMs }),
   hostNames: new Set(["ours.example"]),
-  peers: [],
+  peers: () => [],
 });
 
 function request(headers: Record<string, string>): IncomingMessage {

@@ -16,8 +16,11 @@ let coordinator: Coordinator;
 let port: number;
 
 beforeAll(async () => {
-  const watcher = new Monitor({ version: "0.0.0-test", hostNames: ["Fanfold.Example"] });
-  coordinator = await Coordinator.start({ token }, { log: silent, watcher, onFatal: nothing });
+  const watcher = new Monitor({ version: "0.0.0-test" });
+  coordinator = await Coordinator.start(
+    { token, hostNames: ["Fanfold.Example"] },
+    { log: silent, watcher, onFatal: nothing },
+  );
   port = Number(new URL(coordinator.url).port);
 });
 

@@ -12,7 +12,7 @@ function figureOf(name: string, isLeader: boolean): unknown {
   const sources = {
     counts: new MetricsCounts(0),
     sync: new SyncLatency(),
-    cluster: { isLeader, replicas: [], toleratedFailures: 1 },
+    cluster: { isLeader, replicas: [], workers: [], toleratedFailures: 1 },
     // The other coordinators do not know what runs.
     jobs: [
       {

@@ -36,7 +36,7 @@ it("is asked for with a token of its own, which is good for looking alone and fo
       ownId: "a",
       authenticator,
       hostNames: new Set(),
-      peers: [],
+      peers: () => [],
       pageDir: undefined,
       tls: undefined,
       requestRate: undefined,

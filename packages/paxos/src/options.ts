@@ -16,6 +16,11 @@ export interface ReplicaOptions {
    */
   readonly bootstrap?: boolean;
   /**
+   * True when the caller has just learned from the cluster that this replica is no member. If peers remember an earlier
+   * replica of its name, a quorum of the present members is then enough to void that one's votes. Default false.
+   */
+  readonly isNewcomer?: boolean;
+  /**
    * A round of the leader election, in ticks; rounds last up to twice as long where answers are slow. A dead leader is
    * replaced within four rounds. Default 10.
    */
@@ -58,6 +63,7 @@ export function settingsOf(options: ReplicaOptions): Settings {
   const electionTimeoutTicks = options.electionTimeoutTicks ?? 10;
   return {
     bootstrap: false,
+    isNewcomer: false,
     electionTimeoutTicks,
     leaseTicks: 2 * electionTimeoutTicks,
     clockDrift: 0.05,

@@ -44,6 +44,7 @@ export class Rejoin {
   readonly #mayBootstrap: boolean;
   #stage: Stage;
   #incarnation: number;
+  #isNewcomer: boolean;
   #askedAt = Number.NEGATIVE_INFINITY;
 
   constructor(stored: DurableState, dependencies: RejoinDependencies) {
@@ -51,7 +52,8 @@ export class Rejoin {
     this.#incarnation = stored.incarnation;
     this.#mayBootstrap = dependencies.settings.bootstrap && stored.incarnation === 0;
     this.#stage = stored.voting ? { type: "voting" } : { type: "asking", replies: new Map() };
-    this.#believeIfAlone();
+    this.#isNewcomer = dependencies.settings.isNewcomer;
+    if (!this.#isNewcomer) this.#believeIfAlone();
   }
 
   get votes(): boolean {
@@ -68,6 +70,7 @@ export class Rejoin {
 
   /** The storage is older than the one that a peer remembers. */
   begin(): void {
+    this.#isNewcomer = false;
     this.#stage = { type: "asking", replies: new Map() };
     this.#with.outbox.record({ type: "incarnation", incarnation: this.#incarnation, voting: false });
   }
@@ -142,7 +145,7 @@ export class Rejoin {
    */
   #quorum(): number {
     const { members, settings, rules } = this.#with;
-    return rules.quorum(new Set([...members(), settings.id]).size);
+    return rules.quorum(new Set(this.#isNewcomer ? members() : [...members(), settings.id]).size);
   }
 
   #believeIfAlone(): void {

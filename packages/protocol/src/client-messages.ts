@@ -2,12 +2,14 @@
 import type { ErrorReport } from "@fanfold/job";
 import type { JobChange, JobSpec, JobSummary, Quarantine, WorkerState } from "@fanfold/scheduler";
 import { type ClusterEvent, clusterEvent } from "./cluster-events.js";
+import { type MembersChange, member } from "./cluster-members.js";
 import { type ClusterPicture, clusterPicture } from "./cluster-picture.js";
 import { createCodec, defaultLane, type MessageCodec } from "./codec.js";
 import { type JobLogEntry, jobLogEntry } from "./job-log-schema.js";
 import { jobSummary } from "./job-summary-schema.js";
 import { type ReplicaRole, replicaRole } from "./replica-role.js";
 import * as s from "./schemas.js";
+import { type ClusterCheck, clusterCheck } from "./storage-probe.js";
 
 export type ClientRequest =
   /** Asks whether a bundle is stored, so that it need not be sent. */
@@ -51,6 +53,12 @@ export type ClientRequest =
       readonly jobId?: string;
       readonly follow: boolean;
     }
+  /** Adds, removes or replaces a coordinator. The answer is `cluster`, when the change is logged. */
+  | { readonly type: "changeMembers"; readonly change: MembersChange }
+  /** Asks for the job table, for a backup. */
+  | { readonly type: "takeBackup" }
+  /** Tests on all workers the storage at this path, their clocks, and their connections to each other. */
+  | { readonly type: "checkCluster"; readonly path: string }
   /** Asks for a consistent snapshot of the whole cluster. It is aborted when it takes longer. */
   | { readonly type: "takeSnapshot"; readonly timeoutMs: number };
 
@@ -58,6 +66,8 @@ export type ClientRequest =
 export interface ClusterSummary {
   /** The cluster's name; `null` if the coordinator has not learned it. */
   readonly clusterId: string | null;
+  /** Clusters that this one was restored or recovered from; absent if there are none. */
+  readonly formerClusters?: readonly string[];
   /** The id of the leader that the coordinator knows; `null` if there is none. */
   readonly leader: string | null;
   /** Whether the coordinator leads and accepts requests. */
@@ -86,6 +96,8 @@ export interface ClusterReplica {
   readonly problem: string | null;
   /** The index up to which it knows the log to be decided; `null` if it has not been heard. */
   readonly decidedIndex: number | null;
+  /** How far its clock is ahead of that of the coordinator that answers; absent below 5 s. */
+  readonly clockSkewMs?: number;
 }
 
 export interface ClusterWorker {
@@ -99,6 +111,8 @@ export interface ClusterWorker {
   readonly quarantine: Quarantine | null;
   /** How certainly it is dead: 0 when it has just been heard; 8 is wrong once in a hundred million. */
   readonly phi: number;
+  /** How far its clock is ahead of the leader's; absent below 5 s. */
+  readonly clockSkewMs?: number;
 }
 
 /** The answers to the requests. */
@@ -112,6 +126,14 @@ export type ClientResult =
   | { readonly type: "cluster"; readonly cluster: ClusterSummary }
   /** The workers that were told to drain. */
   | { readonly type: "draining"; readonly workerIds: readonly string[] }
+  /** The compressed job table as of this index of the log, and the digests of its jobs' code. */
+  | {
+      readonly type: "backup";
+      readonly index: number;
+      readonly table: Uint8Array;
+      readonly bundles: readonly string[];
+    }
+  | { readonly type: "checked"; readonly check: ClusterCheck }
   | { readonly type: "spec"; readonly spec: JobSpec }
   | { readonly type: "bundle"; readonly code: Uint8Array }
   /** Answers `showRows`, by lines of JSON. */
@@ -172,6 +194,12 @@ const clientRequest = s.variant<ClientRequest>("type", [
     jobId: s.optional(s.name),
     follow: s.flag,
   }),
+  s.record<Request<"changeMembers">>({
+    type: s.literal("changeMembers"),
+    change: s.record<MembersChange>({ remove: s.optional(s.name), add: s.optional(member) }),
+  }),
+  s.record<Request<"takeBackup">>({ type: s.literal("takeBackup") }),
+  s.record<Request<"checkCluster">>({ type: s.literal("checkCluster"), path: s.path }),
   s.record<Request<"takeSnapshot">>({ type: s.literal("takeSnapshot"), timeoutMs: s.whole }),
 ]);
 
@@ -186,6 +214,7 @@ export const answersLane = "answers";
 
 function laneToClient(message: CoordinatorToClient): string {
   switch (message.type === "reply" ? message.result?.type : undefined) {
+    case "backup":
     case "bundle":
     case "jobs":
     case "snapshot":
@@ -218,6 +247,7 @@ const quarantine = s.record<Quarantine>({
 
 const clusterSummary = s.record<ClusterSummary>({
   clusterId: s.orNull(s.name),
+  formerClusters: s.optional(s.list(s.name)),
   leader: s.orNull(s.name),
   isLeader: s.flag,
   epoch: s.whole,
@@ -230,6 +260,7 @@ const clusterSummary = s.record<ClusterSummary>({
       reachable: s.flag,
       problem: s.orNull(s.text),
       decidedIndex: s.orNull(s.whole),
+      clockSkewMs: s.optional(s.amount),
     }),
   ),
   toleratedFailures: s.amount,
@@ -242,6 +273,7 @@ const clusterSummary = s.record<ClusterSummary>({
       state: s.oneOf(["active", "draining", "quarantined"]),
       quarantine: s.orNull(quarantine),
       phi: s.amount,
+      clockSkewMs: s.optional(s.amount),
     }),
   ),
 });
@@ -254,6 +286,13 @@ const clientResult = s.variant<ClientResult>("type", [
   s.record<Result<"jobs">>({ type: s.literal("jobs"), jobs: s.list(jobSummary) }),
   s.record<Result<"cluster">>({ type: s.literal("cluster"), cluster: clusterSummary }),
   s.record<Result<"draining">>({ type: s.literal("draining"), workerIds: s.list(s.name) }),
+  s.record<Result<"backup">>({
+    type: s.literal("backup"),
+    index: s.whole,
+    table: s.bytes,
+    bundles: s.list(s.digest),
+  }),
+  s.record<Result<"checked">>({ type: s.literal("checked"), check: clusterCheck }),
   s.record<Result<"spec">>({ type: s.literal("spec"), spec: s.jobSpec }),
   s.record<Result<"bundle">>({ type: s.literal("bundle"), code: s.bytes }),
   s.record<Result<"rows">>({ type: s.literal("rows"), lines: s.bytes }),

@@ -1,8 +1,10 @@
 /** Commands of the job table as other replicas send them: checked like everything else that comes over a wire. */
 import type { Command, FailedAttempt, FinishedAttempt } from "@fanfold/scheduler";
 import * as v from "valibot";
+import { member, memberList } from "./cluster-members.js";
 import { decodePlain } from "./codec.js";
 import * as s from "./schemas.js";
+import { jobStorage } from "./storage-probe.js";
 
 type Kind<T extends Command["type"]> = Extract<Command, { type: T }>;
 
@@ -42,6 +44,7 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     splits: s.list(s.split),
     isLast: s.flag,
     partitions: s.whole,
+    storage: s.optional(jobStorage),
   }),
   tasksFinished: s.record<Kind<"tasksFinished">>({
     type: s.literal("tasksFinished"),
@@ -59,6 +62,13 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     atMs,
     stage: s.whole,
     tasks: s.list(s.whole),
+    workerId: s.name,
+  }),
+  outputsFound: s.record<Kind<"outputsFound">>({
+    type: s.literal("outputsFound"),
+    jobId,
+    atMs,
+    outputs: s.mapOutputRefs,
     workerId: s.name,
   }),
   jobPaused: s.record<Extract<Command, { type: "jobPaused" }>>({ type: s.literal("jobPaused"), jobId, atMs }),
@@ -114,6 +124,12 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     joined: s.list(s.name),
     left: s.list(s.name),
     drained: s.optional(s.list(s.name)),
+  }),
+  membersChanged: s.record<Kind<"membersChanged">>({
+    type: s.literal("membersChanged"),
+    atMs,
+    members: memberList,
+    joining: s.optional(member),
   }),
   reignBegan: s.record<Kind<"reignBegan">>({
     type: s.literal("reignBegan"),

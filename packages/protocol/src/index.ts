@@ -11,6 +11,7 @@ export {
   clientServiceCodec,
 } from "./client-messages.js";
 export type { ClusterEvent, ClusterEventType } from "./cluster-events.js";
+export type { ClusterMembers, MembersChange } from "./cluster-members.js";
 export {
   type ClusterPicture,
   type CoordinatorState,
@@ -78,6 +79,7 @@ export {
   type ShuffleReply,
   type ShuffleRequest,
 } from "./shuffle-messages.js";
+export type { CheckedWorker, ClusterCheck, Probe, Probed } from "./storage-probe.js";
 export {
   type CoordinatorToWorker,
   coordinatorCodec,

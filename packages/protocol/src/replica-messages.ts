@@ -3,6 +3,7 @@
  * sends on the links it dialled; on those it is answered only whether it is welcome.
  */
 import type { ErrorReport } from "@fanfold/job";
+import { memberList, membersMax as peersMax } from "./cluster-members.js";
 import { type PartMessage, partMessage, type SignalMessage, signalMessage } from "./cluster-picture.js";
 import { createCodec, defaultLane, type MessageCodec } from "./codec.js";
 import { type JobLogEntry, jobLogEntry } from "./job-log-schema.js";
@@ -29,6 +30,10 @@ export type ReplicaMessage =
       /** Null while the dialler does not know: it is new, or its disk is. */
       readonly clusterId: string | null;
       readonly peers: readonly PeerAddress[];
+      /** The version of the roster that `peers` is from; 0 if the log has none yet. */
+      readonly version: number;
+      /** Where the dialler can be reached, also if it is no member. */
+      readonly url: string;
     }
   /** The answer, on the same link: from now on the dialler is heard. */
   | { readonly type: "replicaWelcome"; readonly id: string; readonly clusterId: string | null }
@@ -47,12 +52,16 @@ export type ReplicaMessage =
       readonly role: ReplicaRole;
       readonly decidedIndex: number;
       readonly hears: readonly string[];
+      /** The sender's clock, in milliseconds since 1970. */
+      readonly clockMs: number;
     }
   /** Keep this bundle; answered by `bundleStored`. */
   | { readonly type: "storeBundle"; readonly digest: string; readonly code: Uint8Array }
   | { readonly type: "bundleStored"; readonly digest: string }
   /** Lines of jobs that the leader heard from a worker: whoever leads next has them too. May be lost. */
   | { readonly type: "jobLog"; readonly entries: readonly JobLogEntry[] }
+  /** Asks whether the bundle is stored; answered by `bundleStored` or `wantBundle`. */
+  | { readonly type: "offerBundle"; readonly digest: string }
   /** Asks for a bundle; whoever has it answers by `storeBundle`. */
   | { readonly type: "wantBundle"; readonly digest: string };
 
@@ -70,9 +79,6 @@ export type PeerMessage = Exclude<
   }
 >;
 
-/** Replicas in one list; far more than a cluster has. */
-const peersMax = 100;
-
 type Kind<T extends ReplicaMessage["type"]> = Extract<ReplicaMessage, { type: T }>;
 
 const replicaMessage = s.variant<ReplicaMessage>("type", [
@@ -85,7 +91,9 @@ const replicaMessage = s.variant<ReplicaMessage>("type", [
     id: s.name,
     to: s.name,
     clusterId: s.orNull(s.name),
-    peers: s.list(s.record<PeerAddress>({ id: s.name, url: s.path }), peersMax),
+    peers: memberList,
+    version: s.whole,
+    url: s.path,
   }),
   s.record<Kind<"replicaWelcome">>({
     type: s.literal("replicaWelcome"),
@@ -104,10 +112,12 @@ const replicaMessage = s.variant<ReplicaMessage>("type", [
     role: replicaRole,
     decidedIndex: s.whole,
     hears: s.list(s.name, peersMax),
+    clockMs: s.amount,
   }),
   s.record<Kind<"storeBundle">>({ type: s.literal("storeBundle"), digest: s.digest, code: s.bytes }),
   s.record<Kind<"bundleStored">>({ type: s.literal("bundleStored"), digest: s.digest }),
   s.record<Kind<"jobLog">>({ type: s.literal("jobLog"), entries: s.list(jobLogEntry) }),
+  s.record<Kind<"offerBundle">>({ type: s.literal("offerBundle"), digest: s.digest }),
   s.record<Kind<"wantBundle">>({ type: s.literal("wantBundle"), digest: s.digest }),
 ]);
 

@@ -8,6 +8,7 @@ import type {
   AttemptId,
   AttemptProgress,
   AttemptReport,
+  CheckStorage,
   ListInputs,
   ManifestSummary,
   PublicationStep,
@@ -16,10 +17,12 @@ import type {
   SendBoundaries,
   SendMapOutputs,
   StopReason,
+  StorageView,
   TaskAssignment,
   WorkerInfo,
 } from "@fanfold/scheduler";
 import type { SnapshotName } from "@fanfold/snapshot";
+import { type ClusterMembers, clusterMembers } from "./cluster-members.js";
 import {
   type PartMessage,
   partMessage,
@@ -31,17 +34,23 @@ import { createCodec, defaultLane, type MessageCodec } from "./codec.js";
 import type { HostLoad } from "./http-views.js";
 import { type JobLogEntry, jobLogEntry } from "./job-log-schema.js";
 import * as s from "./schemas.js";
+import { type Probe, type Probed, probed, probeFields, storageView } from "./storage-probe.js";
 
 export type WorkerToCoordinator =
   | SignalMessage
   | PartMessage
-  /** The first message on every link. `running` and `heldJobs` let a new leader adopt running work. */
+  /** The only message of a link on which a worker looks for a leader. The answer is `members`, now and when a term begins. */
+  | { readonly type: "awaitLeader" }
+  /** The first message on a worker's link to the leader. `running` and `heldJobs` let a new leader adopt running work. */
   | {
       readonly type: "workerHello";
       readonly protocolVersion: number;
       readonly worker: WorkerInfo;
       readonly running: readonly RunningAttempt[];
       readonly heldJobs: readonly string[];
+      readonly heldOutputs?: readonly AttemptId[];
+      /** The latest term that the worker has followed. */
+      readonly followed?: { readonly clusterId: string; readonly epoch: number };
     }
   /** Sent every `heartbeatIntervalMs`, even if nothing runs. */
   | {
@@ -49,6 +58,8 @@ export type WorkerToCoordinator =
       readonly progress: readonly AttemptProgress[];
       /** The machine's load, sent now and then. */
       readonly load?: HostLoad;
+      /** The worker's clock, in milliseconds since 1970. */
+      readonly clockMs?: number;
     }
   /** The end of an attempt. It is repeated on every new link until `settleAttempt` or `stopAttempt` answers it. */
   | { readonly type: "attemptReported"; readonly report: AttemptReport }
@@ -59,7 +70,15 @@ export type WorkerToCoordinator =
       /** The list goes on in the next message of this type. */
       readonly hasMore?: boolean;
       readonly error?: ErrorReport;
+      readonly view?: StorageView;
     }
+  | {
+      readonly type: "storageChecked";
+      readonly jobId: string;
+      readonly check: number;
+      readonly view: StorageView;
+    }
+  | Probed
   | {
       readonly type: "outputPublished";
       readonly jobId: string;
@@ -99,6 +118,9 @@ export type WorkerOrder =
   /** The draining worker may leave: no one needs it any more. */
   | { readonly type: "releaseWorker" }
   | Omit<ListInputs, "workerId">
+  | Omit<CheckStorage, "workerId">
+  | { readonly type: "leaveOut"; readonly jobId: string; readonly reason: string }
+  | Probe
   | Omit<PublishOutput, "workerId">
   | { readonly type: "dropOutputs"; readonly jobId: string; readonly stage: number }
   | { readonly type: "discardJob"; readonly jobId: string; readonly out: string | null }
@@ -106,6 +128,8 @@ export type WorkerOrder =
 
 export type CoordinatorToWorker =
   | SignalMessage
+  /** Sent before a welcome or a refusal, and when the members change. `epoch` is 0 if the sender does not lead. */
+  | { readonly type: "members"; readonly cluster: ClusterMembers; readonly epoch: number }
   /** Answers `workerHello`. A worker that hears nothing for `leaseMs` stops its attempts. */
   | {
       readonly type: "welcome";
@@ -116,6 +140,8 @@ export type CoordinatorToWorker =
       readonly leaseMs: number;
       /** Snapshots in progress. This link opens after their cut. */
       readonly snapshots: readonly SnapshotName[];
+      /** The worker has followed a later term, but a quorum follows this one: the log was put back to an earlier state. */
+      readonly isRolledBack?: boolean;
     }
   | (WorkerOrder & { readonly epoch: number });
 
@@ -140,11 +166,24 @@ const workerToCoordinator = s.variant<WorkerToCoordinator>("type", [
     worker: s.workerInfo,
     running: s.list(s.runningAttempt),
     heldJobs: s.list(s.name),
+    heldOutputs: s.optional(s.list(s.attemptId)),
+    followed: s.optional(
+      s.record<{ clusterId: string; epoch: number }>({ clusterId: s.name, epoch: s.whole }),
+    ),
   }),
+  s.record<FromWorker<"awaitLeader">>({ type: s.literal("awaitLeader") }),
+  s.record<FromWorker<"storageChecked">>({
+    type: s.literal("storageChecked"),
+    jobId: s.name,
+    check: s.whole,
+    view: storageView,
+  }),
+  probed as s.SchemaOf<WorkerToCoordinator>,
   s.record<FromWorker<"heartbeat">>({
     type: s.literal("heartbeat"),
     progress: s.list(s.attemptProgress),
     load: s.optional(hostLoad),
+    clockMs: s.optional(s.amount),
   }),
   s.record<FromWorker<"attemptReported">>({ type: s.literal("attemptReported"), report: s.attemptReport }),
   s.record<FromWorker<"inputsListed">>({
@@ -152,6 +191,7 @@ const workerToCoordinator = s.variant<WorkerToCoordinator>("type", [
     jobId: s.name,
     splits: s.optional(s.list(s.split)),
     hasMore: s.optional(s.flag),
+    view: s.optional(storageView),
     error: s.optional(s.errorReport),
   }),
   s.record<FromWorker<"outputPublished">>({
@@ -169,6 +209,16 @@ const workerToCoordinator = s.variant<WorkerToCoordinator>("type", [
   s.record<FromWorker<"jobLog">>({ type: s.literal("jobLog"), entries: s.list(jobLogEntry) }),
 ]);
 
+const jobPlaces = {
+  epoch: s.whole,
+  jobId: s.name,
+  sources: s.list(s.jobSource),
+  splitBytes: s.maybe(s.whole),
+  keepsNumbers: s.flag,
+  out: s.orNull(s.path),
+  folders: s.list(s.path),
+};
+
 const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
   signalMessage as s.SchemaOf<CoordinatorToWorker>,
   s.record<FromCoordinator<"welcome">>({
@@ -178,6 +228,25 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
     heartbeatIntervalMs: s.whole,
     leaseMs: s.whole,
     snapshots: snapshotNames,
+    isRolledBack: s.optional(s.flag),
+  }),
+  s.record<FromCoordinator<"members">>({
+    type: s.literal("members"),
+    cluster: clusterMembers,
+    epoch: s.whole,
+  }),
+  s.record<FromCoordinator<"probe">>({ ...probeFields, epoch: s.whole }),
+  s.record<FromCoordinator<"leaveOut">>({
+    type: s.literal("leaveOut"),
+    epoch: s.whole,
+    jobId: s.name,
+    reason: s.text,
+  }),
+  s.record<FromCoordinator<"checkStorage">>({
+    type: s.literal("checkStorage"),
+    ...jobPlaces,
+    check: s.whole,
+    mark: s.name,
   }),
   s.record<FromCoordinator<"heartbeat">>({ type: s.literal("heartbeat"), epoch: s.whole }),
   s.record<FromCoordinator<"credentials">>({
@@ -225,13 +294,8 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
   s.record<FromCoordinator<"releaseWorker">>({ type: s.literal("releaseWorker"), epoch: s.whole }),
   s.record<FromCoordinator<"listInputs">>({
     type: s.literal("listInputs"),
-    epoch: s.whole,
-    jobId: s.name,
-    sources: s.list(s.jobSource),
-    splitBytes: s.maybe(s.whole),
-    keepsNumbers: s.flag,
-    out: s.orNull(s.path),
-    folders: s.list(s.path),
+    ...jobPlaces,
+    mark: s.optional(s.name),
     force: s.flag,
     code: s.optional(
       s.record<NonNullable<FromCoordinator<"listInputs">["code"]>>({

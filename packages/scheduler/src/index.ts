@@ -5,6 +5,7 @@ export { Scheduler } from "./leader/scheduler.js";
 export { splitBatches } from "./leader/split-batches.js";
 export { failedAttemptsMax, stallTimeoutMs, tasksPerStageMax } from "./limits.js";
 export type {
+  CheckStorage,
   Effect,
   ListInputs,
   MapOutputEntry,
@@ -43,8 +44,11 @@ export {
 } from "./table/participants.js";
 export { decodeSize, encodePartitionSizes, partitionsPerGroup } from "./table/partition-sizes.js";
 export { partitionsFor } from "./table/plan-rules.js";
+export type { Member, Roster } from "./table/roster.js";
 export { noteSkipped, type Skips, skipError } from "./table/skip-rules.js";
 export { stageLabel } from "./table/stage-table.js";
+export type { JobStorage, StorageView } from "./table/storage-view.js";
+export { successorTable } from "./table/successor-table.js";
 export type { TableEvent } from "./table/table-event.js";
 export { type TableSnapshot, tableFormat, tableFormatsRead } from "./table/table-snapshot.js";
 export type {

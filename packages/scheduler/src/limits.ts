@@ -33,14 +33,24 @@ export const fetchRoundsMax = 4;
 /** Failed fetches of one reduce task in all. It stops a reader that reaches no worker and blames none. */
 export const fetchFailuresPerTaskMax = 50;
 
-/** How many finished jobs are kept; the oldest are forgotten first. */
-export const finishedJobsMax = 100;
+/** How long a finished job is remembered, within the limits below. The oldest are forgotten first. */
+export const historyMs: number = 30 * 24 * 3_600_000;
+
+/** Limits of the finished jobs that are remembered. Every log snapshot contains them, and every listing of jobs. */
+export const historyJobsMax = 2_000;
+export const historyBytesMax: number = 16 * 1024 * 1024;
+
+/** The latest finished jobs are remembered whatever their age and size. */
+export const historyJobsMin = 100;
 
 /** How long a failed pipeline keeps its results by default. */
 export const keepMsDefault: number = 24 * 3_600_000;
 
-/** How many failed jobs keep their results. Each has a table of all its tasks, and segments on the workers' disks. */
-export const keptJobsMax = 20;
+/**
+ * How many failed jobs keep their results. Each has a table of all its tasks, and segments on the workers' disks. Further
+ * ones keep nothing, because the earlier ones were promised their time.
+ */
+export const keptJobsMax = 100;
 
 /** Rows of a step that are shown at once. */
 export const shownRowsMax = 1_000;
@@ -77,6 +87,15 @@ export const errorTextMax = 8_192;
  * all workers that the log knows are back. Waiting costs idle slots; not waiting costs running work.
  */
 export const adoptionGraceMs = 3_000;
+
+/** How long planning waits at least for a worker's view of the storage. It gets no task of the job before it answers. */
+export const storageViewWaitMs = 10_000;
+
+/** How many workers may try to list a job's input, when one fails or sees other storage than most. */
+export const listersMax = 3;
+
+/** A job fails when only workers with other storage have been connected for this long. Others may be restarting. */
+export const noStorageWaitMs = 30_000;
 
 /** Partitions per slot by default. Two rounds of reduce tasks even out unequal partitions. */
 export const partitionsPerSlot = 2;

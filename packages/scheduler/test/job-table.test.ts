@@ -229,16 +229,36 @@ describe("states of a job", () => {
     expect(typesOf(over.apply(failed(0, 0, 1)))).toEqual(["failureRecorded"]);
   });
 
-  it("keeps little of a job that is over, and only the last hundred", () => {
-    const table = new JobTable();
-    for (let i = 0; i < 103; i++) {
-      table.apply({ type: "jobSubmitted", jobId: `j${i}`, spec: spec(1, 0), atMs: 1, key: `k${i}` });
-      table.apply({ type: "jobCancelRequested", jobId: `j${i}`, atMs: 2 });
-    }
-    expect(table.jobsToDiscard()).toEqual(["j0", "j1", "j2"]);
-    for (const old of table.jobsToDiscard()) table.apply({ type: "jobDiscarded", jobId: old, atMs: 3 });
-    expect(table.jobsToDiscard()).toEqual([]);
+  it("forgets finished jobs by age, number and size, but never the last hundred", () => {
+    const dayMs = 24 * 3_600_000;
+    const tableOf = (count: number, params: unknown = null): JobTable => {
+      const table = new JobTable();
+      for (let i = 0; i < count; i++) {
+        table.apply({
+          type: "jobSubmitted",
+          jobId: `j${i}`,
+          spec: { ...spec(1, 0), params },
+          atMs: 1,
+          key: `k${i}`,
+        });
+        table.apply({ type: "jobCancelRequested", jobId: `j${i}`, atMs: i * 1_000 });
+      }
+      return table;
+    };
+    const table = tableOf(103);
+    expect(table.jobsToDiscard(30 * dayMs - 1)).toEqual([]);
+    expect(table.jobsToDiscard(30 * dayMs + 1_000)).toEqual(["j0", "j1"]);
+    expect(table.jobsToDiscard(999 * dayMs)).toEqual(["j0", "j1", "j2"]);
+    table.apply({ type: "jobDiscarded", jobId: "j0", atMs: 3 });
     expect(table.jobOfKey("k0")).toBeUndefined();
+    expect(tableOf(2_002).jobsToDiscard(0)).toEqual(["j0", "j1"]);
+    // 127 jobs of a little over 128 KiB fit into 16 MiB.
+    const large = tableOf(150, new Uint8Array(128 * 1024));
+    expect(large.jobsToDiscard(0).length).toBeOneOf([23, 24]);
+    expect(JobTable.fromSnapshot(large.toSnapshot()).checksum()).toBe(large.checksum());
+  });
+
+  it("keeps little of a job that is over", () => {
     const done = theJob(reached["succeeded"]!());
     expect([done.splits, done.workers, done.stages[0]!.columns.length]).toEqual([[], [], 0]);
     expect(done.stages[0]).toMatchObject({ tasks: 1, done: 1 });

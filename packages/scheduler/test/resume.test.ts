@@ -197,3 +197,46 @@ it("a failed job of defineJob() keeps nothing unless it is asked to", () => {
     expect(driver.job().state).toBe(keepMs === undefined ? "failed" : "succeeded");
   }
 });
+
+it("keeps results for their whole time however many jobs end, and promises none beyond its limit", () => {
+  const driver = failedIn(1);
+  for (let n = 0; n < 120; n += 1) {
+    driver.submit(withOptions(specOf(looping(1)), once), `other-${n}`);
+    driver.fail(driver.running()[0]!);
+    driver.tick(1_000);
+  }
+  const isKept = (jobId: string): boolean => driver.scheduler.describeJob(jobId)?.keptUntilMs !== undefined;
+  expect(["job-1", "other-0", "other-98", "other-99"].map(isKept)).toEqual([true, true, true, false]);
+  driver.tick(24 * 3_600_000);
+  expect(driver.table.keptJobs()).toEqual([]);
+});
+
+it("takes back the outputs of a worker that returns late, and closes the rounds that their loss had reopened", () => {
+  const driver = new Driver();
+  const { info } = driver.join("w1", 2);
+  driver.submit(specOf(looping(6)));
+  run(driver, ({ attempt }) => attempt.stage === 6);
+  const { stages } = driver.job();
+  const heldOutputs = stages
+    .filter(({ isDone, isDropped }) => isDone && !isDropped)
+    .flatMap(({ stage, columns }) =>
+      Array.from(columns.attempt, (attempt, task) => ({
+        jobId: "job-1",
+        stage: stage.id,
+        task,
+        attempt,
+        epoch: columns.epoch[task]!,
+      })),
+    );
+  const worker = driver.workers.get("w1")!;
+  worker.running.clear();
+  driver.disconnect("w1");
+  expect(stages[0]!.isDone).toBe(false);
+  const since = driver.effects.length;
+  worker.isConnected = true;
+  driver.send({ type: "workerJoined", worker: info, running: [], heldJobs: ["job-1"], heldOutputs });
+  run(driver);
+  expect(driver.job().state).toBe("succeeded");
+  const assigned = driver.effectsOf("assignTask", driver.effects.slice(since));
+  expect(Math.min(...assigned.map(({ assignment }) => assignment.attempt.stage))).toBe(6);
+});

@@ -159,6 +159,9 @@ describe("what clients ask for", () => {
       driver.submit(spec(1, 0), `job-${i}`);
       driver.finishAll();
     }
+    driver.tick(29 * 24 * 3_600_000);
+    expect([...driver.table.jobs()]).toHaveLength(105);
+    driver.tick(2 * 24 * 3_600_000);
     expect([...driver.table.jobs()].map((job) => job.id).slice(0, 2)).toEqual(["job-5", "job-6"]);
     expect(driver.scheduler.describeJob("job-0")).toBeUndefined();
   });

@@ -1,8 +1,11 @@
 /** Coordinators and workers, each on a host of its own: the production classes, in a simulated world. */
 import { join } from "node:path";
 import { Coordinator, type NodeLog } from "@fanfold/coordinator";
+import type { ClusterMembers, WorkerToCoordinator } from "@fanfold/protocol";
+import type { Member } from "@fanfold/scheduler";
 import { pause } from "@fanfold/transport";
 import { listInputs, type OutputService, outputService, publishOutput, WorkerDaemon } from "@fanfold/worker";
+import { CoordinatorClient } from "fanfold";
 import type { Chance } from "./chance.js";
 import { SimulatedDisk } from "./simulated-disk.js";
 import { executorStarter } from "./simulated-executor.js";
@@ -13,6 +16,7 @@ import type { Impurities, UserCode } from "./user-code.js";
 import type { World } from "./world.js";
 
 const coordinatorPort = 7101;
+const joinPauseMs = 200;
 export const clusterToken = "simulated";
 /** How long listing an input and publishing an output take. */
 const storageMs = { least: 1, most: 60 } as const;
@@ -38,12 +42,18 @@ interface Host {
 
 interface CoordinatorHost extends Host {
   readonly disk: SimulatedDisk;
+  /** Its data folder knows the members, so it needs no list of them. */
+  hasStarted: boolean;
+  isRemoved: boolean;
 }
 
 export class Cluster {
   readonly world: World;
   readonly network: SimulatedNetwork;
-  readonly coordinators: readonly CoordinatorHost[];
+  /** The founders first; also those that were removed. */
+  readonly coordinators: CoordinatorHost[];
+  /** How often each task has begun to run, by stage and number. */
+  readonly runs: Map<string, number> = new Map();
   readonly workers: readonly Host[];
   /** Publications that are to be cut short, each at a step of its own. */
   publishCrashes = 0;
@@ -64,21 +74,27 @@ export class Cluster {
     this.#code = code;
     this.#chance = world.chance("cluster");
     this.#crashChance = world.chance("executor crashes");
-    this.coordinators = names("c", options.coordinators).map((name) => ({
-      ...hostOf(name),
-      disk: new SimulatedDisk(world.chance(`${name} disk`)),
-    }));
+    this.coordinators = names("c", options.coordinators).map((name) => this.#coordinatorHost(name));
     this.workers = names("w", options.workers).map(hostOf);
     // Coordinators see no files of others, and so never need a real path.
-    const knows = new Set(this.coordinators.map(({ name }) => name));
+    const isCoordinator = (host: string): boolean => /^c\d+$/.test(host);
     this.network = new SimulatedNetwork(world, {
-      leaving: (host, message) => (knows.has(host) ? message : this.#paths.leaving(message)),
-      entering: (host, message) => (knows.has(host) ? message : this.#paths.entering(message)),
+      leaving: (host, message) => (isCoordinator(host) ? message : this.#paths.leaving(message)),
+      entering: (host, message) => (isCoordinator(host) ? message : this.#paths.entering(message)),
     });
   }
 
+  /** The addresses of the founders. Workers and clients are given no others. */
   get urls(): readonly string[] {
-    return this.coordinators.map(({ name }) => `ws://${name}:${coordinatorPort}`);
+    return names("c", this.#options.coordinators).map(urlOf);
+  }
+
+  /** Starts a coordinator that asks to join, and returns its id and address. */
+  startNewcomer(): Member {
+    const host = this.#coordinatorHost(`c${this.coordinators.length + 1}`);
+    this.coordinators.push(host);
+    this.startCoordinator(host);
+    return { id: host.name, url: urlOf(host.name) };
   }
 
   get hosts(): readonly Host[] {
@@ -105,9 +121,10 @@ export class Cluster {
 
   startCoordinator(host: CoordinatorHost): void {
     const process = this.#begin(host);
-    const peers = new Map(this.coordinators.map(({ name }, index) => [name, this.urls[index] ?? ""]));
     const { surroundings } = process;
-    const replica = { id: host.name, peers, dataDir: this.dataDirOf(host) };
+    const founders = new Map(names("c", this.#options.coordinators).map((name) => [name, urlOf(name)]));
+    const entry = founders.has(host.name) ? { peers: founders } : { join: () => this.#membersFor(process) };
+    const replica = { id: host.name, dataDir: this.dataDirOf(host), ...(host.hasStarted ? {} : entry) };
     const fail = (error: Error): void => {
       if (process.isAlive) this.world.fail(new Error(`coordinator ${host.name} ended: ${error.message}`));
     };
@@ -120,8 +137,36 @@ export class Cluster {
         surroundings,
         openFiles: () => Promise.resolve(host.disk.mount(surroundings.clock)),
         onFatal: fail,
+        onRemoved: () => {
+          host.isRemoved = true;
+          this.world.after(0, () => this.kill(host, false));
+        },
       },
-    ).catch(fail);
+    ).then(() => {
+      host.hasStarted = true;
+    }, fail);
+  }
+
+  async #membersFor({ surroundings }: SimulatedProcess): Promise<ClusterMembers> {
+    for (;;) {
+      const view = await CoordinatorClient.describe({
+        coordinators: this.urls,
+        token: clusterToken,
+        surroundings,
+      }).catch(() => undefined);
+      if (view?.isLeader === true)
+        return {
+          clusterId: view.clusterId,
+          formerClusters: [],
+          members: view.replicas.map(({ id, url }) => ({ id, url })),
+        };
+      await pause(surroundings.clock, joinPauseMs);
+    }
+  }
+
+  #coordinatorHost(name: string): CoordinatorHost {
+    const disk = new SimulatedDisk(this.world.chance(`${name} disk`));
+    return { ...hostOf(name), disk, hasStarted: false, isRemoved: false };
   }
 
   startWorker(host: Host): void {
@@ -150,7 +195,10 @@ export class Cluster {
           code: this.#code,
           impurities,
           slowness: () => host.slowness * this.#options.taskLength,
-          onAttempt: (executor) => this.#mayCrash(executor),
+          onAttempt: (executor, task) => {
+            this.runs.set(task, (this.runs.get(task) ?? 0) + 1);
+            this.#mayCrash(executor);
+          },
         }),
         outputs: this.#outputsOf(process),
       },
@@ -168,7 +216,7 @@ export class Cluster {
   }
 
   restart(host: Host): void {
-    if (host.process?.isAlive === true) return;
+    if (host.process?.isAlive === true || (host as Partial<CoordinatorHost>).isRemoved === true) return;
     this.network.silence(host.name, false);
     this.world.note(`start ${host.name}`);
     if ("disk" in host) this.startCoordinator(host as CoordinatorHost);
@@ -201,7 +249,11 @@ export class Cluster {
     return {
       listInputs: async (order) => {
         await takesTime();
-        return await world.work(() => listInputs(order));
+        return withoutRealTimes(await world.work(() => listInputs(order)));
+      },
+      checkStorage: async (order) => {
+        await takesTime();
+        return withoutRealTimes(await world.work(() => outputService.checkStorage(order)));
       },
       publishOutput: async (order, recordsDir) => {
         await takesTime();
@@ -260,8 +312,18 @@ const crashShare = 0.2;
 /** More steps than a publication of a few files has: some crashes never come. */
 const publishStepsMax = 14;
 
+/** The real paths and times of the input must not reach the log, where they would change the course of a seed. */
+function withoutRealTimes(answer: WorkerToCoordinator): WorkerToCoordinator {
+  if (!("view" in answer) || answer.view === undefined) return answer;
+  return { ...answer, view: { ...answer.view, digest: `${answer.view.files}`, newestMs: 0 } };
+}
+
 function names(prefix: string, count: number): string[] {
   return Array.from({ length: count }, (_, index) => `${prefix}${index + 1}`);
+}
+
+function urlOf(name: string): string {
+  return `ws://${name}:${coordinatorPort}`;
 }
 
 function hostOf(name: string): Host {

@@ -7,6 +7,8 @@ export interface Faults {
   readonly killWorkers: boolean;
   /** The leading coordinator likewise; what its disk had not synced may be lost. */
   readonly killLeader: boolean;
+  /** Coordinators are added, removed and replaced. */
+  readonly changeMembers?: boolean;
   /** Hosts cannot reach each other for a while, one way or both. */
   readonly partition: boolean;
   /** Slow hosts, slow disks, slow links. */
@@ -18,6 +20,7 @@ export interface Faults {
 export const allFaults: Faults = {
   killWorkers: true,
   killLeader: true,
+  changeMembers: true,
   partition: true,
   slow: true,
   lossRate: 0.02,
@@ -33,6 +36,10 @@ export const noFaults: Faults = {
 
 /** The faults of one seed. */
 export interface FaultPlan {
+  /** Only one coordinator at a time fails, mostly by going silent. No task may run twice then. */
+  readonly sparesWorkers: boolean;
+  /** The mean time between two changes of the members; `undefined` for none. */
+  readonly changeEveryMs: number | undefined;
   /** Faults happen until this time. Then everything is repaired. */
   readonly untilMs: number;
   /** The mean time between two faults of a kind; `undefined` for none. */
@@ -70,7 +77,28 @@ const resumedShare = 0.25;
 /** Requested faults happen in nine of ten seeds; others never do. */
 const presence = 0.9;
 
-export function planFaults(faults: Faults, chance: Chance): FaultPlan {
+/** The fraction of seeds with faults of the leader in which nothing else fails, and of all seeds in which members change. */
+const sparingShare = 0.3;
+const changingShare = 0.5;
+
+export function planFaults(faults: Faults, coordinators: number, chance: Chance): FaultPlan {
+  const mixed = mixedFaults(faults, chance);
+  const changeEveryMs =
+    chance.happens(changingShare) && faults.changeMembers === true ? chance.between(200, 1_500) : undefined;
+  if (!chance.happens(sparingShare) || !faults.killLeader || coordinators < 3)
+    return { ...mixed, changeEveryMs, sparesWorkers: false };
+  return {
+    ...mixedFaults(noFaults, chance),
+    sparesWorkers: true,
+    changeEveryMs,
+    untilMs: chance.between(2_000, 12_000),
+    killLeaderEveryMs: chance.between(500, 1_500),
+    taskLength: chance.pick([3, 10, 30]),
+    leaseMs: 5_000,
+  };
+}
+
+function mixedFaults(faults: Faults, chance: Chance): Omit<FaultPlan, "sparesWorkers" | "changeEveryMs"> {
   const every = (isWanted: boolean, least: number, most: number): number | undefined => {
     const meanMs = chance.between(least, most);
     return chance.happens(presence) && isWanted ? meanMs : undefined;

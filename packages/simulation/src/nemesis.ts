@@ -2,6 +2,7 @@
 import type { Chance } from "./chance.js";
 import type { Cluster } from "./cluster.js";
 import type { FaultPlan } from "./faults.js";
+import { anyHost } from "./simulated-network.js";
 
 type Host = Cluster["workers"][number];
 
@@ -11,6 +12,8 @@ const cutMs = { least: 200, most: 7_000 } as const;
 const slowMs = { least: 300, most: 3_000 } as const;
 /** Of the blows to coordinators, those that hit all. */
 const powerCutShare = 0.2;
+/** The time that a silenced coordinator gets to reconnect, before the next one fails. */
+const recoveryMs = 1_000;
 const slownessMax = 25;
 const slowLinkFactor = 40;
 
@@ -19,6 +22,10 @@ export class Nemesis {
   readonly #plan: FaultPlan;
   readonly #chance: Chance;
   #isOver = false;
+  /** Until when a coordinator is silenced, in a plan that spares the workers. */
+  #silentUntilMs = 0;
+  /** Faults so far. */
+  blows = 0;
 
   constructor(cluster: Cluster, plan: FaultPlan) {
     this.#cluster = cluster;
@@ -65,6 +72,7 @@ export class Nemesis {
     if (meanMs === undefined) return;
     this.#cluster.world.after(meanMs * this.#chance.between(0.2, 1.8), () => {
       if (this.#isOver) return;
+      this.blows += 1;
       strike();
       this.#again(meanMs, strike);
     });
@@ -92,11 +100,36 @@ export class Nemesis {
 
   /** The leader, or the power of all coordinators at once: what they have told anybody must be on their disks. */
   #strikeCoordinators(): void {
+    if (this.#plan.sparesWorkers) {
+      this.#silenceLeader();
+      return;
+    }
     if (!this.#chance.happens(powerCutShare)) {
       this.#strike(this.#leader());
       return;
     }
     for (const host of this.#cluster.coordinators) this.#killForAWhile(host, true);
+  }
+
+  /** Freezes the leader, cuts its power, or drops the packets from it, to it, or both. None of its connections is closed. */
+  #silenceLeader(): void {
+    const { world, network } = this.#cluster;
+    const leader = this.#leader();
+    const { process, name } = leader;
+    if (process === undefined || world.nowMs < this.#silentUntilMs) return;
+    const forMs = this.#chance.between(freezeMs.least, freezeMs.most);
+    this.#silentUntilMs = world.nowMs + forMs + recoveryMs;
+    const way = this.#chance.pick(["freeze", "power", "both", "from", "to"] as const);
+    world.note(`silence ${name} (${way}) for ${forMs.toFixed(0)} ms`);
+    if (way === "freeze") process.freeze(forMs);
+    else if (way === "power") this.#cluster.kill(leader, true);
+    if (way === "both" || way === "from") network.cut(name, anyHost);
+    if (way === "both" || way === "to") network.cut(anyHost, name);
+    world.after(forMs, () => {
+      network.mend(name, anyHost);
+      network.mend(anyHost, name);
+      this.#cluster.restart(leader);
+    });
   }
 
   #killForAWhile(host: Host, isPower: boolean): void {

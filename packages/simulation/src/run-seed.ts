@@ -13,6 +13,7 @@ import { Cluster, clusterToken } from "./cluster.js";
 import { type FaultPlan, type Faults, planFaults } from "./faults.js";
 import { Nemesis } from "./nemesis.js";
 import { Onlooker } from "./onlooker.js";
+import { Operator } from "./operator.js";
 import { outputDifference } from "./output-difference.js";
 import { ProcessEnded } from "./process-global.js";
 import { type SequentialRun, sourcesOf } from "./sequential-run.js";
@@ -61,6 +62,8 @@ export interface SeedResult {
   readonly virtualMs: number;
   /** How many snapshots of the cluster were taken. Each must be consistent. */
   readonly pictures: number;
+  /** How many runs of tasks were repetitions. */
+  readonly repeats: number;
   /** Calls of the job's code whose results differ between runs. */
   readonly impurities: ReadonlyMap<string, number>;
 }
@@ -68,7 +71,7 @@ export interface SeedResult {
 export async function runSeed(job: SimulatedJob, options: SeedOptions): Promise<SeedResult> {
   const trace = new Trace(options.keepsTrace);
   const world = new World(options.seed, trace);
-  const plan = planFaults(options.faults, world.chance("plan"));
+  const plan = planFaults(options.faults, options.coordinators, world.chance("plan"));
   const cluster = new Cluster(
     world,
     { ...options, ...plan, inputs: sourcesOf(job.spec).flatMap(({ inputs }) => inputs) },
@@ -112,8 +115,13 @@ export async function runSeed(job: SimulatedJob, options: SeedOptions): Promise<
     trace: trace.lines,
     virtualMs: world.nowMs,
     pictures,
+    repeats: repeatsOf(cluster),
     impurities: cluster.impurities,
   };
+}
+
+function repeatsOf({ runs }: Cluster): number {
+  return [...runs.values()].reduce((sum, count) => sum + count - 1, 0);
 }
 
 /** The first failure ends the job, which can go on. */
@@ -129,6 +137,7 @@ class Life {
   readonly #plan: FaultPlan;
   /** How often the user has let the failed job go on. */
   #resumed = 0;
+  #jobId: string | undefined;
   #summary: JobSummary | undefined;
   /** How many snapshots of the running cluster were taken and checked. */
   pictures = 0;
@@ -147,6 +156,9 @@ class Life {
     this.#follow().catch((error: unknown) => world.fail(error as Error));
     const onlooker = new Onlooker(this.#cluster);
     onlooker.watch(() => this.#summary !== undefined).catch((error: unknown) => world.fail(error as Error));
+    new Operator(this.#cluster, this.#plan)
+      .work(() => this.#nemesis.isOver)
+      .catch((error: unknown) => world.fail(error as Error));
     this.#nemesis.begin();
     const isOver = (): boolean => this.#summary !== undefined;
     await world.run(() => isOver() || this.#nemesis.isOver, Number.POSITIVE_INFINITY);
@@ -155,7 +167,10 @@ class Life {
     if (!ended) return { summary: undefined, failure: "the job did not end, long after all was healed" };
     const leftovers = await this.#cleanedUp();
     this.pictures = onlooker.pictures;
-    return { summary: this.#summary, failure: this.#judge() ?? leftovers ?? onlooker.violation };
+    return {
+      summary: this.#summary,
+      failure: this.#judge() ?? leftovers ?? onlooker.violation ?? this.#repeatedTooMuch(),
+    };
   }
 
   /** Submits the job and asks for it until it is over, like a user who loses the connection now and then. */
@@ -179,11 +194,16 @@ class Life {
     const { code, spec } = this.#job;
     await client.request({ type: "putBundle", digest: code.digest, code: code.token });
     const { shuffleReplicas, executorCrashes } = this.#plan;
-    const options = { shuffleReplicas, ...spec.options, ...(executorCrashes > 0 ? resumable : {}) };
+    // Backups of slow tasks would count as repetitions.
+    const once = this.#plan.sparesWorkers ? { backups: false } : {};
+    const options = { shuffleReplicas, ...spec.options, ...once, ...(executorCrashes > 0 ? resumable : {}) };
     const submitted = { ...spec, bundle: code.digest, out: this.#out, options };
     const answer = await client.request({ type: "submit", key: "simulated", spec: submitted });
     if (answer.type !== "accepted")
       throw new FanfoldError("INTERNAL", `A submit was answered by ${answer.type}.`);
+    this.#jobId ??= answer.jobId;
+    if (answer.jobId !== this.#jobId)
+      throw new Error(`the acknowledged job ${this.#jobId} was lost, or its key was`);
     for (;;) {
       const { jobId } = answer;
       const found = await client.request({ type: "getJob", jobId });
@@ -213,6 +233,20 @@ class Life {
     const difference = outputDifference(expected.out, this.#out);
     if (difference !== undefined) return `the output is wrong: ${difference}`;
     return this.#publishedOnce(summary) ?? this.#countedTwice(summary);
+  }
+
+  /** A silent leader may cost no work. Otherwise each fault may cost at most one more run of each task. */
+  #repeatedTooMuch(): string | undefined {
+    const { sparesWorkers, executorCrashes, publishCrashes, lossRate } = this.#plan;
+    const failed = this.#summary?.stages.reduce((sum, stage) => sum + stage.failed, 0) ?? 0;
+    // One more for backups of slow tasks, which need no fault.
+    const faults = this.#nemesis.blows + executorCrashes + publishCrashes + (lossRate > 0 ? 1 : 0) + 1;
+    // The job's own code may fail, and is tried again.
+    const bound = (sparesWorkers ? 0 : faults * this.#cluster.runs.size) + failed;
+    const repeats = repeatsOf(this.#cluster);
+    return repeats <= bound
+      ? undefined
+      : `${repeats} runs of tasks were repeated, but at most ${bound} may be`;
   }
 
   /** Checks that the output was prepared once, after the last task and before the logged decision. */

@@ -33,8 +33,8 @@ export interface ExecutorHost {
   readonly impurities: Impurities;
   /** How many times the usual time things take on this host now. */
   slowness(): number;
-  /** Called as an attempt begins. */
-  onAttempt(executor: SimulatedProcess): void;
+  /** Called as an attempt begins to run the job's code. `task` is the same for all attempts of a task. */
+  onAttempt(executor: SimulatedProcess, task: string): void;
 }
 
 export function executorStarter(host: ExecutorHost): PoolDependencies["startExecutor"] {
@@ -105,7 +105,7 @@ function meansOf(host: ExecutorHost, { process, chance, exit }: ExecutorLife): E
     return job;
   };
   const timed: typeof runTask = async (options, ports) => {
-    host.onAttempt(process);
+    host.onAttempt(process, basename(options.workDir).split("-").slice(-4, -2).join("/"));
     const told: AttemptProgress[] = [];
     const onProgress = (progress: AttemptProgress): void => void told.push(progress);
     const result = await host.world.work(() => runTask({ ...options, onProgress }, ports), process);

@@ -34,6 +34,9 @@ const probeMs = 250;
 const dialTimeoutMs = 5_000;
 const replicaPath = "/v1/replica";
 
+/** Stands for every host in a cut. */
+export const anyHost = "*";
+
 export interface NetworkFaults {
   /** The fraction of messages that are lost, from 0 to 1. */
   lossRate: number;
@@ -107,6 +110,8 @@ export class SimulatedNetwork {
 
   isCut(from: string, to: string): boolean {
     if (from === to) return false;
+    if (this.#cuts.size > 0 && (this.#cuts.has(`${from}>${anyHost}`) || this.#cuts.has(`${anyHost}>${to}`)))
+      return true;
     return this.#cuts.has(`${from}>${to}`) || this.#silent.has(to) || this.#silent.has(from);
   }
 

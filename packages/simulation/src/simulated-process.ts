@@ -2,7 +2,7 @@
  * A simulated process. Its clock stops while it is frozen, and for good when it is killed. Then its code does nothing
  * more: no timer fires, and no message leaves or arrives.
  */
-import type { Cancel, Clock, Surroundings } from "@fanfold/transport";
+import { type Cancel, type Clock, processMemory, type Surroundings } from "@fanfold/transport";
 import type { Chance } from "./chance.js";
 import type { SimulatedNetwork } from "./simulated-network.js";
 import type { World } from "./world.js";
@@ -33,6 +33,7 @@ export class SimulatedProcess {
     this.surroundings = {
       clock: this.#clock(),
       network: network.of(this),
+      members: processMemory(),
       randomBytes: (count) => chance.bytes(count),
       lockFolder: () => Promise.resolve({ release: () => Promise.resolve() }),
     };

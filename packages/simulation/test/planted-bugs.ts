@@ -167,9 +167,9 @@ export const plantedBugs: readonly PlantedBug[] = [
     mistake: "a worker that comes back does not say of which jobs it keeps files",
     edits: [
       {
-        file: "worker/dist/daemon/daemon.js",
-        find: "heldJobs: this.#folders.heldJobs() }",
-        replace: "heldJobs: [] }",
+        file: "worker/dist/job-folders.js",
+        find: "heldJobs: this.heldJobs(),",
+        replace: "heldJobs: [],",
       },
     ],
   },

@@ -6,6 +6,7 @@ export { createRecordSource, lookAtInput, type RecordSourceLimits } from "./form
 export { createSinkFactory } from "./formats/sink-factory.js";
 export { taskPorts } from "./formats/task-ports.js";
 export { wholeRecordsIn } from "./formats/whole-records.js";
+export { listInputFiles } from "./input/input-files.js";
 export { planSplits } from "./input/plan-splits.js";
 export { splitsOfSource } from "./input/source-splits.js";
 export { type Manifest, manifestName, readManifest } from "./manifest.js";
@@ -18,6 +19,7 @@ export { commitPublication, preparePublication, publish } from "./output/publica
 export type { AfterStep, PublishRequest, WinningFile, WinningTask } from "./output/publish-request.js";
 export { recordsFileOf } from "./output/published-names.js";
 export { discardStaging, prepareAttemptOutputDir, prepareStaging, stagingDirOf } from "./output/staging.js";
+export { hasStagingMark, markStaging, ProbeMarks } from "./output/staging-mark.js";
 export { syncFolder } from "./output/sync-folder.js";
 export { makeTemporaryFolder } from "./output/temporary-folder.js";
 export { removeTree } from "./removed-tree.js";

@@ -5,6 +5,7 @@ import { protocolVersion as ownVersion } from "@fanfold/protocol";
 import { WebSocket } from "ws";
 import type { Codec, Link, LinkHandlers } from "./ports.js";
 import { mismatchStatus, protocolHeader, protocolMismatch, spokenProtocol } from "./protocol-header.js";
+import { tokenRefusalText } from "./refusal-text.js";
 import { diallerHeader } from "./refused-peers.js";
 import type { GrantedRole } from "./roles.js";
 import type { TlsIdentity } from "./tls-identity.js";
@@ -87,7 +88,7 @@ export function dial<In, Out>(
           ? new FanfoldError(
               "UNAUTHORIZED",
               response.statusCode === 401
-                ? `${options.url} refused the token (HTTP 401): it is wrong, or has expired.`
+                ? `${options.url} refused the token (HTTP 401): ${tokenRefusalText(options.token, Date.parse(response.headers.date ?? ""), Date.now())}.`
                 : `${options.url} refused (HTTP 403): the token's role may not do this, or the name is not one it goes by.`,
             )
           : new FanfoldError(

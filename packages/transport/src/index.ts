@@ -1,3 +1,4 @@
+export { AddressBook, hostOfUrl, isWildcardUrl, type MemberMemory, processMemory } from "./address-book.js";
 export { Authenticator } from "./authenticator.js";
 export { dial, webSocketUrl } from "./dial.js";
 export { type FolderLock, lockFolder } from "./folder-lock.js";
@@ -9,6 +10,7 @@ export { linkRates, MessageRate, type RateLimit } from "./message-rate.js";
 export { nearNetwork } from "./near-network.js";
 export type { Codec, Link, LinkHandlers } from "./ports.js";
 export { protocolHeader } from "./protocol-header.js";
+export { clockSkewText, clockSkewToldMs } from "./refusal-text.js";
 export { type RefusedPeer, refusedPeerText } from "./refused-peers.js";
 export {
   type Access,

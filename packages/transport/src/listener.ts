@@ -3,7 +3,7 @@
  * route requires a token.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import { createServer as createSecureServer } from "node:https";
+import { createServer as createSecureServer, Server as SecureServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
 import { FanfoldError } from "@fanfold/job";
@@ -103,6 +103,8 @@ export interface Listener {
   readonly port: number;
   /** `ws://host:port`. */
   readonly url: string;
+  /** Shows this certificate to later callers; open links stay. Absent if links are not encrypted. */
+  renew?(tls: TlsIdentity): void;
   /** Closes every link and stops listening. */
   close(): Promise<void>;
 }
@@ -127,7 +129,11 @@ export async function listen(options: ListenOptions, routes: readonly Route[]): 
       const status = typeof admission === "number" ? admission : 401;
       refuse(socket, status, options.protocolVersion);
       const speaks = spokenProtocol(request.headers[protocolHeader]);
-      const refused = { ...caller, status, ...(status === mismatchStatus ? { speaks } : {}) };
+      const refused = {
+        ...caller,
+        status,
+        ...(status === mismatchStatus ? { speaks } : causeOf(request, status, options)),
+      };
       if (refusedPeers.refused(refused)) options.onRefused?.(refused);
       return;
     }
@@ -163,6 +169,9 @@ export async function listen(options: ListenOptions, routes: readonly Route[]): 
     host,
     port,
     url: `${scheme}://${host.includes(":") ? `[${host}]` : host}:${port}`,
+    ...(server instanceof SecureServer
+      ? { renew: (tls: TlsIdentity) => server.setSecureContext({ ...tls, minVersion: "TLSv1.2" }) }
+      : {}),
     close: () => closeServer(server, sockets),
   };
 }
@@ -208,6 +217,16 @@ function admit(
   const refusal = isOpen ? undefined : authorize(route.access as Access, peer);
   if (refusal !== undefined) return refusal;
   return request.headers[protocolHeader] === String(protocolVersion) ? peer : mismatchStatus;
+}
+
+/** Tells the three causes of status 403 apart, for the log. */
+function causeOf(
+  { headers }: IncomingMessage,
+  status: number,
+  { hostNames }: ListenOptions,
+): Pick<RefusedPeer, "cause"> {
+  if (status !== 403 || headers.origin !== undefined) return {};
+  return { cause: isOwnHost(headers.host, hostNames ?? noNames) ? "role" : "host" };
 }
 
 const noNames: ReadonlySet<string> = new Set();
@@ -327,6 +346,7 @@ function refuse(socket: Duplex, status: number, protocolVersion: number = ownVer
     `HTTP/1.1 ${status} ${statusTexts[status] ?? "Error"}`,
     "connection: close",
     "content-length: 0",
+    `date: ${new Date().toUTCString()}`,
     ...(status === mismatchStatus ? ["upgrade: websocket", `${protocolHeader}: ${protocolVersion}`] : []),
   ];
   socket.end(`${lines.join("\r\n")}\r\n\r\n`);

@@ -15,6 +15,8 @@ export interface RefusedPeer {
   readonly status: number;
   /** The protocol version of a peer that speaks another one. */
   readonly speaks?: string;
+  /** Why a caller that is no browser got status 403. */
+  readonly cause?: "host" | "role";
 }
 
 /** How many refused peers are remembered. The oldest is forgotten first, and would be logged again. */
@@ -41,9 +43,12 @@ export class RefusedPeers {
 }
 
 /** Returns a log line. */
-export function refusedPeerText({ name, address, path, status, speaks }: RefusedPeer): string {
+export function refusedPeerText({ name, address, path, status, speaks, cause }: RefusedPeer): string {
   const who = name === undefined ? address : `${name} at ${address}`;
   if (speaks !== undefined) return `refused ${who}, who asked for ${path}: ${mismatchText(speaks)}`;
+  if (cause === "host")
+    return `refused ${who}, who asked for ${path} under a host name that is not known here: add it with --host-name`;
+  if (cause === "role") return `refused ${who}, whose role may not use ${path}`;
   return status === 403
     ? `refused a browser page at ${who} that asked for ${path}`
     : `refused ${who}, who asked for ${path} with a wrong token or none`;

@@ -39,7 +39,7 @@ export interface TokenRequest {
 /** The longest time a token can be valid. */
 export const tokenTtlMaxMs: number = 366 * 24 * 3_600_000;
 /** The tolerated difference between the clocks of two hosts. */
-const clockSkewMs = 60_000;
+export const clockSkewMs = 60_000;
 /** Our tokens have about 300 characters. */
 const tokenCharsMax = 2_048;
 const headerText: string = encode({ alg: "EdDSA", typ: "JWT" });

@@ -4,6 +4,7 @@
  * with nothing of their own code replaced (package `simulation`).
  */
 import { randomBytes } from "node:crypto";
+import { type MemberMemory, processMemory } from "./address-book.js";
 import { dial } from "./dial.js";
 import { type FolderLock, lockFolder } from "./folder-lock.js";
 import { listen } from "./listener.js";
@@ -29,6 +30,8 @@ export interface Network {
 export interface Surroundings {
   readonly clock: Clock;
   readonly network: Network;
+  /** Remembers the coordinators of clusters between connections. Without it, each connection starts from the given addresses. */
+  readonly members?: MemberMemory;
   randomBytes(count: number): Buffer;
   lockFolder(dir: string): Promise<FolderLock>;
 }
@@ -52,6 +55,7 @@ const systemClock: Clock = {
 export const systemSurroundings: Surroundings = {
   clock: systemClock,
   network: { dial, listen },
+  members: processMemory(),
   randomBytes,
   lockFolder,
 };

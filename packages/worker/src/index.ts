@@ -1,4 +1,5 @@
 export { WorkerDaemon } from "./daemon/daemon.js";
+export { DiskWatch } from "./daemon/disk-watch.js";
 export { listInputs } from "./daemon/list-inputs.js";
 export { type OutputService, outputService, publishOutput } from "./daemon/output-service.js";
 export { Executor, type ExecutorMeans, reportOf, strayError } from "./executor/executor.js";

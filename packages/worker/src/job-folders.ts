@@ -5,7 +5,7 @@
  */
 import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { type AttemptId, formatAttemptId } from "@fanfold/scheduler";
+import { type AttemptId, formatAttemptId, parseAttemptId } from "@fanfold/scheduler";
 import { confined, isConfined, removeTree } from "@fanfold/storage";
 
 /** The segment file of a map attempt, in its work folder. */
@@ -64,6 +64,26 @@ export class JobFolders {
   /** In an order of its own: file systems list a folder in any. */
   heldJobs(): string[] {
     return readdirSync(join(this.#dataDir, "jobs")).sort();
+  }
+
+  /** Returns what a leader is to know of the files here. */
+  held(): { readonly heldJobs: readonly string[]; readonly heldOutputs: readonly AttemptId[] } {
+    return { heldJobs: this.heldJobs(), heldOutputs: this.#heldOutputs() };
+  }
+
+  /** Returns the attempts that have a work folder here. An attempt that has won keeps its folder only for a segment. */
+  #heldOutputs(): AttemptId[] {
+    return this.heldJobs().flatMap((jobId) => {
+      try {
+        const names = readdirSync(this.#jobDir(jobId)).sort();
+        return names
+          .filter((name) => name.startsWith(jobId) && /(-\d{1,15}){4}$/.test(name))
+          .map(parseAttemptId);
+      } catch {
+        // The folder is being removed, or job code has left something else there.
+        return [];
+      }
+    });
   }
 
   /** Segments and work of a job; its typed results stay. Returns a promise only where it takes long. */

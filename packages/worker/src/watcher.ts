@@ -30,6 +30,8 @@ export interface WorkerStatus {
   /** Jobs with files on this worker. */
   readonly heldJobs: number;
   readonly executorPids: readonly number[];
+  /** Why the coordinators refuse it. */
+  readonly problem?: string | undefined;
 }
 
 /** The questions that a watcher may ask. */

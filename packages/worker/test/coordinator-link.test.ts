@@ -62,7 +62,7 @@ class Stage {
         hello: () => ({ type: "draining" }),
         heartbeat: () => ({ type: "heartbeat", progress: [] }),
         onWelcome: (isNewTerm) => this.#note(() => this.welcomes.push(isNewTerm)),
-        onOtherCluster: () => this.#note(() => (this.afresh += 1)),
+        onOtherCluster: () => void this.#note(() => (this.afresh += 1)),
         onOrder: (order) => this.#note(() => this.orders.push(order)),
         onSignal: () => undefined,
         onLost: () => undefined,

@@ -58,10 +58,18 @@ test("as many files fit if they share splits, and each comes back as it was", as
 
 test("an order that is repeated during a listing gets its answer, and a later one a new listing", async () => {
   const outputs = { listInputs: vi.fn(() => listed(1, splitOf("/in"))) };
-  const work = new JobWork({} as never, { outputs } as never);
-  const [first, again] = await Promise.all([work.list(order), work.list({ ...order })]);
-  expect(again).toBe(first);
-  expect(outputs.listInputs).toHaveBeenCalledTimes(1);
-  await Promise.all([work.list(order), work.list({ ...order, splitBytes: 5 })]);
+  const answers: Promise<unknown>[] = [];
+  const track = (_what: string, answer: Promise<unknown>): number => answers.push(answer);
+  const work = new JobWork({} as never, { outputs, track } as never);
+  // The order of a new leader has another epoch and mark.
+  for (const each of [
+    { epoch: 1, mark: "1-1" },
+    { epoch: 2, mark: "2-1" },
+  ])
+    work.obey({ ...order, ...each });
+  expect(answers[1]).toBe(answers[0]);
+  expect(outputs.listInputs.mock.calls.map((call: readonly unknown[]) => call[3])).toEqual([["1-1", "2-1"]]);
+  await answers[0];
+  for (const each of [order, { ...order, splitBytes: 5 }]) work.obey(each);
   expect(outputs.listInputs).toHaveBeenCalledTimes(3);
 });

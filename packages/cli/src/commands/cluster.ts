@@ -1,4 +1,5 @@
 /** `fanfold cluster`: who leads, who follows, what may still fail, and which workers there are. */
+import { clockSkewText } from "@fanfold/transport";
 import { type ClusterSummary, CoordinatorClient } from "fanfold";
 import { columns } from "../columns.js";
 import { printJson } from "../json-answer.js";
@@ -24,7 +25,13 @@ export async function showCluster(options: JobCommandOptions): Promise<void> {
     ...view.replicas.flatMap(({ id, problem }) => (problem === null ? [] : [`${id}: ${problem}`])),
   ];
   if (view.isLeader) lines.push("", workersText(view), ...view.workers.flatMap(quarantineLine));
+  lines.push(...view.replicas.flatMap(({ id, clockSkewMs }) => skewLine(id, clockSkewMs)));
+  lines.push(...view.workers.flatMap(({ workerId, clockSkewMs }) => skewLine(workerId, clockSkewMs)));
   process.stdout.write(`${terminalSafe(lines.join("\n"))}\n`);
+}
+
+function skewLine(node: string, skewMs: number | undefined): string[] {
+  return skewMs === undefined ? [] : [`${node}: its clock is ${clockSkewText(skewMs)} the leader's`];
 }
 
 function workersText({ workers }: ClusterSummary): string {
@@ -42,7 +49,8 @@ function stateText({ state, quarantine }: ClusterSummary["workers"][number]): st
 
 function toleranceText(view: ClusterSummary): string {
   const { toleratedFailures: left, replicas } = view;
-  const up = `${replicas.filter(({ reachable }) => reachable).length} of ${replicas.length} coordinators up`;
+  const blank = replicas.filter(({ role }) => role === "rejoining").length;
+  const up = `${replicas.filter(({ reachable }) => reachable).length} of ${replicas.length} coordinators up${blank > 0 ? `, ${blank} without a vote` : ""}`;
   if (left < 0) return `${up}: no majority, ${-left} more needed`;
   return `${up}, ${left} more may fail`;
 }

@@ -1,15 +1,20 @@
 /** `fanfold coordinator`: runs a coordinator until it is stopped. */
 import { isIP } from "node:net";
 import { join, resolve } from "node:path";
-import { Coordinator } from "@fanfold/coordinator";
+import { Coordinator, replicasMax } from "@fanfold/coordinator";
 import { FanfoldError } from "@fanfold/job";
 import { Monitor, RecentLines } from "@fanfold/monitor";
-import { looksSigned } from "@fanfold/transport";
+import type { ClusterMembers } from "@fanfold/protocol";
+import { isWildcardUrl, looksSigned, type Surroundings, webSocketUrl } from "@fanfold/transport";
+import { CoordinatorClient } from "fanfold";
+import { clusterOf } from "../ask-leader.js";
+import { Credentials } from "../credentials.js";
 import { createLog, untilSignalled } from "../daemon-process.js";
 import { checkAddress } from "../open-address.js";
+import { type Address, urlOf } from "../option-values.js";
 import { pageDir } from "../page-dir.js";
 import { version } from "../program.js";
-import { schemed, surroundingsOf, type TlsOptions, tlsIdentityOf } from "../tls-options.js";
+import { schemed, type TlsOptions, tlsIdentityOf } from "../tls-options.js";
 import { hasChosenToken, readToken } from "../token-file.js";
 
 export interface CoordinatorCommandOptions extends TlsOptions {
@@ -18,13 +23,12 @@ export interface CoordinatorCommandOptions extends TlsOptions {
   readonly listen: { readonly host: string; readonly port: number };
   readonly id: string;
   readonly peers?: ReadonlyMap<string, string>;
+  readonly join?: readonly string[];
+  readonly advertise?: Address;
   readonly dataDir: string;
   readonly tokenFile?: string;
   readonly json: boolean;
 }
-
-/** With more replicas, every command waits for more disks than it is worth. */
-const replicasMax = 9;
 
 export async function coordinator(options: CoordinatorCommandOptions): Promise<void> {
   const tls = tlsIdentityOf(options);
@@ -46,38 +50,81 @@ export async function coordinator(options: CoordinatorCommandOptions): Promise<v
   const failed = new Promise<never>((_resolve, reject) => {
     fail = reject;
   });
+  let onRemoved = (): void => undefined;
+  const removed = new Promise<"removed">((resolve) => {
+    onRemoved = () => resolve("removed");
+  });
+  const credentials = new Credentials(options, token, log);
+  credentials.watch();
+  const { surroundings, expiries } = credentials;
   const peers = peersOf(options);
-  if (peers.size % 2 === 0) {
+  if (peers !== undefined && peers.size % 2 === 0) {
     const tolerated = Math.ceil(peers.size / 2) - 1;
     log.warn(
       { replicas: peers.size, tolerated },
       "an even number of replicas tolerates no more failures than one fewer",
     );
   }
-  const elsewhere = addressElsewhere(options.listen.host, peers.get(options.id) ?? "");
+  const elsewhere = addressElsewhere(options.listen.host, peers?.get(options.id) ?? urlOf(options.listen));
   if (elsewhere !== undefined) log.warn({ id: options.id }, elsewhere);
-  const replica = { id: options.id, peers, dataDir: resolve(options.dataDir) };
+  const url = options.advertise && schemed(urlOf(options.advertise), tls?.cert !== undefined);
+  const asks = options.join && (() => membersToJoin(options, token, surroundings));
+  const replica = { id: options.id, peers, url, join: asks, dataDir: resolve(options.dataDir) };
   const started = await Coordinator.start(
     { ...options.listen, token, hostNames: [options.listen.host, ...options.hostName], replica },
     {
       log,
-      surroundings: surroundingsOf(tls),
+      surroundings,
       watcher: new Monitor({
         version,
         log,
         lines,
         pageDir: pageDir(),
         historyPath: join(replica.dataDir, "history"),
-        hostNames: [options.listen.host, ...options.hostName],
+        expiries,
         ...(tls === undefined ? {} : { tls }),
       }),
       onFatal: (error) => fail(error),
+      onRemoved: () => onRemoved(),
     },
   );
   log.info({ url: started.url, page: `${started.url.replace(/^ws/, "http")}/` }, "coordinator is listening");
-  const signal = await Promise.race([signalled, failed]);
+  const signal = await Promise.race([signalled, failed, removed]);
+  if (signal === "removed")
+    log.warn({}, "this coordinator was removed from its cluster: its data folder can be deleted");
   log.info({ signal }, "coordinator is ending");
   await started.close();
+}
+
+/** Asks the leader, since only its list is certain to be current. @throws `NO_COORDINATOR`, `NO_LEADER`, `UNAUTHORIZED`, `USAGE` */
+async function membersToJoin(
+  options: CoordinatorCommandOptions,
+  token: string,
+  surroundings: Surroundings,
+): Promise<ClusterMembers> {
+  const { id, listen, advertise = listen, join: given = [], tlsCert } = options;
+  const coordinators = given.map((url) => schemed(webSocketUrl(url), tlsCert !== undefined));
+  const client = await CoordinatorClient.connect({ coordinators, token, surroundings });
+  const { clusterId, formerClusters = [], replicas } = await clusterOf(client).finally(() => client.close());
+  const own = replicas.find((replica) => replica.id === id);
+  const hidden = replicas.find(({ url }) => isWildcardUrl(url));
+  if (own?.reachable === true)
+    throw new FanfoldError("USAGE", `A coordinator ${id} runs at ${own.url} already. Choose another --id.`);
+  if (hidden !== undefined)
+    throw new FanfoldError(
+      "USAGE",
+      `Others cannot reach ${hidden.id} at ${hidden.url}. Give it an address first: fanfold cluster replace ${hidden.id} ${hidden.id}=HOST:PORT`,
+    );
+  if (own === undefined && isWildcardUrl(urlOf(advertise)))
+    throw new FanfoldError(
+      "USAGE",
+      `Others cannot reach this coordinator at ${advertise.host}. Give its address with --advertise HOST:PORT.`,
+    );
+  return {
+    clusterId,
+    formerClusters,
+    members: replicas.map((replica) => ({ id: replica.id, url: replica.url })),
+  };
 }
 
 /**
@@ -92,12 +139,12 @@ function addressElsewhere(host: string, url: string): string | undefined {
 }
 
 /** @throws `USAGE` if the list of replicas does not include this one */
-function peersOf(options: CoordinatorCommandOptions): ReadonlyMap<string, string> {
+function peersOf(options: CoordinatorCommandOptions): ReadonlyMap<string, string> | undefined {
   const { id, listen } = options;
   const isEncrypted = options.tlsCert !== undefined;
-  const { host, port } = listen;
-  const alone = `ws://${host.includes(":") ? `[${host}]` : host}:${port}`;
-  if (options.peers === undefined) return new Map([[id, schemed(alone, isEncrypted)]]);
+  if (options.peers === undefined) return undefined;
+  if (options.join !== undefined)
+    throw new FanfoldError("USAGE", "--peers founds a cluster and --join enters one: give only one of them.");
   const peers = new Map([...options.peers].map(([name, url]) => [name, schemed(url, isEncrypted)]));
   const own = peers.get(id);
   const names = [...peers.keys()].join(", ");

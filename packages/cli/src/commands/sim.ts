@@ -24,6 +24,7 @@ export interface SimCommandOptions
   readonly seeds: number;
   readonly killWorkers: boolean;
   readonly killLeader: boolean;
+  readonly changeMembers: boolean;
   readonly partition: boolean;
   readonly slow: boolean;
   readonly drop?: number;
@@ -90,15 +91,17 @@ function simulationOptions(files: readonly string[], options: SimCommandOptions)
 
 /** Those that were asked for; all, when none was. */
 function faultsOf(options: SimCommandOptions): Faults {
-  const { killWorkers, killLeader, partition, slow, drop } = options;
-  const isChosen = killWorkers || killLeader || partition || slow || drop !== undefined;
+  const { killWorkers, killLeader, changeMembers, partition, slow, drop } = options;
+  const isChosen = killWorkers || killLeader || changeMembers || partition || slow || drop !== undefined;
   if (!options.faults && isChosen)
     throw new FanfoldError(
       "USAGE",
       "--no-faults lets nothing fail: it goes with no option that names a fault.",
     );
   if (!options.faults) return noFaults;
-  return isChosen ? { killWorkers, killLeader, partition, slow, lossRate: drop ?? 0 } : allFaults;
+  return isChosen
+    ? { killWorkers, killLeader, changeMembers, partition, slow, lossRate: drop ?? 0 }
+    : allFaults;
 }
 
 function notDeterministic({ nonDeterminism, impurities }: Simulation): ExitError {

@@ -12,7 +12,7 @@ import {
 import { durationText } from "../figures.js";
 import { printJson } from "../json-answer.js";
 import { terminalSafe } from "../terminal-safe.js";
-import { readToken } from "../token-file.js";
+import { hasChosenToken, readToken } from "../token-file.js";
 
 export interface TokenCreateOptions {
   readonly role: GrantedRole;
@@ -56,8 +56,9 @@ export async function inspectToken(
   const nowMs = Date.now();
   const authenticator = new Authenticator({ secret: readToken(options.tokenFile), nowMs: () => nowMs });
   const isValid = authenticator.signer !== undefined && authenticator.byToken(token) !== undefined;
+  // Unless one was chosen, the secret is that of this machine's own cluster, which says nothing about others.
   const doubt =
-    authenticator.signer === undefined
+    authenticator.signer === undefined || !hasChosenToken(options.tokenFile)
       ? "not checked: --token-file must name the cluster's secret"
       : "signed by another cluster";
   const state = nowMs >= claims.expiresMs ? "expired" : isValid ? "valid" : doubt;

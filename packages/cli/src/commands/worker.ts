@@ -1,11 +1,20 @@
 /** `fanfold worker`: runs a worker until it is stopped. After a SIGTERM it first finishes its tasks. */
 import { hostname } from "node:os";
-import { resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { RecentLines, WorkerMonitor } from "@fanfold/monitor";
-import { availableCores, readHostLoad, rssOf, scrubbedEnvironment, WorkerDaemon } from "@fanfold/worker";
+import {
+  availableCores,
+  DiskWatch,
+  readHostLoad,
+  rssOf,
+  scrubbedEnvironment,
+  WorkerDaemon,
+} from "@fanfold/worker";
 import { CoordinatorClient } from "fanfold";
+import { Credentials } from "../credentials.js";
 import { createLog, untilSignalled } from "../daemon-process.js";
 import { printJson } from "../json-answer.js";
+import { memberMemoryIn } from "../member-memory.js";
 import { checkAddress } from "../open-address.js";
 import { type ClusterOptions, targetOf } from "../target.js";
 import { tlsIdentityOf } from "../tls-options.js";
@@ -45,7 +54,12 @@ export async function worker(options: WorkerCommandOptions): Promise<void> {
   const lines = new RecentLines();
   const log = await createLog("worker", options.json, lines);
   if (warning !== undefined) log.warn({}, warning);
-  const { surroundings, ...target } = targetOf(options);
+  const { coordinators, token } = targetOf(options);
+  const dataDir = resolve(options.dataDir);
+  const credentials = new Credentials(options, token, log);
+  credentials.watch();
+  const surroundings = { ...credentials.surroundings, members: memberMemoryIn(join(dataDir, "members")) };
+  const disk = new DiskWatch(dataDir, log);
   const signalled = untilSignalled();
   let onDrainOrdered = (): void => undefined;
   const drainOrdered = new Promise<string>((resolve) => {
@@ -54,14 +68,15 @@ export async function worker(options: WorkerCommandOptions): Promise<void> {
   const place = (): object => ({ worker: daemon.workerId, url: daemon.status.url });
   const daemon = new WorkerDaemon(
     {
-      ...target,
+      coordinators,
+      token,
       ...options.listen,
       hostNames: [options.listen.host, ...options.hostName],
       ...(options.advertise === undefined ? {} : { advertise: options.advertise }),
       ...(tls?.ca === undefined ? {} : { tlsCa: tls.ca }),
       name: options.name ?? hostNameOf(),
       slots: options.slots ?? availableCores(),
-      dataDir: resolve(options.dataDir),
+      dataDir,
       readsLocalSegments: !options.networkShuffle,
       env: scrubbedEnvironment(process.env, options.passEnv),
       ...(options.executorMemory === undefined ? {} : { executorBytesMax: options.executorMemory }),
@@ -71,15 +86,22 @@ export async function worker(options: WorkerCommandOptions): Promise<void> {
     {
       log,
       hostLoad: readHostLoad,
-      watcher: new WorkerMonitor({ rssOf, lines }),
-      ...(surroundings === undefined ? {} : { surroundings }),
+      watcher: new WorkerMonitor({
+        rssOf,
+        lines,
+        expiries: credentials.expiries,
+        problem: () => disk.problem ?? credentials.problem,
+      }),
+      surroundings,
     },
   );
   await daemon.start();
-  log.info(place(), `worker is connecting to ${target.coordinators.join(", ")}`);
+  disk.start(surroundings.clock);
+  log.info(place(), `worker is connecting to ${coordinators.join(", ")}`);
   const signal = await Promise.race([signalled, drainOrdered]);
   log.info({ signal }, "worker is draining");
   await Promise.race([daemon.drain(options.drainTimeout), untilSignalled()]);
+  disk.close();
   await daemon.close();
 }
 

@@ -1,6 +1,7 @@
 /** Verbs for a cluster as a whole, and the daemons that it is made of. */
 import { Option } from "commander";
 import {
+  collectUrls,
   collectWord,
   parseBytes,
   parseDuration,
@@ -28,6 +29,15 @@ const localDir = option("--dir <dir>", "the cluster's folder (default: ~/.local/
 const ofCoordinator = (made: Option, isPath = false): Option =>
   settable(made, { section: "coordinator", isPath });
 const ofWorker = (made: Option, isPath = false): Option => settable(made, { section: "worker", isPath });
+
+const coordinatorId = ofCoordinator(
+  option("--id <id>", "this coordinator's name; keep it with its data folder", parseReplicaId).default("a"),
+);
+const coordinatorDir = ofCoordinator(
+  option("--data-dir <dir>", "folder for the log and the code of jobs").default("./fanfold-coordinator"),
+  true,
+);
+const newMember = ["<member>", "id=host:port of a coordinator that was started with --join"] as const;
 
 export const clusterVerbs: readonly Verb[] = [
   {
@@ -67,6 +77,70 @@ export const clusterVerbs: readonly Verb[] = [
     options: [localDir, json],
     examples: ["fanfold cluster status"],
     load: async () => (await import("../commands/local-cluster.js")).clusterStatus,
+  },
+  {
+    name: "cluster check",
+    summary: "test that all workers share a path, agree on the time and reach each other",
+    group,
+    args: [["<path>", "a file, folder or glob that jobs read or write, also s3://bucket/path"]],
+    options: [...clusterOptions, json],
+    examples: ["fanfold cluster check /data"],
+    load: async () => (await import("../commands/cluster-check.js")).checkCluster,
+  },
+  {
+    name: "cluster add",
+    summary: "add a coordinator to the running cluster",
+    group,
+    args: [newMember],
+    options: [...clusterOptions, json],
+    examples: ["fanfold cluster add d=d.example:7101"],
+    load: async () => (await import("../commands/members.js")).addMember,
+  },
+  {
+    name: "cluster remove",
+    summary: "remove a coordinator from the running cluster",
+    group,
+    args: [["<id>", "the coordinator's id"]],
+    options: [...clusterOptions, json],
+    examples: ["fanfold cluster remove d"],
+    load: async () => (await import("../commands/members.js")).removeMember,
+  },
+  {
+    name: "cluster replace",
+    summary: "replace a coordinator by another, or give it a new address",
+    group,
+    args: [
+      ["<id>", "the coordinator's id"],
+      [newMember[0], `${newMember[1]}; or the same id with its new address`],
+    ],
+    options: [...clusterOptions, json],
+    examples: ["fanfold cluster replace c d=d.example:7101", "fanfold cluster replace c c=new.example:7101"],
+    load: async () => (await import("../commands/members.js")).replaceMember,
+  },
+  {
+    name: "cluster backup",
+    summary: "save the jobs of the running cluster, with their code",
+    group,
+    options: [...clusterOptions, needed(option("--out <file>", "file to write")), json],
+    examples: ["fanfold cluster backup --out cluster.backup"],
+    load: async () => (await import("../commands/backup.js")).backUp,
+  },
+  {
+    name: "cluster restore",
+    summary: "make a coordinator's data folder from a backup",
+    group,
+    args: [["<file>", "a file of fanfold cluster backup"]],
+    options: [coordinatorId, coordinatorDir, json],
+    examples: ["fanfold cluster restore cluster.backup --id a --data-dir /var/lib/fanfold"],
+    load: async () => (await import("../commands/disaster.js")).restore,
+  },
+  {
+    name: "cluster recover",
+    summary: "after the loss of a majority: make a stopped coordinator the only member",
+    group,
+    options: [coordinatorDir, flag("--yes", "do not ask first"), ...clusterOptions, json],
+    examples: ["fanfold cluster recover --data-dir /var/lib/fanfold"],
+    load: async () => (await import("../commands/disaster.js")).recover,
   },
   {
     name: "top",
@@ -124,15 +198,11 @@ export const clusterVerbs: readonly Verb[] = [
     summary: "run a coordinator: alone, or as one of 3 or 5",
     group,
     options: [
-      ofCoordinator(
-        option("--id <id>", "this coordinator's name; keep it with its data folder", parseReplicaId).default(
-          "a",
-        ),
-      ),
+      coordinatorId,
       ofCoordinator(
         option(
           "--peers <list>",
-          "all coordinators, this one included: a=host:port,b=host:port,c=host:port",
+          "to found a cluster: all coordinators, this one included: a=host:port,b=host:port,c=host:port",
           parsePeers,
         ),
       ),
@@ -143,11 +213,20 @@ export const clusterVerbs: readonly Verb[] = [
         ),
       ),
       ofCoordinator(
-        option("--data-dir <dir>", "folder for the log and the code of jobs").default(
-          "./fanfold-coordinator",
+        option(
+          "--join <urls>",
+          "with an empty data folder: coordinators of a running cluster to enter",
+          collectUrls,
         ),
-        true,
       ),
+      ofCoordinator(
+        option(
+          "--advertise <address>",
+          "host:port where others reach it, without --peers (default: --listen)",
+          parseListen,
+        ),
+      ),
+      coordinatorDir,
       tokenFile,
       ...tlsOptions,
       ...listenerOptions,

@@ -5,6 +5,7 @@ import {
   type ClientResult,
   type ClientToCoordinator,
   type ClusterEvent,
+  type ClusterMembers,
   type ClusterSummary,
   type CoordinatorToClient,
   clientCodec,
@@ -14,6 +15,7 @@ import {
 } from "@fanfold/protocol";
 import type { JobSummary } from "@fanfold/scheduler";
 import {
+  AddressBook,
   afterIdle,
   type Cancel,
   type Link,
@@ -65,6 +67,9 @@ function timeoutOf(request: ClientRequest): number | undefined {
     case "putBundle":
     // It takes as long as a task.
     case "showRows":
+    case "changeMembers":
+    case "takeBackup":
+    case "checkCluster":
       return undefined;
     default:
       return requestTimeoutMs;
@@ -79,6 +84,8 @@ const askedBytesMin: number = 64 * 1024;
 
 /** How long an election may take before a client gives up. */
 const electionTimeoutMs = 10_000;
+/** The limit while a majority is there to elect a leader. On overloaded machines that can take long. */
+const slowElectionTimeoutMs = 60_000;
 const electionPauseMs = 100;
 
 /** How long other coordinators may take to answer when one has answered that it does not lead. */
@@ -123,6 +130,9 @@ const changing: ReadonlySet<ErrorCode> = new Set(["CONNECTION_LOST", "NOT_LEADER
 
 type Waiting = { readonly resolve: (result: ClientResult) => void; readonly reject: (error: Error) => void };
 
+/** Where a link to the leader notes the members, which may all change while it is open. */
+const books = new WeakMap<CoordinatorClient, AddressBook>();
+
 export class CoordinatorClient {
   readonly #waiting = new Map<number, Waiting>();
   readonly #handlers: ClientHandlers;
@@ -146,12 +156,15 @@ export class CoordinatorClient {
     checkCall("CoordinatorClient.connect", options);
     checkCall("handlers of CoordinatorClient.connect", handlers);
     const { clock } = options.surroundings ?? systemSurroundings;
-    const deadline = clock.elapsedMs() + electionTimeoutMs;
+    const beganMs = clock.elapsedMs();
+    const book = bookOf(options);
     for (;;) {
-      const survey = await surveyCoordinators(options, handlers);
+      const survey = await surveyCoordinators(options, handlers, book);
       if (survey.leader !== undefined) return survey.leader;
       if (survey.views.length === 0) throw noCoordinator(survey.reasons);
-      if (clock.elapsedMs() > deadline) throw noLeader(survey.views);
+      const isElecting = survey.views.some(({ toleratedFailures }) => toleratedFailures >= 0);
+      if (clock.elapsedMs() - beganMs > (isElecting ? slowElectionTimeoutMs : electionTimeoutMs))
+        throw noLeader(survey.views);
       await pause(clock, electionPauseMs);
     }
   }
@@ -162,7 +175,7 @@ export class CoordinatorClient {
    * @throws `NO_COORDINATOR`, `UNAUTHORIZED`
    */
   static async describe(options: ClientOptions): Promise<ClusterSummary> {
-    const { leader, views, reasons } = await surveyCoordinators(options, {});
+    const { leader, views, reasons } = await surveyCoordinators(options, {}, bookOf(options));
     leader?.close();
     const view =
       views.find(({ isLeader }) => isLeader) ?? views.find((each) => each.leader !== null) ?? views[0];
@@ -261,7 +274,7 @@ export class CoordinatorClient {
         this.#waiting.delete(message.requestId);
         if (message.error !== undefined) waiting?.reject(FanfoldError.fromReport(message.error));
         else if (message.result !== undefined) {
-          if (message.result.type === "cluster") this.#clusterId = message.result.cluster.clusterId;
+          if (message.result.type === "cluster") this.#described(message.result.cluster);
           waiting?.resolve(message.result);
         }
         return;
@@ -276,6 +289,11 @@ export class CoordinatorClient {
         this.#handlers.onClusterEvents(message.events);
         return;
     }
+  }
+
+  #described(view: ClusterSummary): void {
+    this.#clusterId = view.clusterId;
+    if (view.isLeader) books.get(this)?.learn(membersOf(view), true);
   }
 
   #closed(reason: string): void {
@@ -297,27 +315,47 @@ interface Survey {
   readonly reasons: readonly string[];
 }
 
-/** Asks the given coordinators. If none of them leads, it asks the leader that they name. So one address is enough. */
+interface SurveyOptions extends ClientOptions {
+  readonly given: readonly string[];
+  readonly book: AddressBook;
+  /** There are further addresses to try, so silent coordinators are not waited for. */
+  readonly hasFallback: boolean;
+}
+
+/** Asks the given coordinators. If none of them leads, it asks all that they name or have named before. So one address is enough. */
 async function surveyCoordinators(
   options: ClientOptions,
   handlers: Partial<ClientHandlers>,
+  book: AddressBook,
 ): Promise<Survey> {
-  const named = await surveyNamed(options, handlers);
-  if (named.leader !== undefined) return named;
-  const leaders = named.views.flatMap(({ leader, replicas }) => replicas.filter(({ id }) => id === leader));
-  const told = new Set(leaders.map(({ url }) => url));
-  for (const url of options.coordinators) told.delete(url);
-  if (told.size === 0) return named;
-  const more = await surveyNamed({ ...options, coordinators: [...told] }, handlers);
-  const views = [...named.views, ...more.views];
-  return { leader: more.leader, views, reasons: [...named.reasons, ...more.reasons] };
+  const given = options.coordinators;
+  const known = new Set(given).size;
+  const ask = async (coordinators: readonly string[], hasFallback: boolean): Promise<Survey> => {
+    const survey = await surveyNamed({ ...options, coordinators, given, book, hasFallback }, handlers);
+    const view = survey.views.find(({ isLeader }) => isLeader) ?? survey.views[0];
+    if (view !== undefined) book.learn(membersOf(view), view.isLeader);
+    return survey;
+  };
+  const hasFallback = book.urls.length > known;
+  const first = await ask(given, hasFallback);
+  return first.leader !== undefined || (!hasFallback && book.urls.length === known)
+    ? first
+    : await ask(book.urls, false);
+}
+
+function bookOf({ coordinators, surroundings = systemSurroundings }: ClientOptions): AddressBook {
+  return new AddressBook(coordinators, surroundings.members);
+}
+
+function membersOf({ clusterId, formerClusters = [], replicas }: ClusterSummary): ClusterMembers {
+  return { clusterId, formerClusters, members: replicas.map(({ id, url }) => ({ id, url })) };
 }
 
 /**
  * Asks all coordinators at once and uses the first that says it leads, so a frozen one causes no delay. If none
  * leads, it waits a little for the others, because one of them may.
  */
-function surveyNamed(options: ClientOptions, handlers: Partial<ClientHandlers>): Promise<Survey> {
+function surveyNamed(options: SurveyOptions, handlers: Partial<ClientHandlers>): Promise<Survey> {
   return new Promise((resolve, reject) => {
     const views: ClusterSummary[] = [];
     const reasons: string[] = [];
@@ -337,6 +375,7 @@ function surveyNamed(options: ClientOptions, handlers: Partial<ClientHandlers>):
       if (open === 0) end(undefined);
       else stopWaiting ??= clock.after(stragglerTimeoutMs, () => end(undefined));
     };
+    if (options.hasFallback) stopWaiting = clock.after(stragglerTimeoutMs, () => end(undefined));
     for (const url of options.coordinators) {
       askCoordinator(url, options, handlers, giveUp.signal).then(
         ({ client, view }) => {
@@ -349,7 +388,9 @@ function surveyNamed(options: ClientOptions, handlers: Partial<ClientHandlers>):
         },
         (error: unknown) => {
           const known = FanfoldError.from(error);
-          if (known.code === "UNAUTHORIZED" || known.code === "PROTOCOL_MISMATCH") refusal ??= known;
+          const isRefused = known.code === "UNAUTHORIZED" || known.code === "PROTOCOL_MISMATCH";
+          // A learned address may belong to somebody else by now.
+          if (isRefused && options.given.includes(url)) refusal ??= known;
           reasons.push(known.message);
           open -= 1;
           if (open === 0) end(undefined);
@@ -362,7 +403,7 @@ function surveyNamed(options: ClientOptions, handlers: Partial<ClientHandlers>):
 /** The answer of one coordinator, with a link to it if it leads. */
 async function askCoordinator(
   url: string,
-  { token, surroundings }: ClientOptions,
+  { token, surroundings, book }: SurveyOptions,
   handlers: Partial<ClientHandlers>,
   signal: AbortSignal,
 ): Promise<{ readonly client: CoordinatorClient | undefined; readonly view: ClusterSummary | undefined }> {
@@ -375,8 +416,13 @@ async function askCoordinator(
   try {
     const result = await client.request({ type: "describeCluster" });
     const view = result.type === "cluster" ? result.cluster : undefined;
+    if (view !== undefined && !book.trusts(url, membersOf(view))) {
+      client.close();
+      throw new FanfoldError("CONNECTION_LOST", `${url} belongs to another cluster now.`);
+    }
     isChosen = view?.isLeader === true && !signal.aborted;
-    if (!isChosen) client.close();
+    if (isChosen) books.set(client, book);
+    else client.close();
     return { client: isChosen ? client : undefined, view };
   } finally {
     signal.removeEventListener("abort", close);
@@ -392,11 +438,20 @@ function noLeader(views: readonly ClusterSummary[]): FanfoldError {
   const replicas = views[0]?.replicas ?? [];
   const quorum = Math.floor(replicas.length / 2) + 1;
   const missing = replicas.filter(({ id }) => !views.some((view) => isReachable(view, id)));
-  const who =
-    replicas.length - missing.length >= quorum
-      ? "enough replicas can be reached, and an election is under way"
-      : `${missing.map(({ id, url }) => `${id} (${url})`).join(", ")} cannot be reached, and ${quorum} of ${replicas.length} are needed`;
-  const message = `No coordinator leads: ${who}. Running tasks go on and wait.`;
+  const roles = views.flatMap((view) => view.replicas);
+  const blank = replicas.filter(({ id }) =>
+    roles.some((each) => each.id === id && each.role === "rejoining"),
+  );
+  const causes = [
+    ...(missing.length === 0
+      ? []
+      : [`${missing.map(({ id, url }) => `${id} (${url})`).join(", ")} cannot be reached`]),
+    ...(blank.length === 0 ? [] : [`${blank.map(({ id }) => id).join(", ")} cannot vote without their data`]),
+  ];
+  const message =
+    replicas.length - new Set([...missing, ...blank]).size >= quorum
+      ? "No coordinator leads: enough replicas can be reached, and an election is under way. Running tasks go on and wait."
+      : `No coordinator leads: ${causes.join(", ")}, and ${quorum} of ${replicas.length} are needed. Running tasks go on and wait. If their data is lost for good, see: fanfold cluster recover --help`;
   return new FanfoldError("NO_LEADER", message, {
     details: { missing: missing.map(({ id }) => id).join(", ") },
   });

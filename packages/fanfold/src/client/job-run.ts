@@ -99,8 +99,13 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
     });
     this.#client = client;
     try {
-      this.#checkCluster(client.clusterId);
-      const result = await client.request({ type: "watchJob", jobId: this.id });
+      // A restored cluster has another name, but may know the job.
+      const result = await client.request({ type: "watchJob", jobId: this.id }).catch((error: unknown) => {
+        if (error instanceof FanfoldError && error.code === "JOB_UNKNOWN")
+          this.#checkCluster(client.clusterId);
+        throw error;
+      });
+      this.#clusterId = client.clusterId;
       isWatching = true;
       if (result.type === "job") this.#changed(result.job);
     } catch (error) {
@@ -212,7 +217,6 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
   /** A coordinator whose data folder was replaced knows nothing of this job, and that is why. */
   #checkCluster(found: string | null): void {
     const before = this.#clusterId;
-    this.#clusterId = found ?? before;
     if (before === null || found === null || found === before) return;
     const message = `Job ${this.id} is of cluster ${before}, and its coordinators are gone: those that answer are of cluster ${found}. Was a data folder replaced?`;
     throw new FanfoldError("JOB_UNKNOWN", message, { details: { cluster: found, jobCluster: before } });

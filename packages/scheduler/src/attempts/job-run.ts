@@ -15,6 +15,7 @@ import type { KnownLocations } from "./output-locations.js";
 import { PendingTasks } from "./pending-tasks.js";
 import { StagePace } from "./stage-pace.js";
 import { emptyProgress, type Progress, StageRates } from "./stage-rates.js";
+import { StorageAccess } from "./storage-access.js";
 import { TaskSizes } from "./task-sizes.js";
 
 /** An attempt that probably runs, or that has reported its end while the log has not yet decided what that means. */
@@ -53,6 +54,9 @@ export class JobRun {
   isRecovering: boolean;
   /** The worker that lists the input. */
   listerId: string | undefined = undefined;
+  /** Outputs that a returning worker has offered are on their way through the log. No task starts meanwhile. */
+  findsInFlight = 0;
+  readonly access: StorageAccess;
   isPlanProposed = false;
   /** Splits that are listed and not yet proposed, a batch per log entry. */
   unproposedSplits: Split[][] = [];
@@ -64,6 +68,7 @@ export class JobRun {
   constructor(job: JobRecord, isRecovering: boolean, before?: JobRun) {
     this.job = job;
     this.isRecovering = isRecovering;
+    this.access = new StorageAccess(job.storage);
     if (job.isPlanned && !job.isFinished) this.createStages();
     for (const [index, { attempts }] of before?.stages.entries() ?? []) {
       const stage = this.stages[index];
@@ -79,6 +84,7 @@ export class JobRun {
 
   /** Whether some task can start now. */
   get isRunnable(): boolean {
+    if (this.findsInFlight > 0) return false;
     return (
       !this.isRecovering && this.job.state === "running" && this.stages.some((stage) => this.canStart(stage))
     );

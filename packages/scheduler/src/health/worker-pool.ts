@@ -182,13 +182,13 @@ export class WorkerPool {
     }
   }
 
-  /** The worker for background work: the least loaded with a free slot, else any. */
-  forBackgroundWork(): PoolWorker | undefined {
-    for (const worker of this.withRoom()) return worker;
+  /** The worker for background work, among those that `fit`: the least loaded with a free slot, else any. */
+  forBackgroundWork(fits: (worker: PoolWorker) => boolean = () => true): PoolWorker | undefined {
+    for (const worker of this.withRoom()) if (fits(worker)) return worker;
     let best: PoolWorker | undefined;
     for (const worker of this.#workers.values()) {
       const isBetter = best !== undefined && !isGoing(worker) && isGoing(best);
-      if (best === undefined || isBetter) best = worker;
+      if ((best === undefined || isBetter) && fits(worker)) best = worker;
     }
     return best;
   }

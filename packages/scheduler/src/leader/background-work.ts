@@ -1,36 +1,53 @@
+import type { ErrorReport, Split } from "@fanfold/job";
 import type { JobRun } from "../attempts/job-run.js";
 import type { WorkerPool } from "../health/worker-pool.js";
+import { listersMax } from "../limits.js";
 import type { Outbox } from "../messages/outbox.js";
 import type { SchedulerInput } from "../messages/scheduler-input.js";
 import type { JobRecord } from "../table/job-record.js";
-import type { JobTable } from "../table/job-table.js";
-import { foldersOf } from "../table/participants.js";
 import { partitionsFor } from "../table/plan-rules.js";
 import { Publications } from "./publications.js";
 import { splitBatches } from "./split-batches.js";
+import { type Listing, placesOf, type StorageChecks, storageMismatch } from "./storage-checks.js";
 
 type InputsListed = Extract<SchedulerInput, { type: "inputsListed" }>;
 type OutputPublished = Extract<SchedulerInput, { type: "outputPublished" }>;
 
+/** The search for a worker whose listing of a job's input counts. */
+interface Planning {
+  /** Workers whose listing failed, or differed from that of most others. */
+  readonly tried: Set<string>;
+  /** The workers to try next; `undefined` for any. */
+  candidates: readonly string[] | undefined;
+  /** The job fails with it if no worker succeeds. */
+  error: ErrorReport | undefined;
+  mark: string;
+  askedMs: number;
+}
+
 export class BackgroundWork {
-  readonly #table: JobTable;
+  readonly #epoch: number;
+  readonly #checks: StorageChecks;
+  readonly #plannings: WeakMap<JobRun, Planning> = new WeakMap();
+  #listings = 0;
   readonly #pool: WorkerPool;
   readonly #outbox: Outbox;
   readonly #publications: Publications;
   /** Jobs whose background work waits for a worker. */
   readonly #waiting: Set<JobRun> = new Set();
 
-  constructor(table: JobTable, pool: WorkerPool, outbox: Outbox) {
-    this.#table = table;
+  constructor(epoch: number, pool: WorkerPool, outbox: Outbox, checks: StorageChecks) {
+    this.#epoch = epoch;
+    this.#checks = checks;
     this.#pool = pool;
     this.#outbox = outbox;
-    this.#publications = new Publications(pool, outbox);
+    this.#publications = new Publications(pool, outbox, checks);
   }
 
   /** Takes the next step if it is due. Call it when the job's state or its stages have changed. */
   advance(run: JobRun, nowMs: number): void {
     const { job } = run;
-    if (job.state === "pending" && !run.isPlanProposed) this.#ask(run);
+    if (job.state === "pending" && !run.isPlanProposed) this.#ask(run, nowMs);
     if (job.state === "running" && job.areSinksDone && !run.isCommitProposed) {
       run.isCommitProposed = true;
       this.#outbox.propose({ type: "jobPrepareBegan", jobId: job.id, atMs: nowMs });
@@ -40,34 +57,67 @@ export class BackgroundWork {
 
   /** A worker has joined: work that waits for one can start. */
   workerJoined(nowMs: number): void {
-    for (const run of this.#waiting) this.#ask(run);
+    for (const run of this.#waiting) this.#ask(run, nowMs);
     this.#publications.resume(nowMs);
   }
 
-  workerLost(workerId: string, runs: Iterable<JobRun>, nowMs: number): void {
+  workerLost(workerId: string, all: Iterable<JobRun>, nowMs: number): void {
+    const runs = [...all];
+    this.#checks.workerLost(workerId, runs, nowMs);
     for (const run of runs) {
       if (run.listerId !== workerId) continue;
       run.listerId = undefined;
-      this.#ask(run);
+      this.#ask(run, nowMs);
     }
     this.#publications.workerLost(workerId, nowMs);
   }
 
-  /** Retries failed steps after a delay. */
+  /** Retries failed steps after a delay, and those that waited for a worker with the job's storage. */
   tick(nowMs: number): void {
     this.#publications.resume(nowMs);
   }
 
-  inputsListed({ jobId, workerId, outcome }: InputsListed, run: JobRun | undefined, nowMs: number): void {
+  inputsListed({ workerId, outcome, view }: InputsListed, run: JobRun | undefined, nowMs: number): void {
     if (run === undefined || run.listerId !== workerId || run.job.isPlanned || run.isPlanProposed) return;
-    run.listerId = undefined;
+    const planning = this.#plannings.get(run)!;
     if ("error" in outcome) {
-      this.#outbox.propose({ type: "jobFailed", jobId, atMs: nowMs, error: outcome.error });
-    } else {
-      run.unproposedSplits = splitBatches(outcome.splits);
-      this.proposeSplits(run, 0, nowMs);
+      const isOwn = view !== undefined && this.#pool.size > 1;
+      const { error } = outcome;
+      planning.error ??= isOwn ? { ...error, message: `${error.message} (on worker ${workerId})` } : error;
+      this.#listAgain(run, isOwn ? this.#pool.ids() : [], nowMs);
+    } else if (view === undefined) this.#plan(run, outcome.splits, nowMs);
+    else {
+      const { mark, askedMs } = planning;
+      const listing = { listerId: workerId, mark, view, tookMs: nowMs - askedMs };
+      const onVerdict: Listing["onVerdict"] = (verdict, atMs) => {
+        if (verdict.type === "agreed") this.#plan(run, outcome.splits, atMs);
+        else {
+          planning.error = storageMismatch(verdict.message);
+          this.#listAgain(run, verdict.others, atMs);
+        }
+      };
+      this.#checks.compare(run, { ...listing, onVerdict }, nowMs);
     }
+  }
+
+  #plan(run: JobRun, splits: readonly Split[], nowMs: number): void {
+    run.listerId = undefined;
     run.isPlanProposed = true;
+    run.unproposedSplits = splitBatches(splits);
+    this.proposeSplits(run, 0, nowMs);
+  }
+
+  /** Lets one of `others` list the input. If none is left to try, the job fails. */
+  #listAgain(run: JobRun, others: readonly string[], nowMs: number): void {
+    const planning = this.#plannings.get(run)!;
+    planning.tried.add(run.listerId!);
+    planning.candidates = others.filter((workerId) => !planning.tried.has(workerId));
+    run.listerId = undefined;
+    if (planning.candidates.length > 0 && planning.tried.size < listersMax) this.#ask(run, nowMs);
+    else {
+      run.isPlanProposed = true;
+      this.#outbox.propose({ type: "jobFailed", jobId: run.job.id, atMs: nowMs, error: planning.error! });
+    }
   }
 
   outputPublished(answer: OutputPublished, run: JobRun | undefined, nowMs: number): void {
@@ -88,12 +138,10 @@ export class BackgroundWork {
   clearUp(run: JobRun, nowMs: number): void {
     const { id: jobId, spec } = run.job;
     this.#waiting.delete(run);
+    this.#checks.forget(run);
     this.#publications.forget(jobId);
     this.#publications.abort(run.job, nowMs);
     if (!run.job.isKept) this.discard(jobId, spec.out);
-    for (const old of this.#table.jobsToDiscard()) {
-      this.#outbox.propose({ type: "jobDiscarded", jobId: old, atMs: nowMs });
-    }
   }
 
   /** Proposes the next batch. One at a time, because a long list would hold up the log, and the leader's heartbeats. */
@@ -103,39 +151,50 @@ export class BackgroundWork {
     const { id: jobId, spec } = run.job;
     const partitions = partitionsFor(spec.plan, spec.options.reducers, this.#pool.slots);
     const isLast = run.unproposedSplits.length === 0;
-    this.#outbox.propose({ type: "jobPlanned", jobId, atMs: nowMs, from, splits, isLast, partitions });
+    const { storage } = run.access;
+    const last = isLast && storage !== undefined ? { storage } : {};
+    this.#outbox.propose({
+      type: "jobPlanned",
+      jobId,
+      atMs: nowMs,
+      from,
+      splits,
+      isLast,
+      partitions,
+      ...last,
+    });
   }
 
-  #ask(run: JobRun): void {
+  #ask(run: JobRun, nowMs: number): void {
     if (run.listerId !== undefined) return;
     const { job } = run;
     if (job.state !== "pending") {
       this.#waiting.delete(run);
       return;
     }
-    const worker = this.#pool.forBackgroundWork();
+    const planning = this.#plannings.get(run);
+    const worker =
+      this.#pool.forBackgroundWork(({ workerId }) => planning?.candidates?.includes(workerId) ?? true) ??
+      this.#pool.forBackgroundWork();
     if (worker === undefined) {
       this.#waiting.add(run);
       return;
     }
     this.#waiting.delete(run);
     run.listerId = worker.workerId;
-    const { inputs, reader, sources = [{ inputs, reader }], out, options } = job.spec;
-    const { splitBytes, keepsNumbers = false, force } = options;
-    const { workerId } = worker;
-    const folders = foldersOf(job.spec).filter((folder) => folder !== out);
-    const { name: jobName, bundle, params, checksSinks = false } = job.spec;
-    const needsCode = checksSinks || sources.some((source) => source.reader.kind === "source");
+    this.#listings += 1;
+    const mark = `${this.#epoch}-${this.#listings}`;
+    const first = { tried: new Set<string>(), candidates: undefined, error: undefined };
+    this.#plannings.set(run, { ...(planning ?? first), mark, askedMs: nowMs });
+    const places = placesOf(job);
+    const { name: jobName, bundle, params, options, checksSinks = false } = job.spec;
+    const needsCode = checksSinks || places.sources.some((source) => source.reader.kind === "source");
     this.#outbox.add({
       type: "listInputs",
-      workerId,
-      jobId: job.id,
-      sources,
-      splitBytes,
-      keepsNumbers,
-      out,
-      folders,
-      force,
+      workerId: worker.workerId,
+      ...places,
+      force: options.force,
+      mark,
       ...(needsCode ? { code: { bundle, jobName, params } } : {}),
     });
   }

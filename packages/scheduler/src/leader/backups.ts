@@ -64,7 +64,8 @@ export class Backups {
   }
 
   #canTake(attempt: AttemptRun, { workerId }: PoolWorker, survey: StageSurvey): boolean {
-    if (workerId === attempt.workerId || survey.isSlow(workerId)) return false;
+    if (workerId === attempt.workerId || survey.isSlow(workerId) || !attempt.job.access.admits(workerId))
+      return false;
     return !attempt.stage.pending.isAvoided(attempt.id.task, workerId);
   }
 

@@ -10,6 +10,7 @@ import type { PoolWorker, WorkerPool } from "../health/worker-pool.js";
 import type { LeaderState } from "./leader-state.js";
 import type { Prefetcher } from "./prefetcher.js";
 import type { SlowWorkers } from "./slow-workers.js";
+import type { StorageChecks } from "./storage-checks.js";
 
 /** How many jobs are compared for a slot. If more wait, they take turns. */
 const jobsCompared = 64;
@@ -19,8 +20,10 @@ export class Dispatcher {
   readonly #pool: WorkerPool;
   readonly #prefetcher: Prefetcher;
   readonly #slow: SlowWorkers;
+  readonly #checks: StorageChecks;
 
-  constructor({ registry, pool, prefetcher, slowWorkers }: LeaderState) {
+  constructor({ registry, pool, prefetcher, slowWorkers, storageChecks }: LeaderState) {
+    this.#checks = storageChecks;
     this.#registry = registry;
     this.#pool = pool;
     this.#prefetcher = prefetcher;
@@ -47,12 +50,13 @@ export class Dispatcher {
 
   #startOne(worker: PoolWorker): void {
     for (const run of this.#candidates()) {
+      if (!this.#checks.admits(run, worker.workerId)) continue;
       for (const stage of run.stages) {
         if (!run.canStart(stage)) continue;
         run.sizeUp(stage);
         const task = this.#slow.isOutdone(run, stage, worker)
           ? this.#slow.takeShunned(run, stage, worker)
-          : stage.pending.take(worker);
+          : stage.pending.take(run.access.takerOf(worker));
         if (task === undefined) continue;
         // Moves the job behind the others with equally few attempts.
         this.#registry.runnable.delete(run);
@@ -67,7 +71,10 @@ export class Dispatcher {
     return this.#candidates().some((run) =>
       run.stages.some(
         (stage) =>
-          run.canStart(stage) && stage.pending.hasFor(worker) && !this.#slow.isOutdone(run, stage, worker),
+          run.canStart(stage) &&
+          run.access.admits(worker.workerId) &&
+          stage.pending.hasFor(run.access.takerOf(worker)) &&
+          !this.#slow.isOutdone(run, stage, worker),
       ),
     );
   }

@@ -1,9 +1,8 @@
 /**
- * Failed jobs whose results are kept, so that they can go on (`table/resume-rules.ts`). Ends that when its time is over, or when more
- * jobs have failed since than may keep theirs.
+ * Failed jobs whose results are kept, so that they can go on (`table/resume-rules.ts`). Releases them when their time is over,
+ * and forgets old finished jobs.
  */
 import { JobRun } from "../attempts/job-run.js";
-import { keptJobsMax } from "../limits.js";
 import type { Outbox } from "../messages/outbox.js";
 import { keepMsOf } from "../table/job-spec.js";
 import type { JobTable } from "../table/job-table.js";
@@ -16,6 +15,8 @@ export class KeptJobs {
   readonly #outbox: Outbox;
   /** How the jobs that failed under this leader were run: an attempt after that may not have the number of one before. */
   readonly #before: Map<string, JobRun> = new Map();
+  /** Jobs whose discarding is proposed and not yet decided. */
+  readonly #discarding: Set<string> = new Set();
   #checkedMs = 0;
 
   constructor(table: JobTable, outbox: Outbox) {
@@ -35,17 +36,22 @@ export class KeptJobs {
   }
 
   forget(jobId: string): void {
+    this.#discarding.delete(jobId);
     this.#before.delete(jobId);
   }
 
-  tick(nowMs: number): void {
+  /** `stepMs`: as in a tick. The times in the table are those of the system's clock. */
+  tick(nowMs: number, stepMs: number): void {
     if (nowMs - this.#checkedMs < checkMs) return;
     this.#checkedMs = nowMs;
-    const kept = this.#table.keptJobs();
-    kept.forEach(({ job, isExcess }, index) => {
-      const isOver = (job.finishedMs ?? 0) + keepMsOf(job.spec) <= nowMs;
-      if (isOver || isExcess || index < kept.length - keptJobsMax)
+    for (const job of this.#table.keptJobs()) {
+      if ((job.finishedMs ?? 0) + keepMsOf(job.spec) <= nowMs + stepMs)
         this.#outbox.propose({ type: "jobCancelRequested", jobId: job.id, atMs: nowMs });
-    });
+    }
+    for (const jobId of this.#table.jobsToDiscard(nowMs + stepMs)) {
+      if (this.#discarding.has(jobId)) continue;
+      this.#discarding.add(jobId);
+      this.#outbox.propose({ type: "jobDiscarded", jobId, atMs: nowMs });
+    }
   }
 }

@@ -18,6 +18,7 @@ import { Requests } from "./requests.js";
 import { RetryBackoff } from "./retry-backoff.js";
 import { ShownRows } from "./shown-rows.js";
 import { SlowWorkers } from "./slow-workers.js";
+import { StorageChecks } from "./storage-checks.js";
 
 export class LeaderState {
   readonly table: JobTable;
@@ -25,6 +26,7 @@ export class LeaderState {
   readonly runs: Map<string, JobRun> = new Map();
   readonly pool: WorkerPool = new WorkerPool();
   readonly outbox: Outbox = new Outbox();
+  readonly storageChecks: StorageChecks = new StorageChecks(this.pool, this.outbox);
   readonly batch: ReportBatch = new ReportBatch();
   readonly registry: AttemptRegistry;
   readonly retryBackoff: RetryBackoff;
@@ -46,7 +48,7 @@ export class LeaderState {
     this.table = table;
     this.registry = new AttemptRegistry(epoch, this, this.pool, this.outbox);
     this.retryBackoff = new RetryBackoff(this.registry);
-    this.backgroundWork = new BackgroundWork(table, this.pool, this.outbox);
+    this.backgroundWork = new BackgroundWork(epoch, this.pool, this.outbox, this.storageChecks);
     this.requests = new Requests(table, this.outbox);
     this.lostOutputs = new LostOutputs(this.registry, this.pool, this.outbox);
     this.health = new WorkerHealth(this.pool, this.outbox);

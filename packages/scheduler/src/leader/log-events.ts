@@ -75,6 +75,9 @@ export class LogEvents {
       case "outputMoved":
         this.#outputMoved(event);
         break;
+      case "outputFound":
+        this.#outputFound(event);
+        break;
       case "participantChanged":
         this.#participantChanged(event.jobId);
         break;
@@ -227,6 +230,19 @@ export class LogEvents {
     const run = this.#leader.runs.get(jobId);
     const stage = run?.stages[id];
     if (run !== undefined && stage !== undefined) this.#outputMade(run, stage, task, true);
+  }
+
+  #outputFound({ jobId, stage: id, task }: Extract<TableEvent, { type: "outputFound" }>): void {
+    const run = this.#leader.runs.get(jobId);
+    const stage = run?.stages[id];
+    if (run === undefined || stage === undefined) return;
+    for (const attempt of stage.attemptsOf(task).reverse()) this.#leader.registry.stop(attempt, "superseded");
+    stage.pending.remove(task);
+    stage.doneHeard += 1;
+    if (stage.table.isDropped) stage.noteHolders(run.job, task);
+    else this.#outputMade(run, stage, task, true);
+    this.#leader.registry.review(run);
+    this.#leader.outbox.changed(jobId);
   }
 
   /** The task has its winner, so other attempts of it stop. */

@@ -2,12 +2,14 @@
  * Notices map outputs whose worker is gone, and proposes to make them again. The table decides whether they are still
  * needed and whether another worker has made them meanwhile.
  */
+import type { AttemptId } from "../attempt-id.js";
 import type { AttemptRegistry } from "../attempts/attempt-registry.js";
 import type { JobRun, StageRun } from "../attempts/job-run.js";
 import type { WorkerPool } from "../health/worker-pool.js";
+import { resultsPerCommandMax } from "../limits.js";
 import type { Outbox } from "../messages/outbox.js";
 import type { Command } from "../table/command.js";
-import { taskDone } from "../table/task-columns.js";
+import { taskDone, taskOutputLost } from "../table/task-columns.js";
 import type { MapOutputRef } from "../table/task-result.js";
 
 interface Loss {
@@ -95,8 +97,40 @@ export class LostOutputs {
     this.#losses.clear();
   }
 
-  /** The table has applied a loss. */
+  /** Proposes to take back the loss of outputs that a returning worker still has. */
+  offered(
+    workerId: string,
+    held: readonly AttemptId[],
+    runs: ReadonlyMap<string, JobRun>,
+    atMs: number,
+  ): void {
+    const found = new Map<string, MapOutputRef[]>();
+    for (const { jobId, ...output } of held) {
+      const run = runs.get(jobId);
+      const stage = run?.stages[output.stage];
+      if (run === undefined || stage === undefined || !stage.table.columns.isWinner(output)) continue;
+      const isLost = stage.table.columns.state[output.task] === taskOutputLost || stage.lossesInFlight > 0;
+      if (!isLost || run.job.workerOf(stage.table, output.task) !== workerId) continue;
+      const outputs = found.get(jobId) ?? [];
+      found.set(jobId, outputs);
+      outputs.push(output);
+    }
+    for (const [jobId, all] of found) {
+      for (let from = 0; from < all.length; from += resultsPerCommandMax) {
+        const outputs = all.slice(from, from + resultsPerCommandMax);
+        runs.get(jobId)!.findsInFlight += 1;
+        this.#outbox.propose({ type: "outputsFound", jobId, workerId, outputs, atMs });
+      }
+      this.#registry.review(runs.get(jobId)!);
+    }
+  }
+
+  /** The table has applied a loss, or taken one back. */
   noteDecided(command: Command, run: JobRun | undefined): void {
+    if (command.type === "outputsFound" && run !== undefined && run.findsInFlight > 0) {
+      run.findsInFlight -= 1;
+      this.#registry.review(run);
+    }
     const stage = command.type === "outputsLost" ? run?.stages[command.stage] : undefined;
     if (run === undefined || stage === undefined || stage.lossesInFlight === 0) return;
     stage.lossesInFlight -= 1;

@@ -40,7 +40,7 @@ export class Prefetcher {
       const next = firstOf(prefetchable);
       if (next === undefined) return;
       const { run, stage } = next;
-      if (this.#slow.isOutdone(run, stage, worker)) continue;
+      if (!run.access.admits(worker.workerId) || this.#slow.isOutdone(run, stage, worker)) continue;
       run.sizeUp(stage);
       const task = stage.pending.take(worker);
       if (task === undefined) return;

@@ -10,19 +10,22 @@
 import type { ErrorReport } from "@fanfold/job";
 import { publicationOf } from "../attempts/assignment.js";
 import type { JobRun } from "../attempts/job-run.js";
-import type { WorkerPool } from "../health/worker-pool.js";
+import type { PoolWorker, WorkerPool } from "../health/worker-pool.js";
 import { publicationRetryMs, publicationTriesMax } from "../limits.js";
 import type { Outbox } from "../messages/outbox.js";
 import type { SchedulerInput } from "../messages/scheduler-input.js";
 import type { ManifestSummary } from "../table/command.js";
 import type { JobRecord } from "../table/job-record.js";
 import { mainParticipant, type PublicationStep, participantsOf } from "../table/participants.js";
+import type { StorageChecks } from "./storage-checks.js";
 
 type OutputPublished = Extract<SchedulerInput, { type: "outputPublished" }>;
 
 /** A step that is assigned, or waits to be. */
 interface Asked {
   readonly job: JobRecord;
+  /** `undefined` for an abort. */
+  readonly run: JobRun | undefined;
   readonly step: PublicationStep;
   readonly participant: number;
   /** The worker that does it; `undefined` while there is none, or before a retry. */
@@ -36,9 +39,11 @@ interface Asked {
 export class Publications {
   readonly #pool: WorkerPool;
   readonly #outbox: Outbox;
+  readonly #checks: StorageChecks;
   readonly #asked: Map<string, Asked> = new Map();
 
-  constructor(pool: WorkerPool, outbox: Outbox) {
+  constructor(pool: WorkerPool, outbox: Outbox, checks: StorageChecks) {
+    this.#checks = checks;
     this.#pool = pool;
     this.#outbox = outbox;
   }
@@ -49,7 +54,7 @@ export class Publications {
     const { participants } = job;
     if (job.state === "preparing") {
       participants.forEach(({ state }, index) => {
-        if (state === "open") this.#ask(job, "prepare", index, nowMs);
+        if (state === "open") this.#ask(job, "prepare", index, nowMs, run);
       });
       if (run.isDecisionProposed || participants.some(({ state }) => state !== "prepared")) return;
       run.isDecisionProposed = true;
@@ -72,7 +77,7 @@ export class Publications {
     }
     // The output folder is published last, so that users who see it can rely on all the rest.
     const others = open.filter((index) => index !== mainParticipant);
-    for (const index of others.length > 0 ? others : open) this.#ask(job, "commit", index, nowMs);
+    for (const index of others.length > 0 ? others : open) this.#ask(job, "commit", index, nowMs, run);
   }
 
   answered(answer: OutputPublished, run: JobRun | undefined, nowMs: number): void {
@@ -108,11 +113,12 @@ export class Publications {
     for (const [name, { job }] of this.#asked) if (job.id === jobId) this.#asked.delete(name);
   }
 
-  #ask(job: JobRecord, step: PublicationStep, participant: number, nowMs: number): void {
+  #ask(job: JobRecord, step: PublicationStep, participant: number, nowMs: number, run?: JobRun): void {
     const name = nameOf(job.id, step, participant);
     if (this.#asked.has(name)) return;
     const asked: Asked = {
       job,
+      run,
       step,
       participant,
       publisherId: undefined,
@@ -126,11 +132,23 @@ export class Publications {
 
   #order(asked: Asked, nowMs: number): void {
     if (asked.publisherId !== undefined || asked.isAnswered || nowMs < asked.notBeforeMs) return;
-    const worker = this.#pool.forBackgroundWork();
+    const worker = this.#workerFor(asked);
     if (worker === undefined) return;
     asked.publisherId = worker.workerId;
     asked.tries += 1;
     this.#outbox.add(publicationOf(asked.job, worker.workerId, asked.step, asked.participant));
+  }
+
+  #workerFor({ run, step }: Asked): PoolWorker | undefined {
+    const pool = this.#pool;
+    if (run === undefined) return pool.forBackgroundWork();
+    if (step === "prepare")
+      return pool.forBackgroundWork(({ workerId }) => this.#checks.admits(run, workerId));
+    // A commit removes the mark by which workers are checked. With other storage it finds nothing prepared, and fails.
+    return (
+      pool.forBackgroundWork(({ workerId }) => run.access.admits(workerId)) ??
+      pool.forBackgroundWork(({ workerId }) => !run.access.refused.has(workerId))
+    );
   }
 
   #done(asked: Asked, manifest: ManifestSummary, atMs: number): void {

@@ -97,7 +97,7 @@ export class Scheduler {
     const { requests, backgroundWork, runs, nowMs } = this.#leader;
     switch (input.type) {
       case "tick":
-        this.#tick(input.nowMs);
+        this.#tick(input.nowMs, input.stepMs ?? 0);
         break;
       case "workerJoined":
         this.#workers.joined(input);
@@ -131,13 +131,17 @@ export class Scheduler {
       case "inputsListed":
         backgroundWork.inputsListed(input, runs.get(input.jobId), nowMs);
         break;
+      case "storageChecked":
+        this.#leader.storageChecks.answered(input, runs.get(input.jobId), nowMs);
+        backgroundWork.tick(nowMs);
+        break;
       case "outputPublished":
         backgroundWork.outputPublished(input, runs.get(input.jobId), nowMs);
         break;
     }
   }
 
-  #tick(nowMs: number): void {
+  #tick(nowMs: number, stepMs: number): void {
     const { runs, backgroundWork } = this.#leader;
     this.#leader.nowMs = nowMs;
     if (this.#graceEndsMs === undefined) {
@@ -146,7 +150,8 @@ export class Scheduler {
       for (const job of this.#leader.table.jobs()) backgroundWork.oweAborts(job, nowMs);
     }
     backgroundWork.tick(nowMs);
-    this.#leader.keptJobs.tick(nowMs);
+    this.#leader.keptJobs.tick(nowMs, stepMs);
+    this.#leader.storageChecks.tick(runs.values(), nowMs);
     this.#leader.retryBackoff.release(nowMs);
     for (const run of runs.values()) run.sampleRates(nowMs);
   }

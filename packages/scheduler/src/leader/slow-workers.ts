@@ -69,6 +69,7 @@ export class SlowWorkers {
    */
   *#otherSlots(run: JobRun, stage: StageRun): IterableIterator<{ workerId: string; slots: number }> {
     for (const { info, running, workerId } of this.#pool.withRoom()) {
+      if (!run.access.admits(workerId)) continue;
       if (slownessOf(run, stage, workerId) === 1) yield { workerId, slots: info.slots - running.size };
     }
     for (const { current } of run.stages.slice(0, stage.table.stage.id + 1)) {

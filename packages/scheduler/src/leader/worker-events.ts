@@ -23,7 +23,7 @@ export class WorkerEvents {
     this.#leader = leader;
   }
 
-  joined({ worker: info, running, heldJobs }: WorkerJoined): void {
+  joined({ worker: info, running, heldJobs, heldOutputs = [] }: WorkerJoined): void {
     const known = this.#leader.pool.get(info.workerId);
     const worker = this.#leader.pool.join(info);
     worker.outputsSent.clear();
@@ -31,7 +31,8 @@ export class WorkerEvents {
     if (known !== undefined) {
       this.#loseUnreported(worker, running);
       this.#leader.backgroundWork.workerLost(info.workerId, this.#leader.runs.values(), this.#leader.nowMs);
-    }
+    } else
+      this.#leader.lostOutputs.offered(info.workerId, heldOutputs, this.#leader.runs, this.#leader.nowMs);
     for (const attempt of running) this.#adoptRunning(worker, attempt);
     for (const jobId of heldJobs) {
       const job = this.#leader.table.job(jobId);

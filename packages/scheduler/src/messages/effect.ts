@@ -36,6 +36,9 @@ export type Effect =
   | SendMapOutputs
   | SendBoundaries
   | ListInputs
+  | CheckStorage
+  /** The worker sees other storage than the job was planned on. It logs the reason, also as a warning of the job. */
+  | { readonly type: "leaveOut"; readonly workerId: string; readonly jobId: string; readonly reason: string }
   | PublishOutput
   /**
    * This worker's failures look like a fault of its machine. It gets no tasks until the given time, then it is tried
@@ -157,6 +160,20 @@ export interface ListInputs {
   readonly force: boolean;
   /** The job's own code, where it has a part in this: its sources have splits, or its sinks something to check. */
   readonly code?: { readonly bundle: string; readonly jobName: string; readonly params: unknown };
+  /** Names a file to put into each staging folder, by which other workers recognise the folder. */
+  readonly mark?: string;
+}
+
+/** List the input as the lister did, and look for its mark. The worker answers with `storageChecked`. */
+export interface CheckStorage
+  extends Pick<
+    ListInputs,
+    "workerId" | "jobId" | "sources" | "splitBytes" | "keepsNumbers" | "out" | "folders"
+  > {
+  readonly type: "checkStorage";
+  /** Identifies the question; the answer repeats it. */
+  readonly check: number;
+  readonly mark: string;
 }
 
 /**

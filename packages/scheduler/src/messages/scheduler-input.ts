@@ -4,12 +4,16 @@ import type { AttemptId } from "../attempt-id.js";
 import type { Command, JobChange, ManifestSummary } from "../table/command.js";
 import type { JobSpec } from "../table/job-spec.js";
 import type { PublicationStep } from "../table/participants.js";
+import type { StorageView } from "../table/storage-view.js";
 import type { TableEvent } from "../table/table-event.js";
 import type { MapOutputRef, TaskResult } from "../table/task-result.js";
 
 export type SchedulerInput =
-  /** The time, a few times a second; rates and grace periods go by it, and commands are stamped with the latest. */
-  | { readonly type: "tick"; readonly nowMs: number }
+  /**
+   * The time, a few times a second; rates and grace periods go by it, and commands are stamped with the latest. It never
+   * jumps. `stepMs` is how far the system's clock has been set ahead of it during this term.
+   */
+  | { readonly type: "tick"; readonly nowMs: number; readonly stepMs?: number }
   | WorkerJoined
   /** The worker is given up: silent for too long, or it has drained and announced its exit (`isDrained`). */
   | { readonly type: "workerLost"; readonly workerId: string; readonly isDrained?: true }
@@ -58,6 +62,16 @@ export type SchedulerInput =
       readonly workerId: string;
       readonly jobId: string;
       readonly outcome: { readonly splits: readonly Split[] } | { readonly error: ErrorReport };
+      /** Absent if the outcome is the same for every worker, as for files in object stores. */
+      readonly view?: StorageView | undefined;
+    }
+  /** Answer to `checkStorage`. */
+  | {
+      readonly type: "storageChecked";
+      readonly workerId: string;
+      readonly jobId: string;
+      readonly check: number;
+      readonly view: StorageView;
     }
   /** Answer to `publishOutput`. */
   | {
@@ -90,6 +104,8 @@ export interface WorkerJoined {
   readonly running: readonly RunningAttempt[];
   /** Jobs of which it keeps files; those that are over are answered with `discardJob`. */
   readonly heldJobs: readonly string[];
+  /** The map outputs that it has. Those that were counted as lost need not be made again. */
+  readonly heldOutputs?: readonly AttemptId[] | undefined;
 }
 
 export interface RunningAttempt {

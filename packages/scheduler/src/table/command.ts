@@ -5,7 +5,9 @@
  */
 import type { ErrorReport, Split } from "@fanfold/job";
 import type { JobSpec } from "./job-spec.js";
-import type { FailedAttempt, FinishedAttempt } from "./task-result.js";
+import type { Roster } from "./roster.js";
+import type { JobStorage } from "./storage-view.js";
+import type { FailedAttempt, FinishedAttempt, MapOutputRef } from "./task-result.js";
 
 export type Command =
   | JobSubmitted
@@ -13,6 +15,7 @@ export type Command =
   | TasksFinished
   | AttemptsFailed
   | OutputsLost
+  | OutputsFound
   | JobPaused
   | JobResumed
   | JobCancelRequested
@@ -25,6 +28,7 @@ export type Command =
   | JobFailed
   | JobDiscarded
   | FleetChanged
+  | MembersChanged
   | ReignBegan;
 
 interface JobCommand {
@@ -51,6 +55,8 @@ export interface JobPlanned extends JobCommand {
   readonly isLast: boolean;
   /** Partitions of the shuffle; 0 for a map-only job. */
   readonly partitions: number;
+  /** Set in the last command, if the job has files on the workers' file systems. */
+  readonly storage?: JobStorage;
 }
 
 /** Logs results, for any jobs. The first logged result of a task wins. */
@@ -75,6 +81,13 @@ export interface OutputsLost extends JobCommand {
   readonly type: "outputsLost";
   readonly stage: number;
   readonly tasks: readonly number[];
+  readonly workerId: string;
+}
+
+/** A worker that was given up is back and still has these outputs. Those that have not been made again count again. */
+export interface OutputsFound extends JobCommand {
+  readonly type: "outputsFound";
+  readonly outputs: readonly MapOutputRef[];
   readonly workerId: string;
 }
 
@@ -180,6 +193,12 @@ export interface FleetChanged {
   readonly drained?: readonly string[];
 }
 
+/** Records the coordinators and their addresses. */
+export interface MembersChanged extends Omit<Roster, "version"> {
+  readonly type: "membersChanged";
+  readonly atMs: number;
+}
+
 /**
  * The first command of a leader's term. When it is decided, so are all proposals of earlier leaders. Its index is the
  * epoch, which no other term can have.
@@ -198,6 +217,7 @@ const commandTypes: { readonly [K in Command["type"]]: true } = {
   tasksFinished: true,
   attemptsFailed: true,
   outputsLost: true,
+  outputsFound: true,
   jobPaused: true,
   jobResumed: true,
   jobCancelRequested: true,
@@ -210,6 +230,7 @@ const commandTypes: { readonly [K in Command["type"]]: true } = {
   jobFailed: true,
   jobDiscarded: true,
   fleetChanged: true,
+  membersChanged: true,
   reignBegan: true,
 };
 

@@ -144,7 +144,9 @@ function taskError(
   const { retry, ...details } = (error.details ?? {}) as { readonly [name: string]: unknown };
   const isMistake = retry === "never";
   const cause = isMistake ? "dataOrCode" : causeOf(stage, attempt.task, record);
-  const how = isMistake ? "" : ` ${times}${verdicts[cause](workerId)}`;
+  // The file may differ on this worker alone.
+  const where = error.code === "INPUT_CHANGED" ? ` on worker ${workerId}` : "";
+  const how = isMistake ? where : ` ${times}${verdicts[cause](workerId)}`;
   return {
     ...error,
     message: `${taskLabel(stage.stage, attempt.task)} failed${how}: ${error.message}`,

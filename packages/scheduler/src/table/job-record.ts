@@ -14,6 +14,7 @@ import { isFinalState, type JobSpec, type JobState, keepMsOf } from "./job-spec.
 import { mainParticipant, type ParticipantRecord, participantsOf } from "./participants.js";
 import { forgetSkippedTasks, type Skips } from "./skip-rules.js";
 import type { StageTable } from "./stage-table.js";
+import type { JobStorage } from "./storage-view.js";
 import type { TableEvent } from "./table-event.js";
 import type { Totals } from "./totals.js";
 
@@ -26,6 +27,7 @@ export class JobRecord {
   isPlanned = false;
   splits: Split[] = [];
   partitions = 0;
+  storage: JobStorage | undefined = undefined;
   stages: StageTable[] = [];
   /** Workers that hold or made something of this job; columns name them by index. */
   readonly workers: string[] = [];
@@ -188,6 +190,7 @@ export class JobRecord {
   /** What is left of a finished job is small, so that many can be remembered. */
   #forgetTasks(): void {
     this.splits = [];
+    this.storage = undefined;
     forgetSkippedTasks(this.skips);
     this.workers.length = 0;
     this.#workerIndexes.clear();

@@ -6,7 +6,15 @@
  * after a new leader has started.
  */
 import { type ErrorReport, FanfoldError } from "@fanfold/job";
-import { finishedJobsMax, tasksPerStageMax, unfinishedJobsMax } from "../limits.js";
+import {
+  historyBytesMax,
+  historyJobsMax,
+  historyJobsMin,
+  historyMs,
+  keptJobsMax,
+  tasksPerStageMax,
+  unfinishedJobsMax,
+} from "../limits.js";
 import {
   type Command,
   isKnownCommand,
@@ -17,19 +25,26 @@ import {
   type ParticipantPrepared,
 } from "./command.js";
 import { applyFailure } from "./failure-rules.js";
+import { findOutputs } from "./found-outputs.js";
 import { JobRecord } from "./job-record.js";
 import { isFinalState, type JobSpec, type JobState } from "./job-spec.js";
 import { foldersOf, type ParticipantState } from "./participants.js";
-import { listChecksum, plainChecksum } from "./plain-checksum.js";
+import { listChecksum, plainBytes, plainChecksum } from "./plain-checksum.js";
 import { checkPlan, createStages, openStages } from "./plan-rules.js";
 import { loseCopies } from "./replica-rules.js";
 import { applyResult } from "./result-rules.js";
 import { publicationRefusal, resumeFailed } from "./resume-rules.js";
+import type { Roster } from "./roster.js";
 import { checkSnapshot } from "./snapshot-fields.js";
 import type { TableEvent } from "./table-event.js";
 import { restoreJob, type TableSnapshot, tableFormat, takeJob } from "./table-snapshot.js";
 
 const jobIdPattern = /^[\w.-]{1,100}$/;
+
+interface JobMeasure {
+  readonly checksum: string;
+  readonly bytes: number;
+}
 
 export class JobTable {
   /** In the order of submission. */
@@ -39,6 +54,10 @@ export class JobTable {
   readonly #finished: Set<string> = new Set();
   readonly #fleet: Set<string> = new Set();
   #clusterId: string | null = null;
+  #roster: Roster | undefined = undefined;
+  #formerClusters: readonly string[] = [];
+  /** Checksums and sizes of jobs that cannot change any more, so that a long history costs little. */
+  readonly #measures: WeakMap<JobRecord, JobMeasure> = new WeakMap();
 
   /**
    * Applies one decided command and returns what changed. Call it with every command, in log order.
@@ -57,6 +76,7 @@ export class JobTable {
       if (event.type !== "jobStateChanged") continue;
       if (isFinalState(event.state)) this.#finished.add(event.jobId);
       else this.#finished.delete(event.jobId);
+      if (event.state === "failed") this.#limitKept(event.jobId);
     }
     return events;
   }
@@ -64,6 +84,16 @@ export class JobTable {
   /** The cluster's name, from the first term. Replicas, workers and clients identify the cluster by it. */
   get clusterId(): string | null {
     return this.#clusterId;
+  }
+
+  /** Clusters that this one was restored or recovered from. Their coordinators are refused. */
+  get formerClusters(): readonly string[] {
+    return this.#formerClusters;
+  }
+
+  /** `undefined` until a leader has logged it, as in the logs of earlier formats. */
+  get roster(): Roster | undefined {
+    return this.#roster;
   }
 
   /** Ids of the workers that were connected according to the log. */
@@ -86,29 +116,52 @@ export class JobTable {
   }
 
   /**
-   * Returns the finished jobs that exceed the limit, oldest first. The leader proposes to forget them. Those that have kept their results
-   * have to release them first.
+   * Returns the finished jobs beyond the limits of the history, oldest first. The leader proposes to forget them. Jobs that
+   * keep their results stay.
    */
-  jobsToDiscard(): string[] {
-    const excess = Math.max(0, this.#finished.size - finishedJobsMax);
-    return [...this.#finished].slice(0, excess).filter((jobId) => !this.#jobs.get(jobId)!.isKept);
+  jobsToDiscard(nowMs: number): string[] {
+    if (this.#finished.size <= historyJobsMin) return [];
+    const latestFirst = this.#finishedJobs()
+      .filter(({ isKept }) => !isKept)
+      .reverse();
+    let bytes = 0;
+    const excess = latestFirst.filter((job, index) => {
+      bytes += this.#measureOf(job).bytes;
+      const isOld = (job.finishedMs ?? 0) + historyMs <= nowMs;
+      return index >= historyJobsMin && (isOld || index >= historyJobsMax || bytes > historyBytesMax);
+    });
+    return excess.map(({ id }) => id).reverse();
   }
 
-  /** Failed jobs that can go on, in the order they failed, and whether there are more jobs after them than are remembered. */
-  keptJobs(): readonly { readonly job: JobRecord; readonly isExcess: boolean }[] {
-    const excess = this.#finished.size - finishedJobsMax;
-    const jobs = [...this.#finished].map((jobId, index) => ({
-      job: this.#jobs.get(jobId)!,
-      isExcess: index < excess,
-    }));
-    return jobs.filter(({ job }) => job.isKept);
+  /** Returns the failed jobs that can be resumed, in the order they failed. */
+  keptJobs(): readonly JobRecord[] {
+    return this.#finishedJobs().filter(({ isKept }) => isKept);
+  }
+
+  #finishedJobs(): JobRecord[] {
+    return [...this.#finished].map((jobId) => this.#jobs.get(jobId)!);
+  }
+
+  #limitKept(jobId: string): void {
+    const job = this.#jobs.get(jobId)!;
+    // The event of its failure already makes the leader clean up.
+    if (job.isKept && this.keptJobs().length > keptJobsMax) job.release([]);
   }
 
   /** Returns the whole table as plain data (objects, arrays, strings, numbers, bytes), for a snapshot of the log. */
   toSnapshot(): TableSnapshot {
-    const jobs = [...this.#jobs.values()].map(takeJob);
-    const [fleet, finished] = [[...this.#fleet], [...this.#finished]];
-    return { version: tableFormat, clusterId: this.#clusterId, fleet, jobs, finished };
+    return { ...this.#withoutJobs(), jobs: [...this.#jobs.values()].map(takeJob) };
+  }
+
+  #withoutJobs(): Omit<TableSnapshot, "jobs"> {
+    return {
+      version: tableFormat,
+      clusterId: this.#clusterId,
+      fleet: [...this.#fleet],
+      finished: [...this.#finished],
+      ...(this.#roster === undefined ? {} : { roster: this.#roster }),
+      ...(this.#formerClusters.length === 0 ? {} : { formerClusters: this.#formerClusters }),
+    };
   }
 
   /** @throws `FORMAT_UNSUPPORTED` for a snapshot of another build that this one cannot read. */
@@ -116,6 +169,8 @@ export class JobTable {
     checkSnapshot(snapshot);
     const table = new JobTable();
     table.#clusterId = snapshot.clusterId;
+    table.#roster = snapshot.roster;
+    table.#formerClusters = snapshot.formerClusters ?? [];
     for (const workerId of snapshot.fleet) table.#fleet.add(workerId);
     for (const taken of snapshot.jobs) {
       const job = restoreJob(taken);
@@ -128,12 +183,16 @@ export class JobTable {
 
   /** Returns 16 hex digits over the whole table. All replicas that have applied the same commands get the same. */
   checksum(): string {
-    const snapshot = this.toSnapshot();
-    const jobs = snapshot.jobs.map((job) => ({
-      ...job,
-      splits: listChecksum(this.#jobs.get(job.id)!.splits),
-    }));
-    return plainChecksum({ ...snapshot, jobs });
+    const jobs = [...this.#jobs.values()].map((job) =>
+      isSettled(job) ? this.#measureOf(job).checksum : checksumOf(job),
+    );
+    return plainChecksum({ ...this.#withoutJobs(), jobs });
+  }
+
+  #measureOf(job: JobRecord): JobMeasure {
+    const measure = this.#measures.get(job) ?? { checksum: checksumOf(job), bytes: plainBytes(takeJob(job)) };
+    if (isSettled(job)) this.#measures.set(job, measure);
+    return measure;
   }
 
   #applyTo(command: Command, events: TableEvent[]): void {
@@ -161,6 +220,11 @@ export class JobTable {
         for (const workerId of command.joined) this.#fleet.add(workerId);
         for (const workerId of command.left) this.#fleet.delete(workerId);
         break;
+      case "membersChanged": {
+        const { type: _type, atMs: _atMs, ...roster } = command;
+        this.#roster = { version: (this.#roster?.version ?? 0) + 1, ...roster };
+        break;
+      }
       case "reignBegan":
         this.#clusterId ??= command.clusterId;
         break;
@@ -236,6 +300,15 @@ export class JobTable {
   }
 }
 
+/** Returns whether no command can change the job any more. */
+function isSettled(job: JobRecord): boolean {
+  return job.isFinished && !job.isKept && job.owedAborts.length === 0;
+}
+
+function checksumOf(job: JobRecord): string {
+  return plainChecksum({ ...takeJob(job), splits: listChecksum(job.splits) });
+}
+
 type JobCommand = Exclude<
   Command,
   | { type: "jobSubmitted" }
@@ -244,6 +317,7 @@ type JobCommand = Exclude<
   | { type: "jobDiscarded" }
   | { type: "participantAborted" }
   | { type: "fleetChanged" }
+  | { type: "membersChanged" }
   | { type: "reignBegan" }
 >;
 
@@ -255,6 +329,9 @@ function applyToJob(job: JobRecord, command: JobCommand, events: TableEvent[]): 
       break;
     case "outputsLost":
       loseCopies(job, command, events);
+      break;
+    case "outputsFound":
+      findOutputs(job, command, events);
       break;
     case "participantPrepared":
     case "participantCommitted":
@@ -278,6 +355,7 @@ type StateCommand = Exclude<
   JobCommand,
   | { type: "jobPlanned" }
   | { type: "outputsLost" }
+  | { type: "outputsFound" }
   | { type: "jobFailed" }
   | { type: "participantPrepared" }
   | { type: "participantCommitted" }
@@ -341,6 +419,7 @@ function plan(job: JobRecord, command: JobPlanned, events: TableEvent[]): void {
   }
   if (!command.isLast) return;
   job.partitions = command.partitions;
+  job.storage = command.storage;
   job.isPlanned = true;
   job.plannedMs = command.atMs;
   job.stages = createStages(job);

@@ -91,3 +91,11 @@ function rotate(value: number, bits: number): number {
 function hex(value: number): string {
   return (value >>> 0).toString(16).padStart(8, "0");
 }
+
+/** Estimates the encoded size of plain data. */
+export function plainBytes(value: unknown): number {
+  if (typeof value === "string" || value instanceof Uint8Array) return value.length + 2;
+  if (typeof value !== "object" || value === null) return 5;
+  const parts = Array.isArray(value) ? value : Object.entries(value).flat();
+  return parts.reduce((sum: number, part) => sum + plainBytes(part), 2);
+}

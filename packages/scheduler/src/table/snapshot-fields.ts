@@ -11,7 +11,10 @@ import {
   tableFormatsRead,
 } from "./table-snapshot.js";
 
-const tableFields: { readonly [K in keyof TableSnapshot]: true } = {
+const tableOptions: { readonly [K in TableOption]: true } = { roster: true, formerClusters: true };
+type TableOption = "roster" | "formerClusters";
+
+const tableFields: { readonly [K in keyof Omit<TableSnapshot, TableOption>]: true } = {
   version: true,
   clusterId: true,
   fleet: true,
@@ -46,8 +49,9 @@ const jobOptionalFields: { readonly [K in JobOption]: true } = {
   isKept: true,
   firstVersion: true,
   publicationRound: true,
+  storage: true,
 };
-type JobOption = "isKept" | "firstVersion" | "publicationRound";
+type JobOption = "isKept" | "firstVersion" | "publicationRound" | "storage";
 
 const stageFields: { readonly [K in keyof Required<Omit<StageSnapshot, StageOption>>]: true } = {
   tasks: true,
@@ -104,7 +108,7 @@ export function checkSnapshot(snapshot: TableSnapshot): void {
     const message = `the job table's snapshot has format ${String(snapshot?.version)}, and this build reads ${tableFormatsRead.join(" and ")}`;
     throw new FanfoldError("FORMAT_UNSUPPORTED", message);
   }
-  checkFields("the job table's snapshot", snapshot, tableFields);
+  checkFields("the job table's snapshot", snapshot, tableFields, tableOptions);
   for (const job of snapshot.jobs) {
     checkFields("a job in the job table's snapshot", job, jobFields, jobOptionalFields);
     for (const stage of job.stages) {

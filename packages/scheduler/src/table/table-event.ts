@@ -70,6 +70,8 @@ export type TableEvent =
       readonly task: number;
       readonly workerId: string;
     }
+  /** The task's lost output is there again, or no longer needed. The task need not run again. */
+  | { readonly type: "outputFound"; readonly jobId: string; readonly stage: number; readonly task: number }
   /** All tasks of the stage have winners whose outputs are there. */
   | { readonly type: "stageDone"; readonly jobId: string; readonly stage: number }
   /** Nothing reads the outputs of the stage any more: they may go. */

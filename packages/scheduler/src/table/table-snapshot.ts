@@ -8,7 +8,9 @@ import { JobRecord } from "./job-record.js";
 import type { JobSpec, JobState } from "./job-spec.js";
 import type { ParticipantState } from "./participants.js";
 import { PartitionSizes } from "./partition-sizes.js";
+import type { Roster } from "./roster.js";
 import { type FailureRecord, StageTable } from "./stage-table.js";
+import type { JobStorage } from "./storage-view.js";
 import { type Contribution, TaskColumns } from "./task-columns.js";
 import type { OutputFile, SkippedRecords } from "./task-result.js";
 
@@ -16,12 +18,13 @@ import type { OutputFile, SkippedRecords } from "./task-result.js";
  * The format of the table and its commands, stored and sent. Raise it when a command or a snapshot gets another
  * shape, or a command another effect: replicas with different formats would build different tables from one log.
  */
-export const tableFormat = 4;
+export const tableFormat = 5;
 /**
  * Formats that are read. What format 4 has besides is optional, and its absence means what format 3 meant: plans of pipelines, and stages
- * that were skipped, whose outputs were dropped, or whose partitions were cut.
+ * that were skipped, whose outputs were dropped, or whose partitions were cut. Format 5 adds the roster, former clusters and a job's
+ * storage, also as optional fields.
  */
-export const tableFormatsRead: readonly number[] = [3, tableFormat];
+export const tableFormatsRead: readonly number[] = [3, 4, tableFormat];
 
 export interface TableSnapshot {
   /** One of `tableFormatsRead`. */
@@ -32,6 +35,8 @@ export interface TableSnapshot {
   readonly fleet: readonly string[];
   readonly jobs: readonly JobSnapshot[];
   readonly finished: readonly string[];
+  readonly roster?: Roster;
+  readonly formerClusters?: readonly string[];
 }
 
 export interface JobSnapshot {
@@ -61,6 +66,7 @@ export interface JobSnapshot {
   readonly isKept?: true;
   readonly firstVersion?: number;
   readonly publicationRound?: number;
+  readonly storage?: JobStorage;
 }
 
 export interface StageSnapshot {
@@ -134,6 +140,7 @@ export function takeJob(job: JobRecord): JobSnapshot {
     ...(job.isKept ? { isKept: true as const } : {}),
     ...(job.firstVersion === 0 ? {} : { firstVersion: job.firstVersion }),
     ...(job.publicationRound === 0 ? {} : { publicationRound: job.publicationRound }),
+    ...(job.storage === undefined ? {} : { storage: job.storage }),
   };
 }
 
@@ -159,6 +166,7 @@ export function restoreJob(taken: JobSnapshot): JobRecord {
   job.isKept = taken.isKept ?? false;
   job.firstVersion = taken.firstVersion ?? 0;
   job.publicationRound = taken.publicationRound ?? 0;
+  job.storage = taken.storage;
   return job;
 }
 

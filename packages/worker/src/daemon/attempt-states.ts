@@ -1,6 +1,7 @@
 /** Describes a daemon's attempts, for a new leader and for snapshots of the cluster. */
 import type { WorkerState } from "@fanfold/protocol";
 import {
+  type AttemptProgress,
   type AttemptReport,
   formatAttemptId,
   type RunningAttempt,
@@ -21,6 +22,10 @@ export interface LiveAttempt {
 export interface EndedAttempt {
   readonly report: AttemptReport;
   readonly assignment: TaskAssignment;
+}
+
+export function progressOf(live: ReadonlyMap<string, LiveAttempt>): readonly AttemptProgress[] {
+  return Array.from(live.values(), ({ assignment: { attempt }, metrics }) => ({ attempt, metrics }));
 }
 
 /** Returns the attempts that a new leader may adopt. */

@@ -1,6 +1,7 @@
 /**
  * A worker's link to the leader. It dials the coordinators in turn, introduces the worker, exchanges heartbeats, and
- * dials again when the link is lost or silent. A worker that hears no leader for the length of a lease stops its
+ * dials again when the link is lost. When a heartbeat is late, it asks the other coordinators, and moves to one that leads a
+ * later term. A worker that hears no leader for the length of a lease stops its
  * attempts, because the leader may have assigned them to others by then.
  */
 import { FanfoldError } from "@fanfold/job";
@@ -12,16 +13,18 @@ import {
   workerCodec,
 } from "@fanfold/protocol";
 import type { SnapshotSignal } from "@fanfold/snapshot";
-import type { Cancel, Link, Surroundings } from "@fanfold/transport";
+import { AddressBook, type Cancel, type Link, type Surroundings } from "@fanfold/transport";
 import type { NodeLog } from "../ports.js";
+import { LeaderSearch, type MembersNews, workerPath } from "./leader-search.js";
 
-export const workerPath = "/v1/worker";
 /** The shortest and the longest pause between rounds of dialling. */
 const redialMinMs = 50;
-const redialMaxMs = 2_000;
+const redialMaxMs = 1_000;
 /** The heartbeat interval until the first welcome sets another one. */
 const defaultHeartbeatMs = 1_000;
 const defaultLeaseMs = 10_000;
+/** After this many heartbeat intervals of silence, the search for another leader starts. A false alarm costs only a few connections. */
+const suspectIntervals = 1.2;
 
 export interface CoordinatorLinkOptions {
   readonly coordinators: readonly string[];
@@ -38,8 +41,11 @@ export interface CoordinatorLinkHandlers {
   heartbeat(): WorkerToCoordinator;
   /** `isNewTerm`: this leader has not heard anything from this worker yet. */
   onWelcome(isNewTerm: boolean, welcome: Welcome): void;
-  /** The leader belongs to another cluster than earlier ones, so it does not know this worker's attempts and files. */
-  onOtherCluster(): void;
+  /**
+   * The leader has another log than earlier ones, so it does not know this worker's attempts and files. The worker says
+   * hello again when the result has resolved. `isSuccessor`: the log continues an earlier state of the old one.
+   */
+  onOtherCluster(isSuccessor: boolean): Promise<unknown> | undefined;
   onOrder(order: WorkerOrder): void;
   onSignal(signal: SnapshotSignal): void;
   /** The link to a coordinator that had welcomed this worker is lost. */
@@ -47,10 +53,28 @@ export interface CoordinatorLinkHandlers {
   onLeaseLost(): void;
 }
 
+/** One connection to a coordinator, from the dial to its end. */
+interface Visit {
+  readonly url: string;
+  /** The epoch of the leader that the search has found there; 0 for a coordinator whose turn it was. */
+  readonly epoch: number;
+  readonly giveUp: AbortController;
+  readonly end: (wasWelcome: boolean) => void;
+  news: MembersNews | undefined;
+}
+
 export class CoordinatorLink {
   readonly #options: CoordinatorLinkOptions;
   readonly #handlers: CoordinatorLinkHandlers;
   readonly #log: NodeLog;
+  readonly #book: AddressBook;
+  readonly #search: LeaderSearch;
+  #visit: Visit | undefined;
+  /** The coordinator to dial next, out of turn. */
+  #next: Pick<Visit, "url" | "epoch"> | undefined;
+  #forgetting: Promise<unknown> | undefined;
+  #problem: string | undefined;
+  #intervalMs = defaultHeartbeatMs;
   #link: Link<WorkerToCoordinator> | undefined;
   #isWelcome = false;
   #hasJoined = false;
@@ -71,6 +95,9 @@ export class CoordinatorLink {
     this.#options = options;
     this.#handlers = handlers;
     this.#log = log;
+    const { coordinators, token, surroundings } = options;
+    this.#book = new AddressBook(coordinators, surroundings.members);
+    this.#search = new LeaderSearch(token, surroundings, (url, news) => this.#found(url, news));
   }
 
   start(): void {
@@ -81,6 +108,11 @@ export class CoordinatorLink {
   /** The epoch of the latest known leader; 0 before the first. */
   get epoch(): number {
     return this.#epoch;
+  }
+
+  /** Why the coordinators refuse this worker, as long as they do. */
+  get problem(): string | undefined {
+    return this.#problem;
   }
 
   get isUp(): boolean {
@@ -97,67 +129,127 @@ export class CoordinatorLink {
   close(): void {
     this.#isClosed = true;
     this.#stopBeating?.();
+    this.#search.stop();
     this.#wake?.();
+    this.#visit?.giveUp.abort();
     this.#link?.close("the worker is going");
   }
 
   async #dialUntilClosed(): Promise<void> {
     let pauseMs = redialMinMs;
+    let round: string[] = [...this.#book.urls];
     while (!this.#isClosed) {
-      for (const url of this.#options.coordinators) {
-        const wasWelcome = await this.#dialOnce(url);
-        if (wasWelcome) pauseMs = redialMinMs;
-        if (this.#isClosed) return;
+      const target = this.#next ?? { url: round.shift(), epoch: 0 };
+      this.#next = undefined;
+      const { url, epoch } = target;
+      if (url === undefined) {
+        await this.#pause(pauseMs);
+        pauseMs = Math.min(pauseMs * 2, redialMaxMs);
+        round = [...this.#book.urls];
+        continue;
       }
-      await this.#pause(pauseMs);
-      pauseMs = Math.min(pauseMs * 2, redialMaxMs);
+      const wasWelcome = await this.#dialOnce(url, epoch);
+      if (this.#forgetting !== undefined) await this.#forgetting;
+      this.#forgetting = undefined;
+      if (!wasWelcome || this.#isClosed) continue;
+      // Only the link may have been lost, and the leader waits a short time for its workers.
+      [round, pauseMs] = [[url], redialMinMs];
+      if (this.#next === undefined) {
+        this.#lookAround();
+        await this.#pause(redialMinMs);
+      }
     }
   }
 
   /** Resolves when the link is over, with `true` if the coordinator had welcomed this worker. */
-  #dialOnce(url: string): Promise<boolean> {
-    return new Promise((resolve) => {
+  #dialOnce(url: string, epoch: number): Promise<boolean> {
+    return new Promise((end) => {
       const { token, surroundings } = this.#options;
+      const visit: Visit = { url, epoch, end, giveUp: new AbortController(), news: undefined };
+      this.#visit = visit;
+      const isCurrent = (): boolean => this.#visit === visit;
+      const { signal } = visit.giveUp;
       surroundings.network
         .dial<CoordinatorToWorker, WorkerToCoordinator>(
-          { url, path: workerPath, token, frameBytesMax },
+          { url, path: workerPath, token, frameBytesMax, signal },
           workerCodec,
           {
-            onMessage: (order) => this.#receive(order),
-            onClose: (reason) => {
-              const wasWelcome = this.#isWelcome;
-              this.#isWelcome = false;
-              this.#link = undefined;
-              if (wasWelcome) this.#handlers.onLost(reason);
-              if (!this.#isClosed) this.#tellLost(url, reason, wasWelcome);
-              resolve(wasWelcome);
-            },
+            onMessage: (order) => (isCurrent() ? this.#receive(order, visit) : undefined),
+            onClose: (reason) => (isCurrent() ? this.#leave(reason) : undefined),
           },
         )
         .then(
-          (link) => {
-            if (this.#isClosed) {
-              link.close("the worker is going");
-              return;
-            }
-            this.#link = link;
-            this.#heardMs = this.#options.surroundings.clock.elapsedMs();
-            link.send(this.#handlers.hello());
-          },
-          (error: unknown) => {
-            const known = FanfoldError.from(error);
-            const { code } = known;
-            const isRefused = code === "UNAUTHORIZED" || code === "PROTOCOL_MISMATCH";
-            this.#tellOnce(isRefused ? "error" : "warn", url, `${code}: ${known.message}`);
-            resolve(false);
-          },
+          (link) => (isCurrent() && !this.#isClosed ? this.#greet(link) : link.close("the worker is going")),
+          (error: unknown) => (isCurrent() ? this.#failed(visit, FanfoldError.from(error)) : undefined),
         );
     });
   }
 
-  #receive(message: CoordinatorToWorker): void {
+  #greet(link: Link<WorkerToCoordinator>): void {
+    this.#link = link;
+    this.#heardMs = this.#options.surroundings.clock.elapsedMs();
+    const hello = this.#handlers.hello();
+    const clusterId = this.#clusterId;
+    const isKnown = hello.type === "workerHello" && clusterId !== undefined;
+    link.send(isKnown ? { ...hello, followed: { clusterId, epoch: this.#epoch } } : hello);
+  }
+
+  #failed({ url, end }: Visit, { code, message }: FanfoldError): void {
+    const isRefused = code === "UNAUTHORIZED" || code === "PROTOCOL_MISMATCH";
+    if (isRefused) this.#problem = message;
+    if (!this.#isClosed) this.#tellOnce(isRefused ? "error" : "warn", url, `${code}: ${message}`);
+    this.#visit = undefined;
+    end(false);
+  }
+
+  /** Ends the visit without waiting for its link to close, which a silent coordinator would delay. */
+  #leave(reason: string): void {
+    const [visit, link, wasWelcome] = [this.#visit, this.#link, this.#isWelcome];
+    if (visit === undefined) return;
+    [this.#visit, this.#link, this.#isWelcome] = [undefined, undefined, false];
+    visit.giveUp.abort();
+    if (link?.isOpen === true) link.cut(reason);
+    if (wasWelcome) this.#handlers.onLost(reason);
+    if (link !== undefined && !this.#isClosed) this.#tellLost(visit.url, reason, wasWelcome);
+    visit.end(wasWelcome);
+  }
+
+  #lookAround(): void {
+    const { urls } = this.#book;
+    if (urls.length > 1) this.#search.ask(urls.filter((url) => !this.#isWelcome || url !== this.#visit?.url));
+  }
+
+  /** Moves to a leader that the search has found, unless the one that this worker has or dials is as good. */
+  #found(url: string, { cluster, epoch }: MembersNews): void {
+    if (!this.#book.trusts(url, cluster) || this.#book.isFormer(cluster)) return;
+    const isSame = cluster.clusterId === this.#clusterId;
+    if (isSame && epoch === 0) this.#book.learn(cluster, false);
+    const isRelated = isSame || cluster.formerClusters.includes(this.#clusterId ?? "");
+    const best = Math.max(this.#isWelcome ? this.#epoch : 0, this.#visit?.epoch ?? 0, this.#next?.epoch ?? 0);
+    if (epoch <= best || (this.#isWelcome && !isRelated)) return;
+    this.#next = { url, epoch };
+    this.#leave(`the coordinator at ${url} leads now`);
+    this.#wake?.();
+  }
+
+  #takeMembers(visit: Visit, news: MembersNews): void {
+    const { cluster, epoch } = news;
+    visit.news = news;
+    this.#problem = undefined;
+    if (this.#book.isFormer(cluster))
+      this.#leave(`its cluster ${cluster.clusterId} was replaced in a restore or a recovery`);
+    else if (!this.#book.trusts(visit.url, cluster))
+      this.#leave(`it belongs to another cluster, ${cluster.clusterId}`);
+    else if (epoch === 0 || this.#isWelcome) this.#book.learn(cluster, this.#isWelcome);
+  }
+
+  #receive(message: CoordinatorToWorker, visit: Visit): void {
+    if (message.type === "members") {
+      this.#takeMembers(visit, message);
+      return;
+    }
     if (message.type === "welcome") {
-      this.#follow(message);
+      this.#follow(message, visit);
       return;
     }
     if (message.type === "snapshotSignal") {
@@ -170,16 +262,22 @@ export class CoordinatorLink {
     this.#handlers.onOrder(message);
   }
 
-  #follow(welcome: Welcome): void {
-    const { clusterId, epoch, leaseMs, heartbeatIntervalMs } = welcome;
+  #follow(welcome: Welcome, { url, news }: Visit): void {
+    const { clusterId, epoch, leaseMs, heartbeatIntervalMs, isRolledBack = false } = welcome;
+    if (news !== undefined) this.#book.learn(news.cluster, true);
     const before = this.#clusterId;
     this.#clusterId = clusterId;
-    if (before !== undefined && before !== clusterId) {
-      this.#log.warn({ before, clusterId }, "the coordinator is of another cluster now: starting afresh");
+    if (before !== undefined && (before !== clusterId || isRolledBack)) {
+      const isSuccessor = isRolledBack || news?.cluster.formerClusters.includes(before) === true;
+      const what = isSuccessor
+        ? "the cluster was restored to an earlier state"
+        : "the coordinator is of another cluster now";
+      this.#log.warn({ before, clusterId }, `${what}: starting afresh`);
       this.#epoch = 0;
-      this.#handlers.onOtherCluster();
+      this.#forgetting = this.#handlers.onOtherCluster(isSuccessor);
       // The content of the hello has changed meanwhile.
-      this.#link?.close("starting afresh");
+      this.#next = { url, epoch };
+      this.#leave("starting afresh");
       return;
     }
     if (!this.#isOfPresentTerm(epoch)) return;
@@ -209,6 +307,7 @@ export class CoordinatorLink {
   #heard(): void {
     this.#heardMs = this.#options.surroundings.clock.elapsedMs();
     this.#hasLease = true;
+    this.#search.stop();
   }
 
   #tellLost(url: string, reason: string, wasWelcome: boolean): void {
@@ -224,6 +323,7 @@ export class CoordinatorLink {
   }
 
   #beatEvery(intervalMs: number): void {
+    this.#intervalMs = intervalMs;
     this.#stopBeating?.();
     this.#stopBeating = this.#options.surroundings.clock.every(intervalMs, () => this.#beat());
   }
@@ -232,9 +332,12 @@ export class CoordinatorLink {
     if (this.#isWelcome) this.#link?.send(this.#handlers.heartbeat());
     // On a slow line, a message may take longer than the lease.
     const heardBytes = this.#link?.receivedBytes ?? 0;
-    if (this.#isWelcome && heardBytes !== this.#heardBytes) this.#heard();
+    const isQuiet = this.#options.surroundings.clock.elapsedMs() - this.#heardMs > this.#intervalMs;
+    if (this.#isWelcome && isQuiet && heardBytes !== this.#heardBytes) this.#heard();
     this.#heardBytes = heardBytes;
-    if (this.#options.surroundings.clock.elapsedMs() - this.#heardMs < this.#leaseMs) return;
+    const silentMs = this.#options.surroundings.clock.elapsedMs() - this.#heardMs;
+    if (!this.#isWelcome || silentMs > suspectIntervals * this.#intervalMs) this.#lookAround();
+    if (silentMs < this.#leaseMs) return;
     // If an open link is silent, the network drops its packets. Only a new connection can show that.
     this.#link?.cut("silent for too long");
     if (!this.#hasLease) return;

@@ -13,7 +13,6 @@ import {
   type RunningAttempt,
   type TaskAssignment,
   type TaskResult,
-  type WorkerInfo,
 } from "@fanfold/scheduler";
 import { type Cancel, type FolderLock, type Surroundings, systemSurroundings } from "@fanfold/transport";
 import { JobFolders } from "../job-folders.js";
@@ -108,7 +107,11 @@ export class WorkerDaemon {
     const { outputs = outputService } = dependencies;
     this.#work = new JobWork(
       { ...options, clock: surroundings.clock },
-      { outputs, folders: this.#folders, bundles: this.#bundles, lines: this.#lines },
+      {
+        ...{ outputs, folders: this.#folders, bundles: this.#bundles, lines: this.#lines, log: this.#log },
+        prober: { workerId: this.#workerId, surroundings, token: this.#listener.token },
+        track: (what, work) => this.#snapshot.trackWork(what, work),
+      },
     );
     this.#discards = new JobDiscards({
       folders: this.#folders,
@@ -134,7 +137,7 @@ export class WorkerDaemon {
         hello: () => this.#hello(),
         heartbeat: () => this.#heartbeat(),
         onWelcome: (isNewTerm, welcome) => this.#welcomed(isNewTerm, welcome),
-        onOtherCluster: () => this.#startAfresh(),
+        onOtherCluster: (isSuccessor) => this.#startAfresh(isSuccessor),
         onOrder: (order) => this.#obey(order),
         onSignal: (signal) => this.#snapshot.signal(signal),
         onLost: (reason) => this.#snapshot.coordinatorLost(reason),
@@ -202,26 +205,28 @@ export class WorkerDaemon {
   }
 
   get status(): WorkerStatus {
-    const [running, unsettled] = [this.#live.size, this.#unsettled.size];
-    const [isConnected, isDraining] = [this.#link.isUp, this.#drain.hasBegun];
-    const [url, heldJobs] = [this.#listener.url, this.#folders.heldJobs().length];
-    return { url, isConnected, isDraining, running, unsettled, heldJobs, executorPids: this.#pool.pids };
+    const counts = {
+      running: this.#live.size,
+      unsettled: this.#unsettled.size,
+      heldJobs: this.#folders.heldJobs().length,
+    };
+    const link = { url: this.#listener.url, isConnected: this.#link.isUp, problem: this.#link.problem };
+    return { ...link, ...counts, isDraining: this.#drain.hasBegun, executorPids: this.#pool.pids };
   }
 
   #hello(): WorkerToCoordinator {
     const { name, slots } = this.#options;
     const shuffleUrl = this.#listener.url;
-    const worker: WorkerInfo = { workerId: this.#workerId, name, slots, hostId: this.#hostId, shuffleUrl };
+    const worker = { workerId: this.#workerId, name, slots, hostId: this.#hostId, shuffleUrl };
     const running = states.runningAttempts(this.#live, this.#unsettled, (key) => this.#inputs.isWaiting(key));
     this.#announced = running;
-    return { type: "workerHello", protocolVersion, worker, running, heldJobs: this.#folders.heldJobs() };
+    return { type: "workerHello", protocolVersion, worker, running, ...this.#folders.held() };
   }
 
   #heartbeat(): WorkerToCoordinator {
     this.#snapshot.tick();
-    const live = [...this.#live.values()];
-    const progress = live.map(({ assignment: { attempt }, metrics }) => ({ attempt, metrics }));
-    return { type: "heartbeat", progress, ...this.#hostLoad(this.#pool.pids) };
+    const [progress, clockMs] = [states.progressOf(this.#live), this.#surroundings.clock.nowMs()];
+    return { type: "heartbeat", progress, clockMs, ...this.#hostLoad(this.#pool.pids) };
   }
 
   #welcomed(isNewTerm: boolean, welcome: Welcome): void {
@@ -263,12 +268,6 @@ export class WorkerDaemon {
         this.#drain.isReleased = true;
         this.#checkDrained();
         return;
-      case "listInputs":
-        this.#snapshot.trackWork(`listInputs ${order.jobId}`, this.#work.list(order));
-        return;
-      case "publishOutput":
-        this.#snapshot.trackWork(`publishOutput ${order.jobId}`, this.#work.publish(order));
-        return;
       case "dropOutputs":
         this.#discards.dropStage(order, this.#live);
         return;
@@ -279,6 +278,8 @@ export class WorkerDaemon {
         if (order.code === undefined) this.#bundles.refuse(order.digest, "is not stored at the coordinator");
         else this.#bundles.store(order.digest, order.code);
         return;
+      default:
+        this.#work.obey(order);
     }
   }
 
@@ -480,14 +481,14 @@ export class WorkerDaemon {
     else this.#lines.addPrinted(attempt, stream, line);
   }
 
-  /** Forgets everything about an earlier cluster: attempts, open reports and files. */
-  #startAfresh(): void {
+  /** Forgets an earlier cluster: attempts, open reports and files. A successor runs the same jobs, so their staging folders stay. */
+  #startAfresh(isSuccessor: boolean): Promise<unknown> {
     const outs = new Map([...this.#live.values()].map(({ assignment: a }) => [a.attempt.jobId, a.out]));
     this.#unsettled.clear();
     this.#lines.forget();
     this.#stopAll("their cluster is no more");
-    for (const jobId of new Set([...this.#folders.heldJobs(), ...outs.keys()]))
-      this.#discard(jobId, outs.get(jobId) ?? null);
+    const jobIds = [...new Set([...this.#folders.heldJobs(), ...outs.keys()])];
+    return Promise.all(jobIds.map((id) => this.discardJob(id, isSuccessor ? null : (outs.get(id) ?? null))));
   }
 
   /** Leaves if nothing is left to do. Files of jobs may still be read until the coordinator releases this worker. */

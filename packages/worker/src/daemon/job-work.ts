@@ -5,29 +5,44 @@ import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import { JobOpenings } from "../executor/job-opening.js";
 import { SinkSteps, type SinkStepsOptions } from "../executor/sink-step.js";
 import type { JobFolders } from "../job-folders.js";
+import type { NodeLog } from "../ports.js";
 import type { BundleCache } from "./bundle-cache.js";
 import type { JobLogBuffer } from "./job-log-buffer.js";
 import type { OutputService } from "./output-service.js";
+import { answerProbe, type Prober } from "./probe.js";
 
 type ListOrder = Extract<WorkerOrder, { type: "listInputs" }>;
+type WorkOrder = Extract<
+  WorkerOrder,
+  { type: "listInputs" | "checkStorage" | "leaveOut" | "publishOutput" | "probe" }
+>;
 
 interface JobWorkDependencies {
   readonly outputs: OutputService;
   readonly folders: JobFolders;
   readonly bundles: BundleCache;
   readonly lines: JobLogBuffer;
+  readonly prober: Prober;
+  readonly log: NodeLog;
+  /** Sends the answer when the work is done. */
+  track(what: string, work: Promise<WorkerToCoordinator>): void;
 }
+
+/** The fields in which the orders of two leaders for one listing differ. */
+const ofTerm = { epoch: 0, mark: "" } as const;
 
 export class JobWork {
   readonly #dependencies: JobWorkDependencies;
+  readonly #isAlone: boolean;
   readonly #sinkSteps: SinkSteps;
   readonly #openings: JobOpenings;
   readonly #listings = new Map<
     string,
-    { readonly order: ListOrder; readonly answer: Promise<WorkerToCoordinator> }
+    { readonly order: ListOrder; readonly marks: string[]; readonly answer: Promise<WorkerToCoordinator> }
   >();
 
-  constructor(options: SinkStepsOptions, dependencies: JobWorkDependencies) {
+  constructor(options: SinkStepsOptions & { readonly isAlone?: boolean }, dependencies: JobWorkDependencies) {
+    this.#isAlone = options.isAlone ?? false;
     this.#dependencies = dependencies;
     this.#sinkSteps = new SinkSteps(options, dependencies.folders, (jobId, message) =>
       dependencies.lines.addJobWarning(jobId, "publishing", message),
@@ -35,24 +50,62 @@ export class JobWork {
     this.#openings = new JobOpenings(options);
   }
 
+  obey(order: WorkOrder): void {
+    const { outputs, lines, prober, log, track } = this.#dependencies;
+    switch (order.type) {
+      case "listInputs":
+        track(`listInputs ${order.jobId}`, this.#listOnce(order));
+        return;
+      case "checkStorage":
+        track(`checkStorage ${order.jobId}`, outputs.checkStorage(order));
+        return;
+      case "leaveOut": {
+        const message = `worker ${prober.workerId} is left out of this job: it ${order.reason}`;
+        log.warn({ job: order.jobId }, message);
+        lines.addJobWarning(order.jobId, "planning", message);
+        return;
+      }
+      case "publishOutput":
+        track(`publishOutput ${order.jobId}`, this.#publish(order));
+        return;
+      case "probe":
+        track(`probe ${order.probe}`, answerProbe(order, prober));
+        return;
+    }
+  }
+
   /** A new leader repeats the order. It gets the answer of the running listing, which may take minutes and a gigabyte. */
-  list(order: ListOrder): Promise<WorkerToCoordinator> {
+  #listOnce(given: ListOrder): Promise<WorkerToCoordinator> {
+    // No other worker would look for the mark.
+    const { mark: _mark, ...unmarked } = given;
+    const order: ListOrder = this.#isAlone ? unmarked : given;
     const running = this.#listings.get(order.jobId);
-    if (running !== undefined && isDeepStrictEqual(running.order, order)) return running.answer;
-    const answer = this.#list(order).finally(() => this.#listings.delete(order.jobId));
-    this.#listings.set(order.jobId, { order, answer });
+    const isSame =
+      running !== undefined && isDeepStrictEqual({ ...running.order, ...ofTerm }, { ...order, ...ofTerm });
+    if (isSame) {
+      if (order.mark !== undefined) running.marks.push(order.mark);
+      return running.answer;
+    }
+    const marks = order.mark === undefined ? [] : [order.mark];
+    const answer = this.#list(order, marks).finally(() => this.#listings.delete(order.jobId));
+    this.#listings.set(order.jobId, { order, marks, answer });
     return answer;
   }
 
-  #list(order: ListOrder): Promise<WorkerToCoordinator> {
+  #list(order: ListOrder, marks: readonly string[]): Promise<WorkerToCoordinator> {
     const { outputs, bundles, lines } = this.#dependencies;
     const { code, jobId } = order;
     const open =
       code === undefined ? undefined : () => this.#openings.run(order, bundles.pathOf(code.bundle));
-    return outputs.listInputs(order, open, (message) => lines.addJobWarning(jobId, "planning", message));
+    return outputs.listInputs(
+      order,
+      open,
+      (message) => lines.addJobWarning(jobId, "planning", message),
+      marks,
+    );
   }
 
-  async publish(order: Extract<WorkerOrder, { type: "publishOutput" }>): Promise<WorkerToCoordinator> {
+  async #publish(order: Extract<WorkerOrder, { type: "publishOutput" }>): Promise<WorkerToCoordinator> {
     const { outputs, folders, bundles, lines } = this.#dependencies;
     const { kind, jobId, bundle, round } = order;
     const warn = (message: string): void => lines.addJobWarning(jobId, "publishing", message);

@@ -2,8 +2,9 @@
 
 import { FanfoldError, fileReaderOf, type Split } from "@fanfold/job";
 import { encodePlain, type WorkerOrder, type WorkerToCoordinator } from "@fanfold/protocol";
-import { checkDestination, planSplits, prepareDestination } from "@fanfold/storage";
+import { checkDestination, isInStore, markStaging, planSplits, prepareDestination } from "@fanfold/storage";
 import { compressedSplit } from "./compressed-split.js";
+import { hasLocalFiles, outsOf, ViewOfFiles, viewOfError } from "./storage-view.js";
 
 type ListOrder = Extract<WorkerOrder, { type: "listInputs" }>;
 
@@ -12,13 +13,16 @@ type OpenJob = () => Promise<readonly (readonly Split[] | null)[]>;
 
 type Warn = (message: string) => void;
 
+/** `marks` may grow meanwhile: each leader that asks for this listing names its own. */
 export async function listInputs(
   order: ListOrder,
   open?: OpenJob,
   warn?: Warn,
+  marks: readonly string[] = order.mark === undefined ? [] : [order.mark],
 ): Promise<WorkerToCoordinator> {
-  const { jobId, sources, splitBytes, keepsNumbers, out, folders, force } = order;
-  const outs = out === null ? folders : [out, ...folders];
+  const { jobId, sources, splitBytes, keepsNumbers, force } = order;
+  const outs = outsOf(order);
+  const view = marks.length > 0 && hasLocalFiles(order) ? new ViewOfFiles() : undefined;
   try {
     for (const each of outs) await checkDestination(each, { force });
     const given = (await open?.()) ?? [];
@@ -26,14 +30,29 @@ export async function listInputs(
     for (const [source, { inputs, reader }] of sources.entries()) {
       const files = { inputs, splitBytes, keepsNumbers, excludes: outs, warn };
       const own = given[source] ?? (await planSplits({ ...files, reader: fileReaderOf(reader) }));
-      for (const split of own) await list.add(sources.length === 1 ? split : { ...split, source });
+      for (const split of own) {
+        view?.addSplit(split);
+        await list.add(sources.length === 1 ? split : { ...split, source });
+      }
     }
     for (const each of outs) await prepareDestination(each, jobId);
-    return { type: "inputsListed", jobId, splits: list.splits };
-  } catch (error) {
-    return { type: "inputsListed", jobId, error: FanfoldError.from(error, "INPUT_UNREADABLE").toReport() };
+    for (const mark of marks)
+      for (const each of outs) if (!isInStore(each)) await markStaging(each, jobId, mark);
+    return { type: "inputsListed", jobId, splits: list.splits, ...(view && { view: view.end() }) };
+  } catch (cause) {
+    const error = FanfoldError.from(cause, "INPUT_UNREADABLE");
+    const isOwn = view !== undefined && ownErrors.has(error.code);
+    return {
+      type: "inputsListed",
+      jobId,
+      error: error.toReport(),
+      ...(isOwn ? { view: viewOfError(error) } : {}),
+    };
   }
 }
+
+/** Errors that another worker may not have, because this one lacks a mount or a permission. */
+const ownErrors: ReadonlySet<string> = new Set(["INPUT_NOT_FOUND", "INPUT_UNREADABLE", "OUTPUT_UNWRITABLE"]);
 
 /** Every coordinator keeps the list in memory and in its snapshots. */
 const listBytesMax: number = 64 * 1024 * 1024;

@@ -13,6 +13,7 @@ import {
   recordsFileOf,
 } from "@fanfold/storage";
 import { listInputs } from "./list-inputs.js";
+import { checkStorage } from "./storage-view.js";
 
 /** Of the packages, which are published together; stands in the manifest of every output. */
 export const fanfoldVersion = "0.1.0";
@@ -27,6 +28,7 @@ interface PublishHooks {
 /** What a daemon has done for a job as a whole. */
 export interface OutputService {
   readonly listInputs: typeof listInputs;
+  readonly checkStorage: typeof checkStorage;
   publishOutput(order: PublishOrder, recordsDir: string, hooks?: PublishHooks): Promise<WorkerToCoordinator>;
   /** A promise where it takes long. */
   discardOutput(out: string, jobId: string): Promise<void> | undefined;
@@ -120,4 +122,9 @@ function totalsOf(winners: readonly PublicationWinner[]): {
 }
 
 /** On the storage that this process sees. */
-export const outputService: OutputService = { listInputs, publishOutput, discardOutput: discardDestination };
+export const outputService: OutputService = {
+  listInputs,
+  checkStorage,
+  publishOutput,
+  discardOutput: discardDestination,
+};

@@ -1,0 +1,43 @@
+/** `fanfold cluster check`: tests that all workers share a path, agree on the time and reach each other. */
+import { FanfoldError } from "@fanfold/job";
+import type { CheckedWorker } from "@fanfold/protocol";
+import { resolveLocation } from "@fanfold/storage";
+import { ask } from "../ask-leader.js";
+import { columns } from "../columns.js";
+import { ExitError } from "../exit-codes.js";
+import { printJson } from "../json-answer.js";
+import { terminalSafe } from "../terminal-safe.js";
+import type { JobCommandOptions } from "./jobs.js";
+
+export async function checkCluster(given: string, options: JobCommandOptions): Promise<void> {
+  const path = resolveLocation(given);
+  const result = await ask(options, (client) => client.request({ type: "checkCluster", path }));
+  if (result.type !== "checked")
+    throw new FanfoldError("INTERNAL", `A check was answered by ${result.type}.`);
+  const { problems, workers } = result.check;
+  if (options.json) printJson({ path, ok: problems.length === 0, problems, workers });
+  else {
+    const table =
+      workers.length === 0
+        ? []
+        : [columns(["WORKER", "FILES", "BYTES", "WRITABLE", "CLOCK"], workers.map(rowOf)), ""];
+    const verdict =
+      problems.length === 0
+        ? [`ok: all workers see the same at ${path}, agree on the time and reach each other`]
+        : problems.map((text) => `problem: ${text}`);
+    process.stdout.write(`${terminalSafe([...table, ...verdict].join("\n"))}\n`);
+  }
+  if (problems.length > 0) throw new ExitError(1, "The check has found problems.", { isTold: true });
+}
+
+function rowOf({ workerId, files, bytes, isWritable, clockSkewMs }: CheckedWorker): string[] {
+  const clock =
+    clockSkewMs === null ? "-" : `${clockSkewMs < 0 ? "" : "+"}${(clockSkewMs / 1_000).toFixed(1)} s`;
+  return [
+    workerId,
+    String(files ?? "-"),
+    String(bytes ?? "-"),
+    isWritable === null ? "-" : isWritable ? "yes" : "no",
+    clock,
+  ];
+}

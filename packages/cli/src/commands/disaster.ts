@@ -1,0 +1,164 @@
+/** `fanfold cluster restore` and `recover`: makes the data folder of a new cluster, from a backup or from a surviving coordinator. */
+import { existsSync, mkdirSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { createInterface } from "node:readline/promises";
+import {
+  BundleStore,
+  hasLog,
+  readSurvivor,
+  type Survivor,
+  tableOfBackup,
+  writeSuccessor,
+} from "@fanfold/coordinator";
+import { FanfoldError } from "@fanfold/job";
+import type { JobTable } from "@fanfold/scheduler";
+import { shellWord } from "@fanfold/storage";
+import { isWildcardUrl, lockFolder } from "@fanfold/transport";
+import { type ClusterSummary, CoordinatorClient } from "fanfold";
+import { readBackup } from "../backup-file.js";
+import { ExitError } from "../exit-codes.js";
+import { printJson } from "../json-answer.js";
+import { targetOf } from "../target.js";
+import { terminalSafe } from "../terminal-safe.js";
+import type { JobCommandOptions } from "./jobs.js";
+
+interface RestoreOptions {
+  readonly dataDir: string;
+  readonly id: string;
+  readonly json: boolean;
+}
+
+interface RecoverOptions extends JobCommandOptions {
+  readonly dataDir: string;
+  readonly yes: boolean;
+}
+
+export async function restore(file: string, { dataDir: given, id, json }: RestoreOptions): Promise<void> {
+  const dataDir = resolve(given);
+  // The whole file is checked before anything is written.
+  const { header, table: compressed } = await readBackup(file, () => undefined);
+  const table = tableOfBackup(compressed);
+  mkdirSync(dataDir, { recursive: true });
+  await whileLocked(dataDir, async () => {
+    if (hasLog(dataDir))
+      throw new FanfoldError("USAGE", `${dataDir} has a log already. Restore into an empty --data-dir.`);
+    const bundles = new BundleStore(join(dataDir, "bundles"));
+    await readBackup(file, (digest, code) => bundles.put(digest, code));
+    const successor = await writeSuccessor(dataDir, { id, url: "" }, { table, index: header.index });
+    if (!json)
+      say(
+        `Restored the state of ${new Date(header.takenMs).toISOString()}. Jobs that were submitted later are unknown.`,
+      );
+    report(successor, { id, dataDir, json });
+  });
+}
+
+export async function recover(options: RecoverOptions): Promise<void> {
+  const dataDir = resolve(options.dataDir);
+  if (!existsSync(dataDir))
+    throw new FanfoldError(
+      "USAGE",
+      `${dataDir} does not exist. Give the --data-dir of a coordinator that has kept its data.`,
+    );
+  await whileLocked(dataDir, async () => {
+    const survivor = await readSurvivor(dataDir);
+    await checkOthers(survivor, options);
+    process.stderr.write(`${terminalSafe(lossText(survivor, dataDir))}\n`);
+    if (!options.yes && !(await confirmed()))
+      throw new ExitError(2, "Nothing was changed. To recover without this question, add --yes.");
+    const { id, members } = survivor;
+    const url = members.find((member) => member.id === id)?.url ?? "";
+    report(await writeSuccessor(dataDir, { id, url }, survivor), { id, dataDir, json: options.json });
+  });
+}
+
+async function whileLocked(dataDir: string, work: () => Promise<void>): Promise<void> {
+  const lock = await lockFolder(dataDir);
+  await work().finally(() => lock.release());
+}
+
+/** @throws `USAGE` if the cluster works, or another coordinator of it knows more */
+async function checkOthers({ id, members, table, index }: Survivor, options: RecoverOptions): Promise<void> {
+  const recorded = members
+    .filter((member) => member.id !== id && URL.canParse(member.url) && !isWildcardUrl(member.url))
+    .map(({ url }) => url);
+  const urls = [...new Set([...recorded, ...(options.coordinators ?? [])])];
+  const describe = (url: string): Promise<ClusterSummary | undefined> =>
+    CoordinatorClient.describe(targetOf({ ...options, coordinators: [url] })).catch((error: unknown) => {
+      // A coordinator that refuses the question may be leading.
+      if (error instanceof FanfoldError && error.code === "UNAUTHORIZED") throw error;
+      return undefined;
+    });
+  for (const view of await Promise.all(urls.map(describe))) {
+    if (view === undefined || view.clusterId === null) continue;
+    if (view.formerClusters?.includes(table.clusterId ?? "") === true)
+      throw new FanfoldError(
+        "USAGE",
+        `The cluster has been recovered already, as ${view.clusterId}. Start this coordinator with an empty --data-dir and --join.`,
+      );
+    if (view.clusterId !== table.clusterId) continue;
+    if (view.leader !== null)
+      throw new FanfoldError(
+        "USAGE",
+        `The cluster has a majority, and ${view.leader} leads. Nothing was changed. To drop a lost coordinator, use: fanfold cluster remove ID`,
+      );
+    const ahead = view.replicas.find(({ decidedIndex }) => (decidedIndex ?? 0) > index);
+    if (ahead !== undefined)
+      throw new FanfoldError(
+        "USAGE",
+        `${ahead.id} knows the log up to entry ${ahead.decidedIndex}, and this folder only up to ${index}. Recover from the folder of ${ahead.id}.`,
+      );
+  }
+}
+
+function lossText({ id, members, table, index, lastMs }: Survivor, dataDir: string): string {
+  const others = members.filter((member) => member.id !== id).map((member) => member.id);
+  const jobs = [...table.jobs()];
+  const open = jobs.filter(({ isFinished }) => !isFinished);
+  const codeless = open.filter(({ spec }) => !existsSync(join(dataDir, "bundles", `${spec.bundle}.mjs`)));
+  const when = lastMs === undefined ? "" : `, of ${new Date(lastMs).toISOString()}`;
+  return [
+    `Coordinator ${id} knows the log up to entry ${index}${when}: ${jobs.length} jobs, ${open.length} of them unfinished.`,
+    `It will become the only member of a new cluster. ${others.length === 0 ? "The other members" : others.join(", ")} will be refused from then on.`,
+    "What may be lost:",
+    `  - whatever the others decided without ${id}: jobs that were submitted, cancelled or finished after that entry`,
+    "  - the progress of unfinished jobs, which start again",
+    ...codeless.map(
+      (job) => `  - job ${job.id} (${job.spec.name}), whose code is not in this folder: submit it again`,
+    ),
+    "If a majority of the data folders still exists, start those coordinators instead: then nothing is lost.",
+  ].join("\n");
+}
+
+/** Returns false if standard input ends without an answer. */
+async function confirmed(): Promise<boolean> {
+  process.stderr.write('Type "recover" to go on: ');
+  const lines = createInterface({ input: process.stdin });
+  const { value } = await lines[Symbol.asyncIterator]().next();
+  lines.close();
+  if (!process.stdin.isTTY) process.stderr.write("\n");
+  return value?.trim() === "recover";
+}
+
+function report(table: JobTable, { id, dataDir, json }: RestoreOptions): void {
+  const idsIn = (state: string): string[] =>
+    [...table.jobs()].filter((job) => job.state === state).map((job) => job.id);
+  const [restarted, paused] = [idsIn("pending"), idsIn("paused")];
+  if (json) {
+    printJson({ clusterId: table.clusterId, id, dataDir, jobs: [...table.jobs()].length, restarted, paused });
+    return;
+  }
+  say(`${dataDir} now holds cluster ${table.clusterId}, with ${id} as its only coordinator.`);
+  if (restarted.length > 0) say(`Jobs that start again: ${restarted.join(", ")}`);
+  if (paused.length > 0)
+    say(
+      `Paused jobs: ${paused.join(", ")}. They may have written their output since; check it, then use fanfold resume or cancel.`,
+    );
+  say(
+    `Start it without --peers, at an address that the workers know: fanfold coordinator --id ${id} --data-dir ${shellWord(dataDir)} --listen HOST:PORT`,
+  );
+}
+
+function say(line: string): void {
+  process.stdout.write(`${terminalSafe(line)}\n`);
+}

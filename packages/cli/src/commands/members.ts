@@ -1,0 +1,63 @@
+/** `fanfold cluster add`, `remove` and `replace`: changes the coordinators of a running cluster. */
+import { FanfoldError } from "@fanfold/job";
+import type { MembersChange } from "@fanfold/protocol";
+import type { Member } from "@fanfold/scheduler";
+import { InvalidArgumentError } from "commander";
+import { ask, clusterOf } from "../ask-leader.js";
+import { printJson } from "../json-answer.js";
+import { parsePeers } from "../option-values.js";
+import { terminalSafe } from "../terminal-safe.js";
+import { schemed } from "../tls-options.js";
+import type { JobCommandOptions } from "./jobs.js";
+
+export function addMember(member: string, options: JobCommandOptions): Promise<void> {
+  return changeMembers({ add: memberOf(member) }, options);
+}
+
+export function removeMember(id: string, options: JobCommandOptions): Promise<void> {
+  return changeMembers({ remove: id }, options);
+}
+
+export function replaceMember(id: string, member: string, options: JobCommandOptions): Promise<void> {
+  return changeMembers({ remove: id, add: memberOf(member) }, options);
+}
+
+/** @throws `MEMBERS_REFUSED` */
+async function changeMembers({ add, remove }: MembersChange, options: JobCommandOptions): Promise<void> {
+  const before = await ask(options, clusterOf);
+  const ids = before.replicas.map(({ id }) => id);
+  // The leader takes the removal of an unknown member for a repeated request.
+  if (remove !== undefined && !ids.includes(remove))
+    throw new FanfoldError("MEMBERS_REFUSED", `${remove} is not among the coordinators ${ids.join(", ")}.`);
+  const isEncrypted = before.replicas.some(({ url }) => url.startsWith("wss:"));
+  const change = {
+    ...(remove === undefined ? {} : { remove }),
+    ...(add === undefined ? {} : { add: { id: add.id, url: schemed(add.url, isEncrypted) } }),
+  };
+  const result = await ask(options, (client) => client.request({ type: "changeMembers", change }));
+  if (result.type !== "cluster")
+    throw new FanfoldError("INTERNAL", `A change was answered by ${result.type}.`);
+  // Asked again so that the new members are remembered: the given address may be that of the one that has left.
+  await ask(options, clusterOf).catch(() => undefined);
+  const members = result.cluster.replicas.map(({ id, url }) => ({ id, url }));
+  if (options.json) printJson({ members });
+  else
+    process.stdout.write(
+      `${terminalSafe(`coordinators: ${members.map(({ id, url }) => `${id} (${url})`).join(", ")}`)}\n`,
+    );
+  if (members.length % 2 === 0)
+    process.stderr.write(
+      `warning: ${members.length} coordinators tolerate no more failures than ${members.length - 1}. Add or remove one more.\n`,
+    );
+}
+
+function memberOf(text: string): Member {
+  try {
+    const [first, ...others] = parsePeers(text);
+    if (first === undefined || others.length > 0)
+      throw new InvalidArgumentError("Name one coordinator at a time.");
+    return { id: first[0], url: first[1] };
+  } catch (cause) {
+    throw new FanfoldError("USAGE", (cause as Error).message, { cause });
+  }
+}

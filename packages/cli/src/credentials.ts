@@ -1,0 +1,179 @@
+/**
+ * Keeps a daemon's token and certificate current: reads their files again when they change and on SIGHUP, and warns before
+ * they expire. New connections use the new ones. Open connections end when the old ones expire, and are dialled again.
+ */
+import { X509Certificate } from "node:crypto";
+import { createSecureContext } from "node:tls";
+import type { NodeLog } from "@fanfold/coordinator";
+import { type Expiry, expiryWarningMs } from "@fanfold/monitor";
+import {
+  type Listener,
+  looksSigned,
+  readToken as readClaims,
+  type Surroundings,
+  systemSurroundings,
+  type TlsIdentity,
+} from "@fanfold/transport";
+import { type TlsOptions, tlsIdentityOf } from "./tls-options.js";
+import { readToken } from "./token-file.js";
+
+/** Files are compared by content, because a mounted secret is replaced by way of links that no watcher follows. */
+const pollMs = 1_000;
+const warningIntervalMs: number = 24 * 3_600_000;
+
+type CredentialOptions = TlsOptions & { readonly tokenFile?: string };
+
+export class Credentials {
+  readonly #options: CredentialOptions;
+  readonly #log: NodeLog;
+  /** The token that the daemon was started with, and still dials with. */
+  readonly #firstToken: string;
+  readonly #listeners: Listener[] = [];
+  /** When each warning was last logged. */
+  readonly #warnedMs = new Map<string, number>();
+  #token: string;
+  #tls: TlsIdentity | undefined;
+  #expiries: readonly Expiry[];
+
+  /** `token` is empty for a worker that has only a certificate. */
+  constructor(options: CredentialOptions, token: string, log: NodeLog) {
+    this.#options = options;
+    this.#log = log;
+    this.#firstToken = token;
+    this.#token = token;
+    this.#tls = tlsIdentityOf(options);
+    this.#expiries = expiriesOf(token, this.#tls);
+  }
+
+  /** Surroundings whose connections use the current credentials. */
+  get surroundings(): Surroundings {
+    const { dial, listen } = systemSurroundings.network;
+    const network: Surroundings["network"] = {
+      dial: (options, codec, handlers) => {
+        const token = options.token === this.#firstToken ? this.#token : options.token;
+        return dial({ ...(this.#tls && { tls: this.#tls }), ...options, token }, codec, handlers);
+      },
+      listen: async (options, routes) => {
+        const listener = await listen(
+          this.#tls?.cert === undefined ? options : { tls: this.#tls, ...options },
+          routes,
+        );
+        this.#listeners.push(listener);
+        return listener;
+      },
+    };
+    return { ...systemSurroundings, network };
+  }
+
+  readonly expiries = (): readonly Expiry[] => this.#expiries;
+
+  /** Names a credential that has expired. */
+  get problem(): string | undefined {
+    const expired = this.#expiries.find(({ expiresMs }) => expiresMs <= Date.now());
+    return expired === undefined ? undefined : `its ${expired.credential} has expired`;
+  }
+
+  /** Watches the files until the process ends. */
+  watch(): void {
+    process.on("SIGHUP", () => {
+      this.#warnedMs.clear();
+      if (!this.#reload()) this.#log.info({}, "SIGHUP: the credentials stay as they are");
+    });
+    setInterval(() => this.#reload(), pollMs).unref();
+    this.#warnOfExpiry();
+  }
+
+  /** Returns whether anything has changed. A file that is missing or half written leaves the old credential in use. */
+  #reload(): boolean {
+    const changes = [() => this.#reloadToken(), () => this.#reloadTls()].map((reload) => {
+      try {
+        return reload();
+      } catch (error) {
+        this.#daily("warn", `the credentials were not reloaded: ${(error as Error).message}`);
+        return false;
+      }
+    });
+    this.#warnOfExpiry();
+    return changes.includes(true);
+  }
+
+  #reloadToken(): boolean {
+    const { tokenFile } = this.#options;
+    const token = tokenFile === undefined ? this.#token : readToken(tokenFile);
+    if (token === this.#token) return false;
+    // Everything that the cluster has signed depends on the secret, so it cannot change on one node at a time.
+    if (!looksSigned(token) || !looksSigned(this.#token))
+      throw new Error(`${tokenFile} has changed, but a new secret needs a restart`);
+    this.#expiries = expiriesOf(token, this.#tls);
+    this.#token = token;
+    this.#log.info({ file: tokenFile }, "the token was reloaded");
+    return true;
+  }
+
+  #reloadTls(): boolean {
+    const tls = tlsIdentityOf(this.#options);
+    if (tls === undefined || JSON.stringify(tls) === JSON.stringify(this.#tls)) return false;
+    // Throws while only one of certificate and key has been replaced.
+    createSecureContext(tls);
+    this.#expiries = expiriesOf(this.#token, tls);
+    if (tls.ca !== this.#tls?.ca)
+      this.#log.warn(
+        {},
+        "the authority has changed: restart this daemon before certificates of a new one are used",
+      );
+    this.#tls = tls;
+    for (const listener of this.#listeners) listener.renew?.(tls);
+    this.#log.info({ file: this.#options.tlsCert }, "the certificate was reloaded");
+    return true;
+  }
+
+  #warnOfExpiry(): void {
+    const { tokenFile = "FANFOLD_TOKEN", tlsCert, tlsCa } = this.#options;
+    const places = { token: tokenFile, certificate: tlsCert, authority: tlsCa };
+    for (const { credential, expiresMs } of this.#expiries) {
+      const what = `the ${credential} in ${places[credential]}`;
+      const when = new Date(expiresMs).toISOString();
+      if (expiresMs <= Date.now()) this.#daily("error", `${what} has expired at ${when}: replace it`);
+      else if (expiresMs - Date.now() <= expiryWarningMs)
+        this.#daily("warn", `${what} expires at ${when}: replace it before then`);
+    }
+  }
+
+  #daily(level: "warn" | "error", text: string): void {
+    const nowMs = performance.now();
+    if (nowMs - (this.#warnedMs.get(text) ?? Number.NEGATIVE_INFINITY) < warningIntervalMs) return;
+    this.#warnedMs.set(text, nowMs);
+    this.#log[level]({}, text);
+  }
+}
+
+function expiriesOf(token: string, tls: TlsIdentity | undefined): Expiry[] {
+  const ends = [
+    ["token", looksSigned(token) ? endOf(() => readClaims(token).expiresMs) : undefined],
+    ["certificate", endOfCertificates(tls?.cert, Math.min)],
+    // A file may hold an old authority beside its successor.
+    ["authority", endOfCertificates(tls?.ca, Math.max)],
+  ] as const;
+  return ends.flatMap(([credential, expiresMs]) =>
+    expiresMs === undefined ? [] : [{ credential, expiresMs }],
+  );
+}
+
+function endOfCertificates(
+  pem: string | undefined,
+  choose: (...ends: number[]) => number,
+): number | undefined {
+  const blocks = pem?.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? undefined;
+  return (
+    blocks && endOf(() => choose(...blocks.map((block) => Date.parse(new X509Certificate(block).validTo))))
+  );
+}
+
+/** A credential that cannot be parsed has no known end. Whoever it is shown to says what is wrong. */
+function endOf(read: () => number): number | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}

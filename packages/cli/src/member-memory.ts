@@ -1,0 +1,34 @@
+/** Remembers the coordinators of clusters in files, so that the addresses on a command line may grow old. */
+import { createHash } from "node:crypto";
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { ClusterMembers } from "@fanfold/protocol";
+import type { MemberMemory } from "@fanfold/transport";
+
+/** Keeps a file for each list of given addresses. The files are only a cache: one that cannot be read or written is ignored. */
+export function memberMemoryIn(dir: string): MemberMemory {
+  const pathOf = (given: readonly string[]): string =>
+    join(dir, `${createHash("sha256").update(given.join()).digest("hex").slice(0, 16)}.json`);
+  return {
+    read: (given) => {
+      try {
+        const stored = JSON.parse(readFileSync(pathOf(given), "utf8")) as ClusterMembers;
+        return Array.isArray(stored.formerClusters) && stored.members.every(({ url }) => URL.canParse(url))
+          ? stored
+          : undefined;
+      } catch {
+        return undefined;
+      }
+    },
+    write: (given, cluster) => {
+      const part = `${pathOf(given)}.${process.pid}`;
+      try {
+        mkdirSync(dir, { recursive: true, mode: 0o700 });
+        writeFileSync(part, `${JSON.stringify(cluster)}\n`);
+        renameSync(part, pathOf(given));
+      } catch {
+        // The given addresses still work, as long as one of them is a member's.
+      }
+    },
+  };
+}

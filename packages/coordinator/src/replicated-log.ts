@@ -1,0 +1,114 @@
+/** Keeps the links of a replica in step with the members in its log, and ends the replica when it is no member any more. */
+import { isDeepStrictEqual } from "node:util";
+import { type Clock, hostOfUrl } from "@fanfold/transport";
+import { MemberChanges } from "./member-changes.js";
+import type { MemberFile } from "./member-file.js";
+import type { Members } from "./members.js";
+import type { PaxosLog } from "./paxos-log.js";
+import type { NodeLog } from "./ports.js";
+import type { ReplicaNetwork } from "./replica-network.js";
+import { fenced, type ReplicaPlace } from "./starting-members.js";
+
+interface ReplicaParts {
+  readonly place: ReplicaPlace;
+  readonly file: MemberFile;
+  readonly log: PaxosLog;
+  readonly members: Members;
+  readonly network: ReplicaNetwork;
+}
+
+interface ReplicatedLogDependencies {
+  readonly nodeLog: NodeLog;
+  readonly clock: Clock;
+  store(file: MemberFile): Promise<void>;
+  onMembersChanged(): void;
+  onRemoved(): void;
+  onFatal(error: Error): void;
+}
+
+/** A removed replica stays so long, to tell the new members to workers and clients that know no other address. */
+const lingerMs = 3_000;
+
+export class ReplicatedLog {
+  readonly log: PaxosLog;
+  readonly members: Members;
+  readonly network: ReplicaNetwork;
+  readonly changes: MemberChanges;
+  /** The address of each member. The map changes with them. */
+  readonly peers: Map<string, string> = new Map();
+  readonly #place: ReplicaPlace;
+  readonly #with: ReplicatedLogDependencies;
+  #file: MemberFile;
+  #storing: Promise<void> = Promise.resolve();
+  #isOver = false;
+
+  constructor({ place, file, log, members, network }: ReplicaParts, dependencies: ReplicatedLogDependencies) {
+    this.#place = place;
+    this.#file = file;
+    this.log = log;
+    this.members = members;
+    this.network = network;
+    this.#with = dependencies;
+    this.changes = new MemberChanges({ id: place.id, log, members, network, ...dependencies });
+    for (const { id, url } of members.voters) this.peers.set(id, url);
+  }
+
+  /** The names under which others call this replica. */
+  get hostNames(): readonly string[] {
+    const { id, peers, url } = this.#place;
+    return [peers?.get(id), url, this.members.plan.url].flatMap((each) => (each ? [hostOfUrl(each)] : []));
+  }
+
+  start(url: string): void {
+    this.members.listensAt(url);
+    this.refresh();
+    this.network.start();
+  }
+
+  /** Call it at every heartbeat. */
+  tick(): void {
+    const { role, decidedIndex } = this.log.describe();
+    this.network.tellStatus(role, decidedIndex);
+    const leadersIndex = this.network.leaderStatus?.decidedIndex;
+    if (this.log.isLeading || (leadersIndex !== undefined && decidedIndex >= leadersIndex)) this.#upToDate();
+    this.refresh();
+    if (this.log.isLeading) this.changes.reconcile();
+  }
+
+  refresh(): void {
+    if (this.log.isLeading) this.members.upToDate();
+    this.network.follow(this.members.plan);
+    const peers = this.members.voters.map(({ id, url }): [string, string] => [id, url]);
+    if (isDeepStrictEqual(peers, [...this.peers])) return;
+    this.peers.clear();
+    for (const [id, url] of peers) this.peers.set(id, url);
+    this.#with.onMembersChanged();
+  }
+
+  /** Ends this replica for good, because another cluster has taken the place of its own. */
+  fence(successor: string): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.log.stop();
+    void this.#store({ fencedBy: successor }).then(() => this.#with.onFatal(fenced(this.#place, successor)));
+  }
+
+  #upToDate(): void {
+    this.members.upToDate();
+    const isWaiting = this.#file.joins !== undefined && this.#file.hasJoined !== true;
+    if (isWaiting && this.peers.has(this.#place.id)) void this.#store({ hasJoined: true });
+    // The new members log the roster without this replica. Until then they may need it to learn of their own election.
+    if (isWaiting || !this.members.isOutside || this.#isOver) return;
+    this.#isOver = true;
+    this.#with.clock.after(lingerMs, () => this.#with.onRemoved());
+  }
+
+  #store(change: Partial<MemberFile>): Promise<void> {
+    const file = { ...this.#file, ...change };
+    this.#file = file;
+    this.#storing = this.#storing
+      .then(() => this.#with.store(file))
+      .catch((error: Error) => this.#with.onFatal(error));
+    return this.#storing;
+  }
+}

@@ -1,0 +1,51 @@
+/** Creates the tokens with which workers and their tasks fetch map outputs from each other. */
+import type { WorkerOrder } from "@fanfold/protocol";
+import type { Authenticator, Clock } from "@fanfold/transport";
+
+/** How many jobs keep their token for the next assignment. A forgotten job gets a new one. */
+const jobTokensMax = 1_000;
+/** How long a token is valid, and how often it is renewed in this time. */
+const ttlMs: number = 24 * 3_600_000;
+const renewals = 8;
+
+export class SegmentTokens {
+  readonly #signer: Authenticator["signer"];
+  readonly #clock: Clock;
+  readonly #ofJobs = new Map<string, { readonly token: string; readonly madeMs: number }>();
+
+  /** Without a signer there are no tokens, and workers use their own. */
+  constructor(signer: Authenticator["signer"], clock: Clock) {
+    this.#signer = signer;
+    this.#clock = clock;
+  }
+
+  /** Returns false also if the clock has been set back since: others would refuse a token from the future. */
+  isFresh(madeMs: number): boolean {
+    const ageMs = this.#clock.nowMs() - madeMs;
+    return ageMs >= 0 && ageMs < ttlMs / renewals;
+  }
+
+  credentialsOf(workerId: string): Extract<WorkerOrder, { type: "credentials" }> | undefined {
+    if (this.#signer === undefined) return undefined;
+    const segmentsToken = this.#signer.create({
+      role: "segments",
+      ttlMs,
+      name: workerId,
+      nowMs: this.#clock.nowMs(),
+    });
+    return { type: "credentials", tokenKey: this.#signer.publicKey, segmentsToken };
+  }
+
+  /** Returns a token for the map outputs of this job only. */
+  ofJob(jobId: string): string | undefined {
+    const known = this.#ofJobs.get(jobId);
+    if (known !== undefined && this.isFresh(known.madeMs)) return known.token;
+    if (this.#signer === undefined) return undefined;
+    const nowMs = this.#clock.nowMs();
+    const token = this.#signer.create({ role: "segments", job: jobId, ttlMs, nowMs });
+    this.#ofJobs.set(jobId, { token, madeMs: nowMs });
+    const [oldest] = this.#ofJobs.keys();
+    if (this.#ofJobs.size > jobTokensMax && oldest !== undefined) this.#ofJobs.delete(oldest);
+    return token;
+  }
+}

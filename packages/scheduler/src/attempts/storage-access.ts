@@ -1,0 +1,34 @@
+/** Records which workers see the storage of one job. A new leader asks them again. */
+import type { JobStorage } from "../table/storage-view.js";
+import type { Taker } from "./pending-tasks.js";
+
+export class StorageAccess {
+  /** `undefined` before the job is planned, and for a job whose storage is the same for every worker. */
+  storage: JobStorage | undefined;
+  readonly admitted: Set<string> = new Set();
+  /** Workers that see other storage, with the reason. */
+  readonly refused: Map<string, string> = new Map();
+  /** The open question to each worker. */
+  readonly asked: Map<string, number> = new Map();
+  /** Since when all connected workers have been refused. */
+  starvedSinceMs: number | undefined = undefined;
+
+  constructor(storage: JobStorage | undefined) {
+    this.storage = storage;
+    for (const workerId of storage?.leftOut ?? [])
+      this.refused.set(workerId, "was left out when the job was planned");
+  }
+
+  admits(workerId: string): boolean {
+    return this.storage === undefined || this.admitted.has(workerId);
+  }
+
+  /** Returns the worker as a taker of tasks. A task that has failed on it must not wait for a refused worker. */
+  takerOf(worker: Taker): Taker {
+    if (this.refused.size === 0) return worker;
+    const { workerId, ranges } = worker;
+    const hasOtherThan = (avoided: ReadonlySet<string>): boolean =>
+      worker.hasOtherThan(new Set([...avoided, ...this.refused.keys()]));
+    return { workerId, ranges, hasOtherThan };
+  }
+}

@@ -1,0 +1,37 @@
+/** Takes back the loss of outputs whose worker has returned before they were made again. */
+import type { OutputsFound } from "./command.js";
+import type { JobRecord } from "./job-record.js";
+import { closeStage } from "./plan-rules.js";
+import type { StageTable } from "./stage-table.js";
+import type { TableEvent } from "./table-event.js";
+import { taskDone, taskOutputLost } from "./task-columns.js";
+
+export function findOutputs(job: JobRecord, command: OutputsFound, events: TableEvent[]): void {
+  if (!job.takesResults) return;
+  const changed = new Set<StageTable>();
+  for (const output of command.outputs) {
+    const stage = job.stages[output.stage];
+    if (stage?.columns.state[output.task] !== taskOutputLost || !stage.columns.isWinner(output)) continue;
+    if (job.workerOf(stage, output.task) !== command.workerId) continue;
+    markDone(job, stage, output.task, events);
+    changed.add(stage);
+  }
+  if (changed.size === 0) return;
+  // A lost output reopens the dropped stages that it was made from, in a loop back to the first round.
+  for (const stage of job.stages.toReversed()) {
+    const isReopened = stage.feedsShuffle && !stage.isDone && stage.won === stage.tasks && stage.tasks > 0;
+    if (!isReopened || job.isNeeded(stage)) continue;
+    for (const [task, state] of stage.columns.state.entries())
+      if (state === taskOutputLost) markDone(job, stage, task, events);
+    stage.isDropped = true;
+    events.push({ type: "outputsDropped", jobId: job.id, stage: stage.stage.id });
+    changed.add(stage);
+  }
+  for (const stage of changed) if (stage.done === stage.tasks) closeStage(job, stage, command.atMs, events);
+}
+
+function markDone(job: JobRecord, stage: StageTable, task: number, events: TableEvent[]): void {
+  stage.columns.state[task] = taskDone;
+  stage.done += 1;
+  events.push({ type: "outputFound", jobId: job.id, stage: stage.stage.id, task });
+}

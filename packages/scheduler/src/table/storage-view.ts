@@ -1,0 +1,23 @@
+/** How a worker sees the files of a job. Workers with the same path on different storage would give a wrong result. */
+
+export interface StorageView {
+  /** A digest of the names, sizes, times and edges of the input's files. Inputs in object stores are left out. */
+  readonly digest: string;
+  readonly files: number;
+  readonly bytes: number;
+  /** The latest modification time among the files. */
+  readonly newestMs: number;
+  /** Why the input cannot be listed. */
+  readonly error?: string;
+  /** An output folder in which the worker does not find the lister's mark. */
+  readonly unshared?: string;
+}
+
+/** The storage that a job was planned on. */
+export interface JobStorage {
+  /** Names the file that the lister has put into the job's staging folders. */
+  readonly mark: string;
+  readonly view: StorageView;
+  /** Ids of the workers that saw other storage. They do no work for this job. */
+  readonly leftOut: readonly string[];
+}

@@ -1,0 +1,33 @@
+/**
+ * Makes the table of a cluster that continues another one, from a backup or from a surviving replica.
+ *
+ * The old cluster may have gone on for a while, so nothing is known about the files of unfinished jobs. They start again,
+ * unless their commit is decided: that is idempotent. A job that replaces an output or writes to a sink may have done so
+ * already, and later jobs may have written there since. It is paused, for a person to decide.
+ */
+import { JobRecord } from "./job-record.js";
+import type { JobTable } from "./job-table.js";
+import type { Member } from "./roster.js";
+import { type JobSnapshot, type TableSnapshot, takeJob } from "./table-snapshot.js";
+
+export function successorTable(table: JobTable, clusterId: string, member: Member): TableSnapshot {
+  return {
+    ...table.toSnapshot(),
+    clusterId,
+    formerClusters: [...table.formerClusters, ...(table.clusterId === null ? [] : [table.clusterId])],
+    roster: { version: 1, members: [member] },
+    fleet: [],
+    jobs: [...table.jobs()].map(successorJob),
+  };
+}
+
+function successorJob(job: JobRecord): JobSnapshot {
+  if (job.isFinished || job.state === "committing") {
+    // Workers delete their map outputs when they follow the new cluster, but keep their ids.
+    return { ...takeJob(job), workers: job.workers.map((_, index) => `former-worker-${index}`) };
+  }
+  const fresh = new JobRecord(job.id, job.key, job.spec, job.submittedMs);
+  const mayOverwrite = job.spec.options.force || (job.spec.sinks ?? []).length > 0;
+  if (job.state === "paused" || mayOverwrite) fresh.state = "paused";
+  return takeJob(fresh);
+}

@@ -1,0 +1,97 @@
+/**
+ * The addresses at which a worker or client looks for the leader: those that it was given, and the members that
+ * coordinators have announced. So one address is enough, also after the cluster has grown or moved.
+ *
+ * A given address counts for whatever cluster answers there. A learned one counts only for the cluster that announced it
+ * and for its successors, because the address may have been reused since.
+ */
+import type { ClusterMembers } from "@fanfold/protocol";
+import { hostNameOf, isLoopback } from "./host-header.js";
+
+/** Keeps the members that were learned from the given addresses. */
+export interface MemberMemory {
+  read(given: readonly string[]): ClusterMembers | undefined;
+  write(given: readonly string[], cluster: ClusterMembers): void;
+}
+
+export class AddressBook {
+  readonly #given: readonly string[];
+  readonly #memory: MemberMemory | undefined;
+  #known: ClusterMembers | undefined;
+  /** Members according to a coordinator that does not lead, and may be out of date. */
+  #hinted: ClusterMembers | undefined;
+
+  constructor(given: readonly string[], memory: MemberMemory | undefined) {
+    this.#given = given;
+    this.#memory = memory;
+    this.#known = memory?.read(given);
+  }
+
+  /** The given addresses first. */
+  get urls(): readonly string[] {
+    const members = [...(this.#known?.members ?? []), ...(this.#hinted?.members ?? [])];
+    return [
+      ...new Set([...this.#given, ...members.map(({ url }) => url).filter((url) => this.#isUsable(url))]),
+    ];
+  }
+
+  /** Returns whether this cluster was replaced by the known one, in a restore or a recovery. */
+  isFormer({ clusterId }: ClusterMembers): boolean {
+    return clusterId !== null && this.#known?.formerClusters.includes(clusterId) === true;
+  }
+
+  /** Returns whether the cluster that answers at this address is the one that is looked for. */
+  trusts(url: string, cluster: ClusterMembers): boolean {
+    if (this.#given.includes(url)) return true;
+    const wanted = (this.#hinted ?? this.#known)?.clusterId ?? null;
+    return wanted === null || wanted === cluster.clusterId || cluster.formerClusters.includes(wanted);
+  }
+
+  /** Notes the members that a trusted coordinator has announced. */
+  learn(cluster: ClusterMembers, isLeader: boolean): void {
+    if (!isLeader) {
+      if (cluster.clusterId !== null || this.#known === undefined) this.#hinted = cluster;
+      return;
+    }
+    const before = this.#known;
+    this.#known = cluster;
+    this.#hinted = undefined;
+    const isOfUse =
+      before !== undefined || this.urls.length > this.#given.length || cluster.formerClusters.length > 0;
+    if (isOfUse && JSON.stringify(before) !== JSON.stringify(cluster))
+      this.#memory?.write(this.#given, cluster);
+  }
+
+  /** The token is sent to every address. So none may mean another machine from here, or lack the encryption of the given ones. */
+  #isUsable(url: string): boolean {
+    if (isWildcardUrl(url) || (url.startsWith("ws:") && this.#given.some((each) => each.startsWith("wss:"))))
+      return false;
+    return !isLoopback(hostOfUrl(url)) || this.#given.some((each) => isLoopback(hostOfUrl(each)));
+  }
+}
+
+/** Returns `ws://[::1]:7101` as `::1`. */
+export function hostOfUrl(url: string): string {
+  return hostNameOf(url.replace(/^\w+:\/\//, "").replace(/\/.*$/, ""));
+}
+
+/** Returns true for an address that a process can listen on, but that no other machine can dial. */
+export function isWildcardUrl(url: string): boolean {
+  return ["0.0.0.0", "::", ""].includes(hostOfUrl(url));
+}
+
+/** A process talks to few clusters; the one that was written first is forgotten first. */
+const clustersMax = 100;
+
+/** Returns a memory that lasts as long as the process. */
+export function processMemory(): MemberMemory {
+  const clusters = new Map<string, ClusterMembers>();
+  return {
+    read: (given) => clusters.get(given.join()),
+    write: (given, cluster) => {
+      clusters.set(given.join(), cluster);
+      const [oldest] = clusters.keys();
+      if (clusters.size > clustersMax && oldest !== undefined) clusters.delete(oldest);
+    },
+  };
+}

@@ -1,0 +1,60 @@
+/** Tests now and then whether the worker can write to its data folder, and logs when that changes. */
+import { rm, statfs, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { Cancel, Clock } from "@fanfold/transport";
+import type { NodeLog } from "../ports.js";
+
+const intervalMs = 2_000;
+/** With less than this free, hardly any task can write its output. */
+const freeBytesMin: number = 1024 * 1024;
+
+export class DiskWatch {
+  readonly #dir: string;
+  readonly #log: NodeLog;
+  #isTesting = false;
+  #stopTimer: Cancel | undefined;
+  /** Why the folder is of no use; `undefined` while it is. */
+  problem: string | undefined;
+
+  constructor(dir: string, log: NodeLog) {
+    this.#dir = dir;
+    this.#log = log;
+  }
+
+  start(clock: Clock): void {
+    this.#stopTimer = clock.every(intervalMs, () => void this.#test(), true);
+    void this.#test();
+  }
+
+  close(): void {
+    this.#stopTimer?.();
+  }
+
+  async #test(): Promise<void> {
+    if (this.#isTesting) return;
+    this.#isTesting = true;
+    const problem = await this.#problem();
+    this.#isTesting = false;
+    if (problem === this.problem) return;
+    this.problem = problem;
+    if (problem === undefined) this.#log.info({}, "the data folder can be written again");
+    else this.#log.error({ dataDir: this.#dir }, `this worker cannot run tasks: ${problem}`);
+  }
+
+  async #problem(): Promise<string | undefined> {
+    const path = join(this.#dir, "write-test");
+    try {
+      await writeFile(path, "test").finally(() => rm(path, { force: true }).catch(() => undefined));
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      return code === "ENOSPC" ? fullText : `its data folder cannot be written (${code})`;
+    }
+    const disk = await statfs(this.#dir).catch(() => undefined);
+    // Some file systems do not report a size.
+    return disk !== undefined && disk.blocks > 0 && disk.bavail * disk.bsize < freeBytesMin
+      ? fullText
+      : undefined;
+  }
+}
+
+const fullText = "the disk of its data folder is full";

@@ -1,0 +1,87 @@
+/** Describes how this worker sees the files of a job, so that the leader can compare the workers. */
+import { createHash } from "node:crypto";
+import { FanfoldError, fileReaderOf, type InputRange, type Split } from "@fanfold/job";
+import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
+import type { StorageView } from "@fanfold/scheduler";
+import { hasStagingMark, isInStore, planSplits } from "@fanfold/storage";
+
+type CheckOrder = Extract<WorkerOrder, { type: "checkStorage" }>;
+type Places = Pick<CheckOrder, "sources" | "out" | "folders">;
+
+/** Sums up files. It covers what a task compares before it reads one. */
+export class ViewOfFiles {
+  readonly #hash = createHash("sha256");
+  #files = 0;
+  #bytes = 0;
+  #newestMs = 0;
+
+  add({
+    path,
+    fileBytes,
+    modifiedMs,
+    edgesCrc,
+  }: Pick<InputRange, "path" | "fileBytes" | "modifiedMs"> & {
+    readonly edgesCrc?: number | undefined;
+  }): void {
+    this.#hash.update(`${path}\0${fileBytes} ${modifiedMs} ${edgesCrc}\0`);
+    this.#files += 1;
+    this.#bytes += fileBytes;
+    this.#newestMs = Math.max(this.#newestMs, modifiedMs);
+  }
+
+  /** Adds the files that begin in this split, except objects of a store. */
+  addSplit({ ranges }: Split): void {
+    for (const range of ranges) if (range.start === 0 && !isInStore(range.path)) this.add(range);
+  }
+
+  end(): StorageView {
+    return {
+      digest: this.#hash.digest("hex"),
+      files: this.#files,
+      bytes: this.#bytes,
+      newestMs: this.#newestMs,
+    };
+  }
+}
+
+export function viewOfError({ code, message }: FanfoldError): StorageView {
+  return { digest: code, files: 0, bytes: 0, newestMs: 0, error: message.slice(0, errorCharsMax) };
+}
+
+const errorCharsMax = 500;
+
+export function outsOf({ out, folders }: Places): readonly string[] {
+  return out === null ? folders : [out, ...folders];
+}
+
+/** Returns whether a job has files on the workers' own file systems, where they may differ. */
+export function hasLocalFiles(places: Places): boolean {
+  return places.sources.some(isLocalSource) || outsOf(places).some((out) => !isInStore(out));
+}
+
+function isLocalSource({ inputs, reader }: Places["sources"][number]): boolean {
+  return reader.kind !== "source" && inputs.some((input) => !isInStore(input));
+}
+
+export async function checkStorage(order: CheckOrder): Promise<WorkerToCoordinator> {
+  const { jobId, check, mark } = order;
+  const view = await inputView(order).catch((error: unknown) =>
+    viewOfError(FanfoldError.from(error, "INPUT_UNREADABLE")),
+  );
+  for (const out of outsOf(order)) {
+    if (!isInStore(out) && !(await hasStagingMark(out, jobId, mark)))
+      return { type: "storageChecked", jobId, check, view: { ...view, unshared: out } };
+  }
+  return { type: "storageChecked", jobId, check, view };
+}
+
+async function inputView(order: CheckOrder): Promise<StorageView> {
+  const { sources, splitBytes, keepsNumbers } = order;
+  const view = new ViewOfFiles();
+  for (const { inputs: all, reader } of sources.filter(isLocalSource)) {
+    const inputs = all.filter((input) => !isInStore(input));
+    const files = { inputs, splitBytes, keepsNumbers, excludes: outsOf(order), warn: () => undefined };
+    for (const split of await planSplits({ ...files, reader: fileReaderOf(reader) })) view.addSplit(split);
+  }
+  return view.end();
+}
