@@ -267,6 +267,9 @@ importers:
       '@fanfold/placement':
         specifier: workspace:^
         version: link:../placement
+      '@fanfold/planner':
+        specifier: workspace:^
+        version: link:../planner
       lz4-napi:
         specifier: ^2.10.0
         version: 2.10.0
@@ -282,6 +285,9 @@ importers:
       '@fanfold/job':
         specifier: workspace:^
         version: link:../job
+      '@fanfold/planner':
+        specifier: workspace:^
+        version: link:../planner
       '@fanfold/postgres':
         specifier: workspace:^
         version: link:../postgres
@@ -353,6 +359,12 @@ importers:
   packages/paxos: {}
 
   packages/placement: {}
+
+  packages/planner:
+    dependencies:
+      '@fanfold/job':
+        specifier: workspace:^
+        version: link:../job
 
   packages/postgres:
     dependencies:

@@ -22,6 +22,7 @@ const bannedNames: ReadonlySet<string> = new Set([
 /** The layer table of ARCHITECTURE.md: a package may import those listed, and nothing else of ours. */
 const arrows: Readonly<Record<string, readonly string[]>> = {
   job: [],
+  planner: ["job"],
   paxos: [],
   placement: [],
   snapshot: [],
@@ -30,7 +31,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   monitor: ["job", "scheduler", "protocol", "history", "transport", "coordinator", "worker"],
   protocol: ["job", "scheduler", "snapshot"],
   transport: ["job", "protocol", "snapshot"],
-  dataflow: ["job", "placement"],
+  dataflow: ["job", "planner", "placement"],
   storage: ["job", "dataflow"],
   coordinator: ["job", "paxos", "placement", "snapshot", "scheduler", "protocol", "transport", "storage"],
   worker: [
@@ -47,6 +48,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   postgres: ["job"],
   fanfold: [
     "job",
+    "planner",
     "scheduler",
     "protocol",
     "transport",
@@ -91,7 +93,8 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
  */
 const floors: Readonly<Record<string, readonly string[]>> = {
   job: ["pipeline", "formats"],
-  dataflow: ["task", "collect", "merge", "fold", "group", "segment", "kernel", "codec"],
+  planner: ["builder", "rules", "stages", "steps"],
+  dataflow: ["task", "operators", "collect", "merge", "checks", "fold", "group", "segment", "kernel", "codec"],
   storage: ["output", "input", "formats", "stores", "bytes"],
   scheduler: ["leader", "health", "view", "attempts", "table", "messages"],
   worker: ["daemon", "pool", "executor", "shuffle"],
@@ -100,6 +103,7 @@ const floors: Readonly<Record<string, readonly string[]>> = {
 /** Packages whose code decides and does nothing else. */
 const pure: ReadonlySet<string> = new Set([
   "job",
+  "planner",
   "paxos",
   "placement",
   "snapshot",
@@ -210,7 +214,8 @@ function checkFloors(file: string, text: string, packageName: string): void {
 }
 
 function checkPurity(file: string, text: string): void {
-  const code = withoutComments(text);
+  // Messages may speak of async functions.
+  const code = withoutComments(text).replace(/(?<!from )(["`])(?:\\.|(?!\1)[^\\\n])*\1/g, "");
   for (const [pattern, what] of impure) {
     if (pattern.test(code)) breaches.push(`${file}: a pure core does not touch ${what}`);
   }

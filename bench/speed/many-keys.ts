@@ -4,7 +4,7 @@
  */
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { type JobProgram, programOfJob } from "@fanfold/job";
+import { type JobProgram, programOfJob } from "@fanfold/dataflow";
 import { type AnyJob, defineJob, type Emit, sum, textLines } from "fanfold";
 import type * as Dataflow from "../../packages/dataflow/dist/index.js";
 

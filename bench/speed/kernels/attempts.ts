@@ -1,7 +1,8 @@
 /** Attempts of jobs whose reader or writer is kept from using a kernel, where that is what decides. */
 import { mkdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { fileReaderOf, type JobProgram, programOfJob } from "@fanfold/job";
+import { type JobProgram, programOfJob } from "@fanfold/dataflow";
+import { fileReaderOf } from "@fanfold/job";
 import { createRecordSource, createSinkFactory, planSplits } from "@fanfold/storage";
 import type { AnyJob } from "fanfold";
 import type * as Dataflow from "../../../packages/dataflow/dist/index.js";

@@ -71,6 +71,7 @@ function tells(error: unknown, { message }: JobLogEntry): boolean {
  */
 export function logText(entry: JobLogEntry, job: JobSummary | undefined): string {
   if (entry.leftOut !== undefined) return entry.message;
+  if (entry.source === "warning") return terminalSafe(`warning: ${entry.message}`);
   if (entry.source === "planning" || entry.source === "publishing")
     return terminalSafe(`[${entry.source} ${entry.level}] ${entry.message}`);
   const { stage, task, attempt } = entry.attempt;

@@ -20,6 +20,7 @@ export function resultJson(result: JobResult): object {
     bytesOut: output.bytes,
     counters: result.counters,
     skippedRecords: result.skippedRecords,
+    warnings: result.warnings,
     wallMs: wallMs(result),
     stages: result.stages
       .filter(({ isSkipped }) => isSkipped !== true)

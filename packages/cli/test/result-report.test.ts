@@ -9,6 +9,7 @@ it("counts the files of the output folder without those of further folders", () 
     name: "words",
     out: "/data/out",
     files: names.map((name) => ({ name, bytes: 1, records: 1, sha256: "" })),
+    warnings: [],
     counters: {},
     skippedRecords: 0,
     stages: [],

@@ -1,14 +1,14 @@
 /** What an attempt is given, and what it gives back: the face of this package to the worker. */
 import {
   type JobLog,
-  type MapProgram,
+  type JobWarning,
   memoryBytesMin,
+  type Observed,
   type PartitionPiece,
-  type Program,
-  type ReduceProgram,
   type Split,
 } from "@fanfold/job";
 import type { RecordSource, SinkFactory, SinkSummary } from "./ports.js";
+import type { MapProgram, Program, ReduceProgram } from "./program.js";
 import type { SegmentSlice } from "./segment/block-reader.js";
 import type { Compression, SegmentSummary } from "./segment/segment-writer.js";
 import type { SkipSummary } from "./task/skips.js";
@@ -128,6 +128,9 @@ export interface AttemptResult {
   readonly counters: Readonly<Record<string, number>>;
   /** Records that were skipped, where any were. */
   readonly skipped?: SkipSummary | undefined;
+  /** Counts that are judged when the whole stage is done; see `findings.ts` in `job`. */
+  readonly observed?: Observed | undefined;
+  readonly warnings?: readonly JobWarning[] | undefined;
   readonly metrics: AttemptMetrics;
 }
 

@@ -13,6 +13,7 @@ export { decodeKey, decodeValue, encodeKey, encodeValue } from "./codec/codec.js
 export { addPlainPrototype, isPlainPrototype } from "./codec/plain-prototypes.js";
 export { type NumberedWords, type Numbers, numberedBytesMax, TextNumberer } from "./collect/text-numberer.js";
 export { collectGarbage } from "./collect-garbage.js";
+export { type Compiled, compile } from "./compile.js";
 export { keepsNumbers } from "./fold/combine-groups.js";
 export { partialAggregatorOf } from "./fold/partial-aggregation.js";
 export { heavyKeyOf } from "./group/heavy-keys.js";
@@ -36,6 +37,14 @@ export type {
   SinkFactory,
   SinkSummary,
 } from "./ports.js";
+export {
+  type JobProgram,
+  type MapProgram,
+  type Program,
+  programOfJob,
+  type ReduceProgram,
+  type Shuffle,
+} from "./program.js";
 export type { SegmentSlice } from "./segment/block-reader.js";
 export { returnBytes, takeBuffer } from "./segment/buffer-pool.js";
 export { type DiskUse, diskFullError, isDiskFull } from "./segment/full-disk.js";
@@ -43,7 +52,6 @@ export { readSegmentIndex } from "./segment/segment-index.js";
 export type { Compression, SegmentSummary } from "./segment/segment-writer.js";
 export { skippedOutputName, twinOf } from "./task/attempt-outputs.js";
 export { FallbackLines } from "./task/fallback-lines.js";
-export { runMapAttempt } from "./task/map-attempt.js";
 export type { Obstacle } from "./task/map-path.js";
 export { type PlannedJob, PlanRun, plannedTaskOf, sliceOf } from "./task/plan-run.js";
 export {
@@ -53,8 +61,12 @@ export {
   recordPathOf,
   taskPathOf,
 } from "./task/record-path.js";
-export { runReduceAttempt } from "./task/reduce-attempt.js";
-export { runTask, type TaskOutcome } from "./task/run-task.js";
-export { runSampleAttempt } from "./task/sample-attempt.js";
+export {
+  runMapAttempt,
+  runReduceAttempt,
+  runSampleAttempt,
+  runTask,
+  type TaskOutcome,
+} from "./task/run-task.js";
 export { taskOptionsOf } from "./task/task-options.js";
 export { printKey } from "./user-error.js";

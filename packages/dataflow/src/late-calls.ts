@@ -52,7 +52,6 @@ export async function untilNothingIsLate<O extends AttemptOptions, R>(
     options.onProgress(progress);
   };
   const result = await run({ ...options, onProgress }, late);
-  options.program.steps?.close();
   await late.end(() => {
     if (last !== undefined) options.onProgress(last);
   });

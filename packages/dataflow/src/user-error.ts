@@ -2,16 +2,16 @@
 import { describeThrown, type ErrorDetails, FanfoldError, mayPass, missingModuleAdvice } from "@fanfold/job";
 
 /** Where user code was when it failed. */
-export type UserPlace =
-  | { readonly function: string; readonly path: string; readonly offset: number }
-  | { readonly function: string; readonly key: unknown }
-  | { readonly function: string };
+export type UserPlace = {
+  readonly function: string;
+  /** Names the function in the message, in place of `function`. */
+  readonly subject?: string | undefined;
+} & ({ readonly path: string; readonly offset: number } | { readonly key: unknown } | Record<never, never>);
 
 export interface AttemptName {
   readonly stage: string;
   readonly taskIndex: number;
   readonly attempt: number;
-  readonly program: { readonly steps?: object };
 }
 
 const printedMax = 80;
@@ -41,18 +41,19 @@ export function thrownByUser(thrown: unknown, place: UserPlace): FanfoldError {
     ...("key" in place ? { key: printKey(place.key) } : {}),
   };
   const where = whereOf(place);
+  const { subject = place.function } = place;
   if (thrown instanceof Mistake) {
-    const message = `${place.function} ${thrown.message}${where}`;
+    const message = `${subject} ${thrown.message}${where}`;
     return new FanfoldError("USER_CODE_FAILED", message, { details: { ...details, retry: "never" } });
   }
   if (thrown instanceof FanfoldError) {
-    const message = `${place.function} was refused: ${thrown.message}${where}`;
+    const message = `${subject} was refused: ${thrown.message}${where}`;
     return new FanfoldError(thrown.code, message, {
-      details: { ...thrown.details, ...details, retry: "once" },
+      details: { retry: "once", ...thrown.details, ...details },
       cause: thrown.cause ?? thrown,
     });
   }
-  const message = `${place.function} threw ${describeThrown(thrown)}${where}${missingModuleAdvice(thrown)}`;
+  const message = `${subject} threw ${describeThrown(thrown)}${where}${missingModuleAdvice(thrown)}`;
   return new FanfoldError("USER_CODE_FAILED", message, {
     details: mayPass(thrown) ? details : { ...details, retry: "once" },
     cause: thrown,
@@ -69,10 +70,7 @@ export function thrownWithinEmit(name: "partitioner" | "groupBy", thrown: unknow
 export function nameAttempt(thrown: unknown, name: AttemptName): unknown {
   if (!(thrown instanceof FanfoldError) || !("function" in thrown.details)) return thrown;
   const details = { ...thrown.details, stage: name.stage, task: name.taskIndex, attempt: name.attempt };
-  // A stage of a pipeline runs several functions as one. The stack shows which has failed.
-  const isFused = name.program.steps !== undefined;
-  const message = isFused ? thrown.message.replace(/^(?:map|reduce) /, "a function ") : thrown.message;
-  return new FanfoldError(thrown.code, message, { details, cause: thrown.cause });
+  return new FanfoldError(thrown.code, thrown.message, { details, cause: thrown.cause });
 }
 
 function whereOf(place: UserPlace): string {

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { type AnyJob, type JobProgram, programOfJob, type Split } from "@fanfold/job";
+import type { AnyJob, Split } from "@fanfold/job";
 import {
   type AttemptOptions,
   type AttemptPorts,
@@ -17,6 +17,7 @@ import {
   runReduceAttempt,
   type SegmentSlice,
 } from "../src/index.js";
+import { type JobProgram, programOfJob } from "../src/program.js";
 
 export const silentLog = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 

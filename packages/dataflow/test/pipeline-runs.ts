@@ -1,8 +1,9 @@
 /** Runs a pipeline's stages one after the other, with inputs and outputs in memory. */
-import { type AnyPipeline, planOf, type Split, stepsOfPipeline } from "@fanfold/job";
-import { PlanRun, type RecordBatch, type TaskOutcome } from "../src/index.js";
+import type { AnyPipeline, Split } from "@fanfold/job";
+import { planOf, type Rule } from "@fanfold/planner";
+import { compile, PlanRun, type RecordBatch, type TaskOutcome } from "../src/index.js";
 import { attemptSettings, MemorySinks } from "./memory-ports.js";
-import type { ModelInputs } from "./pipeline-model.js";
+import type { ModelInputs } from "./plain-interpreter.js";
 
 export interface PipelineRunOptions {
   readonly partitions: number;
@@ -12,6 +13,8 @@ export interface PipelineRunOptions {
   /** So many tasks read each partition that may be cut. */
   readonly pieces?: number;
   readonly skipBadRecords?: number;
+  readonly rules?: readonly Rule[];
+  readonly onWarning?: (text: string) => void;
   /** Told how each task has ended. */
   readonly onOutcome?: (outcome: TaskOutcome) => void;
   /** Told of each file of an output, and of the format that it is written in. */
@@ -26,15 +29,16 @@ export async function runPipeline(
   given: PipelineRunOptions,
 ): Promise<Record<string, unknown[]>> {
   const { partitions, splitRecords, memoryBytes, pieces = 1, skipBadRecords, onOpen, onOutcome } = given;
-  const steps = stepsOfPipeline(pipeline, {});
+  const code = compile(pipeline, {});
+  const steps = code.pipeline!;
   const records = steps.sources.flatMap(({ name }, source) => splitsOf(inputs[name]!, source, splitRecords));
   const splits: Split[] = records.map(({ source }) => ({ ranges: [], source }));
   const outputs: Record<string, unknown[]> = Object.fromEntries(steps.outputs.map(({ name }) => [name, []]));
-  const plan = planOf(steps);
+  const plan = given.rules === undefined ? code.plan() : planOf(steps, given.rules);
   const cut = plan.stages.filter((stage) => pieces > 1 && stage.cut !== undefined);
   const each = Array.from({ length: partitions }, () => pieces);
   const run = new PlanRun(
-    { plan, splits, partitions, code: steps, pieces: new Map(cut.map(({ id }) => [id, each])) },
+    { plan, splits, partitions, code, pieces: new Map(cut.map(({ id }) => [id, each])) },
     {
       attempt: (stage, task) => {
         const own = attemptSettings(`${root}/${stage.id}`, stage.kind, task);
@@ -43,6 +47,7 @@ export async function runPipeline(
           ? options
           : { ...options, memoryBytes, limits: { memoryBytesMin: 0 } };
       },
+      onWarning: given.onWarning ?? (() => undefined),
       onOutcome: (_stage, _task, outcome) => onOutcome?.(outcome),
       ports: (_task, _stage, split) => {
         const sinks = new MemorySinks();

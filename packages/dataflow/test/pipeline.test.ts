@@ -1,4 +1,3 @@
-import { join } from "node:path";
 import {
   type AnyPipeline,
   count,
@@ -10,19 +9,17 @@ import {
   textLines,
   tsv,
 } from "@fanfold/job";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { makeFolder } from "./memory-ports.js";
-import { type ModelInputs, modelOf } from "./pipeline-model.js";
 import { runPipeline } from "./pipeline-runs.js";
 import { joined, kMeans, pageRank, tfIdf, topWords } from "./pipelines.js";
-import { randomPipeline } from "./random-pipelines.js";
+import { interpret, type ModelInputs } from "./plain-interpreter.js";
 
 let folder: ReturnType<typeof makeFolder>;
 beforeEach(() => {
   folder = makeFolder();
 });
 afterEach(() => {
-  vi.unstubAllEnvs();
   folder.remove();
 });
 
@@ -45,7 +42,7 @@ describe("a pipeline", () => {
       partitions: 3,
       splitRecords: 8,
     });
-    expect(sorted(got!)).toEqual(sorted(modelOf(joined, inputs)["joined"]!));
+    expect(sorted(got!)).toEqual(sorted(interpret(joined, inputs)["joined"]!));
     expect(got).toHaveLength(50 + 1);
   });
 
@@ -54,7 +51,7 @@ describe("a pipeline", () => {
       rows([line], `/in/author${i % 2}.txt`),
     );
     const got = await runPipeline(topWords, { books }, folder.path, { partitions: 2, splitRecords: 1 });
-    const model = modelOf(topWords, { books });
+    const model = interpret(topWords, { books });
     expect(sorted(got["byAuthor"]!)).toEqual(sorted(model["byAuthor"]!));
     expect(got["overall"]).toHaveLength(1);
     const ranks = (all: unknown): unknown => (all as { n: number }[]).map(({ n }) => n);
@@ -65,7 +62,7 @@ describe("a pipeline", () => {
     const texts = ["to be or not to be", "to do is to be", "do be do be do"];
     const books = texts.flatMap((text, i) => rows([text], `/in/${i}`));
     const { scores } = await runPipeline(tfIdf, { books }, folder.path, { partitions: 3, splitRecords: 1 });
-    const model = modelOf(tfIdf, { books })["scores"]!;
+    const model = interpret(tfIdf, { books })["scores"]!;
     expect(sorted(scores!)).toEqual(sorted(model));
     const order = (all: readonly unknown[]): unknown => all.map((row) => (row as { score: number }).score);
     expect(order(scores!)).toEqual(order(model));
@@ -94,7 +91,7 @@ describe("a pipeline", () => {
     const pages = rows(links.map((to, page) => ({ page, links: to })));
     const { ranks } = await runPipeline(pageRank, { pages }, folder.path, { partitions: 2, splitRecords: 3 });
     const got = new Map(ranks as [number, number][]);
-    for (const [page, rank] of modelOf(pageRank, { pages })["ranks"] as [number, number][])
+    for (const [page, rank] of interpret(pageRank, { pages })["ranks"] as [number, number][])
       expect(got.get(page)).toBeCloseTo(rank, 12);
     expect([...got.values()].reduce((sum, rank) => sum + rank, 0)).toBeCloseTo(1, 12);
   });
@@ -110,7 +107,7 @@ describe("a pipeline", () => {
       partitions: 2,
       splitRecords: 15,
     });
-    expect(centres).toEqual(modelOf(kMeans, { points })["centres"]);
+    expect(centres).toEqual(interpret(kMeans, { points })["centres"]);
   });
 });
 
@@ -163,7 +160,7 @@ describe("a pipeline that may skip bad records", () => {
         },
       },
     );
-    const whole = modelOf(
+    const whole = interpret(
       touchy(() => false),
       { numbers },
     );
@@ -196,26 +193,3 @@ describe("a pipeline that may skip bad records", () => {
 });
 
 const isPair = (row: unknown, value: number): boolean => (row as readonly unknown[])[1] === value;
-
-describe("any pipeline", () => {
-  const inputs = {
-    a: rows(Array.from({ length: 60 }, (_, i) => (i * 37) % 101)),
-    b: rows(Array.from({ length: 25 }, (_, i) => (i * 53) % 89)),
-  };
-  it.each(Array.from({ length: 40 }, (_, seed) => seed))(
-    "gives what its steps say, whatever the stages, pieces of partitions and kernels: seed %i",
-    async (seed) => {
-      const pipeline = randomPipeline(seed, 3 + (seed % 6));
-      const sizes = { partitions: 1 + (seed % 3), splitRecords: 10 + seed };
-      const memoryBytes = seed % 2 === 0 ? 20_000 : 8 * 2 ** 20;
-      const run = (name: string, pieces: number): ReturnType<typeof runPipeline> =>
-        runPipeline(pipeline, inputs, join(folder.path, name), { ...sizes, memoryBytes, pieces });
-      const got = await run("whole", 1);
-      const model = modelOf(pipeline, inputs);
-      for (const [name, all] of Object.entries(model)) expect(sorted(got[name]!), name).toEqual(sorted(all));
-      // Row by row, in the same order.
-      if (seed % 3 > 0) vi.stubEnv("FANFOLD_KERNELS", "off");
-      expect(await run("pieces", 1 + (seed % 4))).toEqual(got);
-    },
-  );
-});

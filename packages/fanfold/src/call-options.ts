@@ -109,6 +109,10 @@ const told = new Set<string>();
 /** Whoever has more to be told has been told enough. */
 const toldMax = 100;
 
+export function wasWarned(text: string): boolean {
+  return told.has(text);
+}
+
 /** Tells of something odd, once in the life of the process: a program may run thousands of jobs. */
 export function warnOnce(text: string): void {
   if (told.has(text) || told.size >= toldMax) return;

@@ -2,7 +2,13 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { type AttemptSettings, memoryBytesDefault, PlanRun, type SinkFactory } from "@fanfold/dataflow";
+import {
+  type AttemptSettings,
+  compile,
+  memoryBytesDefault,
+  PlanRun,
+  type SinkFactory,
+} from "@fanfold/dataflow";
 import { type AnyJob, compilePlan, fileReaderOf, mapperSpecOf } from "@fanfold/job";
 import { createRecordSource, createSinkFactory, planSplits } from "@fanfold/storage";
 import {
@@ -174,7 +180,10 @@ async function watch(
   const attempt = ({ kind }: { readonly kind: AttemptSettings["stage"] }): AttemptSettings =>
     attemptOf(join(dir, kind), kind, skipBadRecords);
   const plan = compilePlan(watched);
-  await new PlanRun({ code: watched, plan, splits, partitions: 1 }, { attempt, ports: () => ports }).all();
+  await new PlanRun(
+    { code: compile(watched, {}), plan, splits, partitions: 1 },
+    { attempt, ports: () => ports },
+  ).all();
   return seen;
 }
 

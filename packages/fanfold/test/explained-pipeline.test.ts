@@ -1,5 +1,7 @@
 /** The steps of a pipeline's stages are said in the words of a job's. */
-import { type AnyPipeline, planOf, stepsOfPipeline } from "@fanfold/job";
+
+import { compile } from "@fanfold/dataflow";
+import type { AnyPipeline } from "@fanfold/job";
 import { collect, csv, definePipeline, sum } from "fanfold";
 import { expect, it } from "vitest";
 import { hintsOfPipeline, stepsOfStage } from "../src/workbench/explain-pipeline.js";
@@ -22,8 +24,8 @@ const alone = definePipeline({
 });
 
 function told(pipeline: unknown, skipBadRecords: number): { steps: string[]; hints: readonly string[] } {
-  const steps = stepsOfPipeline(pipeline as AnyPipeline, {});
-  const { stages } = planOf(steps);
+  const steps = compile(pipeline as AnyPipeline, {});
+  const { stages } = steps.plan();
   const options = { skipBadRecords };
   const each = stages.flatMap((stage) => stepsOfStage(steps, stage, options).map(({ what }) => what));
   return { steps: each, hints: hintsOfPipeline(steps, stages, options) };

@@ -2,13 +2,17 @@
  * Aggregators made of others: several in one pass, and those of one field of each value. Both are lists of *parts*, which are plain
  * aggregators with the field that each takes, so that the engine sees through any nesting.
  */
-import type { Aggregator, NumberSummary } from "./aggregators.js";
+import { type Aggregator, type AggregatorKind, isAsyncFunction, type NumberSummary } from "./aggregator.js";
 import { FanfoldError } from "./fanfold-error.js";
 import { fieldOf } from "./mappers.js";
 
-/** A plain aggregator, and the field of each value that it takes; without one, the value itself. */
+/** The part of each value that an aggregator takes: a field, or the result of a function. */
+export type Taken = string | ((value: never) => unknown);
+
+/** A plain aggregator, and the field or function of each value that it takes; without either, the value itself. */
 export interface AggregatorPart {
   readonly field: string | undefined;
+  readonly of?: ((value: unknown) => unknown) | undefined;
   readonly by: Aggregator<unknown, unknown>;
 }
 
@@ -83,16 +87,48 @@ function checkPart(name: string, by: unknown): void {
   throw new FanfoldError("JOB_INVALID", `all: ${JSON.stringify(name)} is not an aggregator${advice}`);
 }
 
-/** The same aggregator, of one field of each value; without a field, the aggregator itself. */
+/** Returns the same aggregator for a part of each value; without a part, the aggregator itself. */
 export function ofField<R>(
-  field: string | undefined,
+  taken: Taken | undefined,
   by: Aggregator<never, R> & { readonly combinable?: true },
 ): Aggregator<never, R> {
-  if (field === undefined) return by;
-  if (typeof field !== "string") {
-    throw new FanfoldError("JOB_INVALID", `${by.kind}: the argument is the name of a field`);
-  }
-  return composed([{ field, by: by as Aggregator<unknown, R> }], ([result]) => result as R);
+  if (taken === undefined) return by;
+  checkTaken(by.kind, taken);
+  const part =
+    typeof taken === "string"
+      ? { field: taken }
+      : { field: undefined, of: taken as (value: unknown) => unknown };
+  return composed([{ ...part, by: by as Aggregator<unknown, R> }], ([result]) => result as R);
+}
+
+export function checkTaken(kind: AggregatorKind, taken: unknown): void {
+  if (
+    taken === undefined ||
+    typeof taken === "string" ||
+    (typeof taken === "function" && !isAsyncFunction(taken))
+  )
+    return;
+  throw new FanfoldError(
+    "JOB_INVALID",
+    `${aggregatorName(kind)}: the argument is the name of a field, or a function that is not async`,
+  );
+}
+
+/** Returns the function that users call for an aggregator of this kind. */
+export function aggregatorName(kind: AggregatorKind): string {
+  return kind === "countWhere" ? "count" : kind === "own" ? "defineAggregator" : kind;
+}
+
+const numericKinds: readonly AggregatorKind[] = ["sum", "count", "mean", "min", "max"];
+
+/** Whether map tasks can reduce the values of a key to a few numbers, which kernels can do. */
+export function aggregatesNumbers(by: AnyAggregator): boolean {
+  return numericKinds.includes(by.kind) || summaryOf(by) !== undefined;
+}
+
+/** Whether map tasks send the aggregator's states, where neither numbers nor the first value will do. */
+export function mergesStates(by: AnyAggregator): boolean {
+  return by.merge !== undefined && by.kind !== "first" && !aggregatesNumbers(by);
 }
 
 export function isComposition(value: unknown): value is Composition<unknown, unknown> {
@@ -107,17 +143,25 @@ export function summaryOf(by: AnyAggregator): { readonly field: string | undefin
   if (!isComposition(by)) return undefined;
   const [first, ...others] = by.parts.filter((part) => part.by.kind !== "count");
   if (first === undefined || others.some(({ field }) => field !== first.field)) return undefined;
-  return by.parts.every((part) => part.by.addNumbers !== undefined) ? { field: first.field } : undefined;
+  const isNumeric = by.parts.every((part) => part.by.addNumbers !== undefined && part.of === undefined);
+  return isNumeric ? { field: first.field } : undefined;
 }
 
 /** An aggregator as it is written or, of several, each of them. */
 export function aggregatorText(by: AnyAggregator): string {
   return partsOf(by)
-    .map((part) => `${part.by.kind}(${part.field ?? ""})`)
+    .map((part) => `${aggregatorName(part.by.kind)}(${part.field ?? (part.of === undefined ? "" : "…")})`)
     .join(", ");
 }
 
-function partsOf(by: AnyAggregator): readonly AggregatorPart[] {
+/** Returns a text that differs if the saved states of two aggregators may differ. Functions count by their source text. */
+export function aggregatorSignature(by: AnyAggregator): string {
+  return JSON.stringify(
+    partsOf(by).map(({ field, of, by }) => [by.kind, field, of, ...(by.args ?? [])].map(String)),
+  );
+}
+
+export function partsOf(by: AnyAggregator): readonly AggregatorPart[] {
   return isComposition(by) ? by.parts : [{ field: undefined, by: by as Aggregator<unknown, unknown> }];
 }
 
@@ -125,7 +169,7 @@ function resultOf(by: AnyAggregator, results: readonly unknown[]): unknown {
   return isComposition(by) ? by.resultOf(results) : results[0];
 }
 
-function composed<R>(
+export function composed<R>(
   parts: readonly AggregatorPart[],
   resultOfParts: (results: readonly unknown[]) => R,
 ): Composition<unknown, R> {
@@ -133,7 +177,7 @@ function composed<R>(
     kind: "all",
     parts,
     resultOf: resultOfParts,
-    initial: () => parts.map(({ by }) => by.initial()),
+    initial: (room) => parts.map(({ by }) => by.initial(room)),
     add: (states: unknown[], value) => {
       for (let i = 0; i < parts.length; i++) states[i] = addTo(parts[i]!, states[i], value);
       return states;
@@ -142,15 +186,28 @@ function composed<R>(
       parts.map(({ by }, i) => by.addNumbers!(states[i] as never, numbers)),
     finish: (states: readonly unknown[]) =>
       resultOfParts(parts.map(({ by }, i) => by.finish(states[i] as never))),
+    ...(parts.every(({ by }) => by.merge !== undefined) && {
+      save: (states: readonly unknown[]) => parts.map(({ by }, i) => savedOf(by, states[i])),
+      merge: (states: unknown[], saved: readonly unknown[]) => {
+        for (let i = 0; i < parts.length; i++)
+          states[i] = parts[i]!.by.merge!(states[i] as never, saved[i] as never);
+        return states;
+      },
+    }),
   };
 }
 
-/** What a part takes of a value. */
+export function savedOf(by: AnyAggregator, state: unknown): unknown {
+  return by.save === undefined ? state : by.save(state as never);
+}
+
+/** Returns a field of a value that may be missing. */
 export function takenOf(value: unknown, field: string): unknown {
   return value === null || value === undefined ? undefined : fieldOf(value, field);
 }
 
-function addTo({ field, by }: AggregatorPart, state: unknown, value: unknown): unknown {
+function addTo({ field, of, by }: AggregatorPart, state: unknown, value: unknown): unknown {
+  if (of !== undefined) return by.add(state as never, of(value));
   if (field === undefined) return by.add(state as never, value);
   try {
     return by.add(state as never, takenOf(value, field));

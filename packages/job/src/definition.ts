@@ -2,7 +2,7 @@
  * What a job is, as its author writes it. Types flow from `input` to `map`, and from `map`'s `emit` to `combine`,
  * `reduce`, `partitioner` and `groupBy`, without being written twice.
  */
-import type { Aggregator, Combiner } from "./aggregators.js";
+import type { Aggregator, Combiner } from "./aggregator.js";
 import { FanfoldError } from "./fanfold-error.js";
 import type { Reader, Source, Writer } from "./formats/format.js";
 import type { Emit, Key } from "./key.js";

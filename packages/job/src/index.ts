@@ -1,30 +1,34 @@
 export {
   type Aggregator,
+  type AggregatorDefinition,
   type AggregatorKind,
+  type AggregatorRoom,
   type Combiner,
-  collect,
-  count,
-  distinct,
-  first,
-  max,
-  mean,
-  min,
+  defineAggregator,
+  isAsyncFunction,
   type NumberSummary,
-  type Ordered,
-  sum,
-  topK,
   type WithField,
-} from "./aggregators.js";
+} from "./aggregator.js";
+export { collect, count, countDistinct, distinct, first, mean, sum } from "./aggregators.js";
+export { approxDistinct } from "./approx-distinct.js";
 export {
   type AggregatorPart,
+  aggregatesNumbers,
+  aggregatorName,
+  aggregatorSignature,
   aggregatorText,
   all,
   type Composition,
+  composed,
   isComposition,
+  mergesStates,
+  partsOf,
+  savedOf,
   summaryOf,
   type TakenByAll,
   takenOf,
 } from "./composition.js";
+export { copyOf } from "./copy-of.js";
 export {
   type AnyJob,
   type BuiltInJob,
@@ -33,6 +37,7 @@ export {
   defineJob,
   isOutputName,
   isPortableName,
+  isSink,
   type JobDefinition,
   type JobLog,
   type JobSignal,
@@ -54,6 +59,16 @@ export {
   errorCodes,
   FanfoldError,
 } from "./fanfold-error.js";
+export {
+  errorOfStage,
+  fieldsShownMax,
+  nearestField,
+  noSuchField,
+  type Observation,
+  type Observed,
+  type ObservedStage,
+  warningsOfStage,
+} from "./findings.js";
 export {
   type ColumnDeclaration,
   type ColumnRecord,
@@ -81,6 +96,7 @@ export {
   fileReaderOf,
   formatName,
   type InputSpec,
+  isJoinable,
   loggedReader,
   type OwnReaderSpec,
   type OwnWriterSpec,
@@ -117,13 +133,16 @@ export {
   memoryBytesMin,
   settingName,
 } from "./job-options.js";
+export { collectWarnings, type JobWarning, warningCharsMax, warningsMax, warnJob } from "./job-warnings.js";
 export type { Emit, Key } from "./key.js";
+export { compareKeys, identityOf, isMissing, type KeyType, keyTypeOf } from "./key-order.js";
 export {
   type AnyBuiltInMapper,
   type BuiltIn,
   type BuiltInMapper,
   countEach,
   type FieldName,
+  fieldOf,
   type Identity,
   identity,
   isIdentity,
@@ -151,8 +170,8 @@ export {
   rangePartitioner,
 } from "./partitioners.js";
 export { mayPass } from "./passing-fault.js";
-export { stepsOfPipeline } from "./pipeline/builder.js";
-export { checkPipeline, definePipeline, isPipeline, shapeOf } from "./pipeline/pipeline.js";
+export type { JoinOnKind } from "./pipeline/flat-rows.js";
+export { checkPipeline, definePipeline, isPipeline } from "./pipeline/pipeline.js";
 export type {
   AnyPipeline,
   Given,
@@ -173,15 +192,12 @@ export type {
   Value,
   Written,
 } from "./pipeline/rows.js";
-export { plainText, sameStages } from "./pipeline/same-stages.js";
-export { programOfStage } from "./pipeline/stage-program.js";
-export { planOf } from "./pipeline/stages.js";
-export { isRowStep, type PipelineSteps, type Step, sinksOfSteps } from "./pipeline/steps.js";
 export {
   compilePlan,
   type Exchange,
   type ExchangePlace,
   exchangeStart,
+  isPipelinePlan,
   type PartitionPiece,
   type Plan,
   type PlannedInput,
@@ -192,8 +208,11 @@ export {
   type StageOutput,
   type StageRead,
   type StageSteps,
+  type StepExchange,
   sampleRecordsPerTask,
+  sampleTasksMax,
   segmentPartitions,
+  skippedSourceError,
   splitIndexOf,
   splitsPerSource,
   stagesMax,
@@ -201,20 +220,10 @@ export {
   taskCount,
   taskPlace,
 } from "./plan.js";
-export {
-  type FusedSteps,
-  type JobProgram,
-  type JoinFold,
-  type JoinSpec,
-  type MapProgram,
-  type Program,
-  type ProgramOutputs,
-  programOfJob,
-  type ReduceProgram,
-  type Shuffle,
-  type StageWriter,
-} from "./program.js";
+export { quantiles } from "./quantiles.js";
+export { max, min, type Ordered, topK } from "./ranking.js";
 export { type InputRange, inputBytesOf, type Split } from "./split.js";
 export type { SchemaIssue, SchemaResult, StandardSchema } from "./standard-schema.js";
 export type { SinkTransaction, TransactionalSink } from "./transactional-sink.js";
 export { userStack } from "./user-stack.js";
+export { hashOf, mixBits } from "./value-hash.js";

@@ -6,6 +6,7 @@
  * Plans are kept in the log: what a stage of a plain job does not have is left out, and means what it has always meant.
  */
 import type { AnyJob } from "./definition.js";
+import type { ErrorReport } from "./fanfold-error.js";
 import type { Split } from "./split.js";
 
 /** The output of one stage as another one reads it: one of its exchanges. */
@@ -49,18 +50,36 @@ export type StageOutput =
   | { readonly type: "boundaries"; readonly to: number; readonly sampleRecordsMax: number }
   | { readonly type: "sink" };
 
+/** The rows that one exchange of a stage carries. */
+export interface StepExchange {
+  readonly of: number;
+  /** The step that it serves, if it is of use to no other. */
+  readonly by?: number;
+  /** Which input of `by` it is, if that step treats its inputs differently. */
+  readonly side?: number;
+  /** It stores the rows in their order, for stages with `isStored`. */
+  readonly isStored?: true;
+}
+
 /** Which steps of a pipeline a stage does. Workers get the steps from the pipeline's module, and find them by number. */
 export interface StageSteps {
   /** The step that the stage's rows come from: an input, or one that gathers rows. */
   readonly head: number;
-  /** For each exchange: whose rows it carries, and the step that it serves, if it is of use to no other. */
-  readonly exchanges: readonly { readonly of: number; readonly by?: number }[];
+  /** The rows of `head` were stored by an earlier stage, and are read from there. */
+  readonly isStored?: true;
+  readonly exchanges: readonly StepExchange[];
   /** Outputs that it writes. */
   readonly outputs: readonly string[];
   /** Steps whose values are read, in the order of `Stage.values`. */
   readonly values: readonly number[];
-  /** Of a join: reducers whose shuffle it reads, to do their work on the way. */
+  /** Steps whose shuffle the head reads, doing their work on the way: the reducers before a join, or the order before a limit. */
   readonly folds?: readonly number[];
+  /** Steps of this stage or the next whose shuffle carries the states of their aggregator, and not rows. */
+  readonly merges?: readonly number[];
+  /** Joins that run in this stage on a table in memory, and the side that is in the table: 0 is the left one. */
+  readonly broadcasts?: readonly { readonly step: number; readonly side: number }[];
+  /** Steps whose rows another stage computes too. Both report a digest of them. */
+  readonly compares?: readonly number[];
   /** For people who look at the stage: it writes so many rows of `head`, and nothing else. */
   readonly shows?: number;
 }
@@ -84,6 +103,8 @@ export interface Stage {
   readonly cut?: PartitionPiece["by"];
   /** The stage that may end the loop before this one's round; then, or when that one is skipped, this one is skipped. */
   readonly unless?: number;
+  /** The round of the innermost loop that it belongs to, from 1. Plans of 0f7a39b have it only in the name. */
+  readonly round?: number;
 }
 
 /**
@@ -101,6 +122,11 @@ export interface Plan {
   readonly stages: readonly Stage[];
   /** Of a pipeline: tells apart plans that are not the same everywhere. */
   readonly digest?: string;
+}
+
+/** Whether a stored plan is that of a pipeline, whose outputs have a folder each. */
+export function isPipelinePlan({ digest }: Plan): boolean {
+  return digest !== undefined;
 }
 
 /** Stages of one plan; more than most loops have, few enough to walk at every event. */
@@ -230,6 +256,12 @@ const all: Exchange = { partitions: "all" };
 
 function firstPartitionOf(exchanges: readonly Exchange[], exchange: number, partitions: number): number {
   return exchanges.slice(0, exchange).reduce((sum, each) => sum + partitionsOf(each, partitions), 0);
+}
+
+/** The error of a job with a stage that reads a skipped round of a loop. The planner refuses such plans, but 0f7a39b stored them. */
+export function skippedSourceError({ name }: Stage): ErrorReport {
+  const message = `A step needs the result of "${name}", but its loop ended before that round. Use the result of repeat() instead.`;
+  return { code: "JOB_INVALID", message };
 }
 
 export function partitionsOf(exchange: Exchange, partitions: number): number {

@@ -85,7 +85,7 @@ describe("several aggregators in one pass", () => {
     );
     expect(Object.entries(odd as object)).toEqual([["__proto__", 3]]);
     const missing = { price: 3 } as { price: number; valueOf: () => number };
-    expect(() => fold(sum("valueOf" as never), [missing])).toThrow(FanfoldError);
+    expect(fold(collect("valueOf" as never), [missing])).toEqual([undefined]);
   });
 
   it("say which field is not what they take", () => {

@@ -13,9 +13,9 @@ export interface JobLogEntry {
   readonly level: JobLogLevel;
   /**
    * Where it came from: `context.log`, the executor's standard streams, the end of an attempt that failed, or the planning or publishing of the job,
-   * for which all numbers of `attempt` are 0.
+   * for which all numbers of `attempt` are 0. A client makes an entry of the source `warning` for each warning of the job.
    */
-  readonly source: "log" | "stdout" | "stderr" | "failure" | "planning" | "publishing";
+  readonly source: "log" | "stdout" | "stderr" | "failure" | "planning" | "publishing" | "warning";
   readonly message: string;
   /** Fields as JSON text. */
   readonly fields?: string;

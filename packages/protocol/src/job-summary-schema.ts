@@ -40,6 +40,7 @@ export const jobSummary: s.SchemaOf<JobSummary> = s.record<JobSummary>({
   stages: s.list(stage),
   counters: s.numbersByName,
   skippedRecords: s.whole,
+  warnings: s.optional(s.list(s.text)),
   outputs: s.manifestFiles,
   manifest: s.orNull(s.manifestSummary),
   error: s.orNull(s.errorReport),

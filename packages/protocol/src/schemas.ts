@@ -6,6 +6,7 @@ import {
   errorCodes,
   type InputSpec,
   type JobOptions,
+  type JobWarning,
   jobOptions,
   type PartitionPiece,
   type Plan,
@@ -14,6 +15,7 @@ import {
   type StageRead,
   type StageSteps,
   stagesMax,
+  warningsMax,
 } from "@fanfold/job";
 import type {
   AssignedRead,
@@ -160,10 +162,24 @@ const stageRead: SchemaOf<StageRead> = record<StageRead>({
 
 const stageSteps: SchemaOf<StageSteps> = record<StageSteps>({
   head: whole,
-  exchanges: list(record<StageSteps["exchanges"][number]>({ of: whole, by: optional(whole) }), readsMax),
+  isStored: optional(literalTrue),
+  exchanges: list(
+    record<StageSteps["exchanges"][number]>({
+      of: whole,
+      by: optional(whole),
+      side: optional(whole),
+      isStored: optional(literalTrue),
+    }),
+    readsMax,
+  ),
   outputs: list(name, readsMax),
   values: list(whole, readsMax),
   folds: optional(list(whole, readsMax)),
+  merges: optional(list(whole, readsMax)),
+  broadcasts: optional(
+    list(record<NonNullable<StageSteps["broadcasts"]>[number]>({ step: whole, side: whole }), readsMax),
+  ),
+  compares: optional(list(whole, readsMax)),
   shows: optional(whole),
 });
 
@@ -202,6 +218,7 @@ const stage: SchemaOf<Stage> = record<Stage>({
   steps: optional(stageSteps),
   values: optional(list(stageRead, readsMax)),
   unless: optional(whole),
+  round: optional(whole),
   isKeptTwice: optional(literalTrue),
   cut: optional(oneOf(["keys", "rows"])),
 });
@@ -253,6 +270,7 @@ export const jobSpec: SchemaOf<JobSpec> = record<JobSpec>({
   folders: optional(furtherFolders),
   sinks: optional(list(name, participantsMax)),
   checksSinks: optional(literalTrue),
+  warnings: optional(list(text, warningsMax)),
   options: specOptions,
   params: bytes as SchemaOf<unknown>,
 });
@@ -298,6 +316,8 @@ export const taskResult: SchemaOf<TaskResult> = record<TaskResult>({
     record<NonNullable<TaskResult["skipped"]>>({ count: whole, first: list(text, skippedTextsMax) }),
   ),
   metrics: numbersByName,
+  observed: optional(numbersByName),
+  warnings: optional(list(record<JobWarning>({ topic: text, text }), warningsMax)),
 });
 
 const mapOutputRef = record<{ stage: number; task: number; attempt: number; epoch: number }>({
@@ -373,7 +393,7 @@ export const taskAssignment: SchemaOf<TaskAssignment> = record<TaskAssignment>({
   sampleRecordsMax: optional(whole),
   replica: optional(record<ReplicaTarget>({ workerId: name, shuffleUrl: path })),
   boundaryCount: optional(whole),
-  pipeline: optional(record<NonNullable<TaskAssignment["pipeline"]>>({ stage, digest })),
+  pipeline: optional(record<NonNullable<TaskAssignment["pipeline"]>>({ stage, tasks: whole, digest })),
 });
 
 export const mapOutputHolder: SchemaOf<MapOutputHolder> = record<MapOutputHolder>({

@@ -5,7 +5,7 @@
 
 import { dirname, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, isPipelinePlan } from "@fanfold/job";
 import {
   foldersOf,
   type JobSpec,
@@ -93,7 +93,7 @@ async function perform(
     bundle: spec.bundle,
     params: spec.params,
     createdMs,
-    inFolders: spec.plan.digest !== undefined,
+    inFolders: isPipelinePlan(spec.plan),
     outputNames: isMain ? outputNamesOf(spec) : [],
     winners,
     counters,

@@ -175,7 +175,7 @@ async function follow(
   const poll = async (): Promise<void> => {
     const found = await box.unread();
     for (const report of found) reports.add(report, Date.now());
-    for (const text of found.flatMap(({ warnings = [] }) => warnings)) {
+    for (const text of [...found.flatMap(({ warnings = [] }) => warnings), ...reports.warnings.values()]) {
       if (told.has(text) || told.size >= warningsMax) continue;
       told.add(text);
       onWarning?.(text);
@@ -242,6 +242,7 @@ async function published(
     files,
     counters: summary.counters,
     skippedRecords: summary.skippedRecords,
+    warnings: summary.warnings ?? [],
     stages: summary.stages,
     times: { ...summary.times, submittedMs: createdMs, finishedMs: Date.now() },
   };

@@ -1,6 +1,6 @@
 /** What is known of a job on another engine: by the reports of its tasks. */
 import type { OutputFile } from "@fanfold/dataflow";
-import type { ErrorReport } from "@fanfold/job";
+import { type ErrorReport, errorOfStage, type ObservedStage, warningsOfStage } from "@fanfold/job";
 import { type JobSummary, noteSkipped, type Skips, skipError } from "@fanfold/scheduler";
 import type { EngineStage } from "./engine-plan.js";
 import type { EngineJob } from "./job-folder.js";
@@ -23,6 +23,9 @@ export class TaskReports {
   readonly #startedMs = new Map<number, number>();
   readonly #finishedMs = new Map<number, number>();
   readonly #skips: Skips = new Map();
+  readonly #observed: ObservedStage[] = [];
+  /** Texts by topic. */
+  readonly warnings: Map<string, string> = new Map();
   /** Why the job cannot succeed any more. */
   error: ErrorReport | undefined;
 
@@ -47,7 +50,20 @@ export class TaskReports {
     noteSkipped(this.#skips, report, outcome.skipped);
     // Each task keeps to the limit by itself, and it is one for the whole job.
     this.error ??= skipError(this.#skips, this.#job.options.skipBadRecords ?? 0);
-    if (this.#doneOf(stage).length === this.#tasksOf(stage)) this.#finishedMs.set(stage, nowMs);
+    for (const { topic, text } of outcome.warnings ?? [])
+      this.warnings.set(topic, this.warnings.get(topic) ?? text);
+    if (this.#doneOf(stage).length < this.#tasksOf(stage)) return;
+    if (!this.#finishedMs.has(stage)) this.#judge(stage);
+    this.#finishedMs.set(stage, nowMs);
+  }
+
+  #judge(id: number): void {
+    const stage = {
+      observed: Object.entries(summed(this.#doneOf(id).map(({ outcome }) => outcome.observed ?? {}))),
+    };
+    this.error ??= errorOfStage(stage, () => (this.#skips.size > 0 ? [] : this.#observed));
+    this.#observed.push(stage);
+    for (const text of warningsOfStage(stage)) this.warnings.set(text, text);
   }
 
   /** Whether each task has ended well. */
@@ -77,6 +93,7 @@ export class TaskReports {
       stages: this.#stages.map((stage) => this.#stageSummary(stage)),
       counters: summed(this.done.map(({ outcome }) => outcome.counters)),
       skippedRecords: this.done.reduce((sum, { outcome }) => sum + (outcome.skipped?.count ?? 0), 0),
+      warnings: [...this.warnings.values()],
       outputs: [],
       manifest: null,
       error: this.error ?? null,

@@ -4,19 +4,19 @@
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { type AttemptSettings, decodeValue, PlanRun, type TaskOutcome } from "@fanfold/dataflow";
+import { type AttemptSettings, compile, decodeValue, PlanRun, type TaskOutcome } from "@fanfold/dataflow";
 import {
   type AnyJob,
   type AnyPipeline,
   fileReaderOf,
-  isPipeline,
+  isPipelinePlan,
   type JobLog,
   type Split,
   type Stage,
 } from "@fanfold/job";
 import type { JobSource, JobSpec } from "@fanfold/scheduler";
 import { planSplits, publish, taskPorts, type WinningTask } from "@fanfold/storage";
-import { plannedPipeline, resolveParams } from "@fanfold/worker";
+import { resolveParams } from "@fanfold/worker";
 
 export interface SequentialRun {
   /** Folder with the output, named and written as the cluster's. */
@@ -75,12 +75,13 @@ class Run {
 
   async all(splits: readonly Split[]): Promise<SequentialRun> {
     const { plan } = this.#spec;
-    const code = isPipeline(this.#job) ? plannedPipeline(this.#job, this.#params).steps : this.#job;
+    const code = compile(this.#job, this.#params);
     const run = new PlanRun(
       { plan, splits, partitions: this.#partitions(), code },
       {
         attempt: (stage, task) => this.#options(stage.kind, task),
         ports: taskPorts,
+        onWarning: () => undefined,
         onOutcome: (stage, task, outcome) => this.#add(stage, task, outcome),
       },
     );
@@ -92,7 +93,7 @@ class Run {
       jobName: this.#job.name,
       force: false,
       tasks: this.#tasks,
-      inFolders: isPipeline(this.#job),
+      inFolders: isPipelinePlan(this.#spec.plan),
       counters: this.#counters,
       totals: {},
       fanfoldVersion: "",
@@ -112,7 +113,7 @@ class Run {
     if (kind === "map") this.#recordsIn += metrics.recordsIn ?? 0;
     this.#tasks.push({
       stage: kind,
-      ...(isPipeline(this.#job) ? { stageId: id } : {}),
+      ...(isPipelinePlan(this.#spec.plan) ? { stageId: id } : {}),
       index,
       attempt: 0,
       outputs,

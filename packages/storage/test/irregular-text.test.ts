@@ -1,7 +1,7 @@
 /** Irregular CSV and JSON: read rightly, refused, or read with a warning that names the option. */
 import { csv, FanfoldError, jsonLines, parquet, type Reader, splitFields, textLines } from "@fanfold/job";
 import { describe, expect, test } from "vitest";
-import { beginWarningsOf } from "../src/formats/reader-warning.js";
+import { beginWarnings } from "../src/formats/reader-warning.js";
 import { createRecordSource, planSplits } from "../src/index.js";
 import { fileOf, rangeOf, recordsOf, temporaryFolder } from "./files.js";
 import { withWarnings } from "./warnings.js";
@@ -60,16 +60,16 @@ test("a short row gets empty cells and a warning, but is a bad record where thos
   ).toHaveLength(1);
 });
 
-test("each job gets a warning once, although its reader outlives it", async () => {
+test("each attempt gets a warning once, although its reader outlives it", async () => {
   const format = csv<{ isle: string; typo: string }>();
-  const warningsIn = async (jobId: string): Promise<string> => {
-    beginWarningsOf(jobId);
+  const warningsIn = async (isNewAttempt: boolean): Promise<string> => {
+    if (isNewAttempt) beginWarnings();
     const { result, warnings } = await read(format, "isle,boats\nAls,4\nTotal,4\n");
     return warnings + (await withWarnings(() => (result[0] as { typo: string }).typo)).warnings;
   };
-  const first = await warningsIn("a");
+  const first = await warningsIn(true);
   expect(first).toMatch(/total.*"typo"/is);
-  expect([await warningsIn("a"), await warningsIn("b")]).toEqual(["", first]);
+  expect([await warningsIn(false), await warningsIn(true)]).toEqual(["", first]);
 });
 
 test("lines may end in two returns and a line feed, also where the file is split", async () => {

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { csv, inFolders, jsonLines, parquet, textLines, tsv, type Writer } from "@fanfold/job";
 import { describe, expect, test } from "vitest";
-import { beginWarningsOf } from "../src/formats/reader-warning.js";
+import { beginWarnings } from "../src/formats/reader-warning.js";
 import { createSinkFactory, jsonTextOf } from "../src/index.js";
 import { rangeOf, recordsOf, temporaryFolder } from "./files.js";
 import { withWarnings } from "./warnings.js";
@@ -16,7 +16,7 @@ function write(
   ...rows: unknown[]
 ): Promise<{ result: string | undefined; warnings: string }> {
   files += 1;
-  beginWarningsOf(`job-${files}`);
+  beginWarnings();
   return withWarnings(async () => {
     const sinks = createSinkFactory();
     await sinks.load?.([writer]);

@@ -5,14 +5,16 @@ import { env } from "node:process";
 import { gzipSync } from "node:zlib";
 import {
   type AttemptOptions,
+  type JobProgram,
   type OutputFile,
+  programOfJob,
   readSegmentIndex,
   runMapAttempt,
   runReduceAttempt,
   type SegmentSlice,
   type SinkFactory,
 } from "@fanfold/dataflow";
-import { type AnyJob, type InputRange, type JobProgram, programOfJob } from "@fanfold/job";
+import type { AnyJob, InputRange } from "@fanfold/job";
 import * as fc from "fast-check";
 import { afterEach, expect } from "vitest";
 import { createRecordSource, createSinkFactory } from "../src/index.js";

@@ -5,7 +5,6 @@ export { type OutputService, outputService, publishOutput } from "./daemon/outpu
 export { Executor, type ExecutorMeans, reportOf, strayError } from "./executor/executor.js";
 export { openedSplits } from "./executor/job-opening.js";
 export { defaultExportOf, loadDefinition, loadJob, resolveParams } from "./executor/load-job.js";
-export { plannedPipeline } from "./executor/planned-pipeline.js";
 export { performSinkStep } from "./executor/sink-step.js";
 export { scrubbedEnvironment } from "./executor-environment.js";
 export { loadInlineExecutor } from "./pool/executor-code.js";

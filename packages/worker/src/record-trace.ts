@@ -17,19 +17,28 @@ type UserFunction = (...given: readonly unknown[]) => unknown;
 export function traced<Task extends Pick<AttemptOptions, "program" | "workDir">>(task: Task): Task {
   const { program, workDir } = task;
   const note = notesIn(join(workDir, fileName));
-  const own = program.kind === "map" ? program.map : program.shuffle.reduce;
-  if (typeof own !== "function") return task;
-  const map: UserFunction = (record, emit, context) => {
-    const { path, offset } = (context as MapContext<unknown>).split;
-    note({ function: "map", path, offset });
-    return (own as UserFunction)(record, emit, context);
+  if (program.kind === "map") {
+    const open: typeof program.open = (running) => {
+      const chain = program.open(running);
+      const map: UserFunction = (record, emit, context) => {
+        const { path, offset } = (context as MapContext<unknown>).split;
+        note({ function: "map", path, offset });
+        return (chain.map as UserFunction)(record, emit, context);
+      };
+      return { ...chain, map: map as typeof chain.map };
+    };
+    // Without its mapper, a program is not left to kernels.
+    return { ...task, program: { ...program, map: undefined, open } };
+  }
+  const open: typeof program.open = (running) => {
+    const chain = program.open(running);
+    const reduce: UserFunction = (key, ...rest) => {
+      note({ function: "reduce", key: printKey(key) });
+      return (chain.reduce as UserFunction)(key, ...rest);
+    };
+    return chain.reduce === undefined ? chain : { ...chain, reduce };
   };
-  const reduce: UserFunction = (key, ...rest) => {
-    note({ function: "reduce", key: printKey(key) });
-    return (own as UserFunction)(key, ...rest);
-  };
-  const changed = program.kind === "map" ? { map } : { shuffle: { ...program.shuffle, reduce } };
-  return { ...task, program: { ...program, ...changed } };
+  return { ...task, program: { ...program, open } };
 }
 
 /** An executor runs one attempt at a time, and one trace. */

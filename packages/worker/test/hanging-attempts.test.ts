@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type AnyJob, programOfJob, textLines } from "@fanfold/job";
+import { programOfJob } from "@fanfold/dataflow";
+import { type AnyJob, textLines } from "@fanfold/job";
 import type { TaskAssignment } from "@fanfold/scheduler";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { StallWatch } from "../src/daemon/stall-watch.js";
@@ -44,15 +45,16 @@ describe("the trace of records", () => {
       map: (record: unknown) => given.push(record),
       reduce: (key: unknown) => given.push(key),
     } as unknown as AnyJob;
+    const running = { emits: [] } as never;
     type Call = (...all: unknown[]) => void;
-    const map = traced({ program: programOfJob(job, "map"), workDir: dir }).program.map as Call;
+    const map = traced({ program: programOfJob(job, "map"), workDir: dir }).program.open(running).map as Call;
     expect(readRecordTrace(dir)).toBeUndefined();
     map("long record", () => undefined, context(1_000_000));
     map("short", () => undefined, context(7));
     expect(readRecordTrace(dir)).toEqual({ function: "map", path: "/in/ä", offset: 7 });
     expect(recordText(readRecordTrace(dir))).toBe(", at record /in/ä byte 7");
-    const { shuffle } = traced({ program: programOfJob(job, "reduce"), workDir: dir }).program;
-    (shuffle.reduce as Call)("k", [], () => undefined, {});
+    const { reduce } = traced({ program: programOfJob(job, "reduce"), workDir: dir }).program.open(running);
+    (reduce as Call)("k", [], () => undefined, {});
     expect(recordText(readRecordTrace(dir))).toBe(', at key "k"');
     expect(given).toEqual(["long record", "short", "k"]);
   });

@@ -11,8 +11,8 @@ import {
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { encodeValue, runMapAttempt } from "@fanfold/dataflow";
-import { type AnyJob, defineJob, type Emit, programOfJob, sum, textLines } from "@fanfold/job";
+import { encodeValue, programOfJob, runMapAttempt } from "@fanfold/dataflow";
+import { type AnyJob, defineJob, type Emit, sum, textLines } from "@fanfold/job";
 import {
   type ExecutorToDaemon,
   frameBytesMax,

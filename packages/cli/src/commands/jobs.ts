@@ -140,6 +140,7 @@ function statusText(job: JobSummary): string {
       `  ${terminalSafe(stepName(stage)).padEnd(width)} ${stage.done}/${stage.tasks} done, ${stage.running} running, ${records} records in${setbackText(stage)}`,
     );
   }
+  for (const warning of job.warnings ?? []) lines.push(`  warning: ${warning}`);
   if (job.skippedRecords > 0) lines.push(`  skipped ${countText(job.skippedRecords)} bad records`);
   if (job.error !== null) lines.push(`  error ${job.error.code}: ${job.error.message}`);
   if (job.keptUntilMs !== undefined) {

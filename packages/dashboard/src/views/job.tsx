@@ -26,6 +26,7 @@ export function Job({ jobId }: { readonly jobId: string }): JSX.Element {
       {(view) => (
         <>
           <Trouble view={view} />
+          <Warnings job={view.job} />
           <Waits job={view.job} />
           <Figures view={view} />
           <Section title="Plan" note="Click a stage for its durations and skew.">
@@ -47,6 +48,21 @@ export function Job({ jobId }: { readonly jobId: string }): JSX.Element {
 function Plan({ view: { job, plan } }: { readonly view: JobView }): JSX.Element {
   const skews = useMemo(() => stageSkews(attempts), [attemptsChanged.value]);
   return <StageGraph jobId={job.id} plan={foldLoops(plan, job.stages)} stages={job.stages} skews={skews} />;
+}
+
+function Warnings({ job: { warnings } }: { readonly job: JobSummary }): JSX.Element | null {
+  if (warnings === undefined) return null;
+  return (
+    <Section title="Warnings">
+      <ul class="reasons">
+        {warnings.map((text) => (
+          <li key={text} class="warn">
+            {text}
+          </li>
+        ))}
+      </ul>
+    </Section>
+  );
 }
 
 /** What it waits for, in the words of `fanfold why`; of a job that has ended, what made it slow. */

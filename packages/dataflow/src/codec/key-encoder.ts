@@ -318,6 +318,8 @@ function unsupported(what: string, path: readonly number[]): FanfoldError {
   const subject = `a key cannot be ${where === "" ? what : `a tuple with ${what}${place}`}`;
   const advice = what.endsWith(" Promise")
     ? "is it not awaited?"
-    : "keys are null, booleans, numbers, bigints, strings, bytes, valid dates, and tuples of those";
+    : what === "undefined"
+      ? "if the field is optional, write `?? null` after it, or drop such rows with filter(); if not, check its name"
+      : "keys are null, booleans, numbers, bigints, strings, bytes, valid dates, and tuples of those";
   return new FanfoldError("KEY_UNSUPPORTED", `${subject}: ${advice}`, { details: { what, where } });
 }

@@ -7,18 +7,19 @@
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { isComposition, type Shuffle } from "@fanfold/job";
+import { isMissing } from "@fanfold/job";
 import { KeyEncoder } from "../codec/key-encoder.js";
 import { ValueEncoder } from "../codec/value-encoder.js";
 import { type Combine, combineOf, numericFoldOf, writeStream } from "../fold/combine-groups.js";
 import { entryBytes, NumericTable } from "../fold/numeric-table.js";
-import { isPartial } from "../fold/partial-aggregation.js";
+import { isPartial, keepsTable } from "../fold/partial-aggregation.js";
 import { SortedEntries } from "../fold/sorted-entries.js";
 import { PartitionChooser } from "../group/partition-chooser.js";
 import { type GrowingMemory, type Kernel, PlainMemory, returnKernel, takeKernel } from "../kernel/kernel.js";
 import { bufferBytesMax } from "../limits.js";
 import type { Pace } from "../pace.js";
 import type { FixedBlock } from "../ports.js";
+import type { Shuffle } from "../program.js";
 import { BlockGatherer } from "../segment/block-gatherer.js";
 import { type Compression, type SegmentSummary, SegmentWriter } from "../segment/segment-writer.js";
 import type { RecordPosition } from "../task-context.js";
@@ -51,6 +52,8 @@ export interface KernelTable {
 }
 
 export class Collector {
+  /** Counted only where values are aggregated. */
+  undefinedValues = 0;
   readonly #options: CollectorOptions;
   readonly #segmentPath: string;
   #combine: Combine | undefined;
@@ -249,13 +252,14 @@ export class Collector {
         table.add(key, this.#keys, value);
         return;
       }
-      if (this.#leaveAhead(table)) {
+      if (!isMissing(value) && this.#leaveAhead(table)) {
         this.#emitOther(key, value);
         return;
       }
-      if (!this.#keepsTable) this.#leaveTable(table, value);
+      if (!keepsTable(this.#combine)) this.#leaveTable(table, value);
     }
     this.#hasRepeats = true;
+    if (value === undefined) this.undefinedValues += 1;
     const chooser = this.#chooser;
     // If only bytes decide the partition, the buffer chooses the partitions of all its records at once.
     const partition = chooser.looksAtBytes ? 0 : chooser.choose(key, this.#keys.bytes, keyLength);
@@ -396,18 +400,10 @@ export class Collector {
     this.#hasRepeats = true;
   }
 
-  /** Whether the table stays in use beside values that are not numbers. The reducer will refuse these values anyway. */
-  get #keepsTable(): boolean {
-    const combine = this.#combine;
-    if (!isPartial(combine)) return false;
-    const kinds = isComposition(combine) ? combine.parts.map(({ by }) => by.kind) : [combine.kind];
-    return kinds.some((kind) => kind !== "min" && kind !== "max" && (kinds.length === 1 || kind !== "count"));
-  }
-
   /** If the very first value is not a number, ends partial aggregation and returns true. Otherwise it does nothing. */
   #leaveAhead(table: NumericTable): boolean {
     const count = table.count + (this.#shortKeys?.count ?? 0) + this.#buffer.count + this.#runs.count;
-    if (count > 0 || !isPartial(this.#combine) || this.#keepsTable) return false;
+    if (count > 0 || !isPartial(this.#combine) || keepsTable(this.#combine)) return false;
     this.#combine = undefined;
     this.#table = undefined;
     this.#records = undefined;

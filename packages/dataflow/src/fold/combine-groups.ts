@@ -2,18 +2,20 @@
  * Applies the job's combiner, or the partial aggregation of its reducer, whenever a sorted stream is written to disk:
  * for a buffer and for merged runs.
  */
-import type { Aggregator, Shuffle } from "@fanfold/job";
+import type { Aggregator } from "@fanfold/job";
 import { ValueEncoder } from "../codec/value-encoder.js";
 import { GroupStream } from "../group/group-stream.js";
 import { GroupValues } from "../group/group-values.js";
+import type { Shuffle } from "../program.js";
 import { PlacesStream } from "../segment/places-stream.js";
 import type { RecordStream } from "../segment/record-view.js";
 import type { SegmentWriter } from "../segment/segment-writer.js";
 import { thrownByUser } from "../user-error.js";
-import { foldGroup, sumGroup } from "./fold-group.js";
+import { addUp, foldGroup } from "./fold-group.js";
 import type { NumericFold } from "./numeric-table.js";
 import {
   aggregatePartially,
+  CountedSum,
   isPartial,
   type PartialAggregator,
   partialAggregatorOf,
@@ -139,7 +141,7 @@ export class StreamWriter {
       }
       try {
         if (typeof combine === "function") encoder.encode(callCombine(groups, combine));
-        else if (combine.kind === "sum") encoder.encodeNumbers(sumGroup(groups, combine).parts());
+        else if (combine.kind === "sum") this.#encodeSum(groups, encoder, combine);
         else encoder.encode(foldGroup(groups, combine));
       } catch (thrown) {
         throw thrownByUser(thrown, { function: "combine", key: groups.keyOfGroup() });
@@ -147,6 +149,18 @@ export class StreamWriter {
       writer.append(partition, groups.keyBytes, 0, groups.keyLength, encoder.bytes, 0, encoder.length);
     }
     return false;
+  }
+
+  /** Encodes the exact sum of the group's numbers. The sum of its bigints is written before, as a record of its own. */
+  #encodeSum(groups: GroupStream, encoder: ValueEncoder, combine: Aggregator<unknown, unknown>): void {
+    const { partition, writer } = this.#options;
+    const sum = new CountedSum();
+    const others = addUp(groups, combine, sum, false);
+    if (others !== undefined) {
+      encoder.encode(combine.finish(others as never));
+      writer.append(partition, groups.keyBytes, 0, groups.keyLength, encoder.bytes, 0, encoder.length);
+    }
+    encoder.encodeNumbers(sum.total.parts());
   }
 
   #writeAhead(groups: GroupStream, encoder: ValueEncoder, ahead: PartialAggregator): void {

@@ -2,7 +2,7 @@
  * Runs a built-in aggregator over the current group. Numbers are read directly from the bytes, without objects or
  * iterators. `min` and `max` continue with JavaScript values at the first one that is not a number.
  */
-import { type Aggregator, type ExactSum, FanfoldError } from "@fanfold/job";
+import type { Aggregator } from "@fanfold/job";
 import { decodeValueAt, isNumberHead } from "../codec/value-decoder.js";
 import type { GroupStream } from "../group/group-stream.js";
 import {
@@ -19,15 +19,14 @@ type AnyAggregator = Aggregator<unknown, unknown>;
 export function foldGroup(groups: GroupStream, aggregator: AnyAggregator): unknown {
   switch (aggregator.kind) {
     case "count":
-      return isPartial(aggregator) ? sumGroup(groups, aggregator).value : countGroup(groups);
+      return isPartial(aggregator) ? totalOfGroup(groups, aggregator) : countGroup(groups);
     case "sum":
-      return sumGroup(groups, aggregator).value;
+    case "mean":
+      return totalOfGroup(groups, aggregator);
     case "min":
       return extremeOfGroup(groups, aggregator, false);
     case "max":
       return extremeOfGroup(groups, aggregator, true);
-    case "mean":
-      return meanOfGroup(groups, aggregator);
     case "all":
       return isPartial(aggregator) ? foldSummaries(groups, aggregator) : foldValues(groups, aggregator);
     case "first": {
@@ -62,35 +61,41 @@ function countGroup(groups: GroupStream): number {
   return count;
 }
 
-/**
- * Returns the exact sum of the rest of the group. Each value may be a partial sum of several numbers.
- *
- * @throws the aggregator's error for a value that is not a number
- */
-export function sumGroup(groups: GroupStream, aggregator: AnyAggregator): ExactSum {
-  return countedSumOf(groups, aggregator, false).total;
-}
-
-function meanOfGroup(groups: GroupStream, aggregator: AnyAggregator): number {
-  const isCounted = isPartial(aggregator);
-  const { total, count } = countedSumOf(groups, aggregator, isCounted);
-  return total.dividedBy(count);
-}
-
-function countedSumOf(groups: GroupStream, aggregator: AnyAggregator, isCounted: boolean): CountedSum {
-  const view = groups.view;
+/** Returns the sum or mean of the rest of the group. @throws the aggregator's error for a value that it cannot take */
+function totalOfGroup(groups: GroupStream, aggregator: AnyAggregator): unknown {
+  const isMean = aggregator.kind === "mean";
   const sum = new CountedSum();
+  const others = addUp(groups, aggregator, sum, isMean && isPartial(aggregator));
+  const { total, count } = sum;
+  if (others === undefined) return isMean ? total.dividedBy(count) : total.value;
+  const numbers = { count, sum: total.parts(), least: Number.NaN, greatest: Number.NaN };
+  return aggregator.finish(aggregator.addNumbers!(others as never, numbers) as never);
+}
+
+/**
+ * Adds the numbers of the rest of the group to `sum`; each value may be a partial sum of several. Returns the aggregator's state after the
+ * other values, such as bigints and nulls; `undefined` if there are none.
+ */
+export function addUp(
+  groups: GroupStream,
+  aggregator: AnyAggregator,
+  sum: CountedSum,
+  isCounted: boolean,
+): unknown {
+  const view = groups.view;
+  let others: unknown;
   for (; groups.isInGroup; groups.advance()) {
     const { bytes, valueStart, valueEnd } = view;
-    if (!isNumberHead(bytes[valueStart]!)) {
-      // The aggregator throws its own error for such a value, or ignores it.
-      foldRest(groups, aggregator, aggregator.initial());
-      throw new FanfoldError("SEGMENT_CORRUPT", `${aggregator.kind}() was handed a value that is no number`);
-    }
-    sum.add(bytes, valueStart, valueEnd, isCounted);
-    if (!isCounted) sum.count += 1;
+    if (isNumberHead(bytes[valueStart]!)) {
+      sum.add(bytes, valueStart, valueEnd, isCounted);
+      if (!isCounted) sum.count += 1;
+    } else
+      others = aggregator.add(
+        (others ?? aggregator.initial()) as never,
+        decodeValueAt(bytes, valueStart, valueEnd),
+      );
   }
-  return sum;
+  return others;
 }
 
 function extremeOfGroup(groups: GroupStream, aggregator: AnyAggregator, isMax: boolean): unknown {

@@ -7,9 +7,10 @@
  * least, the greatest and the parts of the sum. Values that are not numbers stay as they are.
  * The reducer refuses or compares them, as it would without partial aggregation.
  */
-import { type Aggregator, ExactSum, type NumberSummary, type Shuffle, summaryOf } from "@fanfold/job";
+import { type Aggregator, ExactSum, type NumberSummary, partsOf, summaryOf } from "@fanfold/job";
 import { decodeNumberAt, isNumberHead, numberEndAt } from "../codec/value-decoder.js";
 import type { GroupStream } from "../group/group-stream.js";
+import type { Shuffle } from "../program.js";
 
 /** A reducer whose values are partially aggregated. */
 export interface PartialAggregator extends Aggregator<unknown, unknown> {
@@ -42,6 +43,13 @@ export function partialAggregatorOf(shuffle: Shuffle): PartialAggregator | undef
 
 export function isPartial(fold: unknown): fold is PartialAggregator {
   return typeof fold === "object" && (fold as { readonly isPartial?: unknown }).isPartial === true;
+}
+
+/** Whether the table of numbers stays in use beside other values. It cannot for `min` and `max`, whose ties go by the order of the values. */
+export function keepsTable(combine: unknown): boolean {
+  if (!isPartial(combine)) return false;
+  const kinds = partsOf(combine).map(({ by }) => by.kind);
+  return kinds.some((kind) => kind !== "min" && kind !== "max" && (kinds.length === 1 || kind !== "count"));
 }
 
 /** A count and a sum, of values or of partial results. */

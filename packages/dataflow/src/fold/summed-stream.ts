@@ -9,7 +9,7 @@ import { copyBytes } from "../codec/compare-bytes.js";
 import { ValueEncoder } from "../codec/value-encoder.js";
 import { GroupStream } from "../group/group-stream.js";
 import { type RecordStream, RecordView } from "../segment/record-view.js";
-import { sumGroup } from "./fold-group.js";
+import { foldGroup } from "./fold-group.js";
 
 export class SummedStream implements RecordStream {
   readonly view: RecordView = new RecordView();
@@ -30,7 +30,7 @@ export class SummedStream implements RecordStream {
   next(): boolean {
     const groups = this.#groups;
     if (!groups.nextGroup()) return false;
-    const valueLength = this.#values.encode(sumGroup(groups, this.#sum).value);
+    const valueLength = this.#values.encode(foldGroup(groups, this.#sum));
     const { view } = this;
     const { keyLength } = groups;
     if (view.bytes.length < keyLength + valueLength) view.bytes = Buffer.alloc(2 * (keyLength + valueLength));

@@ -2,11 +2,12 @@
  * Which partition a key goes to: a stable hash of its encoded bytes, the user's function, or ranges between sampled
  * boundaries. With `groupBy` the hash and the ranges look at the group's key, so that a group stays whole.
  */
-import { FanfoldError, type Key, type PartitionFunction, type Shuffle } from "@fanfold/job";
+import { FanfoldError, type Key, type PartitionFunction } from "@fanfold/job";
 import { keyHash, partitionOfHash } from "@fanfold/placement";
 import { asBuffer, compareBytes } from "../codec/compare-bytes.js";
 import { KeyEncoder } from "../codec/key-encoder.js";
 import type { Kernel } from "../kernel/kernel.js";
+import type { Shuffle } from "../program.js";
 import { thrownWithinEmit } from "../user-error.js";
 import type { GroupBy } from "./group-stream.js";
 

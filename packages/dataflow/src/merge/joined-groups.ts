@@ -5,11 +5,13 @@
  * right side's are read once for each of them, so they are held, unless there is only one on the left.
  */
 import { join } from "node:path";
-import type { JoinFold, JoinKind } from "@fanfold/job";
+import type { JoinOnKind } from "@fanfold/job";
+import type { KeyCheck } from "../checks/key-check.js";
 import { compareBytes } from "../codec/compare-bytes.js";
 import { decodeValueAt } from "../codec/value-decoder.js";
 import { foldGroup } from "../fold/fold-group.js";
 import type { GroupStream } from "../group/group-stream.js";
+import type { JoinFold } from "../program.js";
 import { RepeatedValues } from "./repeated-values.js";
 
 /** One side, and what to make one value of all that a key has there. */
@@ -19,12 +21,15 @@ export interface JoinSide {
 }
 
 export interface JoinOptions {
-  readonly kind: JoinKind;
+  readonly kind: JoinOnKind;
+  readonly keys: KeyCheck;
   /** For values that do not fit in memory. */
   readonly workDir: string;
   /** Bytes of values that may be held, as they are encoded. */
   readonly heldBytesMax: number;
 }
+
+export type TakeJoined = (key: unknown, pair: readonly [unknown, unknown]) => void;
 
 export class JoinedGroups {
   /** Number of the current key, from 1. */
@@ -60,6 +65,8 @@ export class JoinedGroups {
     }
     if (!this.#hasLeft && !this.#hasRight) return false;
     this.group += 1;
+    if (this.#order <= 0 && this.#hasLeft) this.#options.keys.seeEncoded(left, 0);
+    if (this.#order >= 0 && this.#hasRight) this.#options.keys.seeEncoded(right, 1);
     if (!this.#hasLeft) this.#order = 1;
     else if (!this.#hasRight) this.#order = -1;
     else this.#order = compareBytes(left.keyBytes, 0, left.keyLength, right.keyBytes, 0, right.keyLength);
@@ -70,33 +77,36 @@ export class JoinedGroups {
     return (this.#order <= 0 ? this.#left : this.#right).groups.keyOfGroup();
   }
 
-  /** Gives the current key with each pair of values that it has, as the kind of join has them. */
-  give(take: (key: unknown, pair: readonly [unknown, unknown]) => void): void {
+  /** Gives the current key with each pair of values that it has. Pairs that share a value or their key with others go to `takeShared`. */
+  give(take: TakeJoined, takeShared: TakeJoined): void {
     const { kind } = this.#options;
     const left = this.#left;
     const right = this.#right;
-    if (this.#order < 0) {
-      if (kind !== "left" && kind !== "full") return;
-      const key = this.keyOfGroup();
-      while (left.groups.isInGroup) take(key, [nextValue(left), undefined]);
+    if (this.#order < 0 || kind === "semi" || kind === "anti") {
+      const isKept =
+        this.#order < 0
+          ? kind === "left" || kind === "full" || kind === "anti"
+          : kind === "semi" && this.#order === 0;
+      while (isKept && left.groups.isInGroup) take(this.keyOfGroup(), [nextValue(left), undefined]);
       return;
     }
     if (this.#order > 0) {
       if (kind !== "right" && kind !== "full") return;
-      const key = this.keyOfGroup();
-      while (right.groups.isInGroup) take(key, [undefined, nextValue(right)]);
+      while (right.groups.isInGroup) take(this.keyOfGroup(), [undefined, nextValue(right)]);
       return;
     }
     const key = this.keyOfGroup();
+    if (typeof key === "object") this.#options.keys.seeMatch(key);
     const first = nextValue(left);
     const other = nextValue(right);
-    if (!left.groups.isInGroup) {
-      take(key, [first, other]);
-      while (right.groups.isInGroup) take(key, [first, nextValue(right)]);
+    if (!left.groups.isInGroup && !right.groups.isInGroup) take(key, [first, other]);
+    else if (!left.groups.isInGroup) {
+      takeShared(key, [first, other]);
+      while (right.groups.isInGroup) takeShared(key, [first, nextValue(right)]);
     } else if (!right.groups.isInGroup) {
-      take(key, [first, other]);
-      while (left.groups.isInGroup) take(key, [nextValue(left), other]);
-    } else this.#giveProduct(first, other, (pair) => take(key, pair));
+      takeShared(key, [first, other]);
+      while (left.groups.isInGroup) takeShared(key, [nextValue(left), other]);
+    } else this.#giveProduct(first, other, (pair) => takeShared(key, pair));
   }
 
   /** Both sides have several values, of which the first ones are read. */

@@ -27,6 +27,8 @@ export interface SegmentSlice {
   readonly end: number;
   /** The index of the map task. Equal keys are returned in this order. */
   readonly order: number;
+  /** The index of the map task, if `order` is another number: a union reads several stages. */
+  readonly mapTask?: number;
   /** Of some blocks of a partition: the number of the first one. The last of them need not be the partition's. */
   readonly firstBlock?: number;
 }
@@ -206,12 +208,12 @@ export class BlockReader {
       }
       return used;
     } catch (thrown) {
-      throw readError(thrown, this.#slice.path, this.#slice.order);
+      throw readError(thrown, this.#slice.path, this.#slice.mapTask ?? this.#slice.order);
     }
   }
 
   #corrupt(what: string): ReturnType<typeof corruptSegment> {
-    return corruptSegment(this.#slice.path, this.#offset, what, this.#slice.order);
+    return corruptSegment(this.#slice.path, this.#offset, what, this.#slice.mapTask ?? this.#slice.order);
   }
 }
 

@@ -10,7 +10,7 @@ import { SegmentReader } from "./segment-reader.js";
 export function readPairs(
   slices: readonly SegmentSlice[],
   bytesMax: number,
-  name: string,
+  { name, advice }: { readonly name: string; readonly advice: string },
 ): readonly (readonly [unknown, unknown])[] {
   const pairs: (readonly [unknown, unknown])[] = [];
   let bytes = 0;
@@ -25,7 +25,7 @@ export function readPairs(
       const { view } = reader;
       while (reader.next()) {
         bytes += view.keyEnd - view.keyStart + view.valueEnd - view.valueStart;
-        if (bytes > bytesMax) throw tooLarge(name, bytesMax);
+        if (bytes > bytesMax) throw tooLarge(name, bytesMax, advice);
         pairs.push([
           decodeKeyAt(view.bytes, view.keyStart, view.keyEnd),
           decodeValueAt(view.bytes, view.valueStart, view.valueEnd),
@@ -38,9 +38,9 @@ export function readPairs(
   return pairs;
 }
 
-function tooLarge(name: string, bytesMax: number): FanfoldError {
+function tooLarge(name: string, bytesMax: number, advice: string): FanfoldError {
   const mebibytes = Math.floor(bytesMax / 2 ** 20);
-  const message = `"${name}" has more than ${mebibytes} MiB, an eighth of the memory of a task, and every task needs all of it; use join() in place of toMap(), or give more --memory`;
+  const message = `"${name}" has more than ${mebibytes} MiB, an eighth of the memory of a task, and every task needs all of it; ${advice}, or give more --memory`;
   return new FanfoldError("VALUE_TOO_LARGE", message, {
     details: { step: name, limit: bytesMax, retry: "never" },
   });

@@ -1,7 +1,7 @@
 /** The output files of one attempt: the main one, its typed twin, and the named ones and the skipped records, opened when
  * first written. */
 import { join } from "node:path";
-import { FanfoldError, isOutputName, jsonLines, type ProgramOutputs } from "@fanfold/job";
+import { FanfoldError, isOutputName, jsonLines } from "@fanfold/job";
 import type { OutputFile } from "../attempt-options.js";
 import { namedOutputsMax } from "../limits.js";
 import type { Pace } from "../pace.js";
@@ -13,6 +13,7 @@ import type {
   RecordSink,
   SinkFactory,
 } from "../ports.js";
+import type { ProgramOutputs } from "../program.js";
 
 /** Name of the output of bad records; no user's output may begin with a sign. */
 export const skippedOutputName = "_skipped";
@@ -65,11 +66,11 @@ export class AttemptOutputs {
   }
 
   /** Opens what every task writes, so that there is a file even when it stays empty: the main output, or those of a pipeline's stage. */
-  openAll(collectRecords: boolean): void {
+  openAll(collectRecords: boolean, hasPairs: boolean): void {
     const { main, rows, sinks } = this.#outputs;
     for (const { name, writer } of rows)
       this.#openRows(name, sinks.includes(name) ? { kind: "records" } : writer, collectRecords);
-    if (main === undefined) return;
+    if (main === undefined || !hasPairs) return;
     this.#main = this.#openSink("part", "part", main);
     if (collectRecords) this.#records = this.#openSink(recordsName, "records", { kind: "records" });
   }

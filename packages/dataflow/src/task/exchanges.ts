@@ -1,16 +1,22 @@
 /** What a task leaves for others to read: a collector for each exchange, and one segment of them all. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { partitionsOf, type Shuffle, takenOf } from "@fanfold/job";
+import { type Aggregator, aggregatorName, partitionsOf, takenOf } from "@fanfold/job";
 import { type AttemptOptions, budgetOf, type Partitioning } from "../attempt-options.js";
+import { checkOfShuffle } from "../checks/field-check.js";
+import type { Observer } from "../checks/observer.js";
 import { ValueEncoder } from "../codec/value-encoder.js";
 import { isPlainScalar } from "../codec/value-tags.js";
 import { Collector } from "../collect/collector.js";
+import { combineOf, numericFoldOf } from "../fold/combine-groups.js";
 import { partialAggregatorOf } from "../fold/partial-aggregation.js";
+import { StateTable } from "../fold/state-table.js";
 import type { Pace } from "../pace.js";
+import type { Shuffle } from "../program.js";
 import { joinSegments } from "../segment/joined-segment.js";
 import type { SegmentSummary } from "../segment/segment-writer.js";
 import type { EmitTarget } from "./emitter.js";
+import { LimitedTarget } from "./limited-target.js";
 
 type ExchangesOptions = AttemptOptions & Partial<Partitioning>;
 
@@ -19,21 +25,31 @@ type ExchangesOptions = AttemptOptions & Partial<Partitioning>;
  *
  * @param share of the attempt's memory
  */
-export function exchangesOf(options: ExchangesOptions, share = 1): Exchanges | undefined {
+export function exchangesOf(
+  options: ExchangesOptions,
+  observer: Observer,
+  share: number,
+): Exchanges | undefined {
   const { program, partitions = 0 } = options;
-  if (program.exchanges.length === 0 || (partitions === 0 && program.steps === undefined)) return undefined;
-  return new Exchanges(options, Math.floor(budgetOf(options) * share));
+  if (program.exchanges.length === 0 || partitions === 0) return undefined;
+  return new Exchanges(options, observer, Math.floor(budgetOf(options) * share));
 }
 
 export class Exchanges {
   /** What pairs are emitted to, by exchange. */
   readonly targets: readonly EmitTarget[];
   readonly #collectors: readonly Collector[];
+  readonly #shuffles: readonly Shuffle[];
+  readonly #tables: StateTable[] = [];
+  readonly #observer: Observer;
   readonly #workDir: string;
 
-  constructor(options: ExchangesOptions, memoryBytes: number) {
+  constructor(options: ExchangesOptions, observer: Observer, memoryBytes: number) {
     const { partitions = 0, boundaries, compression = "auto", workDir, limits } = options;
     const { exchanges } = options.program;
+    const ownBytes = Math.floor(memoryBytes / exchanges.length);
+    this.#shuffles = exchanges;
+    this.#observer = observer;
     this.#workDir = workDir;
     this.#collectors = exchanges.map((exchange, index) => {
       const dir = exchanges.length === 1 ? workDir : join(workDir, `exchange-${index}`);
@@ -43,17 +59,25 @@ export class Exchanges {
         partitions: partitionsOf(exchange, partitions),
         boundaries,
         compression,
-        memoryBytes: Math.floor(memoryBytes / exchanges.length),
+        memoryBytes: exchange.merges === true ? Math.floor(ownBytes / 2) : ownBytes,
         workDir: dir,
         trialRecords: limits?.trialRecords,
       });
     });
-    this.targets = this.#collectors.map((collector, index) => targetOf(exchanges[index]!, collector));
+    this.targets = this.#collectors.map((collector, index) =>
+      this.#targetOf(exchanges[index]!, collector, ownBytes / 2),
+    );
+  }
+
+  /** Whether every exchange has a limit, and has reached it. */
+  get isFull(): boolean {
+    return this.targets.every((target) => target instanceof LimitedTarget && target.isFull);
   }
 
   /** For those who can fill a collector faster than by pairs; there is none where rows go to several exchanges. */
   get only(): Collector | undefined {
-    return this.#collectors.length === 1 ? this.#collectors[0] : undefined;
+    const [{ merges = false, limit } = {}] = this.#shuffles;
+    return this.#collectors.length === 1 && !merges && limit === undefined ? this.#collectors[0] : undefined;
   }
 
   get spills(): number {
@@ -62,6 +86,28 @@ export class Exchanges {
 
   get spilledBytes(): number {
     return this.#collectors.reduce((total, { spilledBytes }) => total + spilledBytes, 0);
+  }
+
+  /** Passes on what is held in front of the collectors. To be called before `finish`. */
+  flush(): void {
+    for (const table of this.#tables) table.flush();
+  }
+
+  /** Observes whether a numeric aggregator got any value. Its values are not checked one by one, because that path is the fastest. */
+  observe(pairs: readonly number[]): void {
+    for (const [index, shuffle] of this.#shuffles.entries()) {
+      const by = combineOf(shuffle);
+      const { undefinedValues } = this.#collectors[index]!;
+      if (shuffle.checks === undefined || typeof by !== "object" || numericFoldOf(by) === undefined) continue;
+      if (pairs[index] === 0 || partialAggregatorOf(shuffle)?.field !== undefined || by.kind === "count")
+        continue;
+      const about = { step: shuffle.checks.step, field: `${aggregatorName(by.kind)}()` };
+      this.#observer.add(
+        undefinedValues < pairs[index]!
+          ? { type: "has", ...about }
+          : { type: "lacks", ...about, isError: false },
+      );
+    }
   }
 
   async finish(pace: Pick<Pace, "restWhenDue">): Promise<SegmentSummary> {
@@ -73,18 +119,30 @@ export class Exchanges {
   abort(): void {
     for (const collector of this.#collectors) collector.abort();
   }
-}
 
-/** The collector itself, unless the reducer only wants to know how many values there are, or one field of them. */
-function targetOf(shuffle: Shuffle, collector: Collector): EmitTarget {
-  const ahead = partialAggregatorOf(shuffle);
-  if (ahead?.kind === "count") return new Counted(collector);
-  const field = ahead?.field;
-  if (field === undefined) return collector;
-  return {
-    emit: (key, value) => collector.emit(key, takenOf(value, field)),
-    check: (key) => collector.check(key),
-  };
+  /** Returns the collector itself, unless the reader needs less than all pairs. */
+  #targetOf(shuffle: Shuffle, collector: Collector, tableBytes: number): EmitTarget {
+    if (shuffle.limit !== undefined) return new LimitedTarget(collector, shuffle.limit);
+    const ahead = partialAggregatorOf(shuffle);
+    if (ahead?.kind === "count") return new Counted(collector);
+    const field = ahead?.field;
+    if (field === undefined && shuffle.merges !== true) return collector;
+    const check = checkOfShuffle(this.#observer, shuffle);
+    if (field !== undefined) {
+      const emit = (key: unknown, value: unknown): void => {
+        if (check.isOpen) check.see(value);
+        collector.emit(key, takenOf(value, field));
+      };
+      return { emit, check: (key) => collector.check(key) };
+    }
+    const table = new StateTable(shuffle.reduce as Aggregator<unknown, unknown>, collector, tableBytes);
+    this.#tables.push(table);
+    const emit = (key: unknown, value: unknown): void => {
+      if (check.isOpen) check.see(value);
+      table.emit(key, value);
+    };
+    return { emit, check: (key, value) => table.check(key, value) };
+  }
 }
 
 /** Has each pair counted: a one takes the place of its value, which is looked at only to refuse what cannot be a value. */

@@ -1,11 +1,12 @@
 /** Some of the keys that a task emits, from which the ranges of a total order are cut. */
-import type { Shuffle } from "@fanfold/job";
+
 import { packKeys } from "@fanfold/placement";
 import { KeyEncoder } from "../codec/key-encoder.js";
 import { latin1Slice } from "../codec/native-text.js";
 import type { GroupBy } from "../group/group-stream.js";
 import { sampleKeysPerRecord } from "../limits.js";
 import type { FixedBlock } from "../ports.js";
+import type { Shuffle } from "../program.js";
 
 export interface KeySampleOptions {
   readonly shuffle: Shuffle;

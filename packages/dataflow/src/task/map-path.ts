@@ -8,15 +8,14 @@ import {
   type FieldSpec,
   type InputSpec,
   isIdentity,
-  type MapProgram,
   type MapperSpec,
   mapperSpecOf,
-  type Shuffle,
 } from "@fanfold/job";
 import { combineOf, numericFoldOf } from "../fold/combine-groups.js";
 import type { NumericFold } from "../fold/numeric-table.js";
 import { partialAggregatorOf } from "../fold/partial-aggregation.js";
 import { WordClass } from "../kernel/word-class.js";
+import type { MapProgram, Shuffle } from "../program.js";
 
 /** The fields from which a kernel makes key and value. */
 export interface KeyPlan {

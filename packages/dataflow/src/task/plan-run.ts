@@ -3,23 +3,26 @@
  * answer is compared with, and what replays, laws and single steps run by.
  */
 import {
-  type AnyJob,
-  type ExchangePlace,
+  errorOfStage,
   exchangeStart,
-  type PipelineSteps,
+  FanfoldError,
+  type ObservedStage,
   type Plan,
   type PlannedInput,
   type Split,
   type Stage,
   type StageRead,
   sampleRecordsPerTask,
+  skippedSourceError,
   splitIndexOf,
   splitsPerSource,
   taskCount,
   taskPlace,
+  warningsOfStage,
 } from "@fanfold/job";
 import { boundariesOf } from "@fanfold/placement";
 import type { AttemptPorts, AttemptSettings } from "../attempt-options.js";
+import type { Compiled } from "../compile.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import { readSegmentIndex } from "../segment/segment-index.js";
 import { runTask, type TaskOptions, type TaskOutcome } from "./run-task.js";
@@ -32,7 +35,7 @@ export interface PlannedJob {
   readonly partitions: number;
   /** Of a total order, when they are known: no sample is taken. */
   readonly boundaries?: readonly Uint8Array[] | undefined;
-  readonly code: AnyJob | PipelineSteps;
+  readonly code: Compiled;
   /** By stage: how many tasks read each partition, where it is not one for all. */
   readonly pieces?: ReadonlyMap<number, readonly number[]> | undefined;
 }
@@ -46,6 +49,8 @@ export interface PlanHost {
   /** In which order the tasks of a stage run; default by number. */
   order?(tasks: readonly number[]): readonly number[];
   onOutcome?(stage: Stage, task: number, outcome: TaskOutcome): void;
+  /** Called once with each warning of the job. Default: it is printed. */
+  readonly onWarning?: (text: string) => void;
 }
 
 export class PlanRun {
@@ -59,6 +64,9 @@ export class PlanRun {
   /** Stages after which their loop has no further round, and those of such rounds. */
   readonly #ended = new Set<number>();
   readonly #skipped = new Set<number>();
+  readonly #observed: ObservedStage[] = [];
+  readonly #topics = new Set<string>();
+  #hasSkips = false;
 
   constructor(job: PlannedJob, host: PlanHost) {
     this.#job = job;
@@ -91,21 +99,39 @@ export class PlanRun {
     const tasks = Array.from({ length: count }, (_, task) => task);
     const paths: string[] = [];
     const samples: Uint8Array[] = [];
+    const observed = new Map<string, number>();
     for (const task of this.#host.order?.(tasks) ?? tasks) {
-      const { segment, keySample, endsLoop } = await this.#run(stage, task);
+      const { segment, keySample, endsLoop, ...outcome } = await this.#run(stage, task);
+      for (const [name, n] of Object.entries(outcome.observed ?? {}))
+        observed.set(name, (observed.get(name) ?? 0) + n);
+      this.#hasSkips ||= (outcome.skipped?.count ?? 0) > 0;
       paths[task] = segment?.path ?? "";
       if (keySample !== undefined) samples[task] = keySample;
       if (endsLoop) this.#ended.add(id);
     }
+    this.#judge({ observed, pieces });
     this.#segments.set(id, paths);
     if (output.type === "boundaries")
       this.#boundaries.set(output.to, boundariesOf(samples, this.#job.partitions));
+  }
+
+  #judge(stage: ObservedStage): void {
+    const error = errorOfStage(stage, () => (this.#hasSkips ? [] : this.#observed));
+    if (error !== undefined) throw FanfoldError.fromReport(error);
+    this.#observed.push(stage);
+    for (const text of warningsOfStage(stage)) this.#warn(text, text);
+  }
+
+  #warn(topic: string, text: string): void {
+    if (!this.#topics.has(topic)) (this.#host.onWarning ?? console.warn)(text);
+    this.#topics.add(topic);
   }
 
   async #run(stage: Stage, task: number): Promise<TaskOutcome> {
     const options = this.#optionsOf(stage, task);
     const split = splitIndexOf(stage, task, this.#planned);
     const outcome = await runTask(options, this.#host.ports(options, stage, split));
+    for (const { topic, text } of outcome.warnings ?? []) this.#warn(topic, text);
     this.#host.onOutcome?.(stage, task, outcome);
     return outcome;
   }
@@ -134,7 +160,9 @@ export class PlanRun {
 
   /** What a task of this partition reads of earlier stages. */
   #slicesOf({ from }: StageRead, partition: number): readonly SegmentSlice[] {
-    const place = from.findLast(({ stage }) => this.#segments.has(stage)) as ExchangePlace;
+    const place = from.findLast(({ stage }) => this.#segments.has(stage));
+    if (place === undefined)
+      throw FanfoldError.fromReport(skippedSourceError(this.#job.plan.stages[from[0]!.stage]!));
     const start = exchangeStart(this.#job.plan.stages[place.stage]!, place.exchange, this.#job.partitions);
     const paths = this.#segments.get(place.stage) ?? [];
     return paths.map((path, order) => sliceOf(path, start + partition, order));
@@ -150,8 +178,10 @@ export function plannedTaskOf(
 ): TaskOptions {
   const planned = { sources: splitsPerSource(splits), partitions };
   const split = splitIndexOf(stage, task, planned);
-  return taskOptionsOf("steps" in code ? { pipeline: code, stage } : code, settings, {
+  return taskOptionsOf(code, settings, {
     ...inputs,
+    stage,
+    tasks: taskCount(stage, planned),
     ...(split === undefined ? taskPlace(stage, task, pieces?.get(stage.id)) : { split: splits[split] }),
     partitions,
     sampleRecordsMax: stage.output.type === "boundaries" ? sampleRecordsPerTask(stage, planned) : undefined,

@@ -3,18 +3,11 @@
  * which ones call functions with values. Data may force a task from a fast path to its fallback (a value that is not
  * a number, a line that is too long for a kernel), but never the other way. `explain` shows the path.
  */
-import {
-  type Aggregator,
-  type AnyJob,
-  isIdentity,
-  type Program,
-  programOfJob,
-  type ReduceProgram,
-  type Shuffle,
-} from "@fanfold/job";
+import { type Aggregator, type AnyJob, isIdentity } from "@fanfold/job";
 import { combineOf, numericFoldOf } from "../fold/combine-groups.js";
 import { foldOf } from "../fold/hash-aggregation.js";
 import { partialAggregatorOf } from "../fold/partial-aggregation.js";
+import { type Program, programOfJob, type ReduceProgram, type Shuffle } from "../program.js";
 import { type KernelPath, kernelPathOf, type Obstacle } from "./map-path.js";
 
 export type MapPath =
@@ -71,7 +64,7 @@ export function collectOf(shuffle: Shuffle | undefined): RecordPath["collect"] {
 
 function reducePathOf({ shuffle, outputs }: ReduceProgram): RecordPath["reduce"] {
   const { reduce, groupBy } = shuffle;
-  if (reduce === undefined) return "nothing";
+  if (reduce === undefined) return outputs.main === undefined ? "groups" : "nothing";
   if (groupBy !== undefined) return "groups";
   const takesBytes = outputs.main?.kind === "textLines" || outputs.main?.kind === "fixedRecords";
   if (isIdentity(reduce)) return takesBytes ? "undecoded" : "groups";
@@ -79,9 +72,11 @@ function reducePathOf({ shuffle, outputs }: ReduceProgram): RecordPath["reduce"]
   return foldOf(aggregatorOf(shuffle)) === undefined ? "groups" : "numbers";
 }
 
-/** Returns the built-in reducer of a shuffle that has one. */
+/** Returns the aggregator that takes the values of a shuffle as they arrive: as values, partial results or states. */
 export function aggregatorOf(shuffle: Shuffle): Aggregator<unknown, unknown> {
-  return partialAggregatorOf(shuffle) ?? (shuffle.reduce as unknown as Aggregator<unknown, unknown>);
+  const by = shuffle.reduce as unknown as Aggregator<unknown, unknown>;
+  if (shuffle.merges !== true) return partialAggregatorOf(shuffle) ?? by;
+  return { kind: "own", initial: by.initial, add: by.merge as typeof by.add, finish: by.finish };
 }
 
 /** Returns whether map tasks add values up, but the reducer does something else. */

@@ -2,33 +2,33 @@
 import { FanfoldError } from "@fanfold/job";
 import type {
   AttemptPorts,
-  AttemptResult,
   MapAttemptOptions,
+  MapAttemptResult,
   ReduceAttemptOptions,
+  ReduceAttemptResult,
   SampleAttemptOptions,
+  SampleAttemptResult,
 } from "../attempt-options.js";
-import type { SegmentSummary } from "../segment/segment-writer.js";
-import { runMapAttempt } from "./map-attempt.js";
-import { runReduceAttempt } from "./reduce-attempt.js";
-import { runSampleAttempt } from "./sample-attempt.js";
+import { slicesOfPiece } from "../merge/partition-piece.js";
+import { runAttempt } from "./attempt.js";
+import { JoinFeed } from "./join-feed.js";
+import { glimpsesOf } from "./sampled-split.js";
+import { ShuffleFeed } from "./shuffle-feed.js";
+import { SplitFeed } from "./split-feed.js";
 
 export type TaskOptions = MapAttemptOptions | SampleAttemptOptions | ReduceAttemptOptions;
 
-export interface TaskOutcome extends Omit<AttemptResult, "metrics"> {
-  readonly metrics: Partial<AttemptResult["metrics"]>;
-  /** Of a map whose output is shuffled. */
-  readonly segment?: SegmentSummary | undefined;
-  /** Of a sample: see `SampleAttemptResult`. */
-  readonly keySample?: Uint8Array | undefined;
-  /** See `ReduceAttemptResult`. */
-  readonly endsLoop?: true | undefined;
+export interface TaskOutcome extends Omit<ReduceAttemptResult, "metrics"> {
+  readonly metrics: Partial<ReduceAttemptResult["metrics"]>;
 }
 
 /** @throws what the job's code throws, named by function and record, and what its input and output do. */
 export async function runTask(options: TaskOptions, ports: AttemptPorts): Promise<TaskOutcome> {
   if ("segments" in options) return runReduceAttempt(options, ports);
   try {
-    return await readInput(options, ports);
+    if (!("sampleRecordsMax" in options)) return await runMapAttempt(options, ports);
+    // The records of a sample are read again, so they do not count as input.
+    return { ...(await runSampleAttempt(options, ports)), outputs: [], counters: {}, metrics: {} };
   } catch (thrown) {
     throw thrown instanceof FanfoldError
       ? ((await ports.source.withLine?.(thrown, options.split)) ?? thrown)
@@ -36,11 +36,46 @@ export async function runTask(options: TaskOptions, ports: AttemptPorts): Promis
   }
 }
 
-async function readInput(
-  options: MapAttemptOptions | SampleAttemptOptions,
+/** Passes the records of a split into a segment file, or into the outputs. @throws as `runAttempt` */
+export async function runMapAttempt(
+  options: MapAttemptOptions,
   ports: AttemptPorts,
-): Promise<TaskOutcome> {
-  if (!("sampleRecordsMax" in options)) return runMapAttempt(options, ports);
-  const { keySample } = await runSampleAttempt(options, ports);
-  return { keySample, outputs: [], counters: {}, metrics: {} };
+): Promise<MapAttemptResult> {
+  const result = await runAttempt(
+    options,
+    ports,
+    (attempt, told) => new SplitFeed(attempt, told, ports.source),
+  );
+  return { ...result, segment: result.segment };
+}
+
+/** Samples the keys of a split. The same split gives the same sample. @throws as `runAttempt` */
+export async function runSampleAttempt(
+  options: SampleAttemptOptions,
+  ports: AttemptPorts,
+): Promise<SampleAttemptResult> {
+  const glimpses = { ...options, split: glimpsesOf(options) };
+  const { keySample } = await runAttempt(
+    glimpses,
+    ports,
+    (attempt, told) => new SplitFeed(attempt, told, ports.source),
+  );
+  return { keySample: keySample! };
+}
+
+/** Reads a partition, or the piece of it that is this task's. @throws as `runAttempt`; `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE` */
+export async function runReduceAttempt(
+  options: ReduceAttemptOptions,
+  ports: AttemptPorts,
+): Promise<ReduceAttemptResult> {
+  const Feed = options.program.join === undefined ? ShuffleFeed : JoinFeed;
+  return await runAttempt(withPiece(options), ports, (attempt, told) => new Feed(attempt, told));
+}
+
+function withPiece(options: ReduceAttemptOptions): ReduceAttemptOptions {
+  const { segments, others, piece } = options;
+  if (piece === undefined) return options;
+  const sides = others === undefined ? [segments] : [segments, others];
+  const [own = [], ownOthers] = slicesOfPiece(sides, piece, options);
+  return { ...options, segments: own, others: ownOthers };
 }

@@ -1,10 +1,11 @@
 /** The merged segments of one shuffle that a task reads, and the kernel that merges them. */
-import type { Shuffle } from "@fanfold/job";
+
 import { dropNumberers } from "../collect/text-numberer.js";
 import { combineOf } from "../fold/combine-groups.js";
 import { dropKernel, type Kernel, returnKernel, takeKernel } from "../kernel/kernel.js";
 import { PartitionMerge } from "../merge/partition-merge.js";
 import type { Pace } from "../pace.js";
+import type { Shuffle } from "../program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import type { RecordStream } from "../segment/record-view.js";
 

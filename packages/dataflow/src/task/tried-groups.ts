@@ -3,7 +3,6 @@ import type { FanfoldError } from "@fanfold/job";
 import type { GroupStream } from "../group/group-stream.js";
 import type { Pace } from "../pace.js";
 import type { Guard } from "../task-context.js";
-import { thrownByUser } from "../user-error.js";
 import type { Skips } from "./skips.js";
 import { isBadRecord, type Trial } from "./trial.js";
 
@@ -17,20 +16,21 @@ interface TriedGroupsParts {
   readonly pace: Pick<Pace, "restWhenDue">;
   readonly partition: number;
   readonly signal: AbortSignal;
+  readonly groups: Groups;
+  /** Adds the current key to an error. */
+  readonly blame: (thrown: unknown) => FanfoldError;
 }
 
 export class TriedGroups {
   readonly #parts: TriedGroupsParts;
-  #groups: Groups | undefined;
 
   constructor(parts: TriedGroupsParts) {
     this.#parts = parts;
   }
 
   /** Calls `step` for each group. @throws what is not the fault of a key; `SKIP_LIMIT_EXCEEDED` */
-  async all(groups: Groups, step: () => PromiseLike<unknown> | undefined): Promise<void> {
-    const { trial, guard, pace } = this.#parts;
-    this.#groups = groups;
+  async all(step: () => PromiseLike<unknown> | undefined): Promise<void> {
+    const { trial, guard, pace, groups } = this.#parts;
     while (groups.nextGroup()) {
       try {
         trial.begin();
@@ -61,17 +61,10 @@ export class TriedGroups {
   }
 
   #skip(thrown: unknown): void {
-    const { trial, skips, guard, partition, signal } = this.#parts;
-    const groups = this.#groups!;
-    const error = blamed(groups, guard, thrown);
+    const { trial, skips, partition, signal, groups, blame } = this.#parts;
+    const error = blame(thrown);
     if (!trial.canRollBack || signal.aborted || !isBadRecord(error)) throw error;
     trial.rollback();
     skips.add({ partition, key: groups.keyOfGroup() }, error);
   }
-}
-
-/** The error with the key that user code was given. */
-export function blamed(groups: Groups, guard: Guard, thrown: unknown): FanfoldError {
-  const failure = guard.hasFailed ? guard.failure : thrown;
-  return thrownByUser(failure, { function: "reduce", key: groups.keyOfGroup() });
 }

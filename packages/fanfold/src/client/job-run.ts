@@ -5,6 +5,7 @@ import { type JobLogEntry, JobLogRing } from "@fanfold/protocol";
 import { isFinalState, type JobSummary, type PublishedFile } from "@fanfold/scheduler";
 import { readRecords } from "@fanfold/storage";
 import { systemSurroundings } from "@fanfold/transport";
+import { warnOnce, wasWarned } from "../call-options.js";
 import {
   type ClientOptions,
   CoordinatorClient,
@@ -34,6 +35,8 @@ export interface JobResult {
   readonly counters: Readonly<Record<string, number>>;
   /** Bad records that were skipped; they are in `_skipped` of the output. */
   readonly skippedRecords: number;
+  /** Doubts about the result, each with its cause and fix. If `events()` was not called, they are also printed as process warnings. */
+  readonly warnings: readonly string[];
   readonly stages: JobSummary["stages"];
   readonly times: JobSummary["times"];
 }
@@ -64,6 +67,8 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
   #job: JobSummary | undefined;
   #clusterId: string | null = null;
   readonly #lines = new JobLogRing();
+  readonly #warnings = new Set<string>();
+  #hasEventReader = false;
   #isOver = false;
 
   constructor(options: JobRunOptions) {
@@ -91,7 +96,10 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
       onJobLog: (entries) => {
         // A new leader tells again what the last one had told.
         const news = this.#lines.add(entries).get(this.id) ?? [];
-        for (const entry of news) this.#push({ type: "logged", entry });
+        for (const entry of news) {
+          if (entry.source === "planning" || entry.source === "publishing") this.#warnings.add(entry.message);
+          this.#push({ type: "logged", entry });
+        }
       },
       onLost: (reason) => {
         if (isWatching) void this.#followAgain(reason);
@@ -139,7 +147,9 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
       const { id, name, counters, skippedRecords, stages, times, outputs } = job;
       const out = this.#options.hidesOutput ? null : job.out;
       const files = outputs.filter((file) => !isRecordsFile(file));
-      return { jobId: id, name, out, counters, skippedRecords, stages, times, files };
+      const warnings = [...this.#warnings];
+      if (!this.#hasEventReader) warnings.forEach(warnOnce);
+      return { jobId: id, name, out, counters, skippedRecords, warnings, stages, times, files };
     }
     if (job.error !== null) throw FanfoldError.fromReport(job.error);
     if (job.state === "cancelled") throw new FanfoldError("JOB_CANCELLED", `Job ${job.id} was cancelled.`);
@@ -151,6 +161,7 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
    * latest 10,000 log lines.
    */
   async *events(): AsyncGenerator<JobEvent, void, undefined> {
+    this.#hasEventReader = true;
     const read = this.#events.reader();
     let shown: JobSummary | undefined;
     for (;;) {
@@ -226,9 +237,20 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
     if (this.#isOver) return;
     const before = this.#job?.state;
     this.#job = job;
+    for (const text of job.warnings ?? []) this.#warned(text);
     if (job.state !== before) this.#push({ type: "stateChanged", state: job.state, job });
     this.#wake();
     if (isFinalState(job.state)) void this.#end(() => this.#settle?.resolve(job));
+  }
+
+  /** Adds a warning to the events once, unless this process has printed it. */
+  #warned(message: string): void {
+    if (this.#warnings.has(message)) return;
+    this.#warnings.add(message);
+    if (wasWarned(message)) return;
+    const attempt = { jobId: this.id, stage: 0, task: 0, attempt: 0, epoch: 0 };
+    const entry = { attempt, workerId: "job", sequence: this.#warnings.size, atMs: Date.now(), message };
+    this.#push({ type: "logged", entry: { ...entry, level: "warn", source: "warning" } });
   }
 
   async #end(tell: () => void): Promise<void> {

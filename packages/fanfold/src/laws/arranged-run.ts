@@ -4,6 +4,8 @@ import { basename, join } from "node:path";
 import {
   type AttemptPorts,
   type AttemptSettings,
+  type Compiled,
+  compile,
   PlanRun,
   type RecordBatch,
   type RecordSink,
@@ -12,15 +14,11 @@ import {
   type AnyJob,
   type AnyPipeline,
   type CombineFunction,
-  compilePlan,
-  isPipeline,
+  copyOf,
   type JobLog,
-  type PipelineSteps,
-  planOf,
   type Split,
 } from "@fanfold/job";
 import { makeTemporaryFolder } from "@fanfold/storage";
-import { plannedPipeline } from "@fanfold/worker";
 import { type Answer, AnswerBuilder } from "./answer.js";
 import type { Arrangement } from "./arrangement.js";
 
@@ -28,8 +26,8 @@ export interface LawInput {
   readonly job: AnyJob | AnyPipeline;
   readonly records: readonly GivenRecord[];
   readonly params: unknown;
-  /** Steps to run in place of those that the pipeline plans. */
-  readonly steps?: PipelineSteps;
+  /** Runs in place of the job. */
+  readonly code?: Compiled;
 }
 
 export interface GivenRecord {
@@ -50,6 +48,7 @@ const silent: JobLog = { debug: nothing, info: nothing, warn: nothing, error: no
 export interface Receiver {
   addPair(key: unknown, value: unknown): void;
   addNamed(output: string, value: unknown): void;
+  addWarning?(text: string): void;
 }
 
 /** @throws what the job's code throws. */
@@ -74,7 +73,7 @@ export async function runTasks(
 }
 
 class ArrangedRun {
-  readonly #code: AnyJob | PipelineSteps;
+  readonly #code: Compiled;
   readonly #params: unknown;
   readonly #arrangement: Arrangement;
   readonly #dir: string;
@@ -84,19 +83,17 @@ class ArrangedRun {
   #folders = 0;
 
   constructor(
-    { job, records, params, steps }: LawInput,
+    { job, records, params, code }: LawInput,
     arrangement: Arrangement,
     { dir, receiver }: { readonly dir: string; readonly receiver: Receiver },
   ) {
-    this.#code = isPipeline(job)
-      ? (steps ?? plannedPipeline(job, params).steps)
-      : combinerOf(job, arrangement);
+    this.#code = code ?? compile("combine" in job ? combinerOf(job, arrangement) : job, params);
     this.#params = params;
     this.#arrangement = arrangement;
     this.#dir = dir;
     this.#receiver = receiver;
     const placed = records.map((given, offset): Placed => ({ ...given, offset }));
-    const sources = "steps" in this.#code ? [...this.#code.sources.keys()] : [0];
+    const sources = [...this.#code.sources.keys()];
     this.#parts = sources.flatMap((source) => {
       const own = placed.filter((each) => each.source === source);
       return cut(ordered(own, arrangement.orderSeed), arrangement.splits).map((part) => ({ source, part }));
@@ -105,9 +102,10 @@ class ArrangedRun {
 
   async all(): Promise<ReadonlyMap<string, number>> {
     const code = this.#code;
-    const hasShuffle = "steps" in code || code.reduce !== undefined;
+    const plan = code.plan();
+    const hasShuffle = plan.stages.some(({ output }) => output.type === "shuffle");
     const job = {
-      plan: "steps" in code ? planOf(code) : compilePlan(code),
+      plan,
       splits: this.#parts.map(({ source, part }) => ({ ...splitOf(part), source })),
       partitions: hasShuffle ? this.#arrangement.reducers : 0,
       code,
@@ -118,6 +116,7 @@ class ArrangedRun {
         this.#ports(split === undefined ? [] : (this.#parts[split]?.part ?? [])),
       // A repetition takes the tasks from the other end: what one leaves behind, another finds.
       order: (tasks) => (this.#arrangement.attempt === 1 ? tasks : tasks.toReversed()),
+      onWarning: (text) => this.#receiver.addWarning?.(text),
       onOutcome: (_stage, _task, { counters }) => this.#count(counters),
     });
     await run.all();
@@ -159,12 +158,13 @@ class ArrangedRun {
     return {
       writePair: (key, value) => {
         records += 1;
-        if (!("steps" in this.#code)) this.#receiver.addPair(key, value);
-        else this.#receiver.addNamed(name, [key, value]);
+        // User code may change or reuse what it has written.
+        if (this.#code.job !== undefined) this.#receiver.addPair(copyOf(key), copyOf(value));
+        else this.#receiver.addNamed(name, copyOf([key, value]));
       },
       writeValue: (value) => {
         records += 1;
-        this.#receiver.addNamed(name, value);
+        this.#receiver.addNamed(name, copyOf(value));
       },
       close: () => ({ path: join(this.#dir, name), bytes: 0, records, sha256: "" }),
       abort: nothing,

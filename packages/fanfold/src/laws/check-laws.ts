@@ -2,6 +2,8 @@
  * Checks that a job may be run as a cluster runs it: cut anywhere, in any order, some tasks twice, combined or not. A
  * job that breaks one of these laws is right on a small input by luck.
  */
+
+import { compile } from "@fanfold/dataflow";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -73,9 +75,8 @@ export async function checkLaws(
   const params = await resolveParams(job, options.params ?? {});
   const input: LawInput = { job, records, params };
   const answers = new Map<string, Answer>();
-  const [hasReduce, hasCombine] = isPipeline(job)
-    ? [true, false]
-    : [job.reduce !== undefined, job.combine !== undefined];
+  const own = compile(job, params).job;
+  const [hasReduce, hasCombine] = [own === undefined || own.reduce !== undefined, own?.combine !== undefined];
   for (const comparison of comparisons(hasReduce, hasCombine)) {
     if (except.includes(comparison.law)) continue;
     const { one, other } = comparison;

@@ -1,6 +1,5 @@
 /** Finds where a pipeline breaks a law, by running it with one step after the other as its only output. */
-import { isPipeline, jsonLines } from "@fanfold/job";
-import { plannedPipeline } from "@fanfold/worker";
+import { compile } from "@fanfold/dataflow";
 import type { Difference } from "./answer.js";
 import type { LawInput } from "./arranged-run.js";
 
@@ -12,17 +11,15 @@ export async function differingStep(
   input: LawInput,
   compare: (input: LawInput) => Promise<Difference | undefined>,
 ): Promise<string | undefined> {
-  if (!isPipeline(input.job)) return undefined;
-  const { steps } = plannedPipeline(input.job, input.params);
+  const code = compile(input.job, input.params);
   // Rounds that a loop may skip cannot be outputs.
-  const named = steps.steps.flatMap((step, of) =>
+  const named = (code.pipeline?.steps ?? []).flatMap((step, of) =>
     "name" in step && step.type !== "toMap" && step.unless === undefined ? [{ name: step.name, of }] : [],
   );
   let line: string | undefined;
   for (const { name, of } of named.slice(0, stepsMax)) {
-    const outputs = [{ name: "step", of, writer: jsonLines().writer }];
     try {
-      if (await compare({ ...input, steps: { ...steps, outputs } }))
+      if (await compare({ ...input, code: code.upTo!(of, "step") }))
         return `the difference begins in step "${name}", or in a function just before it`;
       line = `the rows of step "${name}" are still the same`;
     } catch {

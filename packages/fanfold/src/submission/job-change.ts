@@ -1,18 +1,18 @@
 /** How a failed job goes on when its code, or how it is run, was changed: which of its results stay. */
-import { decodeValue } from "@fanfold/dataflow";
+import { compile, decodeValue } from "@fanfold/dataflow";
 import {
   type AnyJob,
   type AnyPipeline,
+  aggregatesNumbers,
+  aggregatorSignature,
   FanfoldError,
   isPipeline,
-  type PipelineSteps,
   type Plan,
-  plainText,
   type Stage,
-  sameStages,
 } from "@fanfold/job";
+import { type PipelineSteps, plainText, sameStages } from "@fanfold/planner";
 import { type JobChange, type JobSpec, type JobSummary, stageLabel } from "@fanfold/scheduler";
-import { plannedPipeline, resolveParams } from "@fanfold/worker";
+import { resolveParams } from "@fanfold/worker";
 import type { SubmitOptions } from "./submission.js";
 
 /** The job as it failed. */
@@ -20,6 +20,13 @@ export interface FailedJob {
   readonly summary: JobSummary;
   readonly spec: JobSpec;
   readonly load: () => Promise<AnyJob | AnyPipeline>;
+}
+
+/** The job as the changed code would be submitted. */
+interface Changed {
+  readonly spec: JobSpec;
+  readonly job?: AnyJob;
+  readonly steps?: PipelineSteps | undefined;
 }
 
 /** Steps that a message names. */
@@ -46,7 +53,7 @@ export function submittedAgain(
  */
 export async function changeOf(
   failed: FailedJob,
-  next: { readonly spec: JobSpec; readonly steps?: PipelineSteps | undefined },
+  next: Changed,
   from: string | undefined,
 ): Promise<Omit<JobChange, "options">> {
   const { spec, summary } = failed;
@@ -79,17 +86,26 @@ function readersOf({ reader, sources }: JobSpec): readonly unknown[] {
   return sources?.map((source) => source.reader) ?? [reader];
 }
 
-async function stagesThatStay(
-  { spec, load }: FailedJob,
-  next: { readonly spec: JobSpec; readonly steps?: PipelineSteps | undefined },
-): Promise<ReadonlySet<number>> {
-  const { plan } = next.spec;
-  if (plainText(plan) === plainText(spec.plan)) return new Set(plan.stages.map(({ id }) => id));
+async function stagesThatStay({ spec, load }: FailedJob, next: Changed): Promise<ReadonlySet<number>> {
+  const { plan, bundle } = next.spec;
+  if (bundle === spec.bundle && plainText(plan) === plainText(spec.plan))
+    return new Set(plan.stages.map(({ id }) => id));
   const definition = await load();
-  if (next.steps === undefined || !isPipeline(definition)) return new Set();
-  const params = await resolveParams(definition, decodeValue(spec.params as Uint8Array));
-  const { steps } = plannedPipeline(definition, params);
-  return sameStages({ steps, plan: spec.plan }, { steps: next.steps, plan });
+  const before = compile(definition, await resolveParams(definition, decodeValue(spec.params as Uint8Array)));
+  if (next.steps !== undefined && before.pipeline !== undefined)
+    return sameStages({ steps: before.pipeline, plan: spec.plan }, { steps: next.steps, plan });
+  const isSame =
+    plainText(plan) === plainText(spec.plan) &&
+    (next.job === undefined || partialsOf(next.job) === partialsOf(before.job));
+  return new Set(isSame ? plan.stages.map(({ id }) => id) : []);
+}
+
+/** Map tasks begin the work of most aggregators, so their outputs fit no other reducer. */
+function partialsOf(job: AnyJob | undefined): string {
+  const by = job?.reduce;
+  const isBegun =
+    typeof by === "object" && job?.combine === undefined && (aggregatesNumbers(by) || by.merge !== undefined);
+  return isBegun ? aggregatorSignature(by) : "";
 }
 
 /** Stages that do the step of this name; of a loop's name, all of its rounds. */

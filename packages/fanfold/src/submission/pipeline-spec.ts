@@ -1,39 +1,21 @@
 /** What a pipeline is submitted as: its plan, and which files each of its inputs is. */
-import {
-  type AnyPipeline,
-  FanfoldError,
-  loggedReader,
-  nearestName,
-  type PipelineSteps,
-  planOf,
-} from "@fanfold/job";
+
+import { type Compiled, compile } from "@fanfold/dataflow";
+import { type AnyPipeline, FanfoldError, loggedReader, nearestName } from "@fanfold/job";
 import type { JobSource, JobSpec } from "@fanfold/scheduler";
 import { resolveLocation } from "@fanfold/storage";
-import { plannedPipeline } from "@fanfold/worker";
 import { fileList, type GivenFiles, type GivenInputs, refuseFiles } from "./given-inputs.js";
 
-export interface SubmittedPipeline {
-  readonly steps: PipelineSteps;
-  readonly spec: Pick<JobSpec, "name" | "plan" | "inputs" | "reader" | "sources">;
-}
-
-/** @throws `JOB_INVALID` for a plan that makes no sense, `PLAN_DIFFERS` for one that is another each time, `USAGE` */
-export function submittedPipeline(
+/** @throws `JOB_INVALID` for a plan that makes no sense, `PLAN_DIFFERS` for one that is not deterministic, `USAGE` */
+export function pipelinePart(
   pipeline: AnyPipeline,
-  inputs: GivenInputs = [],
-  params: unknown,
-): SubmittedPipeline {
-  const { steps, digest } = plannedPipeline(pipeline, params);
-  if (plannedPipeline(pipeline, params).digest !== digest) {
-    const message = `the plan of ${pipeline.name} is another one each time; let plan depend on its parameters alone, and not on the time or chance`;
-    throw new FanfoldError("PLAN_DIFFERS", message);
-  }
+  code: Compiled,
+  { inputs = [], params }: { readonly inputs: GivenInputs | undefined; readonly params: unknown },
+): Pick<JobSpec, "name" | "plan" | "inputs" | "reader" | "sources"> {
+  const plan = code.plan();
+  compile(pipeline, params).check(plan.digest);
   const sources = sourcesOf(pipeline, inputs);
-  const [first] = sources;
-  return {
-    steps,
-    spec: { name: pipeline.name, plan: { ...planOf(steps), digest }, ...first!, sources },
-  };
+  return { name: pipeline.name, plan, ...sources[0]!, sources };
 }
 
 function sourcesOf(pipeline: AnyPipeline, given: GivenInputs): readonly JobSource[] {

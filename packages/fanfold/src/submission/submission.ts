@@ -1,27 +1,25 @@
 /** From a job file and the caller's wishes to what is submitted: everything that can be refused early is. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { encodeValue, keepsNumbers, memoryBytesDefault } from "@fanfold/dataflow";
-import type {
-  AnyJob,
-  AnyPipeline,
-  JobOptions,
-  PipelineSteps,
-  Reader,
-  TextDecoding,
-  Warned,
-  Writer,
-} from "@fanfold/job";
+import { compile, encodeValue, keepsNumbers, memoryBytesDefault } from "@fanfold/dataflow";
 import {
+  type AnyJob,
+  type AnyPipeline,
   checkedJobOptions,
   compilePlan,
   FanfoldError,
   isOutputName,
-  isPipeline,
+  type JobOptions,
   loggedReader,
   mapperSpecOf,
-  sinksOfSteps,
+  type Reader,
+  type TextDecoding,
+  type Warned,
+  type Writer,
+  warningCharsMax,
+  warningsMax,
 } from "@fanfold/job";
+import type { PipelineSteps } from "@fanfold/planner";
 import type { JobSpec } from "@fanfold/scheduler";
 import { isWithin, outputError, resolveLocation } from "@fanfold/storage";
 import { loadDefinition, resolveParams } from "@fanfold/worker";
@@ -29,7 +27,7 @@ import { warnOnce } from "../call-options.js";
 import type { Bundle, BundleOptions } from "./bundle-job.js";
 import { fileList, type GivenInputs, refuseFiles } from "./given-inputs.js";
 import { withMappedStacks } from "./mapped-stacks.js";
-import { submittedPipeline } from "./pipeline-spec.js";
+import { pipelinePart } from "./pipeline-spec.js";
 
 export interface SubmitOptions extends BundleOptions, JobOptions {
   /**
@@ -92,6 +90,7 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
   const params = options.params ?? {};
   const resolved = await resolveParams(definition, params);
   checkOutput(options);
+  const code = await withMappedStacks(() => compile(definition, resolved));
   const common = {
     bundle: bundle.digest,
     out: options.out === undefined ? null : resolveLocation(options.out),
@@ -100,28 +99,33 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
       ...checkedJobOptions({ ...options, reducers: options.reducers ?? definition.reducers }),
       force: options.force ?? false,
       collectRecords: place.collectRecords,
-      ...(!isPipeline(definition) && keepsNumbers(definition) ? { keepsNumbers: true } : {}),
+      ...(code.job !== undefined && keepsNumbers(code.job) ? { keepsNumbers: true } : {}),
     },
     params: encodeValue(params),
   };
-  if (!isPipeline(definition)) {
-    warningsOf(definition).forEach(warnOnce);
-    return { bundle, job: definition, spec: { ...common, ...jobPart(definition, options) } };
+  if (code.job !== undefined) {
+    const { job } = code;
+    return { bundle, job, spec: { ...common, ...jobPart(job, options), ...toldPart(warningsOf(job)) } };
   }
-  Object.values(definition.inputs)
-    .flatMap((input) => input.warnings ?? [])
-    .forEach(warnOnce);
   if (Object.keys(options.folders ?? {}).length > 0)
     throw new FanfoldError(
       "USAGE",
       "The outputs of a pipeline have folders of their own, in the output folder.",
     );
-  const { steps, spec } = await withMappedStacks(() =>
-    submittedPipeline(definition, options.inputs, resolved),
+  const [pipeline, steps] = [definition as AnyPipeline, code.pipeline!];
+  const spec = await withMappedStacks(() =>
+    pipelinePart(pipeline, code, { inputs: options.inputs, params: resolved }),
   );
-  const sinks = sinkPart(sinksOfSteps(steps));
+  const sinks = sinkPart(code.sinks);
   if (sinks.sinks !== undefined) checkHasOut(options);
-  return { bundle, pipeline: definition, steps, spec: { ...common, ...spec, ...sinks } };
+  return { bundle, pipeline, steps, spec: { ...common, ...spec, ...sinks, ...toldPart(steps.warnings) } };
+}
+
+/** Prints the warnings now, because the job may wait or never be followed. The job keeps them too. */
+function toldPart(all: readonly string[]): Pick<JobSpec, "warnings"> {
+  all.forEach(warnOnce);
+  const warnings = [...new Set(all)].slice(0, warningsMax).map((text) => text.slice(0, warningCharsMax));
+  return warnings.length === 0 ? {} : { warnings };
 }
 
 /** What follows from the job itself. */

@@ -1,7 +1,7 @@
 /** Runs a job on a few records in this process, for tests of what it answers. */
 import type { AnyJob, AnyPipeline, OutputOf, OutputPair } from "@fanfold/job";
 import { resolveParams } from "@fanfold/worker";
-import { checkCall } from "../call-options.js";
+import { checkCall, warnOnce } from "../call-options.js";
 import { runTasks } from "../laws/arranged-run.js";
 import type { Arrangement } from "../laws/arrangement.js";
 import { givenRecords, type RecordOf, type RecordsOf } from "../laws/check-laws.js";
@@ -24,6 +24,8 @@ export interface TestedPipeline<P extends AnyPipeline> {
   /** Rows by the names of the outputs; none for an output without rows. */
   readonly outputs: { readonly [N in keyof ReturnType<P["plan"]>]?: readonly OutputOf<P, N>[] };
   readonly counters: Readonly<Record<string, number>>;
+  /** The warnings that a run would show; absent if there are none. */
+  readonly warnings?: readonly string[];
 }
 
 export interface TestedJob<J> {
@@ -32,6 +34,8 @@ export interface TestedJob<J> {
   /** What was written to named outputs, by name. Sinks are not called. */
   readonly outputs: Readonly<Record<string, readonly unknown[]>>;
   readonly counters: Readonly<Record<string, number>>;
+  /** The warnings that a run would show; absent if there are none. */
+  readonly warnings?: readonly string[];
 }
 
 /** One map task and one reduce task, so that the output has one order. */
@@ -65,12 +69,22 @@ export async function testJob(
   const params = await resolveParams(job, options.params ?? {});
   const output: OutputPair<AnyJob>[] = [];
   const outputs: Record<string, unknown[]> = {};
+  const warnings: string[] = [];
   const counters = await runTasks({ job, records: givenRecords(job, options.records), params }, inOrder, {
     addPair: (key, value) => output.push([key, value] as OutputPair<AnyJob>),
     addNamed: (name, value) => {
       outputs[name] ??= [];
       outputs[name].push(value);
     },
+    addWarning: (text) => {
+      warnings.push(text);
+      warnOnce(text);
+    },
   });
-  return { output, outputs, counters: Object.fromEntries(counters) };
+  return {
+    output,
+    outputs,
+    counters: Object.fromEntries(counters),
+    ...(warnings.length === 0 ? {} : { warnings }),
+  };
 }

@@ -1,6 +1,6 @@
 /** What would make a job faster, as far as its definition shows. */
-import { type Obstacle, type PathOptions, recordPathOf } from "@fanfold/dataflow";
-import { type AnyJob, isIdentity, type Program, programOfJob } from "@fanfold/job";
+import { type Obstacle, type PathOptions, type Program, programOfJob, recordPathOf } from "@fanfold/dataflow";
+import { type AnyJob, isIdentity } from "@fanfold/job";
 
 /** Why a job has no faster path, in words. */
 const reasons: Readonly<Record<Exclude<Obstacle, "undeclaredFields">, string>> = {

@@ -3,6 +3,7 @@
  * of its sources.
  */
 import { rmSync } from "node:fs";
+import { compile } from "@fanfold/dataflow";
 import {
   type AnyJob,
   FanfoldError,
@@ -13,6 +14,7 @@ import {
   type Split,
   taskCount,
 } from "@fanfold/job";
+import { planOf } from "@fanfold/planner";
 import { partitionsFor } from "@fanfold/scheduler";
 import { lookAtInput, makeTemporaryFolder } from "@fanfold/storage";
 import { availableCores, resolveParams } from "@fanfold/worker";
@@ -58,6 +60,8 @@ export interface JobExplanation {
   readonly memoryBytes: number;
   /** What would make the job faster, as far as its definition shows. */
   readonly hints: readonly string[];
+  /** For a pipeline: the planner's rules that applied. */
+  readonly rules?: readonly string[];
 }
 
 export interface ExplainedStage {
@@ -84,7 +88,8 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
     const { inputs, reader, sources = [{ inputs, reader }] } = spec;
     const definition = prepared.steps === undefined ? prepared.job : prepared.pipeline;
     const params = await resolveParams(definition, options.params ?? {});
-    const splits = await splitsOfInputs(definition, spec, { params });
+    const code = compile(definition, params);
+    const splits = await splitsOfInputs(code, spec, { params });
     const looked = await Promise.all(sources.map((source, index) => inputOf(source.reader, splits[index]!)));
     const slots = options.workers ?? availableCores();
     const asked = spec.options.reducers;
@@ -97,6 +102,7 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
         ? { input: looked[0]! }
         : {
             input: { reader: looked.map((each) => each.reader).join(", "), ...sizesOf(splits.flat()) },
+            rules: planOf(prepared.steps).rules,
             inputs: prepared.steps.sources.map(({ name }, index) => ({ name, ...looked[index]! })),
           }),
       stages: spec.plan.stages.map((stage) => {
@@ -112,7 +118,7 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
           steps:
             prepared.steps === undefined
               ? stepsOf(kind, prepared.job, spec.options)
-              : stepsOfStage(prepared.steps, stage, spec.options),
+              : stepsOfStage(code, stage, spec.options),
         };
       }),
       partitions,
@@ -141,7 +147,7 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
                 ? [unsplitHint]
                 : []),
             ]
-          : hintsOfPipeline(prepared.steps, spec.plan.stages, spec.options),
+          : hintsOfPipeline(code, spec.plan.stages, spec.options),
     };
   } catch (error) {
     throw FanfoldError.from(error);

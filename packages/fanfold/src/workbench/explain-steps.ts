@@ -3,18 +3,12 @@ import {
   collectOf,
   type PathOptions,
   partialAggregatorOf,
+  programOfJob,
   type RecordPath,
   recordPathOf,
-} from "@fanfold/dataflow";
-import {
-  type AnyJob,
-  aggregatorText,
-  formatName,
-  isIdentity,
-  mapperSpecOf,
   type Shuffle,
-  type Stage,
-} from "@fanfold/job";
+} from "@fanfold/dataflow";
+import { type AnyJob, aggregatorText, formatName, isIdentity, mapperSpecOf, type Stage } from "@fanfold/job";
 
 export interface ExplainedStep {
   readonly what: string;
@@ -32,7 +26,7 @@ export function stepsOf(kind: Stage["kind"], job: AnyJob, options: PathOptions):
     return [builtIn("fetch segments"), builtIn("merge by key"), reduceStep(job, path), write];
   if (job.reduce === undefined) return [read, mapStep(job, path.map), write];
   const rest = [builtIn("sort by key"), builtIn("write segment")];
-  return [read, mapStep(job, path.map), ...combineSteps(job), ...rest];
+  return [read, mapStep(job, path.map), ...combineSteps(programOfJob(job, "map").exchanges[0]!), ...rest];
 }
 
 export function mapStep({ map }: Pick<AnyJob, "map">, path: RecordPath["map"]): ExplainedStep {
@@ -62,6 +56,8 @@ export function combineSteps(shuffle: Shuffle, name?: string): readonly Explaine
   const table = " in a flat table, while values are numbers";
   if (ahead?.kind === "count") return [builtIn(`begin to reduce${what} by count() in a flat table`)];
   if (ahead !== undefined) return [builtIn(`begin to reduce${what} by ${aggregatorText(ahead)}${table}`)];
+  if (shuffle.merges === true)
+    return [builtIn(`begin to reduce${what} by ${aggregatorText(shuffle.reduce as never)}`)];
   if (combine === undefined) return [];
   if (typeof combine === "function") return [user("combine")];
   return [builtIn(`combine${what} by ${combine.kind}()${collectOf(shuffle) === "numbers" ? table : ""}`)];

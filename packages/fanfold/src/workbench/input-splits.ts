@@ -1,6 +1,6 @@
 /** The splits of a job's inputs, planned in this process. */
-import type { AnyJob, AnyPipeline, Split } from "@fanfold/job";
-import { fileReaderOf, isPipeline } from "@fanfold/job";
+import type { Compiled } from "@fanfold/dataflow";
+import { fileReaderOf, type Split } from "@fanfold/job";
 import type { JobSpec } from "@fanfold/scheduler";
 import { planSplits, splitsOfSource } from "@fanfold/storage";
 
@@ -11,15 +11,14 @@ import { planSplits, splitsOfSource } from "@fanfold/storage";
  * @throws as `planSplits` and `splitsOfSource`
  */
 export async function splitsOfInputs(
-  definition: AnyJob | AnyPipeline,
+  code: Compiled,
   { inputs, reader, sources = [{ inputs, reader }], options }: JobSpec,
   { params, excludes = [] }: { readonly params: unknown; readonly excludes?: readonly string[] },
 ): Promise<readonly (readonly Split[])[]> {
   const { splitBytes, keepsNumbers } = options;
-  const own = isPipeline(definition) ? Object.values(definition.inputs) : [definition.input];
   const splits: (readonly Split[])[] = [];
   for (const [index, given] of sources.entries()) {
-    const { reader } = own[index]!;
+    const { reader } = code.sources[index]!;
     splits.push(
       reader.kind === "source"
         ? await splitsOfSource(reader, { params, splitBytes })

@@ -1,7 +1,13 @@
 /** One step of a job by itself, in this process: for looking at what `map` or `reduce` does. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type AttemptSettings, memoryBytesDefault, PlanRun, type SinkFactory } from "@fanfold/dataflow";
+import {
+  type AttemptSettings,
+  compile,
+  memoryBytesDefault,
+  PlanRun,
+  type SinkFactory,
+} from "@fanfold/dataflow";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -39,11 +45,13 @@ export interface StepOptions extends BundleOptions {
  * @throws as a run of the job.
  */
 export async function runMapStep(jobFile: string, options: StepOptions): Promise<void> {
-  const job = await load(jobFile, options);
-  if (isPipeline(job)) {
-    const params = await resolveParams(job, options.params);
+  const definition = await load(jobFile, options);
+  const params = await resolveParams(definition, options.params);
+  const code = compile(definition, params);
+  const { job } = code;
+  if (job === undefined) {
     const { runPipelineStep } = await import("./pipeline-step.js");
-    await runPipelineStep(job, { ...options, params, attempt: attemptsOf(params, options) });
+    await runPipelineStep(code, { ...options, attempt: attemptsOf(params, options) });
     return;
   }
   if (options.step !== undefined || Object.keys(options.inputs ?? {}).length > 0)
@@ -104,7 +112,10 @@ async function runAll(job: AnyJob, plan: Plan, options: StepOptions): Promise<vo
   const ports = { source: createRecordSource(reader), sinks };
   const attempt = attemptsOf(await resolveParams(job, params), options);
   const partitions = plan.stages.some(({ kind }) => kind === "reduce") ? 1 : 0;
-  const run = new PlanRun({ code: job, plan, splits: [split], partitions }, { attempt, ports: () => ports });
+  const run = new PlanRun(
+    { code: compile(job, params), plan, splits: [split], partitions },
+    { attempt, ports: () => ports },
+  );
   await run.all();
 }
 

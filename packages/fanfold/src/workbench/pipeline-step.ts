@@ -1,51 +1,39 @@
 /** The rows of one step of a pipeline, for some records, in this process: for looking at what its functions do. */
-import { type AttemptSettings, PlanRun } from "@fanfold/dataflow";
-import {
-  type AnyPipeline,
-  FanfoldError,
-  fileReaderOf,
-  isRowStep,
-  jsonLines,
-  type PipelineSteps,
-  type Plan,
-  planOf,
-  type Split,
-} from "@fanfold/job";
+import { type AttemptSettings, type Compiled, PlanRun } from "@fanfold/dataflow";
+import { FanfoldError, fileReaderOf, type Plan, type Split } from "@fanfold/job";
+import { nameOf, type PipelineSteps } from "@fanfold/planner";
 import { planSplits, resolveLocation, taskPorts } from "@fanfold/storage";
-import { plannedPipeline } from "@fanfold/worker";
 import type { StepOptions } from "./one-step.js";
 
 /** Steps that a message names. */
 const stepsShown = 20;
 
 export interface PipelineStepOptions extends Pick<StepOptions, "input" | "inputs" | "step" | "sinks"> {
-  readonly params: unknown;
   attempt(stage: { readonly id: number; readonly kind: AttemptSettings["stage"] }): AttemptSettings;
 }
 
 /** Runs what the step needs, and nothing else: the pipeline as it would be if the step were its only output. */
-export async function runPipelineStep(pipeline: AnyPipeline, options: PipelineStepOptions): Promise<void> {
-  const { params, sinks, step, attempt } = options;
-  const { steps } = plannedPipeline(pipeline, params);
-  const of = step === undefined ? firstRows(steps) : stepNamed(steps, step);
-  const wanted: PipelineSteps = { ...steps, outputs: [{ name: "part", of, writer: jsonLines().writer }] };
-  const plan = planOf(wanted);
-  const splits = await splitsOf(plan, wanted, options);
-  const run = new PlanRun(
-    { code: wanted, plan, splits, partitions: 1 },
+export async function runPipelineStep(whole: Compiled, options: PipelineStepOptions): Promise<void> {
+  const { sinks, step, attempt } = options;
+  const steps = whole.pipeline!;
+  const code = whole.upTo!(step === undefined ? firstRows(steps) : stepNamed(steps, step), "part");
+  const plan = code.plan();
+  const splits = await splitsOf(plan, steps, options);
+  await new PlanRun(
+    { code, plan, splits, partitions: 1 },
     { attempt, ports: (task) => ({ ...taskPorts(task), sinks }) },
-  );
-  await run.all();
+  ).all();
 }
 
-/** The rows that the functions behind an input hand to the first step with a name, or to an output. */
+/** Returns the rows that the functions behind an input hand to the first step with a name, or to an output. */
 function firstRows({ steps, outputs }: PipelineSteps): number {
-  const isOfInput = (id: number): boolean => {
-    const step = steps[id]!;
-    return step.type === "input" || (isRowStep(step) && isOfInput(step.of));
-  };
-  const reader = steps.find((step) => "name" in step && "of" in step && isOfInput(step.of));
-  return reader !== undefined && "of" in reader ? reader.of : outputs[0]!.of;
+  const ofInputs = new Set<number>();
+  for (const [id, step] of steps.entries()) {
+    const follows = "of" in step && ofInputs.has(step.of);
+    if (follows && nameOf(step) !== undefined) return step.of;
+    if (follows || step.type === "input") ofInputs.add(id);
+  }
+  return outputs[0]!.of;
 }
 
 function stepNamed({ steps, sources, name }: PipelineSteps, wanted: string): number {

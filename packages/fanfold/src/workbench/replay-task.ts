@@ -4,20 +4,18 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type AttemptSettings, decodeValue, PlanRun, type SinkFactory } from "@fanfold/dataflow";
 import {
-  type AnyJob,
-  type AnyPipeline,
-  FanfoldError,
-  isPipeline,
-  type JobLog,
-  type PipelineSteps,
-  type Split,
-  type Stage,
-} from "@fanfold/job";
+  type AttemptSettings,
+  type Compiled,
+  compile,
+  decodeValue,
+  PlanRun,
+  type SinkFactory,
+} from "@fanfold/dataflow";
+import { FanfoldError, type JobLog, type Split, type Stage } from "@fanfold/job";
 import { stageLabel } from "@fanfold/scheduler";
 import { taskPorts } from "@fanfold/storage";
-import { loadDefinition, plannedPipeline, resolveParams } from "@fanfold/worker";
+import { loadDefinition, resolveParams } from "@fanfold/worker";
 import type { ReplayedJob } from "../client/fetch-job.js";
 import { splitsOfInputs } from "./input-splits.js";
 
@@ -56,8 +54,8 @@ export async function replayTask(job: ReplayedJob, options: ReplayOptions): Prom
   writeFileSync(bundlePath, job.code);
   const definition = await loadDefinition(bundlePath, job.spec.name);
   const params = await resolveParams(definition, decodeValue(job.spec.params as Uint8Array));
-  const splits = await splitsOf(job, definition, params);
-  const code = isPipeline(definition) ? plannedPipeline(definition, params).steps : definition;
+  const code = compile(definition, params);
+  const splits = await splitsOf(job, code, params);
   const replay = { stage, job, splits, code, params, options };
   const { counters, metrics } = await planRun(replay).task(stage, options.task);
   return { counters, metrics: { ...metrics } };
@@ -77,11 +75,11 @@ function stageOf({ spec, summary }: ReplayedJob, name: string): Stage {
 /** The splits as they were planned: the cuts depend on the job and its input alone, so the same input gives the same. */
 async function splitsOf(
   { spec, summary }: ReplayedJob,
-  definition: AnyJob | AnyPipeline,
+  code: Compiled,
   params: unknown,
 ): Promise<readonly Split[]> {
   const excludes = spec.out === null ? [] : [spec.out];
-  const own = await splitsOfInputs(definition, spec, { params, excludes });
+  const own = await splitsOfInputs(code, spec, { params, excludes });
   const splits = own.flatMap((some, source) => some.map((split) => ({ ...split, source })));
   const before = own.reduce((sum, { length }, source) => {
     const reader = spec.plan.stages.find(
@@ -108,7 +106,7 @@ interface Replay {
   readonly stage: Stage;
   readonly job: ReplayedJob;
   readonly splits: readonly Split[];
-  readonly code: AnyJob | PipelineSteps;
+  readonly code: Compiled;
   readonly params: unknown;
   readonly options: ReplayOptions;
 }

@@ -77,6 +77,8 @@ export interface OwnReaderSpec {
 export interface SourceSpec {
   readonly kind: "source";
   readonly name: string;
+  /** Its records are plain data, so a pipeline can store them and need not read them twice. */
+  readonly isPlain?: true;
   readonly splits?: (context: SourceContext) => Iterable<unknown> | Promise<Iterable<unknown>>;
   readonly read?: (split: unknown, context: SourceContext) => Iterable<unknown> | AsyncIterable<unknown>;
 }

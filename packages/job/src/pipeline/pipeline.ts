@@ -5,7 +5,6 @@ import { isPortableName, reducersMax } from "../definition.js";
 import { FanfoldError } from "../fanfold-error.js";
 import { nearestName, type OptionNames } from "../option-names.js";
 import type { AnyPipeline, Outputs, PipelineDefinition, Readers } from "./rows.js";
-import type { PipelineSteps } from "./steps.js";
 
 /**
  * Validates a pipeline's definition and returns it. The types of all steps are inferred from the readers in `inputs`.
@@ -67,19 +66,6 @@ export function checkPipeline<P extends AnyPipeline>(definition: P): P {
   if (reducers !== undefined && !(Number.isSafeInteger(reducers) && reducers >= 1 && reducers <= reducersMax))
     throw invalid(`"reducers" must be a whole number from 1 to ${reducersMax}`);
   return definition;
-}
-
-/** What a plan says, without its functions, as a text: the same on every machine, or the plan depends on something it may not. */
-export function shapeOf({ steps, outputs }: PipelineSteps): string {
-  const shape = steps.map((step) =>
-    Object.entries(step).filter(
-      ([, value]) => ["string", "number", "boolean"].includes(typeof value) || Array.isArray(value),
-    ),
-  );
-  const written = outputs.map(({ sink, ...output }) =>
-    sink === undefined ? output : { ...output, isSink: true },
-  );
-  return JSON.stringify([shape, written]);
 }
 
 function invalid(message: string): FanfoldError {

@@ -2,14 +2,15 @@
  * The types that a pipeline is written with. `Rows` are records on their way, `Keyed` rows are pairs that can be grouped and joined,
  * and a `Value` is one small thing that functions are given beside each row.
  *
- * Nothing here computes: `plan` says what follows from what, and `steps.ts` notes it down.
+ * Nothing here computes: `plan` says what follows from what, and the planner records it.
  */
-import type { Aggregator } from "../aggregators.js";
+import type { Aggregator, FieldOf } from "../aggregator.js";
 import type { AnyJob, OutputPair, TaskContext } from "../definition.js";
 import type { Reader, Source, Writer } from "../formats/format.js";
 import type { Key } from "../key.js";
 import type { StandardSchema } from "../standard-schema.js";
 import type { TransactionalSink } from "../transactional-sink.js";
+import type { Flat, JoinedRow, JoinFields, JoinOnKind } from "./flat-rows.js";
 
 declare const planned: unique symbol;
 declare const made: unique symbol;
@@ -65,6 +66,11 @@ export interface Rows<T> extends Planned {
     f: (row: T, side: Given<S>, context: StepContext) => Iterable<U>,
     side?: S,
   ): Rows<U>;
+  /** Keeps the rows for which `f` is true. A type guard narrows the type of the rows. */
+  filter<U extends T, S extends Sides = NoSides>(
+    f: (row: T, side: Given<S>, context: StepContext) => row is U,
+    side?: S,
+  ): Rows<U>;
   filter<S extends Sides = NoSides>(
     f: (row: T, side: Given<S>, context: StepContext) => boolean,
     side?: S,
@@ -91,6 +97,46 @@ export interface Rows<T> extends Planned {
   sortBy<const K extends Key>(name: string, key: (row: T) => K, order?: "ascending" | "descending"): Rows<T>;
   /** A job as a step: its `map` is called with the rows, and what it would have written are rows again. */
   through<J extends AnyJob>(name: string, job: J): Rows<OutputPair<J>>;
+  /** Keeps these fields of each row. */
+  select<const F extends FieldOf<T>>(...fields: readonly F[]): Rows<Flat<Pick<T, F>>>;
+  /** Adds or replaces fields. Each function gets the row as it was before this step. */
+  withFields<R, S extends Sides = NoSides>(
+    fields: { readonly [N in keyof R]: (row: T, side: Given<S>, context: StepContext) => R[N] },
+    side?: S,
+  ): Rows<Flat<Omit<T, keyof R> & R>>;
+  /**
+   * Joins by one or more fields, and gives one flat row per match. A row whose key is missing matches nothing, as in SQL. Other fields
+   * must not have the same name on both sides.
+   */
+  joinOn<U, H extends JoinOnKind = "inner">(
+    other: Rows<U>,
+    on: NoInfer<JoinFields<T, U>>,
+    kind?: H,
+    name?: string,
+  ): Rows<JoinedRow<T, U, H>>;
+  /** Marks the rows as few. A `joinOn` then sends them to every task, and does not shuffle its other side. */
+  broadcast(): Rows<T>;
+  /** Gives one flat row per distinct combination of the fields, with the result of each aggregator. Missing values form one group. */
+  groupBy<const F extends FieldOf<T, Key>, R = Record<never, never>>(
+    fields: F | readonly F[],
+    aggregators?: { readonly [N in keyof R]: Aggregator<T, R[N]> },
+    name?: string,
+  ): Rows<Flat<Pick<T, F> & R>>;
+  /** Sorts over all output files by these fields; `"-price"` is descending. Missing values come last in both directions. */
+  orderBy(
+    fields: FieldOf<T, Key> | `-${FieldOf<T, Key>}` | readonly (FieldOf<T, Key> | `-${FieldOf<T, Key>}`)[],
+    name?: string,
+  ): Rows<T>;
+  /** Keeps the first rows: in sorted order after `orderBy` or `sortBy`, and in input order after an input. */
+  limit(rows: number, name?: string): Rows<T>;
+  /** Gives all rows of all sides, including duplicates (SQL's `UNION ALL`). */
+  union(...others: readonly Rows<T>[]): Rows<T>;
+  /** Keeps the first of equal rows. Objects are equal if their fields are, and `null` equals `undefined`. */
+  distinct(name?: string): Rows<T>;
+  /** Keeps each row with the probability `share`. The same input and `seed` give the same sample. */
+  sample(share: number, seed?: number): Rows<T>;
+  /** Computes the rows once and stores them on the workers' disks for all later steps. They must be plain data. */
+  persist(): Rows<T>;
   /** The rows as an output of the pipeline, in this format or to this sink; without it an output is written by `jsonLines()`. */
   write(to: Writer | TransactionalSink<T>): Written<T>;
 }
@@ -101,6 +147,7 @@ export interface Keyed<K extends Key, V> extends Rows<readonly [key: K, value: V
     f: (row: readonly [key: K, value: V], side: Given<S>, context: StepContext) => boolean,
     side?: S,
   ): Keyed<K, V>;
+  persist(): Keyed<K, V>;
   /** Changes the values and leaves the keys. */
   mapValues<U, S extends Sides = NoSides>(
     f: (value: V, side: Given<S>, context: StepContext) => U,
@@ -153,14 +200,14 @@ export interface PlanTools<P> {
   /** A value that is known when the plan is made. */
   value<T>(value: T): Value<T>;
   /**
-   * Repeats steps up to `roundsMax` times. `round` builds one round from the previous round's rows or value, and is
-   * called once per round during planning. If it returns `done`, the loop ends as soon as that is true.
+   * Repeats steps up to `roundsMax` times. `round` builds one round from the previous round's rows or value and its own number, from 1.
+   * It is called once per round during planning. If it returns `done`, the loop ends as soon as that is true.
    */
   repeat<D extends Planned>(
     name: string,
     start: D,
     roundsMax: number,
-    round: (last: D) => D | { readonly next: D; readonly done: Value<boolean> },
+    round: (last: D, round: number) => D | { readonly next: D; readonly done: Value<boolean> },
   ): D;
 }
 

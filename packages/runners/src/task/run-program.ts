@@ -1,4 +1,5 @@
 /** One task of a job on another engine: blocks in, blocks out, and a report for the client. */
+
 import { closeSync, mkdirSync, mkdtempSync, openSync, readSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -6,6 +7,7 @@ import { format } from "node:util";
 import {
   type AttemptProgress,
   type AttemptSettings,
+  compile,
   decodeValue,
   type PlannedJob,
   plannedTaskOf,
@@ -13,7 +15,14 @@ import {
   runTask,
   type TaskOutcome,
 } from "@fanfold/dataflow";
-import { FanfoldError, isPipeline, type JobLog, readsOf, type Stage, segmentPartitions } from "@fanfold/job";
+import {
+  FanfoldError,
+  isPipelinePlan,
+  type JobLog,
+  readsOf,
+  type Stage,
+  segmentPartitions,
+} from "@fanfold/job";
 import { boundariesOf } from "@fanfold/placement";
 import {
   deliverOutputs,
@@ -22,7 +31,7 @@ import {
   stagingDirOf,
   taskPorts,
 } from "@fanfold/storage";
-import { loadDefinition, plannedPipeline, reportOf, resolveParams, strayError } from "@fanfold/worker";
+import { loadDefinition, reportOf, resolveParams, strayError } from "@fanfold/worker";
 import { type Block, blockBytesMax, type WrittenBlock } from "../blocks.js";
 import { type EngineJob, JobFolder } from "../job-folder.js";
 import { ReportBox } from "../report-box.js";
@@ -129,7 +138,7 @@ async function run(job: EngineJob, order: TaskOrder, links: TaskSetting): Promis
   const params = await resolveParams(definition, decodeValue(job.params as Uint8Array));
   const planned: PlannedJob = {
     ...job,
-    code: isPipeline(definition) ? plannedPipeline(definition, params).steps : definition,
+    code: compile(definition, params),
   };
   const segments = await spoolBlocks(links.blocks, readsOf(stage).length, links.workDir);
   const settings = { ...attemptOptions(order, job, stage, links), params };
@@ -155,7 +164,7 @@ async function uploaded(
 ): Promise<TaskOutcome["outputs"]> {
   const { kind } = plan.stages[stage]!;
   if (kind === "sample") return outputs;
-  const inFolders = plan.digest !== undefined;
+  const inFolders = isPipelinePlan(plan);
   const finished = {
     attempt: `${stage}-${task}-${id}`,
     jobId,

@@ -1,5 +1,12 @@
 /** Puts together what executors and publishers are told, from the table alone. */
-import { exchangeStart, readsOf, type StageRead, sampleRecordsPerTask, taskPlace } from "@fanfold/job";
+import {
+  exchangeStart,
+  isPipelinePlan,
+  readsOf,
+  type StageRead,
+  sampleRecordsPerTask,
+  taskPlace,
+} from "@fanfold/job";
 import type { AttemptId } from "../attempt-id.js";
 import type { PoolWorker } from "../health/worker-pool.js";
 import { stallTimeoutMs } from "../limits.js";
@@ -57,7 +64,7 @@ export function assignmentOf(
       : {}),
     ...(boundaries === undefined ? {} : { boundaryCount: boundaries.length }),
     ...(replica === undefined ? {} : { replica }),
-    ...(digest === undefined ? {} : { pipeline: { stage: plan, digest } }),
+    ...(digest === undefined ? {} : { pipeline: { stage: plan, tasks: stage.tasks, digest } }),
   };
 }
 
@@ -114,10 +121,8 @@ export function publicationOf(
     bundle: spec.bundle,
     params: spec.params,
     createdMs: job.preparedMs ?? 0,
-    inFolders: spec.plan.digest !== undefined,
-    ...(index === mainParticipant && spec.plan.digest !== undefined
-      ? { outputNames: outputNamesOf(spec) }
-      : {}),
+    inFolders: isPipelinePlan(spec.plan),
+    ...(index === mainParticipant && isPipelinePlan(spec.plan) ? { outputNames: outputNamesOf(spec) } : {}),
     winners: step === "abort" ? [] : winnersFor(job, index, participants),
     counters: Object.fromEntries(job.counters),
   };

@@ -2,7 +2,7 @@
  * Shows people the rows of a pipeline's step: has a worker run one task of its stage again, to write some rows and nothing else. Its result
  * goes to whoever has asked, and never into the log.
  */
-import { FanfoldError, readsOf, type StageSteps } from "@fanfold/job";
+import { FanfoldError, isPipelinePlan, readsOf, type StageSteps } from "@fanfold/job";
 import { type AttemptId, formatAttemptId } from "../attempt-id.js";
 import { assignmentOf } from "../attempts/assignment.js";
 import { locationsOf } from "../attempts/output-locations.js";
@@ -139,7 +139,7 @@ export class ShownRows {
 }
 
 function isOver({ id, state, spec }: JobRecord): FanfoldError {
-  if (spec.plan.digest === undefined)
+  if (!isPipelinePlan(spec.plan))
     return new FanfoldError("USAGE", `Job ${id} is not a pipeline: only those have steps to show.`);
   const where = state === "succeeded" && spec.out !== null ? ` Its output is in ${spec.out}.` : "";
   return new FanfoldError("USAGE", `Job ${id} is ${state}, and has no rows to show.${where}`);

@@ -40,8 +40,8 @@ export interface TaskAssignment {
   readonly replica?: ReplicaTarget;
   /** Range partitioning: how many boundaries there are; they came in `sendBoundaries` before. */
   readonly boundaryCount?: number;
-  /** Of a pipeline: the stage, and the digest of the plan that it is part of. */
-  readonly pipeline?: { readonly stage: Stage; readonly digest: string };
+  /** Set for a pipeline: the stage, its number of tasks, and the digest of the plan. */
+  readonly pipeline?: { readonly stage: Stage; readonly tasks: number; readonly digest: string };
 }
 
 /** A part of every segment of a stage. */

@@ -7,6 +7,7 @@ import {
   type Split,
   type StageRead,
   splitsPerSource,
+  warningsMax,
 } from "@fanfold/job";
 import { errorTextMax } from "../limits.js";
 import type { ManifestSummary } from "./command.js";
@@ -39,6 +40,8 @@ export class JobRecord {
   publicationRound = 0;
   readonly counters: Totals = new Map();
   readonly skips: Skips = new Map();
+  /** Texts by topic. */
+  readonly warnings: Map<string, string> = new Map();
   error: ErrorReport | undefined = undefined;
   manifest: ManifestSummary | undefined = undefined;
   /** In the order of `participantsOf`. */
@@ -86,6 +89,11 @@ export class JobRecord {
         this.participants[index]!.state !== "aborted" &&
         (kinds[index] === "folder" ? !this.isKept : this.preparedMs !== null),
     );
+  }
+
+  /** Keeps the first warning of each topic. */
+  warn(text: string, topic: string = text): void {
+    if (this.warnings.size < warningsMax && !this.warnings.has(topic)) this.warnings.set(topic, text);
   }
 
   workerIndex(workerId: string): number {

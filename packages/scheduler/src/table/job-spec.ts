@@ -1,5 +1,7 @@
 /** What a submitted job is, as plain data: the log carries it, so it names the bundle and never holds it. */
+
 import type { InputSpec, JobOptions, Plan } from "@fanfold/job";
+import { isPipelinePlan } from "@fanfold/job";
 import { keepMsDefault } from "../limits.js";
 
 /** The states a job goes through; `states.md` has the table of transitions. */
@@ -39,6 +41,8 @@ export interface JobSpec {
   readonly sinks?: readonly string[];
   /** Whether a sink has something to check before the first task. */
   readonly checksSinks?: true;
+  /** Doubts about the definition, which the client found. */
+  readonly warnings?: readonly string[];
   readonly options: SpecOptions;
   /** Validated parameters: an opaque plain value, handed to the executors as it is. */
   readonly params: unknown;
@@ -57,7 +61,7 @@ export interface SpecOptions extends JobOptions {
 
 /** How long the job keeps the results of its finished tasks if it fails. */
 export function keepMsOf({ options, plan }: JobSpec): number {
-  return options.keepMs ?? (plan.digest === undefined ? 0 : keepMsDefault);
+  return options.keepMs ?? (isPipelinePlan(plan) ? keepMsDefault : 0);
 }
 
 /** Whether a job in this state is over. */

@@ -1,14 +1,18 @@
 /** What a job's plan comes to, once its input is listed: how many tasks, which may start, and what they read. */
 
 import {
+  errorOfStage,
   FanfoldError,
+  isPipelinePlan,
   type Plan,
   readsOf,
   type Split,
   type Stage,
+  skippedSourceError,
   splitIndexOf,
   stagesMax,
   taskCount,
+  warningsOfStage,
 } from "@fanfold/job";
 import { boundariesOf } from "@fanfold/placement";
 import { partitionsPerSlot } from "../limits.js";
@@ -29,7 +33,7 @@ export function checkPlan(plan: Plan): void {
     const advice = "; a loop has some for each round, so give it fewer rounds";
     throw new FanfoldError(
       "JOB_INVALID",
-      `a plan has 1 to ${stagesMax} stages, not ${plan.stages.length}${plan.digest === undefined ? "" : advice}`,
+      `a plan has 1 to ${stagesMax} stages, not ${plan.stages.length}${isPipelinePlan(plan) ? advice : ""}`,
     );
   }
   plan.stages.forEach((stage, index) => {
@@ -86,6 +90,13 @@ export function splitOf(job: JobRecord, { stage }: StageTable, task: number): Sp
 export function openStages(job: JobRecord, atMs: number, events: TableEvent[]): void {
   for (const stage of job.stages) {
     if (stage.startedMs !== null || stage.isSkipped || !job.isReady(stage)) continue;
+    const skipped = readsOf(stage.stage)
+      .map((read) => job.stages[job.placeOf(read).stage]!)
+      .find(({ isSkipped }) => isSkipped);
+    if (skipped !== undefined) {
+      if (!job.isFinished) job.fail(skippedSourceError(skipped.stage), atMs, events);
+      return;
+    }
     stage.startedMs = atMs;
     cutStage(job, stage, events);
     if (stage.tasks === 0) closeStage(job, stage, atMs, events);
@@ -115,6 +126,14 @@ export function skipRounds(job: JobRecord, last: StageTable, events: TableEvent[
 
 /** To be called when a stage's last task is done, for the first time or again. */
 export function closeStage(job: JobRecord, stage: StageTable, atMs: number, events: TableEvent[]): void {
+  const comparable = (): StageTable[] =>
+    job.skips.size > 0 ? [] : job.stages.filter((other) => other !== stage && other.isDone);
+  const error = errorOfStage(stage, comparable);
+  if (error !== undefined) {
+    job.fail(error, atMs, events);
+    return;
+  }
+  for (const text of warningsOfStage(stage)) job.warn(text);
   stage.finishedMs = atMs;
   if (stage.stage.output.type === "boundaries") {
     const samples = [...stage.keySamples].sort(([a], [b]) => a - b).map(([, sample]) => sample);
@@ -123,7 +142,7 @@ export function closeStage(job: JobRecord, stage: StageTable, atMs: number, even
   }
   events.push({ type: "stageDone", jobId: job.id, stage: stage.stage.id });
   openStages(job, atMs, events);
-  if (!job.areSinksDone) dropOutputs(job, stage, events);
+  if (!job.isFinished && !job.areSinksDone) dropOutputs(job, stage, events);
 }
 
 /**
@@ -144,7 +163,7 @@ function dropOutputs(job: JobRecord, done: StageTable, events: TableEvent[]): vo
   }
 }
 
-/** Steps of a loop are named by their round, as in `ranks/gifts#7`. */
-function isOfRound({ stage: { name } }: StageTable): boolean {
-  return name === undefined || /#\d+$/.test(name);
+/** Plans of 0f7a39b have the round only in the name, as in `ranks/gifts#7`. */
+function isOfRound({ stage: { name, round } }: StageTable): boolean {
+  return name === undefined || round !== undefined || /#\d+$/.test(name);
 }

@@ -19,6 +19,8 @@ import { addTotals } from "./totals.js";
 
 /** Distinct metrics of a stage; the executor has about a dozen. */
 const metricNamesMax = 64;
+/** Distinct observations of a stage: a few per key and field of its steps. */
+const observationsMax = 4_096;
 
 /** Applies one logged result. `job` is `undefined` if it is not known (any more). */
 export function applyResult(
@@ -84,6 +86,8 @@ function acceptWinner(
   }
   addTotals(job.counters, result.counters, 1, counterNamesMax);
   addTotals(stage.metrics, result.metrics, 1, metricNamesMax);
+  addTotals(stage.observed, result.observed ?? {}, 1, observationsMax);
+  for (const { text, topic } of result.warnings ?? []) job.warn(text, topic);
   const replica = result.segment?.replica;
   const workers = {
     worker: job.workerIndex(workerId),
@@ -115,6 +119,7 @@ export function takeOut(job: JobRecord, stage: StageTable, task: number): void {
   if (before === undefined) return;
   addTotals(job.counters, before.counters, -1, counterNamesMax);
   addTotals(stage.metrics, before.metrics, -1, metricNamesMax);
+  addTotals(stage.observed, before.observed ?? {}, -1, observationsMax);
 }
 
 function notDeterministic(stage: StageTable, task: number): Parameters<JobRecord["fail"]>[0] {

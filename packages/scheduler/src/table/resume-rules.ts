@@ -50,8 +50,10 @@ export function resumeFailed(job: JobRecord, { atMs, change }: JobResumed, event
   for (const stage of job.stages) reopenSources(job, stage, events);
   // The failure came before what follows from the last result of the stage.
   for (const stage of job.stages) {
+    if (job.isFinished) break;
     if (stage.isDone && !stage.isSkipped && stage.finishedMs === null) closeStage(job, stage, atMs, events);
   }
+  if (job.isFinished) return;
   openStages(job, atMs, events);
   // Last, since the leader takes the job up as it is then.
   events.push({ type: "jobStateChanged", jobId: job.id, from: "failed", state: "running" });

@@ -47,11 +47,12 @@ const jobFields: { readonly [K in keyof Required<Omit<JobSnapshot, JobOption>>]:
 /** Fields that only some jobs have. */
 const jobOptionalFields: { readonly [K in JobOption]: true } = {
   isKept: true,
+  warnings: true,
   firstVersion: true,
   publicationRound: true,
   storage: true,
 };
-type JobOption = "isKept" | "firstVersion" | "publicationRound" | "storage";
+type JobOption = "isKept" | "warnings" | "firstVersion" | "publicationRound" | "storage";
 
 const stageFields: { readonly [K in keyof Required<Omit<StageSnapshot, StageOption>>]: true } = {
   tasks: true,
@@ -79,8 +80,9 @@ const stageOptions: { readonly [K in StageOption]: true } = {
   isDropped: true,
   pieces: true,
   sizes: true,
+  observed: true,
 };
-type StageOption = "isSkipped" | "isDropped" | "pieces" | "sizes";
+type StageOption = "isSkipped" | "isDropped" | "pieces" | "sizes" | "observed";
 
 const columnFields: { readonly [K in keyof ColumnsSnapshot]: true } = {
   length: true,

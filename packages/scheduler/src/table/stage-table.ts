@@ -60,6 +60,8 @@ export class StageTable {
   sources: readonly number[] | undefined = undefined;
   consumers: readonly number[] | undefined = undefined;
   readonly metrics: Totals = new Map();
+  /** The observations of its winners; see `findings.ts` in `job`. */
+  readonly observed: Totals = new Map();
 
   constructor(stage: Stage, tasks: number) {
     this.stage = stage;
@@ -98,6 +100,7 @@ export class StageTable {
     this.failures.clear();
     this.fetchFailures.clear();
     this.keySamples.clear();
+    this.observed.clear();
     this.boundaries = undefined;
   }
 

@@ -65,6 +65,7 @@ export interface JobSnapshot {
   /** Only where it is so; format 3 knew no jobs that go on after a failure. */
   readonly isKept?: true;
   readonly firstVersion?: number;
+  readonly warnings?: readonly (readonly [topic: string, text: string])[];
   readonly publicationRound?: number;
   readonly storage?: JobStorage;
 }
@@ -91,6 +92,7 @@ export interface StageSnapshot {
   /** Only where partitions are cut, or may be. */
   readonly pieces?: readonly number[];
   readonly sizes?: readonly number[];
+  readonly observed?: readonly (readonly [string, number])[];
   readonly metrics: readonly (readonly [string, number])[];
   readonly columns: ColumnsSnapshot;
 }
@@ -137,6 +139,7 @@ export function takeJob(job: JobRecord): JobSnapshot {
     plannedMs: job.plannedMs,
     committedMs: job.committedMs,
     finishedMs: job.finishedMs,
+    ...(job.warnings.size === 0 ? {} : { warnings: [...job.warnings] }),
     ...(job.isKept ? { isKept: true as const } : {}),
     ...(job.firstVersion === 0 ? {} : { firstVersion: job.firstVersion }),
     ...(job.publicationRound === 0 ? {} : { publicationRound: job.publicationRound }),
@@ -163,6 +166,7 @@ export function restoreJob(taken: JobSnapshot): JobRecord {
   job.plannedMs = taken.plannedMs;
   job.committedMs = taken.committedMs;
   job.finishedMs = taken.finishedMs;
+  for (const [topic, text] of taken.warnings ?? []) job.warn(text, topic);
   job.isKept = taken.isKept ?? false;
   job.firstVersion = taken.firstVersion ?? 0;
   job.publicationRound = taken.publicationRound ?? 0;
@@ -191,6 +195,7 @@ function takeStage(stage: StageTable): StageSnapshot {
     ...(stage.isDropped ? { isDropped: true as const } : {}),
     ...(stage.pieces === undefined ? {} : { pieces: stage.pieces }),
     ...(stage.sizes === undefined ? {} : { sizes: stage.sizes.take() }),
+    ...(stage.observed.size === 0 ? {} : { observed: [...stage.observed] }),
     metrics: [...stage.metrics],
     columns: takeColumns(stage.columns),
   };
@@ -217,6 +222,7 @@ function restoreStage(job: JobSnapshot, taken: StageSnapshot, id: number): Stage
   stage.isDropped = taken.isDropped ?? false;
   stage.pieces = taken.pieces;
   stage.sizes = taken.sizes === undefined ? undefined : new PartitionSizes(taken.sizes);
+  for (const [name, value] of taken.observed ?? []) stage.observed.set(name, value);
   for (const [name, value] of taken.metrics) stage.metrics.set(name, value);
   return stage;
 }

@@ -16,6 +16,7 @@ export const taskOutputLost = 2;
 export interface Contribution {
   readonly counters: Readonly<Record<string, number>>;
   readonly metrics: Readonly<Record<string, number>>;
+  readonly observed?: Readonly<Record<string, number>>;
 }
 
 /** Shared by the many map tasks that write no files. */
@@ -82,7 +83,8 @@ export class TaskColumns {
     this.segmentDigest[task] = result.segment?.digest;
     this.outputs[task] = result.outputs.length === 0 ? noOutputs : result.outputs;
     if (keepsContribution) {
-      this.contributions[task] = { counters: result.counters, metrics: result.metrics };
+      const { counters, metrics, observed } = result;
+      this.contributions[task] = { counters, metrics, ...(observed && { observed }) };
     }
   }
 }

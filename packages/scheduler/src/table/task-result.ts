@@ -1,5 +1,5 @@
 /** What attempts report, and in which form the log keeps it. */
-import type { ErrorReport } from "@fanfold/job";
+import type { ErrorReport, JobWarning, Observed } from "@fanfold/job";
 import type { AttemptId } from "../attempt-id.js";
 
 /** One staged output file of one attempt. */
@@ -53,6 +53,9 @@ export interface TaskResult {
   readonly skipped?: SkippedRecords;
   /** `recordsIn`, `bytesIn`, `recordsOut`, `bytesOut` and whatever else the executor measures; added up by name. */
   readonly metrics: Readonly<Record<string, number>>;
+  /** Counts that are added up by name, and judged when the stage is done. */
+  readonly observed?: Observed;
+  readonly warnings?: readonly JobWarning[];
 }
 
 /** A finished attempt, as logged. */

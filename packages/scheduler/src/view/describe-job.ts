@@ -12,6 +12,7 @@ import type { CommitStep, JobSummary, ShownJobState, SlowWorker, StageSummary } 
 /** `live[stage]` is what this leader knows of the stage beyond the table; a follower has nothing to add. */
 export function describeJob(job: JobRecord, live: readonly StageRun[] = []): JobSummary {
   const { submittedMs, plannedMs, committedMs, finishedMs } = job;
+  const warnings = [...(job.spec.warnings ?? []), ...job.warnings.values()];
   return {
     id: job.id,
     name: job.spec.name,
@@ -20,6 +21,7 @@ export function describeJob(job: JobRecord, live: readonly StageRun[] = []): Job
     out: job.spec.out,
     stages: job.stages.map((stage, id) => describeStage(stage, live[id])),
     skippedRecords: skippedCount(job.skips),
+    ...(warnings.length === 0 ? {} : { warnings }),
     counters: Object.fromEntries(job.counters),
     outputs: job.manifest?.files ?? [],
     manifest: job.manifest ?? null,

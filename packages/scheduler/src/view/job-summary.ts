@@ -22,6 +22,8 @@ export interface JobSummary {
   readonly counters: Readonly<Record<string, number>>;
   /** Bad records that winning attempts have skipped. */
   readonly skippedRecords: number;
+  /** Doubts about the result, each once; absent if there are none. */
+  readonly warnings?: readonly string[];
   /** Published files; empty before the job has succeeded. */
   readonly outputs: readonly PublishedFile[];
   readonly manifest: ManifestSummary | null;

@@ -4,9 +4,10 @@
  * Rows come in any order, and there may be more folders than files can be open. So rows are sorted by folder and written when all are
  * there, one folder after the other. The sink's summary is that of the list of its files (`file-list.ts`).
  */
+
 import { basename, dirname, join } from "node:path";
 import type { RecordSink, SinkSummary } from "@fanfold/dataflow";
-import { type ColumnSpec, FanfoldError, type WriterSpec } from "@fanfold/job";
+import { type ColumnSpec, FanfoldError, type WriterSpec, warnJob } from "@fanfold/job";
 import { DiskSort } from "../disk-sort.js";
 import { ExactFolders } from "../exact-folders.js";
 import { osCodeOf, outputError } from "../os-error.js";
@@ -83,7 +84,7 @@ export class FolderSink implements RecordSink {
     }
     this.#rows.close();
     for (const name of this.hasNothing ? [] : this.#unseen)
-      console.warn(
+      warnJob(
         `inFolders: no row of this task has a field "${name}", so all are in the folder ${folderName(name, null)}`,
       );
     this.#summary = await this.#list?.close();

@@ -17,8 +17,9 @@
  *
  * Lone surrogates are escaped, hence kept. Nothing becomes `null` or is left out silently that was something.
  */
+
 import { isPlainPrototype } from "@fanfold/dataflow";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, warnJob } from "@fanfold/job";
 import { isFirstWarning } from "./reader-warning.js";
 
 /** Deeper values are taken for cycles. */
@@ -131,7 +132,7 @@ function checkInstance(value: object): void {
   if (value instanceof Map || value instanceof Set || ArrayBuffer.isView(value)) return;
   if (Object.keys(value).length > 0 || !isFirstWarning(prototype, "no fields")) return;
   const name = value.constructor?.name || Object.prototype.toString.call(value).slice("[object ".length, -1);
-  console.warn(
+  warnJob(
     `an instance of ${name} has no fields of its own, so it is written as an empty object; convert it to a plain object, an array or a string first`,
   );
 }

@@ -1,5 +1,7 @@
 /** Rows of a table as objects by column name. */
+
 import { addPlainPrototype } from "@fanfold/dataflow";
+import { warnJob } from "@fanfold/job";
 import type { ColumnNames } from "./column-names.js";
 import { isFirstWarning } from "./reader-warning.js";
 
@@ -50,9 +52,9 @@ function addLookUp(prototype: object, columns: ColumnNames): void {
   addPlainPrototype(prototype);
 }
 
-/** In an executor, what is printed goes to the job's log, and to whoever follows the job. */
 function warn(name: string, columns: ColumnNames): void {
-  console.warn(
+  warnJob(
     `csv: a row has no column "${name}", so it is undefined; the columns are ${columns}${columns.advice}`,
+    `csv column ${name}`,
   );
 }

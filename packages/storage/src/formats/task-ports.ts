@@ -1,12 +1,12 @@
 /** The reader and the writers of a task that works on real files. */
 import type { AttemptOptions, AttemptPorts } from "@fanfold/dataflow";
 import { textLines } from "@fanfold/job";
-import { beginWarningsOf } from "./reader-warning.js";
+import { beginWarnings } from "./reader-warning.js";
 import { createRecordSource } from "./record-source.js";
 import { createSinkFactory } from "./sink-factory.js";
 
-export function taskPorts({ jobId, program, params, skipBadRecords = 0 }: AttemptOptions): AttemptPorts {
-  beginWarningsOf(jobId);
+export function taskPorts({ program, params, skipBadRecords = 0 }: AttemptOptions): AttemptPorts {
+  beginWarnings();
   const { reader } = program.kind === "map" ? program : textLines();
   return {
     source: createRecordSource(reader, { keepsGoing: skipBadRecords > 0, params }),

@@ -19,7 +19,6 @@ import {
   describeThrown,
   type ErrorReport,
   FanfoldError,
-  isPipeline,
   type JobLog,
   mayPass,
   userStack,
@@ -41,10 +40,10 @@ import { type Clock, type Link, type Network, systemSurroundings } from "@fanfol
 import type { PrintedBytes } from "../printed-lines.js";
 import { traced } from "../record-trace.js";
 import { asFetchFailure, FetchFailure, fetchSegments } from "../shuffle/shuffle-fetch.js";
+import { compiledHere } from "./compiled-here.js";
 import { FetchSnapshot } from "./fetch-snapshot.js";
 import { KnownSegments } from "./known-segments.js";
 import { loadDefinition, resolveParams } from "./load-job.js";
-import { stepsHere } from "./planned-pipeline.js";
 import { withShownRows } from "./shown-rows.js";
 import { uploadedOutputs } from "./uploaded-outputs.js";
 
@@ -250,14 +249,17 @@ export class Executor {
     const segments = await this.#fetchAll(run, known, signal);
     try {
       const { pipeline, tracesRecords } = assignment;
-      const code = isPipeline(loaded)
-        ? {
-            pipeline: stepsHere(loaded, { resolved: params, encoded }, pipeline!.digest),
-            stage: pipeline!.stage,
-          }
-        : loaded;
+      const code = compiledHere(loaded, { resolved: params, encoded });
+      code.check(pipeline?.digest);
       const compression = run.isLocal === true ? "none" : "auto";
-      const inputs = { ...assignment, segments, boundaries: run.boundaries, compression } as const;
+      const inputs = {
+        ...assignment,
+        stage: { kind: assignment.kind },
+        ...pipeline,
+        segments,
+        boundaries: run.boundaries,
+        compression,
+      } as const;
       const task = taskOptionsOf(code, this.#settingsOf(run, params, signal), inputs);
       const outcome = await this.#means.runTask(
         tracesRecords === true ? traced(task) : task,
@@ -290,7 +292,7 @@ export class Executor {
   /** What the log keeps of an outcome. */
   #resultOf(
     { assignment }: Run,
-    { outputs, counters, metrics, skipped, keySample, segment, endsLoop }: TaskOutcome,
+    { outputs, counters, metrics, skipped, keySample, segment, endsLoop, observed, warnings }: TaskOutcome,
   ): TaskResult {
     // Where several exchanges share a segment, its partitions are not those of the job.
     const isShared = segment !== undefined && segment.partitions !== assignment.partitions;
@@ -303,6 +305,8 @@ export class Executor {
       ...(keySample === undefined ? {} : { keySample }),
       ...(segment === undefined ? {} : { segment: this.#segmentOf(segment, isShared) }),
       ...(endsLoop ? { endsLoop } : {}),
+      ...(observed && { observed }),
+      ...(warnings && { warnings }),
     };
     return assignment.pipeline?.stage.steps?.shows === undefined ? result : withShownRows(result);
   }

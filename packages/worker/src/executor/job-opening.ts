@@ -2,19 +2,11 @@
  * What a job's own code does before its first task, in a process of its own: its sinks look whether they can take the output,
  * and its sources say which splits they have.
  */
-import { decodeValue } from "@fanfold/dataflow";
-import {
-  describeThrown,
-  type ErrorReport,
-  FanfoldError,
-  type InputSpec,
-  isPipeline,
-  type Split,
-} from "@fanfold/job";
+import { compile, decodeValue } from "@fanfold/dataflow";
+import { describeThrown, type ErrorReport, FanfoldError, type InputSpec, type Split } from "@fanfold/job";
 import type { WorkerOrder } from "@fanfold/protocol";
 import { splitsOfSource } from "@fanfold/storage";
 import { loadDefinition, resolveParams } from "./load-job.js";
-import { sinksOf } from "./sink-step.js";
 import { inUserProcess, type UserProcessOptions } from "./user-process.js";
 
 type ListOrder = Extract<WorkerOrder, { type: "listInputs" }>;
@@ -95,7 +87,8 @@ export async function performOpening(order: OpeningOrder): Promise<OpeningAnswer
   const { bundlePath, jobId, jobName, splitBytes } = order;
   const definition = await loadDefinition(bundlePath, jobName);
   const params = await resolveParams(definition, decodeValue(Buffer.from(order.params, "base64")));
-  for (const [output, sink] of Object.entries(sinksOf(definition, params))) {
+  const { sinks, sources } = compile(definition, params);
+  for (const [output, sink] of Object.entries(sinks)) {
     try {
       await sink.check?.({ jobId, jobName, output, params });
     } catch (thrown) {
@@ -103,9 +96,8 @@ export async function performOpening(order: OpeningOrder): Promise<OpeningAnswer
       throw new FanfoldError("USER_CODE_FAILED", message, { cause: thrown });
     }
   }
-  const inputs = isPipeline(definition) ? Object.values(definition.inputs) : [definition.input];
   const splits: (readonly string[] | null)[] = [];
-  for (const { reader } of inputs) splits.push(await ownSplits(reader, { params, splitBytes }));
+  for (const { reader } of sources) splits.push(await ownSplits(reader, { params, splitBytes }));
   return { splits };
 }
 

@@ -3,18 +3,13 @@
  * sink that leaks or hangs takes nobody down.
  */
 import { rm } from "node:fs/promises";
-import { decodeValue } from "@fanfold/dataflow";
+import { compile, decodeValue } from "@fanfold/dataflow";
 import {
-  type AnyJob,
-  type AnyPipeline,
   describeThrown,
   type ErrorReport,
   FanfoldError,
-  isPipeline,
   mayPass,
   type SinkTransaction,
-  sinksOfSteps,
-  stepsOfPipeline,
   type TransactionalSink,
 } from "@fanfold/job";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
@@ -151,7 +146,7 @@ export async function performSinkStep(order: SinkStepOrder): Promise<void> {
   const { sinkStep, bundlePath, jobId, jobName, output, paths, ownerPid } = order;
   const job = await loadDefinition(bundlePath, jobName);
   const params = await resolveParams(job, decodeValue(Buffer.from(order.params, "base64")));
-  const sink = sinksOf(job, params)[output];
+  const sink = compile(job, params).sinks[output];
   if (sink === undefined) throw new FanfoldError("JOB_INVALID", `the job has no sink "${output}"`);
   const transaction = { jobId, jobName, output, params, ...(ownerPid === undefined ? {} : { ownerPid }) };
   try {
@@ -187,16 +182,6 @@ async function prepare(
       await pause(clock, waitMs);
     }
   }
-}
-
-/** The sinks of a job by the names of their outputs. */
-export function sinksOf(
-  definition: AnyJob | AnyPipeline,
-  params: unknown,
-): Readonly<Record<string, TransactionalSink>> {
-  return isPipeline(definition)
-    ? sinksOfSteps(stepsOfPipeline(definition, params))
-    : (definition.sinks ?? {});
 }
 
 function* valuesIn(paths: readonly string[]): Generator<unknown> {

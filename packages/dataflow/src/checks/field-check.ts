@@ -1,0 +1,117 @@
+/**
+ * Observes whether rows have the fields that a step names. Missing values are skipped by aggregators and match nothing in joins, so a
+ * misspelled field would give a wrong result without an error. Once each field has been seen, a row costs one test of a flag.
+ */
+import {
+  type Aggregator,
+  type AggregatorKind,
+  aggregatorName,
+  FanfoldError,
+  fieldOf,
+  fieldsShownMax,
+  nearestField,
+  noSuchField,
+  partsOf,
+} from "@fanfold/job";
+import type { Shuffle } from "../program.js";
+import type { Observer } from "./observer.js";
+
+/** A field, or a function whose results should not all be `undefined`. */
+export interface Probe {
+  readonly field: string;
+  readonly of?: (row: unknown) => unknown;
+  readonly isError: boolean;
+}
+
+/** If so many rows lack a field and have one of a similar name, the task fails at once. */
+const rowsToBeSure = 1_000;
+
+export class FieldCheck {
+  /** Whether `see` has anything left to look for. */
+  isOpen: boolean;
+  #pending: readonly Probe[];
+  readonly #observer: Observer;
+  readonly #step: string;
+  #rows = 0;
+  #others: readonly string[] = [];
+
+  constructor(observer: Observer, step: string, probes: readonly Probe[]) {
+    this.#observer = observer;
+    this.#step = step;
+    this.#pending = probes;
+    this.isOpen = probes.length > 0;
+    observer.atEnd(() => {
+      for (const { field, of, isError } of this.#rows === 0 ? [] : this.#pending)
+        observer.add({
+          type: "lacks",
+          step,
+          field,
+          isError,
+          ...(of === undefined ? { others: this.#namesFor(field) } : {}),
+        });
+    });
+  }
+
+  /** @throws `USER_CODE_FAILED` for a field that is clearly misspelled */
+  see(row: unknown): void {
+    this.#rows += 1;
+    if (this.#others.length === 0 && typeof row === "object" && row !== null) this.#others = Object.keys(row);
+    if (this.#pending.some((probe) => has(row, probe))) {
+      const found = this.#pending.filter((probe) => has(row, probe));
+      for (const { field } of found) this.#observer.add({ type: "has", step: this.#step, field });
+      this.#pending = this.#pending.filter((probe) => !found.includes(probe));
+      this.isOpen = this.#pending.length > 0;
+    }
+    if (this.#rows !== rowsToBeSure) return;
+    const wrong = this.#pending.find(
+      ({ field, isError }) => isError && nearestField(field, this.#others) !== undefined,
+    );
+    if (wrong === undefined) return;
+    const message = `${this.#step}: ${noSuchField(wrong.field, this.#others)}`;
+    throw new FanfoldError("USER_CODE_FAILED", message, {
+      details: { function: "map", field: wrong.field, retry: "never" },
+    });
+  }
+
+  /** Returns the few names that a message needs. */
+  #namesFor(field: string): readonly string[] {
+    const nearest = nearestField(field, this.#others);
+    return nearest === undefined
+      ? this.#others.slice(0, fieldsShownMax + 1).map((name) => name.slice(0, 30))
+      : [nearest];
+  }
+}
+
+function has(row: unknown, { field, of }: Probe): boolean {
+  if (of !== undefined) return of(row) !== undefined;
+  return (
+    row !== null && row !== undefined && (fieldOf(row, field) !== undefined || Object.hasOwn(row, field))
+  );
+}
+
+/** These keep missing values, so `undefined` shows in their results. */
+const keepsMissing: readonly AggregatorKind[] = [
+  "count",
+  "countWhere",
+  "first",
+  "collect",
+  "distinct",
+  "own",
+];
+/** Released versions accepted a field that no row has for these, so it is only a warning. */
+const lenient: readonly AggregatorKind[] = ["min", "max", "first", "collect", "distinct"];
+
+/** Returns the check of the values that the aggregator of a shuffle takes. */
+export function checkOfShuffle(observer: Observer, { reduce, checks }: Shuffle): FieldCheck {
+  if (checks === undefined || typeof reduce !== "object") return new FieldCheck(observer, "", []);
+  const probes = partsOf(reduce as Aggregator<unknown, unknown>).flatMap((part, index): Probe[] => {
+    const { kind, rank } = part.by;
+    const field = part.field ?? (typeof rank === "string" ? rank : undefined);
+    if (field !== undefined)
+      return checks.knowsFields ? [] : [{ field, isError: !checks.isSparse && !lenient.includes(kind) }];
+    const of = part.of ?? (rank as Probe["of"]) ?? ((value: unknown) => value);
+    const name = `${aggregatorName(kind)}()${index === 0 ? "" : ` (aggregator ${index + 1})`}`;
+    return keepsMissing.includes(kind) ? [] : [{ field: name, of, isError: false }];
+  });
+  return new FieldCheck(observer, checks.step, probes);
+}

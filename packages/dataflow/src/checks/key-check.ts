@@ -1,0 +1,66 @@
+/** Observes the types of a step's keys: `1`, `1n` and `"1"` neither match nor sort together. */
+import { type KeyType, keyTypeOf, type Observation } from "@fanfold/job";
+import { tagBigint, tagTuple } from "../codec/key-tags.js";
+import type { GroupStream } from "../group/group-stream.js";
+import type { Observer } from "./observer.js";
+
+type Use = Extract<Observation, { type: "keys" }>["use"];
+
+/** Later parts of a tuple are not checked. */
+const positionsMax = 8;
+/** The first byte of an encoded tuple or bigint does not say all. The first of these keys are decoded, and then every n-th. */
+const decodedFirst = 256;
+const decodedInterval = 16;
+
+export class KeyCheck {
+  /** By position + 1: the types that were seen, and the last of them. */
+  readonly #types: Set<KeyType | "long">[] = [];
+  readonly #last: string[] = [];
+  /** By side of a join. */
+  readonly #lastTags = [-1, -1];
+  #hasNullMatches = false;
+
+  constructor(observer: Observer, step: string, use: Use) {
+    observer.atEnd(() => {
+      this.#types.forEach((types, index) => {
+        for (const keyType of types) observer.add({ type: "keys", step, use, position: index - 1, keyType });
+      });
+      if (this.#hasNullMatches) observer.add({ type: "nullMatches", step });
+    });
+  }
+
+  see(key: unknown): void {
+    if (typeof key === this.#last[0]) return;
+    this.seePart(key, -1);
+    if (!Array.isArray(key)) return;
+    for (let i = 0; i < key.length && i < positionsMax; i++) this.seePart(key[i], i);
+  }
+
+  seePart(part: unknown, position: number): void {
+    const index = position + 1;
+    if (typeof part === this.#last[index]) return;
+    const isLong = typeof part === "bigint" && part > Number.MAX_SAFE_INTEGER;
+    const type = isLong ? "long" : keyTypeOf(part);
+    if (type === undefined || type === this.#last[index]) return;
+    // `typeof` does not tell a long bigint from a short one.
+    this.#last[index] = type === "bigint" ? "" : type;
+    this.#types[index] ??= new Set();
+    this.#types[index].add(type);
+  }
+
+  /** Looks at the current key of one side of a join, mostly without decoding it. */
+  seeEncoded(groups: GroupStream, side: number): void {
+    const tag = groups.keyBytes[0]!;
+    if (tag === this.#lastTags[side]) {
+      if (tag !== tagTuple && tag !== tagBigint) return;
+      if (groups.group > decodedFirst && groups.group % decodedInterval !== 0) return;
+    }
+    this.#lastTags[side] = tag;
+    this.see(groups.keyOfGroup());
+  }
+
+  /** Looks at a key that both sides of a join have. */
+  seeMatch(key: unknown): void {
+    if (key === null || (Array.isArray(key) && key.includes(null))) this.#hasNullMatches = true;
+  }
+}

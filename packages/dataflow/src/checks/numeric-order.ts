@@ -1,0 +1,16 @@
+/** Refuses a sort whose result is certain to be out of order: keys sort by type first, so all numbers come before all bigints. */
+import { FanfoldError } from "@fanfold/job";
+
+/** Returns `key` with a check of the keys of one task. A column of 64-bit integers gives both types. */
+export function withNumericOrder<K>(key: (row: unknown) => K, step: string): (row: unknown) => K {
+  let largest = Number.NEGATIVE_INFINITY;
+  let least: bigint | undefined;
+  return (row) => {
+    const value = key(row);
+    if (typeof value === "number" && value > largest) largest = value;
+    else if (typeof value === "bigint" && (least === undefined || value < least)) least = value;
+    if (least === undefined || least >= largest) return value;
+    const message = `sortBy("${step}") would put the number ${largest} before the bigint ${least}, because all numbers sort before all bigints; declare the field as "bigint", or convert the key by BigInt()`;
+    throw new FanfoldError("KEY_UNSUPPORTED", message);
+  };
+}

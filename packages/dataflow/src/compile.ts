@@ -1,0 +1,101 @@
+/** Compiles a job or a pipeline to one form. This is the only place in the engine that tells them apart. */
+import { createHash } from "node:crypto";
+import {
+  type AnyJob,
+  type AnyPipeline,
+  compilePlan,
+  FanfoldError,
+  type InputSpec,
+  isPipeline,
+  jsonLines,
+  type Plan,
+  type Stage,
+  type TransactionalSink,
+} from "@fanfold/job";
+import { checkRounds, type PipelineSteps, planOf, shapeOf, stepsOfPipeline } from "@fanfold/planner";
+import { encodeValue } from "./codec/codec.js";
+import { isStateless, programOfStage, type TaskGiven } from "./operators/stage-program.js";
+import { type Program, programOfJob } from "./program.js";
+
+/** A task of a job is told only the kind of its stage. */
+export type StageOfTask = Pick<Stage, "kind"> & Partial<Stage>;
+
+export interface Compiled {
+  readonly name: string;
+  /** The readers of the inputs. Only those of a pipeline have names. */
+  readonly sources: readonly { readonly name?: string; readonly reader: InputSpec }[];
+  /** By the name of their output. */
+  readonly sinks: Readonly<Record<string, TransactionalSink>>;
+  /** The definition of a job, or the steps of a pipeline, for tools that describe them. */
+  readonly job?: AnyJob;
+  readonly pipeline?: PipelineSteps;
+  /** Cuts the code into stages. Workers do not: they run the plan in the log. @throws `JOB_INVALID` */
+  plan(): Plan;
+  /** @throws `PLAN_DIFFERS` if a plan with this digest was made from other steps */
+  check(digest: string | undefined): void;
+  /** Returns a pipeline with the rows of one step as its only output, even if that step is in a round of a loop. */
+  upTo?(step: number, output: string): Compiled;
+  /** `given` is not needed to only look at the program. */
+  programOf(stage: StageOfTask, given?: TaskGiven): Program;
+}
+
+/** @param params as the definition's schema has resolved them @throws `JOB_INVALID` for a plan that makes no sense */
+export function compile(definition: AnyJob | AnyPipeline, params: unknown): Compiled {
+  if (isPipeline(definition)) return compileSteps(() => stepsOfPipeline(definition, params));
+  return {
+    name: definition.name,
+    sources: [{ reader: definition.input.reader }],
+    sinks: definition.sinks ?? {},
+    job: definition,
+    plan: () => compilePlan(definition),
+    check: () => undefined,
+    programOf: ({ kind }) => programOfJob(definition, kind),
+  };
+}
+
+/** Compiles the steps that `stepsOf` makes. It is called again after a task whose functions may have changed their closures. */
+function compileSteps(stepsOf: () => PipelineSteps, allowsRounds = false): Compiled {
+  const pipeline = stepsOf();
+  const digest = digestOf(pipeline);
+  let unused: PipelineSteps | undefined = pipeline;
+  return {
+    name: pipeline.name,
+    sources: pipeline.sources,
+    sinks: Object.fromEntries(
+      pipeline.outputs.flatMap(({ name, sink }) => (sink === undefined ? [] : [[name, sink]])),
+    ),
+    pipeline,
+    plan() {
+      if (!allowsRounds) checkRounds(pipeline);
+      return { stages: planOf(pipeline).stages, digest };
+    },
+    upTo: (of, name) =>
+      compileSteps(() => ({ ...stepsOf(), outputs: [{ name, of, writer: jsonLines().writer }] }), true),
+    check(expected) {
+      if (expected === digest) return;
+      const message = `plan() of ${pipeline.name} is not deterministic: it gave other steps than when the job was submitted. It must depend only on its parameters, and not on the time, the machine, files or chance.`;
+      throw new FanfoldError("PLAN_DIFFERS", message, { details: { retry: "never" } });
+    },
+    programOf(stage, given) {
+      const steps = unused ?? stepsOf();
+      unused = given === undefined || isStateless(steps, stage.steps!) ? steps : undefined;
+      return programOfStage(steps, stage as Stage, given);
+    },
+  };
+}
+
+/** Returns the SHA-256 of the steps without their functions, in hex. */
+function digestOf(pipeline: PipelineSteps): string {
+  const hash = createHash("sha256").update(shapeOf(pipeline));
+  for (const step of pipeline.steps) if (step.type === "constant") hash.update(bytesOf(step.value));
+  return hash.digest("hex");
+}
+
+/** Functions, and values that hold them, cannot be compared. */
+function bytesOf(value: unknown): Uint8Array {
+  try {
+    return encodeValue(value);
+  } catch {
+    return new Uint8Array(0);
+  }
+}

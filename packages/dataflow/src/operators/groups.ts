@@ -1,0 +1,29 @@
+import type { Key } from "@fanfold/job";
+import type { SideValues, StepOf } from "@fanfold/planner";
+import { KeyCheck } from "../checks/key-check.js";
+import { iterable, settled } from "./map.js";
+import { type OperatorKind, ofPairs } from "./operator.js";
+
+export const groups: OperatorKind<StepOf<"groups">> = {
+  shuffle: ({ order }) => (order === undefined ? {} : { groupBy: (key: Key) => (key as readonly Key[])[0]! }),
+  write({ name, order }, emit, at) {
+    const keys = new KeyCheck(at.task.observer, `the order of "${name}"`, "sort");
+    return ofPairs((key, value) => {
+      const rank = order!(value);
+      keys.see(rank);
+      emit([key, rank], value);
+    });
+  },
+  read({ name, run, side }, { push }, at) {
+    const keys = new KeyCheck(at.task.observer, `"${name}"`, "group");
+    let sides: SideValues | undefined;
+    return {
+      reduce(key, values) {
+        keys.see(key);
+        // A value's function may fail for an empty input, which has no groups.
+        sides ??= at.sides(side);
+        for (const row of iterable(run(key, values, sides, at.task.context), name)) push(settled(row, name));
+      },
+    };
+  },
+};

@@ -1,0 +1,53 @@
+/** The table of operators. A kind of step that is added to the planner does not compile until it has an entry here. */
+import type { Step, StepOf } from "@fanfold/planner";
+import { distinct } from "./distinct.js";
+import { select, withFields } from "./fields.js";
+import { groupBy } from "./group-by.js";
+import { groups } from "./groups.js";
+import { join } from "./join.js";
+import { joinOn } from "./join-on.js";
+import { keyBy } from "./key-by.js";
+import { kept, lastRows } from "./loop.js";
+import { filter, flatMap, map, mapValues } from "./map.js";
+import type { OperatorKind } from "./operator.js";
+import { reduce, total } from "./reduce.js";
+import { sample } from "./sample.js";
+import { limit, orderBy, sortBy } from "./sort.js";
+import { through } from "./through.js";
+import { union } from "./union.js";
+import { constant, mapped, toMap } from "./values.js";
+
+const kinds: { readonly [T in Step["type"]]: OperatorKind<StepOf<T>> } = {
+  input: {},
+  map,
+  flatMap,
+  filter,
+  mapValues,
+  keyBy,
+  reduce,
+  total,
+  groups,
+  join,
+  sortBy,
+  through,
+  constant,
+  mapped,
+  toMap,
+  kept,
+  lastValue: {},
+  lastRows,
+  select,
+  withFields,
+  groupBy,
+  joinOn,
+  orderBy,
+  limit,
+  union,
+  distinct,
+  sample,
+  hint: { run: (_step, next) => next },
+};
+
+export function operatorOf(step: Step): OperatorKind<Step> {
+  return kinds[step.type] as unknown as OperatorKind<Step>;
+}

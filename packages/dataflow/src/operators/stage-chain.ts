@@ -1,0 +1,175 @@
+/** Connects the operators of a stage's steps for one attempt, from the last to the first. */
+import { hashOf, type StepExchange } from "@fanfold/job";
+import { kindOf, nameOf, type StageWork, type Step } from "@fanfold/planner";
+import type { MapChain, ReduceChain, RunningTask } from "../program.js";
+import type { EmitFunction } from "../task/emitter.js";
+import { operatorOf } from "./known-operators.js";
+import {
+  type Operator,
+  ofPairs,
+  type Pairs,
+  type Place,
+  pairsTo,
+  type RunningPlace,
+  withoutKey,
+} from "./operator.js";
+import { restoring } from "./row-snapshot.js";
+import { isPureStep, StageValues } from "./stage-values.js";
+
+/** One of those that get the rows of a step. */
+interface Consumer {
+  readonly operator: Operator;
+  readonly mayModify: boolean;
+}
+
+/** A digest covers the first rows of a task, and then every n-th; a power of two. */
+const hashedFirst = 1024;
+const hashedInterval = 64;
+
+export class StageChain {
+  readonly #place: Place;
+  readonly #work: StageWork;
+  readonly #pairs: ReadonlyMap<number, Pairs>;
+  readonly #task: RunningTask;
+  readonly #values: StageValues;
+  /** By step: those that get its rows, in the order in which they get them. */
+  readonly #consumers = new Map<number, Consumer[]>();
+
+  constructor(place: Place, work: StageWork, pairs: ReadonlyMap<number, Pairs>, task: RunningTask) {
+    this.#place = place;
+    this.#work = work;
+    this.#pairs = pairs;
+    this.#task = task;
+    const { pipeline, stage } = place;
+    const ids = [...work.heads, ...work.parents.keys()];
+    this.#values = new StageValues(pipeline, ids, pairs, (id) => this.#at(id));
+    for (const id of ids) this.#consumers.set(id, []);
+    for (const [index, exchange] of stage.exchanges.entries())
+      this.#consumers.get(exchange.of)!.push(this.#writerOf(exchange, task.emits[index]!));
+    for (const { name, of } of work.outputs)
+      this.#consumers.get(of)!.push({ operator: this.#outputOf(name), mayModify: false });
+    for (const [id, parent] of [...work.parents].reverse()) {
+      const [step, at] = [pipeline.steps[id]!, this.#at(id)];
+      const operator = operatorOf(step).run!(step, this.#nextOf(id), at);
+      this.#consumers.get(parent)!.unshift({ operator, mayModify: at.mayBeModified || !isPureStep(step) });
+    }
+  }
+
+  ofSplit(): MapChain {
+    const { steps } = this.#place.pipeline;
+    const { context } = this.#task;
+    const consumers = this.#work.heads.map((id): Consumer => {
+      const next = this.#nextOf(id);
+      const { withPath } = steps[id] as Extract<Step, { type: "input" }>;
+      return {
+        operator: withPath ? { push: (record) => next.push([context.split.path, record]) } : next,
+        mayModify: this.#mayBeModified(id),
+      };
+    });
+    const { push } = toAll(consumers);
+    return { map: (record) => void push(record), isDone: () => this.#isFull() };
+  }
+
+  ofShuffle(): ReduceChain {
+    const { id, pipeline, stage } = this.#place;
+    const [head, next] = [pipeline.steps[id]!, this.#nextOf(id)];
+    const chain = stage.isStored ? { push: next.push } : operatorOf(head).read!(head, next, this.#at(id));
+    return { ...chain, isDone: () => chain.isDone?.() === true || this.#isFull() };
+  }
+
+  /** A stage that reports a digest of its rows must read all of them. */
+  #isFull(): boolean {
+    return this.#work.outputs.length === 0 && this.#place.stage.compares === undefined && this.#task.isFull();
+  }
+
+  #at(id: number): RunningPlace {
+    const value = (of: number): unknown => this.#values.valueFor(id, of);
+    return {
+      ...this.#place,
+      id,
+      task: this.#task,
+      value,
+      sides: (side) => Object.fromEntries(Object.entries(side).map(([name, of]) => [name, value(of)])),
+      table: () => this.#pairs.get(id)!,
+      mayBeModified: this.#mayBeModified(id),
+    };
+  }
+
+  #mayBeModified(id: number): boolean {
+    return this.#consumers.get(id)?.some(({ mayModify }) => mayModify) ?? false;
+  }
+
+  /** Returns the operator that hands the rows of a step to all that follows from it. */
+  #nextOf(id: number): Operator {
+    const next = toAll(this.#consumers.get(id)!);
+    return this.#place.stage.compares?.includes(id) === true ? this.#digesting(id, next) : next;
+  }
+
+  #writerOf(exchange: StepExchange, emit: EmitFunction): Consumer {
+    const { steps } = this.#place.pipeline;
+    const { of, by, isStored } = exchange;
+    if (isStored || kindOf(steps[of]!).gives === "value")
+      return { operator: withoutKey(emit), mayModify: false };
+    const step = by === undefined ? undefined : steps[by]!;
+    const operator = (step && operatorOf(step).write?.(step, emit, this.#at(by!), exchange)) ?? ofPairs(emit);
+    return { operator, mayModify: step !== undefined && !isPureStep(step) };
+  }
+
+  #outputOf(name: string): Operator {
+    const { write } = this.#task.output(name);
+    let left = this.#place.stage.shows;
+    if (left === undefined) return { push: write };
+    return {
+      push(row) {
+        left! -= 1;
+        if (left! >= 0) write(row);
+      },
+    };
+  }
+
+  /** Reports the number of a step's rows and a sum of their hashes, to be compared with those of other stages. */
+  #digesting(id: number, { push }: Operator): Operator {
+    const { observer } = this.#task;
+    let [rows, hashes] = [0, 0];
+    observer.atEnd(() => {
+      const step = this.#labelOf(id);
+      observer.add({ type: "rows", step, id }, rows);
+      observer.add({ type: "hashes", step, id }, hashes >>> 0);
+    });
+    return {
+      push(row) {
+        if (rows < hashedFirst || (rows & (hashedInterval - 1)) === 0) hashes = (hashes + hashOf(row, 0)) | 0;
+        rows += 1;
+        push(row);
+      },
+    };
+  }
+
+  /** Names a step for a message. One without a name is named by the step that its rows come from. */
+  #labelOf(id: number): string {
+    const { pipeline, stage } = this.#place;
+    const [step, head] = [pipeline.steps[id]!, pipeline.steps[stage.head]!];
+    const origin = `"${head.type === "input" ? pipeline.sources[head.source]!.name : (nameOf(head) ?? "stored rows")}"`;
+    return this.#work.parents.has(id) ? `${step.type}() after ${origin}, or a step before it,` : origin;
+  }
+}
+
+/** A row that one consumer may modify is restored before the next one gets it. */
+function toAll(consumers: readonly Consumer[]): Operator {
+  if (consumers.length === 1) return consumers[0]!.operator;
+  const operators = consumers.map(({ operator, mayModify }, index) =>
+    mayModify && index < consumers.length - 1 ? { push: restoring(operator.push) } : operator,
+  );
+  const pushes = operators.map(({ push }) => push);
+  const push = (row: unknown): void => {
+    for (const each of pushes) each(row);
+  };
+  if (operators.some((operator) => !("pushPair" in operator))) return { push };
+  const pairs = operators.map(pairsTo);
+  return {
+    push,
+    pushPair(key, value) {
+      for (const each of pairs) each(key, value);
+    },
+  };
+}

@@ -1,0 +1,124 @@
+/** Makes the program of a pipeline's stage: its shuffles, and the chain of its operators. */
+import { type AnyJob, identity, type Stage, type StageSteps, type StepExchange } from "@fanfold/job";
+import { nameOf, type PipelineSteps, type StageWork, usedBy, workOf } from "@fanfold/planner";
+import type { MapChain, Program, Shuffle } from "../program.js";
+import type { SegmentSlice } from "../segment/block-reader.js";
+import { readPairs } from "../segment/read-pairs.js";
+import { operatorOf } from "./known-operators.js";
+import { inTaskOrder, type Pairs, type Place } from "./operator.js";
+import { StageChain } from "./stage-chain.js";
+import { isPureStep, withComputed } from "./stage-values.js";
+
+/** What one task of a stage is given. */
+export interface TaskGiven {
+  /** The segments of each side value, in the order of `Stage.values`. */
+  readonly values: readonly (readonly SegmentSlice[])[];
+  readonly valueBytesMax: number;
+  readonly task: number;
+  readonly tasks: number;
+}
+
+/** @throws `VALUE_TOO_LARGE`, `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE` */
+export function programOfStage(
+  pipeline: PipelineSteps,
+  { steps, output }: Stage,
+  given: TaskGiven | undefined,
+): Program {
+  const stage = steps!;
+  const work = workOf(pipeline, stage);
+  const place: Place = {
+    id: stage.head,
+    pipeline,
+    stage,
+    taskIndex: given?.task ?? 0,
+    tasks: given?.tasks ?? 1,
+  };
+  const planned = output.type === "shuffle" ? output.exchanges : undefined;
+  const parts = {
+    jobName: pipeline.name,
+    exchanges: stage.exchanges.map((exchange, index) => ({
+      ...shuffleOf(exchange, place),
+      partitions: planned?.[index]?.partitions ?? "all",
+    })),
+    outputs: {
+      rows: work.outputs,
+      sinks: work.outputs.filter(({ sink }) => sink !== undefined).map(({ name }) => name),
+    },
+    // The stack shows which one.
+    subject: "a function",
+  };
+  const pairs = given === undefined ? new Map() : pairsOf(pipeline, stage, given);
+  const head = pipeline.steps[stage.head]!;
+  if (head.type === "input" && stage.isStored !== true) {
+    const map = onlyMapperOf(work, place);
+    const { reader } = pipeline.sources[head.source]!;
+    const open = (task: Parameters<Program["open"]>[0]): MapChain =>
+      map === undefined ? new StageChain(place, work, pairs, task).ofSplit() : { map };
+    return { ...parts, kind: "map", reader, map, open };
+  }
+  const kind = stage.isStored ? {} : operatorOf(head);
+  // Only writers need a partitioner or a limit.
+  const { partitioner: _own, limit: _limit, ...shuffle } = kind.shuffle?.(head, place) ?? {};
+  return {
+    ...parts,
+    kind: "reduce",
+    shuffle,
+    join: kind.join?.(head, place),
+    open: (task) => new StageChain(place, work, pairs, task).ofShuffle(),
+  };
+}
+
+/** Whether no function of the stage can change a variable of its closure. */
+export function isStateless(pipeline: PipelineSteps, stage: StageSteps): boolean {
+  const { heads, absorbed, parents } = workOf(pipeline, stage);
+  // A step that an exchange serves may run the key of a sort before it.
+  const served = stage.exchanges.flatMap(({ by }) =>
+    by === undefined ? [] : [by, ...usedBy(pipeline.steps[by]!)],
+  );
+  return withComputed(pipeline, [...heads, ...absorbed, ...parents.keys(), ...served]).every((id) =>
+    isPureStep(pipeline.steps[id]!),
+  );
+}
+
+function shuffleOf({ by, isStored }: StepExchange, place: Place): Shuffle {
+  if (isStored) return inTaskOrder(place);
+  const step = by === undefined ? undefined : place.pipeline.steps[by]!;
+  return (step && operatorOf(step).shuffle?.(step, { ...place, id: by! })) ?? { reduce: identity() };
+}
+
+function pairsOf(
+  { steps }: PipelineSteps,
+  stage: StageSteps,
+  { values, valueBytesMax }: TaskGiven,
+): ReadonlyMap<number, Pairs> {
+  return new Map(
+    stage.values.map((id, index) => {
+      const isTable = operatorOf(steps[id]!).run !== undefined;
+      const advice = isTable ? "remove broadcast()" : "use join() in place of toMap()";
+      return [
+        id,
+        readPairs(values[index]!, valueBytesMax, { name: nameOf(steps[id]!) ?? "a value", advice }),
+      ];
+    }),
+  );
+}
+
+/** Returns the mapper that does all the work of a stage, from the input's records to its only exchange; `undefined` if there is none. */
+function onlyMapperOf({ heads, parents, outputs }: StageWork, place: Place): AnyJob["map"] | undefined {
+  const { pipeline, stage } = place;
+  const [exchange, ...others] = stage.exchanges;
+  const isPlain = heads.length === 1 && heads[0] === stage.head && stage.compares === undefined;
+  if (
+    !isPlain ||
+    exchange === undefined ||
+    exchange.isStored ||
+    others.length + outputs.length > 0 ||
+    parents.size > 1
+  )
+    return undefined;
+  const id = parents.size === 1 ? exchange.of : exchange.by;
+  if (id === undefined) return undefined;
+  const served = exchange.by === undefined ? undefined : pipeline.steps[exchange.by]!;
+  if (parents.size === 1 && served !== undefined && operatorOf(served).write !== undefined) return undefined;
+  return operatorOf(pipeline.steps[id]!).mapper?.(pipeline.steps[id]!, { ...place, id });
+}

@@ -1,0 +1,61 @@
+/** The side values of one task. */
+import { copyOf, FanfoldError } from "@fanfold/job";
+import { functionsOf, isPure, type PipelineSteps, type Step, usedBy } from "@fanfold/planner";
+import { operatorOf } from "./known-operators.js";
+import type { Pairs, RunningPlace } from "./operator.js";
+
+/** Returns these steps with the computed values that they use, directly or not, in ascending order. */
+export function withComputed({ steps }: PipelineSteps, ids: readonly number[]): readonly number[] {
+  const all = new Set(ids);
+  for (const id of all)
+    for (const used of usedBy(steps[id]!)) if (operatorOf(steps[used]!).compute !== undefined) all.add(used);
+  return [...all].sort((a, b) => a - b);
+}
+
+export function isPureStep(step: Step): boolean {
+  return functionsOf(step).every(isPure);
+}
+
+export class StageValues {
+  readonly #pipeline: PipelineSteps;
+  readonly #pairs: ReadonlyMap<number, Pairs>;
+  readonly #placeOf: (id: number) => RunningPlace;
+  readonly #values = new Map<number, unknown>();
+  /** By value: how often the stage's steps use it. */
+  readonly #uses = new Map<number, number>();
+
+  /** @param ids the steps of the stage */
+  constructor(
+    pipeline: PipelineSteps,
+    ids: readonly number[],
+    pairs: ReadonlyMap<number, Pairs>,
+    placeOf: (id: number) => RunningPlace,
+  ) {
+    this.#pipeline = pipeline;
+    this.#pairs = pairs;
+    this.#placeOf = placeOf;
+    for (const id of withComputed(pipeline, ids))
+      for (const used of usedBy(pipeline.steps[id]!)) this.#uses.set(used, (this.#uses.get(used) ?? 0) + 1);
+  }
+
+  /** Returns a value for a step. A step that may modify it, such as by `sort()`, gets a copy if others use it too. */
+  valueFor(user: number, id: number): unknown {
+    // Values are computed in ascending order, so a long chain of them needs no recursion.
+    if (!this.#values.has(id)) {
+      const isComputed = operatorOf(this.#pipeline.steps[id]!).compute !== undefined;
+      for (const each of isComputed ? withComputed(this.#pipeline, [id]) : [id])
+        if (!this.#values.has(each)) this.#values.set(each, this.#make(each));
+    }
+    const value = this.#values.get(id);
+    return this.#uses.get(id)! > 1 && !isPureStep(this.#pipeline.steps[user]!) ? copyOf(value) : value;
+  }
+
+  #make(id: number): unknown {
+    const step = this.#pipeline.steps[id]!;
+    const kind = operatorOf(step);
+    if (kind.compute !== undefined) return kind.compute(step, this.#placeOf(id));
+    const pairs = this.#pairs.get(id);
+    if (pairs === undefined) throw new FanfoldError("INTERNAL", `the value of step ${id} did not come`);
+    return kind.value === undefined ? pairs[0]?.[1] : kind.value(pairs);
+  }
+}

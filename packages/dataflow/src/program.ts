@@ -1,0 +1,180 @@
+/**
+ * What one task runs: where its records come from, the code that gets them, and where its results go.
+ *
+ * Jobs and pipelines both compile to programs, so the attempt knows neither. A program has functions: it is made where the task runs,
+ * and is never stored or sent.
+ */
+import {
+  type Aggregator,
+  type AnyJob,
+  type Exchange,
+  type InputSpec,
+  type JoinOnKind,
+  jsonLines,
+  type MapContext,
+  mergesStates,
+  type Stage,
+  type Writer,
+  type WriterSpec,
+} from "@fanfold/job";
+import type { Observer } from "./checks/observer.js";
+import type { EmitFunction } from "./task/emitter.js";
+
+/** How the pairs of one shuffle are combined, partitioned, grouped and reduced. Its writers and its readers get the same. */
+export type Shuffle = {
+  readonly [Name in "combine" | "partitioner" | "groupBy" | "reduce"]?: AnyJob[Name] | undefined;
+} & {
+  /** It carries the saved states of the aggregator `reduce`, and not values. */
+  readonly merges?: boolean;
+  /** A writer keeps only this many pairs: its first ones, or with `isTop` those with the least keys. */
+  readonly limit?: { readonly rows: number; readonly isTop: boolean };
+  /** How the fields that `reduce` takes are checked. Absent: they are not. */
+  readonly checks?: {
+    readonly step: string;
+    readonly isSparse?: boolean | undefined;
+    readonly knowsFields?: boolean;
+  };
+};
+
+/** The files that a task writes. */
+export interface ProgramOutputs {
+  /** Takes the pairs that go to no exchange. */
+  readonly main?: WriterSpec;
+  /** For `context.output(name)`; without them, any name may be used. */
+  readonly named?: Readonly<Record<string, Writer>> | undefined;
+  /** Outputs of a pipeline. Each task has a file of each, even an empty one. */
+  readonly rows: readonly { readonly name: string; readonly writer: WriterSpec }[];
+  /** Names of the outputs that go to sinks. */
+  readonly sinks: readonly string[];
+}
+
+/** The parts of a running attempt that a program's code uses. */
+export interface RunningTask {
+  /** One per exchange; without exchanges, that of the main output. */
+  readonly emits: readonly EmitFunction[];
+  readonly context: MapContext<unknown>;
+  readonly observer: Observer;
+  output(name: string): { write(value: unknown): void };
+  /** Whether every exchange has as many pairs as its limit allows. */
+  isFull(): boolean;
+  /** Returns a function that user code may be given: what it throws fails the attempt even if user code catches it. */
+  guarded(emit: EmitFunction): EmitFunction;
+}
+
+interface ChainParts {
+  /** Whether further input would change nothing. The feed asks now and then. */
+  isDone?(): boolean;
+  /** Called after the last record. Returns true if the stage's loop has ended. */
+  end?(): boolean;
+}
+
+/** Takes the records of a split. */
+export interface MapChain extends ChainParts {
+  readonly map: AnyJob["map"];
+  /** `this` of `map` where bad records are skipped, which released jobs may rely on. */
+  readonly receiver?: unknown;
+}
+
+/** Takes what is read from a shuffle. */
+export interface ReduceChain extends ChainParts {
+  /** Takes each key with its aggregate or joined pair, or what `reduce` emits. */
+  readonly take?: EmitFunction;
+  /** Takes joined pairs whose values are in other pairs too. Default: `take`. */
+  readonly takeShared?: EmitFunction | undefined;
+  /** Takes each key with all its values, if the shuffle has no aggregator. */
+  readonly reduce?:
+    | ((key: unknown, values: Iterable<unknown>, emit: EmitFunction, context: unknown) => unknown)
+    | undefined;
+  /** Takes each value by itself, if keys do not matter. */
+  readonly push?: (row: unknown) => void;
+}
+
+interface ProgramParts<Chain> {
+  readonly jobName: string;
+  /** The shuffles that it writes. */
+  readonly exchanges: readonly (Exchange & Shuffle)[];
+  readonly outputs: ProgramOutputs;
+  readonly setup?: AnyJob["setup"] | undefined;
+  readonly teardown?: AnyJob["teardown"] | undefined;
+  /** How errors name the user's code. Default: `map` or `reduce`. */
+  readonly subject?: string;
+  /** Connects the user's code to an attempt. */
+  open(task: RunningTask): Chain;
+}
+
+/** Reads a split. */
+export interface MapProgram extends ProgramParts<MapChain> {
+  readonly kind: "map";
+  readonly reader: InputSpec;
+  /** Set if one mapper does all the work. Kernels can take the place of a built-in one. */
+  readonly map: AnyJob["map"] | undefined;
+}
+
+/** Reads a partition of one shuffle, or of two that are joined. */
+export interface ReduceProgram extends ProgramParts<ReduceChain> {
+  readonly kind: "reduce";
+  readonly shuffle: Shuffle;
+  readonly join?: JoinSpec | undefined;
+}
+
+export type Program = MapProgram | ReduceProgram;
+
+/** Makes one value of all values of a key, on one side of a join. */
+export interface JoinFold {
+  readonly by: Aggregator<unknown, unknown>;
+  /** Maps the aggregate. */
+  readonly finish: (value: unknown) => unknown;
+}
+
+/** How two shuffles meet. */
+export interface JoinSpec {
+  readonly kind: JoinOnKind;
+  /** Names the join in warnings. */
+  readonly step: string;
+  /** For each side: how it is reduced first, and the function of each aggregate. */
+  readonly folds: readonly (
+    | { readonly shuffle: Shuffle; open(task: RunningTask): JoinFold["finish"] }
+    | undefined
+  )[];
+}
+
+export function shuffleOfJob({ combine, partitioner, groupBy, reduce }: AnyJob, step: string): Shuffle {
+  const isPlain = combine === undefined && groupBy === undefined && typeof partitioner !== "function";
+  const merges = isPlain && typeof reduce === "object" && mergesStates(reduce);
+  return { combine, partitioner, groupBy, reduce, merges, checks: { step } };
+}
+
+/** A job's samples are taken by the program of its maps. */
+export type JobProgram<K extends Stage["kind"]> = K extends "reduce" ? ReduceProgram : MapProgram;
+
+export function programOfJob<K extends Stage["kind"]>(job: AnyJob, kind: K): JobProgram<K>;
+export function programOfJob(job: AnyJob, kind: Stage["kind"]): Program {
+  const { map, reduce, output = jsonLines(), sinks = {} } = job;
+  const shuffle = shuffleOfJob(job, "reduce");
+  const parts = {
+    jobName: job.name,
+    outputs: { main: output.writer, named: job.outputs, rows: [], sinks: Object.keys(sinks) },
+    // Hooks that are written as methods may use `this`.
+    setup: job.setup?.bind(job),
+    teardown: job.teardown?.bind(job),
+  };
+  if (kind === "reduce") {
+    const called = typeof reduce === "function" ? (reduce as ReduceChain["reduce"]) : undefined;
+    return {
+      ...parts,
+      kind,
+      shuffle,
+      exchanges: [],
+      open: ({ emits }) => ({ take: emits[0]!, reduce: called }),
+    };
+  }
+  const exchanges = reduce === undefined ? [] : [{ ...shuffle, partitions: "all" } as const];
+  return {
+    ...parts,
+    kind: "map",
+    reader: job.input.reader,
+    map,
+    exchanges,
+    open: () => ({ map, receiver: job }),
+  };
+}

@@ -1,0 +1,250 @@
+/**
+ * One attempt of a task: its guard, counters, outputs, exchanges, skipping of bad records, hooks and metrics. A feed delivers the input
+ * to the program's code; nothing else differs between map, reduce and sample tasks.
+ */
+import { collectWarnings, type FanfoldError, type JobWarning, type MapContext } from "@fanfold/job";
+import type {
+  AttemptMetrics,
+  AttemptOptions,
+  AttemptPorts,
+  AttemptProgress,
+  Partitioning,
+  ReduceAttemptResult,
+} from "../attempt-options.js";
+import { Observer } from "../checks/observer.js";
+import { type LateCalls, untilNothingIsLate } from "../late-calls.js";
+import { isThenable, Pace } from "../pace.js";
+import type { RunningTask } from "../program.js";
+import {
+  Counters,
+  createMapContext,
+  createTaskContext,
+  Guard,
+  type RecordPosition,
+} from "../task-context.js";
+import { nameAttempt, thrownByUser, type UserPlace } from "../user-error.js";
+import { AttemptOutputs } from "./attempt-outputs.js";
+import { createEmitter, type EmitFunction, type Emitter } from "./emitter.js";
+import { type Exchanges, exchangesOf } from "./exchanges.js";
+import { KeySample } from "./key-sample.js";
+import { MainOutput } from "./main-output.js";
+import { ReturnedValues, refuseIterator } from "./returned-values.js";
+import { Skips } from "./skips.js";
+import { Trial } from "./trial.js";
+
+/** Delivers a task's input to the program's code. */
+export interface Feed {
+  run(): Promise<void>;
+  /** Calls the code once more after the last record. Returns true if the stage's loop has ended. */
+  end(): boolean;
+  progress(): Omit<AttemptProgress, "recordsOut">;
+  /** `pairsEmitted` counts the pairs that did not pass an emitter. */
+  metrics(): Pick<
+    AttemptMetrics,
+    "recordsIn" | "bytesIn" | "pairsEmitted" | "groups" | "spills" | "spilledBytes"
+  >;
+  close?(): void;
+}
+
+type Options = AttemptOptions & Partial<Partitioning> & { readonly sampleRecordsMax?: number | undefined };
+
+/**
+ * Runs an attempt. If it fails, its outputs and spills are removed.
+ *
+ * @throws errors of the input and the sinks as they are; `USER_CODE_FAILED`, `KEY_UNSUPPORTED`, `VALUE_UNSUPPORTED` and the like with
+ * function, record, task and attempt; the signal's reason if aborted
+ */
+export async function runAttempt<O extends Options>(
+  options: O,
+  ports: AttemptPorts,
+  feedOf: (attempt: Attempt, options: O) => Feed,
+): Promise<ReduceAttemptResult> {
+  return await untilNothingIsLate(options, async (told, late) => {
+    const attempt = new Attempt(told, ports, late);
+    try {
+      return await attempt.run(() => feedOf(attempt, told));
+    } catch (thrown) {
+      attempt.abort();
+      throw nameAttempt(thrown, options);
+    } finally {
+      attempt.close();
+    }
+  });
+}
+
+const discarded = { named: () => ({ write: () => undefined }) };
+
+export class Attempt implements RunningTask {
+  readonly guard: Guard;
+  readonly outputs: AttemptOutputs;
+  readonly pace: Pace;
+  readonly observer: Observer = new Observer();
+  readonly position: RecordPosition = { batch: undefined, index: 0 };
+  readonly context: MapContext<unknown>;
+  readonly emits: readonly EmitFunction[];
+  readonly returned: ReturnedValues;
+  /** Set where bad records are skipped. */
+  readonly skips: Skips | undefined;
+  readonly trial: Trial | undefined;
+  readonly exchanges: Exchanges | undefined;
+  /** Takes the place of the exchange. A sample's outputs, counters and skips are discarded, because its records will be read again. */
+  readonly sample: KeySample | undefined;
+  readonly #options: Options;
+  readonly #counters: Counters = new Counters();
+  readonly #emitters: Emitter[];
+  readonly #written: Pick<AttemptOutputs, "named">;
+  #takeWarnings: () => readonly JobWarning[] = () => [];
+  #feed: Feed | undefined;
+
+  constructor(options: Options, ports: AttemptPorts, late: LateCalls) {
+    const { program, sampleRecordsMax, skipBadRecords: max = 0, stage, taskIndex: task } = options;
+    const guard = new Guard(late);
+    this.#options = options;
+    this.guard = guard;
+    this.outputs = new AttemptOutputs(program.outputs, ports.sinks, options.outputDir);
+    this.pace = new Pace(options, () => this.#progress());
+    // A task that reads a shuffle needs half of its memory to merge.
+    if (sampleRecordsMax === undefined)
+      this.exchanges = exchangesOf(options, this.observer, program.kind === "map" ? 1 : 1 / 2);
+    else this.sample = new KeySample({ shuffle: program.exchanges[0] ?? {}, sampleRecordsMax });
+    const own = this.sample === undefined ? this.outputs : undefined;
+    const parts = { outputs: own ?? discarded, counters: this.#counters, guard };
+    this.skips = max === 0 ? undefined : new Skips({ max, stage, task }, own);
+    const trial = max === 0 ? undefined : new Trial(parts);
+    this.trial = trial;
+    const targets = this.exchanges?.targets ?? [this.sample ?? new MainOutput(this.outputs, program.kind)];
+    this.#emitters = targets.map((target) => createEmitter(target, guard));
+    this.emits = this.#emitters.map(
+      ({ emit }, index) => trial?.emitterTo(emit, (key, value) => targets[index]!.check(key, value)) ?? emit,
+    );
+    const seen = trial === undefined ? parts : { ...trial, guard };
+    this.#written = seen.outputs;
+    this.context =
+      program.kind === "map"
+        ? createMapContext(options, seen, this.position)
+        : (createTaskContext(options, seen) as MapContext<unknown>);
+    const effects = (): number => this.#pairs + this.outputs.records + (trial?.buffered ?? 0);
+    this.returned = new ReturnedValues(options, { name: program.kind, effects });
+  }
+
+  output(name: string): { write(value: unknown): void } {
+    return this.#written.named(name);
+  }
+
+  isFull(): boolean {
+    return this.exchanges?.isFull ?? false;
+  }
+
+  guarded(emit: EmitFunction): EmitFunction {
+    const emitter = createEmitter({ emit, check: () => undefined }, this.guard);
+    this.#emitters.push({ ...emitter, pairs: () => 0 });
+    return emitter.emit;
+  }
+
+  /** Returns the error of user code at a place. What the framework refused comes first, because user code may have caught it. */
+  readonly blame = (thrown: unknown, place: UserPlace): FanfoldError =>
+    thrownByUser(this.guard.hasFailed ? this.guard.failure : thrown, {
+      subject: this.#options.program.subject,
+      ...place,
+    });
+
+  async run(feedOf: () => Feed): Promise<ReduceAttemptResult> {
+    const { signal, collectRecords } = this.#options;
+    signal.throwIfAborted();
+    this.#takeWarnings = collectWarnings();
+    await this.outputs.load();
+    if (this.sample === undefined) this.outputs.openAll(collectRecords, this.exchanges === undefined);
+    // Opening a pipeline's code computes its side values.
+    const feed = this.#call(feedOf);
+    this.#feed = feed;
+    await this.#callHook("setup");
+    await feed.run();
+    const endsLoop = this.#call(() => feed.end());
+    await this.#callHook("teardown");
+    this.returned.end();
+    this.#call(() => this.exchanges?.flush());
+    this.#end("returned");
+    const segment = await this.exchanges?.finish(this.pace);
+    const outputs = await this.outputs.close(this.pace);
+    this.pace.finish();
+    const read = feed.metrics();
+    const metrics = {
+      ...read,
+      pairsEmitted: read.pairsEmitted + this.#pairs,
+      recordsOut: (segment?.records ?? 0) + this.outputs.records,
+      bytesOut: outputs.reduce((total, file) => total + file.bytes, segment?.bytes ?? 0),
+      spills: read.spills + (this.exchanges?.spills ?? 0),
+      spilledBytes: read.spilledBytes + (this.exchanges?.spilledBytes ?? 0),
+    };
+    const warnings = this.#takeWarnings();
+    const all = { outputs, metrics, ...(warnings.length === 0 ? {} : { warnings }) };
+    if (this.sample !== undefined) return { ...all, counters: {}, keySample: this.sample.packed() };
+    this.exchanges?.observe(
+      this.#emitters.map(
+        ({ pairs }) => pairs() + (this.#options.program.kind === "map" ? read.pairsEmitted : 0),
+      ),
+    );
+    const observed = this.observer.end();
+    const counters = this.#counters.toRecord();
+    return {
+      ...all,
+      segment,
+      counters,
+      skipped: this.skips?.summary,
+      ...(observed && { observed }),
+      ...(endsLoop ? { endsLoop } : {}),
+    };
+  }
+
+  abort(): void {
+    this.#end("failed");
+    this.exchanges?.abort();
+    this.outputs.abort();
+    // They must not reach the next job of this process. The log has them in case they explain the failure.
+    for (const { text } of this.#takeWarnings()) this.#options.log.warn(text);
+  }
+
+  close(): void {
+    this.#feed?.close?.();
+  }
+
+  /** Pairs emitted one by one. */
+  get #pairs(): number {
+    return this.#emitters.reduce((total, { pairs }) => total + pairs(), 0);
+  }
+
+  /** Runs user code that belongs to no record. */
+  #call<T>(action: () => T): T {
+    try {
+      const result = action();
+      this.guard.check();
+      return result;
+    } catch (thrown) {
+      throw this.blame(thrown, { function: "map" });
+    }
+  }
+
+  async #callHook(name: "setup" | "teardown"): Promise<void> {
+    try {
+      const returned: unknown = this.#options.program[name]?.(this.context);
+      refuseIterator(isThenable(returned) ? await returned : returned);
+      this.guard.check();
+    } catch (thrown) {
+      throw this.blame(thrown, { function: name });
+    }
+  }
+
+  #end(how: "returned" | "failed"): void {
+    this.guard.end(how);
+    for (const emitter of this.#emitters) emitter.close();
+  }
+
+  #progress(): AttemptProgress {
+    const feed = this.#feed!;
+    const isMap = this.#options.program.kind === "map";
+    return {
+      ...feed.progress(),
+      recordsOut: isMap ? this.#pairs + feed.metrics().pairsEmitted : this.outputs.records,
+    };
+  }
+}

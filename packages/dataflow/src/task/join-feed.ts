@@ -1,0 +1,42 @@
+/** Delivers the joined pairs of one partition of two shuffles. */
+import { budgetOf } from "../attempt-options.js";
+import { KeyCheck } from "../checks/key-check.js";
+import { GroupStream } from "../group/group-stream.js";
+import { JoinedGroups, type JoinSide, type TakeJoined } from "../merge/joined-groups.js";
+import { PartitionFeed } from "./partition-feed.js";
+
+/** The share of a task's memory for the values of one key that a join holds, as they are encoded. */
+const heldShare = 1 / 16;
+
+export class JoinFeed extends PartitionFeed {
+  async run(): Promise<void> {
+    const { segments, others = [], workDir, program } = this.options;
+    const { kind, step, folds } = program.join!;
+    const sides: JoinSide[] = [];
+    for (const [index, slices] of [segments, others].entries()) {
+      const fold = folds[index];
+      const { stream } = await this.openSide(slices, { reduce: fold?.shuffle.reduce }, 2);
+      const groups = new GroupStream(stream);
+      sides.push({
+        groups,
+        fold: fold && { by: this.aggregatorFor(fold.shuffle), finish: fold.open(this.attempt) },
+      });
+    }
+    const heldBytesMax = Math.floor(budgetOf(this.options) * heldShare);
+    const keys = new KeyCheck(this.attempt.observer, step, "join");
+    const joined = new JoinedGroups(sides[0]!, sides[1]!, { kind, keys, workDir, heldBytesMax });
+    this.use(joined);
+    const take = this.#tried(this.chain.take!);
+    const takeShared = this.chain.takeShared === undefined ? take : this.#tried(this.chain.takeShared);
+    await this.eachGroup(joined, () => {
+      joined.give(take, takeShared);
+      return undefined;
+    });
+  }
+
+  /** Where bad records are skipped, each joined row is one. */
+  #tried(take: TakeJoined): TakeJoined {
+    const { tried } = this;
+    return tried === undefined ? take : (key, pair) => tried.row(() => take(key, pair));
+  }
+}

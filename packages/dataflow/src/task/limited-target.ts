@@ -1,0 +1,49 @@
+/** Passes on only the pairs that can be among the first of a shuffle. It comes after the trial, so a skipped record does not count. */
+import { KeyEncoder } from "../codec/key-encoder.js";
+import { latin1Slice } from "../codec/native-text.js";
+import type { Shuffle } from "../program.js";
+import type { EmitTarget } from "./emitter.js";
+
+export class LimitedTarget implements EmitTarget {
+  readonly #target: EmitTarget;
+  readonly #limit: NonNullable<Shuffle["limit"]>;
+  readonly #encoder = new KeyEncoder();
+  #passed = 0;
+  /** The least keys so far, with a character per byte. They are sorted and cut when there are twice as many as needed. */
+  #keys: string[] = [];
+  /** Enough keys are less than or equal to this one. */
+  #bound: string | undefined;
+
+  constructor(target: EmitTarget, limit: NonNullable<Shuffle["limit"]>) {
+    this.#target = target;
+    this.#limit = limit;
+  }
+
+  /** Whether no further pair will be passed on. */
+  get isFull(): boolean {
+    const { rows, isTop } = this.#limit;
+    return isTop ? rows === 0 : this.#passed >= rows;
+  }
+
+  emit(key: unknown, value: unknown): void {
+    if (this.isFull || (this.#limit.isTop && !this.#admits(key))) return;
+    this.#target.emit(key, value);
+    this.#passed += 1;
+  }
+
+  check(key: unknown, value: unknown): void {
+    this.#target.check(key, value);
+  }
+
+  #admits(key: unknown): boolean {
+    const length = this.#encoder.encode(key);
+    const text = latin1Slice(this.#encoder.bytes, 0, length);
+    if (this.#bound !== undefined && text >= this.#bound) return false;
+    const { rows } = this.#limit;
+    if (this.#keys.push(text) >= 2 * rows) {
+      this.#keys = this.#keys.sort().slice(0, rows);
+      this.#bound = this.#keys.at(-1);
+    }
+    return true;
+  }
+}

@@ -1,0 +1,209 @@
+/**
+ * Calls a map function with each record of a batch.
+ *
+ * The synchronous path is a plain loop; it only awaits if `map` returns a promise. It checks the clock every few records, so that a slow
+ * `map` cannot block the executor's messages.
+ */
+import type { FanfoldError, MapContext } from "@fanfold/job";
+import type { Collector } from "../collect/collector.js";
+import { type Numbers, touchTexts } from "../collect/text-numberer.js";
+import { isThenable, type Pace } from "../pace.js";
+import type { RecordBatch } from "../ports.js";
+import type { MapChain } from "../program.js";
+import type { Guard, RecordPosition } from "../task-context.js";
+import type { UserPlace } from "../user-error.js";
+import type { EmitFunction } from "./emitter.js";
+import type { ReturnedValues } from "./returned-values.js";
+import type { Skips } from "./skips.js";
+import { isBadRecord, type Trial } from "./trial.js";
+
+/** How many records are mapped between two checks of the clock; a power of two. */
+const clockInterval = 64;
+
+export interface MapperParts {
+  readonly chain: MapChain;
+  readonly context: MapContext<unknown>;
+  readonly position: RecordPosition;
+  readonly guard: Guard;
+  readonly returned: ReturnedValues;
+  readonly blame: (thrown: unknown, place: UserPlace) => FanfoldError;
+  /** Set for a job that skips bad records. */
+  readonly trial: Trial | undefined;
+  readonly skips: Skips | undefined;
+  /** Gets the numbers of numbered records. */
+  readonly collector: Collector | undefined;
+}
+
+/** Calls the user's functions of a map task, and adds the record's position to their errors. */
+export class Mapper {
+  /** Counts finished batches only. */
+  #recordsDone = 0;
+  #bytesDone = 0;
+  readonly #parts: MapperParts;
+  readonly #emit: EmitFunction;
+  readonly #pace: Pace;
+  /** The first record of the batch that `#mapSome` has not reached. */
+  #next = 0;
+  /** The number of records in the batch. */
+  #count = 0;
+  /** The number of records between two checks of the clock, minus one; 0 if records take long. */
+  #clockMask = clockInterval - 1;
+
+  constructor(parts: MapperParts, emit: EmitFunction, pace: Pace) {
+    this.#parts = parts;
+    this.#emit = emit;
+    this.#pace = pace;
+  }
+
+  /** Maps the records of `batch`; with `stride`, only every `stride`-th. */
+  async mapBatch(batch: RecordBatch, stride = 1): Promise<void> {
+    const { position, guard, collector } = this.#parts;
+    position.batch = batch;
+    const numbered = collector === undefined ? undefined : batch.numbered;
+    const count = numbered === undefined ? batch.records.length : numbered.numbers.length;
+    this.#next = 0;
+    this.#count = count;
+    for (const error of batch.malformed ?? []) this.#skip(placeOf(batch, error), error);
+    const { trial } = this.#parts;
+    if (trial !== undefined) await this.#tryAll(batch, stride, trial);
+    while (this.#next < count) {
+      try {
+        const pending =
+          numbered === undefined
+            ? this.#mapSome(batch.records, stride)
+            : this.#mapNumbered(numbered, collector!);
+        if (pending !== undefined) this.#look(await pending, true);
+        guard.check();
+      } catch (thrown) {
+        const offset = batch.offsetOf(position.index);
+        throw this.#parts.blame(thrown, { function: "map", path: batch.path, offset });
+      }
+      await this.#pace.restWhenDue();
+    }
+    this.#next = 0;
+    position.batch = undefined;
+    this.#recordsDone += count;
+    this.#bytesDone += batch.inputBytes;
+  }
+
+  /** Maps the records of a batch, and skips those that are bad. */
+  async #tryAll(batch: RecordBatch, stride: number, trial: Trial): Promise<void> {
+    const { chain, context, position, guard } = this.#parts;
+    const count = batch.records.length;
+    for (let i = 0; i < count; i += stride) {
+      position.index = i;
+      try {
+        trial.begin();
+        const returned: unknown = chain.map.call(
+          chain.receiver,
+          batch.records[i],
+          this.#emit as never,
+          context,
+        );
+        if (isThenable(returned)) this.#look(await returned, true);
+        else this.#look(returned, false);
+        guard.check();
+        trial.commit();
+        guard.check();
+      } catch (thrown) {
+        const place = { path: batch.path, offset: batch.offsetOf(i) };
+        const error = this.#parts.blame(thrown, { function: "map", ...place });
+        // An aborted attempt may throw because of that.
+        if (!trial.canRollBack || context.signal.aborted) throw error;
+        trial.rollback();
+        this.#skip(place, error);
+      }
+      this.#next = Math.min(i + stride, count);
+      await this.#pace.restWhenDue();
+    }
+  }
+
+  /** Checks the return value of `map` for the current record, which may have been meant to be emitted. */
+  #look(returned: unknown, wasPromised: boolean): void {
+    const { returned: values, position } = this.#parts;
+    if (returned !== undefined) values.look(returned, this.#recordsDone + position.index, wasPromised);
+  }
+
+  /** Skips a bad record. @throws the error itself if it has another cause, or the job skips none */
+  #skip(place: { readonly path: string; readonly offset: number }, error: FanfoldError): void {
+    const { skips } = this.#parts;
+    if (skips === undefined || !isBadRecord(error)) throw error;
+    skips.add(place, error);
+  }
+
+  /** Counts records that a kernel mapped. */
+  pass(records: number, bytes: number): void {
+    this.#recordsDone += records;
+    this.#bytesDone += bytes;
+  }
+
+  /** The number of records read so far, including the current batch. */
+  get recordsIn(): number {
+    return this.#recordsDone + this.#next;
+  }
+
+  /** The number of bytes read so far. The current batch counts by its fraction of mapped records. */
+  get bytesIn(): number {
+    const batch = this.#parts.position.batch;
+    if (batch === undefined || this.#count === 0) return this.#bytesDone;
+    return this.#bytesDone + Math.floor((batch.inputBytes * this.#next) / this.#count);
+  }
+
+  /** Works like `#mapSome`, and tells the collector the number of each text. */
+  #mapNumbered(numbered: Numbers, collector: Collector): PromiseLike<unknown> | undefined {
+    const { chain, context, position, guard } = this.#parts;
+    const map = chain.map;
+    const emit = this.#emit;
+    const { numbers, texts } = numbered;
+    collector.expectTexts(numbered, position);
+    for (let i = this.#next; i < numbers.length; i++) {
+      if ((i & (clockInterval - 1)) === 0) {
+        touchTexts(numbered, i, Math.min(i + clockInterval, numbers.length));
+      }
+      const number = numbers[i]!;
+      const record = texts[number];
+      position.index = i;
+      collector.expectRecord(number);
+      const returned: unknown = map(record, emit as never, context);
+      this.#next = i + 1;
+      if (returned !== undefined) {
+        if (isThenable(returned)) return returned;
+        this.#look(returned, false);
+      }
+      if (guard.hasFailed) break;
+      if ((i & (clockInterval - 1)) === 0 && this.#pace.isDue()) break;
+    }
+    collector.expectRecord();
+    return undefined;
+  }
+
+  /** Maps records until one is asynchronous, the time is up, or the batch ends. */
+  #mapSome(records: readonly unknown[], stride: number): PromiseLike<unknown> | undefined {
+    const { chain, context, position, guard } = this.#parts;
+    const map = chain.map;
+    const emit = this.#emit;
+    for (let i = this.#next; i < records.length; i += stride) {
+      position.index = i;
+      const returned: unknown = map(records[i], emit as never, context);
+      this.#next = Math.min(i + stride, records.length);
+      if (returned !== undefined) {
+        if (isThenable(returned)) return returned;
+        this.#look(returned, false);
+      }
+      if (guard.hasFailed) return undefined;
+      if ((i & this.#clockMask) === 0 && this.#pace.isDue()) {
+        this.#clockMask = this.#pace.isOverdue() ? 0 : clockInterval - 1;
+        return undefined;
+      }
+    }
+    return undefined;
+  }
+}
+
+/** Returns the position of a record that a reader's error is about. */
+function placeOf(
+  batch: RecordBatch,
+  error: FanfoldError,
+): { readonly path: string; readonly offset: number } {
+  return { path: batch.path, offset: Number(error.details["offset"] ?? 0) };
+}

@@ -1,0 +1,160 @@
+/** The common part of the feeds that read shuffles: their merged sides, the loop over keys, and errors that name the key. */
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import type { Aggregator, FanfoldError } from "@fanfold/job";
+import { budgetOf, type ReduceAttemptOptions } from "../attempt-options.js";
+import { checkOfShuffle } from "../checks/field-check.js";
+import { isPartial } from "../fold/partial-aggregation.js";
+import { SpillingSet } from "../fold/spilling-set.js";
+import type { ReduceChain, Shuffle } from "../program.js";
+import type { SegmentSlice } from "../segment/block-reader.js";
+import type { Attempt, Feed } from "./attempt.js";
+import { aggregatorOf } from "./record-path.js";
+import { ShuffledSide } from "./shuffled-side.js";
+import { type Groups, TriedGroups } from "./tried-groups.js";
+
+/** How many groups are reduced between two checks of the clock; a power of two. */
+export const clockInterval = 64;
+/** The share of a task's memory for the distinct values of one aggregator. */
+const setShare = 1 / 8;
+
+export abstract class PartitionFeed implements Feed {
+  protected readonly attempt: Attempt;
+  protected readonly options: ReduceAttemptOptions;
+  protected readonly chain: ReduceChain;
+  /** One, or two that are joined. */
+  protected readonly sides: ShuffledSide[] = [];
+  protected groups: Groups | undefined;
+  /** Set where bad records are skipped. */
+  protected tried: TriedGroups | undefined;
+
+  constructor(attempt: Attempt, options: ReduceAttemptOptions) {
+    this.attempt = attempt;
+    this.options = options;
+    this.chain = options.program.open(attempt);
+  }
+
+  abstract run(): Promise<void>;
+
+  end(): boolean {
+    return this.chain.end?.() ?? false;
+  }
+
+  progress(): ReturnType<Feed["progress"]> {
+    const { recordsIn, bytesIn } = this.metrics();
+    return { recordsIn, bytesIn: this.#sum(({ bytesRead }) => bytesRead), bytesTotal: bytesIn };
+  }
+
+  metrics(): ReturnType<Feed["metrics"]> {
+    const { segments, others = [] } = this.options;
+    return {
+      recordsIn: this.groups?.records ?? 0,
+      bytesIn: [...segments, ...others].reduce((total, slice) => total + slice.end - slice.start, 0),
+      pairsEmitted: 0,
+      groups: this.groups?.group ?? this.sides[0]?.keys ?? 0,
+      spills: this.#sum(({ spills }) => spills),
+      spilledBytes: this.#sum(({ spilledBytes }) => spilledBytes),
+    };
+  }
+
+  close(): void {
+    for (const side of this.sides) side.close();
+  }
+
+  /** @param count how many sides share the memory for merges */
+  protected async openSide(
+    segments: readonly SegmentSlice[],
+    shuffle: Shuffle,
+    count: number,
+  ): Promise<ShuffledSide> {
+    const { partition, workDir } = this.options;
+    const dir = count === 1 ? workDir : join(workDir, `side-${this.sides.length}`);
+    if (dir !== workDir) mkdirSync(dir);
+    const memoryBytes = Math.floor(budgetOf(this.options) / (2 * count));
+    const side = await ShuffledSide.open(segments, {
+      shuffle,
+      partition,
+      memoryBytes,
+      workDir: dir,
+      pace: this.attempt.pace,
+    });
+    this.sides.push(side);
+    return side;
+  }
+
+  /** Returns the aggregator of a shuffle, with room on disk. It checks the values, unless the map tasks have seen them. */
+  protected aggregatorFor(shuffle: Shuffle): Aggregator<unknown, unknown> {
+    const by = aggregatorOf(shuffle);
+    if (isPartial(by) || (by.kind !== "all" && by.addNumbers !== undefined)) return by;
+    const { workDir } = this.options;
+    const room = { set: () => new SpillingSet(workDir, budgetOf(this.options) * setShare) };
+    const check = checkOfShuffle(this.attempt.observer, shuffle.merges === true ? {} : shuffle);
+    const add: typeof by.add = (state, value) => {
+      if (check.isOpen) check.see(value);
+      return by.add(state, value);
+    };
+    return { ...by, initial: () => by.initial(room), add: check.isOpen ? add : by.add };
+  }
+
+  /** Sets the groups that errors and metrics refer to. */
+  protected use(groups: Groups): void {
+    const { trial, skips, guard, pace } = this.attempt;
+    const { partition, signal } = this.options;
+    this.groups = groups;
+    if (trial === undefined || skips === undefined) return;
+    this.tried = new TriedGroups({
+      trial,
+      skips,
+      guard,
+      pace,
+      partition,
+      signal,
+      groups,
+      blame: (thrown) => this.blame(thrown),
+    });
+  }
+
+  /** Calls `step` for each group. */
+  protected async eachGroup(groups: Groups, step: () => PromiseLike<unknown> | undefined): Promise<void> {
+    if (this.tried !== undefined) return await this.tried.all(step);
+    const { pace } = this.attempt;
+    let clockMask = clockInterval - 1;
+    for (let count = 0; groups.nextGroup(); count++) {
+      const pending = this.#inGroup(step);
+      if (pending !== undefined) await this.#settle(pending);
+      if ((count & clockMask) !== 0 && pending === undefined) continue;
+      clockMask = pace.isOverdue() ? 0 : clockInterval - 1;
+      await pace.restWhenDue();
+      if (this.chain.isDone?.() === true) return;
+    }
+  }
+
+  /** Returns the error with the key that user code was given. */
+  protected blame(thrown: unknown): FanfoldError {
+    return this.attempt.blame(thrown, { function: "reduce", key: this.groups!.keyOfGroup() });
+  }
+
+  #inGroup(step: () => PromiseLike<unknown> | undefined): PromiseLike<unknown> | undefined {
+    const { guard } = this.attempt;
+    try {
+      const pending = step();
+      if (guard.hasFailed) throw guard.failure;
+      return pending;
+    } catch (thrown) {
+      throw this.blame(thrown);
+    }
+  }
+
+  async #settle(pending: PromiseLike<unknown>): Promise<void> {
+    try {
+      await pending;
+      this.attempt.guard.check();
+    } catch (thrown) {
+      throw this.blame(thrown);
+    }
+  }
+
+  #sum(of: (side: ShuffledSide) => number): number {
+    return this.sides.reduce((total, side) => total + of(side), 0);
+  }
+}

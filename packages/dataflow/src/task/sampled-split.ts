@@ -1,0 +1,44 @@
+/** Chooses the records of a split that a sample of keys is taken from: every n-th one, from parts all over the split. */
+import type { InputRange, Split } from "@fanfold/job";
+import type { SampleAttemptOptions } from "../attempt-options.js";
+import type { RecordBatch } from "../ports.js";
+
+/**
+ * Returns small parts spread evenly over a split. Reading all of it would cost as much as mapping it. Only a file
+ * that was cut into ranges may be cut further.
+ */
+export function glimpsesOf({ split, program, sampleRecordsMax }: SampleAttemptOptions): Split {
+  const { reader } = program;
+  // Between the first bytes of its row groups there is nothing to read.
+  if (reader.kind === "parquet") return split;
+  // If the size of records is known, the parts have no more records than needed.
+  const wanted =
+    reader.kind === "fixedRecords" ? reader.bytes * Math.ceil(sampleRecordsMax / glimpses) : glimpseBytesMax;
+  const glimpseBytes = Math.min(glimpseBytesMax, Math.max(wanted, glimpseBytesMin));
+  return { ...split, ranges: split.ranges.flatMap((range) => glimpsesOfRange(range, glimpseBytes)) };
+}
+
+function glimpsesOfRange(range: InputRange, glimpseBytes: number): InputRange[] {
+  const bytes = range.end - range.start;
+  const isCut = range.start > 0 || range.end < range.fileBytes;
+  if (!isCut || bytes <= 2 * glimpses * glimpseBytes) return [range];
+  return Array.from({ length: glimpses }, (_, index) => {
+    const start = range.start + Math.floor((bytes * index) / glimpses);
+    return { ...range, start, end: start + glimpseBytes };
+  });
+}
+
+/** Enough parts for a mixed sample of a file whose parts differ. */
+const glimpses = 32;
+const glimpseBytesMax = 64 * 1024;
+const glimpseBytesMin = 4 * 1024;
+
+/** Each batch contributes in proportion to its bytes. */
+export function strideOf(batch: RecordBatch, records: number, options: SampleAttemptOptions): number {
+  const share = Math.min(1, batch.inputBytes / Math.max(1, splitBytes(options.split)));
+  return Math.max(1, Math.floor(records / Math.max(1, options.sampleRecordsMax * share)));
+}
+
+export function splitBytes(split: Split): number {
+  return split.ranges.reduce((total, range) => total + range.end - range.start, 0);
+}

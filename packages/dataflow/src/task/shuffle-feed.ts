@@ -1,0 +1,220 @@
+/** Delivers one partition of a shuffle: as aggregates, as keys with their values, as single rows, or undecoded to the writer. */
+import type { Aggregator } from "@fanfold/job";
+import { budgetOf } from "../attempt-options.js";
+import { decodeKeyAt } from "../codec/key-decoder.js";
+import { decodeValueAt } from "../codec/value-decoder.js";
+import { foldGroup } from "../fold/fold-group.js";
+import { HashAggregation } from "../fold/hash-aggregation.js";
+import { SummedStream } from "../fold/summed-stream.js";
+import { type GroupBy, GroupStream } from "../group/group-stream.js";
+import { GroupValues, NumberWindow } from "../group/group-values.js";
+import { isThenable } from "../pace.js";
+import type { ReduceChain } from "../program.js";
+import { PlacesStream } from "../segment/places-stream.js";
+import type { Feed } from "./attempt.js";
+import { GatheredOutput } from "./gathered-output.js";
+import { clockInterval, PartitionFeed } from "./partition-feed.js";
+import { RawPairView } from "./raw-pairs.js";
+import { aggregatorOf, getsSums, taskPathOf } from "./record-path.js";
+
+export class ShuffleFeed extends PartitionFeed {
+  /** The number of pairs that were written undecoded. */
+  #rawPairs = 0;
+  #aggregation: HashAggregation | undefined;
+  #summed: SummedStream | undefined;
+  /** Replaces groups if all pairs are passed on. */
+  #passed: GatheredOutput | undefined;
+
+  async run(): Promise<void> {
+    const { segments, program } = this.options;
+    const { shuffle } = program;
+    const { outputs } = this.attempt;
+    const path = taskPathOf(program, this.options).reduce;
+    if (path === "numbers" && (await this.#foldAll())) return;
+    const { stream: merged } = await this.openSide(segments, shuffle, 1);
+    if (getsSums(shuffle))
+      this.#summed = new SummedStream(merged, shuffle.combine as Aggregator<unknown, unknown>);
+    const stream = this.#summed ?? merged;
+    const isPassedOn = path === "undecoded" && outputs.takesRaw;
+    const layout = isPassedOn ? outputs.gathers : undefined;
+    if (layout !== undefined && stream instanceof PlacesStream)
+      return await this.#passAll(stream, new GatheredOutput(stream, outputs, layout));
+    const groups = new GroupStream(stream, shuffle.groupBy as GroupBy | undefined);
+    this.use(groups);
+    const { push, reduce } = this.chain;
+    if (push !== undefined) await this.#pushAll(groups, push);
+    else if (isPassedOn) await this.eachGroup(groups, this.#passStep(groups));
+    else
+      await this.eachGroup(
+        groups,
+        reduce === undefined ? this.#foldStep(groups) : this.#callStep(groups, reduce),
+      );
+  }
+
+  override progress(): ReturnType<Feed["progress"]> {
+    const progress = super.progress();
+    return { ...progress, bytesIn: this.#aggregation?.bytesRead ?? progress.bytesIn };
+  }
+
+  override metrics(): ReturnType<Feed["metrics"]> {
+    const metrics = super.metrics();
+    return {
+      ...metrics,
+      recordsIn: (this.#aggregation ?? this.#summed ?? this.#passed)?.records ?? metrics.recordsIn,
+      pairsEmitted: this.#rawPairs + (this.#passed?.pairs ?? 0),
+      groups: this.#aggregation?.count ?? metrics.groups,
+    };
+  }
+
+  override close(): void {
+    super.close();
+    this.#aggregation?.close();
+  }
+
+  /** Reduces in a kernel. Returns false, with nothing written, if that is not possible. */
+  async #foldAll(): Promise<boolean> {
+    const { program, segments, partition } = this.options;
+    const aggregation = HashAggregation.take({
+      partition,
+      aggregator: aggregatorOf(program.shuffle),
+      memoryBytes: Math.floor(budgetOf(this.options) / 2),
+      pace: this.attempt.pace,
+    });
+    if (aggregation === undefined) return false;
+    this.#aggregation = aggregation;
+    if (await aggregation.fill([...segments].sort((a, b) => a.order - b.order))) {
+      await this.#writeAggregation(aggregation);
+      return true;
+    }
+    this.#aggregation = undefined;
+    aggregation.close();
+    return false;
+  }
+
+  async #writeAggregation(aggregation: HashAggregation): Promise<void> {
+    const { outputs, pace } = this.attempt;
+    const format = outputs.kernelLines;
+    for (let index = 0; index < aggregation.count; ) {
+      if (format !== undefined) {
+        const { bytes, start, end, next, needsFallback } = aggregation.linesFrom(index, format);
+        if (next > index) outputs.writeLines(bytes, start, end, next - index);
+        this.#rawPairs += next - index;
+        index = next;
+        await pace.restWhenDue();
+        if (!needsFallback) continue;
+      }
+      this.#takeAggregated(aggregation, index);
+      index += 1;
+      if ((index & (clockInterval - 1)) === 0) await pace.restWhenDue();
+    }
+  }
+
+  #takeAggregated(aggregation: HashAggregation, index: number): void {
+    const { key, value } = aggregation.at(index);
+    try {
+      this.chain.take!(key, value);
+    } catch (thrown) {
+      throw this.attempt.blame(thrown, { function: "reduce", key });
+    }
+  }
+
+  /** One key may have all rows of the partition, so the clock is checked between rows. */
+  async #pushAll(groups: GroupStream, push: (row: unknown) => void): Promise<void> {
+    const { pace } = this.attempt;
+    let clockMask = clockInterval - 1;
+    for (let count = 0; groups.isInGroup || groups.nextGroup(); count++) {
+      const { view } = groups;
+      this.#pushRow(push, decodeValueAt(view.bytes, view.valueStart, view.valueEnd));
+      groups.advance();
+      if ((count & clockMask) !== 0) continue;
+      clockMask = pace.isOverdue() ? 0 : clockInterval - 1;
+      if (pace.isDue()) await pace.rest();
+      if (this.chain.isDone?.() === true) return;
+    }
+  }
+
+  #pushRow(push: (row: unknown) => void, row: unknown): void {
+    if (this.tried !== undefined) {
+      this.tried.row(() => push(row));
+      return;
+    }
+    try {
+      push(row);
+      this.attempt.guard.check();
+    } catch (thrown) {
+      throw this.blame(thrown);
+    }
+  }
+
+  async #passAll(stream: PlacesStream, passed: GatheredOutput): Promise<void> {
+    this.#passed = passed;
+    const { outputs, guard, pace } = this.attempt;
+    const pair = new RawPairView();
+    const { view } = stream;
+    const passOne = (): void => {
+      const { bytes, keyStart, keyEnd, valueStart, valueEnd } = view;
+      const key = (): unknown => decodeKeyAt(bytes, keyStart, keyEnd);
+      try {
+        if (pair.show(view) && outputs.writeRaw(pair)) this.#rawPairs += 1;
+        else this.chain.take!(key(), decodeValueAt(bytes, valueStart, valueEnd));
+        guard.check();
+      } catch (thrown) {
+        throw this.attempt.blame(thrown, { function: "reduce", key: key() });
+      }
+    };
+    while (passed.passBatch(passOne) > 0) {
+      if (pace.isDue()) await pace.rest();
+    }
+    passed.flush();
+  }
+
+  /** Passes pairs to the writer as they are. Only those that it cannot write from their bytes are decoded. */
+  #passStep(groups: GroupStream): () => undefined {
+    const { outputs } = this.attempt;
+    const take = this.chain.take!;
+    const pair = new RawPairView();
+    const { view } = groups;
+    return () => {
+      for (; groups.isInGroup; groups.advance()) {
+        if (pair.show(view) && outputs.writeRaw(pair)) this.#rawPairs += 1;
+        else take(groups.keyOfGroup(), decodeValueAt(view.bytes, view.valueStart, view.valueEnd));
+      }
+    };
+  }
+
+  #callStep(
+    groups: GroupStream,
+    reduce: NonNullable<ReduceChain["reduce"]>,
+  ): () => PromiseLike<unknown> | undefined {
+    const { context, guard, returned: values } = this.attempt;
+    const emit = this.chain.take!;
+    const window = new NumberWindow();
+    return () => {
+      const given = new GroupValues(groups, guard, window);
+      const returned = reduce(groups.keyOfGroup(), given, emit, context);
+      if (isThenable(returned)) return this.#settled(returned, given, groups.group - 1);
+      given.end();
+      if (returned !== undefined) values.look(returned, groups.group - 1, false);
+      return undefined;
+    };
+  }
+
+  /** Waits for an asynchronous `reduce`. It may read its values until then. */
+  async #settled(pending: PromiseLike<unknown>, values: GroupValues, group: number): Promise<void> {
+    try {
+      const returned = await pending;
+      if (returned !== undefined) this.attempt.returned.look(returned, group, true);
+    } finally {
+      values.end();
+    }
+  }
+
+  #foldStep(groups: GroupStream): () => undefined {
+    const aggregator = this.aggregatorFor(this.options.program.shuffle);
+    const take = this.chain.take!;
+    return () => {
+      const result = foldGroup(groups, aggregator);
+      take(groups.keyOfGroup(), result);
+    };
+  }
+}

@@ -1,0 +1,118 @@
+/** Delivers the records of a split: to a kernel where one can do the mapper's work, and else to the program's code. */
+import type { MapAttemptOptions, SampleAttemptOptions } from "../attempt-options.js";
+import type { RecordBatch, RecordBlock, RecordSource } from "../ports.js";
+import type { MapChain } from "../program.js";
+import type { Attempt, Feed } from "./attempt.js";
+import { type BlockMapper, blockMapperOf } from "./block-mapper.js";
+import { FallbackLines } from "./fallback-lines.js";
+import { emitsFixed } from "./map-path.js";
+import { Mapper } from "./mapper.js";
+import { type MapPath, taskPathOf } from "./record-path.js";
+import { splitBytes, strideOf } from "./sampled-split.js";
+
+export class SplitFeed implements Feed {
+  readonly #attempt: Attempt;
+  readonly #options: MapAttemptOptions;
+  readonly #source: RecordSource;
+  readonly #chain: MapChain;
+  readonly #path: MapPath;
+  readonly #mapper: Mapper;
+  #blockMapper: BlockMapper | undefined;
+  #hasLooked = false;
+  readonly #fallbackLines: FallbackLines = new FallbackLines();
+  /** The number of records that a kernel mapped. Each has one pair. */
+  #kernelRecords = 0;
+
+  constructor(attempt: Attempt, options: MapAttemptOptions, source: RecordSource) {
+    this.#attempt = attempt;
+    this.#options = options;
+    this.#source = source;
+    const { context, position, guard, returned, blame, trial, skips } = attempt;
+    const collector = attempt.exchanges?.only;
+    const chain = options.program.open(attempt);
+    this.#chain = chain;
+    this.#path = collector === undefined ? { kind: "records" } : taskPathOf(options.program, options).map;
+    const parts = { chain, context, position, guard, returned, blame, trial, skips, collector };
+    this.#mapper = new Mapper(parts, attempt.emits[0]!, attempt.pace);
+  }
+
+  async run(): Promise<void> {
+    const { skips, sample, pace } = this.#attempt;
+    const { split } = this.#options;
+    const lines = skips === undefined || sample !== undefined ? undefined : this.#source.lineNumbers?.(split);
+    try {
+      for await (const batch of this.#source.batches(split)) {
+        await (sample === undefined ? this.#mapBatch(batch) : this.#sampleBatch(batch));
+        await skips?.save(lines);
+        await pace.restWhenDue();
+        if (this.#chain.isDone?.() === true) break;
+      }
+    } finally {
+      lines?.close();
+    }
+  }
+
+  end(): boolean {
+    return this.#chain.end?.() ?? false;
+  }
+
+  progress(): ReturnType<Feed["progress"]> {
+    const { recordsIn, bytesIn } = this.#mapper;
+    return { recordsIn, bytesIn, bytesTotal: splitBytes(this.#options.split) };
+  }
+
+  metrics(): ReturnType<Feed["metrics"]> {
+    const { recordsIn, bytesIn } = this.#mapper;
+    return { recordsIn, bytesIn, pairsEmitted: this.#kernelRecords, groups: 0, spills: 0, spilledBytes: 0 };
+  }
+
+  #mapBatch(batch: RecordBatch): Promise<void> | undefined {
+    if (batch.fixed !== undefined && this.#path.kind === "fixedRecords") {
+      this.#attempt.exchanges!.only!.appendFixed(batch.fixed);
+      this.#kernelRecords += batch.fixed.count;
+      this.#mapper.pass(batch.fixed.count, batch.inputBytes);
+      return undefined;
+    }
+    const { block } = batch;
+    return block !== undefined && this.#canMapBlock(block)
+      ? this.#mapBlock(block, batch)
+      : this.#mapper.mapBatch(batch);
+  }
+
+  #sampleBatch(batch: RecordBatch): Promise<void> | undefined {
+    const options = this.#options as SampleAttemptOptions;
+    const { sample, trial } = this.#attempt;
+    if (batch.fixed === undefined || trial !== undefined || !emitsFixed(options.program))
+      return this.#mapper.mapBatch(batch, strideOf(batch, batch.records.length, options));
+    sample!.emitFixed(batch.fixed, strideOf(batch, batch.fixed.count, options));
+    this.#mapper.pass(batch.fixed.count, batch.inputBytes);
+    return undefined;
+  }
+
+  #canMapBlock(block: RecordBlock): boolean {
+    const collector = this.#attempt.exchanges?.only;
+    if (this.#blockMapper === undefined && collector !== undefined && !this.#hasLooked) {
+      this.#blockMapper = blockMapperOf(this.#path, block.layout, collector);
+    }
+    this.#hasLooked = true;
+    return this.#blockMapper?.canMap(block) ?? false;
+  }
+
+  /** Maps a block by kernels, and the lines that they cannot handle by the JavaScript path. */
+  async #mapBlock(block: RecordBlock, batch: RecordBatch): Promise<void> {
+    let bytesLeft = batch.inputBytes;
+    for (let at = block.start; at < block.end; ) {
+      const { end, records } = this.#blockMapper!.mapBlock(block, at);
+      this.#kernelRecords += records;
+      const bytes = Math.min(bytesLeft, end - at);
+      this.#mapper.pass(records, bytes);
+      bytesLeft -= bytes;
+      at = end;
+      if (at >= block.end) break;
+      const lines = block.linesAt(at, this.#fallbackLines.next(records));
+      await this.#mapper.mapBatch(lines.batch);
+      at = lines.end;
+    }
+    this.#mapper.pass(0, bytesLeft);
+  }
+}

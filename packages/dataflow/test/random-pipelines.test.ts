@@ -1,0 +1,44 @@
+/** `FANFOLD_SEEDS=0-20000` runs other seeds. */
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { knownRules } from "@fanfold/planner";
+import { afterAll, afterEach, expect, it, vi } from "vitest";
+import { makeFolder } from "./memory-ports.js";
+import { runPipeline } from "./pipeline-runs.js";
+import { interpret, plainAggregators, textOf } from "./plain-interpreter.js";
+import { randomInputs, randomOf, randomPipeline } from "./random-pipelines.js";
+
+const [from = 0, to = 0] = (process.env["FANFOLD_SEEDS"] ?? "0-150").split("-").map(Number);
+const folder = makeFolder();
+afterEach(() => void vi.unstubAllEnvs());
+afterAll(() => folder.remove());
+
+/** The other rules do not only save time. */
+const optional = ["partial-aggregation", "reduce-in-join", "top-n", "broadcast-join", "split-partitions"];
+
+it.each(Array.from({ length: to - from }, (_, index) => from + index))(
+  "a random pipeline gives the rows of a plain interpreter, whatever the splits, memory, kernels and rules: seed %i",
+  async (seed) => {
+    const random = randomOf(seed + 1e9);
+    const inputs = randomInputs(seed);
+    if (random(3) === 0) vi.stubEnv("FANFOLD_KERNELS", "off");
+    const off = random(2) === 0 ? undefined : optional[random(optional.length)];
+    const root = join(folder.path, String(seed));
+    const got = await runPipeline(randomPipeline(seed), inputs, root, {
+      partitions: 1 + random(3),
+      splitRecords: 6 + random(20),
+      memoryBytes: random(2) === 0 ? 20_000 : 8 * 2 ** 20,
+      pieces: random(4) === 0 ? 2 : 1,
+      skipBadRecords: random(6) === 0 ? 1 : 0,
+      rules: knownRules.filter(({ name }) => name !== off),
+      onOutcome: ({ skipped }) => expect(skipped?.first ?? []).toEqual([]),
+    });
+    rmSync(root, { recursive: true, force: true });
+    const texts = (outputs: Record<string, readonly unknown[]>) =>
+      Object.entries(outputs).map(([name, rows]) => [
+        name,
+        name.startsWith("ordered") ? rows.map(textOf) : rows.map(textOf).sort(),
+      ]);
+    expect(texts(got)).toEqual(texts(interpret(randomPipeline(seed, plainAggregators), inputs)));
+  },
+);

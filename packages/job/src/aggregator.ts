@@ -1,0 +1,143 @@
+/** The interface of folds over the values of one key, and `defineAggregator`. */
+import { FanfoldError } from "./fanfold-error.js";
+import { checkOptions, type OptionNames } from "./option-names.js";
+
+/**
+ * Computes one result from the values of a key: `initial`, then `add` for each value, then `finish`, once per state. Make your own with
+ * `defineAggregator`.
+ */
+export interface Aggregator<in V, out R> {
+  /** Name of the built-in, by which the engine may run it in a faster form. */
+  readonly kind: AggregatorKind;
+  readonly initial: (room?: AggregatorRoom) => unknown;
+  /** Returns the new state, which may be the old one changed in place. */
+  readonly add: (state: never, value: V) => unknown;
+  readonly finish: (state: never) => R;
+  /** Returns the new state after many numbers at once. Absent where only the values themselves will do. */
+  readonly addNumbers?: (state: never, numbers: NumberSummary) => unknown;
+  /** Returns a state as plain data, which a map task sends in place of the values. Absent: the state is plain data. */
+  readonly save?: (state: never) => unknown;
+  /** Returns the new state after the values of a saved state, which come later in the input. */
+  readonly merge?: (state: never, saved: never) => unknown;
+  /** The arguments and functions that its states depend on. A resume with other ones repeats the map tasks. */
+  readonly args?: readonly unknown[];
+  /** The field or function by which it ranks values. */
+  readonly rank?: string | ((value: never) => unknown) | undefined;
+}
+
+/** Storage that the engine lends to aggregators whose state may not fit in memory. */
+export interface AggregatorRoom {
+  /** Returns a set of primitives that spills to disk. Its size may be read once. */
+  set(): { add(value: unknown): void; readonly size: number };
+}
+
+/** All that some aggregators need to know of numbers. */
+export interface NumberSummary {
+  readonly count: number;
+  /** `NaN` only where there is nothing else. */
+  readonly least: number;
+  readonly greatest: number;
+  /** Numbers that add up to the exact sum. */
+  readonly sum: readonly number[];
+}
+
+/** An aggregator whose result may be fed to it again, so that it can be a job's `combine`. */
+export interface Combiner<V> extends Aggregator<V, V> {
+  readonly combinable: true;
+}
+
+export type AggregatorKind =
+  | "sum"
+  | "count"
+  | "countWhere"
+  | "countDistinct"
+  | "approxDistinct"
+  | "min"
+  | "max"
+  | "mean"
+  | "quantiles"
+  | "first"
+  | "collect"
+  | "distinct"
+  | "topK"
+  | "all"
+  | "own";
+
+/** Values with such a field. */
+export type WithField<F extends string, T> = { readonly [N in F]: T };
+
+/** The names of the fields of `T` whose values are `V` or missing. */
+export type FieldOf<T, V = unknown> = keyof { [N in keyof T as T[N] extends V | Missing ? N : never]: 1 } &
+  string;
+
+/** Aggregators skip these values, as SQL skips NULL. */
+export type Missing = null | undefined;
+
+/** The functions of an aggregator of your own. The state `S` must be plain data. */
+export interface AggregatorDefinition<V, S, R> {
+  /** Returns a new state, for no values. */
+  readonly initial: () => S;
+  /** Returns the state after one more value. It may change `state` and return it. */
+  readonly add: (state: S, value: V) => S;
+  /** Returns the state for the values of `state` followed by those of `later`. With it, map tasks aggregate before the shuffle. */
+  readonly merge?: (state: S, later: S) => S;
+  /** Returns the result. Default: the state. */
+  readonly finish?: (state: S) => R;
+}
+
+const options: OptionNames<AggregatorDefinition<never, never, unknown>> = {
+  initial: ["init", "zero", "create"],
+  add: ["update", "reduce"],
+  merge: ["combine"],
+  finish: ["result", "finalize"],
+};
+
+/**
+ * Makes an aggregator from your own functions. It works wherever a built-in one does.
+ *
+ * @throws `JOB_INVALID` if a function is missing or `async`.
+ * @example
+ * const product = defineAggregator({
+ *   initial: () => 1,
+ *   add: (state, value: number) => state * value,
+ *   merge: (state, later) => state * later,
+ * });
+ */
+export function defineAggregator<V, S, R = S>(definition: AggregatorDefinition<V, S, R>): Aggregator<V, R> {
+  const [unknown] = checkOptions("defineAggregator", definition ?? {}, options, "JOB_INVALID");
+  if (unknown !== undefined) throw new FanfoldError("JOB_INVALID", unknown);
+  for (const name of ["initial", "add", "merge", "finish"] as const) {
+    const given: unknown = definition?.[name];
+    if (given === undefined && (name === "merge" || name === "finish")) continue;
+    if (typeof given !== "function" || isAsyncFunction(given))
+      throw new FanfoldError(
+        "JOB_INVALID",
+        `defineAggregator: ${name} must be a function, and not an async one`,
+      );
+  }
+  const { initial, add, merge, finish = (state: S): R => state as unknown as R } = definition;
+  return {
+    kind: "own",
+    args: [initial, add, merge],
+    initial: () => initial(),
+    add: (state: S, value) => returned("add", state, add(state, value)),
+    finish: (state: S) => finish(state),
+    ...(merge && { merge: (state: S, later: S) => returned("merge", state, merge(state, later)) }),
+  };
+}
+
+/** A function that changes its state and forgets to return it would lose all earlier values. */
+function returned<S>(name: string, before: S, after: S): S {
+  if (after !== undefined || before === undefined) return after;
+  throw new FanfoldError(
+    "USER_CODE_FAILED",
+    `${name} of an aggregator returned undefined; it must return the state`,
+    {
+      details: { retry: "never" },
+    },
+  );
+}
+
+export function isAsyncFunction(given: unknown): boolean {
+  return typeof given === "function" && Object.prototype.toString.call(given).startsWith("[object Async");
+}

@@ -1,0 +1,27 @@
+/** Deeper values are refused by a shuffle, and one that contains itself must not be followed forever. */
+const depthMax = 256;
+
+/** Returns a deep copy of plain data. Class instances and functions in it are shared with the original. */
+export function copyOf<T>(value: T, depth = 0): T {
+  if (typeof value !== "object" || value === null || depth > depthMax) return value;
+  const inner = (part: unknown): unknown => copyOf(part, depth + 1);
+  if (Array.isArray(value)) return value.map(inner) as T;
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  if (isRowPrototype(prototype)) {
+    const copy: Record<string, unknown> = { ...(value as object) };
+    for (const name of Object.keys(copy)) if (typeof copy[name] === "object") copy[name] = inner(copy[name]);
+    return (prototype === null ? Object.setPrototypeOf(copy, null) : copy) as T;
+  }
+  if (prototype === Date.prototype) return new Date((value as unknown as Date).getTime()) as T;
+  if (value instanceof Map && prototype === Map.prototype)
+    return new Map([...value].map(([key, item]) => [inner(key), inner(item)])) as T;
+  if (value instanceof Set && prototype === Set.prototype) return new Set([...value].map(inner)) as T;
+  // `Buffer` overrides `slice` with a function that does not copy.
+  if (ArrayBuffer.isView(value) && "length" in value) return Uint8Array.prototype.slice.call(value) as T;
+  return value;
+}
+
+/** Rows of `csv()` have a prototype of their own, which names `Object` as its constructor. */
+function isRowPrototype(prototype: unknown): boolean {
+  return prototype === null || (prototype as object).constructor === Object;
+}

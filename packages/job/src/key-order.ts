@@ -1,0 +1,81 @@
+/** The order and equality of keys, for values that are not encoded. `dataflow` tests compare them with the encoded form. */
+import type { Key } from "./key.js";
+
+/** The types of keys, in their order. */
+export const keyTypes = ["null", "boolean", "number", "bigint", "Date", "string", "bytes", "tuple"] as const;
+export type KeyType = (typeof keyTypes)[number];
+
+/** Returns the type of a key; `undefined` if the value cannot be one. The elements of a tuple are not checked. */
+export function keyTypeOf(value: unknown): KeyType | undefined {
+  const type = typeof value;
+  if (type === "number" || type === "string" || type === "boolean" || type === "bigint") return type;
+  if (value === null || value === undefined) return "null";
+  if (Array.isArray(value)) return "tuple";
+  if (value instanceof Date) return "Date";
+  return value instanceof Uint8Array ? "bytes" : undefined;
+}
+
+export function isMissing(value: unknown): value is null | undefined {
+  return value === null || value === undefined;
+}
+
+/**
+ * Compares two keys. Unlike a shuffle, it compares a number with a bigint by value: one JSON field can give both. `undefined` counts as
+ * `null`, and an invalid date as the last one.
+ */
+export function compareKeys(a: Key, b: Key): number {
+  if (typeof a === "string" && typeof b === "string") return compareTexts(a, b);
+  if (isNumeric(a) && isNumeric(b)) return compareNumbers(a, b);
+  const [left, right] = [keyTypeOf(a)!, keyTypeOf(b)!];
+  if (left !== right) return keyTypes.indexOf(left) - keyTypes.indexOf(right);
+  if (left === "null") return 0;
+  if (left === "boolean" || left === "Date") return compareNumbers(Number(a), Number(b));
+  const [x, y] = [a as ArrayLike<Key>, b as ArrayLike<Key>];
+  for (let i = 0; i < x.length && i < y.length; i++) {
+    const order = compareKeys(x[i]!, y[i]!);
+    if (order !== 0) return order;
+  }
+  return x.length - y.length;
+}
+
+export function isNumeric(value: unknown): value is number | bigint {
+  return typeof value === "number" || typeof value === "bigint";
+}
+
+function compareNumbers(a: number | bigint, b: number | bigint): number {
+  if (a < b) return -1;
+  return a > b ? 1 : Number(Number.isNaN(a)) - Number(Number.isNaN(b));
+}
+
+/** By code point. `<` compares UTF-16 units, which puts emoji before U+E000. */
+function compareTexts(a: string, b: string): number {
+  if (a === b) return 0;
+  let at = 0;
+  while (a.charCodeAt(at) === b.charCodeAt(at)) at += 1;
+  const before = a.codePointAt(at - 1)! - b.codePointAt(at - 1)!;
+  return before || (a.codePointAt(at) ?? -1) - (b.codePointAt(at) ?? -1);
+}
+
+/**
+ * Returns a primitive that is equal (SameValueZero) for equal values. Keys are equal as in a shuffle; objects, maps and sets are equal if
+ * their contents are. A field that is `null` equals one that is absent.
+ */
+export function identityOf(value: unknown): unknown {
+  const isPlain = typeof value === "string" ? value.charCodeAt(0) !== 0 : typeof value !== "object";
+  return isPlain || value === null ? value : `\u0000${canonicalText(value)}`;
+}
+
+function canonicalText(value: unknown): string {
+  if (typeof value === "string") return `s${value.length}:${value}`;
+  if (typeof value !== "object" || value === null) return `${typeof value}:${String(value)};`;
+  if (value instanceof Date) return `d${value.getTime()};`;
+  if (Array.isArray(value)) return `[${value.map(canonicalText).join("")}]`;
+  if (value instanceof Map || value instanceof Set)
+    return `<${[...value].map(canonicalText).sort().join("")}>`;
+  if (value instanceof ArrayBuffer) return canonicalText(new Uint8Array(value));
+  if (ArrayBuffer.isView(value))
+    return `b${new Uint8Array(value.buffer, value.byteOffset, value.byteLength).join()};`;
+  if (value instanceof RegExp || value instanceof Error) return `e${canonicalText(String(value))}`;
+  const fields = Object.entries(value).filter(([, field]) => !isMissing(field));
+  return `{${fields.map(canonicalText).sort().join("")}}`;
+}

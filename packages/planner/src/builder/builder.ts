@@ -1,0 +1,73 @@
+/** Calls a pipeline's `plan`, and records the steps that it makes. */
+import { type AnyPipeline, describeThrown, FanfoldError, isOutputName, jsonLines } from "@fanfold/job";
+import type { PipelineSteps, StepOutput } from "../pipeline-steps.js";
+import { shown } from "../schema.js";
+import { Planned, PlannedValue } from "./planned.js";
+import { InputRows, WrittenRows } from "./planned-rows.js";
+import { type Loop, repeat } from "./repeat.js";
+import { StepList } from "./step-list.js";
+
+/**
+ * Returns the steps of a pipeline for these parameters.
+ *
+ * @throws `JOB_INVALID`, naming the step, for a plan that makes no sense.
+ */
+export function stepsOfPipeline(pipeline: AnyPipeline, params: unknown): PipelineSteps {
+  const sources = Object.entries(pipeline.inputs).map(([name, { reader }]) => ({ name, reader }));
+  const list = new StepList({ name: pipeline.name, sources });
+  const inputs = Object.fromEntries(
+    sources.map(({ name }, source) => [
+      name,
+      new InputRows(list, list.add({ type: "input", source, withPath: false })),
+    ]),
+  );
+  const tools = {
+    params,
+    value: (value: unknown) => new PlannedValue(list, list.add({ type: "constant", value })),
+    repeat: (name: string, start: Planned, most: number, round: Loop["round"]) =>
+      repeat(list, { name, start, most, round }),
+  };
+  const outputs = outputsOf(list, plannedBy(pipeline, inputs, tools));
+  list.end();
+  const warnings = [
+    ...Object.values(pipeline.inputs).flatMap((input) => input.warnings ?? []),
+    ...list.warnings,
+  ];
+  return { name: pipeline.name, sources, steps: list.steps, outputs, rounds: list.rounds, warnings };
+}
+
+function plannedBy(pipeline: AnyPipeline, inputs: object, tools: object): unknown {
+  try {
+    return pipeline.plan(inputs as never, tools as never) as unknown;
+  } catch (thrown) {
+    if (thrown instanceof FanfoldError) throw thrown;
+    // The stack is read now, while the caller has source maps on.
+    if (thrown instanceof Error) void thrown.stack;
+    const message = `Pipeline ${pipeline.name}: plan threw ${describeThrown(thrown)}`;
+    throw new FanfoldError("JOB_INVALID", message, { cause: thrown });
+  }
+}
+
+function outputsOf(list: StepList, planned: unknown): readonly StepOutput[] {
+  if (planned instanceof Promise)
+    throw list.invalid("plan cannot be async: it must return its outputs, and not a promise");
+  if (typeof planned !== "object" || planned === null || planned instanceof Planned)
+    throw list.invalid("plan must return its outputs by name, as in { byAuthor }");
+  const outputs = Object.entries(planned).map(([name, given]: [string, unknown]) => {
+    if (!isOutputName(name)) throw list.invalid(`${JSON.stringify(name)} cannot be the name of an output`);
+    const rows = given instanceof WrittenRows ? given.rows : given;
+    if (!(rows instanceof Planned))
+      throw list.invalid(`the output ${name} must be rows or a value, not ${shown(given)}`);
+    const to = given instanceof WrittenRows ? given.to : { writer: jsonLines().writer };
+    return { name, of: stepOfOutput(list, name, rows), ...to };
+  });
+  if (outputs.length === 0) throw list.invalid("plan returns no outputs");
+  return outputs;
+}
+
+/** A value without a stage of its own gets a task that computes it. */
+function stepOfOutput(list: StepList, name: string, given: Planned): number {
+  const { type } = list.steps[given.step]!;
+  if (!(given instanceof PlannedValue) || type === "total" || type === "kept") return given.step;
+  return list.add({ type: "kept", name: list.name(`output ${name}`), of: given.step, done: undefined });
+}

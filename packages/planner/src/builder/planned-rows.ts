@@ -1,0 +1,342 @@
+/** The methods of rows. Each checks its arguments and records one step. */
+import {
+  type AnyJob,
+  copyOf,
+  FanfoldError,
+  type Input,
+  isSink,
+  type JoinKind,
+  jsonLines,
+  type Key,
+  type Keyed,
+  type Rows,
+  type Warned,
+  type WriterSpec,
+} from "@fanfold/job";
+import type { StepOutput } from "../pipeline-steps.js";
+import { checkFields, fieldList, StepMistake, shown } from "../schema.js";
+import type { RowFunction } from "../step-kind.js";
+import type { GroupsStep } from "../steps/groups.js";
+import { joinKinds } from "../steps/join.js";
+import { isFilter, joinArguments } from "../steps/join-on.js";
+import type { KindOfStep } from "../steps/known-steps.js";
+import { orderOf } from "../steps/order-by.js";
+import { fieldsOf, type MethodsOf, Planned, PlannedValue } from "./planned.js";
+
+type KeyOf = (row: unknown) => Key;
+
+export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
+  map(f: unknown, side?: unknown): PlannedRows {
+    return this.#then(this.each("map", f, side));
+  }
+
+  flatMap(f: unknown, side?: unknown): PlannedRows {
+    return this.#then(this.each("flatMap", f, side));
+  }
+
+  filter(f: unknown, side?: unknown): PlannedRows {
+    return this.#same(this.each("filter", f, side));
+  }
+
+  keyBy(key: unknown, value?: unknown): KeyedRows {
+    const given = typeof key === "function" ? this.#keyFunctions(key, value) : this.#keyFields(key, value);
+    return new KeyedRows(this.list, this.list.add({ type: "keyBy", of: this.step, ...given }));
+  }
+
+  total(name: unknown, by: unknown): PlannedValue {
+    const step = {
+      type: "total",
+      name: this.list.name(name),
+      of: this.step,
+      by: this.aggregator(name, by),
+    } as const;
+    this.checked(`total("${String(name)}")`, () => checkFields(this.schema, fieldsOf(step.by)));
+    return new PlannedValue(this.list, this.list.add(step));
+  }
+
+  sortBy(name: unknown, key: unknown, order: unknown = "ascending"): PlannedRows {
+    if (order !== "ascending" && order !== "descending")
+      throw this.list.invalid(
+        `the order of "${String(name)}" must be "ascending" or "descending", not ${shown(order)}`,
+      );
+    const keyOf = this.function<KeyOf>(key, `sortBy("${String(name)}")`);
+    return this.#then({
+      type: "sortBy",
+      name: this.list.name(name),
+      of: this.step,
+      key: keyOf,
+      isDescending: order === "descending",
+    });
+  }
+
+  through(name: unknown, job: unknown): PlannedRows {
+    const what = `through("${String(name)}")`;
+    if (typeof job !== "object" || job === null || !("map" in job))
+      throw this.list.invalid(`${what} takes a job, as defineJob() gives it`);
+    const given = job as AnyJob;
+    for (const field of ["setup", "teardown", "outputs", "sinks", "params"] as const) {
+      if (given[field] !== undefined)
+        throw this.list.invalid(`${what}: a job with "${field}" cannot be a step`);
+    }
+    this.function(given.map, what);
+    if (given.reduce === undefined) return this.flatMap(pairsOf(given, String(name)));
+    return new KeyedRows(
+      this.list,
+      this.list.add({ type: "through", name: this.list.name(name), of: this.step, job: given }),
+    );
+  }
+
+  select(...given: readonly unknown[]): PlannedRows {
+    return this.#then({ type: "select", of: this.step, fields: this.#fields("select", given.flat()) });
+  }
+
+  withFields(given: unknown, side?: unknown): PlannedRows {
+    const entries = this.#entries("withFields", given, "functions, as in { net: (row) => … }");
+    const runs = entries.map(([field, f]) =>
+      this.function<RowFunction>(f, `withFields: the field ${shown(field)}`),
+    );
+    const fields = entries.map(([field]) => field);
+    return this.#then({
+      type: "withFields",
+      of: this.step,
+      fields,
+      runs,
+      side: this.sides(side, "withFields"),
+    });
+  }
+
+  joinOn(given: unknown, on: unknown, kind: unknown = "inner", name?: unknown): PlannedRows {
+    const other = this.#rows("joinOn", given);
+    const keys = this.checked("joinOn", () => joinArguments(on, kind, [this.schema, other.schema]));
+    const whole = this.list.nameOr(name, `join on ${keys.left.join(", ")}`);
+    const step = { type: "joinOn", name: whole, of: this.step, other: other.step, ...keys } as const;
+    return new PlannedRows(this.list, this.list.add(step, keys.kind !== "inner" && !isFilter(keys.kind)));
+  }
+
+  broadcast(): PlannedRows {
+    return this.#then({ type: "hint", of: this.step, hint: "broadcast" });
+  }
+
+  persist(): PlannedRows {
+    return this.#same({ type: "hint", of: this.step, hint: "persist" });
+  }
+
+  groupBy(given: unknown, by: unknown = {}, name?: unknown): PlannedRows {
+    const fields = this.#fields("groupBy", given, 0);
+    const entries = this.#entries("groupBy", by, "aggregators, as in { orders: count() }");
+    const results = entries.map(([result]) => result);
+    const aggregators = entries.map(([result, each]) => this.aggregator(result, each));
+    this.checked("groupBy", () => {
+      fieldList([...fields, ...results]);
+      checkFields(this.schema, aggregators.flatMap(fieldsOf));
+    });
+    const whole = this.list.nameOr(name, fields.length === 0 ? "total" : `by ${fields.join(", ")}`);
+    return this.#then({ type: "groupBy", name: whole, of: this.step, fields, results, aggregators });
+  }
+
+  orderBy(given: unknown, name?: unknown): PlannedRows {
+    const order = this.checked("orderBy", () => orderOf(given, this.schema));
+    return this.#then({
+      type: "orderBy",
+      name: this.list.nameOr(name, `order by ${[given].flat().join(", ")}`),
+      of: this.step,
+      ...order,
+    });
+  }
+
+  limit(rows: unknown, name?: unknown): PlannedRows {
+    if (typeof rows !== "number" || !Number.isSafeInteger(rows) || rows < 0)
+      throw this.list.invalid(`limit takes a whole number from 0, not ${shown(rows)}`);
+    return this.#then({ type: "limit", name: this.list.nameOr(name, `limit ${rows}`), of: this.step, rows });
+  }
+
+  union(...others: readonly unknown[]): PlannedRows {
+    const sides = [this, ...others.map((other) => this.#rows("union", other))];
+    const known = sides.flatMap(({ schema }) => schema ?? []);
+    this.checked("union", () => {
+      const required = known.flatMap((schema) =>
+        [...schema].flatMap(([field, { isOptional }]) => (isOptional ? [] : field)),
+      );
+      for (const schema of known) checkFields(schema, required, "on one side, ");
+    });
+    return this.#then({
+      type: "union",
+      name: this.list.nameOr(undefined, "union"),
+      sides: sides.map(({ step }) => step),
+    });
+  }
+
+  distinct(name?: unknown): PlannedRows {
+    return this.#then({ type: "distinct", name: this.list.nameOr(name, "distinct"), of: this.step });
+  }
+
+  sample(share: unknown, seed: unknown = 0): PlannedRows {
+    if (typeof share !== "number" || !(share >= 0 && share <= 1))
+      throw this.list.invalid(`sample takes a share from 0 to 1, not ${shown(share)}`);
+    if (typeof seed !== "number" || !Number.isFinite(seed))
+      throw this.list.invalid(`the seed of sample must be a number, not ${shown(seed)}`);
+    return this.#then({ type: "sample", of: this.step, share, seed });
+  }
+
+  write(to: unknown): WrittenRows {
+    for (const warning of (to as Warned | undefined)?.warnings ?? []) this.list.warnings.add(warning);
+    if (isSink(to)) return new WrittenRows(this, { writer: jsonLines().writer, sink: to });
+    const writer = (to as { readonly writer?: WriterSpec } | undefined)?.writer;
+    if (writer === undefined) throw this.list.invalid("write() takes a writer such as tsv(), or a sink");
+    return new WrittenRows(this, { writer });
+  }
+
+  protected each(type: "map" | "flatMap" | "filter" | "mapValues", f: unknown, side: unknown): KindOfStep {
+    return { type, of: this.step, run: this.function<RowFunction>(f, type), side: this.sides(side, type) };
+  }
+
+  #then(step: KindOfStep): PlannedRows {
+    return new PlannedRows(this.list, this.list.add(step));
+  }
+
+  /** For a step whose rows have keys if its input has. */
+  #same(step: KindOfStep): PlannedRows {
+    return this instanceof KeyedRows ? new KeyedRows(this.list, this.list.add(step)) : this.#then(step);
+  }
+
+  #rows(method: string, given: unknown): PlannedRows {
+    if (given instanceof PlannedRows && given.list === this.list) return given;
+    throw this.list.invalid(`${method} takes rows of this plan, not ${shown(given)}`);
+  }
+
+  #fields(method: string, given: unknown, least = 1): readonly string[] {
+    return this.checked(method, () => {
+      const fields = fieldList(given, least);
+      checkFields(this.schema, fields);
+      return fields;
+    });
+  }
+
+  #entries(method: string, given: unknown, what: string): readonly (readonly [string, unknown])[] {
+    return this.checked(method, () => {
+      const isObject = typeof given === "object" && given !== null && !Array.isArray(given);
+      if (!isObject || ("add" in given && typeof given.add === "function" && "kind" in given))
+        throw new StepMistake(`it takes an object of named ${what}`);
+      return Object.entries(given);
+    });
+  }
+
+  #keyFunctions(
+    key: unknown,
+    value: unknown,
+  ): { key: KeyOf; value: ((row: unknown) => unknown) | undefined } {
+    return {
+      key: this.function<KeyOf>(key, "keyBy"),
+      value: value === undefined ? undefined : this.function<KeyOf>(value, "the second argument of keyBy"),
+    };
+  }
+
+  #keyFields(key: unknown, value: unknown): { key: string | readonly string[]; value: string | undefined } {
+    const fields: readonly unknown[] = Array.isArray(key) ? key : [key];
+    if (fields.length === 0 || !fields.every((field) => typeof field === "string"))
+      throw this.list.invalid(`keyBy takes a function or names of fields, not ${shown(key)}`);
+    if (value !== undefined && typeof value !== "string")
+      throw this.list.invalid(`the second argument of keyBy must be a field too, not ${shown(value)}`);
+    this.checked("keyBy", () =>
+      checkFields(this.schema, [...(fields as readonly string[]), ...(value === undefined ? [] : [value])]),
+    );
+    return { key: key as string | readonly string[], value };
+  }
+}
+
+/** Returns a function that gives the pairs that a job without `reduce` emits for a row. */
+function pairsOf({ map }: AnyJob, name: string): RowFunction {
+  return (row, _side, context) => {
+    const pairs: unknown[] = [];
+    const returned: unknown = map(
+      row,
+      (key, value) => void pairs.push([copyOf(key), copyOf(value)]),
+      context as never,
+    );
+    if (returned instanceof Promise) throw promiseRefused(name);
+    return pairs;
+  };
+}
+
+export function promiseRefused(name: string): FanfoldError {
+  return new FanfoldError(
+    "USER_CODE_FAILED",
+    `the function of ${name} returned a promise; functions of a pipeline must return at once`,
+  );
+}
+
+export class KeyedRows extends PlannedRows implements MethodsOf<Keyed<Key, unknown>> {
+  mapValues(f: unknown, side?: unknown): KeyedRows {
+    return new KeyedRows(this.list, this.list.add(this.each("mapValues", f, side)));
+  }
+
+  reduce(name: unknown, by: unknown): KeyedRows {
+    const step = {
+      type: "reduce",
+      name: this.list.name(name),
+      of: this.step,
+      by: this.aggregator(name, by),
+    } as const;
+    return new KeyedRows(this.list, this.list.add(step));
+  }
+
+  groups(
+    name: unknown,
+    f: unknown,
+    options: { readonly order?: unknown; readonly side?: unknown } = {},
+  ): PlannedRows {
+    const what = `groups("${String(name)}")`;
+    const unknown = Object.keys(options).find((option) => option !== "order" && option !== "side");
+    if (unknown !== undefined)
+      throw this.list.invalid(`${what} has no option ${unknown}; its options are { order, side: { … } }`);
+    const step: GroupsStep = {
+      type: "groups",
+      name: this.list.name(name),
+      of: this.step,
+      run: this.function(f, what),
+      order:
+        options.order === undefined ? undefined : this.function<KeyOf>(options.order, `the order of ${what}`),
+      side: this.sides(options.side, what),
+    };
+    return new PlannedRows(this.list, this.list.add(step));
+  }
+
+  join(name: unknown, other: unknown, kind: unknown = "inner"): KeyedRows {
+    if (!(other instanceof KeyedRows) || other.list !== this.list)
+      throw this.list.invalid(`join("${String(name)}") needs rows with keys on both sides: use keyBy()`);
+    if (!joinKinds.includes(kind as JoinKind))
+      throw this.list.invalid(`join("${String(name)}") must be ${joinKinds.join(", ")}, not ${shown(kind)}`);
+    const step = {
+      type: "join",
+      name: this.list.name(name),
+      of: this.step,
+      other: other.step,
+      kind: kind as JoinKind,
+    } as const;
+    return new KeyedRows(this.list, this.list.add(step));
+  }
+
+  toMap(name: unknown): PlannedValue {
+    return new PlannedValue(
+      this.list,
+      this.list.add({ type: "toMap", name: this.list.name(name), of: this.step }),
+    );
+  }
+}
+
+export class InputRows extends PlannedRows implements MethodsOf<Input<unknown>> {
+  withPath(): PlannedRows {
+    // The first steps are the inputs, in the order of their sources.
+    return new PlannedRows(this.list, this.list.add({ type: "input", source: this.step, withPath: true }));
+  }
+}
+
+export class WrittenRows {
+  readonly rows: PlannedRows;
+  readonly to: Pick<StepOutput, "writer" | "sink">;
+
+  constructor(rows: PlannedRows, to: Pick<StepOutput, "writer" | "sink">) {
+    this.rows = rows;
+    this.to = to;
+  }
+}

@@ -1,0 +1,83 @@
+/** The objects that `plan` handles: their common checks, and values. */
+import { type Aggregator, isAsyncFunction, partsOf, type Value } from "@fanfold/job";
+import { isRandom } from "../function-traits.js";
+import { type Schema, StepMistake, shown } from "../schema.js";
+import type { RowFunction, SideSteps } from "../step-kind.js";
+import type { StepList } from "./step-list.js";
+
+/** A class that implements this has every method of the public interface `I`. The arguments are checked at run time, for JavaScript. */
+export type MethodsOf<I> = { readonly [N in keyof I & string]: (...given: never) => unknown };
+
+/** Stands for a step of a plan. */
+export class Planned {
+  readonly list: StepList;
+  readonly step: number;
+
+  constructor(list: StepList, step: number) {
+    this.list = list;
+    this.step = step;
+  }
+
+  get schema(): Schema | undefined {
+    return this.list.steps[this.step]!.schema;
+  }
+
+  protected function<F>(f: unknown, what: string): F {
+    if (typeof f !== "function") throw this.list.invalid(`${what} takes a function, not ${shown(f)}`);
+    if (isAsyncFunction(f))
+      throw this.list.invalid(
+        `${what} cannot take an async function: its result would be a promise. Functions of a pipeline must return at once; the map of defineJob() may await`,
+      );
+    return f as F;
+  }
+
+  protected aggregator(name: unknown, by: unknown): Aggregator<unknown, unknown> {
+    if (typeof (by as { readonly add?: unknown } | undefined)?.add === "function")
+      return by as Aggregator<unknown, unknown>;
+    throw this.list.invalid(`"${String(name)}" needs an aggregator such as sum()`);
+  }
+
+  protected sides(side: unknown, what: string): SideSteps {
+    if (side === undefined) return {};
+    if (typeof side !== "object" || side === null)
+      throw this.list.invalid(`${what}: side inputs are an object of values`);
+    return Object.fromEntries(
+      Object.entries(side).map(([name, value]: [string, unknown]) => {
+        if (value instanceof PlannedValue && value.list === this.list) return [name, value.step];
+        const isRows = value instanceof Planned && !(value instanceof PlannedValue);
+        const advice = isRows ? "rows; make a value of them by total() or toMap()" : shown(value);
+        throw this.list.invalid(
+          `${what}: the side input ${name} must be a value of this plan, not ${advice}`,
+        );
+      }),
+    );
+  }
+
+  /** Runs `build`, and names the pipeline and the method in its mistakes. */
+  protected checked<T>(method: string, build: () => T): T {
+    try {
+      return build();
+    } catch (thrown) {
+      throw thrown instanceof StepMistake ? this.list.invalid(`${method}: ${thrown.message}`) : thrown;
+    }
+  }
+}
+
+/** Returns the fields that an aggregator takes of each value. */
+export function fieldsOf(by: Aggregator<unknown, unknown>): readonly string[] {
+  return partsOf(by).flatMap(({ field }) => field ?? []);
+}
+
+export class PlannedValue extends Planned implements MethodsOf<Value<unknown>> {
+  map(f: unknown, side?: unknown): PlannedValue {
+    const run = this.function<RowFunction>(f, "map");
+    if (isRandom(run))
+      this.list.warnings.add(
+        "The map() of a value uses chance or the time. It runs in every task that needs the value, so tasks can see different values. Pass a seed or the time as a parameter.",
+      );
+    return new PlannedValue(
+      this.list,
+      this.list.add({ type: "mapped", of: this.step, run, side: this.sides(side, "map") }),
+    );
+  }
+}

@@ -1,0 +1,82 @@
+/** The steps that `plan` has made so far, and their names. */
+import { FanfoldError } from "@fanfold/job";
+import { nameIn, type PipelineSteps, type Round, type Step } from "../pipeline-steps.js";
+import { shown } from "../schema.js";
+import { type KindOfStep, kindOf } from "../steps/known-steps.js";
+
+/** A loop takes a few steps per round. */
+const stepsMax = 20_000;
+const nameCharsMax = 100;
+
+export class StepList {
+  readonly steps: Step[] = [];
+  readonly rounds: number[] = [];
+  readonly warnings: Set<string> = new Set();
+  /** The round that is being planned. */
+  scope: { readonly round?: Round | undefined; readonly unless?: number | undefined } = {};
+  readonly #pipeline: Pick<PipelineSteps, "name" | "sources">;
+  readonly #names = new Set<string>();
+  #isOver = false;
+
+  constructor(pipeline: Pick<PipelineSteps, "name" | "sources">) {
+    this.#pipeline = pipeline;
+  }
+
+  /** Returns the number of the new step. */
+  add(step: KindOfStep, isSparse = false): number {
+    if (this.#isOver)
+      throw this.invalid(
+        "a step was added while rows were read; functions of a step get rows, and not the plan",
+      );
+    if (this.steps.length >= stepsMax) throw this.invalid(`it has more than ${stepsMax} steps`);
+    const kind = kindOf(step);
+    const inputs = kind.inputs(step).map((id) => this.steps[id]!);
+    const schema = kind.schema?.(
+      step,
+      inputs.map((input) => input.schema),
+      this.#pipeline.sources,
+    );
+    return (
+      this.steps.push({
+        ...step,
+        ...this.scope,
+        schema,
+        isSparse: isSparse || inputs.some((input) => input.isSparse),
+      }) - 1
+    );
+  }
+
+  /** Returns the whole name of a step, which must be unique in its pipeline. */
+  name(name: unknown): string {
+    if (typeof name !== "string" || name.trim() === "" || name.length > nameCharsMax)
+      throw this.invalid(
+        `a step's name must be a text of 1 to ${nameCharsMax} characters, not ${shown(name)}`,
+      );
+    const whole = nameIn(this.scope.round, name);
+    if (this.#names.has(whole))
+      throw this.invalid(`two steps are called "${whole}"; each needs a name of its own`);
+    this.#names.add(whole);
+    return whole;
+  }
+
+  /** Returns the given name, or else `fallback`, with a number if it is taken. */
+  nameOr(given: unknown, fallback: string): string {
+    if (given !== undefined) return this.name(given);
+    const stem = fallback.slice(0, nameCharsMax - 10);
+    let name = stem;
+    for (let number = 2; this.#names.has(nameIn(this.scope.round, name)); number += 1)
+      name = `${stem} (${number})`;
+    return this.name(name);
+  }
+
+  end(): void {
+    this.#isOver = true;
+  }
+
+  invalid(message: string): FanfoldError {
+    return new FanfoldError(
+      "JOB_INVALID",
+      `Pipeline ${this.#pipeline.name}: ${message}${/[.?\u2026]$/.test(message) ? "" : "."}`,
+    );
+  }
+}

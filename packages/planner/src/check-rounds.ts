@@ -1,0 +1,44 @@
+/** Refuses a plan that uses a step of a loop's round where that round may not have run. */
+import { FanfoldError } from "@fanfold/job";
+import { nameOf, type PipelineSteps, type Step } from "./pipeline-steps.js";
+import { StepGraph } from "./step-graph.js";
+import { usedBy } from "./steps/known-steps.js";
+
+/** @throws `JOB_INVALID` naming the loop */
+export function checkRounds(pipeline: PipelineSteps): void {
+  const { steps } = pipeline;
+  /** By step: the `kept` step that can prevent it. A value that is computed in place needs only its inputs. */
+  const guards: (number | undefined)[] = [];
+  const check = (used: number, unless: number | undefined, user: string): void => {
+    const guard = guards[used];
+    if (guard === undefined) return;
+    let own = unless;
+    while (own !== undefined && own > guard) own = steps[own]!.unless;
+    if (own === guard) return;
+    const { loop } = steps[guard]!.round!;
+    throw new FanfoldError(
+      "JOB_INVALID",
+      `Pipeline ${pipeline.name}: ${user} uses a step from within repeat("${loop}"), whose round is skipped if the loop ends early. Use the result of repeat() instead.`,
+    );
+  };
+  for (const id of new StepGraph(pipeline).needed) {
+    const step = steps[id]!;
+    const used = usedBy(step);
+    if (!picksRound(step)) for (const each of used) check(each, step.unless, userText(step));
+    const isInPlace = step.type === "constant" || step.type === "mapped";
+    const inner = used.flatMap((each) => guards[each] ?? []);
+    guards[id] = isInPlace ? (inner.length === 0 ? undefined : Math.max(...inner)) : step.unless;
+    if (step.type === "lastRows")
+      for (const [round, rows] of step.rounds.entries()) check(rows, step.guards[round], userText(step));
+  }
+  for (const { name, of } of pipeline.outputs) check(of, undefined, `the output ${name}`);
+}
+
+function picksRound({ type }: Step): boolean {
+  return type === "lastRows" || type === "lastValue";
+}
+
+function userText(step: Step): string {
+  const name = nameOf(step);
+  return name === undefined ? `${step.type === "mapped" ? "map" : step.type}()` : `"${name}"`;
+}

@@ -1,0 +1,15 @@
+export { stepsOfPipeline } from "./builder/builder.js";
+export { promiseRefused } from "./builder/planned-rows.js";
+export { checkRounds } from "./check-rounds.js";
+export { type Fingerprint, fingerprintsOf, plainText, shapeOf } from "./fingerprint.js";
+export { isPure } from "./function-traits.js";
+export { nameOf, type PipelineSteps, type Step, type StepOutput } from "./pipeline-steps.js";
+export { planOf } from "./plan-of.js";
+export { knownRules } from "./rules/known-rules.js";
+export type { Rule } from "./rules/rule.js";
+export { sameStages } from "./same-stages.js";
+export type { Schema } from "./schema.js";
+export { foldedChain, type StageWork, workOf } from "./stage-work.js";
+export type { SideSteps, SideValues } from "./step-kind.js";
+export { clashOf, isFilter, keepsUnmatched } from "./steps/join-on.js";
+export { functionsOf, kindOf, type StepOf, sidesOf, usedBy } from "./steps/known-steps.js";

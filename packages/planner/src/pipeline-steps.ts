@@ -1,0 +1,52 @@
+/**
+ * A pipeline as data: the steps that `plan` has made, in order. A step refers to earlier ones by number, so the same plan gives the same
+ * numbers on every machine, and the log can name steps by them.
+ */
+import type { InputSpec, TransactionalSink, WriterSpec } from "@fanfold/job";
+import type { Schema } from "./schema.js";
+import type { KindOfStep } from "./steps/known-steps.js";
+
+/** The round of a loop in which a step was made. */
+export interface Round {
+  /** The loop's whole name, such as `outer/inner#2`. */
+  readonly loop: string;
+  readonly number: number;
+}
+
+export type Step = KindOfStep & {
+  readonly round?: Round | undefined;
+  /** The step is skipped if this `kept` step has ended its loop, or was skipped itself. */
+  readonly unless?: number | undefined;
+  readonly schema?: Schema | undefined;
+  /** Its rows come from an outer join, so all of them may lack a field without a mistake. */
+  readonly isSparse?: boolean;
+};
+
+export interface StepOutput {
+  readonly name: string;
+  /** Rows or a value. */
+  readonly of: number;
+  readonly writer: WriterSpec;
+  /** Takes the rows in place of files. */
+  readonly sink?: TransactionalSink;
+}
+
+export interface PipelineSteps {
+  readonly name: string;
+  readonly sources: readonly { readonly name: string; readonly reader: InputSpec }[];
+  readonly steps: readonly Step[];
+  readonly outputs: readonly StepOutput[];
+  /** The steps that the rounds of loops hand on. */
+  readonly rounds: readonly number[];
+  /** Doubts about the plan, to be shown when it is submitted. */
+  readonly warnings: readonly string[];
+}
+
+export function nameOf(step: Step): string | undefined {
+  return "name" in step ? step.name : undefined;
+}
+
+/** Returns the name of a step within a round, such as `ranks/shares#3`. */
+export function nameIn(round: Round | undefined, name: string): string {
+  return round === undefined ? name : `${round.loop}/${name}#${round.number}`;
+}

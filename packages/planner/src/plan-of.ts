@@ -1,0 +1,31 @@
+/** Applies the rules to a pipeline's steps, and cuts them into stages. Only the client does this; workers get the result from the log. */
+import { FanfoldError, type Plan, stagesMax } from "@fanfold/job";
+import type { PipelineSteps } from "./pipeline-steps.js";
+import { knownRules } from "./rules/known-rules.js";
+import { noDecisions, type Rule } from "./rules/rule.js";
+import { stagesOf } from "./stages/stages.js";
+import { StepGraph } from "./step-graph.js";
+
+export interface PlannedStages extends Plan {
+  /** The names of the rules that decided something. */
+  readonly rules: readonly string[];
+}
+
+/** @throws `JOB_INVALID` for a plan with too many stages */
+export function planOf(pipeline: PipelineSteps, rules: readonly Rule[] = knownRules): PlannedStages {
+  const graph = new StepGraph(pipeline);
+  let decided = noDecisions;
+  const applied: string[] = [];
+  for (const rule of rules) {
+    const before = decided;
+    decided = { ...before, ...rule.apply(graph, before) };
+    const names = Object.keys(before) as (keyof typeof before)[];
+    if (names.some((name) => decided[name].size > before[name].size)) applied.push(rule.name);
+  }
+  const stages = stagesOf(graph, decided);
+  if (stages.length <= stagesMax) return { stages, rules: applied };
+  throw new FanfoldError(
+    "JOB_INVALID",
+    `Pipeline ${pipeline.name}: its plan has ${stages.length} stages, and ${stagesMax} are allowed. A loop has some for each round: give repeat() fewer rounds.`,
+  );
+}

@@ -1,0 +1,25 @@
+import { isPure } from "../function-traits.js";
+import { Layout } from "../stages/layout.js";
+import type { Rule } from "./rule.js";
+
+/**
+ * Several stages compute the same rows if one of them has to wait for a value or a sample. Unless the rows are known to be deterministic,
+ * these stages report a digest of them where their paths part, and the job fails if the digests differ.
+ */
+export const compareRecomputed: Rule = {
+  name: "compare-recomputed",
+  apply(graph, decided) {
+    const layout = new Layout(graph, decided);
+    const doubtful = new Set<number>();
+    for (const id of graph.needed) {
+      const needs = layout.needs[id]!;
+      const isSource =
+        needs.type === "source" && graph.pipeline.sources[needs.source]!.reader.kind === "source";
+      if (isSource || doubtful.has(layout.parentOf(id) ?? -1) || !layout.functionsAt(id).every(isPure))
+        doubtful.add(id);
+    }
+    const isFork = (id: number): boolean =>
+      layout.stagesOf(id).length > 1 && layout.onlyFollowerOf(id) === undefined;
+    return { compared: new Set([...doubtful].filter(isFork)) };
+  },
+};

@@ -1,0 +1,14 @@
+import { mergesStates } from "@fanfold/job";
+import type { Step } from "../pipeline-steps.js";
+import type { Rule } from "./rule.js";
+
+/** Map tasks aggregate the rows of each key, and send the states. Aggregators of one number do so without this rule, in kernels. */
+export const partialAggregation: Rule = {
+  name: "partial-aggregation",
+  apply: ({ steps, needed }) => ({ merges: new Set(needed.filter((id) => canMerge(steps[id]!))) }),
+};
+
+function canMerge(step: Step): boolean {
+  if (step.type === "groupBy") return step.aggregators.every(({ merge }) => merge !== undefined);
+  return (step.type === "reduce" || step.type === "total") && mergesStates(step.by);
+}

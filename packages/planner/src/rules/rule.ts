@@ -1,0 +1,39 @@
+/**
+ * A rule decides how some steps run, without changing their rows.
+ *
+ * The log names steps by number, and workers get them by calling `plan` again. So a rule never renumbers or removes a step. Its decision is
+ * stored as optional data of the stages, which workers obey without running rules.
+ */
+import type { StepGraph } from "../step-graph.js";
+
+export interface Rule {
+  /** As `explain` shows it. */
+  readonly name: string;
+  /** Returns the decisions that it changes. */
+  apply(graph: StepGraph, decided: Decisions): Partial<Decisions>;
+}
+
+/** The numbers are those of steps, except in `split`. */
+export interface Decisions {
+  /** Aggregations whose map tasks send states in place of rows. */
+  readonly merges: ReadonlySet<number>;
+  /** By a step that has only one reader: the steps up to it, whose work the reader does as it reads their shuffle. */
+  readonly folded: ReadonlyMap<number, readonly number[]>;
+  /** By join: the side that is sent to every task. */
+  readonly broadcasts: ReadonlyMap<number, number>;
+  /** Steps whose rows are stored, and read from there by all later steps. */
+  readonly stored: ReadonlySet<number>;
+  /** Steps whose rows are compared between the stages that compute them. */
+  readonly compared: ReadonlySet<number>;
+  /** Stages whose large partitions may be split among tasks, by their index in `Layout.drafts`. */
+  readonly split: ReadonlySet<number>;
+}
+
+export const noDecisions: Decisions = {
+  merges: new Set(),
+  folded: new Map(),
+  broadcasts: new Map(),
+  stored: new Set(),
+  compared: new Set(),
+  split: new Set(),
+};

@@ -1,0 +1,32 @@
+import { isJoinable } from "@fanfold/job";
+import { type Draft, Layout } from "../stages/layout.js";
+import type { StepGraph } from "../step-graph.js";
+import type { Rule } from "./rule.js";
+
+/** Several tasks may read a large partition if their results, one after the other, are the result of one task. */
+export const splitPartitions: Rule = {
+  name: "split-partitions",
+  apply(graph, decided) {
+    const layout = new Layout(graph, decided);
+    return {
+      split: new Set(
+        layout.drafts.flatMap((draft, index) => (maySplit(graph, layout, draft) ? [index] : [])),
+      ),
+    };
+  },
+};
+
+function maySplit(
+  { pipeline }: StepGraph,
+  layout: Layout,
+  { head, isStored, within, exchanges, outputs }: Draft,
+): boolean {
+  const needs = layout.needs[head];
+  if (isStored || needs?.type !== "shuffle" || needs.cut === undefined) return false;
+  // Splitting would change which partition a row is assigned to.
+  if (exchanges.some(({ spread }) => spread === "tasks")) return false;
+  if (within.some((id) => "keepsTasks" in layout.needs[id]!)) return false;
+  return pipeline.outputs.every(
+    ({ name, writer, sink }) => !outputs.includes(name) || (sink === undefined && isJoinable(writer)),
+  );
+}

@@ -1,0 +1,58 @@
+import { isRandom } from "../function-traits.js";
+import { Layout } from "../stages/layout.js";
+import type { StepGraph } from "../step-graph.js";
+import type { Rule } from "./rule.js";
+
+/** Each step of a chain is a nested call, and the stack has room for some thousands. */
+const chainStepsMax = 2_500;
+
+/**
+ * Stores rows that must be computed only once: those of `persist()`, and those of a database or a random function that several stages
+ * need. Other rows are computed again by each stage, which costs no disk and works for rows that are not plain data.
+ */
+export const storeRows: Rule = {
+  name: "store-rows",
+  apply(graph, decided) {
+    const stored = new Set(
+      graph.needed.filter((id) => {
+        const step = graph.steps[id]!;
+        return step.type === "hint" && step.hint === "persist";
+      }),
+    );
+    // Stored rows come a stage later, which can move other steps apart.
+    for (let size = -1; size < stored.size; ) {
+      size = stored.size;
+      const layout = new Layout(graph, { ...decided, stored: new Set(stored) });
+      for (const id of [...longChains(graph, layout), ...volatile(graph, layout)]) stored.add(id);
+    }
+    return { stored };
+  },
+};
+
+function longChains({ needed }: StepGraph, layout: Layout): readonly number[] {
+  const depths = new Map<number, number>();
+  return needed.filter((id) => {
+    const depth = (depths.get(layout.parentOf(id) ?? -1) ?? 0) + 1;
+    depths.set(id, depth % chainStepsMax);
+    return depth === chainStepsMax && layout.stagesOf(id).length > 0;
+  });
+}
+
+function volatile(graph: StepGraph, layout: Layout): readonly number[] {
+  return graph.needed.flatMap((id) => {
+    const needs = layout.needs[id]!;
+    const stages = layout.stagesOf(id);
+    if (needs.type === "source") {
+      const { reader } = graph.pipeline.sources[needs.source]!;
+      // The sample for a sort would run the query too.
+      const isRepeated = stages.length > 1 || stages.some(({ isSampled }) => isSampled);
+      return reader.kind === "source" && reader.isPlain === true && isRepeated ? [id] : [];
+    }
+    if (stages.length < 2 || !layout.functionsAt(id).some(isRandom)) return [];
+    // Later rows are mostly fewer, and plain data.
+    let last = id;
+    for (let next = layout.onlyFollowerOf(last); next !== undefined; next = layout.onlyFollowerOf(last))
+      last = next;
+    return [last];
+  });
+}

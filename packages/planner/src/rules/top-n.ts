@@ -1,0 +1,17 @@
+import type { Rule } from "./rule.js";
+
+/** Each task holds the keys of this many rows in memory. */
+const rowsMax = 100_000;
+
+/** A sort that only a `limit` reads is not done: each task sends its best rows to the limit. That saves a sample and a stage. */
+export const topN: Rule = {
+  name: "top-n",
+  apply(graph, { folded }) {
+    const sorts = graph.needed.filter((id) => {
+      const { type } = graph.steps[id]!;
+      const reader = graph.steps[graph.onlyReaderOf(id) ?? -1];
+      return (type === "orderBy" || type === "sortBy") && reader?.type === "limit" && reader.rows <= rowsMax;
+    });
+    return { folded: new Map([...folded, ...sorts.map((id) => [id, [id]] as const)]) };
+  },
+};

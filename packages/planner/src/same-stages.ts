@@ -1,0 +1,45 @@
+/** Finds the stages that do the same in two versions of a pipeline, so that a resume can keep their results. */
+import type { Plan, Stage } from "@fanfold/job";
+import { fingerprintsOf, plainText } from "./fingerprint.js";
+import type { PipelineSteps } from "./pipeline-steps.js";
+
+export interface PlannedSteps {
+  readonly steps: PipelineSteps;
+  readonly plan: Plan;
+}
+
+/** Returns the ids of the stages that are the same in both, with all that they read. */
+export function sameStages(before: PlannedSteps, after: PlannedSteps): ReadonlySet<number> {
+  const texts = [before, after].map(({ steps, plan }) => {
+    const hashes = fingerprintsOf(steps).map(({ hash }) => hash);
+    return plan.stages.map((stage) => stageText(stage, steps, hashes));
+  });
+  const same = new Set<number>();
+  for (const { id, after: sources } of after.plan.stages) {
+    if (texts[0]![id] === texts[1]![id] && sources.every((source) => same.has(source))) same.add(id);
+  }
+  return same;
+}
+
+/** `round` and `compares` do not change what a stage writes, and plans of 0f7a39b lack them. */
+function stageText(
+  { steps, round: _round, ...rest }: Stage,
+  { outputs }: PipelineSteps,
+  hashes: readonly string[],
+): string {
+  if (steps === undefined) return plainText(rest);
+  const written = outputs.filter(({ name }) => steps.outputs.includes(name));
+  return plainText([
+    rest,
+    hashes[steps.head],
+    steps.isStored,
+    steps.exchanges.map((exchange) => ({
+      ...exchange,
+      of: hashes[exchange.of],
+      by: hashes[exchange.by ?? -1],
+    })),
+    written.map(({ name, of, writer }) => [name, hashes[of], writer]),
+    [steps.values, steps.folds, steps.merges].map((ids) => ids?.map((id) => hashes[id])),
+    steps.broadcasts?.map(({ step, side }) => [hashes[step], side]),
+  ]);
+}

@@ -1,0 +1,38 @@
+/** The fields of flat rows, where the plan knows them. A misspelled field is then refused before any task runs. */
+import { noSuchField } from "@fanfold/job";
+
+/** By field name: whether the value may be missing. */
+export type Schema = ReadonlyMap<string, { readonly isOptional: boolean }>;
+
+/** A mistake in the arguments of a step. The builder adds the names of the pipeline and the method. */
+export class StepMistake extends Error {}
+
+/** @throws {StepMistake} for a field that the rows are known to lack */
+export function checkFields(schema: Schema | undefined, fields: readonly string[], side = ""): void {
+  const unknown = schema === undefined ? undefined : fields.find((field) => !schema.has(field));
+  if (unknown !== undefined) throw new StepMistake(`${side}${noSuchField(unknown, [...schema!.keys()])}`);
+}
+
+/** Returns one name or a list of names as a list. @throws {StepMistake} */
+export function fieldList(given: unknown, least = 1): readonly string[] {
+  const fields: readonly unknown[] = Array.isArray(given) ? [...given] : [given];
+  if (fields.length < least || !fields.every((field) => typeof field === "string"))
+    throw new StepMistake(
+      `it takes names of fields, not ${shown(fields.find((field) => typeof field !== "string") ?? "none")}`,
+    );
+  const repeated = fields.find((field, index) => fields.indexOf(field) < index);
+  if (repeated !== undefined) throw new StepMistake(`the field ${shown(repeated)} is named twice`);
+  return fields as readonly string[];
+}
+
+/** Returns a schema of these fields. Those that `from` does not know may be missing. */
+export function schemaOf(fields: readonly string[], from?: Schema): Schema {
+  return new Map(fields.map((field) => [field, from?.get(field) ?? { isOptional: true }]));
+}
+
+/** Describes an argument for a message. */
+export function shown(value: unknown): string {
+  if (typeof value === "function") return "a function";
+  if (typeof value === "object" && value !== null) return "an object";
+  return typeof value === "string" ? JSON.stringify(value) : String(value);
+}

@@ -1,0 +1,66 @@
+/** Reads a stored stage: which steps its tasks run, and how rows pass between them. It applies no rule. */
+import { jsonLines, type StageSteps } from "@fanfold/job";
+import type { PipelineSteps, StepOutput } from "./pipeline-steps.js";
+import { type Decisions, noDecisions } from "./rules/rule.js";
+import { kindOf } from "./steps/known-steps.js";
+
+export interface StageWork {
+  /** The steps that get the rows first: the head, or the steps of an input with and without `withPath()`. */
+  readonly heads: readonly number[];
+  /** The steps whose work the head does as it reads. */
+  readonly absorbed: readonly number[];
+  /** For each later step, in ascending order: the step that hands it its rows. */
+  readonly parents: ReadonlyMap<number, number>;
+  readonly outputs: readonly StepOutput[];
+}
+
+export function workOf(pipeline: PipelineSteps, stage: StageSteps): StageWork {
+  const { steps } = pipeline;
+  const outputs =
+    stage.shows === undefined
+      ? pipeline.outputs.filter(({ name }) => stage.outputs.includes(name))
+      : [{ name: "shown", of: stage.head, writer: jsonLines().writer }];
+  const broadcasts = new Map(stage.broadcasts?.map(({ step, side }) => [step, side]));
+  const decided: Decisions = { ...noDecisions, broadcasts };
+  const heads = new Set<number>();
+  const parents = new Map<number, number>();
+  for (const { of } of [...stage.exchanges, ...outputs]) {
+    for (let id = of; !parents.has(id); id = parents.get(id)!) {
+      const needs =
+        id === stage.head ? undefined : kindOf(steps[id]!).needs(steps[id]!, { id, pipeline, decided });
+      if (needs?.type !== "sameTask") {
+        heads.add(id);
+        break;
+      }
+      parents.set(id, needs.of);
+      if (parents.has(needs.of)) break;
+    }
+  }
+  return {
+    heads: [...heads].sort((a, b) => a - b),
+    absorbed: stage.folds === undefined ? [] : absorbedBy(pipeline, stage.head, stage.folds),
+    parents: new Map([...parents].sort(([a], [b]) => a - b)),
+    outputs,
+  };
+}
+
+/** Returns the steps from a folded step up to `side`, an input of a head; none if that side has no folded step. */
+export function foldedChain(
+  { steps }: PipelineSteps,
+  side: number,
+  folds: readonly number[],
+): readonly number[] {
+  const chain = [side];
+  for (let step = steps[side]!; !folds.includes(chain.at(-1)!); step = steps[step.of]!) {
+    if (step.type !== "mapValues") return [];
+    chain.push(step.of);
+  }
+  return chain.reverse();
+}
+
+function absorbedBy(pipeline: PipelineSteps, head: number, folds: readonly number[]): readonly number[] {
+  const step = pipeline.steps[head]!;
+  return kindOf(step)
+    .inputs(step)
+    .flatMap((side) => foldedChain(pipeline, side, folds));
+}

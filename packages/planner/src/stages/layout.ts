@@ -1,0 +1,217 @@
+/**
+ * Decides which steps run together.
+ *
+ * A stage begins with a step that gets its rows from files or a shuffle (its head), and does all that follows up to the next shuffles and
+ * outputs. So several readers of the same rows cost one pass. A step that waits for a value or for a round of a loop gets a later stage,
+ * which reads the same input again. Levels give the order: a stage reads only from lower levels.
+ */
+import type { Decisions } from "../rules/rule.js";
+import type { StepGraph } from "../step-graph.js";
+import type { Needs, UserFunction, Wanted } from "../step-kind.js";
+import { endsLoop, functionsOf, kindOf, sidesOf } from "../steps/known-steps.js";
+
+/** Where the rows of a stage come from. */
+interface Origin {
+  readonly head: number;
+  /** The rows of `head` are read from where they were stored. */
+  readonly isStored: boolean;
+}
+
+/** A stage, before it has a number. */
+export interface Draft extends Origin {
+  readonly level: number;
+  readonly unless: number | undefined;
+  /** It writes an exchange by ranges, so a sample is taken before it. */
+  readonly isSampled: boolean;
+  readonly exchanges: Wanted[];
+  readonly outputs: string[];
+  /** The steps whose rows it computes, in ascending order. */
+  readonly within: number[];
+}
+
+export class Layout {
+  /** By step; only for those that are needed. */
+  readonly needs: Needs[] = [];
+  /** Lower levels first. */
+  readonly drafts: readonly Draft[];
+  readonly #graph: StepGraph;
+  readonly #decided: Decisions;
+  /** By step: the level of the stage that computes its rows or value, and the origin of that stage. */
+  readonly #levels: number[] = [];
+  readonly #origins: Origin[] = [];
+  readonly #stages = new Map<number, Draft[]>();
+
+  constructor(graph: StepGraph, decided: Decisions) {
+    this.#graph = graph;
+    this.#decided = decided;
+    const { pipeline, steps, needed } = graph;
+    for (const id of needed) {
+      const needs = kindOf(steps[id]!).needs(steps[id]!, { id, pipeline, decided });
+      this.needs[id] = needs;
+      this.#levels[id] = this.#levelOf(id);
+      // The builder makes the first steps from the sources, so `withPath()` shares the stage of its input.
+      const head = needs.type === "source" ? needs.source : id;
+      this.#origins[id] = needs.type === "sameTask" ? this.originAfter(needs.of) : { head, isStored: false };
+    }
+    this.drafts = this.#drafts();
+    for (const draft of this.drafts) this.#fill(draft);
+  }
+
+  /** Returns the origin of the stage in which later steps get the rows of this one. */
+  originAfter(id: number): Origin {
+    return this.#decided.stored.has(id) ? { head: id, isStored: true } : this.#origins[id]!;
+  }
+
+  /** Returns the step that hands its rows to this one by a call. */
+  parentOf(id: number): number | undefined {
+    const needs = this.needs[id]!;
+    return needs.type === "sameTask" && !this.#decided.stored.has(needs.of) ? needs.of : undefined;
+  }
+
+  /** Returns the step that alone gets the rows of this one, in all stages that compute them. */
+  onlyFollowerOf(id: number): number | undefined {
+    const next = this.#graph.onlyReaderOf(id);
+    return next !== undefined && this.parentOf(next) === id ? next : undefined;
+  }
+
+  /** Returns the stages that compute the rows of a step. */
+  stagesOf(id: number): readonly Draft[] {
+    return this.#stages.get(id) ?? [];
+  }
+
+  /** Returns the user's functions of a step and of those that it absorbs. */
+  functionsAt(id: number): readonly UserFunction[] {
+    const needs = this.needs[id]!;
+    const ids = [id, ...(needs.type === "shuffle" ? (needs.absorbs ?? []) : [])];
+    return ids.flatMap((each) => functionsOf(this.#graph.steps[each]!));
+  }
+
+  /** Returns the values that these steps read from exchanges, also through computed values. It skips those in `seen`, and adds to it. */
+  valuesOf(ids: readonly number[], seen: Set<number> = new Set()): readonly number[] {
+    const found: number[] = [];
+    const pending = ids.flatMap((id) => this.#givenTo(id)).reverse();
+    for (let id = pending.pop(); id !== undefined; id = pending.pop()) {
+      if (seen.has(id)) continue;
+      seen.add(id);
+      if (this.needs[id]!.type === "computed") pending.push(...this.#givenTo(id).toReversed());
+      else found.push(id);
+    }
+    return found;
+  }
+
+  /** Returns the places that a value, or the table of a join, is read from. */
+  placesOfValue(id: number): readonly Wanted[] {
+    const needs = this.needs[id]!;
+    if (needs.type === "sameTask") return [needs.table!];
+    return needs.type === "read" ? needs.from : [{ of: id, partitions: "one" }];
+  }
+
+  /** Returns the values that a step is given directly. A join with a table stands for that table. */
+  #givenTo(id: number): readonly number[] {
+    const { steps } = this.#graph;
+    const [step, needs] = [steps[id]!, this.needs[id]!];
+    if (needs.type === "read") return [];
+    if (needs.type === "sameTask" && needs.table !== undefined) return [id];
+    const values = kindOf(step)
+      .inputs(step)
+      .filter((input) => kindOf(steps[input]!).gives === "value");
+    const sides = Object.values(sidesOf(step));
+    return needs.type === "computed" ? [...values, ...sides] : [...sides, ...values];
+  }
+
+  #levelOf(id: number): number {
+    const needs = this.needs[id]!;
+    if (needs.type === "read") return greatest(needs.from.map((wanted) => this.#levelOfExchange(wanted)));
+    const values = this.#givenTo(id).map((value) =>
+      value === id ? this.#levelOfExchange(this.placesOfValue(id)[0]!) : this.#levels[value]!,
+    );
+    // A value that needs no stage is there at level -1.
+    if (needs.type === "computed") return greatest([-1, ...values]);
+    const { unless } = this.#graph.steps[id]!;
+    const reads =
+      needs.type === "shuffle" ? needs.sides.flat().map((wanted) => this.#levelOfExchange(wanted)) : [];
+    const awaited = greatest([-1, ...values, ...reads, unless === undefined ? -1 : this.#levels[unless]!]);
+    return Math.max(awaited + 1, needs.type === "sameTask" ? this.#levelAfter(needs.of) : 0);
+  }
+
+  #levelAfter(id: number): number {
+    return this.#levels[id]! + (this.#decided.stored.has(id) ? 1 : 0);
+  }
+
+  #levelOfExchange({ of, isStored, spread, unless }: Wanted): number {
+    if (isStored) return this.#levels[of]!;
+    const level = Math.max(this.#levelAfter(of), unless === undefined ? 0 : this.#levels[unless]! + 1);
+    return spread === "ranges" ? level + 1 : level;
+  }
+
+  /** Returns each exchange that a step needs, once. */
+  #exchanges(): readonly Wanted[] {
+    const { steps, needed } = this.#graph;
+    const absorbed = new Set([...this.#decided.folded.values()].flat());
+    const wanted = new Map<string, Wanted>();
+    const seen = new Set<number>();
+    for (const id of needed) {
+      const needs = this.needs[id]!;
+      if (needs.type === "computed") continue;
+      const sides = needs.type === "shuffle" && !absorbed.has(id) ? needs.sides.flat() : [];
+      const values = [...this.valuesOf([id], seen), ...(endsLoop(steps[id]!) ? [id] : [])];
+      const stored = this.#decided.stored.has(id) ? [storeOf(id)] : [];
+      for (const each of [...sides, ...values.flatMap((value) => this.placesOfValue(value)), ...stored])
+        wanted.set(this.nameOf(each), each);
+    }
+    return [...wanted.values()];
+  }
+
+  /** Returns a text that is equal for exchanges that can be shared. */
+  nameOf({ of, by, side, isStored, unless = this.#graph.steps[of]!.unless }: Wanted): string {
+    return [of, by, side, isStored, unless].join();
+  }
+
+  #drafts(): readonly Draft[] {
+    const drafts = new Map<string, Draft>();
+    const draftOf = (wanted: Wanted): Draft => {
+      const { of, by, isStored, spread, unless = this.#graph.steps[of]!.unless } = wanted;
+      const origin = isStored ? this.#origins[of]! : this.originAfter(of);
+      const [level, isSampled] = [this.#levelOfExchange(wanted), spread === "ranges"];
+      const name = [level, origin.head, origin.isStored, unless, isSampled && by].join();
+      const draft = drafts.get(name) ?? {
+        ...origin,
+        level,
+        unless,
+        isSampled,
+        exchanges: [],
+        outputs: [],
+        within: [],
+      };
+      drafts.set(name, draft);
+      return draft;
+    };
+    for (const wanted of this.#exchanges()) draftOf(wanted).exchanges.push(wanted);
+    for (const { name, of } of this.#graph.pipeline.outputs)
+      draftOf({ of, partitions: "all" }).outputs.push(name);
+    return [...drafts.values()].sort((a, b) => a.level - b.level || a.head - b.head);
+  }
+
+  #fill(draft: Draft): void {
+    const outputs = this.#graph.pipeline.outputs.filter(({ name }) => draft.outputs.includes(name));
+    const within = new Set<number>();
+    for (const { of } of [...draft.exchanges, ...outputs]) {
+      const first = draft.isStored && of === draft.head ? undefined : of;
+      for (let id = first; id !== undefined && !within.has(id); id = this.parentOf(id)) within.add(id);
+    }
+    for (const id of [...within].sort((a, b) => a - b)) {
+      draft.within.push(id);
+      if (!this.#stages.has(id)) this.#stages.set(id, []);
+      this.#stages.get(id)!.push(draft);
+    }
+  }
+}
+
+/** The exchange that stores the rows of a step. */
+export function storeOf(of: number): Wanted {
+  return { of, isStored: true, partitions: "all", spread: "tasks" };
+}
+
+function greatest(numbers: readonly number[]): number {
+  return numbers.reduce((a, b) => Math.max(a, b));
+}

@@ -1,0 +1,160 @@
+/** Turns a layout into the stages that the log stores. */
+import {
+  type ExchangePlace,
+  type Stage,
+  type StageInput,
+  type StageRead,
+  type StageSteps,
+  sampleTasksMax,
+} from "@fanfold/job";
+import { nameIn, nameOf } from "../pipeline-steps.js";
+import type { Decisions } from "../rules/rule.js";
+import type { StepGraph } from "../step-graph.js";
+import type { Wanted } from "../step-kind.js";
+import { type Draft, Layout, storeOf } from "./layout.js";
+
+/** Keys that are sampled to cut a total order into ranges, in all. */
+const sampleRecordsMax = 20_000;
+/** A partition of a shuffle is a sample by itself. */
+const samplePartitionsMax = 2;
+/** A loop that only maps its rows forks in every round. The last forks show a difference in the earlier ones too. */
+const comparesMax = 8;
+
+export function stagesOf(graph: StepGraph, decided: Decisions): readonly Stage[] {
+  return new StageList(graph, decided).stages;
+}
+
+class StageList {
+  readonly stages: Stage[] = [];
+  readonly #graph: StepGraph;
+  readonly #decided: Decisions;
+  readonly #layout: Layout;
+  readonly #places = new Map<string, ExchangePlace>();
+  /** By head: its first stage. */
+  readonly #stageOfHead = new Map<number, number>();
+  /** The heads of the stages whose rows one round of a loop hands to the next. */
+  readonly #roundHeads: ReadonlySet<number>;
+
+  constructor(graph: StepGraph, decided: Decisions) {
+    this.#graph = graph;
+    this.#decided = decided;
+    this.#layout = new Layout(graph, decided);
+    this.#roundHeads = this.#headsOfRounds();
+    for (const [index, draft] of this.#layout.drafts.entries()) {
+      const stage = this.#stageOf(draft, decided.split.has(index));
+      if (draft.isSampled) this.stages.push(sampleOf(stage));
+      const id = this.stages.length;
+      this.stages.push(draft.isSampled ? { ...stage, id, after: [...stage.after, id - 1] } : stage);
+      if (!this.#stageOfHead.has(draft.head)) this.#stageOfHead.set(draft.head, id);
+      for (const [exchange, wanted] of draft.exchanges.entries())
+        this.#places.set(this.#layout.nameOf(wanted), { stage: id, exchange });
+    }
+  }
+
+  /** An absorbed step has no stage, so the rows are kept as they are sent to it. */
+  #headsOfRounds(): ReadonlySet<number> {
+    const layout = this.#layout;
+    const absorbed = new Set([...this.#decided.folded.values()].flat());
+    const heads = new Set<number>();
+    for (const round of this.#graph.pipeline.rounds) {
+      if (layout.needs[round] === undefined) continue;
+      let { head } = layout.originAfter(round);
+      while (absorbed.has(head))
+        head = layout.originAfter((this.#graph.steps[head] as { of: number }).of).head;
+      if (layout.needs[head]?.type !== "source" && layout.needs[head] !== undefined) heads.add(head);
+    }
+    return heads;
+  }
+
+  #stageOf(draft: Draft, maySplit: boolean): Stage {
+    const { head, exchanges } = draft;
+    const needs = this.#layout.needs[head];
+    const steps = this.#stepsOf(draft);
+    const input = this.#inputOf(draft);
+    const values = steps.values.map((value) => this.#readOf(this.#layout.placesOfValue(value)));
+    const reads = [...values, ...(input.type === "exchanges" ? input.reads : [])];
+    const unless = draft.unless === undefined ? undefined : this.#stageOfHead.get(draft.unless);
+    const after = new Set(reads.flatMap(({ from }) => from.map(({ stage }) => stage)));
+    if (unless !== undefined) after.add(unless);
+    const { round } = this.#graph.steps[head]!;
+    return {
+      id: this.stages.length,
+      kind: input.type === "splits" ? "map" : "reduce",
+      input,
+      output:
+        exchanges.length === 0
+          ? { type: "sink" }
+          : { type: "shuffle", exchanges: exchanges.map(({ partitions }) => ({ partitions })) },
+      after: [...after].sort((a, b) => a - b),
+      name: this.#nameOf(draft, input),
+      steps,
+      ...(values.length === 0 ? {} : { values }),
+      ...(exchanges.length > 0 && this.#roundHeads.has(head) ? { isKeptTwice: true as const } : {}),
+      ...(maySplit && needs?.type === "shuffle" ? { cut: needs.cut! } : {}),
+      ...(unless === undefined ? {} : { unless }),
+      ...(round === undefined ? {} : { round: round.number }),
+    };
+  }
+
+  #nameOf({ head, isStored }: Draft, input: StageInput): string {
+    const step = this.#graph.steps[head]!;
+    if (isStored) return nameIn(step.round, "stored rows");
+    return input.type === "splits" ? this.#graph.pipeline.sources[input.source!]!.name : nameOf(step)!;
+  }
+
+  #stepsOf({ head, isStored, exchanges, outputs, within }: Draft): StageSteps {
+    const { merges, broadcasts, compared, folded } = this.#decided;
+    const firsts = new Set([...folded.values()].map(([first]) => first));
+    const needs = this.#layout.needs[head];
+    const folds =
+      isStored || needs?.type !== "shuffle" ? [] : (needs.absorbs ?? []).filter((id) => firsts.has(id));
+    const aggregating = [...(isStored ? [] : [head]), ...folds, ...exchanges.flatMap(({ by }) => by ?? [])];
+    const lists = {
+      folds,
+      merges: aggregating.filter((id) => merges.has(id)),
+      broadcasts: within.flatMap((step) =>
+        broadcasts.has(step) ? [{ step, side: broadcasts.get(step)! }] : [],
+      ),
+      compares: within.filter((id) => compared.has(id)).slice(-comparesMax),
+    };
+    return {
+      head,
+      ...(isStored ? { isStored } : {}),
+      exchanges: exchanges.map(
+        ({ partitions: _all, spread: _spread, unless: _unless, ...exchange }) => exchange,
+      ),
+      outputs,
+      values: this.#layout.valuesOf(within).toSorted((a, b) => a - b),
+      ...Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0)),
+    };
+  }
+
+  #inputOf({ head, isStored }: Draft): StageInput {
+    if (isStored) return { type: "exchanges", reads: [this.#readOf([storeOf(head)])], tasks: "partitions" };
+    const needs = this.#layout.needs[head];
+    // An input that is used only by `withPath()` is not among the needed steps. Its number is that of its source.
+    if (needs?.type !== "shuffle") return { type: "splits", source: head };
+    return { type: "exchanges", reads: needs.sides.map((side) => this.#readOf(side)), tasks: needs.tasks };
+  }
+
+  #readOf(wanted: readonly Wanted[]): StageRead {
+    return { from: wanted.map((each) => this.#places.get(this.#layout.nameOf(each))!) };
+  }
+}
+
+/** Returns a stage that does the same on a part of the input, to find the ranges of keys. */
+function sampleOf({ cut: _cut, ...stage }: Stage): Stage {
+  const { id, input } = stage;
+  const { compares: _compares, ...steps } = stage.steps!;
+  const sampled: StageInput =
+    input.type === "splits"
+      ? { ...input, type: "splitSample", tasksMax: sampleTasksMax }
+      : ({ ...input, tasksMax: samplePartitionsMax } as StageInput);
+  return {
+    ...stage,
+    kind: "sample",
+    input: sampled,
+    output: { type: "boundaries", to: id + 1, sampleRecordsMax },
+    steps,
+  };
+}

@@ -1,0 +1,30 @@
+/** The steps that a pipeline's outputs need, and who reads each. */
+import type { PipelineSteps, Step } from "./pipeline-steps.js";
+import { usedBy } from "./steps/known-steps.js";
+
+export class StepGraph {
+  readonly pipeline: PipelineSteps;
+  readonly steps: readonly Step[];
+  /** In ascending order. */
+  readonly needed: readonly number[];
+  /** By step: its only reader, or `null` if it has several or is an output. */
+  readonly #readers = new Map<number, number | null>();
+
+  constructor(pipeline: PipelineSteps) {
+    this.pipeline = pipeline;
+    this.steps = pipeline.steps;
+    const readers = this.#readers;
+    for (const { of } of pipeline.outputs) readers.set(of, null);
+    for (let id = this.steps.length - 1; id >= 0; id -= 1) {
+      if (!readers.has(id)) continue;
+      const step = this.steps[id]!;
+      for (const used of usedBy(step)) readers.set(used, readers.has(used) ? null : id);
+      if (step.unless !== undefined) readers.set(step.unless, null);
+    }
+    this.needed = [...readers.keys()].sort((a, b) => a - b);
+  }
+
+  onlyReaderOf(id: number): number | undefined {
+    return this.#readers.get(id) ?? undefined;
+  }
+}

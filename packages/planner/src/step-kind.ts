@@ -1,0 +1,89 @@
+/** The interface that each kind of step implements. Nothing outside `steps/` and `rules/` tests the type of a step. */
+import type { Exchange, PartitionPiece, StepContext, StepExchange } from "@fanfold/job";
+import type { PipelineSteps } from "./pipeline-steps.js";
+import type { Decisions } from "./rules/rule.js";
+import type { Schema } from "./schema.js";
+
+/** Numbers of value steps, by the names that a function knows them by. */
+export type SideSteps = Readonly<Record<string, number>>;
+export type SideValues = Readonly<Record<string, unknown>>;
+export type RowFunction = (row: unknown, side: SideValues, context: StepContext) => unknown;
+export type UserFunction = (...given: never) => unknown;
+
+export interface StepKind<S> {
+  readonly gives: "rows" | "value";
+  /** The fields in a plan's digest, in order. Stored plans are checked by that digest, so a released list never changes. */
+  readonly hashed: readonly (keyof S & string)[];
+  /** Returns the earlier steps whose rows or value it takes, without its side values. */
+  inputs(step: S): readonly number[];
+  needs(step: S, place: StepPlace): Needs;
+  /** Returns its arguments as plain data, without step numbers and functions. */
+  args?(step: S, pipeline: PipelineSteps): unknown;
+  /** Returns the user's functions that it calls. */
+  functions?(step: S): readonly UserFunction[];
+  /** Returns the fields of its rows, if they are known. */
+  schema?(
+    step: S,
+    inputs: readonly (Schema | undefined)[],
+    sources: PipelineSteps["sources"],
+  ): Schema | undefined;
+  /** Says what it does in a task, for `explain` and errors. */
+  describe(step: S, place: { readonly isHead: boolean }): string;
+  /** Names the user's function that it calls with what it has read. */
+  describeCall?(step: S): string;
+  /** Says what a task does with the rows that it sends to this step, if that is not to sort them by key. */
+  describeWrite?(step: S, exchange: StepExchange): string | undefined;
+}
+
+export interface StepPlace {
+  readonly id: number;
+  readonly pipeline: PipelineSteps;
+  readonly decided: Decisions;
+}
+
+/** How a step gets its input. */
+export type Needs =
+  /** It begins a stage with a task per split. */
+  | { readonly type: "source"; readonly source: number }
+  /** It runs in the tasks that have the rows of `of`. */
+  | {
+      readonly type: "sameTask";
+      readonly of: number;
+      /** Rows that each of these tasks reads whole. */
+      readonly table?: Wanted;
+      /** Its result depends on which rows are in one task, so partitions must not be split. */
+      readonly keepsTasks?: true;
+    }
+  /** It begins a stage that reads shuffles. Of the places that a side lists, the last one that was not skipped is read. */
+  | {
+      readonly type: "shuffle";
+      readonly sides: readonly (readonly Wanted[])[];
+      readonly tasks: "partitions" | "one";
+      /** How a large partition may be split among tasks. */
+      readonly cut?: PartitionPiece["by"] | undefined;
+      /** Steps whose work it does as it reads. */
+      readonly absorbs?: readonly number[];
+    }
+  /** A value that each task computes from other values. */
+  | { readonly type: "computed" }
+  /** A value that each task reads from an exchange. */
+  | { readonly type: "read"; readonly from: readonly Wanted[] };
+
+/** An exchange that a step needs. */
+export interface Wanted extends StepExchange {
+  readonly partitions: Exchange["partitions"];
+  /** `ranges`: by sampled ranges of keys. `tasks`: by the task or position of a row. Default: by the hash of the key. */
+  readonly spread?: "ranges" | "tasks";
+  /** It is written only unless this step has ended a loop. Default: as `of` is. */
+  readonly unless?: number | undefined;
+}
+
+/** A side that is partitioned by key. With `by`, no other step shares its exchange. */
+export function byKey(of: number, by?: number): readonly Wanted[] {
+  return [{ of, ...(by === undefined ? {} : { by }), partitions: "all" }];
+}
+
+/** A side that one task reads whole. */
+export function inOneTask(of: number, by: number): readonly Wanted[] {
+  return [{ of, by, partitions: "one" }];
+}

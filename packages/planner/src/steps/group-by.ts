@@ -1,0 +1,29 @@
+import { type Aggregator, aggregatorSignature } from "@fanfold/job";
+import { functionsOfAggregator } from "../function-traits.js";
+import { schemaOf } from "../schema.js";
+import { byKey, inOneTask, type StepKind } from "../step-kind.js";
+
+/** One flat row for each distinct combination of some fields. Without fields, it is one row for all rows, even for none. */
+export interface GroupByStep {
+  readonly type: "groupBy";
+  readonly name: string;
+  readonly of: number;
+  readonly fields: readonly string[];
+  /** The names of the aggregators' results. */
+  readonly results: readonly string[];
+  readonly aggregators: readonly Aggregator<unknown, unknown>[];
+}
+
+export const groupBy: StepKind<GroupByStep> = {
+  gives: "rows",
+  hashed: ["name", "of", "fields", "results"],
+  inputs: ({ of }) => [of],
+  needs: ({ of, fields }, { id }) =>
+    fields.length === 0
+      ? { type: "shuffle", sides: [inOneTask(of, id)], tasks: "one" }
+      : { type: "shuffle", sides: [byKey(of, id)], tasks: "partitions", cut: "keys" },
+  args: ({ fields, results, aggregators }) => [fields, results, aggregators.map(aggregatorSignature)],
+  functions: ({ aggregators }) => aggregators.flatMap(functionsOfAggregator),
+  schema: ({ fields, results }, [schema]) => new Map([...schemaOf(fields, schema), ...schemaOf(results)]),
+  describe: () => "merge by key",
+};

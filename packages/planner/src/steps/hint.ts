@@ -1,0 +1,18 @@
+import type { StepKind } from "../step-kind.js";
+
+/** Passes rows on unchanged. A rule acts on it. */
+export interface HintStep {
+  readonly type: "hint";
+  readonly of: number;
+  readonly hint: "broadcast" | "persist";
+}
+
+export const hint: StepKind<HintStep> = {
+  gives: "rows",
+  hashed: ["of", "hint"],
+  inputs: ({ of }) => [of],
+  needs: ({ of }) => ({ type: "sameTask", of }),
+  args: (step) => step.hint,
+  schema: (_step, [schema]) => schema,
+  describe: (step) => step.hint,
+};

@@ -1,0 +1,26 @@
+import type { StepKind } from "../step-kind.js";
+
+/** The records of an input. With `withPath`, each is a pair of its file's path and the record. */
+export interface InputStep {
+  readonly type: "input";
+  /** Index among the pipeline's inputs, in the order of their names. */
+  readonly source: number;
+  readonly withPath: boolean;
+}
+
+export const input: StepKind<InputStep> = {
+  gives: "rows",
+  hashed: ["source", "withPath"],
+  inputs: () => [],
+  needs: ({ source }) => ({ type: "source", source }),
+  args: ({ source, withPath }, { sources }) => [sources[source], withPath],
+  schema({ source, withPath }, _inputs, sources) {
+    const { reader } = sources[source]!;
+    // The fields of `splitFields` are positions.
+    if (withPath || !("fields" in reader) || reader.kind === "splitFields" || reader.fields === undefined)
+      return undefined;
+    const folders = (reader.folders?.names ?? []).map((name) => ({ name, isOptional: true }));
+    return new Map([...folders, ...reader.fields].map(({ name, isOptional }) => [name, { isOptional }]));
+  },
+  describe: () => "read",
+};

@@ -1,0 +1,88 @@
+import type { JoinOnKind } from "@fanfold/job";
+import { checkFields, fieldList, type Schema, StepMistake, schemaOf, shown } from "../schema.js";
+import type { StepKind, Wanted } from "../step-kind.js";
+
+/** Joins flat rows by some of their fields. */
+export interface JoinOnStep {
+  readonly type: "joinOn";
+  readonly name: string;
+  readonly of: number;
+  readonly other: number;
+  /** The key's fields on the left side and, in the same order, on the right side. */
+  readonly left: readonly string[];
+  readonly right: readonly string[];
+  readonly kind: JoinOnKind;
+}
+
+const kinds: readonly JoinOnKind[] = ["inner", "left", "right", "full", "semi", "anti"];
+
+/** Whether the join gives the rows of a side that have no match. Side 0 is the left one. */
+export function keepsUnmatched(kind: JoinOnKind, side: number): boolean {
+  return kind === "full" || (side === 0 ? kind === "left" || kind === "anti" : kind === "right");
+}
+
+/** Whether the join gives left rows only. */
+export function isFilter(kind: JoinOnKind): boolean {
+  return kind === "semi" || kind === "anti";
+}
+
+/** @throws {StepMistake} */
+export function joinArguments(
+  on: unknown,
+  kind: unknown,
+  [own, other]: readonly (Schema | undefined)[],
+): Pick<JoinOnStep, "left" | "right" | "kind"> {
+  const known = kinds.find((each) => each === kind);
+  if (known === undefined) throw new StepMistake(`its kind must be ${kinds.join(", ")}, not ${shown(kind)}`);
+  const isPairs = typeof on === "object" && on !== null && !Array.isArray(on);
+  const left = fieldList(isPairs ? Object.keys(on) : on);
+  const right = isPairs ? Object.values(on).flatMap((field) => fieldList([field])) : left;
+  checkFields(own, left, "on the left side, ");
+  checkFields(other, right, "on the right side, ");
+  const step = { left, right, kind: known };
+  const clash = isFilter(known)
+    ? undefined
+    : clashOf(step, [...(own?.keys() ?? [])], [...(other?.keys() ?? [])]);
+  if (clash !== undefined) throw new StepMistake(clash);
+  return step;
+}
+
+/** Returns a sentence about a field that both sides have and that is not their key. */
+export function clashOf(
+  { left, right }: Pick<JoinOnStep, "left" | "right">,
+  leftFields: readonly string[],
+  rightFields: readonly string[],
+): string | undefined {
+  const isKey = (field: string): boolean =>
+    left.some((name, index) => name === field && right[index] === field);
+  const clash = leftFields.find((field) => rightFields.includes(field) && !isKey(field));
+  return (
+    clash &&
+    `both sides have the field ${shown(clash)}; drop or rename it on one side, with select() or map()`
+  );
+}
+
+export const joinOn: StepKind<JoinOnStep> = {
+  gives: "rows",
+  hashed: ["name", "of", "other", "left", "right", "kind"],
+  inputs: ({ of, other }) => [of, other],
+  needs({ of, other, kind }, { id, decided }) {
+    const sides = [of, other].map((from, side): Wanted => ({ of: from, by: id, side, partitions: "all" }));
+    const small = decided.broadcasts.get(id);
+    if (small !== undefined)
+      return { type: "sameTask", of: sides[1 - small]!.of, table: { ...sides[small]!, partitions: "one" } };
+    const cut = keepsUnmatched(kind, 1) ? "keys" : "rows";
+    return { type: "shuffle", sides: sides.map((side) => [side]), tasks: "partitions", cut };
+  },
+  args: ({ left, right, kind }) => [left, right, kind],
+  schema({ kind }, [left, right]) {
+    if (isFilter(kind)) return left;
+    if (left === undefined || right === undefined) return undefined;
+    const own = schemaOf([...left.keys()], keepsUnmatched(kind, 1) ? undefined : left);
+    const others = [...right.keys()].filter((field) => !left.has(field));
+    return new Map([...own, ...schemaOf(others, keepsUnmatched(kind, 0) ? undefined : right)]);
+  },
+  describe: ({ name, kind }, { isHead }) =>
+    `${name} (${kind}), ${isHead ? "by sorting both sides" : "by a broadcast table"}`,
+  describeWrite: ({ name }) => `send the rows to "${name}"`,
+};

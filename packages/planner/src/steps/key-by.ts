@@ -1,0 +1,20 @@
+import type { Key } from "@fanfold/job";
+import type { StepKind } from "../step-kind.js";
+
+/** Makes a pair of each row. Key and value are both fields or both functions; without `value`, the value is the row. */
+export interface KeyByStep {
+  readonly type: "keyBy";
+  readonly of: number;
+  readonly key: string | readonly string[] | ((row: unknown) => Key);
+  readonly value: string | ((row: unknown) => unknown) | undefined;
+}
+
+export const keyBy: StepKind<KeyByStep> = {
+  gives: "rows",
+  hashed: ["of"],
+  inputs: ({ of }) => [of],
+  needs: ({ of }) => ({ type: "sameTask", of }),
+  args: ({ key, value }) => [key, value].map((given) => (typeof given === "function" ? true : given)),
+  functions: ({ key, value }) => [key, value].filter((given) => typeof given === "function"),
+  describe: ({ key }) => (typeof key === "function" ? "keyBy" : "map by keyBy() on each record"),
+};

@@ -1,0 +1,104 @@
+/** The table of all kinds of steps. A type that is added to the union does not compile until it has an entry here and an operator. */
+import type { SideSteps, StepKind, UserFunction } from "../step-kind.js";
+import { type DistinctStep, distinct } from "./distinct.js";
+import { type GroupByStep, groupBy } from "./group-by.js";
+import { type GroupsStep, groups } from "./groups.js";
+import { type HintStep, hint } from "./hint.js";
+import { type InputStep, input } from "./input.js";
+import { type JoinStep, join } from "./join.js";
+import { type JoinOnStep, joinOn } from "./join-on.js";
+import { type KeyByStep, keyBy } from "./key-by.js";
+import { type LimitStep, limit } from "./limit.js";
+import { type KeptStep, kept, type LastRowsStep, type LastValueStep, lastRows, lastValue } from "./loop.js";
+import { type MapStep, map } from "./map.js";
+import { type OrderByStep, orderBy } from "./order-by.js";
+import { type ReduceStep, reduce, type TotalStep, total } from "./reduce.js";
+import { type SampleStep, sample } from "./sample.js";
+import { type SelectStep, select } from "./select.js";
+import { type SortByStep, sortBy } from "./sort-by.js";
+import { type ThroughStep, through } from "./through.js";
+import { type UnionStep, union } from "./union.js";
+import { type ConstantStep, constant, type MappedStep, mapped, type ToMapStep, toMap } from "./values.js";
+import { type WithFieldsStep, withFields } from "./with-fields.js";
+
+export type KindOfStep =
+  | InputStep
+  | MapStep
+  | KeyByStep
+  | ReduceStep
+  | TotalStep
+  | GroupsStep
+  | JoinStep
+  | SortByStep
+  | ThroughStep
+  | ConstantStep
+  | MappedStep
+  | ToMapStep
+  | KeptStep
+  | LastValueStep
+  | LastRowsStep
+  | SelectStep
+  | WithFieldsStep
+  | GroupByStep
+  | JoinOnStep
+  | OrderByStep
+  | LimitStep
+  | UnionStep
+  | DistinctStep
+  | SampleStep
+  | HintStep;
+
+export type StepOf<T extends KindOfStep["type"]> = Extract<KindOfStep, { readonly type: T }>;
+
+const kinds: { readonly [T in KindOfStep["type"]]: StepKind<StepOf<T>> } = {
+  input,
+  map,
+  flatMap: map,
+  filter: map,
+  mapValues: map,
+  keyBy,
+  reduce,
+  total,
+  groups,
+  join,
+  sortBy,
+  through,
+  constant,
+  mapped,
+  toMap,
+  kept,
+  lastValue,
+  lastRows,
+  select,
+  withFields,
+  groupBy,
+  joinOn,
+  orderBy,
+  limit,
+  union,
+  distinct,
+  sample,
+  hint,
+};
+
+export function kindOf(step: KindOfStep): StepKind<KindOfStep> {
+  return kinds[step.type] as unknown as StepKind<KindOfStep>;
+}
+
+export function sidesOf(step: KindOfStep): SideSteps {
+  return "side" in step ? step.side : {};
+}
+
+/** Returns the steps that a step takes rows or values from, including its side values. */
+export function usedBy(step: KindOfStep): readonly number[] {
+  return [...kindOf(step).inputs(step), ...Object.values(sidesOf(step))];
+}
+
+export function functionsOf(step: KindOfStep): readonly UserFunction[] {
+  return kindOf(step).functions?.(step) ?? [];
+}
+
+/** Whether a task of this step says if a loop has ended. It then has a stage even if nothing reads its value. */
+export function endsLoop(step: KindOfStep): boolean {
+  return step.type === "kept" && step.done !== undefined;
+}

@@ -1,0 +1,26 @@
+import { inOneTask, type StepKind } from "../step-kind.js";
+import type { OrderByStep } from "./order-by.js";
+
+/** Keeps the first rows. Each task sends at most that many to one task, which takes the first of all. */
+export interface LimitStep {
+  readonly type: "limit";
+  readonly name: string;
+  readonly of: number;
+  readonly rows: number;
+}
+
+export const limit: StepKind<LimitStep> = {
+  gives: "rows",
+  hashed: ["name", "of", "rows"],
+  inputs: ({ of }) => [of],
+  needs({ of }, { id, pipeline, decided }) {
+    const absorbs = decided.folded.get(of) ?? [];
+    const from = absorbs.length === 0 ? of : (pipeline.steps[of] as OrderByStep).of;
+    return { type: "shuffle", sides: [inOneTask(from, id)], tasks: "one", absorbs };
+  },
+  args: ({ rows }) => rows,
+  schema: (_step, [schema]) => schema,
+  describe: ({ rows }) => `keep the first ${rows} rows`,
+  describeWrite: ({ of, rows }, exchange) =>
+    exchange.of === of ? `keep the first ${rows} rows, then stop reading` : `keep the top ${rows} rows`,
+};

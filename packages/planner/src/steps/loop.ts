@@ -1,0 +1,63 @@
+/** The steps that `repeat` adds around the rounds of a loop. */
+import type { SideSteps, StepKind } from "../step-kind.js";
+
+/** A value that one task computes. With `done`, that task also says whether the loop has ended. */
+export interface KeptStep {
+  readonly type: "kept";
+  readonly name: string;
+  readonly of: number;
+  readonly done: number | undefined;
+  /** Set in the last round that a loop may have. */
+  readonly isLast?: true;
+}
+
+/** The value of the last round that ran. */
+export interface LastValueStep {
+  readonly type: "lastValue";
+  readonly rounds: readonly number[];
+}
+
+/** The rows of the last round that ran. */
+export interface LastRowsStep {
+  readonly type: "lastRows";
+  readonly name: string;
+  readonly rounds: readonly number[];
+  /** The `unless` of each round. It can differ from that of its rows, because a round may return rows that were made before it. */
+  readonly guards: readonly (number | undefined)[];
+  readonly side: SideSteps;
+}
+
+export const kept: StepKind<KeptStep> = {
+  gives: "value",
+  hashed: ["name", "of", "done"],
+  inputs: ({ of, done }) => (done === undefined ? [of] : [of, done]),
+  needs: () => ({ type: "shuffle", sides: [], tasks: "one" }),
+  describe: () => "run as one task",
+  describeCall: () => "work out the value",
+};
+
+export const lastValue: StepKind<LastValueStep> = {
+  gives: "value",
+  hashed: ["rounds"],
+  inputs: ({ rounds }) => rounds,
+  needs: ({ rounds }) => ({ type: "read", from: rounds.map((of) => ({ of, partitions: "one" })) }),
+  describe: () => "the value of the last round",
+};
+
+export const lastRows: StepKind<LastRowsStep> = {
+  gives: "rows",
+  hashed: ["name", "rounds"],
+  inputs: ({ rounds }) => rounds,
+  needs: ({ rounds, guards }, { id }) => ({
+    type: "shuffle",
+    sides: [
+      rounds.map((of, round) => ({ of, by: id, partitions: "all", spread: "tasks", unless: guards[round] })),
+    ],
+    tasks: "partitions",
+  }),
+  schema: (_step, schemas) =>
+    new Set(schemas.map((schema) => schema && JSON.stringify([...schema]))).size === 1
+      ? schemas[0]
+      : undefined,
+  describe: () => "read rows",
+};

@@ -1,0 +1,25 @@
+import type { RowFunction, SideSteps, StepKind } from "../step-kind.js";
+
+/** A function of each row, or of the value of each pair. */
+export interface FunctionStep<T extends string> {
+  readonly type: T;
+  readonly of: number;
+  readonly run: RowFunction;
+  readonly side: SideSteps;
+}
+
+export type MapStep =
+  | FunctionStep<"map">
+  | FunctionStep<"flatMap">
+  | FunctionStep<"filter">
+  | FunctionStep<"mapValues">;
+
+export const map: StepKind<MapStep> = {
+  gives: "rows",
+  hashed: ["of"],
+  inputs: ({ of }) => [of],
+  needs: ({ of }) => ({ type: "sameTask", of }),
+  functions: ({ run }) => [run],
+  schema: ({ type }, [schema]) => (type === "filter" ? schema : undefined),
+  describe: ({ type }) => type,
+};

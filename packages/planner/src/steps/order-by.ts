@@ -1,0 +1,36 @@
+import { checkFields, fieldList, type Schema } from "../schema.js";
+import type { StepKind } from "../step-kind.js";
+import { inOrder } from "./sort-by.js";
+
+/** Sorts rows over all partitions by some of their fields. */
+export interface OrderByStep {
+  readonly type: "orderBy";
+  readonly name: string;
+  readonly of: number;
+  readonly fields: readonly string[];
+  /** For each field. */
+  readonly descending: readonly boolean[];
+}
+
+/** @throws {StepMistake} */
+export function orderOf(
+  given: unknown,
+  schema: Schema | undefined,
+): Pick<OrderByStep, "fields" | "descending"> {
+  const names = fieldList(given);
+  const descending = names.map((name) => name.startsWith("-") && schema?.has(name) !== true);
+  const fields = fieldList(names.map((name, index) => (descending[index] ? name.slice(1) : name)));
+  checkFields(schema, fields);
+  return { fields, descending };
+}
+
+export const orderBy: StepKind<OrderByStep> = {
+  gives: "rows",
+  hashed: ["name", "of", "fields", "descending"],
+  inputs: ({ of }) => [of],
+  needs: ({ of }, { id }) => inOrder(of, id),
+  args: ({ fields, descending }) => [fields, descending],
+  schema: (_step, [schema]) => schema,
+  describe: () => "merge in order",
+  describeWrite: ({ name }) => `cut into ranges for "${name}", sort`,
+};

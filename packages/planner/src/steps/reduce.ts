@@ -1,0 +1,47 @@
+import { type Aggregator, aggregatesNumbers, aggregatorSignature, aggregatorText } from "@fanfold/job";
+import { functionsOfAggregator } from "../function-traits.js";
+import { byKey, inOneTask, type StepKind, type StepPlace, type Wanted } from "../step-kind.js";
+
+interface Aggregation<T extends string> {
+  readonly type: T;
+  readonly name: string;
+  readonly of: number;
+  readonly by: Aggregator<unknown, unknown>;
+}
+
+/** One aggregate per key. */
+export type ReduceStep = Aggregation<"reduce">;
+/** One aggregate of all rows, as a value. */
+export type TotalStep = Aggregation<"total">;
+
+/** Pairs that are aggregated before the shuffle are of no use to other steps. */
+export function reducedSide({ of, by }: ReduceStep, { id, decided }: StepPlace): readonly Wanted[] {
+  const isPartial = aggregatesNumbers(by) || by.kind === "first" || decided.merges.has(id);
+  return byKey(of, isPartial ? id : undefined);
+}
+
+const aggregation: Omit<StepKind<ReduceStep | TotalStep>, "gives" | "needs"> = {
+  hashed: ["name", "of"],
+  inputs: ({ of }) => [of],
+  args: ({ by }) => aggregatorSignature(by),
+  functions: ({ by }) => functionsOfAggregator(by),
+  describe: ({ name, by }, { isHead }) =>
+    isHead ? "merge by key" : `reduce "${name}" by ${aggregatorText(by)}`,
+};
+
+export const reduce: StepKind<ReduceStep> = {
+  ...aggregation,
+  gives: "rows",
+  needs: (step, place) => ({
+    type: "shuffle",
+    sides: [reducedSide(step, place)],
+    tasks: "partitions",
+    cut: "keys",
+  }),
+};
+
+export const total: StepKind<TotalStep> = {
+  ...aggregation,
+  gives: "value",
+  needs: ({ of }, { id }) => ({ type: "shuffle", sides: [inOneTask(of, id)], tasks: "one" }),
+};

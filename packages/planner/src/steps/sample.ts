@@ -1,0 +1,19 @@
+import type { StepKind } from "../step-kind.js";
+
+/** Keeps a pseudo-random share of the rows. */
+export interface SampleStep {
+  readonly type: "sample";
+  readonly of: number;
+  readonly share: number;
+  readonly seed: number;
+}
+
+export const sample: StepKind<SampleStep> = {
+  gives: "rows",
+  hashed: ["of", "share", "seed"],
+  inputs: ({ of }) => [of],
+  needs: ({ of }) => ({ type: "sameTask", of, keepsTasks: true }),
+  args: ({ share, seed }) => [share, seed],
+  schema: (_step, [schema]) => schema,
+  describe: ({ share }) => `sample a share of ${share}`,
+};

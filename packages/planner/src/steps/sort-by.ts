@@ -1,0 +1,32 @@
+import type { Key } from "@fanfold/job";
+import type { Needs, StepKind } from "../step-kind.js";
+
+/** Sorts rows over all partitions by the result of a function. */
+export interface SortByStep {
+  readonly type: "sortBy";
+  readonly name: string;
+  readonly of: number;
+  readonly key: (row: unknown) => Key;
+  readonly isDescending: boolean;
+}
+
+export function inOrder(of: number, by: number): Needs {
+  return {
+    type: "shuffle",
+    sides: [[{ of, by, partitions: "all", spread: "ranges" }]],
+    tasks: "partitions",
+    cut: "rows",
+  };
+}
+
+export const sortBy: StepKind<SortByStep> = {
+  gives: "rows",
+  hashed: ["name", "of", "isDescending"],
+  inputs: ({ of }) => [of],
+  needs: ({ of }, { id }) => inOrder(of, id),
+  args: ({ isDescending }) => isDescending,
+  functions: ({ key }) => [key],
+  schema: (_step, [schema]) => schema,
+  describe: () => "merge in order",
+  describeWrite: ({ name }) => `cut into ranges for "${name}", sort`,
+};

@@ -1,0 +1,20 @@
+import type { AnyJob } from "@fanfold/job";
+import { opaque } from "../function-traits.js";
+import { byKey, type StepKind } from "../step-kind.js";
+
+/** A job with a reducer, as a step. */
+export interface ThroughStep {
+  readonly type: "through";
+  readonly name: string;
+  readonly of: number;
+  readonly job: AnyJob;
+}
+
+export const through: StepKind<ThroughStep> = {
+  gives: "rows",
+  hashed: ["name", "of"],
+  inputs: ({ of }) => [of],
+  needs: ({ of }, { id }) => ({ type: "shuffle", sides: [byKey(of, id)], tasks: "partitions" }),
+  functions: ({ job: { reduce } }) => (typeof reduce === "function" ? [opaque, reduce] : [opaque]),
+  describe: () => "merge by key",
+};
