@@ -8,7 +8,6 @@ import {
   definePipeline,
   distinct,
   type Emit,
-  FanfoldError,
   first,
   jsonLines,
   keyBy,

@@ -51,5 +51,7 @@ it("refuses an async map of a job within a pipeline, whose rows would come too l
     inputs: { lines: textLines() },
     plan: ({ lines }) => ({ pairs: lines.through("late job", late) }),
   });
-  expect(() => stepsOfPipeline(pipeline as AnyPipeline, {})).toThrow(/"late job"\) cannot take an async function/);
+  expect(() => stepsOfPipeline(pipeline as AnyPipeline, {})).toThrow(
+    /"late job"\) cannot take an async function/,
+  );
 });

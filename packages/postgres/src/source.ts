@@ -72,17 +72,15 @@ export function postgres(
   const declared = fields === undefined ? undefined : columnSpecs("postgres", fields);
   const name = table === undefined ? "query" : `${table}`;
   const reading = { ...options, declared };
-  return {
-    ...defineSource({
-      name: name
-        .replaceAll(/[^\w.-]/g, "_")
-        .replace(/^\W/, "_$&")
-        .slice(0, 100),
-      splits: (context) => splitsOf(reading, context),
-      read: (split: PostgresSplit, context) => rowsOf(reading, split, context),
-    }),
-    ...warnings,
-  };
+  const source = defineSource({
+    name: name
+      .replaceAll(/[^\w.-]/g, "_")
+      .replace(/^\W/, "_$&")
+      .slice(0, 100),
+    splits: (context) => splitsOf(reading, context),
+    read: (split: PostgresSplit, context) => rowsOf(reading, split, context),
+  });
+  return { ...source, reader: { ...source.reader, isPlain: true }, ...warnings };
 }
 
 interface Reading extends PostgresOptions {
