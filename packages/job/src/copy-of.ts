@@ -1,3 +1,5 @@
+import { KeyMap } from "./key-map.js";
+
 /** Deeper values are refused by a shuffle, and one that contains itself must not be followed forever. */
 const depthMax = 256;
 
@@ -13,8 +15,10 @@ export function copyOf<T>(value: T, depth = 0): T {
     return (prototype === null ? Object.setPrototypeOf(copy, null) : copy) as T;
   }
   if (prototype === Date.prototype) return new Date((value as unknown as Date).getTime()) as T;
-  if (value instanceof Map && prototype === Map.prototype)
-    return new Map([...value].map(([key, item]) => [inner(key), inner(item)])) as T;
+  if (value instanceof Map && (prototype === Map.prototype || prototype === KeyMap.prototype)) {
+    const pairs = [...value].map(([key, item]) => [inner(key), inner(item)] as const);
+    return (prototype === Map.prototype ? new Map(pairs) : new KeyMap(pairs)) as T;
+  }
   if (value instanceof Set && prototype === Set.prototype) return new Set([...value].map(inner)) as T;
   // `Buffer` overrides `slice` with a function that does not copy.
   if (ArrayBuffer.isView(value) && "length" in value) return Uint8Array.prototype.slice.call(value) as T;

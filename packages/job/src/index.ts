@@ -135,6 +135,7 @@ export {
 } from "./job-options.js";
 export { collectWarnings, type JobWarning, warningCharsMax, warningsMax, warnJob } from "./job-warnings.js";
 export type { Emit, Key } from "./key.js";
+export { KeyMap } from "./key-map.js";
 export { compareKeys, identityOf, isMissing, type KeyType, keyTypeOf } from "./key-order.js";
 export {
   type AnyBuiltInMapper,

@@ -1,5 +1,5 @@
 /** Gives back the value that `ValueEncoder` encoded; bytes of another shape are refused. */
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, KeyMap } from "@fanfold/job";
 import { valueDepthMax } from "../limits.js";
 import { latin1Slice, ucs2Slice, utf8Slice } from "./native-text.js";
 import * as tag from "./value-tags.js";
@@ -111,8 +111,9 @@ function readContainer(bytes: Buffer, head: number, depth: number): unknown {
       return readFields(bytes, {}, depth);
     case tag.valueBareObject:
       return readFields(bytes, Object.create(null), depth);
-    case tag.valueMap: {
-      const map = new Map<unknown, unknown>();
+    case tag.valueMap:
+    case tag.valueKeyMap: {
+      const map = head === tag.valueMap ? new Map<unknown, unknown>() : new KeyMap([]);
       for (let left = readCount(bytes); left > 0; left--) {
         const key = read(bytes, depth + 1);
         map.set(key, read(bytes, depth + 1));

@@ -10,7 +10,7 @@
  * (own enumerable string keys, in order), Map, Set, RegExp, and the built-in errors (class, message, cause). An object
  * reached twice arrives as two. All else is refused, with the path to it.
  */
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, KeyMap } from "@fanfold/job";
 import { valueBytesMax, valueDepthMax } from "../limits.js";
 import { ucs2Write, utf8Write } from "./native-text.js";
 import { isPlainPrototype } from "./plain-prototypes.js";
@@ -251,7 +251,7 @@ export class ValueEncoder {
     if (prototype === Date.prototype) {
       this.#put(tag.valueDate);
       this.#writeDouble((value as Date).getTime());
-    } else if (prototype === Map.prototype) {
+    } else if (prototype === Map.prototype || prototype === KeyMap.prototype) {
       this.#writeMap(value as ReadonlyMap<unknown, unknown>, depth);
     } else if (prototype === Set.prototype) {
       this.#writeSet(value as ReadonlySet<unknown>, depth);
@@ -270,7 +270,7 @@ export class ValueEncoder {
   }
 
   #writeMap(map: ReadonlyMap<unknown, unknown>, depth: number): void {
-    this.#put(tag.valueMap);
+    this.#put(map instanceof KeyMap ? tag.valueKeyMap : tag.valueMap);
     this.#writeVarint(map.size);
     let index = 0;
     for (const [key, item] of map) {

@@ -29,6 +29,7 @@ export const valueSet = 0x13;
 export const valueRegExp = 0x14;
 export const valueError = 0x15;
 /** Latin-1 strings of up to 31 characters: `0x20 + length`. */
+export const valueKeyMap = 0x16;
 export const valueShortString = 0x20;
 export const shortStringMax = 0x1f;
 export const valueSmallInt = 0x80;

@@ -1,0 +1,33 @@
+import { identityOf } from "./key-order.js";
+
+/** A map whose keys are equal as those of a shuffle are, also tuples and dates. `toMap()` gives one if a key is an object. */
+export class KeyMap extends Map<unknown, unknown> {
+  readonly #keys = new Map<unknown, unknown>();
+
+  constructor(pairs: Iterable<readonly [unknown, unknown]>) {
+    super();
+    for (const [key, value] of pairs) this.set(key, value);
+  }
+
+  override set(key: unknown, value: unknown): this {
+    const known = this.#known(key);
+    this.#keys.set(identityOf(key), known);
+    return super.set(known, value);
+  }
+
+  override get(key: unknown): unknown {
+    return super.get(this.#known(key));
+  }
+
+  override has(key: unknown): boolean {
+    return super.has(this.#known(key));
+  }
+
+  override delete(key: unknown): boolean {
+    return super.delete(this.#known(key));
+  }
+
+  #known(key: unknown): unknown {
+    return this.#keys.get(identityOf(key)) ?? key;
+  }
+}
