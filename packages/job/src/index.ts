@@ -163,6 +163,7 @@ export {
   type OptionNames,
   type Warned,
   warned,
+  warningsOfPart,
 } from "./option-names.js";
 export {
   type Partitioner,

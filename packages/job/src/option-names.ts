@@ -44,6 +44,12 @@ export interface Warned {
   readonly warnings?: readonly string[];
 }
 
+/** Returns the warnings of a part. A sink of a user's own may have a property of that name for another purpose. */
+export function warningsOfPart(part: unknown): readonly string[] {
+  const given: unknown = (part as Warned | undefined)?.warnings;
+  return Array.isArray(given) ? given.filter((text) => typeof text === "string") : [];
+}
+
 /** What a part of a job keeps of `checkOptions`, and of what else is odd about it. @throws `JOB_INVALID` */
 export function warned(
   owner: string,

@@ -10,6 +10,7 @@ import {
   type Source,
   type SourceContext,
   warned,
+  warnJob,
 } from "@fanfold/job";
 import type { Client, QueryArrayResult } from "pg";
 import { type ColumnParser, columnParser, declaredParser } from "./column-values.js";
@@ -169,7 +170,7 @@ async function* rowsOf(
   split: PostgresSplit,
   context: SourceContext,
 ): AsyncGenerator<unknown, void, undefined> {
-  for (const warning of split.warnings ?? []) console.warn(`${ownerOf(reading)}: ${warning}`);
+  for (const warning of split.warnings ?? []) warnJob(`${ownerOf(reading)}: ${warning}`);
   const client = await connect(reading);
   try {
     await beginReading(client, context);

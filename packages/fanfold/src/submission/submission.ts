@@ -18,6 +18,7 @@ import {
   type Writer,
   warningCharsMax,
   warningsMax,
+  warningsOfPart,
 } from "@fanfold/job";
 import type { PipelineSteps } from "@fanfold/planner";
 import type { JobSpec } from "@fanfold/scheduler";
@@ -156,11 +157,16 @@ export function keepsFilesWhole({ input: { reader }, map, setup, teardown }: Any
 }
 
 /** What is odd about the parts that the job was put together from. */
-function warningsOf({ input, output, outputs = {}, partitioner }: AnyJob): readonly string[] {
+function warningsOf({ input, output, outputs = {}, sinks = {}, partitioner }: AnyJob): readonly string[] {
   const ranges = typeof partitioner === "object" ? [partitioner] : [];
   const written = [output, ...Object.values(outputs)];
-  const parts: readonly (Warned | undefined)[] = [input, ...written, ...ranges];
-  return [...parts.flatMap((part) => part?.warnings ?? []), ...written.flatMap(unusedEncoding)];
+  const parts: readonly (Warned | undefined)[] = [
+    input,
+    ...written,
+    ...ranges,
+    ...(Object.values(sinks) as Warned[]),
+  ];
+  return [...parts.flatMap(warningsOfPart), ...written.flatMap(unusedEncoding)];
 }
 
 /** Formats that read and write are made with options for both. */
@@ -206,9 +212,6 @@ function checkHasOut({ out }: SubmitOptions): void {
 }
 
 function sinkPart(sinks: AnyJob["sinks"] = {}): Pick<JobSpec, "sinks" | "checksSinks"> {
-  // A sink of a user's own may have a property of that name for another purpose.
-  for (const { warnings } of Object.values(sinks) as readonly Warned[])
-    if (Array.isArray(warnings)) warnings.forEach(warnOnce);
   if (Object.keys(sinks).length === 0) return {};
   const hasChecks = Object.values(sinks).some(({ check }) => check !== undefined);
   return { sinks: Object.keys(sinks), ...(hasChecks ? { checksSinks: true } : {}) };

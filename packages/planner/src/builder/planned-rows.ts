@@ -10,8 +10,8 @@ import {
   type Key,
   type Keyed,
   type Rows,
-  type Warned,
   type WriterSpec,
+  warningsOfPart,
 } from "@fanfold/job";
 import type { StepOutput } from "../pipeline-steps.js";
 import { checkFields, fieldList, StepMistake, shown } from "../schema.js";
@@ -179,7 +179,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
   }
 
   write(to: unknown): WrittenRows {
-    for (const warning of (to as Warned | undefined)?.warnings ?? []) this.list.warnings.add(warning);
+    for (const warning of warningsOfPart(to)) this.list.warnings.add(warning);
     if (isSink(to)) return new WrittenRows(this, { writer: jsonLines().writer, sink: to });
     const writer = (to as { readonly writer?: WriterSpec } | undefined)?.writer;
     if (writer === undefined) throw this.list.invalid("write() takes a writer such as tsv(), or a sink");
