@@ -69,27 +69,13 @@ export {
   type ObservedStage,
   warningsOfStage,
 } from "./findings.js";
-export {
-  type ColumnDeclaration,
-  type ColumnRecord,
-  type ColumnSpec,
-  type ColumnValueType,
-  columnSpecs,
-  columnTypeText,
-} from "./formats/columns.js";
 export { type CsvOptions, type CsvRow, csv } from "./formats/csv.js";
 export type { CsvReaderSpec, CsvWriterSpec } from "./formats/csv-spec.js";
+export { type DateColumn, type DateColumns, type DateToken, dateParts } from "./formats/date-format.js";
 export type { TextOptions } from "./formats/decoding.js";
 export { defineFormat, type FormatDefinition } from "./formats/define-format.js";
 export { defineSource, type SourceContext, type SourceDefinition } from "./formats/define-source.js";
 export { type SplitFieldsOptions, splitFields, tsv } from "./formats/delimited.js";
-export type {
-  DeclaredRecord,
-  FieldDeclaration,
-  FieldOptions,
-  FieldSpec,
-  FieldType,
-} from "./formats/fields.js";
 export { type FixedRecord, type FixedRecordsOptions, fixedRecords } from "./formats/fixed-records.js";
 export {
   type FileBytes,
@@ -117,6 +103,20 @@ export {
   type ParquetSpec,
   parquet,
 } from "./formats/parquet.js";
+export {
+  type ColumnDeclaration,
+  type ColumnRecord,
+  type ColumnSpec,
+  type ColumnValueType,
+  columnSpecs,
+  columnTypeText,
+  type DeclaredRecord,
+  type FieldDeclaration,
+  type FieldOptions,
+  type FieldSpec,
+  type FieldType,
+  isDateType,
+} from "./formats/schema.js";
 export {
   textLines,
   type WholeFile,

@@ -7,6 +7,7 @@ import {
   type FieldName,
   type FieldSpec,
   type InputSpec,
+  isDateType,
   isIdentity,
   type MapperSpec,
   mapperSpecOf,
@@ -49,6 +50,8 @@ export type Obstacle =
   | "undeclaredFields"
   | "repeatedField"
   | "bigint"
+  /** Kernels cannot check dates, so they would miss a bad record even if the job does not use the field. */
+  | "dates"
   /** Cells of CSV are written in a way that kernels do not read. */
   | "cells"
   /** Bad records are skipped, so each one is tried by itself. */
@@ -104,6 +107,7 @@ function keyPlanOf(
   if (!isCount && picked === undefined) return undefined;
   const fields = declaredFields(program.reader);
   if (typeof fields !== "object") return fields;
+  if (fields.some(({ type }) => isDateType(type))) return "dates";
   const indexOf = (name: FieldName): number => fields.findIndex((field) => field.name === String(name));
   const keys = spec.fields.map(indexOf);
   if (keys.includes(-1)) return undefined;

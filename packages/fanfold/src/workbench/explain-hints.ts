@@ -12,6 +12,7 @@ const reasons: Readonly<Record<Exclude<Obstacle, "undeclaredFields">, string>> =
     "map is called with each word; with a pattern that is one repeated class of characters, such as /\\w+/, words are counted in the bytes",
   repeatedField: "splitFields() names a field twice; if it names each one once, a kernel can read them",
   bigint: "a kernel cannot read fields of the type bigint; it can read int32 and number",
+  dates: "a kernel cannot read fields of the types date and timestamp; it can if they are declared as string",
   cells:
     'a kernel cannot read these cells; it can with " for quotes, an ASCII delimiter and no number or boolean in nulls',
   skipping:

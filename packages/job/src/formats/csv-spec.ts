@@ -1,5 +1,6 @@
 /** What a job says of its CSV files, as data. An option that is absent is left to each file to tell. */
-import type { FieldSpec } from "./fields.js";
+import type { DateColumns } from "./date-format.js";
+import type { FieldSpec } from "./schema.js";
 
 export interface CsvReaderSpec {
   readonly kind: "csv";
@@ -42,4 +43,5 @@ export interface CsvWriterSpec {
   readonly decimal?: "." | ",";
   /** Texts that a spreadsheet would take for something else are written so that it shows them as they are. */
   readonly isForSpreadsheets?: boolean;
+  readonly dates?: DateColumns;
 }

@@ -1,11 +1,18 @@
 import { type OptionNames, warned } from "../option-names.js";
 import type { CsvReaderSpec, CsvWriterSpec } from "./csv-spec.js";
+import { type DateColumns, type DateOptions, datedFields } from "./date-format.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
-import { type DeclaredRecord, type FieldDeclaration, type FieldOptions, fieldSpecs } from "./fields.js";
 import { formatInvalid, type Reader, type TextDecoding, type Writer } from "./format.js";
+import {
+  type DeclaredRecord,
+  type FieldDeclaration,
+  type FieldOptions,
+  type FieldSpec,
+  fieldSpecs,
+} from "./schema.js";
 
 /** Most files need none of these: their dialect is detected from their first rows. */
-export interface CsvOptions extends TextOptions {
+export interface CsvOptions extends TextOptions, DateOptions {
   /**
    * One character. Reading: by default `,`, `;`, tab or `|`, whichever each file has between its cells. Writing: default `,`.
    */
@@ -98,6 +105,7 @@ const csvOptions: OptionNames<CsvOptions & FieldOptions<FieldDeclaration>> = {
   columns: [],
   spreadsheet: ["excel"],
   fields: [],
+  dateFormat: [],
   ...textOptions,
 };
 
@@ -126,28 +134,37 @@ export function csv(
     ...(header === false ? [headerless] : []),
     ...(options.nulls !== undefined && options.fields === undefined ? [nullless] : []),
   ];
-  const warnings = warned("csv", options, csvOptions, odd);
-  return { reader: readerOf(options, header), writer: writerOf(options), ...warnings };
+  const dated = datedFields(
+    "csv",
+    options.fields === undefined ? undefined : fieldSpecs("csv", options.fields),
+    options,
+  );
+  const warnings = warned("csv", options, csvOptions, [...odd, ...dated.warnings]);
+  return {
+    reader: readerOf(options, header, dated.fields),
+    writer: writerOf(options, dated.dates),
+    ...warnings,
+  };
 }
 
 function readerOf(
-  options: CsvOptions & Partial<FieldOptions<FieldDeclaration>>,
+  options: CsvOptions,
   header: boolean | readonly string[],
+  fields: readonly FieldSpec[] | undefined,
 ): CsvReaderSpec & TextDecoding {
-  const { delimiter, skip, comment, fill, decimal, nulls, fields, multiline } = options;
-  const declared = fields === undefined ? undefined : fieldSpecs("csv", fields);
+  const { delimiter, skip, comment, fill, decimal, nulls, multiline } = options;
   const { strict, unquotedEscapes, emptyRows, repeatedHeaders, currency, longNumbers } = options;
   const rows = { skip, comment, fill, strict, emptyRows, repeatedHeaders };
   const cells = { decimal, nulls, currency, longNumbers, unquotedEscapes, ...quotingOf(options) };
-  const told = { delimiter, ...rows, ...cells, fields: declared };
+  const told = { delimiter, ...rows, ...cells, fields };
   const isMultiline = multiline ?? true;
   return { kind: "csv", header, isMultiline, ...decodingOf("csv", options), ...withoutUndefined(told) };
 }
 
-function writerOf(options: CsvOptions): CsvWriterSpec {
+function writerOf(options: CsvOptions, dates: DateColumns | undefined): CsvWriterSpec {
   const { delimiter, columns, decimal, spreadsheet } = options;
   const isForSpreadsheets = spreadsheet === true ? true : undefined;
-  const told = { decimal, isForSpreadsheets, ...quotingOf(options) };
+  const told = { decimal, isForSpreadsheets, ...quotingOf(options), dates };
   return { kind: "csv", delimiter: delimiter ?? ",", columns, ...withoutUndefined(told) };
 }
 

@@ -1,8 +1,8 @@
 /** Lines of fields with a delimiter between them and no quotes around them. */
 import { type OptionNames, warned } from "../option-names.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
-import { declaredFieldsMax } from "./fields.js";
 import { formatInvalid, type Reader, type Writer } from "./format.js";
+import { declaredFieldsMax } from "./schema.js";
 
 export interface SplitFieldsOptions<N extends readonly number[]> extends TextOptions {
   /** One ASCII character other than a line end, default tab. */

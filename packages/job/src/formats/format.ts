@@ -2,13 +2,15 @@
  * Readers and writers as data. This package only says *which* format is meant; `storage` knows how to read and
  * write it. A reader's type parameter is the record that `map` receives.
  */
+
 import { FanfoldError } from "../fanfold-error.js";
 import type { Warned } from "../option-names.js";
 import type { CsvReaderSpec, CsvWriterSpec } from "./csv-spec.js";
+import type { DateColumns } from "./date-format.js";
 import type { SourceContext } from "./define-source.js";
-import type { FieldSpec } from "./fields.js";
 import type { FolderSpec } from "./in-folders.js";
 import type { ParquetSpec } from "./parquet.js";
+import type { FieldSpec } from "./schema.js";
 
 declare const recordType: unique symbol;
 
@@ -150,7 +152,7 @@ export type WriterSpec = InFolders &
     | ParquetSpec
     | { readonly kind: "fixedRecords"; readonly bytes: number }
     | { readonly kind: "textLines" }
-    | { readonly kind: "jsonLines" }
+    | { readonly kind: "jsonLines"; readonly dates?: DateColumns }
     | CsvWriterSpec
   );
 

@@ -1,15 +1,10 @@
 import { type OptionNames, warned } from "../option-names.js";
+import { type DateOptions, datedFields } from "./date-format.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
-import {
-  type DeclaredRecord,
-  type FieldDeclaration,
-  type FieldOptions,
-  fieldOptions,
-  fieldSpecs,
-} from "./fields.js";
 import { formatInvalid, type Reader, type ReaderSpec, type Writer } from "./format.js";
+import { type DeclaredRecord, type FieldDeclaration, type FieldOptions, fieldSpecs } from "./schema.js";
 
-export interface JsonLinesOptions extends TextOptions {
+export interface JsonLinesOptions extends TextOptions, DateOptions {
   /**
    * `true`: each line is a record, also where a file's only line is an array of objects, which is otherwise taken for a saved table whose
    * elements are the records.
@@ -22,7 +17,12 @@ export interface JsonLinesOptions extends TextOptions {
   readonly longNumbers?: "exact" | "round";
 }
 
-const ownOptions: OptionNames<JsonLinesOptions> = { ...textOptions, lines: [], longNumbers: [] };
+const ownOptions: OptionNames<JsonLinesOptions> = {
+  ...textOptions,
+  lines: [],
+  longNumbers: [],
+  dateFormat: [],
+};
 
 /**
  * Reads JSON values, one per line or as the elements of an array. With `fields`, it reads only those fields of each
@@ -41,15 +41,15 @@ export function jsonLines<T = unknown>(options?: JsonLinesOptions): Reader<T> & 
 export function jsonLines(
   options: Partial<FieldOptions<FieldDeclaration>> & JsonLinesOptions = {},
 ): Reader<unknown> & Writer {
-  const warnings = warned("jsonLines", options, { ...fieldOptions, ...ownOptions });
+  const declared = options.fields === undefined ? undefined : fieldSpecs("jsonLines", options.fields);
+  const { fields, dates, warnings: odd } = datedFields("jsonLines", declared, options);
+  const warnings = warned("jsonLines", options, { fields: [], ...ownOptions }, odd);
   const lines = options.lines === true ? { lines: true as const } : {};
   const { longNumbers = "exact" } = options;
   if (longNumbers !== "exact" && longNumbers !== "round")
     throw formatInvalid('jsonLines: longNumbers must be "exact" or "round"');
   const rounding = longNumbers === "round" ? { longNumbers } : {};
   const spec = { kind: "jsonLines", ...decodingOf("jsonLines", options), ...lines, ...rounding } as const;
-  const { fields } = options;
-  const reader: ReaderSpec =
-    fields === undefined ? spec : { ...spec, fields: fieldSpecs("jsonLines", fields) };
-  return { reader, writer: { kind: "jsonLines" }, ...warnings };
+  const reader: ReaderSpec = fields === undefined ? spec : { ...spec, fields };
+  return { reader, writer: { kind: "jsonLines", ...(dates === undefined ? {} : { dates }) }, ...warnings };
 }

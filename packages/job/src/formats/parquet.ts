@@ -1,6 +1,6 @@
 import { type OptionNames, warned } from "../option-names.js";
-import { type ColumnDeclaration, type ColumnRecord, type ColumnSpec, columnSpecs } from "./columns.js";
 import type { Reader, Writer } from "./format.js";
+import { type ColumnDeclaration, type ColumnRecord, type ColumnSpec, columnSpecs } from "./schema.js";
 
 export interface ParquetSpec {
   readonly kind: "parquet";

@@ -1,6 +1,7 @@
 /** Values of cells by their declared types, however people and programs write them. */
-import type { FanfoldError, FieldSpec } from "@fanfold/job";
+import { type FanfoldError, type FieldSpec, isDateType } from "@fanfold/job";
 import { type CellOptions, openNumber } from "./cell-options.js";
+import { dateAdvice, dateValue } from "./date-values.js";
 import { isOpenNumber, isThousands } from "./decimal-separator.js";
 import { quotedStart } from "./quoted-start.js";
 import { isHeldByDouble, isShortenedId, shortenedIdAdvice, wholeDigits } from "./whole-numbers.js";
@@ -28,6 +29,12 @@ export function cellValue(
   if (field.isOptional && (trimmed === "" || isNull)) return undefined;
   if (isNull)
     throw problem(`${shown(text, field)}, which stands for a missing value: declare it as "${field.type}?"`);
+  if (isDateType(field.type)) {
+    const date = dateValue(trimmed, field);
+    if (date !== undefined) return date;
+    const fix = missingAdvice(trimmed, field) ?? `: ${dateAdvice(trimmed, field, "csv")}`;
+    throw problem(`${shown(text, field)}, not ${typeNamed(field)}${fix}`);
+  }
   const isNumber = field.type !== "string" && field.type !== "boolean";
   const content = isNumber && options.currency !== undefined ? amountOf(trimmed, options.currency) : trimmed;
   const hasOwnPoint = isNumber && hasUnexpectedPoint(content, field, options);
@@ -109,16 +116,19 @@ function plainNumber(text: string, decimal: CellOptions["decimal"]): string {
   return joined.includes(".") ? "" : joined.replace(",", ".");
 }
 
-function advice(
-  text: string,
-  { type, isOptional }: FieldSpec,
-  { decimal, isDecimalFound }: CellOptions,
-): string {
+function missingAdvice(text: string, { type, isOptional }: FieldSpec): string | undefined {
   if (text === "") return `; if values may be missing, declare it as "${type}?"`;
   if (nullText.test(text)) {
     const optional = isOptional ? "" : ` and declare it as "${type}?"`;
     return `; if that stands for a missing value, say csv({ nulls: [${JSON.stringify(text)}] })${optional}`;
   }
+  return undefined;
+}
+
+function advice(text: string, field: FieldSpec, { decimal, isDecimalFound }: CellOptions): string {
+  const { type } = field;
+  const missing = missingAdvice(text, field);
+  if (missing !== undefined) return missing;
   if (isShortenedId(text)) return `; ${shortenedIdAdvice}`;
   const currency = type === "boolean" ? undefined : currencyIn(text);
   if (currency !== undefined) {

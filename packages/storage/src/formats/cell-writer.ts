@@ -47,6 +47,11 @@ export class CellWriter {
     return this.#quoted(simpleTextOf(value) ?? jsonTextOf(value), path);
   }
 
+  /** A date is not guarded, because a spreadsheet should read it as one. */
+  dateCell(text: string, path: string): string {
+    return this.#quoted(text, path);
+  }
+
   #quoted(text: string, path: string): string {
     if (!text.isWellFormed()) {
       throw unsupported(

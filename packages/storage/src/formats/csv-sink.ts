@@ -14,12 +14,16 @@
  * null and `undefined` are empty cells, and an empty text is `""`; the rest is written as by `tsv()`, unescaped. A lone
  * surrogate is refused, since UTF-8 cannot hold it and CSV has no escape.
  */
+
 import type { RecordSink, SinkSummary } from "@fanfold/dataflow";
 import { type CsvWriterSpec, FanfoldError } from "@fanfold/job";
 import { OutputFile } from "../bytes/output-file.js";
 import { CellWriter } from "./cell-writer.js";
+import { DateWriter } from "./date-writer.js";
 import { isFields } from "./json-text.js";
 import { UnusedColumns } from "./unused-columns.js";
+
+const pairColumns: readonly string[] = ["key", "value"];
 
 export class CsvSink implements RecordSink {
   readonly #file: OutputFile;
@@ -31,6 +35,7 @@ export class CsvSink implements RecordSink {
   /** Excel takes a text without this byte-order mark for one in the encoding of its Windows. */
   readonly #mark: string;
   readonly #cells: CellWriter;
+  readonly #dates: DateWriter | undefined;
   readonly #unused: UnusedColumns;
   readonly #takesPairs: boolean;
 
@@ -42,14 +47,15 @@ export class CsvSink implements RecordSink {
     this.#columns = spec.columns;
     this.#mark = spec.isForSpreadsheets === true ? "\uFEFF" : "";
     this.#cells = new CellWriter(spec);
+    this.#dates = spec.dates && new DateWriter("csv", spec.dates);
     this.#file = new OutputFile(path);
   }
 
   writePair(key: unknown, value: unknown): void {
     const cells = this.#columns === undefined ? [key, value] : pairCells(this.#columns, key, value);
     this.#unused.see(cells, value);
-    this.#writeHeader(this.#columns ?? ["key", "value"]);
-    this.#file.writeRecord(this.#row(cells));
+    this.#writeHeader(this.#columns ?? pairColumns);
+    this.#file.writeRecord(this.#row(cells, this.#columns ?? pairColumns));
   }
 
   writeValue(value: unknown): void {
@@ -58,7 +64,7 @@ export class CsvSink implements RecordSink {
     this.#foundColumns = columns;
     this.#unused.see(cells, value);
     this.#writeHeader(columns);
-    this.#file.writeRecord(this.#row(cells));
+    this.#file.writeRecord(this.#row(cells, columns));
   }
 
   settled(): Promise<void> {
@@ -72,7 +78,7 @@ export class CsvSink implements RecordSink {
 
   close(): SinkSummary {
     this.#unused.warn();
-    this.#writeHeader(this.#columns ?? ["key", "value"]);
+    this.#writeHeader(this.#columns ?? pairColumns);
     return this.#file.close();
   }
 
@@ -81,12 +87,16 @@ export class CsvSink implements RecordSink {
   }
 
   #writeHeader(columns: readonly string[]): void {
-    if (!this.#hasHeader) this.#file.writeText(this.#mark + this.#row(columns));
+    if (!this.#hasHeader) this.#file.writeText(this.#mark + this.#row(columns, columns));
     this.#hasHeader = true;
   }
 
-  #row(cells: readonly unknown[]): string {
-    const texts = cells.map((cell) => this.#cells.textOf(cell, this.#file.path));
+  #row(cells: readonly unknown[], columns: readonly string[]): string {
+    const { path } = this.#file;
+    const texts = cells.map((cell, index) => {
+      const date = this.#dates?.textOf(cell, columns[index]!);
+      return date === undefined ? this.#cells.textOf(cell, path) : this.#cells.dateCell(date, path);
+    });
     // One empty cell would be an empty line, and many are what spreadsheets write for an empty row: neither is read as a row.
     if (texts.length !== 2 && !texts.some((text) => text !== "")) texts[0] = this.#cells.emptyText;
     return `${texts.join(this.#delimiter)}\n`;

@@ -85,7 +85,7 @@ function decimalOf(
 }
 
 export function isNumeric(field: FieldSpec | undefined): field is FieldSpec {
-  return field !== undefined && field.type !== "string" && field.type !== "boolean";
+  return field?.type === "int32" || field?.type === "number" || field?.type === "bigint";
 }
 
 /** Whether a field of whole numbers can hold the text only if its point sets thousands apart. */

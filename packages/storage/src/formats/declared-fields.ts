@@ -6,9 +6,11 @@ import {
   type RecordBlock,
   type TextNumberer,
 } from "@fanfold/dataflow";
-import type { FanfoldError, FieldSpec } from "@fanfold/job";
+import { type FanfoldError, type FieldSpec, isDateType } from "@fanfold/job";
 import type { MadeRecords } from "./block-batch.js";
 import { typeNamed } from "./cell-values.js";
+import { dateAdvice, dateValue } from "./date-values.js";
+import { quotedStart } from "./quoted-start.js";
 
 /** Makes a record of the values of its fields, in the order of their declaration. */
 export type RecordMaker = (values: readonly unknown[]) => unknown;
@@ -40,9 +42,9 @@ function literalOf(shape: RecordShape, fields: readonly FieldSpec[], values: rea
   return `{ ${fields.map(({ name }, index) => `[${JSON.stringify(name)}]: ${values[index]}`).join(", ")} }`;
 }
 
-/** The value of a cell: a text, a bigint, of which the least is a missing one, or for all other types a number, or NaN. */
+/** The value of a cell: a text, a Date, a bigint, of which the least is a missing one, or for all other types a number, or NaN. */
 function cellOf({ type, isOptional }: FieldSpec, cell: string): string {
-  if (type === "string") return cell;
+  if (type === "string" || isDateType(type)) return cell;
   if (type === "bigint") return isOptional ? `${cell} === ${missingBigint} ? undefined : ${cell}` : cell;
   const value = { int32: `${cell} | 0`, number: cell, boolean: `${cell} === 1` }[type];
   return isOptional ? `Number.isNaN(${cell}) ? undefined : ${value}` : value;
@@ -66,6 +68,8 @@ export function jsonField(
   } else if (field.type === "bigint") {
     const whole = wholeNumberOf(value);
     if (whole !== undefined) return whole;
+  } else if (isDateType(field.type)) {
+    return jsonDate(value, field, problem);
   } else if (typeof value === field.type) {
     return value;
   }
@@ -75,6 +79,22 @@ export function jsonField(
     );
   }
   throw problem(`the field "${field.name}" is ${describe(value)}, not ${typeNamed(field)}`);
+}
+
+function jsonDate(value: unknown, field: FieldSpec, problem: (reason: string) => FanfoldError): Date {
+  const wanted = `not ${typeNamed(field)}`;
+  if (typeof value !== "string") {
+    const advice =
+      typeof value === "number"
+        ? ': a number does not say its unit; declare it as "number", and make a Date of it'
+        : "";
+    throw problem(`the field "${field.name}" is ${describe(value)}, ${wanted}${advice}`);
+  }
+  const date = dateValue(value, field);
+  if (date !== undefined) return date;
+  throw problem(
+    `the field "${field.name}" is ${quotedStart(value)}, ${wanted}: ${dateAdvice(value, field, "jsonLines")}`,
+  );
 }
 
 /** Also of the digits in quotes, as `jsonLines()` writes a bigint. */
@@ -114,12 +134,16 @@ export class ColumnRecords {
     const to = from + block.end - block.start;
     for (let at = from; at < to; ) {
       const scan = reader.scan(at, to);
-      const starts = reader.starts(scan.records).slice();
-      parts.push({ first: records.length, startOf: (index) => block.start + starts[index]! - from });
-      this.#append(this.#columns(reader, scan.records), scan.records, records);
-      at = scan.end;
-      if (!scan.needsFallback) continue;
-      const { batch, end } = block.linesAt(block.start + at - from, this.#fallbackLines.next(scan.records));
+      const columns = this.#columns(reader, scan.records);
+      if (columns !== undefined) {
+        const starts = reader.starts(scan.records).slice();
+        parts.push({ first: records.length, startOf: (index) => block.start + starts[index]! - from });
+        this.#append(columns, scan.records, records);
+        at = scan.end;
+        if (!scan.needsFallback) continue;
+      }
+      const lines = columns === undefined ? scan.records : this.#fallbackLines.next(scan.records);
+      const { batch, end } = block.linesAt(block.start + at - from, lines);
       parts.push({ first: records.length, startOf: (index) => batch.offsetOf(index) - block.offset });
       for (const record of batch.records) records.push(record);
       at = from + end - block.start;
@@ -138,12 +162,31 @@ export class ColumnRecords {
     return this.#reader.reader;
   }
 
-  #columns(reader: ColumnReader, count: number): Column[] {
-    return this.#layout.fields.map(({ type }, index) => {
+  /** Returns undefined if a text is not a date. The fallback then reads these lines again, and reports the record. */
+  #columns(reader: ColumnReader, count: number): Column[] | undefined {
+    const columns = this.#layout.fields.map((field, index) => {
+      const { type } = field;
+      if (isDateType(type)) return datesOf(reader.texts(index, count), count, field);
       if (type === "string") return reader.texts(index, count);
       return type === "bigint" ? reader.bigints(index, count) : reader.numbers(index, count);
     });
+    return columns.every((column) => column !== undefined) ? columns : undefined;
   }
+}
+
+function datesOf(
+  texts: readonly (string | undefined)[],
+  count: number,
+  field: FieldSpec,
+): Column | undefined {
+  const dates: (Date | undefined)[] = [];
+  for (let index = 0; index < count; index += 1) {
+    const text = texts[index];
+    const date = text === undefined ? undefined : dateValue(text, field);
+    if (date === undefined && text !== undefined) return undefined;
+    dates.push(date);
+  }
+  return dates;
 }
 
 const lineFeed = 10;

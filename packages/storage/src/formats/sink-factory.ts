@@ -45,7 +45,7 @@ function openSink(writer: InternalWriterSpec, fileStem: string): RecordSink {
     case "textLines":
       return new LinesSink(path);
     case "jsonLines":
-      return new JsonLinesSink(path);
+      return new JsonLinesSink(path, writer.dates);
     case "csv":
       return new CsvSink(path, writer, basename(fileStem) === mainOutputName);
     case "parquet":

@@ -1,9 +1,11 @@
 /** Writers of lines: `textLines()`, `tsv()` and `jsonLines()`. */
+
 import type { GatheredLayout, RawPair, RecordSink, SinkSummary } from "@fanfold/dataflow";
-import { FanfoldError } from "@fanfold/job";
+import { type DateColumns, FanfoldError } from "@fanfold/job";
 import { LineWriter } from "../bytes/line-writer.js";
 import { OutputFile } from "../bytes/output-file.js";
-import { jsonTextOf, simpleTextOf } from "./json-text.js";
+import { DateWriter } from "./date-writer.js";
+import { isFields, jsonTextOf, simpleTextOf } from "./json-text.js";
 import { quotedStart } from "./quoted-start.js";
 
 /**
@@ -114,15 +116,18 @@ function escapeSurrogate(found: string): string {
 
 /** `{"key":…,"value":…}` a line, or the bare value; `json-text.ts` says how values look. */
 export class JsonLinesSink implements RecordSink {
-  readonly kernelLines = "jsonLines" as const;
+  readonly kernelLines?: "jsonLines";
   readonly #file: OutputFile;
+  readonly #dates: DateWriter | undefined;
 
-  constructor(path: string) {
+  constructor(path: string, dates?: DateColumns) {
+    if (dates === undefined) this.kernelLines = "jsonLines";
+    else this.#dates = new DateWriter("jsonLines", dates);
     this.#file = new OutputFile(path);
   }
 
   writePair(key: unknown, value: unknown): void {
-    this.#file.writeRecord(`{"key":${jsonTextOf(key)},"value":${jsonTextOf(value)}}\n`);
+    this.#file.writeRecord(`{"key":${this.#textOf(key, "key")},"value":${this.#textOf(value, "value")}}\n`);
   }
 
   writeLines(bytes: Buffer, start: number, end: number, lines: number): void {
@@ -130,7 +135,19 @@ export class JsonLinesSink implements RecordSink {
   }
 
   writeValue(value: unknown): void {
-    this.#file.writeRecord(`${jsonTextOf(value)}\n`);
+    this.#file.writeRecord(`${this.#textOf(value, "value")}\n`);
+  }
+
+  /** As for reading, only the fields at the top of an object are declared. */
+  #textOf(value: unknown, name: string): string {
+    const dates = this.#dates;
+    if (dates === undefined) return jsonTextOf(value);
+    if (!isFields(value)) return jsonTextOf(dates.textOf(value, name) ?? value);
+    const fields = Object.entries(value).map(([field, inner]) => [
+      field,
+      dates.textOf(inner, field) ?? inner,
+    ]);
+    return jsonTextOf(Object.fromEntries(fields));
   }
 
   settled(): Promise<void> {

@@ -1,0 +1,134 @@
+/**
+ * The types that a job may declare for columns. Formats that store types (Parquet, Arrow, databases) support all of them, as
+ * *columns*. Text formats support those that have a spelling, as *fields*.
+ */
+import { formatInvalid } from "./format.js";
+
+interface ValueTypes {
+  readonly string: string;
+  readonly int32: number;
+  readonly number: number;
+  readonly bigint: bigint;
+  readonly boolean: boolean;
+  readonly date: Date;
+  readonly timestamp: Date;
+  readonly bytes: Uint8Array;
+  readonly any: unknown;
+}
+
+/**
+ * `int32` is a whole number of 32 bits, `number` any that a double holds, and `bigint` a whole number of any length, such as an id.
+ * `date` is a day (midnight in UTC), `timestamp` a moment, and `any` is for other values, such as objects.
+ */
+export type ColumnValueType = keyof ValueTypes;
+
+/** The types that `csv()` and `jsonLines()` support. */
+export type FieldType = Exclude<ColumnValueType, "bytes" | "any">;
+
+/** For each type, whether text formats support it. */
+const isInText: { readonly [T in ColumnValueType]: T extends FieldType ? true : false } = {
+  string: true,
+  int32: true,
+  number: true,
+  bigint: true,
+  boolean: true,
+  date: true,
+  timestamp: true,
+  bytes: false,
+  any: false,
+};
+const valueTypes = Object.keys(isInText) as readonly ColumnValueType[];
+const fieldTypes = valueTypes.filter((type): type is FieldType => isInText[type]);
+
+type Nullable<T extends string> = T | `${T}?`;
+
+/** Column name → type, with `[]` for an array. `?` allows null, which is read as `undefined`: `"date?"`, `"int32?[]"`. */
+export type ColumnDeclaration = Readonly<
+  Record<string, Nullable<ColumnValueType | `${Nullable<ColumnValueType>}[]`>>
+>;
+
+type ValueOf<D> = D extends `${infer T}?`
+  ? ValueOf<T> | undefined
+  : D extends `${infer T}[]`
+    ? ValueOf<T>[]
+    : ValueTypes[D & ColumnValueType];
+
+/** The row that a declaration of columns describes. */
+export type ColumnRecord<F extends ColumnDeclaration> = { readonly [N in keyof F]: ValueOf<F[N]> };
+
+export interface ColumnSpec {
+  readonly name: string;
+  /** For an array, the type of its elements. */
+  readonly type: ColumnValueType;
+  readonly isOptional: boolean;
+  /** Present for an array. */
+  readonly elements?: { readonly areOptional: boolean };
+}
+
+/** A wider table is read whole, or in parts. */
+const columnsMax = 1000;
+
+/** @throws `JOB_INVALID` for an unknown type, or too few or too many columns */
+export function columnSpecs(owner: string, fields: ColumnDeclaration): ColumnSpec[] {
+  return entriesOf(owner, fields, columnsMax).map(([name, declared]) => {
+    const [, word, array, optional] = /^(\w+)(\??\[\])?(\?)?$/.exec(declared) ?? [];
+    const type = valueTypes.find((known) => known === word);
+    if (type === undefined) throw unknownType(owner, name, valueTypes, '"[]" for an array and "?"');
+    const elements = array === undefined ? {} : { elements: { areOptional: array === "?[]" } };
+    return { name, type, isOptional: optional !== undefined, ...elements };
+  });
+}
+
+/** The column's type as it is declared, without the `?` at its end. */
+export function columnTypeText({ type, elements }: ColumnSpec): string {
+  return elements === undefined ? type : `${type}${elements.areOptional ? "?" : ""}[]`;
+}
+
+/** Field name → type; with `?`, a field that may be missing or null, and is then `undefined`. */
+export type FieldDeclaration = Readonly<Record<string, FieldType | `${FieldType}?`>>;
+
+export interface FieldOptions<F extends FieldDeclaration> {
+  readonly fields: F;
+}
+
+/** The record that a declaration of fields describes. */
+export type DeclaredRecord<F extends FieldDeclaration> = { readonly [N in keyof F]: ValueOf<F[N]> };
+
+/** What a declared field must be, and whether it may be missing. */
+export interface FieldSpec {
+  readonly name: string;
+  readonly type: FieldType;
+  readonly isOptional: boolean;
+  /** The pattern of a date or timestamp that is not written in ISO 8601. */
+  readonly dateFormat?: string;
+}
+
+/** More than this would be most of a line: read it whole. */
+export const declaredFieldsMax: number = 64;
+
+/** @throws `JOB_INVALID` for an unknown type, or too few or too many fields */
+export function fieldSpecs(owner: string, fields: FieldDeclaration): FieldSpec[] {
+  return entriesOf(owner, fields, declaredFieldsMax).map(([name, declared]) => {
+    const type = fieldTypes.find((known) => declared === known || declared === `${known}?`);
+    if (type === undefined) throw unknownType(owner, name, fieldTypes, '"?"');
+    return { name, type, isOptional: declared !== type };
+  });
+}
+
+/** Whether the values of a type are Dates. */
+export function isDateType(type: ColumnValueType): type is "date" | "timestamp" {
+  return type === "date" || type === "timestamp";
+}
+
+function entriesOf(owner: string, fields: ColumnDeclaration, max: number): [string, string][] {
+  const entries = Object.entries(fields);
+  if (entries.length < 1 || entries.length > max) throw formatInvalid(`${owner}: declare 1 to ${max} fields`);
+  return entries;
+}
+
+function unknownType(owner: string, name: string, known: readonly string[], marks: string): Error {
+  const all = known.map((type) => `"${type}"`).join(", ");
+  return formatInvalid(
+    `${owner}: field "${name}" must be declared as one of ${all}, with ${marks} if it may be missing`,
+  );
+}

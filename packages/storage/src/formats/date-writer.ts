@@ -1,0 +1,50 @@
+/** Spells the Dates of a text output as its declared types and `dateFormat` say. */
+import { type DateColumn, type DateColumns, FanfoldError } from "@fanfold/job";
+import { DatePattern } from "./date-pattern.js";
+import { isWholeDay } from "./whole-days.js";
+
+export class DateWriter {
+  readonly #format: string;
+  readonly #columns: ReadonlyMap<string, DateColumn>;
+  readonly #others: Omit<DateColumn, "name">;
+
+  /** @param format the writer's name, for messages */
+  constructor(format: string, { columns, ...others }: DateColumns) {
+    this.#format = format;
+    this.#columns = new Map(columns.map((column) => [column.name, column]));
+    this.#others = others;
+  }
+
+  /**
+   * Returns the text of a Date in a column; undefined for other values, and where the job says nothing of the column.
+   *
+   * @throws `VALUE_UNSUPPORTED` for a Date that would be read back as another day, or lose its time of day.
+   */
+  textOf(value: unknown, name: string): string | undefined {
+    if (!(value instanceof Date)) return undefined;
+    const { type, dateFormat } = this.#columns.get(name) ?? this.#others;
+    if (type === undefined && dateFormat === undefined) return undefined;
+    if (Number.isNaN(value.getTime())) throw this.#unfit(name, "an invalid Date");
+    const pattern = dateFormat === undefined ? undefined : DatePattern.of(dateFormat);
+    const hasTime = pattern?.hasTime === true;
+    if (type === "timestamp" && !hasTime) return value.toISOString();
+    if ((type === "date" || !hasTime) && !isWholeDay(value))
+      throw this.#unfit(
+        name,
+        `${value.toISOString()}, which has a time of day; write midnight in UTC, or declare it as "timestamp"`,
+      );
+    const text = pattern === undefined ? value.toISOString().split("T")[0] : pattern.write(value);
+    if (text !== undefined) return text;
+    throw this.#unfit(
+      name,
+      `${value.toISOString()}, whose year does not fit dateFormat ${JSON.stringify(dateFormat)}`,
+    );
+  }
+
+  #unfit(name: string, value: string): FanfoldError {
+    return new FanfoldError(
+      "VALUE_UNSUPPORTED",
+      `${this.#format}(): the column "${name}" cannot hold ${value}`,
+    );
+  }
+}
