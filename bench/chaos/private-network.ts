@@ -13,12 +13,15 @@ const nobodysMac = "02:00:00:00:00:00";
 
 /** Returns the exit code of this command's run in a private network; `undefined` within that run, or if there can be none. */
 export function runInPrivateNetwork(): number | undefined {
-  if (process.env[insideVariable] !== undefined) return undefined;
+  if (process.env[insideVariable] !== undefined) {
+    ip([], "link set lo up");
+    return undefined;
+  }
   const probe = spawnSync("unshare", [
     ...unshare,
     "sh",
     "-c",
-    "ip link add a type bridge && ip link add b type veth peer name c",
+    "ip link add name br0 type bridge && ip link add name v0 type veth peer name v1",
   ]);
   if (probe.status !== 0) {
     console.log("No packets are dropped: that needs iproute2 and user namespaces.");
@@ -51,7 +54,7 @@ export class PrivateNetwork {
       "addr add 10.78.0.1/24 dev bridge",
       "link set bridge up",
     ];
-    ip([], "link set lo up", ...bridge);
+    ip([], ...bridge);
   }
 
   async addHost(): Promise<NetworkHost> {

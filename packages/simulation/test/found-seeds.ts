@@ -1,15 +1,15 @@
 /** Where each planted bug was found last. */
 export const foundSeeds: Readonly<Record<string, number>> = {
   "superseded-result-counts": 17,
-  "remade-result-adds-up": 3,
-  "partial-map-set": 17,
+  "remade-result-adds-up": 9,
+  "partial-map-set": 76,
   "both-copies-read": 8,
-  "lost-output-kept": 3,
+  "lost-output-kept": 9,
   "report-said-once": 4,
   "winner-dropped": 1,
-  "prefetch-untold": 1,
+  "prefetch-untold": 2,
   "prefetch-forgotten": 33,
-  "files-not-named": 1,
+  "files-not-named": 9,
   "submit-not-idempotent": 1,
   "segments-kept": 1,
 };

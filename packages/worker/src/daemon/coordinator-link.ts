@@ -86,6 +86,8 @@ export class CoordinatorLink {
   readonly #told = new Map<string, string>();
   #heardMs = 0;
   #heardBytes = 0;
+  /** When the latest whole order came. Mere bytes may be the closing frame of a leader that has stepped down. */
+  #orderedMs = 0;
   #leaseMs = defaultLeaseMs;
   #hasLease = false;
   #stopBeating: Cancel | undefined;
@@ -306,6 +308,7 @@ export class CoordinatorLink {
 
   #heard(): void {
     this.#heardMs = this.#options.surroundings.clock.elapsedMs();
+    this.#orderedMs = this.#heardMs;
     this.#hasLease = true;
     this.#search.stop();
   }
@@ -332,12 +335,15 @@ export class CoordinatorLink {
     if (this.#isWelcome) this.#link?.send(this.#handlers.heartbeat());
     // On a slow line, a message may take longer than the lease.
     const heardBytes = this.#link?.receivedBytes ?? 0;
-    const isQuiet = this.#options.surroundings.clock.elapsedMs() - this.#heardMs > this.#intervalMs;
-    if (this.#isWelcome && isQuiet && heardBytes !== this.#heardBytes) this.#heard();
+    const nowMs = this.#options.surroundings.clock.elapsedMs();
+    const isQuiet = nowMs - this.#heardMs > this.#intervalMs;
+    if (this.#isWelcome && isQuiet && heardBytes !== this.#heardBytes) {
+      this.#heardMs = nowMs;
+      this.#hasLease = true;
+    }
     this.#heardBytes = heardBytes;
-    const silentMs = this.#options.surroundings.clock.elapsedMs() - this.#heardMs;
-    if (!this.#isWelcome || silentMs > suspectIntervals * this.#intervalMs) this.#lookAround();
-    if (silentMs < this.#leaseMs) return;
+    if (!this.#isWelcome || nowMs - this.#orderedMs > suspectIntervals * this.#intervalMs) this.#lookAround();
+    if (nowMs - this.#heardMs < this.#leaseMs) return;
     // If an open link is silent, the network drops its packets. Only a new connection can show that.
     this.#link?.cut("silent for too long");
     if (!this.#hasLease) return;
