@@ -127,6 +127,12 @@ importers:
         specifier: workspace:@fanfold/api@^
         version: link:../../packages/fanfold
 
+  examples/tpch:
+    dependencies:
+      fanfold:
+        specifier: workspace:@fanfold/api@^
+        version: link:../../packages/fanfold
+
   examples/word-count:
     dependencies:
       fanfold:

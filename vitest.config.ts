@@ -11,7 +11,7 @@ const smokeTests = ["test/cluster/run.test.ts", "test/cluster/failover.test.ts"]
 
 /** Unit tests that are in the slow set, because they start a server or need more than five seconds of CPU time. */
 const slowUnitTests = Object.entries({
-  "examples/{databases,graphs,sales-lake}": ["*"],
+  "examples/{databases,graphs,sales-lake,tpch}": ["*"],
   "packages/dataflow": [
     "collector",
     "exact-sums",
