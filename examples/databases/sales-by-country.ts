@@ -1,5 +1,5 @@
 /** Orders of a PostgreSQL table by the countries of a file, as a table that each run replaces at once. */
-import { all, count, csv, definePipeline, sum } from "fanfold";
+import { count, csv, definePipeline, sum } from "fanfold";
 import { postgres, postgresSink } from "fanfold/postgres";
 
 export default definePipeline({
@@ -10,14 +10,8 @@ export default definePipeline({
   },
   plan: ({ orders, customers }) => ({
     countries: orders
-      .keyBy("customer")
-      .join("by customer", customers.keyBy("id"))
-      .keyBy(
-        ([, [, { country }]]) => country,
-        ([, [{ cents }]]) => cents,
-      )
-      .reduce("by country", all({ orders: count(), cents: sum() }))
-      .map(([country, { orders: orderCount, cents }]) => ({ country, orders: orderCount, cents }))
+      .joinOn(customers, { customer: "id" })
+      .groupBy("country", { orders: count(), cents: sum("cents") })
       .write(
         postgresSink({
           table: "sales_by_country",

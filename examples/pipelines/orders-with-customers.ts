@@ -9,8 +9,7 @@ export default definePipeline({
   },
   plan: ({ orders, customers }) => ({
     joined: orders
-      .keyBy("customer")
-      .join("by customer", customers.keyBy("id"), "full")
-      .map(([id, [order, customer]]) => ({ id, order: order?.order, customer: customer?.name })),
+      .joinOn(customers, { customer: "id" }, "full")
+      .map(({ id, customer, order, name }) => ({ id: id ?? customer, order, customer: name })),
   }),
 });

@@ -13,12 +13,8 @@ export default definePipeline({
       );
     const lengths = words.keyBy("text").reduce("length", count()).toMap("lengths");
     const scores = words
-      .keyBy(["word", "text"])
-      .reduce("times", count())
-      .keyBy(
-        ([[word]]) => word,
-        ([[, text], n]) => ({ text, n }),
-      )
+      .groupBy(["word", "text"], { n: count() })
+      .keyBy("word")
       .groups(
         "score",
         function* (word, texts, { lengths }) {

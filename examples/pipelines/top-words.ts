@@ -11,28 +11,15 @@ export default definePipeline({
       .flatMap(([path, line]) =>
         (line.match(/\p{L}+/gu) ?? []).map((word) => ({ author: authorOf(path), word })),
       )
-      .keyBy(["author", "word"])
-      .reduce("count", count());
+      .groupBy(["author", "word"], { n: count() });
+    const mostUsed = topK(10, ({ n }: { word: string; n: number }) => n);
     const byAuthor = counts
       .keyBy(
-        ([[author]]) => author,
-        ([[, word], n]) => ({ word, n }),
+        ({ author }) => author,
+        ({ word, n }) => ({ word, n }),
       )
-      .reduce(
-        "top by author",
-        topK(10, ({ n }) => n),
-      );
-    const overall = counts
-      .keyBy(
-        ([[, word]]) => word,
-        ([, n]) => n,
-      )
-      .reduce("count of all", sum())
-      .map(([word, n]) => ({ word, n }))
-      .total(
-        "top of all",
-        topK(10, ({ n }) => n),
-      );
+      .reduce("top by author", mostUsed);
+    const overall = counts.groupBy("word", { n: sum("n") }).total("top of all", mostUsed);
     return { byAuthor, overall };
   },
 });

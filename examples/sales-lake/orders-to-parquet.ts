@@ -7,6 +7,6 @@ export default definePipeline({
   name: "orders-to-parquet",
   inputs: { orders: csv({ fields: { customer: "int32", day: "string", cents: "int32" } }) },
   plan: ({ orders }) => ({
-    orders: orders.map(({ day, ...order }) => ({ ...order, day: new Date(day) })).write(parquet({ fields })),
+    orders: orders.withFields({ day: ({ day }) => new Date(day) }).write(parquet({ fields })),
   }),
 });

@@ -16,14 +16,9 @@ export default definePipeline({
   },
   plan({ orders, customers }) {
     const sales = orders
-      .keyBy("customer")
-      .join("customers of orders", customers.keyBy("id", "country"))
-      .keyBy(
-        ([, [{ day }, country]]) => [day.toISOString().slice(0, 10), country] as const,
-        ([, [{ cents }]]) => cents,
-      )
-      .reduce("by day and country", sum())
-      .map(([[day, country], cents]) => ({ date: new Date(day), country, cents }));
+      .joinOn(customers, { customer: "id" })
+      .withFields({ date: ({ day }) => day })
+      .groupBy(["date", "country"], { cents: sum("cents") });
     const table = parquet({ fields: { date: "date", country: "string", cents: "bigint" } });
     const totals = postgresSink({
       table: "totals",
@@ -33,7 +28,7 @@ export default definePipeline({
     });
     return {
       sales: sales.write(inFolders(["date", "country"], table)),
-      totals: sales.keyBy("country", "cents").reduce("by country", sum()).write(totals),
+      totals: sales.groupBy("country", { cents: sum("cents") }).write(totals),
     };
   },
 });

@@ -60,7 +60,7 @@ it("joins orders with customers, and leaves out neither", async () => {
     { orders, customers },
     "joined",
   );
-  expect(rows.sort((a, b) => a.id - b.id || (a.order ?? 0) - (b.order ?? 0))).toEqual([
+  expect(rows.sort((a, b) => a.id! - b.id! || (a.order ?? 0) - (b.order ?? 0))).toEqual([
     { id: 7, order: 1, customer: "Ada" },
     { id: 7, order: 3, customer: "Ada" },
     { id: 8, order: 2, customer: undefined },
