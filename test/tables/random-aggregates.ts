@@ -1,0 +1,89 @@
+/** Each aggregator with the SQL that gives the same. */
+import {
+  all,
+  approxDistinct,
+  collect,
+  count,
+  countDistinct,
+  defineAggregator,
+  distinct,
+  first,
+  max,
+  mean,
+  min,
+  quantiles,
+  sum,
+  topK,
+} from "fanfold";
+import type { Draws } from "./draws.js";
+import type { Column, ColumnType, Row } from "./random-tables.js";
+
+export interface Aggregate {
+  readonly aggregator: unknown;
+  readonly sql: string;
+  readonly type: ColumnType;
+  /** Makes one exact value of a result that is a list, an estimate or `NaN`, so that later steps can use it. */
+  readonly finish?: (result: never) => unknown;
+}
+
+const isPresent = (value: unknown): boolean => value !== null && value !== undefined;
+const orNull = (value: number): number | null => (Number.isNaN(value) ? null : value + 0);
+
+function ofAnyColumn({ name, type }: Column): Aggregate[] {
+  const read = (row: Row) => row[name] as number;
+  const present = (list: unknown[]): number => list.filter(isPresent).length;
+  const presentCount = defineAggregator({
+    initial: () => 0,
+    add: (n, row: Row) => n + Number(isPresent(row[name])),
+    merge: (n, later) => n + later,
+  });
+  return [
+    { aggregator: count(), sql: "count(*)", type: "number" },
+    { aggregator: count((row: Row) => isPresent(row[name])), sql: `count(${name})`, type: "number" },
+    { aggregator: presentCount, sql: `count(${name})`, type: "number" },
+    { aggregator: countDistinct(name), sql: `count(DISTINCT ${name})`, type: "number" },
+    { aggregator: approxDistinct(name), sql: `count(DISTINCT ${name})`, type: "number" },
+    { aggregator: min(name), sql: `min(${name})`, type },
+    { aggregator: max(name), sql: `max(${name})`, type },
+    { aggregator: max(read), sql: `max(${name})`, type },
+    { aggregator: collect(name), sql: `count(${name})`, type: "number", finish: present },
+    { aggregator: distinct(name), sql: `count(DISTINCT ${name})`, type: "number", finish: present },
+    { aggregator: first(), sql: "count(*) > 0", type: "boolean", finish: isPresent },
+  ];
+}
+
+function ofNumbers({ name }: Column, share: number): Aggregate[] {
+  // Rounding removes the error of 1 % from whole numbers below 40.
+  const small = (row: Row) => (isPresent(row[name]) ? Math.floor(row[name] as number) % 40 : undefined);
+  const total = `coalesce(sum(${name}), 0)`;
+  const aggregates = [
+    { aggregator: sum(name), sql: total },
+    { aggregator: sum((row: Row) => row[name] as number), sql: total },
+    {
+      aggregator: mean(name),
+      sql: `floor(4 * sum(${name}) / count(${name})) / 4`,
+      finish: (value: number) => orNull(Math.floor(4 * value) / 4),
+    },
+    {
+      aggregator: quantiles(small, [share]),
+      sql: `percentile_disc(${share}) WITHIN GROUP (ORDER BY floor(${name}) % 40 + 0)`,
+      finish: ([value]: [number]) => orNull(Math.round(value)),
+    },
+    {
+      aggregator: topK(2, (row: Row) => row[name] as number),
+      sql: `max(${name}, 2)[2]`,
+      finish: (rows: Row[]) => rows[1]?.[name],
+    },
+    {
+      aggregator: all([sum(name), count()]),
+      sql: `${total} + count(*)`,
+      finish: ([a, b]: [number, number]) => a + b,
+    },
+  ];
+  return aggregates.map((aggregate) => ({ ...aggregate, type: "number" }));
+}
+
+export function randomAggregate(draws: Draws, column: Column): Aggregate {
+  const isNumeric = column.type === "number" && !draws.oneIn(3);
+  return draws.pick(isNumeric ? ofNumbers(column, draws.pick([0, 0.25, 0.5, 1])) : ofAnyColumn(column));
+}

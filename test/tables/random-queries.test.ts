@@ -1,0 +1,113 @@
+/** Random pipelines on tables give the rows that DuckDB gives. `FANFOLD_SEEDS=5000` tries more of them. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type AnyPipeline, type JobRun, LocalCluster, runJob } from "fanfold";
+import { testJob } from "fanfold/testing";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
+import pipeline from "./jobs/random-queries.js";
+import { describeQuery } from "./random-queries.js";
+import { type Row, randomTables, schemas, type Tables } from "./random-tables.js";
+
+const seedCount = Number(process.env["FANFOLD_SEEDS"] ?? 200);
+const range = (from: number, length: number): number[] => Array.from({ length }, (_, n) => from + n);
+
+const askDuckDb = pythonAnswers<{ schemas: object; tables: Tables; sql: string }, Row[]>(`
+import duckdb, json
+db = duckdb.connect(config={"threads": 1})
+types = {"number": "double", "string": "text", "boolean": "boolean"}
+loaded = None
+def answer(request):
+    global loaded
+    if loaded != request["tables"]:
+        loaded = request["tables"]
+        for name, schema in request["schemas"].items():
+            shape = json.dumps([{field: types[type] for field, type in schema.items()}])
+            rows = json.dumps(loaded[name])
+            db.execute(f"CREATE OR REPLACE TABLE {name} AS SELECT unnest(from_json('{rows}', '{shape}'), recursive := true)")
+    result = db.execute(request["sql"])
+    return [dict(zip([column[0] for column in result.description], row)) for row in result.fetchall()]
+`);
+
+const plain = (value: unknown): unknown =>
+  typeof value === "bigint" || value instanceof Date ? Number(value) : (value ?? null);
+// JSON would write NaN as null.
+const linesOf = (rows: readonly Row[], fields: readonly string[]): string[] =>
+  rows.map((row) =>
+    JSON.stringify(fields.map((field) => (Number.isNaN(row[field]) ? "NaN" : plain(row[field])))),
+  );
+
+async function expectAnswer(seed: number, tables: Tables, rows: readonly Row[]): Promise<void> {
+  const { sql, fields, sortedBy } = describeQuery(seed);
+  const expected = await askDuckDb({ schemas, tables, sql });
+  const message = `seed ${seed}\n${sql}\n${JSON.stringify(tables)}`;
+  expect(linesOf(rows, fields).sort(), message).toEqual(linesOf(expected, fields).sort());
+  expect(linesOf(rows, sortedBy), message).toEqual(linesOf(expected, sortedBy));
+  expect(
+    rows.flatMap(Object.keys).filter((field) => !fields.includes(field)),
+    message,
+  ).toEqual([]);
+}
+
+async function rowsOf(run: JobRun<AnyPipeline>, output: string): Promise<Row[]> {
+  const rows: Row[] = [];
+  try {
+    for await (const row of run.output(output)) rows.push(row as Row);
+  } catch (error) {
+    // An output that is made from empty files alone is reported as unknown.
+    if (!String(error).includes("There is no output")) throw error;
+  }
+  return rows;
+}
+
+describe.skipIf(!hasPython(["duckdb"], "random pipelines on tables"))("a random pipeline on tables", () => {
+  let cluster: LocalCluster;
+  let dir: string;
+  beforeAll(async () => {
+    dir = mkdtempSync(join(tmpdir(), "fanfold-tables-"));
+    cluster = await LocalCluster.start({ workers: 2 });
+  });
+  afterAll(async () => {
+    await cluster?.close();
+    rmSync(dir, { recursive: true, force: true });
+  });
+
+  it.each(range(0, seedCount))("gives DuckDB's rows, with seed %i", async (seed) => {
+    const tables = randomTables(Math.floor(seed / 4));
+    const { outputs } = await testJob(pipeline as AnyPipeline, {
+      records: tables,
+      params: { seeds: `${seed}` },
+    });
+    await expectAnswer(seed, tables, outputs[`seed${seed}`] ?? []);
+  });
+
+  it.each(range(0, seedCount / 100))(
+    "does so beside others, from several files and partitions, in batch %i",
+    async (batch) => {
+      const tables = randomTables(batch);
+      const seeds = range(1_000_000 + 8 * batch, 8);
+      const filesOf = (name: string, rows: Row[]): string[] =>
+        range(0, 2).map((part) => {
+          const path = join(dir, `${batch}-${name}-${part}.jsonl`);
+          writeFileSync(
+            path,
+            rows
+              .filter((_, n) => n % 2 === part)
+              .map((row) => `${JSON.stringify(row)}\n`)
+              .join(""),
+          );
+          return path;
+        });
+      const run = await runJob<AnyPipeline>(new URL("jobs/random-queries.ts", import.meta.url), {
+        cluster,
+        inputs: Object.fromEntries(Object.entries(tables).map(([name, rows]) => [name, filesOf(name, rows)])),
+        params: { seeds: seeds.join() },
+        reducers: 3,
+        splitBytes: 200,
+      });
+      for (const seed of seeds) await expectAnswer(seed, tables, await rowsOf(run, `seed${seed}`));
+      run.close();
+    },
+  );
+});
