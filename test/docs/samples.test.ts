@@ -54,8 +54,14 @@ const samples: readonly Sample[] = [
 /** Samples that begin with a source, which needs no files. */
 const sources: ReadonlySet<string> = new Set(["years"]);
 
+/** A Parquet file: customer 1, amount 2.5, note "gift". */
+const oneOrder = Buffer.from(
+  "UEFSMRUGFQwVDFwVAhUAFQIVABUEFQASHAAAAAIBAQAAABUGFRQVFFwVAhUAFQIVABUEFQASHAAAAAIBAAAAAAAABEAVBhUUFRRcFQIVABUCFQAVBBUAEhwAAAACAQQAAABnaWZ0FQQZTDUAGAZzY2hlbWEVBgAVAiUCGAhjdXN0b21lcgAVCiUCGAZhbW91bnQAFQwlAhgEbm90ZSUATBwAAAAWAhkcGTwmABwVAhklBgAZGAhjdXN0b21lchUAFgIWPBY8JghJHBUAFQAVAgA8KQYZJgACAAAAJgAcFQoZJQYAGRgGYW1vdW50FQAWAhZEFkQmREkcFQAVABUCADwpBhkmAAIAAAAmABwVDBklBgAZGARub3RlFQAWAhZEFkQmiAFJHBUAFQAVAgA8FggZBhkmAAIAAAAWxAEWAiYIFsQBACggcGFycXVldC1jcHAtYXJyb3cgdmVyc2lvbiAyNy4wLjAZPBwAABwAABwAAAANAQAAUEFSMQ==",
+  "base64",
+);
+
 /** Input that suits each job's reader; of a pipeline with several, by name. */
-const inputs: Readonly<Record<string, string | Buffer | Readonly<Record<string, string>>>> = {
+const inputs: Readonly<Record<string, string | Buffer | Readonly<Record<string, string | Buffer>>>> = {
   "sales-by-country": {
     orders: '{"customer":1,"amount":2.5}\n',
     customers: "id,country\n1,DE\n",
@@ -64,6 +70,11 @@ const inputs: Readonly<Record<string, string | Buffer | Readonly<Record<string, 
     orders: '{"customer":1,"amount":2.5}\n',
     customers: "id,name\n1,Ada\n",
   },
+  "best-countries": { orders: oneOrder, customers: "id,country\n1,DE\n" },
+  "best-towns": { sales: "shop,customer,price,discount\ns,1,2.5,0\n", shops: "shop,town\ns,Ulm\n" },
+  "typical-price": "shop,price\ns,2\ns,8\n",
+  "long-words": "short words and longer words\n",
+  "amounts-by-day": "day,amount\n24.12.2026,2.5\n",
   temperatures: "station,degrees\nOslo,3.5\n",
   shops: "shop,day,price\ns,2024-01-02,2.5\n",
   shares: "a b\na\n",

@@ -88,3 +88,26 @@ export const shares: TestJob = {
     });`,
   inputs: { "orders.csv": "country,amount\nDE,3\nFR,1\nDE,4\n" },
 };
+
+/** Stored rows, a union and a broadcast side are each read by a later stage than the one that made them. */
+export const flatRows: TestJob = {
+  code: `
+    import { count, csv, definePipeline, max, sum, textLines } from ${api};
+    export default definePipeline({
+      name: "flat-rows",
+      inputs: { orders: csv({ fields: { country: "string", amount: "int32" } }) },
+      plan({ orders }) {
+        const stored = orders.persist();
+        const both = stored.filter(({ amount }) => amount > 3).union(stored.filter(({ amount }) => amount <= 3));
+        const largest = stored.groupBy("country", { largest: max("amount") });
+        const lines = both
+          .joinOn(largest.broadcast(), "country")
+          .groupBy(["country", "largest"], { sum: sum("amount"), n: count() })
+          .orderBy("-sum")
+          .limit(2)
+          .map((row) => row.country + " " + row.sum + " of " + row.n + ", " + row.largest);
+        return { lines: lines.write(textLines()) };
+      },
+    });`,
+  inputs: shares.inputs,
+};

@@ -119,7 +119,9 @@ class PlainRows {
 
   sortBy(_name: string, key: UserFunction, order?: string): PlainRows {
     const sign = order === "descending" ? -1 : 1;
-    return new PlainRows(this.rows.toSorted((a, b) => sign * compareKeys(key(a) as Key, key(b) as Key)));
+    // `sort` would put a row that is `undefined` last.
+    const keyed = this.rows.map((row) => [key(row) as Key, row] as const);
+    return new PlainRows(keyed.sort(([a], [b]) => sign * compareKeys(a, b)).map(([, row]) => row));
   }
 
   orderBy(fields: string[]): PlainRows {

@@ -264,7 +264,7 @@ function aggregator(
 const tamed = (result: unknown): unknown =>
   typeof result === "number" && Number.isFinite(result)
     ? (Math.round(result * 4) % 4000) / 4
-    : typeof result === "object"
+    : typeof result === "object" && result !== null
       ? digest(result)
       : result;
 

@@ -97,7 +97,7 @@ const options: OptionNames<AggregatorDefinition<never, never, unknown>> = {
  *
  * @throws `JOB_INVALID` if a function is missing or `async`.
  * @example
- * const product = defineAggregator({
+ * export const product = defineAggregator({
  *   initial: () => 1,
  *   add: (state, value: number) => state * value,
  *   merge: (state, later) => state * later,

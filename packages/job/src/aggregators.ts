@@ -5,7 +5,7 @@ import { copyOf } from "./copy-of.js";
 import { ExactSum } from "./exact-sum.js";
 import { FanfoldError } from "./fanfold-error.js";
 import type { Key } from "./key.js";
-import { identityOf, isMissing } from "./key-order.js";
+import { identityOf, isMissing, keyTypeOf } from "./key-order.js";
 
 /** The exact sum of numbers and bigints, and their count. */
 class Total {
@@ -41,10 +41,15 @@ class Total {
 }
 
 export function notNumeric(kind: string, value: unknown): FanfoldError {
-  const advice = value instanceof Promise ? "; is it not awaited?" : "";
+  const type = keyTypeOf(value) ?? typeof value;
+  let advice =
+    type === "object"
+      ? `; name a field of it, as in ${kind}("price"${kind === "quantiles" ? ", …" : ""})`
+      : "";
+  if (value instanceof Promise) advice = "; is it not awaited?";
   return new FanfoldError(
     "USER_CODE_FAILED",
-    `${kind}() takes numbers, but got a value of type ${typeof value}${advice}`,
+    `${kind}() takes numbers, but got a value of type ${type}${advice}`,
   );
 }
 
@@ -129,6 +134,12 @@ export function count(where?: (value: never) => boolean): Aggregator<never, numb
   return {
     ...counting,
     kind: "count",
+    // Released versions ignore the argument, so it cannot be refused.
+    ...(typeof where === "string" && {
+      warnings: [
+        `count(${JSON.stringify(where)}) counts all values, also where that field is missing. Give it a condition instead, as in count((row) => row.price != null).`,
+      ],
+    }),
     add: (state: number) => state + 1,
     addNumbers: (state: number, numbers) => state + numbers.count,
   };

@@ -165,6 +165,13 @@ export function partsOf(by: AnyAggregator): readonly AggregatorPart[] {
   return isComposition(by) ? by.parts : [{ field: undefined, by: by as Aggregator<unknown, unknown> }];
 }
 
+/** Returns the fields that an aggregator takes of each value, or ranks the values by. */
+export function fieldsTakenBy(aggregator: AnyAggregator): readonly string[] {
+  return partsOf(aggregator).flatMap(
+    ({ field, of, by: { rank } }) => field ?? (of === undefined && typeof rank === "string" ? rank : []),
+  );
+}
+
 function resultOf(by: AnyAggregator, results: readonly unknown[]): unknown {
   return isComposition(by) ? by.resultOf(results) : results[0];
 }

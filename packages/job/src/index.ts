@@ -20,6 +20,7 @@ export {
   all,
   type Composition,
   composed,
+  fieldsTakenBy,
   isComposition,
   mergesStates,
   partsOf,

@@ -20,6 +20,8 @@ export type Step = KindOfStep & {
   readonly schema?: Schema | undefined;
   /** Its rows come from an outer join, so all of them may lack a field without a mistake. */
   readonly isSparse?: boolean;
+  /** Its rows are those of an outer join of unknown fields: a row without a match has fewer fields. */
+  readonly hasVaryingFields?: boolean;
 };
 
 export interface StepOutput {

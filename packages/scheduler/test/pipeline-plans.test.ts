@@ -64,6 +64,22 @@ describe("a plan of many stages", () => {
     expect(JobTable.fromSnapshot(taken).checksum()).toBe(driver.table.checksum());
   });
 
+  it("fails, and does not wait, if a stage reads only a round that was skipped", () => {
+    const { stages } = looping(3);
+    const last = reader(7, [from(6)], { output: { type: "sink" } });
+    const driver = new Driver();
+    driver.join("w1", 4);
+    const { options } = spec(3, 1);
+    driver.submit({ ...specOf({ digest, stages: [...stages.slice(0, -1), last] }), options });
+    while (driver.running().length > 0 && driver.job().state === "running") {
+      const assignment = driver.running()[0]!;
+      const ends = assignment.attempt.stage === 2 ? { endsLoop: true as const } : {};
+      driver.finish(assignment, { segment: dataOf(assignment), ...ends });
+    }
+    expect(driver.job()).toMatchObject({ state: "failed", error: { code: "JOB_INVALID" } });
+    expect(driver.job().error?.message).toContain("its loop ended before that round");
+  });
+
   it("keeps the outputs of the last rounds alone, however many there are", () => {
     const driver = new Driver();
     driver.join("w1", 4);

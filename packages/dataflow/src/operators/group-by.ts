@@ -4,6 +4,7 @@ import {
   aggregatesNumbers,
   composed,
   count,
+  fieldsTakenBy,
   keyBy,
   partsOf,
   takenOf,
@@ -38,7 +39,7 @@ export const groupBy: OperatorKind<Step> = {
   write(step, emit, at) {
     const label = `"${step.name}"`;
     const { project = (row: unknown): unknown => row } = aggregationOf(step, at);
-    const taken = step.aggregators.flatMap((by) => partsOf(by).flatMap(({ field }) => field ?? []));
+    const taken = step.aggregators.flatMap(fieldsTakenBy);
     const check = checkOfFields(at, label, step.of, [...step.fields, ...taken]);
     const getters = step.fields.map(getterOf);
     const [first = (): null => null] = getters;

@@ -157,13 +157,15 @@ export function keepsFilesWhole({ input: { reader }, map, setup, teardown }: Any
 }
 
 /** What is odd about the parts that the job was put together from. */
-function warningsOf({ input, output, outputs = {}, sinks = {}, partitioner }: AnyJob): readonly string[] {
+function warningsOf(job: AnyJob): readonly string[] {
+  const { input, output, outputs = {}, sinks = {}, partitioner } = job;
   const ranges = typeof partitioner === "object" ? [partitioner] : [];
   const written = [output, ...Object.values(outputs)];
   const parts: readonly (Warned | undefined)[] = [
     input,
     ...written,
     ...ranges,
+    job.reduce as Warned | undefined,
     ...(Object.values(sinks) as Warned[]),
   ];
   return [...parts.flatMap(warningsOfPart), ...written.flatMap(unusedEncoding)];

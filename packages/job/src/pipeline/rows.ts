@@ -45,6 +45,9 @@ export type Joined<V, W, H extends JoinKind> = readonly [
 /** What functions may ask of the attempt that runs them. */
 export type StepContext = Pick<TaskContext<unknown>, "counters" | "log" | "signal">;
 
+/** A name of your own for a step that is otherwise named after its fields. */
+type StepOptions = { readonly name?: string };
+
 /** Fields of a row whose values can be keys. */
 type KeyField<T> = { [N in keyof T & string]: T[N] extends Key ? N : never }[keyof T & string];
 type KeysOf<T, F extends readonly KeyField<T>[]> = {
@@ -99,7 +102,7 @@ export interface Rows<T> extends Planned {
   through<J extends AnyJob>(name: string, job: J): Rows<OutputPair<J>>;
   /** Keeps these fields of each row. */
   select<const F extends FieldOf<T>>(...fields: readonly F[]): Rows<Flat<Pick<T, F>>>;
-  /** Adds or replaces fields. Each function gets the row as it was before this step. */
+  /** Adds or replaces fields. The functions get the row without the fields of this step. */
   withFields<R, S extends Sides = NoSides>(
     fields: { readonly [N in keyof R]: (row: T, side: Given<S>, context: StepContext) => R[N] },
     side?: S,
@@ -112,7 +115,7 @@ export interface Rows<T> extends Planned {
     other: Rows<U>,
     on: NoInfer<JoinFields<T, U>>,
     kind?: H,
-    name?: string,
+    options?: StepOptions,
   ): Rows<JoinedRow<T, U, H>>;
   /** Marks the rows as few. A `joinOn` then sends them to every task, and does not shuffle its other side. */
   broadcast(): Rows<T>;
@@ -120,19 +123,19 @@ export interface Rows<T> extends Planned {
   groupBy<const F extends FieldOf<T, Key>, R = Record<never, never>>(
     fields: F | readonly F[],
     aggregators?: { readonly [N in keyof R]: Aggregator<T, R[N]> },
-    name?: string,
+    options?: StepOptions,
   ): Rows<Flat<Pick<T, F> & R>>;
   /** Sorts over all output files by these fields; `"-price"` is descending. Missing values come last in both directions. */
   orderBy(
     fields: FieldOf<T, Key> | `-${FieldOf<T, Key>}` | readonly (FieldOf<T, Key> | `-${FieldOf<T, Key>}`)[],
-    name?: string,
+    options?: StepOptions,
   ): Rows<T>;
   /** Keeps the first rows: in sorted order after `orderBy` or `sortBy`, and in input order after an input. */
-  limit(rows: number, name?: string): Rows<T>;
+  limit(rows: number, options?: StepOptions): Rows<T>;
   /** Gives all rows of all sides, including duplicates (SQL's `UNION ALL`). */
   union(...others: readonly Rows<T>[]): Rows<T>;
   /** Keeps the first of equal rows. Objects are equal if their fields are, and `null` equals `undefined`. */
-  distinct(name?: string): Rows<T>;
+  distinct(options?: StepOptions): Rows<T>;
   /** Keeps each row with the probability `share`. The same input and `seed` give the same sample. */
   sample(share: number, seed?: number): Rows<T>;
   /** Computes the rows once and stores them on the workers' disks for all later steps. They must be plain data. */

@@ -3,6 +3,7 @@ import {
   type AnyJob,
   copyOf,
   FanfoldError,
+  fieldsTakenBy,
   type Input,
   isSink,
   type JoinKind,
@@ -21,7 +22,7 @@ import { joinKinds } from "../steps/join.js";
 import { isFilter, joinArguments } from "../steps/join-on.js";
 import type { KindOfStep } from "../steps/known-steps.js";
 import { orderOf } from "../steps/order-by.js";
-import { fieldsOf, type MethodsOf, Planned, PlannedValue } from "./planned.js";
+import { type MethodsOf, Planned, PlannedValue } from "./planned.js";
 
 type KeyOf = (row: unknown) => Key;
 
@@ -50,7 +51,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
       of: this.step,
       by: this.aggregator(name, by),
     } as const;
-    this.checked(`total("${String(name)}")`, () => checkFields(this.schema, fieldsOf(step.by)));
+    this.checked(`total("${String(name)}")`, () => checkFields(this.schema, fieldsTakenBy(step.by)));
     return new PlannedValue(this.list, this.list.add(step));
   }
 
@@ -105,10 +106,10 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     });
   }
 
-  joinOn(given: unknown, on: unknown, kind: unknown = "inner", name?: unknown): PlannedRows {
+  joinOn(given: unknown, on: unknown, kind: unknown = "inner", options?: unknown): PlannedRows {
     const other = this.#rows("joinOn", given);
     const keys = this.checked("joinOn", () => joinArguments(on, kind, [this.schema, other.schema]));
-    const whole = this.list.nameOr(name, `join on ${keys.left.join(", ")}`);
+    const whole = this.#name("joinOn", options, `join on ${keys.left.join(", ")}`);
     const step = { type: "joinOn", name: whole, of: this.step, other: other.step, ...keys } as const;
     return new PlannedRows(this.list, this.list.add(step, keys.kind !== "inner" && !isFilter(keys.kind)));
   }
@@ -121,33 +122,40 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     return this.#same({ type: "hint", of: this.step, hint: "persist" });
   }
 
-  groupBy(given: unknown, by: unknown = {}, name?: unknown): PlannedRows {
+  groupBy(given: unknown, by: unknown = {}, options?: unknown): PlannedRows {
     const fields = this.#fields("groupBy", given, 0);
     const entries = this.#entries("groupBy", by, "aggregators, as in { orders: count() }");
     const results = entries.map(([result]) => result);
     const aggregators = entries.map(([result, each]) => this.aggregator(result, each));
     this.checked("groupBy", () => {
       fieldList([...fields, ...results]);
-      checkFields(this.schema, aggregators.flatMap(fieldsOf));
+      checkFields(this.schema, aggregators.flatMap(fieldsTakenBy));
     });
-    const whole = this.list.nameOr(name, fields.length === 0 ? "total" : `by ${fields.join(", ")}`);
+    const whole = this.#name("groupBy", options, fields.length === 0 ? "total" : `by ${fields.join(", ")}`);
     return this.#then({ type: "groupBy", name: whole, of: this.step, fields, results, aggregators });
   }
 
-  orderBy(given: unknown, name?: unknown): PlannedRows {
+  orderBy(given: unknown, options?: unknown): PlannedRows {
+    if (typeof options === "string")
+      throw this.list.invalid('orderBy takes several fields as a list, and "-" for descending: ["-a", "b"]');
     const order = this.checked("orderBy", () => orderOf(given, this.schema));
     return this.#then({
       type: "orderBy",
-      name: this.list.nameOr(name, `order by ${[given].flat().join(", ")}`),
+      name: this.#name("orderBy", options, `order by ${[given].flat().join(", ")}`),
       of: this.step,
       ...order,
     });
   }
 
-  limit(rows: unknown, name?: unknown): PlannedRows {
+  limit(rows: unknown, options?: unknown): PlannedRows {
     if (typeof rows !== "number" || !Number.isSafeInteger(rows) || rows < 0)
       throw this.list.invalid(`limit takes a whole number from 0, not ${shown(rows)}`);
-    return this.#then({ type: "limit", name: this.list.nameOr(name, `limit ${rows}`), of: this.step, rows });
+    return this.#then({
+      type: "limit",
+      name: this.#name("limit", options, `limit ${rows}`),
+      of: this.step,
+      rows,
+    });
   }
 
   union(...others: readonly unknown[]): PlannedRows {
@@ -161,13 +169,17 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     });
     return this.#then({
       type: "union",
-      name: this.list.nameOr(undefined, "union"),
+      name: this.list.freeName("union"),
       sides: sides.map(({ step }) => step),
     });
   }
 
-  distinct(name?: unknown): PlannedRows {
-    return this.#then({ type: "distinct", name: this.list.nameOr(name, "distinct"), of: this.step });
+  distinct(options?: unknown): PlannedRows {
+    if (typeof options === "string" || Array.isArray(options))
+      throw this.list.invalid(
+        "distinct compares whole rows; for some fields, use select() before it, or groupBy()",
+      );
+    return this.#then({ type: "distinct", name: this.#name("distinct", options, "distinct"), of: this.step });
   }
 
   sample(share: unknown, seed: unknown = 0): PlannedRows {
@@ -183,6 +195,10 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     if (isSink(to)) return new WrittenRows(this, { writer: jsonLines().writer, sink: to });
     const writer = (to as { readonly writer?: WriterSpec } | undefined)?.writer;
     if (writer === undefined) throw this.list.invalid("write() takes a writer such as tsv(), or a sink");
+    if (this.list.steps[this.step]!.hasVaryingFields === true && takesColumnsFromRows(writer))
+      throw this.list.invalid(
+        `the columns of ${writer.kind}() are not known: in an outer join of undeclared fields, rows without a match lack the other side's fields. Name them with select() before write()`,
+      );
     return new WrittenRows(this, { writer });
   }
 
@@ -197,6 +213,14 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
   /** For a step whose rows have keys if its input has. */
   #same(step: KindOfStep): PlannedRows {
     return this instanceof KeyedRows ? new KeyedRows(this.list, this.list.add(step)) : this.#then(step);
+  }
+
+  #name(method: string, options: unknown, fallback: string): string {
+    if (options === undefined) return this.list.freeName(fallback);
+    if (typeof options !== "object" || options === null || Object.keys(options).some((key) => key !== "name"))
+      throw this.list.invalid(`the last argument of ${method} must be { name }, not ${shown(options)}`);
+    const { name } = options as { readonly name?: unknown };
+    return name === undefined ? this.list.freeName(fallback) : this.list.name(name);
   }
 
   #rows(method: string, given: unknown): PlannedRows {
@@ -242,6 +266,11 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     );
     return { key: key as string | readonly string[], value };
   }
+}
+
+function takesColumnsFromRows(writer: WriterSpec): boolean {
+  if (writer.kind === "csv") return writer.columns === undefined;
+  return writer.kind === "parquet" && writer.fields === undefined;
 }
 
 /** Returns a function that gives the pairs that a job without `reduce` emits for a row. */

@@ -1,5 +1,5 @@
 /** The objects that `plan` handles: their common checks, and values. */
-import { type Aggregator, isAsyncFunction, partsOf, type Value } from "@fanfold/job";
+import { type Aggregator, isAsyncFunction, type Value, warningsOfPart } from "@fanfold/job";
 import { isRandom } from "../function-traits.js";
 import { type Schema, StepMistake, shown } from "../schema.js";
 import type { RowFunction, SideSteps } from "../step-kind.js";
@@ -32,6 +32,7 @@ export class Planned {
   }
 
   protected aggregator(name: unknown, by: unknown): Aggregator<unknown, unknown> {
+    for (const warning of warningsOfPart(by)) this.list.warnings.add(warning);
     if (typeof (by as { readonly add?: unknown } | undefined)?.add === "function")
       return by as Aggregator<unknown, unknown>;
     throw this.list.invalid(`"${String(name)}" needs an aggregator such as sum()`);
@@ -61,11 +62,6 @@ export class Planned {
       throw thrown instanceof StepMistake ? this.list.invalid(`${method}: ${thrown.message}`) : thrown;
     }
   }
-}
-
-/** Returns the fields that an aggregator takes of each value. */
-export function fieldsOf(by: Aggregator<unknown, unknown>): readonly string[] {
-  return partsOf(by).flatMap(({ field }) => field ?? []);
 }
 
 export class PlannedValue extends Planned implements MethodsOf<Value<unknown>> {

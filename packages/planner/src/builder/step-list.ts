@@ -42,6 +42,9 @@ export class StepList {
         ...this.scope,
         schema,
         isSparse: isSparse || inputs.some((input) => input.isSparse),
+        hasVaryingFields:
+          schema === undefined &&
+          (isSparse || (kind.schema !== undefined && inputs.some((input) => input.hasVaryingFields))),
       }) - 1
     );
   }
@@ -59,10 +62,9 @@ export class StepList {
     return whole;
   }
 
-  /** Returns the given name, or else `fallback`, with a number if it is taken. */
-  nameOr(given: unknown, fallback: string): string {
-    if (given !== undefined) return this.name(given);
-    const stem = fallback.slice(0, nameCharsMax - 10);
+  /** Returns the name, with a number if it is taken. */
+  freeName(wanted: string): string {
+    const stem = wanted.slice(0, nameCharsMax - 10);
     let name = stem;
     for (let number = 2; this.#names.has(nameIn(this.scope.round, name)); number += 1)
       name = `${stem} (${number})`;

@@ -53,8 +53,8 @@ export function resumeFailed(job: JobRecord, { atMs, change }: JobResumed, event
     if (job.isFinished) break;
     if (stage.isDone && !stage.isSkipped && stage.finishedMs === null) closeStage(job, stage, atMs, events);
   }
+  if (!job.isFinished) openStages(job, atMs, events);
   if (job.isFinished) return;
-  openStages(job, atMs, events);
   // Last, since the leader takes the job up as it is then.
   events.push({ type: "jobStateChanged", jobId: job.id, from: "failed", state: "running" });
 }

@@ -1,0 +1,575 @@
+/** Pipelines whose result could be wrong without an error: each is right, fails, or warns with the cause. */
+import { join } from "node:path";
+import {
+  type AnyPipeline,
+  all,
+  collect,
+  count,
+  countDistinct,
+  csv,
+  defineAggregator,
+  definePipeline,
+  defineSource,
+  type Input,
+  jsonLines,
+  max,
+  min,
+  type PlanTools,
+  type Rows,
+  sum,
+  topK,
+} from "@fanfold/job";
+import { afterAll, describe, expect, it } from "vitest";
+import { compile, PlanRun, type TaskOutcome } from "../src/index.js";
+import { attemptSettings, MemorySinks, makeFolder, memorySource } from "./memory-ports.js";
+import { type PipelineRunOptions, runPipeline } from "./pipeline-runs.js";
+
+const folder = makeFolder();
+afterAll(() => folder.remove());
+let runs = 0;
+
+type Plan<T> = (rows: Input<T>, tools: PlanTools<unknown>) => Record<string, unknown>;
+
+const pipelineOf = <T>(plan: Plan<T>): AnyPipeline =>
+  definePipeline({
+    name: "p",
+    inputs: { rows: jsonLines<T>() },
+    plan: ({ rows }, tools) => plan(rows as Input<T>, tools) as never,
+  });
+
+async function run<T>(records: readonly T[], plan: Plan<T>, options: Partial<PipelineRunOptions> = {}) {
+  const warnings: string[] = [];
+  const outcomes: TaskOutcome[] = [];
+  const rows = records.map((record) => ["/in/a", structuredClone(record)] as const);
+  const outputs = await runPipeline(pipelineOf(plan), { rows }, join(folder.path, String(runs++)), {
+    partitions: 2,
+    splitRecords: Math.ceil(records.length / 3),
+    onWarning: (text) => warnings.push(text),
+    onOutcome: (outcome) => outcomes.push(outcome),
+    ...options,
+  });
+  return { outputs, warnings, outcomes };
+}
+
+const range = (length: number): number[] => Array.from({ length }, (_, i) => i);
+const ascending = (rows: unknown): number[] => (rows as number[]).toSorted((a, b) => a - b);
+
+describe("a loop", () => {
+  const tripling: Plan<number> = (rows, { repeat }) => {
+    let escaped = rows
+      .keyBy(
+        (n) => n % 2,
+        (n) => n,
+      )
+      .reduce("start", sum());
+    const last = repeat("triple", escaped, 9, (pairs) => {
+      escaped = pairs.mapValues((n, _side, { counters }) => {
+        counters.add(`from ${n}`);
+        return 3 * n;
+      });
+      return {
+        next: escaped,
+        done: escaped
+          .total(
+            "most",
+            max(([, n]) => n),
+          )
+          .map((most) => most > 30),
+      };
+    });
+    return { last, escaped };
+  };
+
+  it("that only maps the rows of a reduce ends at its round, and runs no function of a later one", async () => {
+    const { outputs, outcomes } = await run([1, 2, 3], (rows, tools) => ({
+      last: tripling(rows, tools)["last"],
+    }));
+    expect(outputs["last"]!.toSorted()).toEqual([
+      [0, 18],
+      [1, 36],
+    ]);
+    const counted = new Set(outcomes.flatMap(({ counters }) => Object.keys(counters)));
+    expect([...counted].sort()).toEqual(["from 12", "from 2", "from 4", "from 6"]);
+  });
+
+  it("refuses a round's rows after it", async () => {
+    await expect(run([1], tripling)).rejects.toMatchObject({
+      code: "JOB_INVALID",
+      message: expect.stringMatching(/output escaped.*"triple"/),
+    });
+  });
+
+  it("fails, and does not wait, if a stored plan reads a round that was skipped", async () => {
+    const counted: Plan<number> = (rows, tools) => ({
+      n: (tripling(rows, tools)["escaped"] as Input<unknown>).total("n", count()),
+    });
+    const whole = compile(pipelineOf(counted), {});
+    const code = whole.upTo!(whole.pipeline!.outputs[0]!.of, "n");
+    const root = join(folder.path, "stored");
+    const planRun = new PlanRun(
+      { code, plan: code.plan(), splits: [{ ranges: [] }], partitions: 1 },
+      {
+        attempt: (stage, task) => attemptSettings(join(root, String(stage.id)), stage.kind, task),
+        ports: () => ({ source: memorySource([50]), sinks: new MemorySinks() }),
+      },
+    );
+    await expect(planRun.all()).rejects.toMatchObject({
+      code: "JOB_INVALID",
+      message: expect.stringContaining("loop ended"),
+    });
+  });
+
+  it("hands on a map with tuples as keys", async () => {
+    const { outputs } = await run([1, 2], (rows, { repeat }) => {
+      const table = repeat(
+        "same",
+        rows
+          .keyBy(
+            (n) => [n, "x"],
+            (n) => -n,
+          )
+          .toMap("table"),
+        2,
+        (last) => last,
+      );
+      return { found: rows.map((n, { table }) => table.get([n, "x"]), { table }) };
+    });
+    expect(outputs["found"]).toEqual([-1, -2]);
+  });
+});
+
+describe("a function that modifies what it gets", () => {
+  class Tier {
+    rank = 1;
+  }
+  const gold = new Tier();
+
+  it("does not change the row for other steps, and objects in the row keep their identity", async () => {
+    const { outputs } = await run([3, 4], (rows) => {
+      const made = rows.map((n) => ({
+        n,
+        tier: gold,
+        tags: ["a"],
+        at: new Date(n),
+        seen: new Map([[1, 2]]),
+      }));
+      const spoilt = made.map((row) => {
+        Object.assign(row, { n: 0, more: true }).tags.push("b");
+        row.at.setTime(9);
+        row.seen.clear();
+        row.tier.rank += 1;
+        return row.tags.length;
+      });
+      return {
+        spoilt,
+        kept: made.map(({ tier, ...row }) => ({ ...row, isGold: tier === gold && tier.rank === 1 })),
+      };
+    });
+    expect(outputs["spoilt"]).toEqual([2, 2]);
+    expect(outputs["kept"]).toEqual(
+      [3, 4].map((n) => ({ n, tags: ["a"], at: new Date(n), seen: new Map([[1, 2]]), isGold: true })),
+    );
+  });
+
+  it("does not change the value that a join gives to several rows", async () => {
+    const { outputs } = await run([1, 2, 3], (rows) => {
+      const stock = rows
+        .keyBy(
+          () => "k",
+          (n) => n,
+        )
+        .reduce("stock", all({ left: sum() }));
+      return {
+        left: rows
+          .keyBy(
+            () => "k",
+            (n) => n,
+          )
+          .join("with stock", stock)
+          .map(([, [n, own]]) => Object.assign(own, { left: own.left - n }).left),
+      };
+    });
+    expect(outputs["left"]).toEqual([5, 4, 3]);
+  });
+
+  it("does not change a side value for other steps", async () => {
+    const { outputs } = await run([5, 1, 3], (rows) => {
+      const list = rows.total("list", collect());
+      return {
+        both: list.map((own, { least }) => [least, own[0]], { least: list.map((own) => own.sort()[0]) }),
+      };
+    });
+    expect(outputs["both"]).toEqual([[1, 5]]);
+  });
+
+  it("is reported if the value is a large one that many rows share", async () => {
+    const table = range(500);
+    const { warnings } = await run(
+      [1, 2, 3],
+      (rows) => {
+        const made = rows.map((n) => ({ n, table }));
+        return { a: made.map((row) => row.table.push(1)), b: made.map((row) => row.table.length) };
+      },
+      { splitRecords: 3 },
+    );
+    expect(warnings).toEqual([expect.stringContaining("modified a large array")]);
+  });
+});
+
+describe("rows that several stages need", () => {
+  const draw = (): number => Math.random();
+  const split = (drawn: Pick<Input<{ n: number; lot: number }>, "filter">) => ({
+    low: drawn
+      .filter(({ lot }) => lot < 0.5)
+      .sortBy("by lot", ({ lot }) => lot)
+      .map(({ n }) => n),
+    high: drawn.filter(({ lot }) => lot >= 0.5).map(({ n }) => n),
+  });
+
+  it.each<[string, Plan<number>]>([
+    ["visibly random", (rows) => split(rows.map((n) => ({ n, lot: Math.random() })))],
+    ["persisted", (rows) => split(rows.map((n) => ({ n, lot: draw() })).persist())],
+  ])("are computed once if they are %s, and keep their order", async (_name, plan) => {
+    const { outputs } = await run(range(300), plan);
+    expect(ascending([...outputs["low"]!, ...outputs["high"]!])).toEqual(range(300));
+    expect(outputs["high"]).toEqual(ascending(outputs["high"]));
+  });
+
+  it("fail the job if they differ, and the error names the fix", async () => {
+    const failure = run(range(300), (rows) => split(rows.map((n) => ({ n, lot: draw() }))));
+    await expect(failure).rejects.toMatchObject({
+      message: expect.stringMatching(/map\(\) after "rows".* not deterministic.*persist\(\)/),
+      details: { reason: "notDeterministic" },
+    });
+  });
+
+  it("come from a new closure each time", async () => {
+    const { outputs } = await run(
+      range(20),
+      (rows) => {
+        const seen = new Set<number>();
+        const firsts = rows.filter((n) => !seen.has(n % 5) && seen.add(n % 5) !== undefined);
+        return { shares: firsts.map((_n, { all }) => all, { all: firsts.total("all", count()) }) };
+      },
+      { splitRecords: 20 },
+    );
+    expect(outputs["shares"]).toEqual([5, 5, 5, 5, 5]);
+  });
+
+  it("are read once from a database", () => {
+    const source = defineSource({ name: "db", splits: () => [0], read: () => [1] });
+    const pipeline = definePipeline({
+      name: "p",
+      inputs: { db: { reader: { ...source.reader, isPlain: true } } as typeof source },
+      plan: ({ db }) => ({
+        sorted: db.sortBy("sorted", (n) => n),
+        shares: db.map((_n, { all }) => all, { all: db.total("all", count()) }),
+      }),
+    });
+    const { stages } = compile(pipeline, {}).plan();
+    expect(stages.filter(({ input }) => input.type !== "exchanges")).toHaveLength(1);
+  });
+
+  it("count once, although a sort takes a sample of them", async () => {
+    const { outcomes } = await run(range(9), (rows) => {
+      const sums = rows
+        .keyBy(
+          (n) => n,
+          (n) => n,
+        )
+        .reduce("sums", sum());
+      return {
+        sorted: sums
+          .map((pair, _side, { counters }) => counters.add("rows") ?? pair)
+          .sortBy("sorted", ([key]) => key),
+      };
+    });
+    expect(outcomes.reduce((all, { counters }) => all + (counters["rows"] ?? 0), 0)).toBe(9);
+  });
+});
+
+describe("keys", () => {
+  it.each<[string, Plan<number>, RegExp]>([
+    [
+      "join",
+      (rows) => ({
+        j: rows
+          .keyBy((n): string | number => n)
+          .join(
+            "ids",
+            rows.keyBy((n) => String(n)),
+          ),
+      }),
+      /"ids".*number and string.*never match/,
+    ],
+    [
+      "join of tuples",
+      (rows) => ({
+        j: rows
+          .keyBy((n): ["a", number | bigint] => ["a", n])
+          .join(
+            "ids",
+            rows.keyBy((n) => ["a", BigInt(n)]),
+          ),
+      }),
+      /bigint and number in part 2/,
+    ],
+    [
+      "broadcast join",
+      (rows) => ({
+        j: rows
+          .map((id) => ({ id }))
+          .joinOn(rows.map((n) => ({ id: new Date(n) as never as number })).broadcast(), "id"),
+      }),
+      /"join on id".*Date and number/,
+    ],
+    [
+      "sort",
+      (rows) => ({ s: rows.sortBy("order", (n) => (n === 4 ? "4" : n), "descending") }),
+      /"order".*sorted by type/,
+    ],
+    [
+      "reduce",
+      (rows) => ({ r: rows.keyBy((n) => (n === 4 ? 1n : 1)).reduce("ones", count()) }),
+      /"ones".*different groups/,
+    ],
+    [
+      "max",
+      (rows) => ({ m: rows.map((n) => (n === 4 ? "4" : n)).total("most", max<string | number>()) }),
+      /max\(\).*number and string/,
+    ],
+    [
+      "join on null",
+      (rows) => ({
+        j: rows
+          .keyBy(() => [1, null])
+          .join(
+            "blanks",
+            rows.keyBy(() => [1, null]),
+          ),
+      }),
+      /"blanks".*null/,
+    ],
+  ])("of mixed types, or null, give one warning in a %s", async (_name, plan, expected) => {
+    expect((await run(range(6), plan)).warnings).toEqual([expect.stringMatching(expected)]);
+  });
+
+  it("give no warning if they are numbers, long ids and null", async () => {
+    const { warnings } = await run([1, 2n ** 60n, null], (rows) => ({
+      n: rows.keyBy((id) => id).reduce("ids", count()),
+    }));
+    expect(warnings).toEqual([]);
+  });
+});
+
+describe("a field that no row has", () => {
+  type Row = Record<string, number>;
+  const rows: Row[] = [{ shop: 1 }, { shop: 1 }, { shop: 2 }, { shop: 2, price: 3 }];
+
+  it.each<[string, Plan<Row>]>([
+    ["select", (rows) => ({ r: rows.select("shpo") })],
+    ["groupBy", (rows) => ({ r: rows.groupBy("shpo") })],
+    ["an aggregator of groupBy", (rows) => ({ r: rows.groupBy("shop", { n: max("shpo") }) })],
+    ["orderBy", (rows) => ({ r: rows.orderBy("-shpo").limit(1) })],
+    ["joinOn", (rows) => ({ r: rows.joinOn(rows, { shop: "shpo" }, "anti") })],
+    ["sum", (rows) => ({ r: rows.total("all", sum("shpo")) })],
+    ["topK", (rows) => ({ r: rows.groupBy([], { best: topK<Row>(1, "shpo") }) })],
+    ["countDistinct", (rows) => ({ r: rows.keyBy("shop").reduce("all", countDistinct("shpo")) })],
+  ])("fails %s", async (_name, plan) => {
+    await expect(run(rows, plan)).rejects.toThrow(/no field "shpo"; did you mean "shop"\?$/);
+  });
+
+  it.each<[string, Plan<Row>]>([
+    ["max", (rows) => ({ r: rows.total("all", max("shpo")) })],
+    ["collect", (rows) => ({ r: rows.keyBy("shop").reduce("all", collect("shpo") as never) })],
+    ["keyBy", (rows) => ({ r: rows.keyBy("shop", "shpo") })],
+    ["a function", (rows) => ({ r: rows.groupBy("shop", { n: sum((row) => row["shpo"]) }) })],
+    [
+      "topK",
+      (rows) => ({
+        r: rows.total(
+          "all",
+          topK(1, (row) => row["shpo"]),
+        ),
+      }),
+    ],
+    [
+      "plain values",
+      (rows) => ({ r: rows.map((row) => row["shpo"]).total("all", min<number | undefined>()) }),
+    ],
+  ])("is a warning for %s", async (_name, plan) => {
+    expect((await run(rows, plan)).warnings).toEqual([expect.stringMatching(/"shpo"|misspelled/)]);
+  });
+
+  it("is a warning for count, which takes none", async () => {
+    const pipeline = pipelineOf<Row>((rows) => ({ r: rows.groupBy("shop", { n: count("price" as never) }) }));
+    const warnings = compile(pipeline, {}).pipeline?.warnings;
+    expect(warnings).toEqual([expect.stringContaining('count("price") counts all values')]);
+  });
+
+  it("is not one that only the last task has", async () => {
+    const { outputs, warnings } = await run(rows, (rows) => ({
+      r: rows.groupBy([], { sum: sum("price"), most: max((row) => row["price"]) }),
+    }));
+    expect([outputs["r"], warnings]).toEqual([[{ sum: 3, most: 3 }], []]);
+  });
+
+  it("is refused when the plan is built, if the fields are declared", () => {
+    const inputs = { rows: jsonLines({ fields: { shop: "string", price: "number" } }) };
+    const planned = (plan: Plan<Row>) => () =>
+      compile(
+        definePipeline({ name: "p", inputs, plan: ({ rows }, tools) => plan(rows as never, tools) as never }),
+        {},
+      );
+    expect(
+      planned((rows) => ({ r: rows.groupBy("shop", { n: count() }).orderBy("price" as never) })),
+    ).toThrow('Pipeline p: orderBy: the rows have no field "price"; they have "shop", "n".');
+    expect(planned((rows) => ({ r: rows.total("all", topK<Row>(1, "prize")) }))).toThrow('mean "price"');
+    expect(planned((rows) => ({ r: rows.orderBy("shop", "descending" as never) }))).toThrow("as a list");
+    expect(planned((rows) => ({ r: rows.distinct("shop" as never) }))).toThrow("compares whole rows");
+    const outer = (rows: Rows<Row>) =>
+      rows.joinOn(
+        rows.map(({ shop }) => ({ shop, n: 1 })),
+        "shop",
+        "left",
+      );
+    expect(planned((rows) => ({ r: outer(rows).limit(1).write(csv()) }))).toThrow("Name them with select()");
+    expect(planned((rows) => ({ r: outer(rows).select("shop", "n").write(csv()) }))).not.toThrow();
+    expect(planned((rows) => ({ r: rows.joinOn(rows, "shop") }))).toThrow(
+      'both sides have the field "price"',
+    );
+  });
+});
+
+it("refuses a field that both sides of a join have", async () => {
+  await expect(run([{ id: 1, name: "a" }], (rows) => ({ r: rows.joinOn(rows, "id") }))).rejects.toThrow(
+    'both sides have the field "name"',
+  );
+});
+
+it.each<[string, Plan<number>]>([
+  ["an async map", (rows) => ({ r: rows.map(async (n) => n) })],
+  [
+    "a map that returns a promise",
+    (rows) => ({ r: rows.map((n) => Promise.resolve(n)).filter(() => false) }),
+  ],
+  ["promises from flatMap", (rows) => ({ r: rows.flatMap((n) => [Promise.resolve(n)]) })],
+  ["an async field", (rows) => ({ r: rows.map((n) => ({ n })).withFields({ m: () => Promise.resolve(1) }) })],
+  ["an async value", (_rows, { value }) => ({ r: value(1).map((n) => Promise.resolve(n)) })],
+  ["an async aggregator", (rows) => ({ r: rows.total("n", count((async () => true) as never)) })],
+])("refuses %s", async (_name, plan) => {
+  await expect(run([1], plan)).rejects.toThrow(/promise|async/);
+});
+
+describe("a long plan", () => {
+  it("may have values that each use the last one twice", async () => {
+    const { outputs } = await run([2 ** 100], (rows) => {
+      let x = rows.total("sum", sum());
+      for (let i = 0; i < 3_000; i++)
+        x = x.map((v, { half }) => (v > 1 ? v - half : v), { half: x.map((v) => v / 2) });
+      return { x };
+    });
+    expect(outputs["x"]).toEqual([1]);
+  });
+
+  it("may have thousands of steps in a row", async () => {
+    const { outputs } = await run([0, 1], (rows) => {
+      let pairs = rows.keyBy(
+        (n) => n,
+        (n) => n,
+      );
+      for (let i = 0; i < 4_000; i++) pairs = pairs.mapValues((n) => n + 1).filter(() => true);
+      return { pairs };
+    });
+    expect(outputs["pairs"]).toEqual([
+      [0, 4_000],
+      [1, 4_001],
+    ]);
+  });
+});
+
+describe("steps on flat rows", () => {
+  it("keep null and undefined as the key of a group", async () => {
+    for (const k of [null, undefined]) {
+      const { outputs } = await run([{ k }, { k }], (rows) => ({
+        r: rows.groupBy("k" as never, { n: count() }),
+      }));
+      expect(outputs["r"]).toStrictEqual([{ k, n: 2 }]);
+    }
+  });
+
+  it("take any text as the name of a field", async () => {
+    const names = ["__proto__", "constructor", '"]; throw 1; //', "a\u2028b", "0"];
+    const row = Object.fromEntries(names.map((name, index) => [name, index]));
+    const { outputs } = await run([row, row], (rows) => {
+      const grouped = rows
+        .select(...names)
+        .withFields({ toString: () => 7 })
+        .groupBy([...names, "toString"] as never[], { valueOf: count() });
+      return {
+        r: grouped.joinOn(rows.select("0").distinct(), "0" as never).map((each) => Object.entries(each)),
+      };
+    });
+    expect(outputs["r"]).toEqual([[...Object.entries(row), ["toString", 7], ["valueOf", 2]]]);
+  });
+
+  it("stop reading at a limit, and send only the best rows to one", async () => {
+    const rows = range(3_000).map((n) => ({ n: (n * 37) % 3_000 }));
+    const first = await run(rows, (rows) => ({ r: rows.limit(2) }));
+    expect(first.outputs["r"]).toEqual([{ n: 0 }, { n: 37 }]);
+    expect(first.outcomes.map(({ metrics }) => metrics.recordsIn).slice(0, 3)).toEqual([2, 2, 2]);
+    const best = await run(rows, (rows) => ({ r: rows.orderBy("n").limit(2) }));
+    expect(best.outputs["r"]).toEqual([{ n: 0 }, { n: 1 }]);
+    expect(best.outcomes.at(-1)!.metrics.recordsIn).toBeLessThan(150);
+  });
+
+  it("do not count a skipped record towards a limit", async () => {
+    const halves = (n: number) =>
+      (function* () {
+        yield n;
+        if (n === 0) throw new Error("bad");
+      })();
+    const { outputs } = await run(range(4), (rows) => ({ r: rows.flatMap(halves).limit(2) }), {
+      skipBadRecords: 1,
+      splitRecords: 4,
+    });
+    expect(outputs["r"]).toEqual([1, 2]);
+  });
+
+  it("draw the same sample however the rows are split, and draw equal rows one by one", async () => {
+    const plan: Plan<number> = (rows) => ({
+      a: rows.sample(0.25, 1),
+      b: rows.sample(0.25, 2),
+      twice: rows.sample(0.5).sample(0.5),
+      equal: rows.map(() => "x").sample(0.25),
+    });
+    const { outputs } = await run(range(4_000), plan, { splitRecords: 4_000 });
+    for (const rows of Object.values(outputs)) expect(Math.abs(rows.length - 1_000)).toBeLessThan(110);
+    expect(outputs["a"]).not.toEqual(outputs["b"]);
+    expect((await run(range(4_000).reverse(), plan)).outputs["a"]!.toReversed()).toEqual(outputs["a"]);
+  });
+
+  it("aggregate before the shuffle, also with functions and an aggregator of one's own", async () => {
+    const product = defineAggregator({
+      initial: () => 1n,
+      add: (p, { n }: { n: number }) => p * BigInt((n % 3) + 1),
+      merge: (a, b) => a * b,
+    });
+    const rows = range(900).map((n) => ({ k: n % 2, n }));
+    const { outputs, outcomes } = await run(rows, (rows) => ({
+      r: rows.groupBy("k", { a: sum("n"), b: max(({ n }) => -n), product }).orderBy("k"),
+    }));
+    expect(outputs["r"]).toEqual(
+      [0, 1].map((k) => ({ k, a: 202_050 + 450 * k, b: -k, product: 6n ** 150n })),
+    );
+    expect(outcomes[0]!.metrics.recordsOut).toBe(2);
+  });
+
+  it("count more distinct values than fit in memory", async () => {
+    const rows = range(6_000).map((n) => ({ id: n % 3 === 0 ? `id ${n % 2_000}` : n % 2_500 }));
+    const { outputs } = await run(rows, (rows) => ({ r: rows.groupBy([], { n: countDistinct("id") }) }), {
+      memoryBytes: 20_000,
+    });
+    expect(outputs["r"]).toEqual([{ n: new Set(rows.map(({ id }) => id)).size }]);
+  });
+});

@@ -1,0 +1,100 @@
+/** The steps on flat rows and the warnings of a job, through the command: alone, in the simulator, and on a cluster that loses its leader. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { type AnyPipeline, resumeJob, submitJob } from "fanfold";
+import { beforeEach, expect, it } from "vitest";
+import { fanfold, outputLines, startWorker, tempFolder, token } from "./fanfold-process.js";
+import { patiently, Replicas } from "./replicas.js";
+
+let dir: string;
+const at = (name: string): string => join(dir, name);
+const sales = Array.from({ length: 300 }, (_, n) => ({ shop: `s${n % 7}`, price: n % 11 }));
+const misspelled = /all values of max\(\).* are undefined/;
+
+function write(name: string, plan: string): string {
+  const code = `
+    import { count, definePipeline, jsonLines, max, sum } from "fanfold";
+    export default definePipeline({ name: "flat", inputs: { sales: jsonLines() }, plan({ sales }) { ${plan} } });`;
+  writeFileSync(at(name), code);
+  return at(name);
+}
+
+const rowsOf = (out: string, name: string) =>
+  outputLines(join(at(out), name)).map((line) => JSON.parse(line));
+
+beforeEach(() => {
+  dir = tempFolder();
+  writeFileSync(at("sales.jsonl"), sales.map((sale) => `${JSON.stringify(sale)}\n`).join(""));
+});
+
+it("warns once, though every task sees the cause, also with --quiet", async () => {
+  const job = write("job.ts", `return { shops: sales.groupBy("shop", { most: max((sale) => sale.prize) }) };`);
+  const args = [
+    "run",
+    job,
+    at("sales.jsonl"),
+    "--out",
+    at("out"),
+    "--split-size",
+    "1000",
+    "--quiet",
+    "--json",
+  ];
+  const { exitCode, stdout, stderr } = await fanfold(args);
+  expect(exitCode, stderr).toBe(0);
+  const { warnings, stages } = JSON.parse(stdout);
+  expect(stages[0].tasks).toBeGreaterThan(3);
+  expect(warnings).toEqual([expect.stringMatching(misspelled)]);
+  expect(stderr).toBe(`warning: ${warnings[0]}\n`);
+});
+
+it("gives the same rows in the simulator, whichever workers die", async () => {
+  const job = write(
+    "job.ts",
+    `const some = sales.sample(0.5).persist();
+     const totals = some.groupBy("shop", { total: sum("price") });
+     const rows = some.union(sales).joinOn(totals.broadcast(), "shop").distinct();
+     return { rows: rows.orderBy(["-total", "shop", "price"]).limit(20) };`,
+  );
+  const { exitCode, stdout, stderr } = await fanfold([
+    "sim",
+    job,
+    at("sales.jsonl"),
+    "--seeds",
+    "4",
+    "--kill-workers",
+    "--json",
+  ]);
+  expect(exitCode, stderr).toBe(0);
+  expect(JSON.parse(stdout)).toMatchObject({ ended: { succeeded: 4 }, failures: [] });
+});
+
+it("keeps warnings and random rows through a failure, a new leader and a resume", async () => {
+  const plan = (last: string) => `
+    const drawn = sales.withFields({ lot: () => Math.floor(Math.random() * 1000) });
+    const totals = drawn.groupBy("shop", { total: sum("lot"), most: max((sale) => sale.prize) });
+    const joined = drawn.joinOn(totals.select("shop", "total"), "shop");
+    return { totals, checked: joined.groupBy(["shop", "total"], { again: sum("lot"), n: count() }).map((row) => ${last}) };`;
+  const replicas = await Replicas.start(dir);
+  await replicas.leader();
+  await startWorker("w1", replicas.urls, at("w1"), ["--slots", "2"]);
+  const target = { coordinators: replicas.urls.split(","), token };
+  const options = { ...target, reducers: 2, splitBytes: 2_000, inputs: at("sales.jsonl"), out: at("out") };
+  const run = await patiently(() => submitJob<AnyPipeline>(write("broken.ts", plan("row.no.such")), options));
+  await expect(run.result()).rejects.toMatchObject({ code: "USER_CODE_FAILED" });
+
+  await replicas.kill(await replicas.leader());
+  await replicas.leader();
+  const { stdout } = await fanfold(["status", run.id, "--coordinators", replicas.urls]);
+  expect(stdout.split("\n").filter((line) => misspelled.test(line))).toHaveLength(1);
+
+  const module = write("mended.ts", plan("row"));
+  const again = await patiently(() => resumeJob<AnyPipeline>(run.id, { ...target, module }));
+  expect((await again.result()).warnings).toEqual([expect.stringMatching(misspelled)]);
+  const checked = rowsOf("out", "checked");
+  expect(checked.reduce((all, { n }) => all + n, 0)).toBe(sales.length);
+  expect(checked.map(({ again }) => again)).toEqual(checked.map(({ total }) => total));
+  const pairs = (rows: { shop: string; total: number }[]) =>
+    rows.map(({ shop, total }) => [shop, total]).sort();
+  expect(pairs(rowsOf("out", "totals"))).toEqual(pairs(checked));
+});
