@@ -28,7 +28,10 @@ beforeEach(() => {
 });
 
 it("warns once, though every task sees the cause, also with --quiet", async () => {
-  const job = write("job.ts", `return { shops: sales.groupBy("shop", { most: max((sale) => sale.prize) }) };`);
+  const job = write(
+    "job.ts",
+    `return { shops: sales.groupBy("shop", { most: max((sale) => sale.prize) }) };`,
+  );
   const args = [
     "run",
     job,

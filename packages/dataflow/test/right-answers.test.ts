@@ -235,8 +235,15 @@ describe("rows that several stages need", () => {
     expect(outputs["high"]).toEqual(ascending(outputs["high"]));
   });
 
-  it("fail the job if they differ, and the error names the fix", async () => {
-    const failure = run(range(300), (rows) => split(rows.map((n) => ({ n, lot: draw() }))));
+  it("give a warning if only their values differ, since the result can be right", async () => {
+    const { warnings } = await run(range(300), (rows) => split(rows.map((n) => ({ n, lot: draw() }))));
+    expect(warnings).toEqual([expect.stringMatching(/is not deterministic.*Add persist\(\)/)]);
+  });
+
+  it("fail the job if their counts differ, and the error names the fix", async () => {
+    let calls = 0;
+    const isKept = () => ++calls > 5;
+    const failure = run(range(300), (rows) => split(rows.filter(isKept).map((n) => ({ n, lot: 0 }))));
     await expect(failure).rejects.toMatchObject({
       message: expect.stringMatching(/map\(\) after "rows".* not deterministic.*persist\(\)/),
       details: { reason: "notDeterministic" },

@@ -52,13 +52,19 @@ function countedOf<T extends Observation["type"]>({ observed }: ObservedStage, t
 }
 
 /** Returns the warnings of a finished stage. The rounds of a loop give equal texts. */
-export function warningsOfStage(stage: ObservedStage): readonly string[] {
+export function warningsOfStage(
+  stage: ObservedStage,
+  others: () => readonly ObservedStage[],
+): readonly string[] {
+  // The rows may differ only in a field that one of the stages ignores, so the result can be right.
+  const differing = differingStep(stage, others, "hashes");
+  const changed = differing === undefined ? [] : [notDeterministic(differing)];
   const nulls = countedOf(stage, "nullMatches").map(
     ({ step }) =>
       `${step} pairs rows whose key is or contains null; in SQL such keys match nothing. Drop them with filter(), or use joinOn().`,
   );
   const lacking = lackingFields(stage).filter(({ isError }) => !isError);
-  return [...mixedKeys(stage), ...nulls, ...lacking.map(lackText)].map((text) =>
+  return [...mixedKeys(stage), ...nulls, ...changed, ...lacking.map(lackText)].map((text) =>
     text.replace(/#\d+(?=["/])/g, ""),
   );
 }
@@ -74,18 +80,31 @@ export function errorOfStage(
   const lacking = lackingFields(stage).find(({ isError }) => isError);
   if (lacking !== undefined)
     return { code: "USER_CODE_FAILED", message: lackText(lacking), details: { field: lacking.field } };
-  const [rows, hashes] = [countedOf(stage, "rows"), countedOf(stage, "hashes")];
-  for (const other of rows.length === 0 ? [] : others()) {
-    const isCutAlike = String(stage.pieces) === String(other.pieces);
-    const theirs = [...countedOf(other, "rows"), ...countedOf(other, "hashes")];
-    const differing = [...rows, ...(isCutAlike ? hashes : [])].find((own) =>
-      theirs.some(({ type, id, count }) => type === own.type && id === own.id && count !== own.count),
+  const step = differingStep(stage, others, "rows");
+  if (step === undefined) return undefined;
+  return { code: "JOB_FAILED", message: notDeterministic(step), details: { reason: "notDeterministic" } };
+}
+
+/** Returns a step whose rows another stage has computed too, with another count or other hashes. */
+function differingStep(
+  stage: ObservedStage,
+  others: () => readonly ObservedStage[],
+  type: "rows" | "hashes",
+): string | undefined {
+  const own = countedOf(stage, type);
+  for (const other of own.length === 0 ? [] : others()) {
+    if (type === "hashes" && String(stage.pieces) !== String(other.pieces)) continue;
+    const theirs = countedOf(other, type);
+    const differing = own.find(({ id, count }) =>
+      theirs.some((each) => each.id === id && each.count !== count),
     );
-    if (differing === undefined) continue;
-    const message = `${differing.step} is not deterministic: two stages computed its rows, and got different ones. Add persist() after it, so that they are computed once. If a resume has changed its code, repeat it with --from.`;
-    return { code: "JOB_FAILED", message, details: { reason: "notDeterministic" } };
+    if (differing !== undefined) return differing.step;
   }
   return undefined;
+}
+
+function notDeterministic(step: string): string {
+  return `${step} is not deterministic: two stages computed its rows, and got different ones. Add persist() after it, so that they are computed once. If a resume has changed its code, repeat it with --from.`;
 }
 
 function lackingFields(stage: ObservedStage): readonly Counted<"lacks">[] {

@@ -61,9 +61,10 @@ export class TaskReports {
     const stage = {
       observed: Object.entries(summed(this.#doneOf(id).map(({ outcome }) => outcome.observed ?? {}))),
     };
-    this.error ??= errorOfStage(stage, () => (this.#skips.size > 0 ? [] : this.#observed));
+    const others = (): ObservedStage[] => (this.#skips.size > 0 ? [] : this.#observed);
+    this.error ??= errorOfStage(stage, others);
+    for (const text of warningsOfStage(stage, others)) this.warnings.set(text, text);
     this.#observed.push(stage);
-    for (const text of warningsOfStage(stage)) this.warnings.set(text, text);
   }
 
   /** Whether each task has ended well. */

@@ -229,7 +229,7 @@ describe("keys and values of declared fields in a kernel", () => {
     }
   });
 
-  test("may be missing where they are declared so, but not from keys and sums", async () => {
+  test("may be missing where they are declared so, and sums skip them, but not from keys", async () => {
     const job = (map: unknown, combine: unknown): AnyJob =>
       checkJob({
         name: "optional",
@@ -249,9 +249,8 @@ describe("keys and values of declared fields in a kernel", () => {
         code: "KEY_UNSUPPORTED",
         details: { offset: whole.length },
       });
-      const missing = run(job(keyBy("k", pick("n")), sum()), `${whole}{"k":"a"}\n`, { kernels, splits: 1 });
-      await expect(missing).rejects.toMatchObject({ code: "USER_CODE_FAILED" });
     }
+    await sameEitherWay(job(keyBy("k", pick("n")), sum()), `${whole}{"k":"a"}\n`);
   });
 
   test("empty the table when it is full of long keys, and leave a key that is too long", async () => {

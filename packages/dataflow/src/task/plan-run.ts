@@ -116,10 +116,11 @@ export class PlanRun {
   }
 
   #judge(stage: ObservedStage): void {
-    const error = errorOfStage(stage, () => (this.#hasSkips ? [] : this.#observed));
+    const others = (): ObservedStage[] => (this.#hasSkips ? [] : this.#observed);
+    const error = errorOfStage(stage, others);
     if (error !== undefined) throw FanfoldError.fromReport(error);
+    for (const text of warningsOfStage(stage, others)) this.#warn(text, text);
     this.#observed.push(stage);
-    for (const text of warningsOfStage(stage)) this.#warn(text, text);
   }
 
   #warn(topic: string, text: string): void {

@@ -133,7 +133,7 @@ export function closeStage(job: JobRecord, stage: StageTable, atMs: number, even
     job.fail(error, atMs, events);
     return;
   }
-  for (const text of warningsOfStage(stage)) job.warn(text);
+  for (const text of warningsOfStage(stage, comparable)) job.warn(text);
   stage.finishedMs = atMs;
   if (stage.stage.output.type === "boundaries") {
     const samples = [...stage.keySamples].sort(([a], [b]) => a - b).map(([, sample]) => sample);
