@@ -1,58 +1,25 @@
 /** Pipelines whose result could be wrong without an error: each is right, fails, or warns with the cause. */
 import { join } from "node:path";
 import {
-  type AnyPipeline,
   all,
   collect,
   count,
   countDistinct,
   csv,
-  defineAggregator,
   definePipeline,
   defineSource,
   type Input,
   jsonLines,
   max,
   min,
-  type PlanTools,
   type Rows,
   sum,
   topK,
 } from "@fanfold/job";
-import { afterAll, describe, expect, it } from "vitest";
-import { compile, PlanRun, type TaskOutcome } from "../src/index.js";
-import { attemptSettings, MemorySinks, makeFolder, memorySource } from "./memory-ports.js";
-import { type PipelineRunOptions, runPipeline } from "./pipeline-runs.js";
-
-const folder = makeFolder();
-afterAll(() => folder.remove());
-let runs = 0;
-
-type Plan<T> = (rows: Input<T>, tools: PlanTools<unknown>) => Record<string, unknown>;
-
-const pipelineOf = <T>(plan: Plan<T>): AnyPipeline =>
-  definePipeline({
-    name: "p",
-    inputs: { rows: jsonLines<T>() },
-    plan: ({ rows }, tools) => plan(rows as Input<T>, tools) as never,
-  });
-
-async function run<T>(records: readonly T[], plan: Plan<T>, options: Partial<PipelineRunOptions> = {}) {
-  const warnings: string[] = [];
-  const outcomes: TaskOutcome[] = [];
-  const rows = records.map((record) => ["/in/a", structuredClone(record)] as const);
-  const outputs = await runPipeline(pipelineOf(plan), { rows }, join(folder.path, String(runs++)), {
-    partitions: 2,
-    splitRecords: Math.ceil(records.length / 3),
-    onWarning: (text) => warnings.push(text),
-    onOutcome: (outcome) => outcomes.push(outcome),
-    ...options,
-  });
-  return { outputs, warnings, outcomes };
-}
-
-const range = (length: number): number[] => Array.from({ length }, (_, i) => i);
-const ascending = (rows: unknown): number[] => (rows as number[]).toSorted((a, b) => a - b);
+import { describe, expect, it } from "vitest";
+import { compile, PlanRun } from "../src/index.js";
+import { attemptSettings, MemorySinks, memorySource } from "./memory-ports.js";
+import { ascending, folder, type Plan, pipelineOf, range, run } from "./small-runs.js";
 
 describe("a loop", () => {
   const tripling: Plan<number> = (rows, { repeat }) => {
@@ -466,117 +433,4 @@ it.each<[string, Plan<number>]>([
   ["an async aggregator", (rows) => ({ r: rows.total("n", count((async () => true) as never)) })],
 ])("refuses %s", async (_name, plan) => {
   await expect(run([1], plan)).rejects.toThrow(/promise|async/);
-});
-
-describe("a long plan", () => {
-  it("may have values that each use the last one twice", async () => {
-    const { outputs } = await run([2 ** 100], (rows) => {
-      let x = rows.total("sum", sum());
-      for (let i = 0; i < 3_000; i++)
-        x = x.map((v, { half }) => (v > 1 ? v - half : v), { half: x.map((v) => v / 2) });
-      return { x };
-    });
-    expect(outputs["x"]).toEqual([1]);
-  });
-
-  it("may have thousands of steps in a row", async () => {
-    const { outputs } = await run([0, 1], (rows) => {
-      let pairs = rows.keyBy(
-        (n) => n,
-        (n) => n,
-      );
-      for (let i = 0; i < 4_000; i++) pairs = pairs.mapValues((n) => n + 1).filter(() => true);
-      return { pairs };
-    });
-    expect(outputs["pairs"]).toEqual([
-      [0, 4_000],
-      [1, 4_001],
-    ]);
-  });
-});
-
-describe("steps on flat rows", () => {
-  it("keep null and undefined as the key of a group", async () => {
-    for (const k of [null, undefined]) {
-      const { outputs } = await run([{ k }, { k }], (rows) => ({
-        r: rows.groupBy("k" as never, { n: count() }),
-      }));
-      expect(outputs["r"]).toStrictEqual([{ k, n: 2 }]);
-    }
-  });
-
-  it("take any text as the name of a field", async () => {
-    const names = ["__proto__", "constructor", '"]; throw 1; //', "a\u2028b", "0"];
-    const row = Object.fromEntries(names.map((name, index) => [name, index]));
-    const { outputs } = await run([row, row], (rows) => {
-      const grouped = rows
-        .select(...names)
-        .withFields({ toString: () => 7 })
-        .groupBy([...names, "toString"] as never[], { valueOf: count() });
-      return {
-        r: grouped.joinOn(rows.select("0").distinct(), "0" as never).map((each) => Object.entries(each)),
-      };
-    });
-    expect(outputs["r"]).toEqual([[...Object.entries(row), ["toString", 7], ["valueOf", 2]]]);
-  });
-
-  it("stop reading at a limit, and send only the best rows to one", async () => {
-    const rows = range(3_000).map((n) => ({ n: (n * 37) % 3_000 }));
-    const first = await run(rows, (rows) => ({ r: rows.limit(2) }));
-    expect(first.outputs["r"]).toEqual([{ n: 0 }, { n: 37 }]);
-    expect(first.outcomes.map(({ metrics }) => metrics.recordsIn).slice(0, 3)).toEqual([2, 2, 2]);
-    const best = await run(rows, (rows) => ({ r: rows.orderBy("n").limit(2) }));
-    expect(best.outputs["r"]).toEqual([{ n: 0 }, { n: 1 }]);
-    expect(best.outcomes.at(-1)!.metrics.recordsIn).toBeLessThan(150);
-  });
-
-  it("do not count a skipped record towards a limit", async () => {
-    const halves = (n: number) =>
-      (function* () {
-        yield n;
-        if (n === 0) throw new Error("bad");
-      })();
-    const { outputs } = await run(range(4), (rows) => ({ r: rows.flatMap(halves).limit(2) }), {
-      skipBadRecords: 1,
-      splitRecords: 4,
-    });
-    expect(outputs["r"]).toEqual([1, 2]);
-  });
-
-  it("draw the same sample however the rows are split, and draw equal rows one by one", async () => {
-    const plan: Plan<number> = (rows) => ({
-      a: rows.sample(0.25, 1),
-      b: rows.sample(0.25, 2),
-      twice: rows.sample(0.5).sample(0.5),
-      equal: rows.map(() => "x").sample(0.25),
-    });
-    const { outputs } = await run(range(4_000), plan, { splitRecords: 4_000 });
-    for (const rows of Object.values(outputs)) expect(Math.abs(rows.length - 1_000)).toBeLessThan(110);
-    expect(outputs["a"]).not.toEqual(outputs["b"]);
-    expect((await run(range(4_000).reverse(), plan)).outputs["a"]!.toReversed()).toEqual(outputs["a"]);
-  });
-
-  it("aggregate before the shuffle, also with functions and an aggregator of one's own", async () => {
-    const product = defineAggregator({
-      initial: () => 1n,
-      add: (p, { n }: { n: number }) => p * BigInt((n % 3) + 1),
-      merge: (a, b) => a * b,
-    });
-    const rows = range(900).map((n) => ({ k: n % 2, n }));
-    const { outputs, outcomes } = await run(rows, (rows) => ({
-      r: rows.groupBy("k", { a: sum("n"), b: max(({ n }) => -n), product }).orderBy("k"),
-    }));
-    expect(outputs["r"]).toEqual(
-      [0, 1].map((k) => ({ k, a: 202_050 + 450 * k, b: -k, product: 6n ** 150n })),
-    );
-    expect(outcomes[0]!.metrics.recordsOut).toBe(2);
-  });
-
-  it("count more distinct values than fit in memory", async () => {
-    const rows = range(6_000).map((n) => ({ id: n % 3 === 0 ? `id ${n % 2_000}` : n % 2_500 }));
-    const { outputs } = await run(rows, (rows) => ({ r: rows.groupBy([], { n: countDistinct("id") }) }), {
-      memoryBytes: 20_000,
-    });
-    expect(outputs["r"]).toEqual([{ n: new Set(rows.map(({ id }) => id)).size }]);
-  });
 });

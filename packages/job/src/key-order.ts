@@ -67,7 +67,8 @@ export function identityOf(value: unknown): unknown {
 
 function canonicalText(value: unknown): string {
   if (typeof value === "string") return `s${value.length}:${value}`;
-  if (typeof value !== "object" || value === null) return `${typeof value}:${String(value)};`;
+  if (isMissing(value)) return "n;";
+  if (typeof value !== "object") return `${typeof value}:${String(value)};`;
   if (value instanceof Date) return `d${value.getTime()};`;
   if (Array.isArray(value)) return `[${value.map(canonicalText).join("")}]`;
   if (value instanceof Map || value instanceof Set)
