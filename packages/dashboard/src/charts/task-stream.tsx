@@ -62,7 +62,7 @@ export function TaskStream({ kindOf, isRunning, endMs, onPick }: TaskStreamProps
         ref={frame}
         class="stream-frame"
         role="group"
-        aria-label={`Task stream of ${attempts.length} attempts; arrow keys move, plus and minus zoom, 0 fits. The same as a table stands below.`}
+        aria-label={`Task stream of ${attempts.length} attempts; keys: arrows, + and −, 0 to fit.`}
         // biome-ignore lint/a11y/noNoninteractiveTabindex: it is moved by keys
         tabIndex={0}
         onKeyDown={(event) => {
