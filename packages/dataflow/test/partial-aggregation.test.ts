@@ -98,7 +98,7 @@ describe.each(ways)("with kernels %s and %d bytes", (kernels, memoryBytes) => {
       const bad: Pair[] = [
         ["k5", "text"],
         ["k5", 7n],
-        ["k7", null],
+        ["k7", true],
       ];
       const pairs = [...numbers.slice(0, at), ...bad, ...numbers.slice(at)];
       const error = await errorOf(runPairs(reduce, [numbers, pairs], { memoryBytes }));
@@ -117,7 +117,8 @@ describe.each(ways)("with kernels %s and %d bytes", (kernels, memoryBytes) => {
     expect(least.partitions[0]![3]).toEqual(["k3", "t0.375"]);
     const mixed = [...numbers.slice(0, 500), ["k3", "-1"] as const, ...numbers.slice(500)];
     const greatest = await runPairs(max<number | string>(), [mixed, mixed], { memoryBytes });
-    expect(greatest.partitions[0]![3]).toEqual(["k3", 2993 / 8]);
+    // In the order of keys, every text is greater than every number.
+    expect(greatest.partitions[0]![3]).toEqual(["k3", "-1"]);
   });
 
   test("several of one field are those of all its values, whatever they are", async () => {
@@ -138,14 +139,12 @@ describe.each(ways)("with kernels %s and %d bytes", (kernels, memoryBytes) => {
   });
 
   test("several refuse what is no number as one does, and name the field", async () => {
-    const records = numbers.map(([key, n], i): Pair => [key, i === 2500 ? {} : { n }]);
+    const records = numbers.map(([key, n], i): Pair => [key, { n: i === 2500 ? true : n }]);
     const run = runPairs(all([count(), sum("n"), max("n")]), [records], { memoryBytes });
     const error = await errorOf(run);
     expect(error.code).toBe("USER_CODE_FAILED");
     expect(error.details).toMatchObject({ function: "reduce", key: '"k0"' });
-    expect(error.message).toContain(
-      'sum() takes numbers, but got a value of type undefined, in the field "n"',
-    );
+    expect(error.message).toContain('sum() takes numbers, but got a value of type boolean, in the field "n"');
   });
 
   test("of values of which the first is wanted, the others do not travel where keys repeat", async () => {
