@@ -137,9 +137,9 @@ export class Tormentor {
     return true;
   }
 
-  #repair(afterMs: number, mend: () => unknown): void {
+  #repair(afterMs: number, undo: () => unknown): void {
     const repair: Promise<void> = sleep(afterMs).then(async () => {
-      await mend();
+      await undo();
       this.#repairs.delete(repair);
     });
     this.#repairs.add(repair);

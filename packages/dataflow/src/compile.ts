@@ -17,7 +17,7 @@ import { encodeValue } from "./codec/codec.js";
 import { isStateless, programOfStage, type TaskGiven } from "./operators/stage-program.js";
 import { type Program, programOfJob } from "./program.js";
 
-/** A task of a job is told only the kind of its stage. */
+/** A task of a job receives only the kind of its stage. */
 export type StageOfTask = Pick<Stage, "kind"> & Partial<Stage>;
 
 export interface Compiled {

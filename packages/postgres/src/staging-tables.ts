@@ -94,7 +94,7 @@ export class StagingTables {
     return `${this.#schema}.${stagingTable}`;
   }
 
-  /** Of two rows with one key, either might win. A row with null in its key matches none, and would be added again by every run. */
+  /** If two rows share a key, either might win. A row with null in its key matches none, and would be added again by every run. */
   async #checkKeys(name: string, table: string, key: readonly string[]): Promise<void> {
     const keys = key.map(quotedIdentifier).join(", ");
     const { rows } = await this.#client.query<[string, string, boolean]>({

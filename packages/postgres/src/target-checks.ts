@@ -60,7 +60,7 @@ async function checkPolicy(client: Client, { name, sqlName }: TargetTable, comma
     );
 }
 
-/** Replacing deletes all rows, also those that come back with the same key, and a foreign key may pass that on. */
+/** Replacing deletes all rows, also those that come back with the same key, and a foreign key can cascade that. */
 async function checkReferences(client: Client, table: TargetTable): Promise<void> {
   // A view's rows are deleted in the tables that its rule depends on.
   const { rows } = await client.query<{ name: string; other: string }>(

@@ -1,4 +1,4 @@
-/** Replacing an output: what is kept, what is deleted, and what the user is told. */
+/** Replacing an output: the files that are kept or deleted, and the messages. */
 import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";

@@ -9,7 +9,7 @@ import { inTaskOrder, type Pairs, type Place } from "./operator.js";
 import { StageChain } from "./stage-chain.js";
 import { isPureStep, withComputed } from "./stage-values.js";
 
-/** What one task of a stage is given. */
+/** The inputs of one task of a stage. */
 export interface TaskGiven {
   /** The segments of each side value, in the order of `Stage.values`. */
   readonly values: readonly (readonly SegmentSlice[])[];

@@ -94,7 +94,7 @@ export interface FieldOptions<F extends FieldDeclaration> {
 /** The record that a declaration of fields describes. */
 export type DeclaredRecord<F extends FieldDeclaration> = { readonly [N in keyof F]: ValueOf<F[N]> };
 
-/** What a declared field must be, and whether it may be missing. */
+/** The type of a declared field, and whether it may be missing. */
 export interface FieldSpec {
   readonly name: string;
   readonly type: FieldType;
