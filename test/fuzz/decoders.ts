@@ -22,7 +22,7 @@ import { encodeNewSegment, encodeRecords, readSegment } from "../../packages/coo
 import { noFacts } from "../../packages/coordinator/src/stored-record.js";
 import { SegmentReader } from "../../packages/dataflow/src/segment/segment-reader.js";
 import { SegmentWriter } from "../../packages/dataflow/src/segment/segment-writer.js";
-import { RecordFileSink } from "../../packages/storage/src/formats/record-file.js";
+import { RecordFileSink } from "../../packages/storage/src/formats/binary/record-file.js";
 import { Authenticator, TokenSigner } from "../../packages/transport/src/index.js";
 
 export interface Decoder {

@@ -1,7 +1,7 @@
 export { spoolStandardInput } from "./bytes/standard-input.js";
-export { jsonTextOf } from "./formats/json-text.js";
+export { readRecords } from "./formats/binary/record-file.js";
+export { jsonTextOf } from "./formats/columns/json-text.js";
 export { beginningOf } from "./formats/open-input.js";
-export { readRecords } from "./formats/record-file.js";
 export { createRecordSource, lookAtInput, type RecordSourceLimits } from "./formats/record-source.js";
 export { createSinkFactory } from "./formats/sink-factory.js";
 export { taskPorts } from "./formats/task-ports.js";

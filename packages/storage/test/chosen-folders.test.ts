@@ -1,6 +1,6 @@
 import { csv, inFolders } from "@fanfold/job";
 import { expect, test } from "vitest";
-import { folderChoice } from "../src/formats/folder-names.js";
+import { folderChoice } from "../src/formats/folders/folder-names.js";
 
 const noon = new Date("2027-03-04T12:30:00Z");
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import type { RecordBatch, SinkSummary } from "@fanfold/dataflow";
 import type { InputRange, ReaderSpec } from "@fanfold/job";
 import { afterAll } from "vitest";
-import { listedFiles } from "../src/formats/file-list.js";
+import { listedFiles } from "../src/formats/folders/file-list.js";
 import { createRecordSource, type RecordSourceLimits } from "../src/index.js";
 
 /** A folder that is removed after the tests of the file that asks for it. */

@@ -4,7 +4,7 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { FileList } from "../src/formats/file-list.js";
+import { FileList } from "../src/formats/folders/file-list.js";
 import { prepareAttemptOutputDir, prepareStaging, publish, type WinningTask } from "../src/index.js";
 
 const [count, out, jobId] = [Number(process.argv[2]), process.argv[3]!, "job-1"];

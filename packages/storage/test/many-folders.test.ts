@@ -8,7 +8,7 @@ import { csv, inFolders } from "@fanfold/job";
 import { build } from "esbuild";
 import { describe, expect, test, vi } from "vitest";
 import { DiskSort } from "../src/disk-sort.js";
-import { FileList } from "../src/formats/file-list.js";
+import { FileList } from "../src/formats/folders/file-list.js";
 import {
   checkDestination,
   commitPublication,

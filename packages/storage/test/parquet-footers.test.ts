@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { parquet, type Reader } from "@fanfold/job";
 import { describe, expect, test } from "vitest";
-import { gregorianDay } from "../src/formats/parquet-footer.js";
+import { gregorianDay } from "../src/formats/parquet/parquet-footer.js";
 import { rangeOf, recordsOf, temporaryFolder } from "./files.js";
 import { hasPython, pythonAnswers } from "./python.js";
 import { withWarnings } from "./warnings.js";

@@ -7,7 +7,7 @@ import { decodeKey, encodeKey } from "@fanfold/dataflow";
 import { type Aggregator, type AnyJob, FanfoldError, type Key } from "@fanfold/job";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { jsonTextOf } from "../src/formats/json-text.js";
+import { jsonTextOf } from "../src/formats/columns/json-text.js";
 import { anyBreaks, broken, text } from "./random-inputs.js";
 import {
   anyPlan,

@@ -2,8 +2,8 @@
 import { csv } from "@fanfold/job";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type CsvDialect, studiedDialect } from "../src/formats/csv-dialect.js";
-import { usualDialect } from "../src/formats/usual-dialect.js";
+import { type CsvDialect, studiedDialect } from "../src/formats/csv/csv-dialect.js";
+import { usualDialect } from "../src/formats/csv/usual-dialect.js";
 
 const cell = fc.constantFrom(
   ..."a b ab 12 1.5 2024-01-01 ;x # x.y 1e5".split(" "),

@@ -1,6 +1,6 @@
 /** Names the line that an error is about by its number, as editors show it. */
 import { type ErrorDetails, FanfoldError, type ReaderSpec, type Split } from "@fanfold/job";
-import { SplitLineNumbers } from "./line-numbers.js";
+import { SplitLineNumbers } from "./text/line-numbers.js";
 
 /** The error as it is, where it is about no line, or its line cannot be found soon. */
 export async function withLineNumber(

@@ -1,6 +1,6 @@
 /** Compares the headers of an input's files: where the files have none, the first row of each is taken for one, and they differ. */
 import type { ReaderSpec } from "@fanfold/job";
-import type { ColumnNames } from "./column-names.js";
+import type { ColumnNames } from "./columns/column-names.js";
 
 interface FileHeader {
   readonly path: string;

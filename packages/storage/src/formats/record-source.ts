@@ -23,22 +23,24 @@ import {
 } from "../bytes/line-blocks.js";
 import { textHeadBytes } from "../bytes/text-form.js";
 import { withBigintAdvice } from "./bigint-advice.js";
-import { ReadSession, wasMapped } from "./block-batch.js";
-import type { ColumnNames } from "./column-names.js";
-import { CsvRecords } from "./csv-records.js";
+import { fixedRecordBatches } from "./binary/fixed-records.js";
+import type { ColumnNames } from "./columns/column-names.js";
+import { CsvRecords } from "./csv/csv-records.js";
+import { RowStarts } from "./csv/row-starts.js";
 import { hasLines, withLineNumber } from "./error-line.js";
-import { fixedRecordBatches } from "./fixed-records.js";
-import { FolderColumns, fileReader } from "./folder-columns.js";
-import { jsonFieldParser, jsonLineBatch, rounded } from "./json-lines.js";
-import { SplitLineNumbers } from "./line-numbers.js";
-import { goingOn, isMalformed } from "./malformed.js";
+import { FolderColumns, fileReader } from "./folders/folder-columns.js";
+import { jsonFieldParser, jsonLineBatch, rounded } from "./json/json-lines.js";
+import { splitFieldsParser } from "./lines/split-fields.js";
+import { wholeFileBatch } from "./lines/whole-file.js";
+import { wordParser } from "./lines/word-records.js";
 import { type OpenInput, openRange } from "./open-input.js";
-import { ownRecordBatches } from "./own-format.js";
-import { describeParquet, parquetBatches } from "./parquet-records.js";
+import { ownRecordBatches } from "./own/own-format.js";
+import { SourceRecords } from "./own/source-records.js";
+import { describeParquet, parquetBatches } from "./parquet/parquet-records.js";
 import { warnOnce } from "./reader-warning.js";
-import { RowStarts } from "./row-starts.js";
-import { SourceRecords } from "./source-records.js";
-import { splitFieldsParser } from "./split-fields.js";
+import { ReadSession, wasMapped } from "./text/block-batch.js";
+import { SplitLineNumbers } from "./text/line-numbers.js";
+import { goingOn, isMalformed } from "./text/malformed.js";
 import {
   batchesOf,
   beginningBlock,
@@ -48,10 +50,8 @@ import {
   textInputOf,
   unitsOf,
   utf8Batch,
-} from "./text-input.js";
-import { type BlockContext, textLineBatch } from "./text-lines.js";
-import { wholeFileBatch } from "./whole-file.js";
-import { wordParser } from "./word-records.js";
+} from "./text/text-input.js";
+import { type BlockContext, textLineBatch } from "./text/text-lines.js";
 
 /** Sizes, in bytes; the defaults are right unless memory is tight. */
 export interface RecordSourceLimits {

@@ -1,13 +1,13 @@
 /** Which sink writes which format, and what its files are called. */
 import { basename } from "node:path";
 import type { InternalWriterSpec, RecordSink, SinkFactory } from "@fanfold/dataflow";
-import { CsvSink } from "./csv-sink.js";
-import { FixedRecordsSink } from "./fixed-records.js";
-import { FolderSink } from "./folder-sink.js";
-import { OwnSink } from "./own-format.js";
-import { loadParquetWriter, ParquetSink } from "./parquet-sink.js";
-import { RecordFileSink } from "./record-file.js";
-import { JsonLinesSink, LinesSink, TsvSink } from "./text-sinks.js";
+import { FixedRecordsSink } from "./binary/fixed-records.js";
+import { RecordFileSink } from "./binary/record-file.js";
+import { CsvSink } from "./csv/csv-sink.js";
+import { FolderSink } from "./folders/folder-sink.js";
+import { JsonLinesSink, LinesSink, TsvSink } from "./lines/line-sinks.js";
+import { OwnSink } from "./own/own-format.js";
+import { loadParquetWriter, ParquetSink } from "./parquet/parquet-sink.js";
 
 /** The output of a job, which takes pairs. No other output can have this name. */
 const mainOutputName = "part";

@@ -1,10 +1,10 @@
 /** Where the beginning of a file may be cut, so that what is left can be read as a file of its own. */
 import { type CsvReaderSpec, FanfoldError, type ReaderSpec } from "@fanfold/job";
 import { textFormOf } from "../bytes/text-form.js";
-import { dialectOf } from "./csv-dialect.js";
-import { CsvScanner } from "./csv-rows.js";
-import { isJsonDocument } from "./json-document.js";
-import { beginningBlock, rulesOf } from "./text-input.js";
+import { dialectOf } from "./csv/csv-dialect.js";
+import { CsvScanner } from "./csv/csv-rows.js";
+import { isJsonDocument } from "./json/json-document.js";
+import { beginningBlock, rulesOf } from "./text/text-input.js";
 
 const byteOrderMark = "\uFEFF";
 

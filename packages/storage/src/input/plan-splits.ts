@@ -8,11 +8,11 @@
  */
 import { FanfoldError, type InputRange, type ReaderSpec, type Split } from "@fanfold/job";
 import { FileHeaders } from "../formats/file-headers.js";
-import { fileReader, folderNulls } from "../formats/folder-columns.js";
-import { folderChoice } from "../formats/folder-names.js";
+import { fileReader, folderNulls } from "../formats/folders/folder-columns.js";
+import { folderChoice } from "../formats/folders/folder-names.js";
 import { readsText } from "../formats/input-content.js";
 import { lookIntoFile, rowStartsIn } from "../formats/record-source.js";
-import { isOneDocument } from "../formats/text-input.js";
+import { isOneDocument } from "../formats/text/text-input.js";
 import { inTurns, type Steps } from "../steps.js";
 import { listInputFiles, type PlannedFile } from "./input-files.js";
 import { unreadFoldersWarning } from "./unread-folders.js";

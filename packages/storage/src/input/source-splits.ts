@@ -1,7 +1,7 @@
 /** Has a source say which splits it has. */
 import { encodeValue } from "@fanfold/dataflow";
 import { FanfoldError, type SourceContext, type SourceSpec, type Split } from "@fanfold/job";
-import { sourceFailed, withoutFunctions } from "../formats/source-records.js";
+import { sourceFailed, withoutFunctions } from "../formats/own/source-records.js";
 import { splitsMax } from "./plan-splits.js";
 
 /** Splits are kept in the log, so a split names records and does not hold them. */

@@ -1,7 +1,7 @@
 /** Notices a partitioned table that is read without `inFolders`, so that its rows lack the columns in the names of its folders. */
 import type { InputRange, ReaderSpec } from "@fanfold/job";
-import { declaredFields } from "../formats/folder-columns.js";
-import { folderValues } from "../formats/folder-names.js";
+import { declaredFields } from "../formats/folders/folder-columns.js";
+import { folderValues } from "../formats/folders/folder-names.js";
 import { beginningOf } from "../formats/open-input.js";
 import { lookIntoFile } from "../formats/record-source.js";
 

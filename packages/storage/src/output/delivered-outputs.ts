@@ -4,7 +4,7 @@
  */
 import { mkdir } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
-import { isFileList, listedFiles } from "../formats/file-list.js";
+import { isFileList, listedFiles } from "../formats/folders/file-list.js";
 import { outputError } from "../os-error.js";
 import { isInStore } from "../stores/object-place.js";
 import { moveFile, sizeIfAny } from "./moved-file.js";

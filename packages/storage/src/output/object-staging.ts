@@ -11,7 +11,13 @@ import { mkdir, open, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { twinOf } from "@fanfold/dataflow";
 import { FanfoldError, isPortableName } from "@fanfold/job";
-import { FileList, fileListExtension, isFileList, listEntries, listedFiles } from "../formats/file-list.js";
+import {
+  FileList,
+  fileListExtension,
+  isFileList,
+  listEntries,
+  listedFiles,
+} from "../formats/folders/file-list.js";
 import { outputError } from "../os-error.js";
 import { paced } from "../steps.js";
 import { eachInParallel, inParallel } from "../stores/in-parallel.js";

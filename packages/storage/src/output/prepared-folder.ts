@@ -10,7 +10,7 @@ import { dirname, join, relative } from "node:path";
 import { FanfoldError, isOutputName } from "@fanfold/job";
 import { ExactFolders } from "../exact-folders.js";
 import { entriesIn } from "../folder-entries.js";
-import { listedFiles } from "../formats/file-list.js";
+import { listedFiles } from "../formats/folders/file-list.js";
 import { type ManifestFile, manifestName, manifestParts, namesOf, pendingName } from "../manifest.js";
 import { manifestText } from "../manifest-text.js";
 import { removeTree } from "../removed-tree.js";

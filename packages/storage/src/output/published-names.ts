@@ -3,7 +3,7 @@ import { extname } from "node:path";
 import { twinOf } from "@fanfold/dataflow";
 import { FanfoldError, isOutputName } from "@fanfold/job";
 import { DiskSort } from "../disk-sort.js";
-import { isFileList } from "../formats/file-list.js";
+import { isFileList } from "../formats/folders/file-list.js";
 import type { ManifestFile } from "../manifest.js";
 import { paced } from "../steps.js";
 import type { PublishRequest, WinningFile, WinningTask } from "./publish-request.js";

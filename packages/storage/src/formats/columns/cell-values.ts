@@ -1,0 +1,148 @@
+/** Values of cells by their declared types, however people and programs write them. */
+import { type FanfoldError, type FieldSpec, isDateType } from "@fanfold/job";
+import { type CellOptions, openNumber } from "../csv/cell-options.js";
+import { isOpenNumber, isThousands } from "../csv/decimal-separator.js";
+import { quotedStart } from "../quoted-start.js";
+import { dateAdvice, dateValue } from "./date-values.js";
+import { isHeldByDouble, isShortenedId, shortenedIdAdvice, wholeDigits } from "./whole-numbers.js";
+
+export type CellProblem = (reason: string) => FanfoldError;
+
+/** What may be a number in a cell: signs, leading zeros and missing digits on one side of the point included. */
+const numberText = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?$/;
+/** As pandas, R and PostgreSQL write it. */
+const infinityText = /^[+-]?inf(?:inity)?$/i;
+/** Three digits each, with the same sign between them. With a leading zero, as in `0.125`, they are decimals. */
+const groupedText = /^([+-]?[1-9]\d{0,2})((?:([.,'\u2019 \u00a0\u2009\u202f])\d{3})(?:\3\d{3})*)(?!\d)(.*)$/;
+/** What programs write for a missing value. */
+const nullText = /^(?:#?n\/?a|null|nil|none|nan|\\n|-+|\?)$/i;
+
+/** The value of a field whose text is known. @throws `RECORD_MALFORMED` by `problem`. */
+export function cellValue(
+  text: string,
+  field: FieldSpec,
+  options: CellOptions,
+  problem: CellProblem,
+): unknown {
+  const trimmed = field.type === "string" ? text : text.trim();
+  const isNull = options.nulls?.includes(trimmed) === true;
+  if (field.isOptional && (trimmed === "" || isNull)) return undefined;
+  if (isNull)
+    throw problem(`${shown(text, field)}, which stands for a missing value: declare it as "${field.type}?"`);
+  if (isDateType(field.type)) {
+    const date = dateValue(trimmed, field);
+    if (date !== undefined) return date;
+    const fix = missingAdvice(trimmed, field) ?? `: ${dateAdvice(trimmed, field, "csv")}`;
+    throw problem(`${shown(text, field)}, not ${typeNamed(field)}${fix}`);
+  }
+  const isNumber = field.type !== "string" && field.type !== "boolean";
+  const content = isNumber && options.currency !== undefined ? amountOf(trimmed, options.currency) : trimmed;
+  const hasOwnPoint = isNumber && hasUnexpectedPoint(content, field, options);
+  if ((hasOwnPoint || (isNumber && options.isDecimalOpen === true)) && isOpenNumber(content)) {
+    if (options.warnOfPoint === undefined) throw problem(`the field "${field.name}": ${openNumber(text)}`);
+    options.warnOfPoint(text);
+  }
+  const value = typedValue(content, field, hasOwnPoint ? { longNumbers: options.longNumbers } : options);
+  if (value !== undefined) return value;
+  if (field.type === "number" && !isHeldByDouble(plainNumber(content, options.decimal))) {
+    throw problem(
+      `${shown(text, field)}, which a number cannot hold: declare it as "bigint" or "string", or say csv({ longNumbers: "round" })`,
+    );
+  }
+  throw problem(`${shown(text, field)}, not ${typeNamed(field)}${advice(content, field, options)}`);
+}
+
+/** Returns an amount without its currency, and with a minus in front for any of the ways that accountants write one. */
+function amountOf(text: string, currency: string): string {
+  const bare = text.replace(currency, "");
+  // Only around the number: "1$2" is not 12.
+  if (
+    bare !== text &&
+    /\d/.test(text.slice(0, text.indexOf(currency))) &&
+    /\d/.test(text.slice(text.indexOf(currency) + currency.length))
+  )
+    return text;
+  const amount = bare.trim().replace("\u2212", "-");
+  const negative = /^\((.*)\)$/.exec(amount) ?? /^-(.*)$/.exec(amount) ?? /^(.*)-$/.exec(amount);
+  return negative === null ? amount || text : `-${negative[1]!.trim()}`;
+}
+
+/** Returns the currency of a text that looks like an amount of money, or "" if only its sign is unusual. */
+function currencyIn(text: string): string | undefined {
+  const currency = /[A-Z]{0,2}\p{Sc}|\b[A-Z]{3}\b/u.exec(text)?.[0] ?? "";
+  const amount = amountOf(text, currency);
+  return amount !== text && /^-?\d[\d.,'\u2019\s]*$/.test(amount) ? currency : undefined;
+}
+
+/** Whether a number may have a decimal point, although other columns have decimal commas. */
+function hasUnexpectedPoint(text: string, field: FieldSpec, { unsettled }: CellOptions): boolean {
+  return (
+    unsettled?.includes(field) === true &&
+    text.includes(".") &&
+    numberText.test(text) &&
+    !isThousands(text, field)
+  );
+}
+
+function shown(text: string, { name }: FieldSpec): string {
+  return `the field "${name}" is ${quotedStart(text)}`;
+}
+
+function typedValue(text: string, { type }: FieldSpec, { decimal, longNumbers }: CellOptions): unknown {
+  if (type === "string") return text;
+  if (type === "boolean") {
+    if (/^t(?:rue)?$/i.test(text)) return true;
+    return /^f(?:alse)?$/i.test(text) ? false : undefined;
+  }
+  const plain = plainNumber(text, decimal);
+  if (type === "bigint") {
+    const digits = wholeDigits(plain);
+    return digits === undefined ? undefined : BigInt(digits);
+  }
+  if (type === "number" && infinityText.test(plain)) return plain.startsWith("-") ? -Infinity : Infinity;
+  if (!numberText.test(plain)) return undefined;
+  const value = Number(plain);
+  if (type === "int32") return value === (value | 0) ? value | 0 : undefined;
+  return Number.isFinite(value) && (longNumbers === "round" || isHeldByDouble(plain)) ? value : undefined;
+}
+
+/** The number without thousands separators, and with a point. They are taken for such only where the job names the decimal separator. */
+function plainNumber(text: string, decimal: CellOptions["decimal"]): string {
+  if (decimal === undefined) return text;
+  const [, first = "", groups = "", separator, rest = ""] = groupedText.exec(text) ?? [];
+  const joined =
+    separator === undefined || separator === decimal ? text : first + groups.replaceAll(separator, "") + rest;
+  if (decimal === ".") return joined;
+  return joined.includes(".") ? "" : joined.replace(",", ".");
+}
+
+function missingAdvice(text: string, { type, isOptional }: FieldSpec): string | undefined {
+  if (text === "") return `; if values may be missing, declare it as "${type}?"`;
+  if (nullText.test(text)) {
+    const optional = isOptional ? "" : ` and declare it as "${type}?"`;
+    return `; if that stands for a missing value, say csv({ nulls: [${JSON.stringify(text)}] })${optional}`;
+  }
+  return undefined;
+}
+
+function advice(text: string, field: FieldSpec, { decimal, isDecimalFound }: CellOptions): string {
+  const { type } = field;
+  const missing = missingAdvice(text, field);
+  if (missing !== undefined) return missing;
+  if (isShortenedId(text)) return `; ${shortenedIdAdvice}`;
+  const currency = type === "boolean" ? undefined : currencyIn(text);
+  if (currency !== undefined) {
+    const point = /,\d\d?(?!\d)/.test(text) ? "," : (decimal ?? ".");
+    return `; if it is an amount of money, say csv({ currency: ${JSON.stringify(currency)}, decimal: "${point}" }), or declare it as "string"`;
+  }
+  const isOpen = decimal === undefined || isDecimalFound === true;
+  const isNumber = type !== "boolean" && isOpen && /^[+-]?\d[\d.,'\u2019 \u00a0\u2009\u202f]*$/.test(text);
+  return isNumber
+    ? '; say which sign is before the decimals: csv({ decimal: "," }) or csv({ decimal: "." })'
+    : "";
+}
+
+export function typeNamed({ type }: Pick<FieldSpec, "type">): string {
+  if (type === "int32") return "a whole number of 32 bits";
+  return type === "bigint" ? "a whole number" : `a ${type}`;
+}

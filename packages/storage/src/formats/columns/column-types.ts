@@ -1,0 +1,180 @@
+/**
+ * Types of the columns of a Parquet file that is written: as declared, or as the first rows have them. Whole numbers that nobody has declared
+ * are doubles as well: another task's file may have others in the same column, and programs that read both take the type of the first file.
+ */
+import { type ColumnSpec, type ColumnValueType, FanfoldError } from "@fanfold/job";
+import type { SchemaElement } from "hyparquet";
+import { quotedStart } from "../quoted-start.js";
+import { isFields } from "./json-text.js";
+import { isWholeDay } from "./whole-days.js";
+
+/** What a column, or a part of one, holds. `nothing`: only missing values so far. */
+export type ColumnType =
+  | { readonly kind: Exclude<ColumnValueType, "any"> | "nothing" }
+  | { readonly kind: "list"; readonly item: ColumnType }
+  | { readonly kind: "object"; readonly fields: ReadonlyMap<string, ColumnType> };
+
+type Scalar = Exclude<ColumnValueType, "any">;
+
+/** The type of a single value. @throws `VALUE_UNSUPPORTED` */
+function typeOf(value: unknown, name: string): ColumnType {
+  if (value === null || value === undefined) return { kind: "nothing" };
+  if (value instanceof Date) return { kind: "timestamp" };
+  if (value instanceof Uint8Array) return { kind: "bytes" };
+  if (Array.isArray(value)) return { kind: "list", item: typeOfAll(value, `${name}[]`) };
+  if (isFields(value)) {
+    const fields = Object.entries(value).map(
+      ([field, inner]) => [field, typeOf(inner, `${name}.${field}`)] as const,
+    );
+    return { kind: "object", fields: new Map(fields) };
+  }
+  const kind = typeof value;
+  if (kind === "string" || kind === "number" || kind === "bigint" || kind === "boolean") return { kind };
+  throw unfit(name, `cannot hold ${value instanceof Object ? value.constructor.name : kind}`);
+}
+
+/** A type for all values. @throws `VALUE_UNSUPPORTED` where there is none. */
+export function typeOfAll(values: readonly unknown[], name: string): ColumnType {
+  return values.reduce<ColumnType>((type, value) => common(type, typeOf(value, name), name), {
+    kind: "nothing",
+  });
+}
+
+function common(a: ColumnType, b: ColumnType, name: string): ColumnType {
+  if (a.kind === "nothing") return b;
+  if (b.kind === "nothing") return a;
+  if (a.kind === "list" && b.kind === "list")
+    return { kind: "list", item: common(a.item, b.item, `${name}[]`) };
+  if (a.kind === "object" && b.kind === "object") {
+    const fields = new Map(a.fields);
+    for (const [field, type] of b.fields) {
+      fields.set(field, common(fields.get(field) ?? { kind: "nothing" }, type, `${name}.${field}`));
+    }
+    return { kind: "object", fields };
+  }
+  if (a.kind === b.kind) return a;
+  // A column of 64-bit integers is read as both. A fraction among them is refused when it is stored.
+  if ([a, b].every(({ kind }) => kind === "number" || kind === "bigint")) return { kind: "bigint" };
+  throw unfit(name, `holds values of the types ${a.kind} and ${b.kind}`);
+}
+
+/** Whether the type, or a part of it, is not known for lack of values. */
+export function lacksType(type: ColumnType): boolean {
+  if (type.kind === "list") return lacksType(type.item);
+  return type.kind === "object" ? [...type.fields.values()].some(lacksType) : type.kind === "nothing";
+}
+
+export function unfit(name: string, problem: string): FanfoldError {
+  const message = `parquet(): the column "${name}" ${problem}; declare its type by parquet({ fields }), and write values of that type`;
+  return new FanfoldError("VALUE_UNSUPPORTED", message);
+}
+
+/** What a declared column holds; one of any type takes it from its first values. */
+export function declaredType({ type, elements }: ColumnSpec): ColumnType | undefined {
+  if (type === "any") return undefined;
+  return elements === undefined ? { kind: type } : { kind: "list", item: { kind: type } };
+}
+
+/** @throws `VALUE_UNSUPPORTED` for a value that the column could not hold */
+export function checkDeclared(value: unknown, column: ColumnSpec): void {
+  checkPresent(value, column);
+  const type = declaredType(column);
+  if (type !== undefined) storedValue(value, type, column.name);
+}
+
+export function checkPresent(value: unknown, { name, isOptional }: Omit<ColumnSpec, "type">): void {
+  if (!isOptional && (value === null || value === undefined))
+    throw unfit(name, 'lacks a value, without a "?" in its type');
+}
+
+const schemaElements: Readonly<Record<Scalar | "nothing", Partial<SchemaElement>>> = {
+  string: { type: "BYTE_ARRAY", converted_type: "UTF8", logical_type: { type: "STRING" } },
+  int32: { type: "INT32" },
+  number: { type: "DOUBLE" },
+  bigint: { type: "INT64" },
+  boolean: { type: "BOOLEAN" },
+  date: { type: "INT32", converted_type: "DATE", logical_type: { type: "DATE" } },
+  timestamp: { type: "INT64", converted_type: "TIMESTAMP_MILLIS" },
+  bytes: { type: "BYTE_ARRAY" },
+  // The type of no values. With any other, readers would convert the values of other files to it.
+  nothing: { type: "INT32", logical_type: { type: "NULL" } },
+};
+
+/** The column in the file's schema, with all its parts. */
+export function schemaOf(name: string, type: ColumnType): SchemaElement[] {
+  const optional = { name, repetition_type: "OPTIONAL" } as const;
+  if (type.kind === "list") {
+    return [
+      { ...optional, num_children: 1, converted_type: "LIST" },
+      { name: "list", repetition_type: "REPEATED", num_children: 1 },
+      ...schemaOf("element", type.item),
+    ];
+  }
+  if (type.kind === "object") {
+    if (type.fields.size === 0)
+      throw unfit(name, "has only objects without fields, which Parquet cannot store");
+    const fields = [...type.fields].flatMap(([field, inner]) => schemaOf(field, inner));
+    return [{ ...optional, num_children: type.fields.size }, ...fields];
+  }
+  return [{ ...optional, ...schemaElements[type.kind] }];
+}
+
+/** The value as the file holds it. @throws `VALUE_UNSUPPORTED` where it is of another type. */
+export function storedValue(value: unknown, type: ColumnType, name: string): unknown {
+  if (value === null || value === undefined) return null;
+  if (type.kind === "list") {
+    if (Array.isArray(value)) return value.map((item) => storedValue(item, type.item, `${name}[]`));
+  } else if (type.kind === "object") {
+    if (isFields(value)) return storedFields(value, type.fields, name);
+  } else if (type.kind === "nothing") {
+    throw unfit(name, "was missing in all first rows, and has a value later");
+  } else {
+    const stored = scalars[type.kind](value);
+    if (stored !== undefined) return stored;
+  }
+  if (type.kind === "date" && isDate(value)) {
+    const message = `parquet(): the column "${name}" is of the type date, and ${value.toISOString()} has a time of day; write midnight in UTC, or declare it as "timestamp"`;
+    throw new FanfoldError("VALUE_UNSUPPORTED", message);
+  }
+  throw unfit(name, `is of the type ${type.kind}, and cannot hold ${described(value)}`);
+}
+
+function storedFields(value: object, fields: ReadonlyMap<string, ColumnType>, name: string): object {
+  const unknown = Object.keys(value).find((field) => !fields.has(field));
+  if (unknown !== undefined) throw unfit(name, `has the field "${unknown}", which the first rows lack`);
+  const given = value as Readonly<Record<string, unknown>>;
+  return Object.fromEntries(
+    [...fields].map(([field, type]) => [field, storedValue(given[field], type, `${name}.${field}`)]),
+  );
+}
+
+function described(value: unknown): string {
+  if (value instanceof Date) return isDate(value) ? "a date" : "an invalid date";
+  if (Array.isArray(value)) return "an array";
+  if (typeof value === "object") return "an object";
+  return typeof value === "string" ? `the text ${quotedStart(value)}` : `the ${typeof value} ${value}`;
+}
+
+/** Undefined for what the type cannot hold exactly. */
+const scalars: Readonly<Record<Scalar, (value: unknown) => unknown>> = {
+  string: (value) => (typeof value === "string" && value.isWellFormed() ? value : undefined),
+  int32: (value) => (typeof value === "number" && value === (value | 0) ? value | 0 : undefined),
+  number(value) {
+    if (typeof value === "number") return value;
+    return typeof value === "bigint" && BigInt(Number(value)) === value ? Number(value) : undefined;
+  },
+  bigint(value) {
+    const isWhole = typeof value === "bigint" || Number.isSafeInteger(value);
+    if (!isWhole) return undefined;
+    const whole = BigInt(value as number | bigint);
+    return BigInt.asIntN(64, whole) === whole ? whole : undefined;
+  },
+  boolean: (value) => (typeof value === "boolean" ? value : undefined),
+  date: (value) => (isWholeDay(value) ? value : undefined),
+  timestamp: (value) => (isDate(value) ? value : undefined),
+  bytes: (value) => (value instanceof Uint8Array ? value : undefined),
+};
+
+function isDate(value: unknown): value is Date {
+  return value instanceof Date && !Number.isNaN(value.getTime());
+}

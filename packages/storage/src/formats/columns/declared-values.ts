@@ -1,0 +1,69 @@
+/** Values as declared for columns of Parquet files. */
+import { isUtf8 } from "node:buffer";
+import { type ColumnSpec, type ColumnValueType, columnTypeText } from "@fanfold/job";
+import { quotedStart } from "../quoted-start.js";
+import { isWholeDay } from "./whole-days.js";
+import { isHeldByDouble } from "./whole-numbers.js";
+
+/** @throws `Error` that says what the value is and what it should be. */
+export function fieldValue(value: unknown, column: ColumnSpec): unknown {
+  const { type, isOptional, elements } = column;
+  if (value === null || value === undefined) {
+    if (isOptional) return undefined;
+    throw new Error(`is null: declare it as "${columnTypeText(column)}?"`);
+  }
+  if (elements === undefined) return typedValue(value, type);
+  if (!Array.isArray(value)) throw new Error(`has ${shown(value)}, not a list`);
+  return value.map((element) => {
+    if (element !== null && element !== undefined) return typedValue(element, type);
+    if (elements.areOptional) return undefined;
+    throw new Error(`has null in a list: declare it as "${type}?[]"`);
+  });
+}
+
+function typedValue(value: unknown, type: ColumnValueType): unknown {
+  const typed = typedAs[type](value);
+  if (typed !== undefined) return typed;
+  const isTooLong = type === "number" && typeof value === "bigint";
+  const advice = isTooLong
+    ? ', which a number cannot hold: declare it as "bigint"'
+    : `, not of the type "${type}"`;
+  throw new Error(`has ${shown(value)}${advice}`);
+}
+
+function shown(value: unknown): string {
+  if (typeof value === "string") return quotedStart(value);
+  if (value instanceof Date) return `the time ${value.toISOString()}`;
+  if (value instanceof Uint8Array) return "bytes";
+  if (Array.isArray(value)) return "a list";
+  return typeof value === "object" ? "an object" : String(value);
+}
+
+/** Decimals come as text. Undefined for a value that is of another type. */
+const typedAs: Readonly<Record<ColumnValueType, (value: unknown) => unknown>> = {
+  string(value) {
+    if (value instanceof Uint8Array) return isUtf8(value) ? Buffer.from(value).toString("utf8") : undefined;
+    return typeof value === "object" ? undefined : String(value);
+  },
+  int32: (value) => (typeof value === "number" && value === (value | 0) ? value | 0 : undefined),
+  number(value) {
+    if (typeof value === "number") return value;
+    return typeof value === "string" && isDecimal(value) && isHeldByDouble(value) ? Number(value) : undefined;
+  },
+  bigint(value) {
+    if (typeof value === "bigint") return value;
+    const digits = typeof value === "string" && isDecimal(value) ? value.replace(/\.0+$/, "") : value;
+    const isWhole = typeof digits === "string" ? /^-?\d+$/.test(digits) : Number.isSafeInteger(digits);
+    return isWhole ? BigInt(digits as string | number) : undefined;
+  },
+  boolean: (value) => (typeof value === "boolean" ? value : undefined),
+  // pandas has only timestamps, so one at midnight counts as a date.
+  date: (value) => (isWholeDay(value) ? value : undefined),
+  timestamp: (value) => (value instanceof Date ? value : undefined),
+  bytes: (value) => (value instanceof Uint8Array ? value : undefined),
+  any: (value) => value,
+};
+
+function isDecimal(text: string): boolean {
+  return /^-?\d+(\.\d+)?$/.test(text);
+}

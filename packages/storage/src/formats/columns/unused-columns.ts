@@ -1,0 +1,34 @@
+/** Finds named columns that no written row fills. Mostly the name is misspelled, or meant for the key. */
+import type { WriterSpec } from "@fanfold/job";
+import { warnOnce } from "../reader-warning.js";
+import { isFields } from "./json-text.js";
+
+export class UnusedColumns {
+  readonly #writer: Extract<WriterSpec, { kind: "csv" | "parquet" }>;
+  readonly #names: readonly string[];
+  #unused: readonly number[];
+  #hasRows = false;
+
+  constructor(writer: Extract<WriterSpec, { kind: "csv" | "parquet" }>, names: readonly string[] = []) {
+    this.#writer = writer;
+    this.#names = names;
+    this.#unused = [...names.keys()];
+  }
+
+  /** Takes the cells of a row, and the value that they were made of. */
+  see(cells: readonly unknown[], value: unknown): void {
+    this.#hasRows = true;
+    if (this.#unused.length === 0) return;
+    const isUnused = (index: number): boolean =>
+      cells[index] === undefined && !(isFields(value) && Object.hasOwn(value, this.#names[index]!));
+    if (!this.#unused.every(isUnused)) this.#unused = this.#unused.filter(isUnused);
+  }
+
+  warn(): void {
+    for (const index of this.#hasRows ? this.#unused : []) {
+      const name = JSON.stringify(this.#names[index]);
+      const message = `the column ${name} is empty in a whole file, because no row has a field of that name; check its spelling, or name it "key" if it is for the key of a pair`;
+      warnOnce(this.#writer, `unused ${name}`, message);
+    }
+  }
+}

@@ -1,0 +1,85 @@
+/** How the cells of a table's declared fields are written: as the job says, or else as the first rows show. */
+import type { CsvReaderSpec, FieldSpec } from "@fanfold/job";
+import type { Warn } from "../reader-warning.js";
+import type { CsvDialect, DialectProblem } from "./csv-dialect.js";
+import type { CsvSample } from "./csv-separator.js";
+import { findDecimal, isNumeric } from "./decimal-separator.js";
+
+export interface CellOptions {
+  readonly decimal?: "." | ",";
+  /** Whether the first rows have told the decimal separator, and not the job. */
+  readonly isDecimalFound?: boolean;
+  /** Whether `1.234` must be refused, as nothing tells what the point is. */
+  readonly isDecimalOpen?: boolean;
+  /** Fields whose decimal comma only other columns have shown, so that `52.520` is still ambiguous in them. */
+  readonly unsettled?: readonly FieldSpec[];
+  /** If present, an ambiguous number is read with a decimal point and reported here, instead of being refused. */
+  readonly warnOfPoint?: (text: string) => void;
+  /** What stands for a missing value, besides nothing. */
+  readonly nulls?: readonly string[];
+  /** The sign or code around amounts of money. */
+  readonly currency?: string | undefined;
+  readonly longNumbers?: "exact" | "round" | undefined;
+}
+
+/** Where faults and doubts of a file's beginning go. */
+export interface TableReports {
+  readonly problem: DialectProblem;
+  readonly warn: Warn;
+}
+
+/** `data` is the text from the first row on. @throws by `problem` for a number that can be read in two ways. */
+export function cellOptionsOf(
+  spec: CsvReaderSpec,
+  dialect: CsvDialect,
+  data: CsvSample,
+  reports: TableReports,
+): CellOptions {
+  const { currency, longNumbers } = spec;
+  return { ...decimalOptionsOf(spec, dialect, data, reports), currency, longNumbers };
+}
+
+function decimalOptionsOf(
+  { fields = [], decimal, delimiter, nulls = [] }: CsvReaderSpec,
+  { style, columns, dataAt }: CsvDialect,
+  data: CsvSample,
+  { problem, warn }: TableReports,
+): CellOptions {
+  if (fields.length === 0) return {};
+  if (decimal !== undefined) return { decimal, nulls };
+  const columnsOfFields = fields.map(({ name }) => columns.indexOf(name));
+  const fieldsOfColumns = columns.names.map((_, column) => fields[columnsOfFields.indexOf(column)]);
+  const { separator, openText, isMixed, unsettled = [] } = findDecimal(data, style, fieldsOfColumns);
+  // Earlier versions have read such files with decimal points, and their jobs must keep working.
+  const prefersPoints = delimiter !== undefined || style.delimiter === ",";
+  const warnOfPoint = (text: string): void => warn("numbers", readWithPoint(text));
+  // They refused a table whose declared numbers have decimal commas.
+  const hasOwnCommas = unsettled.length < fieldsOfColumns.filter(isNumeric).length;
+  if (separator !== undefined)
+    return {
+      decimal: separator,
+      isDecimalFound: true,
+      nulls,
+      unsettled,
+      ...(prefersPoints && !hasOwnCommas ? { warnOfPoint } : {}),
+    };
+  // Semicolons are common where points set thousands apart.
+  if (openText === undefined && delimiter === ";") return { isDecimalOpen: true, warnOfPoint, nulls };
+  if (openText === undefined) return { isDecimalOpen: !prefersPoints, nulls };
+  const at = data.text.lastIndexOf("\n", data.text.indexOf(openText)) + 1;
+  if (!prefersPoints) throw problem(dataAt + at, openNumber(openText));
+  // Commas between cells imply decimal points, unless another column contradicts that.
+  if (style.delimiter !== "," || isMixed === true) warnOfPoint(openText);
+  return { nulls };
+}
+
+/** What to do about a number such as `1.234`. */
+export function openNumber(text: string): string {
+  const [decimal, whole] = [text.trim(), text.trim().replace(".", "")];
+  return `${JSON.stringify(text)} may be ${decimal} or ${whole}: say csv({ decimal: "." }) if the point is before decimals, or csv({ decimal: "," }) if it sets thousands apart`;
+}
+
+function readWithPoint(text: string): string {
+  const [decimal, whole] = [text.trim(), text.trim().replace(".", "")];
+  return `${JSON.stringify(text)} is read as ${decimal}; if it is ${whole}, say csv({ decimal: "," }), and else csv({ decimal: "." })`;
+}

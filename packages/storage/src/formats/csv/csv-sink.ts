@@ -1,0 +1,137 @@
+/**
+ * Writer of CSV (RFC 4180): a header row, then a row a pair, each ended by `\n`.
+ *
+ * Which cells a pair becomes:
+ * - without `columns`, two: `key` and `value`; tuples, arrays and objects as JSON;
+ * - with `columns` and an object as value: its fields by name; the column `key` is the pair's key where the object has no
+ *   such field; columns it does not have are empty, fields without a column are left out, as asked;
+ * - with `columns` and any other value: the key (or the elements of a tuple), then the value (or the elements of an
+ *   array), one column after the other; more of them than columns are refused.
+ *
+ * A single value (a named output) is treated likewise, without the key; where there are no `columns`, the first value
+ * sets them: its field names, or `value`. A later value with another field is refused rather than cut.
+ *
+ * null and `undefined` are empty cells, and an empty text is `""`; the rest is written as by `tsv()`, unescaped. A lone
+ * surrogate is refused, since UTF-8 cannot hold it and CSV has no escape.
+ */
+
+import type { RecordSink, SinkSummary } from "@fanfold/dataflow";
+import { type CsvWriterSpec, FanfoldError } from "@fanfold/job";
+import { OutputFile } from "../../bytes/output-file.js";
+import { DateWriter } from "../columns/date-writer.js";
+import { isFields } from "../columns/json-text.js";
+import { UnusedColumns } from "../columns/unused-columns.js";
+import { CellWriter } from "./cell-writer.js";
+
+const pairColumns: readonly string[] = ["key", "value"];
+
+export class CsvSink implements RecordSink {
+  readonly #file: OutputFile;
+  readonly #delimiter: string;
+  readonly #columns: readonly string[] | undefined;
+  /** The columns that the first value of a named output has set. */
+  #foundColumns: readonly string[] | undefined;
+  #hasHeader = false;
+  /** Excel takes a text without this byte-order mark for one in the encoding of its Windows. */
+  readonly #mark: string;
+  readonly #cells: CellWriter;
+  readonly #dates: DateWriter | undefined;
+  readonly #unused: UnusedColumns;
+  readonly #takesPairs: boolean;
+
+  /** @param takesPairs whether all rows are known to be pairs, so that a file without any can have their header */
+  constructor(path: string, spec: CsvWriterSpec, takesPairs: boolean) {
+    this.#takesPairs = takesPairs;
+    this.#unused = new UnusedColumns(spec, spec.columns);
+    this.#delimiter = spec.delimiter;
+    this.#columns = spec.columns;
+    this.#mark = spec.isForSpreadsheets === true ? "\uFEFF" : "";
+    this.#cells = new CellWriter(spec);
+    this.#dates = spec.dates && new DateWriter("csv", spec.dates);
+    this.#file = new OutputFile(path);
+  }
+
+  writePair(key: unknown, value: unknown): void {
+    const cells = this.#columns === undefined ? [key, value] : pairCells(this.#columns, key, value);
+    this.#unused.see(cells, value);
+    this.#writeHeader(this.#columns ?? pairColumns);
+    this.#file.writeRecord(this.#row(cells, this.#columns ?? pairColumns));
+  }
+
+  writeValue(value: unknown): void {
+    const columns = this.#columns ?? this.#foundColumns ?? (isFields(value) ? Object.keys(value) : ["value"]);
+    const cells = valueCells(columns, value, this.#columns === undefined);
+    this.#foundColumns = columns;
+    this.#unused.see(cells, value);
+    this.#writeHeader(columns);
+    this.#file.writeRecord(this.#row(cells, columns));
+  }
+
+  settled(): Promise<void> {
+    return this.#file.settled();
+  }
+
+  /** An invented header would differ from that of the other parts, and DuckDB would refuse them all. */
+  get hasNothing(): boolean {
+    return !this.#hasHeader && this.#columns === undefined && !this.#takesPairs;
+  }
+
+  close(): SinkSummary {
+    this.#unused.warn();
+    this.#writeHeader(this.#columns ?? pairColumns);
+    return this.#file.close();
+  }
+
+  abort(): void {
+    this.#file.abort();
+  }
+
+  #writeHeader(columns: readonly string[]): void {
+    if (!this.#hasHeader) this.#file.writeText(this.#mark + this.#row(columns, columns));
+    this.#hasHeader = true;
+  }
+
+  #row(cells: readonly unknown[], columns: readonly string[]): string {
+    const { path } = this.#file;
+    const texts = cells.map((cell, index) => {
+      const date = this.#dates?.textOf(cell, columns[index]!);
+      return date === undefined ? this.#cells.textOf(cell, path) : this.#cells.dateCell(date, path);
+    });
+    // One empty cell would be an empty line, and many are what spreadsheets write for an empty row: neither is read as a row.
+    if (texts.length !== 2 && !texts.some((text) => text !== "")) texts[0] = this.#cells.emptyText;
+    return `${texts.join(this.#delimiter)}\n`;
+  }
+}
+
+/** The cells of a pair, one for each column. */
+export function pairCells(columns: readonly string[], key: unknown, value: unknown): unknown[] {
+  if (isFields(value)) {
+    return columns.map((column) =>
+      Object.hasOwn(value, column) ? value[column] : column === "key" ? key : undefined,
+    );
+  }
+  return fitted(columns, [...partsOf(key), ...partsOf(value)]);
+}
+
+/** The same of a single value. */
+export function valueCells(columns: readonly string[], value: unknown, areColumnsFound: boolean): unknown[] {
+  if (!isFields(value)) return fitted(columns, partsOf(value));
+  const unknown = areColumnsFound ? Object.keys(value).find((name) => !columns.includes(name)) : undefined;
+  if (unknown !== undefined) {
+    const message = `the field "${unknown}" has no column: the first value set the columns ${columns.join(", ")}; name them by csv({ columns })`;
+    throw new FanfoldError("VALUE_UNSUPPORTED", message);
+  }
+  return columns.map((column) => (Object.hasOwn(value, column) ? value[column] : undefined));
+}
+
+function partsOf(value: unknown): readonly unknown[] {
+  return Array.isArray(value) ? value : [value];
+}
+
+function fitted(columns: readonly string[], cells: readonly unknown[]): unknown[] {
+  if (cells.length > columns.length && cells.slice(columns.length).some((cell) => cell !== undefined)) {
+    const message = `${cells.length} cells for the ${columns.length} columns ${columns.join(", ")}`;
+    throw new FanfoldError("VALUE_UNSUPPORTED", message);
+  }
+  return columns.map((_, index) => cells[index]);
+}

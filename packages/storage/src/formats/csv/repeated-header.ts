@@ -1,0 +1,84 @@
+/** Recognises a header that comes again among the rows, as `cat a.csv b.csv` leaves it. */
+import type { CsvReaderSpec } from "@fanfold/job";
+import { quotedStart } from "../quoted-start.js";
+import type { Warn } from "../reader-warning.js";
+import type { CsvDialect } from "./csv-dialect.js";
+import { hasLetters, hasNameAboveNumbers } from "./csv-header.js";
+import { type CsvSample, tryStyle } from "./csv-separator.js";
+
+export class RepeatedHeader {
+  readonly #spec: CsvReaderSpec;
+  readonly #dialect: CsvDialect;
+  readonly #data: CsvSample;
+  readonly #text: string;
+  /** The cells of the header in lower case; none where it could not be told from a row of numbers. */
+  readonly names: readonly string[];
+  /** By the signature of a text, whether a name has it. */
+  readonly #signatures = new Uint8Array(256);
+  /** Decided at the first repetition, since most files have none. */
+  #isSkipped: boolean | undefined;
+
+  /** `data` is the beginning of the file from its first row on, which is the same for all tasks. */
+  constructor(spec: CsvReaderSpec, dialect: CsvDialect, data: CsvSample) {
+    this.#spec = spec;
+    this.#dialect = dialect;
+    this.#data = data;
+    this.#text = dialect.headerText;
+    const [cells = []] = tryStyle({ text: this.#text, isWhole: true }, dialect.style).rows;
+    this.names = spec.repeatedHeaders !== "keep" && cells.some(hasLetters) ? cells.map(lowerCase) : [];
+    for (const name of this.names) this.#signatures[signatureOf(name)] = 1;
+  }
+
+  /** Returns whether a row has the header's names, in any case, with or without quotes, and in which order. */
+  match(row: readonly string[]): "same" | "reordered" | undefined {
+    const { names } = this;
+    if (row.length !== names.length) return undefined;
+    const last = row.length === 1 ? withoutMark(row[0]!) : row[row.length - 1]!;
+    if (this.#signatures[signatureOf(last)] === 0 || !names.includes(lowerCase(last))) return undefined;
+    const cells = row.map(withoutMark).map(lowerCase);
+    if (cells.every((cell, index) => cell === names[index])) return "same";
+    const [known, found] = [new Set(names), new Set(cells)];
+    return known.size === found.size && cells.every((cell) => known.has(cell)) ? "reordered" : undefined;
+  }
+
+  /** Whether such a row is left out. Among words it may be data, like `word` in a list of words: then it stays, with a warning. */
+  isSkipped(warn: Warn): boolean {
+    this.#isSkipped ??= this.#cannotBeData();
+    if (this.#isSkipped || this.#spec.skip !== undefined) return this.#isSkipped;
+    const { columns, headerLine } = this.#dialect;
+    const advice =
+      columns.names.length > 1 ? `say csv({ skip: ${Math.max(0, headerLine - 1)} })` : "leave it out in map";
+    const found = `a row repeats the header ${quotedStart(this.#text)} and is read as a record`;
+    warn("header", `${found}; if it is the header of an appended file, ${advice}`);
+    return false;
+  }
+
+  #cannotBeData(): boolean {
+    const { skip, fields = [] } = this.#spec;
+    const { columns, style } = this.#dialect;
+    if (skip !== undefined && columns.names.length > 1) return true;
+    if (fields.some(({ name, type }) => type !== "string" && hasLetters(name) && columns.indexOf(name) >= 0))
+      return true;
+    const text = `${this.#text}\n${this.#data.text}`;
+    const { rows } = tryStyle({ ...this.#data, text }, style);
+    const end = rows.findIndex((row) => this.match(row) === "reordered");
+    return hasNameAboveNumbers(end < 0 ? rows : rows.slice(0, end));
+  }
+}
+
+/** Rules out most texts without comparing them. */
+function signatureOf(text: string): number {
+  return text === "" ? 0 : (text.length * 37 + (text.charCodeAt(text.length - 1) | caseBit)) & 255;
+}
+
+const caseBit = 0x20;
+
+/** Only letters of ASCII change, as in the kernel that looks for these names. */
+function lowerCase(text: string): string {
+  return text.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
+}
+
+/** Each of the joined files may have had a byte-order mark, behind which quotes were taken for data. */
+function withoutMark(cell: string): string {
+  return cell.startsWith("\uFEFF") ? cell.slice(1).replace(/^"(.*)"$/, "$1") : cell;
+}

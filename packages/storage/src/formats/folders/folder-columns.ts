@@ -1,0 +1,135 @@
+/** Columns of a table whose values are in the names of its folders, not in its files. */
+import type { RecordBatch } from "@fanfold/dataflow";
+import {
+  type ColumnSpec,
+  FanfoldError,
+  type FieldSpec,
+  type ReaderSpec,
+  type WriterSpec,
+} from "@fanfold/job";
+import { inputName } from "../../bytes/standard-input.js";
+import { cellValue } from "../columns/cell-values.js";
+import { isWholeDay } from "../columns/whole-days.js";
+import { warnOnce } from "../reader-warning.js";
+import { folderDate, folderValues } from "./folder-names.js";
+
+type Column = FieldSpec | ColumnSpec;
+
+/** What is in the files alone: the reader without the folders and their columns. */
+export function fileReader(reader: ReaderSpec): ReaderSpec {
+  const { folders, ...rest } = reader;
+  if (folders === undefined) return reader;
+  if (!("fields" in rest) || rest.fields === undefined || rest.kind === "splitFields")
+    return rest as ReaderSpec;
+  const isInFile = ({ name }: Column): boolean => !folders.names.includes(name);
+  const { fields, ...others } = rest;
+  const kept = (fields as readonly Column[]).filter(isInFile);
+  // Readers of text take no empty declaration, so they read all columns then.
+  return (kept.length === 0 && rest.kind !== "parquet" ? others : { ...others, fields: kept }) as ReaderSpec;
+}
+
+/** The same of a writer. */
+export function fileWriter(writer: WriterSpec): WriterSpec {
+  const { folders, ...rest } = writer;
+  if (folders === undefined) return writer;
+  const isInFile = (name: string): boolean => !folders.names.includes(name);
+  if (rest.kind === "csv" && rest.columns !== undefined)
+    return { ...rest, columns: rest.columns.filter(isInFile) };
+  if (rest.kind === "parquet" && rest.fields !== undefined) {
+    return { ...rest, fields: rest.fields.filter(({ name }) => isInFile(name)) };
+  }
+  return rest as WriterSpec;
+}
+
+/** Returns the fields that a reader declares by name. */
+export function declaredFields(reader: ReaderSpec): readonly Column[] | undefined {
+  return "fields" in reader && reader.kind !== "splitFields" ? reader.fields : undefined;
+}
+
+function columnOf(reader: ReaderSpec, name: string): Column {
+  return (
+    declaredFields(reader)?.find((field) => field.name === name) ?? { name, type: "string", isOptional: true }
+  );
+}
+
+const duckdbNull = "NULL";
+
+/** Returns the values in the names of a column's folders that stand for null, besides Hive's. */
+export function folderNulls(reader: ReaderSpec, name: string): readonly string[] {
+  const { nulls = [] } = reader.folders ?? {};
+  return ["string", "any", "bytes"].includes(columnOf(reader, name).type) ? nulls : [duckdbNull, ...nulls];
+}
+
+/** Adds the columns to the rows of files. */
+export class FolderColumns {
+  readonly #reader: ReaderSpec;
+  readonly #columns: readonly Column[];
+  #path = "";
+  #values: Readonly<Record<string, unknown>> = {};
+
+  constructor(reader: ReaderSpec) {
+    this.#reader = reader;
+    this.#columns = (reader.folders?.names ?? []).map((name) => columnOf(reader, name));
+  }
+
+  /** @throws `RECORD_MALFORMED` for a file that is not in such folders. */
+  added(batch: RecordBatch): RecordBatch {
+    const { path, malformed, inputBytes } = batch;
+    if (path !== this.#path) this.#values = this.#valuesOf(path);
+    this.#path = path;
+    const values = this.#values;
+    const records = batch.records.map((row) => ({ ...(row as object), ...values }));
+    const offsetOf = (index: number): number => batch.offsetOf(index);
+    return { path, records, offsetOf, inputBytes, ...(malformed === undefined ? {} : { malformed }) };
+  }
+
+  #valuesOf(path: string): Readonly<Record<string, unknown>> {
+    const texts = folderValues(path);
+    return Object.fromEntries(
+      this.#columns.map((column) => {
+        const text = texts.get(column.name);
+        const problem = (reason: string): FanfoldError =>
+          new FanfoldError("RECORD_MALFORMED", `the folder of ${inputName(path)}: ${reason}`, {
+            details: { path, retry: "never" },
+          });
+        if (text === undefined) throw problem(`none is named ${column.name}=…`);
+        const isNull = text === null || folderNulls(this.#reader, column.name).includes(text);
+        if (!isNull && text === duckdbNull && this.#reader.folders?.nulls === undefined)
+          this.#warnOfNull(column);
+        return [column.name, valueOfText(isNull ? null : text, column, problem)];
+      }),
+    );
+  }
+
+  #warnOfNull({ name }: Column): void {
+    const message = `the folder ${name}=NULL is read as the text "NULL", but DuckDB names the folder of nulls so; give inFolders the option nulls: ["NULL"] if it means null, or nulls: [] if it is text`;
+    warnOnce(this.#reader, `null ${name}`, message);
+  }
+}
+
+function valueOfText(
+  text: string | null,
+  column: Column,
+  problem: (reason: string) => FanfoldError,
+): unknown {
+  if (text === null) {
+    if (column.isOptional) return undefined;
+    throw problem(`it has no value of "${column.name}": declare it as "${column.type}?"`);
+  }
+  if ("elements" in column)
+    throw problem(`"${column.name}" is declared as a list, and a folder's name has one value`);
+  const { type } = column;
+  if (type === "any") return text;
+  if (type === "bytes") return Buffer.from(text);
+  // No option of csv() applies to a folder.
+  const ofFolder = (reason: string): FanfoldError =>
+    problem(
+      reason.replace("say csv({ nulls", "say inFolders(…, { nulls").replace(/[;,] [^;,]*csv\(\{.*/, ""),
+    );
+  if (type !== "date" && type !== "timestamp") return cellValue(text, { ...column, type }, {}, ofFolder);
+  const date = folderDate(text);
+  if (Number.isNaN(date.getTime())) throw problem(`${column.name}=${text} is not a date such as 2026-12-21`);
+  if (type === "date" && !isWholeDay(date))
+    throw problem(`${column.name}=${text} has a time of day: declare it as "timestamp"`);
+  return date;
+}

@@ -1,0 +1,134 @@
+/**
+ * Writes rows to files in folders that are named by their values.
+ *
+ * Rows come in any order, and there may be more folders than files can be open. So rows are sorted by folder and written when all are
+ * there, one folder after the other. The sink's summary is that of the list of its files (`file-list.ts`).
+ */
+
+import { basename, dirname, join } from "node:path";
+import type { RecordSink, SinkSummary } from "@fanfold/dataflow";
+import { type ColumnSpec, FanfoldError, type WriterSpec, warnJob } from "@fanfold/job";
+import { DiskSort } from "../../disk-sort.js";
+import { ExactFolders } from "../../exact-folders.js";
+import { osCodeOf, outputError } from "../../os-error.js";
+import { valueFolderRemoval } from "../../removed-tree.js";
+import { atOnce } from "../../steps.js";
+import { checkDeclared } from "../columns/column-types.js";
+import { isFields } from "../columns/json-text.js";
+import { FileList } from "./file-list.js";
+import { fileWriter } from "./folder-columns.js";
+import { folderName } from "./folder-names.js";
+
+type OpenSink = (writer: WriterSpec, fileStem: string) => RecordSink;
+
+export class FolderSink implements RecordSink {
+  readonly #open: OpenSink;
+  readonly #writer: WriterSpec;
+  readonly #names: readonly string[];
+  /** Those of the folders' columns that have a type. The files' sinks never see them. */
+  readonly #declared: readonly ColumnSpec[];
+  /** The folders' columns that no row has had so far. */
+  readonly #unseen: Set<string>;
+  readonly #stem: string;
+  readonly #rows = new DiskSort<object>(() => dirname(this.#stemIn("")));
+  readonly #folders = new ExactFolders();
+  /** The folder of the latest file, with a final slash. Its parents need not be made again. */
+  #latest = "";
+  #list: FileList | undefined;
+  #summary: SinkSummary | undefined;
+  #current: RecordSink | undefined;
+
+  constructor(fileStem: string, writer: WriterSpec, open: OpenSink) {
+    this.#stem = fileStem;
+    this.#names = writer.folders?.names ?? [];
+    const fields = writer.kind === "parquet" ? (writer.fields ?? []) : [];
+    this.#declared = fields.filter(({ name }) => this.#names.includes(name));
+    this.#unseen = new Set(this.#names);
+    this.#writer = fileWriter(writer);
+    this.#open = open;
+  }
+
+  /** A pair is a row of its own key and the fields of its value, or of `key` and `value`. */
+  writePair(key: unknown, value: unknown): void {
+    this.writeValue(isFields(value) ? { key, ...value } : { key, value });
+  }
+
+  writeValue(value: unknown): void {
+    if (!isFields(value)) {
+      const message = `inFolders takes rows with the fields ${this.#names.join(", ")}, and got a value that is no object`;
+      throw new FanfoldError("VALUE_UNSUPPORTED", message);
+    }
+    // An empty text is read back as null.
+    for (const column of this.#declared)
+      checkDeclared(value[column.name] === "" ? null : value[column.name], column);
+    for (const name of this.#unseen) if (name in value) this.#unseen.delete(name);
+    const rest: Record<string, unknown> = { ...value };
+    for (const name of this.#names) delete rest[name];
+    this.#rows.add(this.#names.map((name) => folderName(name, value[name])).join("/"), rest);
+  }
+
+  /** Writes the files. @throws as the sinks of the format do */
+  async settled(rest?: () => Promise<void> | undefined): Promise<void> {
+    for (const [name, groups] of this.#rows.groups()) {
+      this.#list ??= new FileList(this.#stem);
+      const sink = this.#open(this.#writer, this.#stemIn(name));
+      this.#current = sink;
+      for (const group of groups) {
+        for (const row of group.values()) sink.writeValue(row);
+        await rest?.();
+      }
+      await sink.settled?.();
+      const file = sink.close();
+      this.#current = undefined;
+      this.#list.add({ ...file, path: `${name}/${basename(file.path)}` });
+    }
+    this.#rows.close();
+    for (const name of this.hasNothing ? [] : this.#unseen)
+      warnJob(
+        `inFolders: no row of this task has a field "${name}", so all are in the folder ${folderName(name, null)}`,
+      );
+    this.#summary = await this.#list?.close();
+  }
+
+  get hasNothing(): boolean {
+    return this.#list === undefined;
+  }
+
+  close(): SinkSummary {
+    if (this.#summary === undefined) throw new FanfoldError("INTERNAL", "no folders were written");
+    return this.#summary;
+  }
+
+  abort(): void {
+    this.#current?.abort();
+    this.#list?.abort();
+    try {
+      this.#rows.close();
+      if (this.hasNothing) return;
+      // The attempt has failed, so the folders that its other outputs share may go too.
+      atOnce(valueFolderRemoval(dirname(this.#stem)));
+    } catch {
+      // The rest goes with the attempt's folder.
+    }
+  }
+
+  /** Makes the attempt's folder and `name` in it. It never makes the staging folder, which is gone when the job is over. */
+  #stemIn(name: string): string {
+    const parts = name.split("/").filter((part) => part !== "");
+    let path = "";
+    for (const part of [dirname(this.#stem), ...parts]) {
+      path = join(path, part);
+      try {
+        if (!this.#latest.startsWith(`${path}/`)) this.#folders.make(path);
+      } catch (error) {
+        if (osCodeOf(error) === "ENAMETOOLONG" && parts.includes(part)) {
+          const message = `inFolders: "${part.slice(0, 60)}…" is too long for the name of a folder; shorten the values, or name the folders by another column`;
+          throw new FanfoldError("VALUE_UNSUPPORTED", message);
+        }
+        throw outputError(path, error);
+      }
+    }
+    this.#latest = `${path}/`;
+    return join(path, basename(this.#stem));
+  }
+}

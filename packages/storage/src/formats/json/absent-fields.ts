@@ -1,0 +1,45 @@
+/** Tells of optional fields that no record seems to have: most likely, their names are misspelt. */
+import type { FieldSpec } from "@fanfold/job";
+import type { LineBlock } from "../../bytes/line-blocks.js";
+import { ColumnNames } from "../columns/column-names.js";
+
+/** Fields that are rare come later. */
+const recordsMax = 1000;
+
+/**
+ * Looks for the optional fields in the first lines of JSON, and returns what to say if these lack one. Mostly the first line has all,
+ * and no other is looked at.
+ */
+export function absentJsonFields(
+  { bytes, length }: LineBlock,
+  fields: readonly FieldSpec[],
+): string | undefined {
+  let absent = fields.filter(({ isOptional }) => isOptional).map(({ name }) => name);
+  const names = new Set<string>();
+  let records = 0;
+  for (let start = 0; records < recordsMax && start < length && absent.length > 0; ) {
+    const found = bytes.indexOf("\n", start);
+    const end = found < 0 ? length : Math.min(found, length);
+    const record = objectIn(bytes.toString("utf8", start, end));
+    start = end + 1;
+    if (record === undefined) continue;
+    records += 1;
+    for (const name of Object.keys(record)) names.add(name);
+    absent = absent.filter((name) => !Object.hasOwn(record, name));
+  }
+  // Where the job declares all names that there are, it has misspelt none.
+  const hasOthers = [...names].some((name) => !fields.some((field) => field.name === name));
+  if (absent.length === 0 || !hasOthers) return undefined;
+  const which = records === 1 ? "the first record has" : `the first ${records} records have`;
+  return `${which} no field ${absent.map((name) => `"${name}"`).join(" or ")}; the fields are ${new ColumnNames([...names])}`;
+}
+
+/** What is no object is told when it is read. */
+function objectIn(line: string): object | undefined {
+  try {
+    const value: unknown = JSON.parse(line.replace(/^\uFEFF/, ""));
+    return typeof value === "object" && value !== null ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}

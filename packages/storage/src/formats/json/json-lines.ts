@@ -1,0 +1,133 @@
+/** JSON values (RFC 8259), usually one per line; lines of nothing but white space are skipped. */
+import type { RecordBatch } from "@fanfold/dataflow";
+import { FanfoldError, type FieldSpec } from "@fanfold/job";
+import type { LineBlock } from "../../bytes/line-blocks.js";
+import { exactValue, hasPlainNumbers, isPlainLine, severalValues } from "../columns/json-values.js";
+import { type BlockFormat, blockBatch, type ReadSession } from "../text/block-batch.js";
+import { ColumnRecords, jsonField, objectMaker } from "../text/column-records.js";
+import { type BlockContext, type Lines, linesOf } from "../text/text-lines.js";
+import { absentJsonFields } from "./absent-fields.js";
+
+/** Declared fields of an object a line. @throws in the parser as `jsonLineBatch` does. */
+export function jsonFieldParser(
+  fields: readonly FieldSpec[],
+  session: ReadSession,
+  rounds: boolean,
+): (block: LineBlock, context: BlockContext) => RecordBatch {
+  const layout = { kind: "json", fields } as const;
+  const make = objectMaker(fields);
+  const columns = new ColumnRecords(layout, "object");
+  const format: BlockFormat = {
+    layout,
+    fallback: (block, context) =>
+      jsonLineBatch(block, context, (value, problem) => {
+        if (typeof value !== "object" || value === null || Array.isArray(value)) {
+          throw problem("it is no object, but fields are declared");
+        }
+        const record = value as Record<string, unknown>;
+        for (const { name, type } of rounds ? fields : [])
+          if (type === "number" && typeof record[name] === "bigint") record[name] = Number(record[name]);
+        return make(fields.map((field) => jsonField(record, field, problem)));
+      }),
+    make: (block, numberer) => columns.read(block, numberer),
+  };
+  const hasOptional = fields.some(({ isOptional }) => isOptional);
+  return (block, context) => {
+    const absent = hasOptional && block.offset === 0 ? absentJsonFields(block, fields) : undefined;
+    if (absent !== undefined) context.warn?.("fields", `${context.path}: ${absent}`);
+    return blockBatch(format, block, context, session);
+  };
+}
+
+/** Returns the value with the nearest double in place of each bigint. */
+export function rounded(value: unknown): unknown {
+  if (typeof value === "bigint") return Number(value);
+  const open = [value];
+  for (let next = open.pop(); next !== undefined; next = open.pop()) {
+    if (typeof next !== "object" || next === null) continue;
+    for (const [name, inner] of Object.entries(next)) {
+      if (typeof inner === "bigint") (next as Record<string, unknown>)[name] = Number(inner);
+      else open.push(inner);
+    }
+  }
+  return value;
+}
+
+/** What is to be made of a JSON value. */
+type Projection = (value: unknown, problem: (reason: string) => FanfoldError) => unknown;
+
+/** @throws `RECORD_MALFORMED` with the parser's reason, and what `linesOf` throws. */
+export function jsonLineBatch(block: LineBlock, context: BlockContext, project?: Projection): RecordBatch {
+  const { path, inputBytes } = context;
+  const lines = linesOf(block, context);
+  const isPlain = hasPlainNumbers(block.bytes, block.length);
+  const records: unknown[] = [];
+  /** Line numbers of the records; made for the first line that does not hold one record. */
+  let lineOfRecord: number[] | undefined;
+  const recordOf = (value: unknown, line: number): unknown =>
+    project === undefined ? value : project(value, (reason) => malformed(path, lines.offsetOf(line), reason));
+  for (let i = 0; i < lines.lines.length; i += 1) {
+    const line = lines.lines[i]!;
+    const value = isBlank(line) ? noValue : parsed(line, isPlain);
+    if (value !== noValue) {
+      records.push(project === undefined ? value : recordOf(value, i));
+      lineOfRecord?.push(i);
+      continue;
+    }
+    lineOfRecord ??= Array.from(records, (_, index) => index);
+    for (const each of severalOf(line, i, lines, path)) {
+      records.push(recordOf(each, i));
+      lineOfRecord.push(i);
+    }
+  }
+  const offsetOf = (index: number): number => lines.offsetOf(lineOfRecord?.[index] ?? index);
+  return { path, records, offsetOf, inputBytes };
+}
+
+/** Looks further than the first character only where that is white space. */
+function isBlank(line: string): boolean {
+  return line.length === 0 || (line.charCodeAt(0) <= 32 && /^[ \t\r]*$/.test(line));
+}
+
+/** Of a line that is not one JSON value. */
+const noValue = Symbol("no value");
+
+function parsed(line: string, isPlain: boolean): unknown {
+  try {
+    return isPlain || isPlainLine(line) ? JSON.parse(line) : exactValue(line);
+  } catch {
+    return noValue;
+  }
+}
+
+/** The values of a line that holds none, or several. @throws `RECORD_MALFORMED` for one that is not JSON. */
+function severalOf(line: string, index: number, lines: Lines, path: string): readonly unknown[] {
+  if (isBlank(line)) return [];
+  const values = severalValues(line);
+  if (values !== undefined) return values;
+  const offset = lines.offsetOf(index);
+  const message = `not a JSON value: the line at ${path} byte ${offset}: ${reasonOf(line)}`;
+  throw new FanfoldError("RECORD_MALFORMED", message, { details: { path, offset } });
+}
+
+/** What JSON.parse says, with a column and the text there in place of a position. */
+function reasonOf(line: string): string {
+  try {
+    JSON.parse(line);
+    return "it is nested too deeply for its long whole numbers to be read exactly";
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error);
+    const position = /^(.*?)(?: in JSON)? at position (\d+)/.exec(reason);
+    if (position === null) return reason;
+    const at = Number(position[2]);
+    return `${position[1]} at column ${at + 1}: ${line.slice(Math.max(0, at - shownBefore), at + shownBehind)}`;
+  }
+}
+
+/** Characters of a line that are shown before and behind the one in question. */
+const [shownBefore, shownBehind] = [40, 20];
+
+function malformed(path: string, offset: number, reason: string): FanfoldError {
+  const message = `not as declared: the line at ${path} byte ${offset}: ${reason}`;
+  return new FanfoldError("RECORD_MALFORMED", message, { details: { path, offset } });
+}

@@ -1,0 +1,61 @@
+/** A whole file as one record. */
+import type { RecordBatch } from "@fanfold/dataflow";
+import type { WholeFile } from "@fanfold/job";
+import { utf8Of } from "../../bytes/converted-lines.js";
+import type { ByteReader, InputFile } from "../../bytes/input-file.js";
+import { type LineBlock, recordTooLarge } from "../../bytes/line-blocks.js";
+import { encodingDoubt, textEncodingOf, textHeadBytes } from "../../bytes/text-form.js";
+import { TextBlock } from "../text/text-block.js";
+import type { BlockContext } from "../text/text-lines.js";
+
+/** First size of the buffer for what is compressed, and whose length is hence not known. */
+const grownBytesLeast = 1024 * 1024;
+const lineFeed = 10;
+
+/** @throws `RECORD_TOO_LARGE` before more than the limit is held; `INPUT_ENCODING`. */
+export async function wholeFileBatch(
+  reader: ByteReader,
+  sizeHint: number,
+  context: Omit<BlockContext, "inputBytes">,
+  file: Pick<InputFile, "hasGrown" | "takeBytesRead">,
+): Promise<RecordBatch> {
+  const { path, recordBytesMax: limit } = context;
+  if (sizeHint > limit) throw recordTooLarge(path, 0, limit);
+  // One byte more than expected, so that the end is seen without growing.
+  let bytes: Buffer = Buffer.allocUnsafe(sizeHint + 1);
+  let length = 0;
+  while (true) {
+    const result = reader.read(bytes, length, bytes.length - length);
+    const count = typeof result === "number" ? result : await result;
+    if (count === 0) break;
+    length += count;
+    if (length > limit) throw recordTooLarge(path, 0, limit);
+    if (length === bytes.length) bytes = grown(bytes, limit);
+  }
+  // A writer was at work when the job was planned: its last line may not have been whole.
+  if (file.hasGrown()) length = bytes.subarray(0, length).lastIndexOf(lineFeed) + 1;
+  const text = new TextBlock(
+    path,
+    { ...asUtf8(bytes.subarray(0, length), context), offset: 0 },
+    context.decoding,
+  );
+  const record: WholeFile = { path, text: text.text };
+  return { path, records: [record], offsetOf: () => 0, inputBytes: file.takeBytesRead() };
+}
+
+function asUtf8(
+  bytes: Buffer,
+  { path, decoding, warn }: Pick<BlockContext, "path" | "decoding" | "warn">,
+): Pick<LineBlock, "bytes" | "length"> {
+  const encoding = textEncodingOf(bytes, decoding);
+  const doubt = encodingDoubt(path, bytes.subarray(0, textHeadBytes), encoding, decoding.told);
+  if (doubt !== undefined) warn?.("encoding", doubt);
+  const converted = encoding === undefined ? bytes : utf8Of(encoding.textOf(bytes), encoding);
+  return { bytes: converted, length: converted.length };
+}
+
+function grown(bytes: Buffer, limit: number): Buffer {
+  const larger = Buffer.allocUnsafe(Math.min(Math.max(bytes.length * 2, grownBytesLeast), limit + 1));
+  bytes.copy(larger);
+  return larger;
+}

@@ -1,0 +1,173 @@
+/** The words of lines: what blanks separate, or what a regular expression matches. */
+import {
+  type NumberedWords,
+  type RecordBatch,
+  type RecordBlock,
+  type TextNumberer,
+  WordClass,
+} from "@fanfold/dataflow";
+import type { ReaderSpec } from "@fanfold/job";
+import type { LineBlock } from "../../bytes/line-blocks.js";
+import { type BlockFormat, blockBatch, type MadeRecords, type ReadSession } from "../text/block-batch.js";
+import { TextBlock } from "../text/text-block.js";
+import { type BlockContext, linesOf } from "../text/text-lines.js";
+import { wordCheck } from "./word-doubts.js";
+
+export type WordsSpec = Extract<ReaderSpec, { kind: "words" }>;
+
+/** Whatever is none of the six blanks of ASCII. */
+const betweenBlanks = { source: "[^ \\t\\n\\v\\f\\r]+", flags: "" };
+/** Of patterns, the classes of characters that kernels can look for instead: found once, not for each split. */
+const classes = new WeakMap<object, WordClass | undefined>();
+
+type WordParser = (block: LineBlock, context: BlockContext) => RecordBatch;
+
+/** @throws in the parser: `INPUT_ENCODING`, `RECORD_TOO_LARGE`. */
+export function wordParser(spec: WordsSpec, session: ReadSession): WordParser {
+  const { source, flags } = spec.pattern ?? betweenBlanks;
+  const expression = new RegExp(source, `${flags}g`);
+  const parse = uncheckedParser(spec, expression, session);
+  const check = wordCheck(spec.pattern === undefined ? undefined : expression);
+  return (block, context) => {
+    // First, so that a block in another encoding is refused without a warning about its bytes.
+    const batch = parse(block, context);
+    check(block, context);
+    return batch;
+  };
+}
+
+function uncheckedParser({ pattern }: WordsSpec, expression: RegExp, session: ReadSession): WordParser {
+  const characters = pattern === undefined ? undefined : classOf(pattern);
+  const isClass = pattern === undefined || characters !== undefined;
+  const batchOf = isClass && "\r\n".match(expression) === null ? textBatch : lineBatch;
+  const fallback = (block: LineBlock, context: BlockContext): RecordBatch =>
+    batchOf(expression, block, context);
+  if (!isClass) return fallback;
+  const repetition = new Repetition();
+  const format: BlockFormat = {
+    layout: { kind: "words", characters },
+    fallback,
+    make: (block, numberer) => {
+      const known = numberer.texts.length;
+      const made = numberedWords(block, numberer, characters);
+      repetition.note(numberer.texts.length - known, made.starts.length);
+      return made;
+    },
+  };
+  return (block, context) =>
+    repetition.isRare() ? fallback(block, context) : blockBatch(format, block, context, session);
+}
+
+/**
+ * Tells whether words are worth numbering, which costs more than it saves where most of them come once. After a block of such
+ * words one is read by the fallback, and twice as many each time that it was so again.
+ */
+class Repetition {
+  #passed = 0;
+  #toPass = 0;
+
+  /** Of so many words numbered, `fresh` had not been met before. */
+  note(fresh: number, words: number): void {
+    const isRare = fresh > words * freshShareMax;
+    this.#toPass = isRare ? Math.min(2 * this.#toPass + 1, passedMax) : 0;
+    this.#passed = 0;
+  }
+
+  /** Whether the next block is better read by the fallback. */
+  isRare(): boolean {
+    this.#passed += 1;
+    return this.#passed <= this.#toPass;
+  }
+}
+
+/** A text of 300,000 different words, as frequent as those of a language, begins with half of them new. */
+const freshShareMax = 0.8;
+const passedMax = 63;
+
+function classOf(pattern: { readonly source: string; readonly flags: string }): WordClass | undefined {
+  if (!classes.has(pattern)) classes.set(pattern, WordClass.of(pattern));
+  return classes.get(pattern);
+}
+
+function numberedWords(
+  block: RecordBlock,
+  numberer: TextNumberer,
+  characters: WordClass | undefined,
+): MadeRecords {
+  const wordsFrom = (start: number): NumberedWords =>
+    numberer.words(block.bytes, start, block.end, characters);
+  const first = wordsFrom(block.start);
+  // Behind a byte order mark, words are counted from elsewhere.
+  if (first.end >= block.end && block.start === 0) return { starts: first.starts, numbered: first };
+  return joined(block, first, wordsFrom);
+}
+
+/** Numbering began again within the block: its numbers mean nothing as a whole, its strings do. */
+function joined(
+  block: RecordBlock,
+  first: NumberedWords,
+  wordsFrom: (start: number) => NumberedWords,
+): MadeRecords {
+  const records: string[] = [];
+  const starts: number[] = [];
+  let part = first;
+  let from = block.start;
+  for (;;) {
+    for (const number of part.numbers) records.push(part.texts[number]!);
+    for (const start of part.starts) starts.push(from + start);
+    if (part.end >= block.end) break;
+    from = part.end;
+    part = wordsFrom(from);
+  }
+  return { records, starts };
+}
+
+/** As `lineBatch`, of words that hold no line end: no line is made unless somebody asks where a word is. */
+function textBatch(pattern: RegExp, block: LineBlock, context: BlockContext): RecordBatch {
+  if (block.length > context.recordBytesMax) return lineBatch(pattern, block, context);
+  const { path, inputBytes } = context;
+  const { text } = new TextBlock(path, block, context.decoding);
+  let byLine: RecordBatch | undefined;
+  const offsetOf = (index: number): number => {
+    byLine ??= lineBatch(pattern, block, context);
+    return byLine.offsetOf(index);
+  };
+  return { path, records: text.match(pattern) ?? [], offsetOf, inputBytes };
+}
+
+function lineBatch(pattern: RegExp, block: LineBlock, context: BlockContext): RecordBatch {
+  const { lines, offsetOf } = linesOf(block, context);
+  const records: string[] = [];
+  /** How many records there are up to the end of each line. */
+  const ends: number[] = [];
+  for (const line of lines) {
+    for (const word of line.match(pattern) ?? []) if (word !== "") records.push(word);
+    ends.push(records.length);
+  }
+  /** The line last asked about, its first record, and where its records start: offsets are mostly asked for in order. */
+  let known = { line: 0, first: 0, starts: [] as readonly number[] };
+  const offset = (index: number): number => {
+    if (index < known.first || index >= known.first + known.starts.length) {
+      let line = index < known.first ? 0 : known.line;
+      while (index >= ends[line]!) line += 1;
+      known = { line, first: ends[line - 1] ?? 0, starts: startsOf(pattern, lines[line]!) };
+    }
+    // Replaced bytes cannot be counted back: then this is somewhere in the line.
+    return offsetOf(known.line) + known.starts[index - known.first]!;
+  };
+  return { path: context.path, records, offsetOf: offset, inputBytes: context.inputBytes };
+}
+
+/** For each word of a line, the bytes before it. */
+function startsOf(pattern: RegExp, line: string): number[] {
+  const starts: number[] = [];
+  let at = 0;
+  let bytes = 0;
+  for (const match of line.matchAll(pattern)) {
+    if (match[0] === "") continue;
+    bytes += Buffer.byteLength(line.slice(at, match.index));
+    at = match.index;
+    starts.push(bytes);
+  }
+  return starts;
+}

@@ -1,0 +1,191 @@
+/** A Parquet file that is open: its columns and row groups, and the libraries that read it, loaded with the first one. */
+import { brotliDecompressSync, gunzipSync } from "node:zlib";
+import { hasRoomForWasm } from "@fanfold/dataflow";
+import { FanfoldError, type InputRange } from "@fanfold/job";
+import type { AsyncBuffer, ColumnMetaData, Compressors, FileMetaData, SchemaTree } from "hyparquet";
+import { signatureOf } from "../../bytes/file-signature.js";
+import { type ByteSpan, bytesAt, type InputFile } from "../../bytes/input-file.js";
+import { inputName } from "../../bytes/standard-input.js";
+import { unpackZstd } from "../../bytes/zstd-library.js";
+import { renameEqualColumns } from "./parquet-footer.js";
+import { type ParquetLibrary, parquetLibrary } from "./parquet-library.js";
+import { plainElements } from "./parquet-values.js";
+
+export interface ParquetFile {
+  readonly library: ParquetLibrary;
+  readonly buffer: AsyncBuffer;
+  readonly metadata: FileMetaData;
+  readonly columns: readonly SchemaTree[];
+  /** The schema that pages are decoded by; see `plainElements`. */
+  readonly plainSchema: SchemaTree;
+  readonly compressors: Compressors;
+}
+
+export interface RowGroup {
+  /** Position in the file of its first byte. */
+  readonly start: number;
+  readonly rowStart: number;
+  readonly rowEnd: number;
+  /** Of some columns, decompressed. */
+  bytesOf(columns: ReadonlySet<string>): number;
+  /** Returns where some columns lie in the file, with all their parts. */
+  spansOf(columns: ReadonlySet<string>): ByteSpan[];
+  /** Where a column without parts, or one part, lies in the file. */
+  chunkOf(path: readonly string[]): {
+    readonly meta: ColumnMetaData;
+    readonly start: number;
+    readonly end: number;
+  };
+}
+
+const magic = "PAR1";
+
+/** @throws `INPUT_UNSUPPORTED` for a file of another kind, `INPUT_CORRUPT` for one that is damaged. */
+export async function openParquet(file: InputFile, head: Buffer): Promise<ParquetFile> {
+  const { path, fileBytes } = file.range;
+  if (head.toString("latin1", 0, magic.length) !== magic) throw unsupported(path, otherThanParquet(head));
+  const library = await parquetLibrary();
+  const buffer = { byteLength: fileBytes, slice: slicesOf(file) };
+  try {
+    const metadata = await library.parquetMetadataAsync(buffer, { geoparquet: false });
+    const found = library.parquetSchema(metadata);
+    const root = renameEqualColumns(metadata, found) ? library.parquetSchema(metadata) : found;
+    const plainSchema = library.parquetSchema({ schema: plainElements(root) });
+    return {
+      library,
+      buffer,
+      metadata,
+      columns: root.children,
+      plainSchema,
+      compressors: await compressors(library),
+    };
+  } catch (error) {
+    throw corrupt(file.range, error);
+  }
+}
+
+function otherThanParquet(head: Buffer): string {
+  const start = head.toString("latin1", 0, magic.length);
+  if (start === "PARE") return `is ${encrypted}`;
+  const other = start.startsWith("\x1f\x8b")
+    ? { is: "packed by gzip", filter: "gzip -dc" }
+    : signatureOf(head);
+  if (other?.filter !== undefined) return `is ${other.is}; decompress it first (${other.filter})`;
+  if (other !== undefined) return `is ${other.is}, not a Parquet file; convert it to Parquet or CSV first`;
+  if (head.includes(0))
+    return "is not a Parquet file, and not text either; convert it to Parquet or CSV first";
+  return "is not a Parquet file; choose the reader of its format, such as csv() or jsonLines()";
+}
+
+const encrypted = "encrypted, and Fanfold cannot decrypt Parquet; write a copy without encryption";
+
+function unsupported(path: string, reason: string): FanfoldError {
+  const details = { path, retry: "never" };
+  return new FanfoldError("INPUT_UNSUPPORTED", `${inputName(path)} ${reason}`, { details });
+}
+
+/** A file with a plain footer may have some encrypted columns, and others that can be read. @throws `INPUT_UNSUPPORTED` */
+export function checkNotEncrypted(
+  { metadata }: ParquetFile,
+  wanted: ReadonlySet<string>,
+  path: string,
+): void {
+  for (const { crypto_metadata, meta_data } of metadata.row_groups[0]?.columns ?? []) {
+    const [name = ""] = meta_data?.path_in_schema ?? [];
+    if (crypto_metadata !== undefined && wanted.has(name))
+      throw unsupported(
+        path,
+        `has the column "${name}" ${encrypted}, or declare only other columns as fields`,
+      );
+  }
+}
+
+/** The library asks for several parts at once, and a file reads one after the other. */
+function slicesOf(file: InputFile): AsyncBuffer["slice"] {
+  let last: Promise<unknown> = Promise.resolve();
+  return (start, end = file.range.fileBytes) => {
+    const next = last.then(async () => {
+      const { buffer, byteOffset, byteLength } = await bytesAt(file, start, Math.max(0, end - start));
+      const isAlone = byteLength === buffer.byteLength;
+      return (isAlone ? buffer : buffer.slice(byteOffset, byteOffset + byteLength)) as ArrayBuffer;
+    });
+    last = next.catch(() => undefined);
+    return next;
+  };
+}
+
+/** The WebAssembly for Snappy is instantiated for each page, which takes longer than JavaScript needs for a small one. */
+const wasmPageBytesMin = 32 * 1024;
+
+async function compressors({ decompressPage }: ParquetLibrary): Promise<Compressors> {
+  const { decompressLz4, decompressLz4Raw, decompressSnappy, decompressZstd } = await import(
+    "hyparquet-compressors"
+  );
+  const hasWasm = hasRoomForWasm();
+  // A page of nulls has no values, which writers pack as a byte or not at all.
+  const unlessEmpty = (unpack: typeof decompressLz4): typeof decompressLz4 => {
+    return (bytes, length) => (length === 0 ? new Uint8Array() : unpack(bytes, length));
+  };
+  return {
+    SNAPPY: unlessEmpty((bytes, length) =>
+      hasWasm && length >= wasmPageBytesMin
+        ? decompressSnappy(bytes, length)
+        : decompressPage(bytes, length, "SNAPPY", undefined),
+    ),
+    GZIP: unlessEmpty((bytes) => gunzipSync(bytes)),
+    BROTLI: unlessEmpty((bytes) => brotliDecompressSync(bytes)),
+    ZSTD: unlessEmpty(hasWasm ? await unpackZstd() : (bytes) => decompressZstd(bytes)),
+    LZ4: unlessEmpty(decompressLz4),
+    LZ4_RAW: unlessEmpty(decompressLz4Raw),
+  };
+}
+
+/** @throws `Error` for a row group that cannot be what the footer says: its rows would be lost, or never end. */
+export function rowGroupsOf({ metadata, buffer }: ParquetFile): RowGroup[] {
+  let rows = 0;
+  return metadata.row_groups.map(({ columns, num_rows }) => {
+    const chunks = columns.flatMap(({ meta_data }) => meta_data ?? []);
+    const start = chunks.reduce((least, chunk) => Math.min(least, startOf(chunk)), Number.POSITIVE_INFINITY);
+    const isInFile = chunks.length === 0 || (start >= 0 && start < buffer.byteLength);
+    if (
+      num_rows !== 0n &&
+      !(num_rows > 0n && isInFile && chunks.every(({ num_values }) => num_values >= num_rows))
+    )
+      throw new Error("a row group does not have the place or the rows that the footer says");
+    let byPath: ReadonlyMap<string, ColumnMetaData> | undefined;
+    const rowStart = rows;
+    rows += Number(num_rows);
+    const chunksOf = (wanted: ReadonlySet<string>): ColumnMetaData[] =>
+      chunks.filter(({ path_in_schema }) => wanted.has(path_in_schema[0]!));
+    const spansOf = (wanted: ReadonlySet<string>): ByteSpan[] => chunksOf(wanted).map(spanOf);
+    const bytesOf = (wanted: ReadonlySet<string>): number =>
+      chunksOf(wanted).reduce(
+        (bytes, { total_uncompressed_size }) => bytes + Number(total_uncompressed_size),
+        0,
+      );
+    const chunkOf = (path: readonly string[]): ReturnType<RowGroup["chunkOf"]> => {
+      byPath ??= new Map(chunks.map((chunk) => [JSON.stringify(chunk.path_in_schema), chunk]));
+      const meta = byPath.get(JSON.stringify(path));
+      if (meta === undefined) throw new Error(`a row group lacks the column "${path.join(".")}"`);
+      return { meta, ...spanOf(meta) };
+    };
+    return { start, rowStart, rowEnd: rows, bytesOf, spansOf, chunkOf };
+  });
+}
+
+function spanOf(chunk: ColumnMetaData): ByteSpan {
+  const start = startOf(chunk);
+  return { start, end: start + Number(chunk.total_compressed_size) };
+}
+
+/** Some writers put 0 where there is no dictionary. */
+function startOf({ data_page_offset, dictionary_page_offset }: ColumnMetaData): number {
+  return Number(dictionary_page_offset || data_page_offset);
+}
+
+export function corrupt({ path }: InputRange, error: unknown): FanfoldError {
+  if (error instanceof FanfoldError) return error;
+  const reason = error instanceof Error ? error.message : String(error);
+  const message = `${inputName(path)} is damaged, or has something that cannot be read: ${reason}`;
+  return new FanfoldError("INPUT_CORRUPT", message, { details: { path, retry: "never" }, cause: error });
+}

@@ -1,0 +1,90 @@
+/** Reads what other programs note in the footer of a Parquet file, and gives columns of equal names distinct ones. */
+import type { FileMetaData, SchemaTree } from "hyparquet";
+import { distinctNames } from "../columns/column-names.js";
+
+function noteOf({ key_value_metadata: notes = [] }: FileMetaData, name: string): string | undefined {
+  const found = notes.find(({ key }) => key === name);
+  return found === undefined ? undefined : (found.value ?? "");
+}
+
+/**
+ * Renames the second column called `id` to `id_2`, at any depth, as `csv()` does. Returns whether it has changed the metadata. The
+ * chunks of a row group are in the order of the schema's leaves, which is all that tells such columns apart.
+ */
+export function renameEqualColumns(metadata: FileMetaData, root: SchemaTree): boolean {
+  let hasRenamed = false;
+  const leafPaths = ({ children }: SchemaTree, path: string[]): string[][] => {
+    if (children.length === 0) return [path];
+    return distinctNames(children.map(({ element }) => element.name)).flatMap((name, index) => {
+      const child = children[index]!;
+      hasRenamed ||= child.element.name !== name;
+      child.element.name = name;
+      return leafPaths(child, [...path, name]);
+    });
+  };
+  const paths = leafPaths(root, []);
+  for (const { columns } of hasRenamed ? metadata.row_groups : []) {
+    for (const [index, { meta_data }] of columns.entries())
+      if (meta_data !== undefined) meta_data.path_in_schema = paths[index] ?? [];
+  }
+  return hasRenamed;
+}
+
+/** A column whose value in row `n` is `start + n * step`. */
+export interface RangeColumn {
+  readonly name: string;
+  readonly start: number;
+  readonly step: number;
+}
+
+/**
+ * Returns the index of a pandas table if it has a name and is only in the footer, as evenly spaced whole numbers are. Like pandas, it
+ * ignores a range of another length than the file: the parts of a dataset inherit the range of the whole table.
+ */
+export function pandasRangeOf(metadata: FileMetaData): RangeColumn | undefined {
+  try {
+    const [index] = JSON.parse(noteOf(metadata, "pandas") ?? "").index_columns;
+    const { kind, name, start, stop, step } = index;
+    const isRange = kind === "range" && name !== null && [start, stop, step].every(Number.isSafeInteger);
+    const fits = isRange && Math.ceil((stop - start) / step) === Number(metadata.num_rows);
+    return fits ? { name: String(name), start, step } : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Which values of a file count days in the Julian calendar before 15 October 1582. */
+export interface Calendar {
+  /** Dates, and timestamps of 64 bits. */
+  readonly isJulian: boolean;
+  readonly isInt96Julian: boolean;
+  /** Is called with each timestamp, in milliseconds since 1970, that was stored in that calendar. */
+  readonly onTime?: (ms: number) => void;
+}
+
+/** Spark wrote that calendar before version 3.0, INT96 before 3.1, and later versions say so when they do. */
+export function calendarOf(metadata: FileMetaData, warn?: (message: string) => void): Calendar {
+  const [major = 3, minor = 1] = noteOf(metadata, "org.apache.spark.version")?.split(".").map(Number) ?? [];
+  const has = (name: string): boolean => noteOf(metadata, `org.apache.spark.${name}`) !== undefined;
+  const zone = noteOf(metadata, "org.apache.spark.timeZone");
+  const calendar = {
+    isJulian: major < 3 || has("legacyDateTime"),
+    isInt96Julian: major < 3 || (major === 3 && minor < 1) || has("legacyINT96"),
+  };
+  if (warn === undefined || /^(?:(?:Etc\/)?(?:UTC|GMT)|Z)$/.test(zone ?? "")) return calendar;
+  const message = `Spark wrote it in its legacy calendar, in ${zone ?? "an unknown time zone"}, so timestamps before 1900 may be minutes off; write it again with spark.sql.parquet.datetimeRebaseModeInWrite and int96RebaseModeInWrite set to CORRECTED`;
+  return { ...calendar, onTime: (ms) => (ms < Date.UTC(1900, 0) ? warn(message) : undefined) };
+}
+
+/** 15 October 1582, in days since 1970. */
+const firstGregorianDay = -141_427;
+/** 1 March of the year 0 in the Julian calendar, in days since 1970. */
+const julianMarch = -719_470;
+
+/** Returns the day that has the same year, month and day in the Gregorian calendar as `day` has in Spark's legacy calendar. */
+export function gregorianDay(day: number): number {
+  if (day >= firstGregorianDay) return day;
+  // Years that begin in March end with their leap day.
+  const year = Math.floor((4 * (day - julianMarch) + 3) / 1461);
+  return day + 2 - Math.floor(year / 100) + Math.floor(year / 400);
+}

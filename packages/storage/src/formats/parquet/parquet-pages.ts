@@ -1,0 +1,147 @@
+/** The pages of one column chunk of a Parquet file, each read, checked and decoded when it is asked for. */
+import { crc32 } from "node:zlib";
+import type { ColumnDecoder, DecodedArray, PageHeader } from "hyparquet/src/types.js";
+import type { ByteSpan } from "../../bytes/input-file.js";
+import type { ParquetFile } from "./parquet-file.js";
+
+export interface Page {
+  /** Of values, nulls and empty lists together. */
+  readonly entries: number;
+  /** Those that are not null. */
+  readonly values: DecodedArray;
+  /** How many of an entry's optional parts are there; empty if all are, in all entries. */
+  readonly definitions: number[];
+  /** The depth of the list that an entry continues, or 0 where it begins a row; empty without lists. */
+  readonly repetitions: number[];
+}
+
+/** Enough for a header, unless its statistics quote long values. */
+const headerBytesUsual = 16 * 1024;
+const headerBytesMax = 16 * 1024 * 1024;
+
+export class ChunkPages {
+  readonly #file: ParquetFile;
+  readonly #decoder: ColumnDecoder;
+  readonly #end: number;
+  readonly #readBytes: number;
+  /** The position in the file behind `#held`. */
+  #position: number;
+  #held: Uint8Array = new Uint8Array();
+  #dictionary: DecodedArray | undefined;
+
+  #entriesLeft: number;
+
+  /** @param span `readBytes` is how much is read from the file at a time, `entries` how many the footer gives the chunk */
+  constructor(
+    file: ParquetFile,
+    decoder: ColumnDecoder,
+    span: ByteSpan & { readonly readBytes: number; readonly entries: number },
+  ) {
+    this.#file = file;
+    this.#decoder = decoder;
+    this.#position = span.start;
+    this.#end = span.end;
+    this.#readBytes = span.readBytes;
+    this.#entriesLeft = span.entries;
+  }
+
+  /** Returns undefined after the last page. */
+  async next(): Promise<Page | undefined> {
+    const { readPage, convert } = this.#file.library;
+    while (this.#held.length > 0 || this.#position < this.#end) {
+      const header = await this.#header();
+      this.#checkCounts(header);
+      const bytes = await this.#body(header);
+      if (header.type !== "DICTIONARY_PAGE") return this.#decoded(bytes, header);
+      const { data = [] } = readPage(readerOf(bytes), header, this.#decoder, undefined, undefined, 0);
+      this.#dictionary = convert(data, this.#decoder);
+    }
+    return undefined;
+  }
+
+  /** The library allocates what a header asks for, so a damaged one could exhaust the memory. */
+  #checkCounts(header: PageHeader): void {
+    const {
+      uncompressed_page_size: bytes,
+      dictionary_page_header: dictionary,
+      data_page_header_v2: second,
+    } = header;
+    const { num_values: entries } = header.data_page_header ?? second ?? { num_values: 0 };
+    const isUpTo = (count: number, most: number): boolean =>
+      Number.isInteger(count) && count >= 0 && count <= most;
+    const isPossible =
+      isUpTo(entries, this.#entriesLeft) &&
+      (second === undefined ||
+        (isUpTo(second.num_nulls, entries) &&
+          isUpTo(second.repetition_levels_byte_length, header.compressed_page_size) &&
+          isUpTo(second.definition_levels_byte_length, header.compressed_page_size))) &&
+      isUpTo(dictionary?.num_values ?? 0, 8 * bytes) &&
+      isUpTo(bytes, Number.POSITIVE_INFINITY);
+    if (!isPossible)
+      throw new Error(`a page of the column "${this.#decoder.pathInSchema.join(".")}" has impossible counts`);
+    this.#entriesLeft -= entries;
+  }
+
+  /** A header does not say how long it is. */
+  async #header(): Promise<PageHeader> {
+    for (let bytes = headerBytesUsual; ; bytes *= 4) {
+      await this.#hold(bytes);
+      const reader = readerOf(this.#held);
+      try {
+        const header = this.#file.library.parquetHeader(reader);
+        if (reader.offset >= this.#held.length && this.#position < this.#end)
+          throw new RangeError("a header is cut");
+        this.#held = this.#held.subarray(reader.offset);
+        return header;
+      } catch (error) {
+        if (this.#position >= this.#end || bytes >= headerBytesMax) throw error;
+      }
+    }
+  }
+
+  async #body({ compressed_page_size: length, crc }: PageHeader): Promise<Uint8Array> {
+    await this.#hold(length);
+    const bytes = this.#held.subarray(0, length);
+    const column = this.#decoder.pathInSchema.join(".");
+    if (bytes.length !== length) throw new Error(`a page of the column "${column}" is cut`);
+    if (crc !== undefined && crc32(bytes) !== crc >>> 0)
+      throw new Error(`a page of the column "${column}" has a wrong checksum`);
+    this.#held = this.#held.subarray(length);
+    return bytes;
+  }
+
+  /** Reads on until so many bytes are held, or all that the chunk has. */
+  async #hold(bytes: number): Promise<void> {
+    const lacking = bytes - this.#held.length;
+    const end = Math.min(this.#end, this.#position + Math.max(lacking, this.#readBytes));
+    if (!(lacking > 0) || end <= this.#position) return;
+    const more = new Uint8Array(await this.#file.buffer.slice(this.#position, end));
+    this.#position = end;
+    if (this.#held.length === 0) this.#held = more;
+    else {
+      const all = new Uint8Array(this.#held.length + more.length);
+      all.set(this.#held);
+      all.set(more, this.#held.length);
+      this.#held = all;
+    }
+  }
+
+  #decoded(bytes: Uint8Array, header: PageHeader): Page {
+    const { decompressPage, readDataPage, readDataPageV2, convertWithDictionary } = this.#file.library;
+    const decoder = this.#decoder;
+    const { data_page_header: first, data_page_header_v2: second, uncompressed_page_size: length } = header;
+    const data = first ?? second;
+    if (data === undefined) throw new Error(`a page is of the type ${header.type}`);
+    const { dataPage, definitionLevels, repetitionLevels } =
+      first === undefined
+        ? readDataPageV2(bytes, header, decoder)
+        : readDataPage(decompressPage(bytes, length, decoder.codec, decoder.compressors), first, decoder);
+    const values = convertWithDictionary(dataPage, this.#dictionary, data.encoding, decoder);
+    const definitions = values.length < data.num_values ? (definitionLevels ?? []) : [];
+    return { entries: data.num_values, values, definitions, repetitions: repetitionLevels };
+  }
+}
+
+function readerOf({ buffer, byteOffset, byteLength }: Uint8Array): { view: DataView; offset: number } {
+  return { view: new DataView(buffer, byteOffset, byteLength), offset: 0 };
+}

@@ -1,0 +1,205 @@
+/**
+ * Writer of Parquet files. Rows are gathered column by column and written as a row group when they are many; what a file has at its end
+ * (where its row groups are) is small. Which values a pair becomes is as for `csv()`, but without declared columns a pair is `key` and `value`.
+ */
+import type { RecordSink, SinkSummary } from "@fanfold/dataflow";
+import { type ColumnSpec, FanfoldError, type ParquetSpec } from "@fanfold/job";
+import type { ParquetWriter } from "hyparquet-writer";
+import { OutputFile } from "../../bytes/output-file.js";
+import {
+  type ColumnType,
+  checkPresent,
+  declaredType,
+  lacksType,
+  schemaOf,
+  storedValue,
+  typeOfAll,
+  unfit,
+} from "../columns/column-types.js";
+import { isFields } from "../columns/json-text.js";
+import { UnusedColumns } from "../columns/unused-columns.js";
+import { pairCells, valueCells } from "../csv/csv-sink.js";
+import { warnOnce } from "../reader-warning.js";
+
+/** A row group is what other programs read in one piece. With more rows, most of the time goes to garbage collection. */
+const groupRowsMax = 64 * 1024;
+/** About so much memory do the values of a row group take. */
+const groupBytesMax = 32 * 1024 * 1024;
+
+type Library = typeof import("hyparquet-writer");
+let library: Library | undefined;
+
+/** Loads what sinks need, since they write without waiting. */
+export async function loadParquetWriter(): Promise<void> {
+  library ??= await import("hyparquet-writer");
+}
+
+interface Column extends Omit<ColumnSpec, "type"> {
+  /** Undefined as long as the first rows can change it. */
+  type: ColumnType | undefined;
+  values: unknown[];
+}
+
+export class ParquetSink implements RecordSink {
+  readonly #spec: ParquetSpec;
+  readonly #file: OutputFile;
+  readonly #names: readonly string[] | undefined;
+  readonly #endsInList: boolean;
+  readonly #columns: Map<string, Column> = new Map();
+  readonly #unused: UnusedColumns;
+  #writer: ParquetWriter | undefined;
+  #rows = 0;
+  #bytes = 0;
+
+  constructor(path: string, spec: ParquetSpec) {
+    const { fields } = spec;
+    this.#spec = spec;
+    this.#names = fields?.map(({ name }) => name);
+    this.#unused = new UnusedColumns(spec, this.#names);
+    this.#endsInList = fields?.at(-1)?.elements !== undefined;
+    for (const field of fields ?? []) {
+      this.#columns.set(field.name, { ...field, type: declaredType(field), values: [] });
+    }
+    this.#file = new OutputFile(path);
+  }
+
+  writePair(key: unknown, value: unknown): void {
+    if (this.#names === undefined) this.#add(["key", "value"], [key, value]);
+    else this.#addDeclared(pairCells(this.#names, key, this.#isOneList(key, value) ? [value] : value), value);
+  }
+
+  #addDeclared(cells: readonly unknown[], value: unknown): void {
+    this.#add(this.#names!, cells);
+    this.#unused.see(cells, value);
+  }
+
+  /** An array is spread over the columns after the key's, unless only one is left and that is declared as a list. */
+  #isOneList(key: unknown, value: unknown): boolean {
+    const keyColumns = Array.isArray(key) ? key.length : 1;
+    return this.#endsInList && Array.isArray(value) && keyColumns === this.#columns.size - 1;
+  }
+
+  writeValue(value: unknown): void {
+    if (this.#names !== undefined) this.#addDeclared(valueCells(this.#names, value, false), value);
+    else if (isFields(value)) this.#add(Object.keys(value), Object.values(value));
+    else this.#add(["value"], [value]);
+  }
+
+  settled(): Promise<void> {
+    return this.#file.settled();
+  }
+
+  /** A file has columns: declared ones, or those of its rows. */
+  get hasNothing(): boolean {
+    return this.#columns.size === 0;
+  }
+
+  close(): SinkSummary {
+    this.#unused.warn();
+    this.#writeGroup().finish();
+    return this.#file.close();
+  }
+
+  abort(): void {
+    this.#file.abort();
+  }
+
+  #add(names: readonly string[], values: readonly unknown[]): void {
+    // All before any: a row that does not fit must leave nothing behind.
+    const columns = names.map((name) => this.#columnOf(name));
+    const kept = values.map((value, index) => keptValue(value, columns[index]!));
+    for (const [index, column] of columns.entries()) {
+      // The column may be one that earlier rows lack.
+      while (column.values.length < this.#rows) column.values.push(null);
+      column.values.push(kept[index]);
+      this.#columns.set(column.name, column);
+      this.#bytes += bytesOf(kept[index]);
+    }
+    this.#rows += 1;
+    if (this.#rows >= groupRowsMax || this.#bytes >= groupBytesMax) this.#writeGroup();
+  }
+
+  #columnOf(name: string): Column {
+    const known = this.#columns.get(name);
+    if (known !== undefined) return known;
+    if (this.#writer !== undefined) throw unfit(name, "is not in the first rows");
+    return { name, type: undefined, isOptional: true, values: [] };
+  }
+
+  #writeGroup(): ParquetWriter {
+    const columns = [...this.#columns.values()];
+    for (const column of columns) {
+      while (column.values.length < this.#rows) column.values.push(null);
+      if (column.type !== undefined) continue;
+      const type = typeOfAll(column.values, column.name);
+      if (type.kind === "bigint" && column.values.some(Number.isInteger)) warnOfMix(this.#spec, column.name);
+      column.values = column.values.map((value) => storedValue(value, type, column.name));
+      column.type = type;
+      if (this.#rows > 0 && lacksType(type)) warnOfNulls(this.#spec, column.name);
+    }
+    this.#writer ??= this.#begin(columns);
+    const columnData = columns.map(({ name, values }) => ({ name, data: values }));
+    if (this.#rows > 0) this.#writer.write({ columnData, rowGroupSize: this.#rows });
+    for (const column of columns) column.values = [];
+    this.#file.writeBytes(nothing, this.#rows);
+    [this.#rows, this.#bytes] = [0, 0];
+    return this.#writer;
+  }
+
+  #begin(columns: readonly Column[]): ParquetWriter {
+    if (library === undefined) throw new FanfoldError("INTERNAL", "the Parquet library was not loaded");
+    const bytes = new library.ByteWriter();
+    const flush = (): void => {
+      this.#file.writeBytes(Buffer.from(bytes.buffer, 0, bytes.index), 0);
+      bytes.index = 0;
+    };
+    const schema = [
+      { name: "root", num_children: columns.length },
+      ...columns.flatMap(({ name, type }) => schemaOf(name, type!)),
+    ];
+    const writer = Object.assign(bytes, { flush, finish: flush });
+    return new library.ParquetWriter({ writer, schema, createdBy: "fanfold" });
+  }
+}
+
+function warnOfNulls(spec: ParquetSpec, name: string): void {
+  const message = `the column "${name}" has no value in a file, and so no type; pandas and DuckDB may refuse to read it with other files: declare it by parquet({ fields })`;
+  warnOnce(spec, `nulls ${name}`, message);
+}
+
+function warnOfMix(spec: ParquetSpec, name: string): void {
+  const message = `the column "${name}" has numbers and bigints and is written as 64-bit integers, but a file with only numbers in it gets doubles; declare it as "bigint" by parquet({ fields })`;
+  warnOnce(spec, `mix ${name}`, message);
+}
+
+const nothing: Buffer = Buffer.alloc(0);
+
+/** The value as it is to be written, or a copy: the caller may change what it has written. */
+function keptValue(value: unknown, column: Column): unknown {
+  const { name, type, elements } = column;
+  checkPresent(value, column);
+  if (elements !== undefined && value !== null && value !== undefined) {
+    if (!Array.isArray(value)) throw unfit(name, "is a list, and takes only arrays");
+    if (!elements.areOptional && (value.includes(null) || value.includes(undefined)))
+      throw unfit(name, 'lacks an element, without a "?" before the "[]" in its type');
+  }
+  if (type !== undefined) return storedValue(value, type, name);
+  if (typeof value !== "object" || value === null) {
+    if (typeof value === "function" || typeof value === "symbol")
+      throw unfit(name, `cannot hold a ${typeof value}`);
+    return value;
+  }
+  typeOfAll([value], name);
+  try {
+    return structuredClone(value);
+  } catch {
+    throw unfit(name, "cannot hold an object that cannot be copied, such as a WeakMap or an iterator");
+  }
+}
+
+function bytesOf(value: unknown): number {
+  if (typeof value === "string") return value.length;
+  if (value instanceof Uint8Array) return value.length;
+  if (typeof value !== "object" || value === null) return 8;
+  return Object.values(value).reduce((bytes: number, inner) => bytes + bytesOf(inner), 32);
+}

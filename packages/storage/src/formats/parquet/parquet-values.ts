@@ -1,0 +1,301 @@
+/**
+ * What the values of a Parquet column are in JavaScript. The library that decodes the files rounds decimals, and times below a
+ * millisecond, on its way; so it is shown columns without what their numbers and bytes mean, and that is applied here.
+ *
+ * | column | value |
+ * |---|---|
+ * | whole numbers of any size | number; bigint where a double does not hold it |
+ * | decimals | string, with all digits |
+ * | dates, timestamps | Date; the time below a millisecond is cut |
+ * | times of day, intervals, UUIDs, enums | string |
+ * | JSON | the value |
+ * | bytes | `Uint8Array` |
+ * | lists, structs, maps | arrays, and objects by name or key |
+ */
+import type { ParquetParsers, SchemaElement, SchemaTree } from "hyparquet";
+import { jsonTextOf, simpleTextOf } from "../columns/json-text.js";
+import { exactValue } from "../columns/json-values.js";
+import { msPerDay } from "../columns/whole-days.js";
+import { type Calendar, gregorianDay } from "./parquet-footer.js";
+
+/** Makes the value of what the library gives; undefined where that is the value. */
+export type Conversion = ((raw: unknown) => unknown) | undefined;
+
+/** What the numbers or bytes of a column mean. */
+type Meaning = "decimal" | "date" | "time" | "timestamp" | "interval" | "uuid" | "json" | "text" | "plain";
+
+const nanosOf = { MILLIS: 1_000_000n, MICROS: 1000n, NANOS: 1n } as const;
+type Unit = keyof typeof nanosOf;
+
+const meanings: Readonly<Record<string, Meaning>> = {
+  DECIMAL: "decimal",
+  DATE: "date",
+  TIME: "time",
+  TIME_MILLIS: "time",
+  TIME_MICROS: "time",
+  TIMESTAMP: "timestamp",
+  TIMESTAMP_MILLIS: "timestamp",
+  TIMESTAMP_MICROS: "timestamp",
+  INTERVAL: "interval",
+  UUID: "uuid",
+  JSON: "json",
+  UTF8: "text",
+  STRING: "text",
+  ENUM: "text",
+};
+
+export function meaningOf({
+  type,
+  converted_type: converted,
+  logical_type: logical,
+}: SchemaElement): Meaning {
+  if (type === "INT96") return "timestamp";
+  return meanings[logical?.type ?? ""] ?? meanings[converted ?? ""] ?? "plain";
+}
+
+/** Numbers that the library reads right, and that would be others without their kind. */
+const readNumbers: ReadonlySet<string> = new Set(["INTEGER", "UINT_32", "UINT_64", "FLOAT16"]);
+
+/** The schema as the library is to see it: numbers and bytes come as they are stored, and texts as such. */
+export function plainElements(tree: SchemaTree, isInVariant = false): SchemaElement[] {
+  // The library puts a variant together, and needs the types of its parts for that.
+  const isKept = isInVariant || isVariant(tree);
+  return [
+    isKept ? tree.element : plainElement(tree),
+    ...tree.children.flatMap((child) => plainElements(child, isKept)),
+  ];
+}
+
+function plainElement(tree: SchemaTree): SchemaElement {
+  const { element } = tree;
+  const { converted_type: _, logical_type: __, ...rest } = element;
+  // The library would make the names of an object of a map's keys as they are stored.
+  if (isMap(element) || isOldStructList(tree)) return rest;
+  if (element.logical_type?.type === "LIST") return { ...rest, converted_type: "LIST" };
+  if (element.type === undefined) return element;
+  const meaning = meaningOf(element);
+  if (meaning === "text" || meaning === "json") return { ...rest, converted_type: "UTF8" };
+  const word = element.logical_type?.type ?? element.converted_type ?? "";
+  return meaning === "plain" && readNumbers.has(word) ? element : rest;
+}
+
+export function isVariant({ element }: SchemaTree): boolean {
+  return element.logical_type?.type === "VARIANT";
+}
+
+/** Whether a list has no level for its elements, which are structs. Parquet's rules for old files tell that by the names. */
+function isOldStructList({ element, children: [inner] }: SchemaTree): boolean {
+  if ((element.converted_type ?? element.logical_type?.type) !== "LIST" || inner === undefined) return false;
+  if (inner.children.length !== 1) return inner.children.length > 1;
+  const { name, converted_type: converted, logical_type: logical } = inner.element;
+  return (converted ?? logical) === undefined && (name === "array" || name === `${element.name}_tuple`);
+}
+
+function isMap({ converted_type: converted, logical_type: logical }: SchemaElement): boolean {
+  return converted === "MAP" || converted === "MAP_KEY_VALUE" || logical?.type === "MAP";
+}
+
+/** How the library is to read texts and old timestamps. Texts are parts of pages, and a buffer for each would cost more than its text. */
+export function parsersOf(): Partial<ParquetParsers> {
+  let page: Buffer = Buffer.alloc(0);
+  return {
+    stringFromBytes(bytes: Uint8Array | undefined): unknown {
+      if (bytes === undefined) return undefined;
+      const { buffer, byteOffset, byteLength } = bytes;
+      if (page.buffer !== buffer) page = Buffer.from(buffer);
+      return page.toString("utf8", byteOffset, byteOffset + byteLength);
+    },
+    timestampFromNanoseconds: (nanos: bigint): unknown => nanos,
+  };
+}
+
+/** The conversion of a column, or of a part of it; `asText` keeps all digits of times. */
+export function conversionOf(tree: SchemaTree, calendar: Calendar, asText = false): Conversion {
+  const { element, children } = tree;
+  const own =
+    children.length > 0 ? nested(tree, calendar, asText) : rebased(element, calendar, leaf(element, asText));
+  if (element.repetition_type !== "REPEATED" || own === undefined) return own;
+  return (raw) => (Array.isArray(raw) ? raw.map((each) => converted(own, each)) : null);
+}
+
+function converted(conversion: Conversion, raw: unknown): unknown {
+  if (raw === null || raw === undefined) return null;
+  return conversion === undefined ? raw : conversion(raw);
+}
+
+function nested(tree: SchemaTree, calendar: Calendar, asText: boolean): Conversion {
+  const { element, children } = tree;
+  const kind = element.converted_type ?? element.logical_type?.type;
+  if (kind === "VARIANT") return undefined;
+  const [inner] = children;
+  if (kind === "LIST" && children.length === 1 && inner !== undefined) {
+    const isOld = isOldStructList(tree);
+    const item = conversionOf(
+      inner.children.length === 1 && !isOld
+        ? inner.children[0]!
+        : { ...inner, element: { ...inner.element, repetition_type: "REQUIRED" } },
+      calendar,
+      asText,
+    );
+    // The library takes a list of structs in the old layout, without a level for the element, for a struct.
+    const itemsOf = (raw: unknown): unknown[] => (isOld ? entriesOf(raw) : (raw as unknown[]));
+    return (raw) => itemsOf(raw).map((each) => converted(item, each));
+  }
+  if (isMap(element) && inner?.children.length === 2)
+    return mapConversion(inner.children[0]!, inner.children[1]!, calendar);
+  const fields = new Map(children.map((child) => [child.element.name, conversionOf(child, calendar)]));
+  return (raw) =>
+    Object.fromEntries(
+      Object.entries(raw as object).map(([name, value]) => [name, converted(fields.get(name), value)]),
+    );
+}
+
+/** Returns the repeated group that is a struct's only field. */
+function entriesOf(raw: unknown): Readonly<Record<string, unknown>>[] {
+  return Object.values(raw as object)[0] ?? [];
+}
+
+function mapConversion(keys: SchemaTree, values: SchemaTree, calendar: Calendar): Conversion {
+  const [key, value] = [conversionOf(keys, calendar, true), conversionOf(values, calendar)];
+  return (raw) =>
+    Object.fromEntries(
+      entriesOf(raw).map((entry) => [
+        keyText(converted(key, entry[keys.element.name])),
+        converted(value, entry[values.element.name]),
+      ]),
+    );
+}
+
+/** Keys that are bytes, lists or structs are written as `jsonLines()` writes them. */
+function keyText(key: unknown): string {
+  return typeof key === "object" && key !== null ? (simpleTextOf(key) ?? jsonTextOf(key)) : String(key);
+}
+
+function leaf(element: SchemaElement, asText: boolean): Conversion {
+  const { type, scale = 0 } = element;
+  switch (meaningOf(element)) {
+    case "decimal": {
+      const digitsAfterPoint = element.logical_type?.type === "DECIMAL" ? element.logical_type.scale : scale;
+      if (!(Math.abs(digitsAfterPoint) <= scaleMax))
+        throw new Error(`the column "${element.name}" has an impossible scale`);
+      return (raw) => decimalText(wholeNumberOf(raw), digitsAfterPoint);
+    }
+    case "date":
+      return asText
+        ? (raw) => isoText(BigInt(raw as number) * nanosPerDay).split("T")[0]
+        : (raw) => dateAt((raw as number) * msPerDay);
+    case "time":
+      return (raw) => timeText(BigInt(raw as number | bigint) * nanosOf[unitOf(element)]);
+    case "interval":
+      return (raw) => intervalText(Buffer.from(raw as Uint8Array));
+    case "timestamp": {
+      const unit = unitOf(element);
+      if (asText) return (raw) => isoText((raw as bigint) * nanosOf[unit]);
+      if (unit === "MILLIS") return (raw) => dateAt(Number(raw));
+      if (unit === "MICROS") return (raw) => dateAt(millisecondsOf(raw as bigint));
+      return (raw) => dateAt(Number(floorDivided(raw as bigint, 1_000_000n)));
+    }
+    case "uuid":
+      return (raw) =>
+        Buffer.from(raw as Uint8Array)
+          .toString("hex")
+          .replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
+    case "json":
+      return (raw) => exactValue(raw as string);
+    default:
+      if (type === "INT64") return numberIfHeld;
+      return type === "BYTE_ARRAY" || type === "FIXED_LEN_BYTE_ARRAY" ? ownBytes : undefined;
+  }
+}
+
+/** Moves dates and timestamps of the Julian calendar to the Gregorian one, which JavaScript has for all times. */
+function rebased(element: SchemaElement, calendar: Calendar, conversion: Conversion): Conversion {
+  const { type, logical_type: logical } = element;
+  const meaning = meaningOf(element);
+  if (conversion === undefined || !(type === "INT96" ? calendar.isInt96Julian : calendar.isJulian))
+    return conversion;
+  if (meaning === "date") return (raw) => conversion(gregorianDay(raw as number));
+  // Spark stores timestamps without a time zone in the Gregorian calendar always.
+  if (meaning !== "timestamp" || (logical?.type === "TIMESTAMP" && !logical.isAdjustedToUTC))
+    return conversion;
+  const perDay = nanosPerDay / nanosOf[unitOf(element)];
+  return (raw) => {
+    const day = Number(floorDivided(raw as bigint, perDay));
+    calendar.onTime?.(day * msPerDay);
+    return conversion((raw as bigint) + BigInt(gregorianDay(day) - day) * perDay);
+  };
+}
+
+/** Whether a column, or a part of it, has decimals that are read as strings. */
+export function hasDecimals(tree: SchemaTree): boolean {
+  return !isVariant(tree) && (meaningOf(tree.element) === "decimal" || tree.children.some(hasDecimals));
+}
+
+/** More digits after the point than PostgreSQL has, and it has the most. */
+const scaleMax = 20_000;
+const isoDateLength = "1970-01-01T".length;
+const nanosPerDay = 86_400_000_000_000n;
+
+/** Far from 1970, a double would round the last microsecond of a day up to the next day. */
+function millisecondsOf(micros: bigint): number {
+  const value = Number(micros);
+  return Math.abs(value) < 2 ** 51 ? Math.floor(value / 1000) : Number(floorDivided(micros, 1000n));
+}
+
+function timeText(nanos: bigint): string {
+  return nanos === nanosPerDay ? "24:00:00.000" : isoText(nanos).slice(isoDateLength, -1);
+}
+
+/** Months, days and milliseconds, as a duration of ISO 8601. */
+function intervalText(bytes: Buffer): string {
+  return `P${bytes.readUInt32LE(0)}M${bytes.readUInt32LE(4)}DT${bytes.readUInt32LE(8) / 1000}S`;
+}
+
+/** DuckDB stores `infinity` as the largest number, which would become an invalid Date. */
+function dateAt(ms: number): Date {
+  const date = new Date(ms);
+  if (Number.isNaN(date.getTime())) throw new Error("has a date that a Date cannot hold, such as infinity");
+  return date;
+}
+
+function ownBytes(raw: unknown): unknown {
+  return raw instanceof Uint8Array ? new Uint8Array(raw) : raw;
+}
+
+function numberIfHeld(raw: unknown): unknown {
+  const value = Number(raw);
+  return Number.isSafeInteger(value) ? value : raw;
+}
+
+function unitOf({ type, converted_type: converted, logical_type: logical }: SchemaElement): Unit {
+  if (type === "INT96") return "NANOS";
+  if (logical?.type === "TIME" || logical?.type === "TIMESTAMP") return logical.unit;
+  return converted?.endsWith("MICROS") === true ? "MICROS" : "MILLIS";
+}
+
+/** Of a decimal: a number, or the bytes of one in two's complement. */
+function wholeNumberOf(raw: unknown): bigint {
+  if (!(raw instanceof Uint8Array)) return BigInt(raw as number | bigint);
+  if (raw.length === 0) return 0n;
+  return BigInt.asIntN(raw.length * 8, BigInt(`0x${Buffer.from(raw).toString("hex")}`));
+}
+
+function decimalText(value: bigint, scale: number): string {
+  if (scale <= 0) return String(value * 10n ** BigInt(-scale));
+  const digits = String(value < 0n ? -value : value).padStart(scale + 1, "0");
+  return `${value < 0n ? "-" : ""}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
+}
+
+function floorDivided(value: bigint, by: bigint): bigint {
+  const rest = ((value % by) + by) % by;
+  return (value - rest) / by;
+}
+
+/** ISO 8601, with as many digits as needed, but three at least. */
+function isoText(nanos: bigint): string {
+  const ms = floorDivided(nanos, 1_000_000n);
+  const rest = String(nanos - ms * 1_000_000n)
+    .padStart(6, "0")
+    .replace(/(000)+$/, "");
+  return dateAt(Number(ms)).toISOString().replace("Z", `${rest}Z`);
+}

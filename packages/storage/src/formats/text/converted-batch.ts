@@ -1,0 +1,73 @@
+/** Records of converted lines, whose readers know positions in the new text only: tells those in the file. */
+import type { Numbers, RecordBatch, RecordBlock } from "@fanfold/dataflow";
+import { FanfoldError } from "@fanfold/job";
+import type { ConvertedBlock } from "../../bytes/converted-lines.js";
+
+/** `parse` makes the batch of `block`. */
+export function convertedBatch(
+  block: ConvertedBlock,
+  parse: (block: ConvertedBlock) => RecordBatch,
+): RecordBatch {
+  return new ConvertedBatch(
+    block,
+    placed(block, () => parse(block)),
+  );
+}
+
+class ConvertedBatch implements RecordBatch {
+  readonly path: string;
+  readonly inputBytes: number;
+  readonly malformed?: readonly FanfoldError[];
+  readonly block?: RecordBlock;
+  readonly #source: ConvertedBlock;
+  readonly #batch: RecordBatch;
+
+  constructor(source: ConvertedBlock, batch: RecordBatch) {
+    this.path = batch.path;
+    this.inputBytes = batch.inputBytes;
+    this.#source = source;
+    this.#batch = batch;
+    if (batch.malformed !== undefined) this.malformed = batch.malformed.map((error) => moved(error, source));
+    const { block } = batch;
+    if (block === undefined) return;
+    this.block = {
+      ...block,
+      linesAt: (start, count) => {
+        const { batch: lines, end } = placed(source, () => block.linesAt(start, count));
+        return { batch: new ConvertedBatch(source, lines), end };
+      },
+    };
+  }
+
+  get records(): readonly unknown[] {
+    return placed(this.#source, () => this.#batch.records);
+  }
+
+  get numbered(): Numbers | undefined {
+    return placed(this.#source, () => this.#batch.numbered);
+  }
+
+  offsetOf(index: number): number {
+    return this.#source.sourceOf(this.#batch.offsetOf(index));
+  }
+}
+
+function placed<T>(source: ConvertedBlock, act: () => T): T {
+  try {
+    return act();
+  } catch (error) {
+    throw error instanceof FanfoldError ? moved(error, source) : error;
+  }
+}
+
+/** The error with the position in the file, in its fields and where its message names it. */
+function moved(error: FanfoldError, source: ConvertedBlock): FanfoldError {
+  const { offset } = error.details;
+  if (typeof offset !== "number") return error;
+  const place = source.sourceOf(offset);
+  const message = error.message.replace(` byte ${offset}`, ` byte ${place}`);
+  return new FanfoldError(error.code, message, {
+    details: { ...error.details, offset: place },
+    cause: error.cause,
+  });
+}

@@ -1,0 +1,116 @@
+/**
+ * A block of bytes as one string, from which records are cut as slices.
+ *
+ * Decoding once a block costs a memory copy where all bytes are ASCII, and V8 cuts slices without copying; decoding
+ * once a line would cost ten times that. A string kept by user code keeps its whole block alive, which is the price.
+ *
+ * Byte offsets of lines are found from the string when somebody asks, since nearly nobody does.
+ */
+import { isAscii, isUtf8, transcode } from "node:buffer";
+import type { LineBlock } from "../../bytes/line-blocks.js";
+import { invalidText } from "./encoding-error.js";
+
+/** What readers are told of the bytes of a text, which are UTF-8 by now. */
+export interface TextRules {
+  /** For messages: the reader's function, whether the job calls it with options, and the encoding. */
+  readonly reader: string;
+  readonly hasOptions: boolean;
+  readonly encoding: string;
+  /** The encoding as the job has it. */
+  readonly told?: string | undefined;
+  readonly invalid: "error" | "replace";
+}
+
+/** How far `offset` was followed through the text: at the start of line `line`. */
+interface Cursor {
+  line: number;
+  at: number;
+  offset: number;
+}
+
+const lineFeed = 10;
+const byteOrderMark: readonly number[] = [0xef, 0xbb, 0xbf];
+
+export class TextBlock {
+  readonly text: string;
+  /** Position in the file of the first character. */
+  readonly offset: number;
+  /** The bytes themselves, where characters cannot be counted back to bytes. */
+  readonly #bytes: Buffer | undefined;
+  readonly #isOneByteEach: boolean;
+  #cursor: Cursor;
+
+  /** @throws `INPUT_ENCODING` with the offset of the first line that is not UTF-8. */
+  constructor(
+    path: string,
+    block: Pick<LineBlock, "bytes" | "length" | "offset" | "text">,
+    decoding: TextRules,
+  ) {
+    if (block.text !== undefined) {
+      const isMarked = block.offset === 0 && block.text.startsWith("\uFEFF");
+      this.text = isMarked ? block.text.slice(1) : block.text;
+      this.offset = block.offset + (isMarked ? byteOrderMark.length : 0);
+      this.#isOneByteEach = false;
+      this.#cursor = { line: 0, at: 0, offset: this.offset };
+      return;
+    }
+    const start = block.offset === 0 ? byteOrderMarkBytes(block.bytes, block.length) : 0;
+    const bytes = block.bytes.subarray(start, block.length);
+    this.offset = block.offset + start;
+    this.#isOneByteEach = isAscii(bytes);
+    const isValid = this.#isOneByteEach || isUtf8(bytes);
+    if (!isValid && decoding.invalid === "error") throw invalidText(path, bytes, this.offset, decoding);
+    this.text = textOf(bytes, this.#isOneByteEach, isValid);
+    this.#bytes = isValid ? undefined : Buffer.from(bytes);
+    this.#cursor = { line: 0, at: 0, offset: this.offset };
+  }
+
+  /** Byte offset in the file of the `line`-th line of this block. */
+  offsetOfLine(line: number): number {
+    const cursor = line < this.#cursor.line ? { line: 0, at: 0, offset: this.offset } : this.#cursor;
+    let { at } = cursor;
+    for (let i = cursor.line; i < line; i += 1) at = this.#afterLineFeed(at);
+    this.#cursor = { line, at, offset: cursor.offset + this.#bytesBetween(cursor.at, at) };
+    return this.#cursor.offset;
+  }
+
+  /** Whether U+FFFD stands for some of the bytes. */
+  get hasReplacements(): boolean {
+    return this.#bytes !== undefined;
+  }
+
+  /** Byte offset in the file of the character at `at`, which must be the first of a line if the text has replacements. */
+  offsetOfCharacter(at: number): number {
+    if (this.#bytes === undefined) return this.offset + this.#bytesBetween(0, at);
+    let bytes = 0;
+    for (
+      let next = this.text.indexOf("\n");
+      next >= 0 && next < at;
+      next = this.text.indexOf("\n", next + 1)
+    ) {
+      bytes = this.#bytes.indexOf(lineFeed, bytes) + 1;
+    }
+    return this.offset + (at === this.text.length ? this.#bytes.length : bytes);
+  }
+
+  #afterLineFeed(at: number): number {
+    return (this.#bytes === undefined ? this.text.indexOf("\n", at) : this.#bytes.indexOf(lineFeed, at)) + 1;
+  }
+
+  #bytesBetween(start: number, end: number): number {
+    if (this.#isOneByteEach || this.#bytes !== undefined) return end - start;
+    return Buffer.byteLength(this.text.slice(start, end));
+  }
+}
+
+/** Valid UTF-8 goes by way of UTF-16, for which there is SIMD code in Node: 1.6 times as fast as decoding it directly. */
+function textOf(bytes: Buffer, isOneByteEach: boolean, isValid: boolean): string {
+  if (isOneByteEach) return bytes.toString("latin1");
+  return isValid ? transcode(bytes, "utf8", "utf16le").toString("utf16le") : bytes.toString("utf8");
+}
+
+export function byteOrderMarkBytes(bytes: Buffer, length: number): number {
+  const isMarked =
+    length >= byteOrderMark.length && byteOrderMark.every((byte, index) => bytes[index] === byte);
+  return isMarked ? byteOrderMark.length : 0;
+}

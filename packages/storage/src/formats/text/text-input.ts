@@ -1,0 +1,206 @@
+/** A file of text as readers need it: bytes that are cut at `\n`, and how the lines become UTF-8. */
+import { isAscii } from "node:buffer";
+import type { RecordBatch } from "@fanfold/dataflow";
+import { FanfoldError, type InputRange, type ReaderSpec, type TextDecoding } from "@fanfold/job";
+import { converted } from "../../bytes/converted-lines.js";
+import { HeldBytes } from "../../bytes/held-bytes.js";
+import { edgeBytes } from "../../bytes/input-change.js";
+import { type ByteReader, bytesAt } from "../../bytes/input-file.js";
+import type { LineBlock } from "../../bytes/line-blocks.js";
+import { lastLineFeed } from "../../bytes/line-feeds.js";
+import { PeekedBytes } from "../../bytes/peeked-bytes.js";
+import { RewrittenBytes, returnsToLineFeeds } from "../../bytes/rewritten-bytes.js";
+import { encodingOf, singleBytes, type Units } from "../../bytes/text-encoding.js";
+import { type TextForm, textFormOf, textHeadBytes } from "../../bytes/text-form.js";
+import { checkUnpacked, readsText } from "../input-content.js";
+import { documentToLines, isDocument } from "../json/json-document.js";
+import { type OpenInput, openRange } from "../open-input.js";
+import { convertedBatch } from "./converted-batch.js";
+import type { TextRules } from "./text-block.js";
+
+/** A file's bytes, and what kind of text they are. */
+export interface TextInput {
+  readonly form: TextForm;
+  readonly bytes: ByteReader;
+  /** The first `count` bytes; fewer only where there are no more. To be called before anything is read. */
+  peek(count: number): Buffer | Promise<Buffer>;
+  /** Goes to a position, of compressed files one in what was looked at. */
+  goTo(position: number): void;
+  /** Whether the range at the start of the file has all its records. */
+  readonly isDocument?: boolean;
+}
+
+/** The text with a record in each line, if it is JSON. @throws `INPUT_ENCODING` for text that cannot be read without an option. */
+export async function textInputOf(input: OpenInput, reader: ReaderSpec): Promise<TextInput> {
+  return withValueLines(await plainInputOf(input, reader), reader, input.file.range.path);
+}
+
+/** The text with the lines that the file has. */
+export async function plainInputOf(
+  { file, bytes, packing, head }: OpenInput,
+  reader: ReaderSpec,
+): Promise<TextInput> {
+  const { path } = file.range;
+  const decoding = decodingOf(reader);
+  if (packing !== undefined) {
+    const peeked = new PeekedBytes(bytes);
+    const start = await peeked.peek(textHeadBytes);
+    if (readsText(reader)) checkUnpacked(path, start, packing);
+    const form = textFormOf(path, start, decoding);
+    return {
+      form,
+      bytes: withLineFeeds(peeked, form),
+      peek: (count) => peeked.peek(count),
+      goTo: (position) => peeked.skip(position),
+    };
+  }
+  const { start, fileBytes } = file.range;
+  // Small files are not read twice.
+  if (head.length === fileBytes && fileBytes > 0) return heldInput(head, textFormOf(path, head, decoding));
+  const peek = async (count: number): Promise<Buffer> => {
+    if (count <= head.length || head.length < edgeBytes) return head.subarray(0, count);
+    const bytes = await bytesAt(file, 0, Math.min(count, fileBytes));
+    file.seek(start);
+    return bytes;
+  };
+  const form = textFormOf(path, head.includes(lineFeed) ? head : await peek(textHeadBytes), decoding);
+  return {
+    form,
+    bytes: withLineFeeds(bytes, form),
+    peek,
+    goTo: (position) => file.seek(position),
+  };
+}
+
+function heldInput(bytes: Buffer, form: TextForm): TextInput {
+  const held = new HeldBytes(bytes);
+  return {
+    form,
+    bytes: withLineFeeds(held, form),
+    peek: (count) => bytes.subarray(0, count),
+    goTo: (position) => held.seek(position),
+  };
+}
+
+/** JSON that is not a value a line is made so. */
+async function withValueLines(text: TextInput, reader: ReaderSpec, path: string): Promise<TextInput> {
+  const { form, peek } = text;
+  if (reader.kind !== "jsonLines" || reader.lines || !(await isDocument(path, peek, form.encoding)))
+    return text;
+  return {
+    ...text,
+    bytes: new RewrittenBytes(text.bytes, documentToLines(path, unitsOf(form))),
+    isDocument: true,
+  };
+}
+
+/** Whether a file must be read by one task, although the records of its format are lines. */
+export async function isOneDocument(reader: ReaderSpec, range: InputRange): Promise<boolean> {
+  if (reader.kind !== "jsonLines" || reader.lines) return false;
+  const input = await openRange(range);
+  try {
+    return (await textInputOf(input, reader)).isDocument === true;
+  } finally {
+    input.close();
+  }
+}
+
+/** The whole lines of the first bytes, as readers are to see them. */
+export function beginningBlock(
+  bytes: Buffer,
+  isLast: boolean,
+  form: TextForm,
+): { readonly block: LineBlock; readonly sourceOf: (offset: number) => number } {
+  const units = unitsOf(form);
+  const lines = form.endsInReturns ? Buffer.from(bytes) : bytes;
+  if (form.endsInReturns) returnsToLineFeeds(units)(lines, isLast);
+  const last = lastLineFeed(lines, units);
+  const length = isLast ? lines.length : last < 0 ? 0 : last + units.bytes;
+  const block = { bytes: lines, length, offset: 0, isLast, putBack: () => undefined };
+  if (form.encoding === undefined) return { block, sourceOf: (offset) => offset };
+  const inUtf8 = converted(block, form.encoding);
+  return { block: inUtf8, sourceOf: (offset) => inUtf8.sourceOf(offset) };
+}
+
+const lineFeed = 10;
+
+function withLineFeeds(bytes: ByteReader, form: TextForm): ByteReader {
+  return form.endsInReturns ? new RewrittenBytes(bytes, returnsToLineFeeds(unitsOf(form))) : bytes;
+}
+
+export function unitsOf({ encoding }: TextForm): Units {
+  return encoding?.units ?? singleBytes;
+}
+
+/** Of a range inside a file, the character before it shows whether it starts with a line of its own. */
+export function firstByteOf({ start }: InputRange, form: TextForm): number {
+  const { bytes } = unitsOf(form);
+  return Math.max(0, Math.ceil(start / bytes) - 1) * bytes;
+}
+
+/** What `parse` makes of a block, once that is UTF-8. */
+export function utf8Batch(
+  block: LineBlock,
+  { encoding }: TextForm,
+  parse: (block: LineBlock) => RecordBatch,
+): RecordBatch {
+  const isUtf8 =
+    encoding === undefined || (encoding.keepsAscii && isAscii(block.bytes.subarray(0, block.length)));
+  if (isUtf8) return parse(block);
+  return convertedBatch(converted(block, encoding), parse);
+}
+
+/**
+ * The batches of a block, which `parse` refuses as a whole if some of its bytes are not of the encoding. The lines before them are read
+ * first, so that of several faults the first is told, however much is read at once.
+ */
+export function* batchesOf(
+  block: LineBlock,
+  parse: (block: LineBlock) => RecordBatch,
+): Generator<RecordBatch, void, undefined> {
+  let batch: RecordBatch;
+  try {
+    batch = parse(block);
+  } catch (error) {
+    const before = error instanceof FanfoldError ? linesBefore(block, error) : undefined;
+    if (before !== undefined) yield parse(before);
+    throw error;
+  }
+  yield batch;
+}
+
+function linesBefore(block: LineBlock, { code, details }: FanfoldError): LineBlock | undefined {
+  const length = Number(details["offset"]) - block.offset;
+  if (code !== "INPUT_ENCODING" || !(length > 0)) return undefined;
+  return { bytes: block.bytes, length, offset: block.offset, isLast: false, putBack: () => undefined };
+}
+
+/** What the job says of a text's bytes. Earlier versions have stored no such option for some readers. */
+function decodingOf(reader: ReaderSpec): Partial<TextDecoding> {
+  return reader.kind === "fixedRecords" || reader.kind === "own" || reader.kind === "parquet" ? {} : reader;
+}
+
+export function rulesOf(reader: ReaderSpec, form?: TextForm): TextRules {
+  const { encoding, invalid = "error" } = decodingOf(reader);
+  const known = form === undefined ? encodingOf(encoding) : form.encoding;
+  return {
+    reader: reader.kind,
+    hasOptions: hasOptions(reader),
+    encoding: known?.name ?? "UTF-8",
+    told: encoding,
+    invalid,
+  };
+}
+
+/** Asked for each file, though only messages need it. */
+const readersWithOptions = new WeakMap<ReaderSpec, boolean>();
+
+function hasOptions(reader: ReaderSpec): boolean {
+  const known = readersWithOptions.get(reader);
+  if (known !== undefined) return known;
+  const isOption = ([name, value]: readonly [string, unknown]): boolean =>
+    value !== true && !["kind", "encoding", "invalid"].includes(name);
+  const found = Object.entries(reader).some(isOption);
+  readersWithOptions.set(reader, found);
+  return found;
+}
