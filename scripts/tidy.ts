@@ -2,9 +2,11 @@
  * Holds the rules of the house that no compiler or linter knows: which package may import which, what a pure core may
  * not touch, names that say nothing, files that have grown too long. Prints each breach, and exits with 1.
  */
+
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { basename } from "node:path";
+import { basename, dirname, join } from "node:path";
+import { formatBreaches } from "./format-imports.js";
 
 const fileLinesMax = 500;
 const bannedNames: ReadonlySet<string> = new Set([
@@ -158,6 +160,7 @@ for (const file of trackedFiles()) {
   if (!file.startsWith("packages/") || folder !== "src" || packageName === undefined) continue;
   checkArrows(file, text, packageName);
   checkFloors(file, text, packageName);
+  breaches.push(...formatBreaches(file, withoutComments(text)));
   if (pure.has(packageName)) checkPurity(file, text);
   if (simulated.has(packageName) && !outsideSimulation.has(file)) checkSurroundings(file, text);
   if (/\bprocess\.exit\(/.test(withoutComments(text)) && !/(^|-)main\.ts$/.test(basename(file))) {
@@ -215,9 +218,11 @@ function checkFloors(file: string, text: string, packageName: string): void {
   const [, , , folder = "", ...rest] = file.split("/");
   if (folders === undefined || rest.length === 0) return;
   if (!folders.includes(folder)) breaches.push(`${file}: "${folder}" is not a folder of ${packageName}`);
-  for (const [, names = "", above = ""] of withoutComments(text).matchAll(
-    /^import ([^;]*?) ?from "\.\.\/([a-z]+)\//gm,
+  for (const [, names = "", target = ""] of withoutComments(text).matchAll(
+    /^import ([^;]*?) ?from "(\.\.\/[^"]+)"/gm,
   )) {
+    const [, , , above = "", ...below] = join(dirname(file), target).split("/");
+    if (below.length === 0) continue;
     const isType = names.startsWith("type ") || !/[{,]\s*(?!type )\w/.test(names);
     if (!isType && folders.indexOf(above) < folders.indexOf(folder))
       breaches.push(`${file}: ${folder} may not run code of ${above}, which stands above it`);

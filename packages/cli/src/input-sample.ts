@@ -1,7 +1,9 @@
 /** The beginning of a job's input, copied: enough to see what its code does, little enough to see it at once. */
+
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { InputRange, ReaderSpec } from "@fanfold/job";
+import { readerFacts } from "@fanfold/job";
 import { beginningOf, planSplits, resolveLocation, wholeRecordsIn } from "@fanfold/storage";
 
 export interface InputSample {
@@ -32,7 +34,8 @@ export async function sampleInputs(request: SampleRequest, dir: string): Promise
   const splits = await planSplits({ inputs, reader, splitBytes: undefined });
   const beginnings = splits.flatMap(({ ranges }) => ranges).filter(({ start }) => start === 0);
   const files = beginnings.slice(0, filesMax);
-  if (reader.kind === "wholeFiles" || reader.kind === "parquet") return firstFiles(files, bytesMax);
+  const { unit } = readerFacts[reader.kind];
+  if (unit === "file" || unit === "group") return firstFiles(files, bytesMax);
   const share = Math.max(1, Math.floor(bytesMax / Math.max(1, files.length)));
   let bytes = 0;
   const paths: string[] = [];

@@ -83,7 +83,6 @@ export {
   fileReaderOf,
   formatName,
   type InputSpec,
-  isJoinable,
   loggedReader,
   type OwnReaderSpec,
   type OwnWriterSpec,
@@ -97,6 +96,7 @@ export {
   type Writer,
   type WriterSpec,
 } from "./formats/format.js";
+export { isJoinable, readerFacts, writerFacts } from "./formats/format-facts.js";
 export { type FolderSpec, type FolderValue, type InFoldersOptions, inFolders } from "./formats/in-folders.js";
 export { jsonLines } from "./formats/json-lines.js";
 export {

@@ -2,10 +2,14 @@ export { spoolStandardInput } from "./bytes/standard-input.js";
 export { readRecords } from "./formats/binary/record-file.js";
 export { jsonTextOf } from "./formats/columns/json-text.js";
 export { beginningOf } from "./formats/open-input.js";
-export { createRecordSource, lookAtInput, type RecordSourceLimits } from "./formats/record-source.js";
+export {
+  createRecordSource,
+  lookAtInput,
+  type RecordSourceLimits,
+  wholeRecordsIn,
+} from "./formats/record-source.js";
 export { createSinkFactory } from "./formats/sink-factory.js";
 export { taskPorts } from "./formats/task-ports.js";
-export { wholeRecordsIn } from "./formats/whole-records.js";
 export { listInputFiles } from "./input/input-files.js";
 export { planSplits } from "./input/plan-splits.js";
 export { splitsOfSource } from "./input/source-splits.js";

@@ -1,9 +1,10 @@
 /** `fanfold run`: a job on a cluster of this machine, from start to end. */
+
 import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { setImmediate } from "node:timers/promises";
-import { jobOptions, settingName } from "@fanfold/job";
+import { jobOptions, settingName, writerFacts } from "@fanfold/job";
 import { makeTemporaryFolder, spoolStandardInput } from "@fanfold/storage";
 import { bundleJob, FanfoldError, type JobResult, prepareRun, runJob, type SubmitOptions } from "fanfold";
 import { type Runner, runThere, wordsForEngine } from "../engine-run.js";
@@ -275,9 +276,10 @@ function checkJoinable(names: readonly string[]): void {
     const message = `The names of folders hold values of the rows, as in ${inFolder}: give --out a folder.`;
     throw new FanfoldError("USAGE", message);
   }
-  const tables = names.filter((name) => name.endsWith(".parquet"));
-  if (tables.length > 1) {
-    const message = `The job wrote ${tables.length} Parquet files, which cannot be one: give --out a folder, or add --reducers 1.`;
+  for (const format of Object.values(writerFacts).flatMap(({ standalone }) => standalone ?? [])) {
+    const tables = names.filter((name) => format.extensions.some((extension) => name.endsWith(extension)));
+    if (tables.length < 2) continue;
+    const message = `The job wrote ${tables.length} ${format.name} files, which cannot be one: give --out a folder, or add --reducers 1.`;
     throw new FanfoldError("USAGE", message);
   }
 }

@@ -1,7 +1,8 @@
 /** The output files of one attempt: the main one, its typed twin, and the named ones and the skipped records, opened when
  * first written. */
+
 import { join } from "node:path";
-import { FanfoldError, isOutputName, jsonLines } from "@fanfold/job";
+import { FanfoldError, isOutputName, jsonLines, writerFacts } from "@fanfold/job";
 import type { OutputFile } from "../attempt-options.js";
 import { namedOutputsMax } from "../limits.js";
 import type { Pace } from "../pace.js";
@@ -81,7 +82,7 @@ export class AttemptOutputs {
     const records = collectRecords
       ? this.#openSink(recordsOf(name), "records", { kind: "records" })
       : undefined;
-    const isTable = ["tsv", "csv", "parquet"].includes(writer.kind);
+    const isTable = writer.kind !== "records" && writerFacts[writer.kind].isTable;
     const write = (row: unknown): void => {
       this.records += 1;
       if (isTable && Array.isArray(row) && row.length === 2) sink.writePair(row[0], row[1]);

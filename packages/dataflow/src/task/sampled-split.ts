@@ -1,5 +1,7 @@
 /** Chooses the records of a split that a sample of keys is taken from: every n-th one, from parts all over the split. */
+
 import type { InputRange, Split } from "@fanfold/job";
+import { readerFacts } from "@fanfold/job";
 import type { SampleAttemptOptions } from "../attempt-options.js";
 import type { RecordBatch } from "../ports.js";
 
@@ -10,7 +12,7 @@ import type { RecordBatch } from "../ports.js";
 export function glimpsesOf({ split, program, sampleRecordsMax }: SampleAttemptOptions): Split {
   const { reader } = program;
   // Between the first bytes of its row groups there is nothing to read.
-  if (reader.kind === "parquet") return split;
+  if (reader.kind !== "source" && readerFacts[reader.kind].unit === "group") return split;
   // If the size of records is known, the parts have no more records than needed.
   const wanted =
     reader.kind === "fixedRecords" ? reader.bytes * Math.ceil(sampleRecordsMax / glimpses) : glimpseBytesMax;

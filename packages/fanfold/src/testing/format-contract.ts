@@ -1,8 +1,9 @@
 /** What the engine relies on in every format, built-in or a user's own. */
+
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { loggedReader, type Reader, type Split, type Writer } from "@fanfold/job";
+import { loggedReader, type Reader, readerFacts, type Split, type Writer } from "@fanfold/job";
 import { createRecordSource, createSinkFactory, makeTemporaryFolder, planSplits } from "@fanfold/storage";
 import { broken, type ContractCase, expectEqual } from "./contract.js";
 
@@ -28,8 +29,8 @@ export interface FormatContractOptions<T> {
 export function formatContract<T>(options: FormatContractOptions<T>): readonly ContractCase[] {
   const { format, file } = options;
   const canRun = ({ needs }: FormatCase): boolean => {
-    // Parquet is compressed inside.
-    if (needs === "compression" && format.reader.kind === "parquet") return false;
+    // Such formats are compressed inside.
+    if (needs === "compression" && readerFacts[format.reader.kind].unit === "group") return false;
     return format.writer !== undefined || (needs !== "writer" && file !== undefined);
   };
   return cases.filter(canRun).map(({ name, run }) => ({

@@ -128,12 +128,6 @@ export function formatName(format: InputSpec | WriterSpec): string {
   return `${format.kind} in folders by ${names.join(", ")}${which}`;
 }
 
-/** Whether files of this format, one behind the other, are a file of all their records. Those of CSV have a header each. */
-export function isJoinable(writer: WriterSpec): boolean {
-  if (writer.kind === "own") return writer.head === "" && writer.tail === "";
-  return writer.kind !== "csv" && writer.kind !== "parquet";
-}
-
 /** What an input's records come from. */
 export type InputSpec = ReaderSpec | SourceSpec;
 

@@ -1,6 +1,8 @@
 /** Tables in folders that are named by values of their rows, as Hive, Spark and DuckDB have them: `date=2026-12-21/country=de/`. */
+
 import { type OptionNames, warned } from "../option-names.js";
 import { formatInvalid, type Reader, type Writer } from "./format.js";
+import { readerFacts } from "./format-facts.js";
 
 /** A value that a folder is named by; `null` for rows that lack one. */
 export type FolderValue = string | number | boolean | null;
@@ -24,7 +26,6 @@ export interface FolderSpec {
 }
 
 const options: OptionNames<InFoldersOptions<string>> = { only: ["where", "filter"], nulls: [] };
-const kinds: ReadonlySet<string> = new Set(["csv", "jsonLines", "parquet"]);
 const namesMax = 16;
 
 /**
@@ -45,8 +46,11 @@ export function inFolders<const N extends string, F extends Reader<unknown> & Wr
   const { only, nulls } = given;
   const { reader, writer, warnings: others = [] } = format;
   checkNames(names);
-  if (!kinds.has(reader?.kind) || !kinds.has(writer?.kind)) {
-    throw formatInvalid("inFolders: the format must be csv(), jsonLines() or parquet()");
+  const kinds = Object.entries(readerFacts).flatMap(([kind, { hasColumns }]) => (hasColumns ? kind : []));
+  if (![reader, writer].every((spec) => kinds.includes(spec?.kind))) {
+    throw formatInvalid(
+      `inFolders: the format must be ${kinds.slice(0, -1).join("(), ")}() or ${kinds.at(-1)}()`,
+    );
   }
   const unknown = Object.keys(only ?? {}).find((name) => !names.some((known) => known === name));
   if (unknown !== undefined) throw formatInvalid(`inFolders: only has "${unknown}", which names no folder`);

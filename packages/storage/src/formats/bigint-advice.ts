@@ -1,25 +1,19 @@
 /** Explains the TypeError of a function that did not expect a bigint in its record. */
 import type { RecordBatch } from "@fanfold/dataflow";
-import { FanfoldError, type ReaderSpec } from "@fanfold/job";
+import { FanfoldError } from "@fanfold/job";
 
 /** Returns the error as it is, unless the reader has chosen a bigint for a field of the record that `batch` has at the error's offset. */
 export function withBigintAdvice(
   error: FanfoldError,
-  reader: ReaderSpec,
+  fix: string | undefined,
   batch: RecordBatch | undefined,
 ): FanfoldError {
   const { code, message, details, cause } = error;
-  const choosesTypes =
-    (reader.kind === "jsonLines" || reader.kind === "parquet") && reader.fields === undefined;
-  if (!choosesTypes || batch === undefined || !/TypeError.*BigInt/.test(message)) return error;
+  if (fix === undefined || batch === undefined || !/TypeError.*BigInt/.test(message)) return error;
   const records = batch.records.filter((_, index) => batch.offsetOf(index) === details["offset"]);
   const path = records.map((record) => bigintPath(record, 0)).find((found) => found !== undefined);
   if (path === undefined) return error;
   const field = path.length === 0 ? "The record" : `The field ${JSON.stringify(path.join("."))}`;
-  const fix =
-    reader.kind === "jsonLines"
-      ? 'jsonLines({ longNumbers: "round" }) gives rounded numbers instead'
-      : 'declare the column as "bigint" in parquet({ fields }) to get one type in all rows';
   const advice = `${field} is a bigint, because a number cannot hold it exactly; ${fix}`;
   return new FanfoldError(code, `${message}. ${advice}`, { details, cause });
 }

@@ -1,5 +1,5 @@
 /** Names the line that an error is about by its number, as editors show it. */
-import { type ErrorDetails, FanfoldError, type ReaderSpec, type Split } from "@fanfold/job";
+import { type ErrorDetails, FanfoldError, type ReaderSpec, readerFacts, type Split } from "@fanfold/job";
 import { SplitLineNumbers } from "./text/line-numbers.js";
 
 /** The error as it is, where it is about no line, or its line cannot be found soon. */
@@ -11,8 +11,9 @@ export async function withLineNumber(
   const { path, offset } = error.details;
   if (typeof path !== "string" || typeof offset !== "number") return error;
   const place = `${path} byte ${offset}`;
-  if (reader.kind === "parquet") return naming(error, place, `row ${offset + 1} of ${path}`, {});
-  if (!hasLines(reader) && error.code !== "INPUT_ENCODING") return error;
+  const facts = readerFacts[reader.kind];
+  if (facts.place === "row") return naming(error, place, `row ${offset + 1} of ${path}`, {});
+  if (facts.place !== "line" && error.code !== "INPUT_ENCODING") return error;
   const lines = new SplitLineNumbers(reader, split);
   try {
     const line = await lines.at(path, offset);
@@ -21,11 +22,6 @@ export async function withLineNumber(
   } finally {
     lines.close();
   }
-}
-
-/** Whether records are lines, or parts of lines. */
-export function hasLines({ kind }: ReaderSpec): boolean {
-  return kind !== "fixedRecords" && kind !== "wholeFiles" && kind !== "parquet";
 }
 
 /** The error with other words for the place that it names. */

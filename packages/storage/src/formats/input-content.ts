@@ -1,6 +1,6 @@
 /** What the first bytes of a file say about how to read it, or whether it can be read at all. */
 import { constants, gunzipSync } from "node:zlib";
-import { FanfoldError, type ReaderSpec } from "@fanfold/job";
+import { FanfoldError } from "@fanfold/job";
 import { insidePacked, notText, signatureOf } from "../bytes/file-signature.js";
 
 /** The magic number and "deflate", the only method there is (RFC 1952, 2.3.1). No valid UTF-8 text starts so. */
@@ -25,11 +25,6 @@ export function packingOf(path: string, head: Buffer): Packing | undefined {
 
 function isGzip(head: Buffer): boolean {
   return gzipMagic.every((byte, index) => head[index] === byte);
-}
-
-/** Whether records are text that is cut out of a file. Whole files and binary records may be anything. */
-export function readsText(reader: ReaderSpec): boolean {
-  return !["wholeFiles", "fixedRecords", "own", "parquet"].includes(reader.kind);
 }
 
 /**

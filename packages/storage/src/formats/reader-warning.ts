@@ -1,6 +1,5 @@
 /** Warnings about files that can be read or written, but probably not as the job means. */
 
-import type { ReaderSpec } from "@fanfold/job";
 import { warnJob } from "@fanfold/job";
 
 /** Reports a doubt about a file, once per kind. */
@@ -17,7 +16,7 @@ export function beginWarnings(): void {
 /**
  * Warns of the first file only of each kind of doubt: others of the same job are mostly written alike.
  */
-export function warnOnce(format: Pick<ReaderSpec, "kind">, kind: string, message: string): void {
+export function warnOnce(format: { readonly kind: string }, kind: string, message: string): void {
   if (isFirstWarning(format, kind)) warnJob(`${format.kind}: ${message}`, `${format.kind} ${kind}`);
 }
 

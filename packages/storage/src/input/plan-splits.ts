@@ -6,13 +6,13 @@
  * that keeps a few dozen slots busy to the end, within bounds: a task under 4 MiB costs more to start, and to merge,
  * than to run; one over some 32 MiB would need buffers that grow with the input, unless its maps keep mere numbers.
  */
-import { FanfoldError, type InputRange, type ReaderSpec, type Split } from "@fanfold/job";
+
+import { FanfoldError, type InputRange, type ReaderSpec, readerFacts, type Split } from "@fanfold/job";
 import { FileHeaders } from "../formats/file-headers.js";
 import { fileReader, folderNulls } from "../formats/folders/folder-columns.js";
 import { folderChoice } from "../formats/folders/folder-names.js";
-import { readsText } from "../formats/input-content.js";
-import { lookIntoFile, rowStartsIn } from "../formats/record-source.js";
-import { isOneDocument } from "../formats/text/text-input.js";
+import { formatReader } from "../formats/known-formats.js";
+import { lookIntoFile } from "../formats/record-source.js";
 import { inTurns, type Steps } from "../steps.js";
 import { listInputFiles, type PlannedFile } from "./input-files.js";
 import { unreadFoldersWarning } from "./unread-folders.js";
@@ -65,7 +65,8 @@ export const splitsMax = 1_000_000;
  * that is not as the job says.
  */
 export async function planSplits(request: SplitRequest): Promise<Split[]> {
-  const keepsEmpty = request.reader.kind === "wholeFiles";
+  const { unit, isText } = readerFacts[request.reader.kind];
+  const keepsEmpty = unit === "file";
   const { excludes = [], inputs, warn = console.warn } = request;
   const { folders } = request.reader;
   const reader = fileReader(request.reader);
@@ -73,7 +74,7 @@ export async function planSplits(request: SplitRequest): Promise<Split[]> {
     folders?.only === undefined
       ? undefined
       : folderChoice(folders, (name) => folderNulls(request.reader, name));
-  const listed = await listInputFiles(inputs, { excludes, isText: readsText(reader), isChosen, warn });
+  const listed = await listInputFiles(inputs, { excludes, isText, isChosen, warn });
   if (isChosen !== undefined && listed.length === 0)
     warn(
       `inFolders: no file is in the folders that only chooses by ${Object.keys(folders?.only ?? {}).join(" and ")}`,
@@ -82,10 +83,10 @@ export async function planSplits(request: SplitRequest): Promise<Split[]> {
   const unread = files[0] && (await unreadFoldersWarning(request.reader, inputs, wholeOf(files[0])));
   if (unread !== undefined) warn(unread);
   const splitBytes = splitBytesFor(files, request);
-  const isUnsplit = reader.kind === "csv" && reader.isUnsplit === true && request.splitBytes === undefined;
-  const whole = isUnsplit ? new Set(files) : await wholeFilesOf(files, splitBytes, reader);
+  const isUnsplit = "isUnsplit" in reader && reader.isUnsplit === true && request.splitBytes === undefined;
+  const canCut = !isUnsplit && (unit === "record" || unit === "group");
   const partsOf = (file: PlannedFile): number =>
-    whole.has(file) ? 1 : Math.max(1, Math.ceil(file.bytes / splitBytes));
+    canCut && file.packing === undefined ? Math.max(1, Math.ceil(file.bytes / splitBytes)) : 1;
   const uncut = files.filter((file) => partsOf(file) === 1).length;
   const count = files.reduce((total, file) => total + partsOf(file), 0);
   if (count - uncut > splitsMax) throw tooManySplits(count, splitBytes);
@@ -110,34 +111,12 @@ function lookedAt(files: readonly PlannedFile[]): readonly PlannedFile[] {
   return files.slice(0, lookedAtMax).filter((file) => !slow.has(file));
 }
 
-/** Files that are larger than a split, and not to be cut all the same. */
-async function wholeFilesOf(
-  files: readonly PlannedFile[],
-  splitBytes: number,
-  reader: ReaderSpec,
-): Promise<ReadonlySet<PlannedFile>> {
-  const canSplit = isSplittable(reader);
-  const whole = new Set<PlannedFile>();
-  for (const file of files) {
-    if (file.bytes <= splitBytes) continue;
-    if (!canSplit || file.packing !== undefined || (await isOneDocument(reader, wholeOf(file))))
-      whole.add(file);
-  }
-  return whole;
-}
-
-/** Whether large files can be cut. */
-function isSplittable(reader: ReaderSpec): boolean {
-  return reader.kind !== "wholeFiles" && reader.kind !== "own";
-}
-
 /** Where to cut a file evenly, so that no tail of a few bytes gets a task of its own. */
 async function cutsOf(file: PlannedFile, parts: number, reader: ReaderSpec): Promise<readonly number[]> {
   const even = Array.from({ length: parts - 1 }, (_, index) =>
     Math.floor((file.bytes / parts) * (index + 1)),
   );
-  if (reader.kind !== "csv" || !reader.isMultiline) return even;
-  const starts = await rowStartsIn(reader, wholeOf(file), even);
+  const starts = (await formatReader(reader).cuts?.(reader, wholeOf(file), even)) ?? even;
   return starts.filter((start) => start < file.bytes);
 }
 

@@ -1,5 +1,7 @@
 /** Notices a partitioned table that is read without `inFolders`, so that its rows lack the columns in the names of its folders. */
+
 import type { InputRange, ReaderSpec } from "@fanfold/job";
+import { readerFacts } from "@fanfold/job";
 import { declaredFields } from "../formats/folders/folder-columns.js";
 import { folderValues } from "../formats/folders/folder-names.js";
 import { beginningOf } from "../formats/open-input.js";
@@ -14,7 +16,7 @@ export async function unreadFoldersWarning(
   file: InputRange,
 ): Promise<string | undefined> {
   const { kind, folders } = reader;
-  if (kind !== "csv" && kind !== "jsonLines" && kind !== "parquet") return undefined;
+  if (!readerFacts[kind].hasColumns) return undefined;
   const declared = declaredFields(reader)?.map(({ name }) => name);
   // Whoever names one partition as the input knows its value.
   const isNamed = (name: string): boolean =>

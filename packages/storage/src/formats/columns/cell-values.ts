@@ -1,10 +1,28 @@
 /** Values of cells by their declared types, however people and programs write them. */
+
 import { type FanfoldError, type FieldSpec, isDateType } from "@fanfold/job";
-import { type CellOptions, openNumber } from "../csv/cell-options.js";
-import { isOpenNumber, isThousands } from "../csv/decimal-separator.js";
 import { quotedStart } from "../quoted-start.js";
 import { dateAdvice, dateValue } from "./date-values.js";
+import { isOpenNumber, isThousands, openNumber } from "./open-numbers.js";
 import { isHeldByDouble, isShortenedId, shortenedIdAdvice, wholeDigits } from "./whole-numbers.js";
+
+/** How the cells of a table are written. */
+export interface CellOptions {
+  readonly decimal?: "." | ",";
+  /** Whether the first rows have told the decimal separator, and not the job. */
+  readonly isDecimalFound?: boolean;
+  /** Whether `1.234` must be refused, as nothing tells what the point is. */
+  readonly isDecimalOpen?: boolean;
+  /** Fields whose decimal comma only other columns have shown, so that `52.520` is still ambiguous in them. */
+  readonly unsettled?: readonly FieldSpec[];
+  /** If present, an ambiguous number is read with a decimal point and reported here, instead of being refused. */
+  readonly warnOfPoint?: (text: string) => void;
+  /** What stands for a missing value, besides nothing. */
+  readonly nulls?: readonly string[];
+  /** The sign or code around amounts of money. */
+  readonly currency?: string | undefined;
+  readonly longNumbers?: "exact" | "round" | undefined;
+}
 
 export type CellProblem = (reason: string) => FanfoldError;
 

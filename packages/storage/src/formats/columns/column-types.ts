@@ -1,9 +1,8 @@
 /**
- * Types of the columns of a Parquet file that is written: as declared, or as the first rows have them. Whole numbers that nobody has declared
+ * Types of the columns of a typed table (Parquet, Arrow) that is written: as declared, or as the first rows have them. Whole numbers that nobody has declared
  * are doubles as well: another task's file may have others in the same column, and programs that read both take the type of the first file.
  */
 import { type ColumnSpec, type ColumnValueType, FanfoldError } from "@fanfold/job";
-import type { SchemaElement } from "hyparquet";
 import { quotedStart } from "../quoted-start.js";
 import { isFields } from "./json-text.js";
 import { isWholeDay } from "./whole-days.js";
@@ -16,7 +15,7 @@ export type ColumnType =
 
 type Scalar = Exclude<ColumnValueType, "any">;
 
-/** The type of a single value. @throws `VALUE_UNSUPPORTED` */
+/** The type of a single value. @throws `UnfitValue` */
 function typeOf(value: unknown, name: string): ColumnType {
   if (value === null || value === undefined) return { kind: "nothing" };
   if (value instanceof Date) return { kind: "timestamp" };
@@ -33,7 +32,7 @@ function typeOf(value: unknown, name: string): ColumnType {
   throw unfit(name, `cannot hold ${value instanceof Object ? value.constructor.name : kind}`);
 }
 
-/** A type for all values. @throws `VALUE_UNSUPPORTED` where there is none. */
+/** A type for all values. @throws `UnfitValue` where there is none. */
 export function typeOfAll(values: readonly unknown[], name: string): ColumnType {
   return values.reduce<ColumnType>((type, value) => common(type, typeOf(value, name), name), {
     kind: "nothing",
@@ -64,9 +63,28 @@ export function lacksType(type: ColumnType): boolean {
   return type.kind === "object" ? [...type.fields.values()].some(lacksType) : type.kind === "nothing";
 }
 
-export function unfit(name: string, problem: string): FanfoldError {
-  const message = `parquet(): the column "${name}" ${problem}; declare its type by parquet({ fields }), and write values of that type`;
-  return new FanfoldError("VALUE_UNSUPPORTED", message);
+/** A value that its column cannot hold. The code that finds it does not know the format, which the message names. */
+class UnfitValue extends Error {
+  readonly hasAdvice: boolean;
+
+  constructor(name: string, problem: string, hasAdvice: boolean) {
+    super(`the column "${name}" ${problem}`);
+    this.hasAdvice = hasAdvice;
+  }
+}
+
+/** To be thrown within reach of `namingFormat`. */
+export function unfit(name: string, problem: string): Error {
+  return new UnfitValue(name, problem, false);
+}
+
+/** Returns `VALUE_UNSUPPORTED` for what the functions of this file throw, and other errors as they are. */
+export function namingFormat(error: unknown, format: string): unknown {
+  if (!(error instanceof UnfitValue)) return error;
+  const advice = error.hasAdvice
+    ? ""
+    : `; declare its type by ${format}({ fields }), and write values of that type`;
+  return new FanfoldError("VALUE_UNSUPPORTED", `${format}(): ${error.message}${advice}`);
 }
 
 /** What a declared column holds; one of any type takes it from its first values. */
@@ -76,10 +94,14 @@ export function declaredType({ type, elements }: ColumnSpec): ColumnType | undef
 }
 
 /** @throws `VALUE_UNSUPPORTED` for a value that the column could not hold */
-export function checkDeclared(value: unknown, column: ColumnSpec): void {
-  checkPresent(value, column);
-  const type = declaredType(column);
-  if (type !== undefined) storedValue(value, type, column.name);
+export function checkDeclared(value: unknown, column: ColumnSpec, format: string): void {
+  try {
+    checkPresent(value, column);
+    const type = declaredType(column);
+    if (type !== undefined) storedValue(value, type, column.name);
+  } catch (error) {
+    throw namingFormat(error, format);
+  }
 }
 
 export function checkPresent(value: unknown, { name, isOptional }: Omit<ColumnSpec, "type">): void {
@@ -87,39 +109,7 @@ export function checkPresent(value: unknown, { name, isOptional }: Omit<ColumnSp
     throw unfit(name, 'lacks a value, without a "?" in its type');
 }
 
-const schemaElements: Readonly<Record<Scalar | "nothing", Partial<SchemaElement>>> = {
-  string: { type: "BYTE_ARRAY", converted_type: "UTF8", logical_type: { type: "STRING" } },
-  int32: { type: "INT32" },
-  number: { type: "DOUBLE" },
-  bigint: { type: "INT64" },
-  boolean: { type: "BOOLEAN" },
-  date: { type: "INT32", converted_type: "DATE", logical_type: { type: "DATE" } },
-  timestamp: { type: "INT64", converted_type: "TIMESTAMP_MILLIS" },
-  bytes: { type: "BYTE_ARRAY" },
-  // The type of no values. With any other, readers would convert the values of other files to it.
-  nothing: { type: "INT32", logical_type: { type: "NULL" } },
-};
-
-/** The column in the file's schema, with all its parts. */
-export function schemaOf(name: string, type: ColumnType): SchemaElement[] {
-  const optional = { name, repetition_type: "OPTIONAL" } as const;
-  if (type.kind === "list") {
-    return [
-      { ...optional, num_children: 1, converted_type: "LIST" },
-      { name: "list", repetition_type: "REPEATED", num_children: 1 },
-      ...schemaOf("element", type.item),
-    ];
-  }
-  if (type.kind === "object") {
-    if (type.fields.size === 0)
-      throw unfit(name, "has only objects without fields, which Parquet cannot store");
-    const fields = [...type.fields].flatMap(([field, inner]) => schemaOf(field, inner));
-    return [{ ...optional, num_children: type.fields.size }, ...fields];
-  }
-  return [{ ...optional, ...schemaElements[type.kind] }];
-}
-
-/** The value as the file holds it. @throws `VALUE_UNSUPPORTED` where it is of another type. */
+/** The value as the file holds it. @throws `UnfitValue` where it is of another type. */
 export function storedValue(value: unknown, type: ColumnType, name: string): unknown {
   if (value === null || value === undefined) return null;
   if (type.kind === "list") {
@@ -133,8 +123,8 @@ export function storedValue(value: unknown, type: ColumnType, name: string): unk
     if (stored !== undefined) return stored;
   }
   if (type.kind === "date" && isDate(value)) {
-    const message = `parquet(): the column "${name}" is of the type date, and ${value.toISOString()} has a time of day; write midnight in UTC, or declare it as "timestamp"`;
-    throw new FanfoldError("VALUE_UNSUPPORTED", message);
+    const problem = `is of the type date, and ${value.toISOString()} has a time of day; write midnight in UTC, or declare it as "timestamp"`;
+    throw new UnfitValue(name, problem, true);
   }
   throw unfit(name, `is of the type ${type.kind}, and cannot hold ${described(value)}`);
 }

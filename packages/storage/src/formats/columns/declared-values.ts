@@ -1,4 +1,4 @@
-/** Values as declared for columns of Parquet files. */
+/** Values as declared for columns of typed tables (Parquet, Arrow). */
 import { isUtf8 } from "node:buffer";
 import { type ColumnSpec, type ColumnValueType, columnTypeText } from "@fanfold/job";
 import { quotedStart } from "../quoted-start.js";

@@ -136,3 +136,10 @@ function checkInstance(value: object): void {
     `an instance of ${name} has no fields of its own, so it is written as an empty object; convert it to a plain object, an array or a string first`,
   );
 }
+
+/** Numbers, bigints and booleans; anything else is refused as by JSON. */
+export function scalarText(value: unknown): string {
+  if (typeof value === "number" || typeof value === "bigint" || typeof value === "boolean")
+    return String(value);
+  return jsonTextOf(value);
+}

@@ -2,7 +2,6 @@
  * The JSON values of a line, with what `JSON.parse` loses or refuses: whole numbers that a double does not hold, which become
  * bigints, NaN and Infinity as Python writes them, and several values in one line.
  */
-import { endOfString } from "../json/json-document.js";
 import { isHeldByDouble, wholeDigits } from "./whole-numbers.js";
 
 /** A whole number of so many digits may be one that a double does not hold. */
@@ -146,4 +145,14 @@ function valueTextsOf(text: string): string[] {
   }
   cut(text.length);
   return texts;
+}
+
+/** Index of the closing quote, of a line end that may not be in a string, or -1. */
+export function endOfString(text: string, start: number): number {
+  for (let at = start + 1; at < text.length; at += 1) {
+    const character = text[at];
+    if (character === "\\") at += 1;
+    else if (character === '"' || character === "\n") return at;
+  }
+  return -1;
 }

@@ -1,15 +1,13 @@
-/** Finds named columns that no written row fills. Mostly the name is misspelled, or meant for the key. */
-import type { WriterSpec } from "@fanfold/job";
 import { warnOnce } from "../reader-warning.js";
 import { isFields } from "./json-text.js";
 
 export class UnusedColumns {
-  readonly #writer: Extract<WriterSpec, { kind: "csv" | "parquet" }>;
+  readonly #writer: { readonly kind: string };
   readonly #names: readonly string[];
   #unused: readonly number[];
   #hasRows = false;
 
-  constructor(writer: Extract<WriterSpec, { kind: "csv" | "parquet" }>, names: readonly string[] = []) {
+  constructor(writer: { readonly kind: string }, names: readonly string[] = []) {
     this.#writer = writer;
     this.#names = names;
     this.#unused = [...names.keys()];

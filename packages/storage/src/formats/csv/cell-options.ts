@@ -1,26 +1,12 @@
 /** How the cells of a table's declared fields are written: as the job says, or else as the first rows show. */
-import type { CsvReaderSpec, FieldSpec } from "@fanfold/job";
+
+import type { CsvReaderSpec } from "@fanfold/job";
+import type { CellOptions } from "../columns/cell-values.js";
+import { openNumber } from "../columns/open-numbers.js";
 import type { Warn } from "../reader-warning.js";
 import type { CsvDialect, DialectProblem } from "./csv-dialect.js";
 import type { CsvSample } from "./csv-separator.js";
 import { findDecimal, isNumeric } from "./decimal-separator.js";
-
-export interface CellOptions {
-  readonly decimal?: "." | ",";
-  /** Whether the first rows have told the decimal separator, and not the job. */
-  readonly isDecimalFound?: boolean;
-  /** Whether `1.234` must be refused, as nothing tells what the point is. */
-  readonly isDecimalOpen?: boolean;
-  /** Fields whose decimal comma only other columns have shown, so that `52.520` is still ambiguous in them. */
-  readonly unsettled?: readonly FieldSpec[];
-  /** If present, an ambiguous number is read with a decimal point and reported here, instead of being refused. */
-  readonly warnOfPoint?: (text: string) => void;
-  /** What stands for a missing value, besides nothing. */
-  readonly nulls?: readonly string[];
-  /** The sign or code around amounts of money. */
-  readonly currency?: string | undefined;
-  readonly longNumbers?: "exact" | "round" | undefined;
-}
 
 /** Where faults and doubts of a file's beginning go. */
 export interface TableReports {
@@ -71,12 +57,6 @@ function decimalOptionsOf(
   // Commas between cells imply decimal points, unless another column contradicts that.
   if (style.delimiter !== "," || isMixed === true) warnOfPoint(openText);
   return { nulls };
-}
-
-/** What to do about a number such as `1.234`. */
-export function openNumber(text: string): string {
-  const [decimal, whole] = [text.trim(), text.trim().replace(".", "")];
-  return `${JSON.stringify(text)} may be ${decimal} or ${whole}: say csv({ decimal: "." }) if the point is before decimals, or csv({ decimal: "," }) if it sets thousands apart`;
 }
 
 function readWithPoint(text: string): string {

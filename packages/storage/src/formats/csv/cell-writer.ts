@@ -1,7 +1,7 @@
 /** Values as cells of CSV, which Fanfold and other programs read back as the same text. */
+
 import { type CsvWriterSpec, FanfoldError } from "@fanfold/job";
-import { jsonTextOf, simpleTextOf } from "../columns/json-text.js";
-import { scalarText } from "../lines/line-sinks.js";
+import { jsonTextOf, scalarText, simpleTextOf } from "../columns/json-text.js";
 import { quotedStart } from "../quoted-start.js";
 
 /** What a spreadsheet takes for a formula. */

@@ -1,25 +1,30 @@
 /** CSV rows as records: objects from column name to text, or declared fields. */
+
 import { isUtf8 } from "node:buffer";
 import type { FieldLayout, RecordBatch } from "@fanfold/dataflow";
 import { type CsvReaderSpec, FanfoldError, type FieldSpec } from "@fanfold/job";
 import { type LineBlock, recordTooLarge } from "../../bytes/line-blocks.js";
+import type { CellOptions } from "../columns/cell-values.js";
 import { cellValue } from "../columns/cell-values.js";
 import { ColumnNames } from "../columns/column-names.js";
+import type { RecordMaker } from "../columns/record-makers.js";
+import { objectMaker } from "../columns/record-makers.js";
 import { quotedStart } from "../quoted-start.js";
 import type { Warn } from "../reader-warning.js";
 import { type BlockFormat, blockBatch, type ReadSession } from "../text/block-batch.js";
-import { ColumnRecords, objectMaker, type RecordMaker } from "../text/column-records.js";
+import { ColumnRecords } from "../text/column-records.js";
 import { invalidText } from "../text/encoding-error.js";
 import { byteOrderMarkBytes, TextBlock } from "../text/text-block.js";
 import type { BlockContext } from "../text/text-lines.js";
-import { type CellOptions, cellOptionsOf, type TableReports } from "./cell-options.js";
+import { totalsRow } from "../text/totals-row.js";
+import { cellOptionsOf, type TableReports } from "./cell-options.js";
 import { type CsvDialect, descriptionOf, dialectOf, oneColumn } from "./csv-dialect.js";
 import { commentMark, hasLetters, isBlank } from "./csv-header.js";
 import { CsvScanner, type CsvStyle } from "./csv-rows.js";
 import type { CsvSample } from "./csv-separator.js";
 import { RepeatedHeader } from "./repeated-header.js";
 import { type RowMaker, rowMaker } from "./row-maker.js";
-import { ShortenedIds, totalsRow, unitsRow } from "./spreadsheet-traces.js";
+import { ShortenedIds, unitsRow } from "./spreadsheet-traces.js";
 
 type Problem = (at: number, reason: string) => FanfoldError;
 
@@ -42,6 +47,7 @@ interface Table {
 
 /** Reads the rows of one file. */
 export class CsvRecords {
+  readonly spansLines: boolean;
   readonly #keepsGoing: boolean;
   readonly #spec: CsvReaderSpec;
   readonly #session: ReadSession;
@@ -56,6 +62,7 @@ export class CsvRecords {
   constructor(spec: CsvReaderSpec, session: ReadSession) {
     checkSpec(spec);
     this.#keepsGoing = session.keepsGoing;
+    this.spansLines = spec.isMultiline;
     this.#spec = spec;
     this.#session = session;
     this.#make = spec.fields === undefined ? undefined : objectMaker(spec.fields);

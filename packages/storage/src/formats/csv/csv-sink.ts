@@ -16,10 +16,11 @@
  */
 
 import type { RecordSink, SinkSummary } from "@fanfold/dataflow";
-import { type CsvWriterSpec, FanfoldError } from "@fanfold/job";
+import type { CsvWriterSpec } from "@fanfold/job";
 import { OutputFile } from "../../bytes/output-file.js";
 import { DateWriter } from "../columns/date-writer.js";
 import { isFields } from "../columns/json-text.js";
+import { pairCells, valueCells } from "../columns/row-cells.js";
 import { UnusedColumns } from "../columns/unused-columns.js";
 import { CellWriter } from "./cell-writer.js";
 
@@ -101,37 +102,4 @@ export class CsvSink implements RecordSink {
     if (texts.length !== 2 && !texts.some((text) => text !== "")) texts[0] = this.#cells.emptyText;
     return `${texts.join(this.#delimiter)}\n`;
   }
-}
-
-/** The cells of a pair, one for each column. */
-export function pairCells(columns: readonly string[], key: unknown, value: unknown): unknown[] {
-  if (isFields(value)) {
-    return columns.map((column) =>
-      Object.hasOwn(value, column) ? value[column] : column === "key" ? key : undefined,
-    );
-  }
-  return fitted(columns, [...partsOf(key), ...partsOf(value)]);
-}
-
-/** The same of a single value. */
-export function valueCells(columns: readonly string[], value: unknown, areColumnsFound: boolean): unknown[] {
-  if (!isFields(value)) return fitted(columns, partsOf(value));
-  const unknown = areColumnsFound ? Object.keys(value).find((name) => !columns.includes(name)) : undefined;
-  if (unknown !== undefined) {
-    const message = `the field "${unknown}" has no column: the first value set the columns ${columns.join(", ")}; name them by csv({ columns })`;
-    throw new FanfoldError("VALUE_UNSUPPORTED", message);
-  }
-  return columns.map((column) => (Object.hasOwn(value, column) ? value[column] : undefined));
-}
-
-function partsOf(value: unknown): readonly unknown[] {
-  return Array.isArray(value) ? value : [value];
-}
-
-function fitted(columns: readonly string[], cells: readonly unknown[]): unknown[] {
-  if (cells.length > columns.length && cells.slice(columns.length).some((cell) => cell !== undefined)) {
-    const message = `${cells.length} cells for the ${columns.length} columns ${columns.join(", ")}`;
-    throw new FanfoldError("VALUE_UNSUPPORTED", message);
-  }
-  return columns.map((_, index) => cells[index]);
 }

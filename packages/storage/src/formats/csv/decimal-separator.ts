@@ -2,7 +2,9 @@
  * Finds the sign before the decimals of a table's numbers. `126.329` is a number in English and 126,329 things in German, so it
  * says nothing by itself: other cells of the table do, such as `12.5`, `12,5` or `1.234.567`.
  */
+
 import type { FieldSpec } from "@fanfold/job";
+import { isOpenNumber, isThousands, openShape } from "../columns/open-numbers.js";
 import { isBlank } from "./csv-header.js";
 import type { CsvStyle } from "./csv-rows.js";
 import { type CsvSample, sampleChars, tryStyle } from "./csv-separator.js";
@@ -21,8 +23,6 @@ export interface FoundDecimal {
   readonly unsettled?: readonly FieldSpec[];
 }
 
-/** Three digits behind one sign: decimals, or thousands. */
-const open = /^[+-]?[1-9]\d{0,2}([.,])\d{3}$/;
 /** As in `1.234.567`. */
 const groups = /^[+-]?\d{1,3}([.,])\d{3}(?:\1\d{3})+$/;
 /** As in `12,5`, `0,125`, `1234,567`, `1.234,50` and `1 234,5e3`. */
@@ -88,11 +88,6 @@ export function isNumeric(field: FieldSpec | undefined): field is FieldSpec {
   return field?.type === "int32" || field?.type === "number" || field?.type === "bigint";
 }
 
-/** Whether a field of whole numbers can hold the text only if its point sets thousands apart. */
-export function isThousands(text: string, { type }: FieldSpec): boolean {
-  return type !== "number" && isOpenNumber(text.trim()) && !text.trim().endsWith(".000");
-}
-
 /**
  * Whether a text may have numbers that tell. Where commas are between cells, points are before decimals unless a number in quotes
  * has a comma, or one has several points.
@@ -101,13 +96,8 @@ function mayTell(text: string, delimiter: string): boolean {
   return delimiter === "," ? /"\s*[+-]?[\d.]*,\d|\d\.\d{3}\.\d{3}/.test(text) : /\d[.,]\d/.test(text);
 }
 
-/** Whether a number has three digits behind its only point, which may be thousands. */
-export function isOpenNumber(text: string): boolean {
-  return open.exec(text)?.[1] === ".";
-}
-
 function separatorOf(text: string, isDeclared: boolean): DecimalSeparator | "open" | "no number" | undefined {
-  if (open.test(text)) return isOpenNumber(text) ? "open" : undefined;
+  if (openShape.test(text)) return isOpenNumber(text) ? "open" : undefined;
   const group = groups.exec(text)?.[1];
   if (group !== undefined) return isDeclared ? otherOf[group as DecimalSeparator] : "no number";
   const [, groupSign, found] = decimals.exec(text) ?? [];

@@ -1,10 +1,12 @@
 /** Columns of a table whose values are in the names of its folders, not in its files. */
+
 import type { RecordBatch } from "@fanfold/dataflow";
 import {
   type ColumnSpec,
   FanfoldError,
   type FieldSpec,
   type ReaderSpec,
+  readerFacts,
   type WriterSpec,
 } from "@fanfold/job";
 import { inputName } from "../../bytes/standard-input.js";
@@ -25,7 +27,9 @@ export function fileReader(reader: ReaderSpec): ReaderSpec {
   const { fields, ...others } = rest;
   const kept = (fields as readonly Column[]).filter(isInFile);
   // Readers of text take no empty declaration, so they read all columns then.
-  return (kept.length === 0 && rest.kind !== "parquet" ? others : { ...others, fields: kept }) as ReaderSpec;
+  return (
+    kept.length === 0 && readerFacts[rest.kind].isText ? others : { ...others, fields: kept }
+  ) as ReaderSpec;
 }
 
 /** The same of a writer. */
@@ -33,9 +37,9 @@ export function fileWriter(writer: WriterSpec): WriterSpec {
   const { folders, ...rest } = writer;
   if (folders === undefined) return writer;
   const isInFile = (name: string): boolean => !folders.names.includes(name);
-  if (rest.kind === "csv" && rest.columns !== undefined)
+  if ("columns" in rest && rest.columns !== undefined)
     return { ...rest, columns: rest.columns.filter(isInFile) };
-  if (rest.kind === "parquet" && rest.fields !== undefined) {
+  if ("fields" in rest && rest.fields !== undefined) {
     return { ...rest, fields: rest.fields.filter(({ name }) => isInFile(name)) };
   }
   return rest as WriterSpec;

@@ -21,6 +21,12 @@ import { folderName } from "./folder-names.js";
 
 type OpenSink = (writer: WriterSpec, fileStem: string) => RecordSink;
 
+function typedColumnsOf(writer: WriterSpec): readonly ColumnSpec[] {
+  if ("fields" in writer) return writer.fields ?? [];
+  const dates = "dates" in writer ? (writer.dates?.columns ?? []) : [];
+  return dates.flatMap(({ name, type }) => (type === undefined ? [] : { name, type, isOptional: true }));
+}
+
 export class FolderSink implements RecordSink {
   readonly #open: OpenSink;
   readonly #writer: WriterSpec;
@@ -41,7 +47,7 @@ export class FolderSink implements RecordSink {
   constructor(fileStem: string, writer: WriterSpec, open: OpenSink) {
     this.#stem = fileStem;
     this.#names = writer.folders?.names ?? [];
-    const fields = writer.kind === "parquet" ? (writer.fields ?? []) : [];
+    const fields = typedColumnsOf(writer);
     this.#declared = fields.filter(({ name }) => this.#names.includes(name));
     this.#unseen = new Set(this.#names);
     this.#writer = fileWriter(writer);
@@ -60,7 +66,7 @@ export class FolderSink implements RecordSink {
     }
     // An empty text is read back as null.
     for (const column of this.#declared)
-      checkDeclared(value[column.name] === "" ? null : value[column.name], column);
+      checkDeclared(value[column.name] === "" ? null : value[column.name], column, this.#writer.kind);
     for (const name of this.#unseen) if (name in value) this.#unseen.delete(name);
     const rest: Record<string, unknown> = { ...value };
     for (const name of this.#names) delete rest[name];

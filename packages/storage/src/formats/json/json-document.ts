@@ -5,9 +5,11 @@
  * included: what is around and between the elements of an array becomes blanks and line ends, and line ends within a value
  * become blanks.
  */
+
 import { FanfoldError } from "@fanfold/job";
 import type { Rewrite } from "../../bytes/rewritten-bytes.js";
 import type { TextEncoding, Units } from "../../bytes/text-encoding.js";
+import { endOfString } from "../columns/json-values.js";
 
 /** First bytes that usually show it. */
 const firstBytes = 4096;
@@ -77,16 +79,6 @@ function endOfValue(text: string, start: number): number | "over lines" | "broke
     else if ((character === "]" || character === "}") && --depth === 0) return at + 1;
   }
   return undefined;
-}
-
-/** Index of the closing quote, of a line end that may not be in a string, or -1. */
-export function endOfString(text: string, start: number): number {
-  for (let at = start + 1; at < text.length; at += 1) {
-    const character = text[at];
-    if (character === "\\") at += 1;
-    else if (character === '"' || character === "\n") return at;
-  }
-  return -1;
 }
 
 const code = { lineFeed: 10, blank: 32, quote: 34, comma: 44, open: 91, backslash: 92, close: 93 } as const;

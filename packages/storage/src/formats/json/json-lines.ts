@@ -1,12 +1,15 @@
 /** JSON values (RFC 8259), usually one per line; lines of nothing but white space are skipped. */
+
 import type { RecordBatch } from "@fanfold/dataflow";
 import { FanfoldError, type FieldSpec } from "@fanfold/job";
 import type { LineBlock } from "../../bytes/line-blocks.js";
 import { exactValue, hasPlainNumbers, isPlainLine, severalValues } from "../columns/json-values.js";
+import { objectMaker } from "../columns/record-makers.js";
 import { type BlockFormat, blockBatch, type ReadSession } from "../text/block-batch.js";
-import { ColumnRecords, jsonField, objectMaker } from "../text/column-records.js";
+import { ColumnRecords } from "../text/column-records.js";
 import { type BlockContext, type Lines, linesOf } from "../text/text-lines.js";
 import { absentJsonFields } from "./absent-fields.js";
+import { jsonField } from "./json-field.js";
 
 /** Declared fields of an object a line. @throws in the parser as `jsonLineBatch` does. */
 export function jsonFieldParser(

@@ -1,11 +1,10 @@
-/** Writers of lines: `textLines()`, `tsv()` and `jsonLines()`. */
+/** Writers of lines: `textLines()` and `tsv()`. */
 
 import type { GatheredLayout, RawPair, RecordSink, SinkSummary } from "@fanfold/dataflow";
-import { type DateColumns, FanfoldError } from "@fanfold/job";
+import { FanfoldError } from "@fanfold/job";
 import { LineWriter } from "../../bytes/line-writer.js";
 import { OutputFile } from "../../bytes/output-file.js";
-import { DateWriter } from "../columns/date-writer.js";
-import { isFields, jsonTextOf, simpleTextOf } from "../columns/json-text.js";
+import { jsonTextOf, scalarText, simpleTextOf } from "../columns/json-text.js";
 import { quotedStart } from "../quoted-start.js";
 
 /**
@@ -94,13 +93,6 @@ function tsvElement(value: unknown): string {
   return simpleTextOf(value) ?? jsonTextOf(value);
 }
 
-/** Numbers, bigints and booleans; anything else is refused as by JSON. */
-export function scalarText(value: unknown): string {
-  if (typeof value === "number" || typeof value === "bigint" || typeof value === "boolean")
-    return String(value);
-  return jsonTextOf(value);
-}
-
 const tsvEscapes: Readonly<Record<string, string>> = { "\t": "\\t", "\n": "\\n", "\r": "\\r", "\\": "\\\\" };
 
 function escapeTsv(text: string): string {
@@ -112,55 +104,6 @@ const loneSurrogate = /\p{Surrogate}/gu;
 
 function escapeSurrogate(found: string): string {
   return `\\u${found.charCodeAt(0).toString(16).toUpperCase()}`;
-}
-
-/** `{"key":…,"value":…}` a line, or the bare value; `json-text.ts` says how values look. */
-export class JsonLinesSink implements RecordSink {
-  readonly kernelLines?: "jsonLines";
-  readonly #file: OutputFile;
-  readonly #dates: DateWriter | undefined;
-
-  constructor(path: string, dates?: DateColumns) {
-    if (dates === undefined) this.kernelLines = "jsonLines";
-    else this.#dates = new DateWriter("jsonLines", dates);
-    this.#file = new OutputFile(path);
-  }
-
-  writePair(key: unknown, value: unknown): void {
-    this.#file.writeRecord(`{"key":${this.#textOf(key, "key")},"value":${this.#textOf(value, "value")}}\n`);
-  }
-
-  writeLines(bytes: Buffer, start: number, end: number, lines: number): void {
-    this.#file.writeRange(bytes, start, end, lines);
-  }
-
-  writeValue(value: unknown): void {
-    this.#file.writeRecord(`${this.#textOf(value, "value")}\n`);
-  }
-
-  /** As for reading, only the fields at the top of an object are declared. */
-  #textOf(value: unknown, name: string): string {
-    const dates = this.#dates;
-    if (dates === undefined) return jsonTextOf(value);
-    if (!isFields(value)) return jsonTextOf(dates.textOf(value, name) ?? value);
-    const fields = Object.entries(value).map(([field, inner]) => [
-      field,
-      dates.textOf(inner, field) ?? inner,
-    ]);
-    return jsonTextOf(Object.fromEntries(fields));
-  }
-
-  settled(): Promise<void> {
-    return this.#file.settled();
-  }
-
-  close(): SinkSummary {
-    return this.#file.close();
-  }
-
-  abort(): void {
-    this.#file.abort();
-  }
 }
 
 /**

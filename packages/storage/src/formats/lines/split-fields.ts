@@ -1,12 +1,13 @@
 /** Delimited lines without quoting: a tuple of the fields named. */
+
 import type { FieldLayout, RecordBatch } from "@fanfold/dataflow";
 import { FanfoldError } from "@fanfold/job";
 import type { LineBlock } from "../../bytes/line-blocks.js";
-import { totalsRow } from "../csv/spreadsheet-traces.js";
 import { quotedStart } from "../quoted-start.js";
 import { type BlockFormat, blockBatch, type ReadSession } from "../text/block-batch.js";
 import { ColumnRecords } from "../text/column-records.js";
 import { type BlockContext, linesOf } from "../text/text-lines.js";
+import { totalsRow } from "../text/totals-row.js";
 
 export interface SplitFieldsSpec {
   readonly delimiter: string;

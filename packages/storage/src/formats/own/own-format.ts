@@ -1,4 +1,5 @@
 /** Reads and writes files by the functions of a user's own format. */
+
 import type { RecordBatch, RecordSink, SinkSummary } from "@fanfold/dataflow";
 import {
   describeThrown,
@@ -10,12 +11,25 @@ import {
 import type { ByteReader, InputFile } from "../../bytes/input-file.js";
 import { recordTooLarge } from "../../bytes/line-blocks.js";
 import { OutputFile } from "../../bytes/output-file.js";
+import type { FormatReader, FormatWriter } from "../format.js";
+import { wholeLinesIn } from "../text/text-batches.js";
+
+export const ownReader: FormatReader<OwnReaderSpec> = {
+  read: (spec, input, { recordBytesMax, blockBytes }) =>
+    ownRecordBatches(spec, { ...input, wholeBytesMax: recordBytesMax, chunkBytes: blockBytes }),
+  // Only the format knows where its records end. A line end is the likeliest place.
+  wholeRecordsIn: (spec, beginning) => wholeLinesIn(spec, beginning),
+};
+
+export const ownWriter: FormatWriter<OwnWriterSpec> = {
+  open: (spec, fileStem) => new OwnSink(fileStem + spec.extension, spec),
+};
 
 const chunkBytesDefault = 256 * 1024;
 /** Records that are mapped together; more would only be garbage that lives longer. */
 const batchRecords = 256;
 
-export interface OwnInput {
+interface OwnInput {
   readonly file: InputFile;
   readonly bytes: ByteReader;
   /** Most bytes of a file that is asked for whole. */
@@ -24,7 +38,7 @@ export interface OwnInput {
 }
 
 /** @throws `USER_CODE_FAILED` for what the format's `read` throws, `RECORD_TOO_LARGE` */
-export async function* ownRecordBatches(
+async function* ownRecordBatches(
   { name, read }: OwnReaderSpec,
   input: OwnInput,
 ): AsyncGenerator<RecordBatch, void, undefined> {
@@ -82,7 +96,7 @@ function fileBytesOf({
   return read;
 }
 
-export class OwnSink implements RecordSink {
+class OwnSink implements RecordSink {
   readonly #writer: OwnWriterSpec;
   readonly #file: OutputFile;
 

@@ -1,12 +1,12 @@
 /** A Parquet file that is open: its columns and row groups, and the libraries that read it, loaded with the first one. */
+
 import { brotliDecompressSync, gunzipSync } from "node:zlib";
 import { hasRoomForWasm } from "@fanfold/dataflow";
-import { FanfoldError, type InputRange } from "@fanfold/job";
 import type { AsyncBuffer, ColumnMetaData, Compressors, FileMetaData, SchemaTree } from "hyparquet";
 import { signatureOf } from "../../bytes/file-signature.js";
 import { type ByteSpan, bytesAt, type InputFile } from "../../bytes/input-file.js";
-import { inputName } from "../../bytes/standard-input.js";
 import { unpackZstd } from "../../bytes/zstd-library.js";
+import { corrupt, unsupported } from "../file-errors.js";
 import { renameEqualColumns } from "./parquet-footer.js";
 import { type ParquetLibrary, parquetLibrary } from "./parquet-library.js";
 import { plainElements } from "./parquet-values.js";
@@ -71,6 +71,7 @@ function otherThanParquet(head: Buffer): string {
     ? { is: "packed by gzip", filter: "gzip -dc" }
     : signatureOf(head);
   if (other?.filter !== undefined) return `is ${other.is}; decompress it first (${other.filter})`;
+  if (other?.reader !== undefined) return `is ${other.is}, not a Parquet file; read it with ${other.reader}`;
   if (other !== undefined) return `is ${other.is}, not a Parquet file; convert it to Parquet or CSV first`;
   if (head.includes(0))
     return "is not a Parquet file, and not text either; convert it to Parquet or CSV first";
@@ -78,11 +79,6 @@ function otherThanParquet(head: Buffer): string {
 }
 
 const encrypted = "encrypted, and Fanfold cannot decrypt Parquet; write a copy without encryption";
-
-function unsupported(path: string, reason: string): FanfoldError {
-  const details = { path, retry: "never" };
-  return new FanfoldError("INPUT_UNSUPPORTED", `${inputName(path)} ${reason}`, { details });
-}
 
 /** A file with a plain footer may have some encrypted columns, and others that can be read. @throws `INPUT_UNSUPPORTED` */
 export function checkNotEncrypted(
@@ -181,11 +177,4 @@ function spanOf(chunk: ColumnMetaData): ByteSpan {
 /** Some writers put 0 where there is no dictionary. */
 function startOf({ data_page_offset, dictionary_page_offset }: ColumnMetaData): number {
   return Number(dictionary_page_offset || data_page_offset);
-}
-
-export function corrupt({ path }: InputRange, error: unknown): FanfoldError {
-  if (error instanceof FanfoldError) return error;
-  const reason = error instanceof Error ? error.message : String(error);
-  const message = `${inputName(path)} is damaged, or has something that cannot be read: ${reason}`;
-  return new FanfoldError("INPUT_CORRUPT", message, { details: { path, retry: "never" }, cause: error });
 }

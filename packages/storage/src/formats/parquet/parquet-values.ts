@@ -12,14 +12,25 @@
  * | bytes | `Uint8Array` |
  * | lists, structs, maps | arrays, and objects by name or key |
  */
+
 import type { ParquetParsers, SchemaElement, SchemaTree } from "hyparquet";
-import { jsonTextOf, simpleTextOf } from "../columns/json-text.js";
 import { exactValue } from "../columns/json-values.js";
+import type { Conversion } from "../columns/stored-values.js";
+import {
+  converted,
+  dateAt,
+  decimalText,
+  floorDivided,
+  isoText,
+  keyText,
+  nanosPerDay,
+  numberIfHeld,
+  ownBytes,
+  scaleMax,
+  timeText,
+} from "../columns/stored-values.js";
 import { msPerDay } from "../columns/whole-days.js";
 import { type Calendar, gregorianDay } from "./parquet-footer.js";
-
-/** Makes the value of what the library gives; undefined where that is the value. */
-export type Conversion = ((raw: unknown) => unknown) | undefined;
 
 /** What the numbers or bytes of a column mean. */
 type Meaning = "decimal" | "date" | "time" | "timestamp" | "interval" | "uuid" | "json" | "text" | "plain";
@@ -118,11 +129,6 @@ export function conversionOf(tree: SchemaTree, calendar: Calendar, asText = fals
   return (raw) => (Array.isArray(raw) ? raw.map((each) => converted(own, each)) : null);
 }
 
-function converted(conversion: Conversion, raw: unknown): unknown {
-  if (raw === null || raw === undefined) return null;
-  return conversion === undefined ? raw : conversion(raw);
-}
-
 function nested(tree: SchemaTree, calendar: Calendar, asText: boolean): Conversion {
   const { element, children } = tree;
   const kind = element.converted_type ?? element.logical_type?.type;
@@ -164,11 +170,6 @@ function mapConversion(keys: SchemaTree, values: SchemaTree, calendar: Calendar)
         converted(value, entry[values.element.name]),
       ]),
     );
-}
-
-/** Keys that are bytes, lists or structs are written as `jsonLines()` writes them. */
-function keyText(key: unknown): string {
-  return typeof key === "object" && key !== null ? (simpleTextOf(key) ?? jsonTextOf(key)) : String(key);
 }
 
 function leaf(element: SchemaElement, asText: boolean): Conversion {
@@ -231,40 +232,15 @@ export function hasDecimals(tree: SchemaTree): boolean {
   return !isVariant(tree) && (meaningOf(tree.element) === "decimal" || tree.children.some(hasDecimals));
 }
 
-/** More digits after the point than PostgreSQL has, and it has the most. */
-const scaleMax = 20_000;
-const isoDateLength = "1970-01-01T".length;
-const nanosPerDay = 86_400_000_000_000n;
-
 /** Far from 1970, a double would round the last microsecond of a day up to the next day. */
 function millisecondsOf(micros: bigint): number {
   const value = Number(micros);
   return Math.abs(value) < 2 ** 51 ? Math.floor(value / 1000) : Number(floorDivided(micros, 1000n));
 }
 
-function timeText(nanos: bigint): string {
-  return nanos === nanosPerDay ? "24:00:00.000" : isoText(nanos).slice(isoDateLength, -1);
-}
-
 /** Months, days and milliseconds, as a duration of ISO 8601. */
 function intervalText(bytes: Buffer): string {
   return `P${bytes.readUInt32LE(0)}M${bytes.readUInt32LE(4)}DT${bytes.readUInt32LE(8) / 1000}S`;
-}
-
-/** DuckDB stores `infinity` as the largest number, which would become an invalid Date. */
-function dateAt(ms: number): Date {
-  const date = new Date(ms);
-  if (Number.isNaN(date.getTime())) throw new Error("has a date that a Date cannot hold, such as infinity");
-  return date;
-}
-
-function ownBytes(raw: unknown): unknown {
-  return raw instanceof Uint8Array ? new Uint8Array(raw) : raw;
-}
-
-function numberIfHeld(raw: unknown): unknown {
-  const value = Number(raw);
-  return Number.isSafeInteger(value) ? value : raw;
 }
 
 function unitOf({ type, converted_type: converted, logical_type: logical }: SchemaElement): Unit {
@@ -278,24 +254,4 @@ function wholeNumberOf(raw: unknown): bigint {
   if (!(raw instanceof Uint8Array)) return BigInt(raw as number | bigint);
   if (raw.length === 0) return 0n;
   return BigInt.asIntN(raw.length * 8, BigInt(`0x${Buffer.from(raw).toString("hex")}`));
-}
-
-function decimalText(value: bigint, scale: number): string {
-  if (scale <= 0) return String(value * 10n ** BigInt(-scale));
-  const digits = String(value < 0n ? -value : value).padStart(scale + 1, "0");
-  return `${value < 0n ? "-" : ""}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
-}
-
-function floorDivided(value: bigint, by: bigint): bigint {
-  const rest = ((value % by) + by) % by;
-  return (value - rest) / by;
-}
-
-/** ISO 8601, with as many digits as needed, but three at least. */
-function isoText(nanos: bigint): string {
-  const ms = floorDivided(nanos, 1_000_000n);
-  const rest = String(nanos - ms * 1_000_000n)
-    .padStart(6, "0")
-    .replace(/(000)+$/, "");
-  return dateAt(Number(ms)).toISOString().replace("Z", `${rest}Z`);
 }

@@ -1,7 +1,8 @@
 /** A file of text as readers need it: bytes that are cut at `\n`, and how the lines become UTF-8. */
+
 import { isAscii } from "node:buffer";
 import type { RecordBatch } from "@fanfold/dataflow";
-import { FanfoldError, type InputRange, type ReaderSpec, type TextDecoding } from "@fanfold/job";
+import { FanfoldError, type InputRange, type ReaderSpec, readerFacts, type TextDecoding } from "@fanfold/job";
 import { converted } from "../../bytes/converted-lines.js";
 import { HeldBytes } from "../../bytes/held-bytes.js";
 import { edgeBytes } from "../../bytes/input-change.js";
@@ -12,9 +13,8 @@ import { PeekedBytes } from "../../bytes/peeked-bytes.js";
 import { RewrittenBytes, returnsToLineFeeds } from "../../bytes/rewritten-bytes.js";
 import { encodingOf, singleBytes, type Units } from "../../bytes/text-encoding.js";
 import { type TextForm, textFormOf, textHeadBytes } from "../../bytes/text-form.js";
-import { checkUnpacked, readsText } from "../input-content.js";
-import { documentToLines, isDocument } from "../json/json-document.js";
-import { type OpenInput, openRange } from "../open-input.js";
+import { checkUnpacked } from "../input-content.js";
+import type { OpenInput } from "../open-input.js";
 import { convertedBatch } from "./converted-batch.js";
 import type { TextRules } from "./text-block.js";
 
@@ -30,12 +30,7 @@ export interface TextInput {
   readonly isDocument?: boolean;
 }
 
-/** The text with a record in each line, if it is JSON. @throws `INPUT_ENCODING` for text that cannot be read without an option. */
-export async function textInputOf(input: OpenInput, reader: ReaderSpec): Promise<TextInput> {
-  return withValueLines(await plainInputOf(input, reader), reader, input.file.range.path);
-}
-
-/** The text with the lines that the file has. */
+/** The text with the lines that the file has. @throws `INPUT_ENCODING` for text that cannot be read without an option. */
 export async function plainInputOf(
   { file, bytes, packing, head }: OpenInput,
   reader: ReaderSpec,
@@ -45,7 +40,7 @@ export async function plainInputOf(
   if (packing !== undefined) {
     const peeked = new PeekedBytes(bytes);
     const start = await peeked.peek(textHeadBytes);
-    if (readsText(reader)) checkUnpacked(path, start, packing);
+    if (readerFacts[reader.kind].isText) checkUnpacked(path, start, packing);
     const form = textFormOf(path, start, decoding);
     return {
       form,
@@ -80,29 +75,6 @@ function heldInput(bytes: Buffer, form: TextForm): TextInput {
     peek: (count) => bytes.subarray(0, count),
     goTo: (position) => held.seek(position),
   };
-}
-
-/** JSON that is not a value a line is made so. */
-async function withValueLines(text: TextInput, reader: ReaderSpec, path: string): Promise<TextInput> {
-  const { form, peek } = text;
-  if (reader.kind !== "jsonLines" || reader.lines || !(await isDocument(path, peek, form.encoding)))
-    return text;
-  return {
-    ...text,
-    bytes: new RewrittenBytes(text.bytes, documentToLines(path, unitsOf(form))),
-    isDocument: true,
-  };
-}
-
-/** Whether a file must be read by one task, although the records of its format are lines. */
-export async function isOneDocument(reader: ReaderSpec, range: InputRange): Promise<boolean> {
-  if (reader.kind !== "jsonLines" || reader.lines) return false;
-  const input = await openRange(range);
-  try {
-    return (await textInputOf(input, reader)).isDocument === true;
-  } finally {
-    input.close();
-  }
 }
 
 /** The whole lines of the first bytes, as readers are to see them. */
@@ -177,7 +149,7 @@ function linesBefore(block: LineBlock, { code, details }: FanfoldError): LineBlo
 
 /** What the job says of a text's bytes. Earlier versions have stored no such option for some readers. */
 function decodingOf(reader: ReaderSpec): Partial<TextDecoding> {
-  return reader.kind === "fixedRecords" || reader.kind === "own" || reader.kind === "parquet" ? {} : reader;
+  return "encoding" in reader || "invalid" in reader || "lineEnd" in reader ? reader : {};
 }
 
 export function rulesOf(reader: ReaderSpec, form?: TextForm): TextRules {

@@ -1,38 +1,54 @@
 /**
- * Writer of Parquet files. Rows are gathered column by column and written as a row group when they are many; what a file has at its end
- * (where its row groups are) is small. Which values a pair becomes is as for `csv()`, but without declared columns a pair is `key` and `value`.
+ * Writes typed tables (Parquet, Arrow). Rows are checked and gathered column by column, and the format encodes a group of them when they are
+ * many. Which values a pair becomes is as for `csv()`, but without declared columns a pair is `key` and `value`.
  */
+
 import type { RecordSink, SinkSummary } from "@fanfold/dataflow";
-import { type ColumnSpec, FanfoldError, type ParquetSpec } from "@fanfold/job";
-import type { ParquetWriter } from "hyparquet-writer";
+import type { ColumnSpec } from "@fanfold/job";
 import { OutputFile } from "../../bytes/output-file.js";
+import { warnOnce } from "../reader-warning.js";
+import type { ColumnType } from "./column-types.js";
 import {
-  type ColumnType,
   checkPresent,
   declaredType,
   lacksType,
-  schemaOf,
+  namingFormat,
   storedValue,
   typeOfAll,
   unfit,
-} from "../columns/column-types.js";
-import { isFields } from "../columns/json-text.js";
-import { UnusedColumns } from "../columns/unused-columns.js";
-import { pairCells, valueCells } from "../csv/csv-sink.js";
-import { warnOnce } from "../reader-warning.js";
+} from "./column-types.js";
+import { isFields } from "./json-text.js";
+import { pairCells, valueCells } from "./row-cells.js";
+import { UnusedColumns } from "./unused-columns.js";
 
 /** A row group is what other programs read in one piece. With more rows, most of the time goes to garbage collection. */
 const groupRowsMax = 64 * 1024;
 /** About so much memory do the values of a row group take. */
 const groupBytesMax = 32 * 1024 * 1024;
 
-type Library = typeof import("hyparquet-writer");
-let library: Library | undefined;
-
-/** Loads what sinks need, since they write without waiting. */
-export async function loadParquetWriter(): Promise<void> {
-  library ??= await import("hyparquet-writer");
+/** The writer and the reader of a typed table. */
+export interface TableSpec {
+  readonly kind: string;
+  readonly fields?: readonly ColumnSpec[];
 }
+
+export interface TypedColumn {
+  readonly name: string;
+  readonly type: ColumnType;
+}
+
+/** Turns groups of rows into the bytes of one file. */
+export interface TableEncoder {
+  /** Takes the values of each column: null, or what `storedValue` returns. */
+  write(values: readonly unknown[][], rows: number): void;
+  finish(): void;
+}
+
+/** Is called once, when the types of the columns are known. */
+export type BeginTable = (
+  columns: readonly TypedColumn[],
+  append: (bytes: Uint8Array) => void,
+) => TableEncoder;
 
 interface Column extends Omit<ColumnSpec, "type"> {
   /** Undefined as long as the first rows can change it. */
@@ -40,18 +56,20 @@ interface Column extends Omit<ColumnSpec, "type"> {
   values: unknown[];
 }
 
-export class ParquetSink implements RecordSink {
-  readonly #spec: ParquetSpec;
+export class TableSink implements RecordSink {
+  readonly #spec: TableSpec;
   readonly #file: OutputFile;
   readonly #names: readonly string[] | undefined;
   readonly #endsInList: boolean;
   readonly #columns: Map<string, Column> = new Map();
   readonly #unused: UnusedColumns;
-  #writer: ParquetWriter | undefined;
+  readonly #begin: BeginTable;
+  #writer: TableEncoder | undefined;
   #rows = 0;
   #bytes = 0;
 
-  constructor(path: string, spec: ParquetSpec) {
+  constructor(path: string, spec: TableSpec, begin: BeginTable) {
+    this.#begin = begin;
     const { fields } = spec;
     this.#spec = spec;
     this.#names = fields?.map(({ name }) => name);
@@ -96,7 +114,11 @@ export class ParquetSink implements RecordSink {
 
   close(): SinkSummary {
     this.#unused.warn();
-    this.#writeGroup().finish();
+    try {
+      this.#writeGroup().finish();
+    } catch (error) {
+      throw namingFormat(error, this.#spec.kind);
+    }
     return this.#file.close();
   }
 
@@ -105,6 +127,15 @@ export class ParquetSink implements RecordSink {
   }
 
   #add(names: readonly string[], values: readonly unknown[]): void {
+    try {
+      this.#keep(names, values);
+      if (this.#rows >= groupRowsMax || this.#bytes >= groupBytesMax) this.#writeGroup();
+    } catch (error) {
+      throw namingFormat(error, this.#spec.kind);
+    }
+  }
+
+  #keep(names: readonly string[], values: readonly unknown[]): void {
     // All before any: a row that does not fit must leave nothing behind.
     const columns = names.map((name) => this.#columnOf(name));
     const kept = values.map((value, index) => keptValue(value, columns[index]!));
@@ -116,7 +147,6 @@ export class ParquetSink implements RecordSink {
       this.#bytes += bytesOf(kept[index]);
     }
     this.#rows += 1;
-    if (this.#rows >= groupRowsMax || this.#bytes >= groupBytesMax) this.#writeGroup();
   }
 
   #columnOf(name: string): Column {
@@ -126,7 +156,7 @@ export class ParquetSink implements RecordSink {
     return { name, type: undefined, isOptional: true, values: [] };
   }
 
-  #writeGroup(): ParquetWriter {
+  #writeGroup(): TableEncoder {
     const columns = [...this.#columns.values()];
     for (const column of columns) {
       while (column.values.length < this.#rows) column.values.push(null);
@@ -137,38 +167,29 @@ export class ParquetSink implements RecordSink {
       column.type = type;
       if (this.#rows > 0 && lacksType(type)) warnOfNulls(this.#spec, column.name);
     }
-    this.#writer ??= this.#begin(columns);
-    const columnData = columns.map(({ name, values }) => ({ name, data: values }));
-    if (this.#rows > 0) this.#writer.write({ columnData, rowGroupSize: this.#rows });
+    this.#writer ??= this.#begin(
+      columns.map(({ name, type }) => ({ name, type: type! })),
+      (bytes) => this.#file.writeBytes(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength), 0),
+    );
+    if (this.#rows > 0)
+      this.#writer.write(
+        columns.map(({ values }) => values),
+        this.#rows,
+      );
     for (const column of columns) column.values = [];
     this.#file.writeBytes(nothing, this.#rows);
     [this.#rows, this.#bytes] = [0, 0];
     return this.#writer;
   }
-
-  #begin(columns: readonly Column[]): ParquetWriter {
-    if (library === undefined) throw new FanfoldError("INTERNAL", "the Parquet library was not loaded");
-    const bytes = new library.ByteWriter();
-    const flush = (): void => {
-      this.#file.writeBytes(Buffer.from(bytes.buffer, 0, bytes.index), 0);
-      bytes.index = 0;
-    };
-    const schema = [
-      { name: "root", num_children: columns.length },
-      ...columns.flatMap(({ name, type }) => schemaOf(name, type!)),
-    ];
-    const writer = Object.assign(bytes, { flush, finish: flush });
-    return new library.ParquetWriter({ writer, schema, createdBy: "fanfold" });
-  }
 }
 
-function warnOfNulls(spec: ParquetSpec, name: string): void {
-  const message = `the column "${name}" has no value in a file, and so no type; pandas and DuckDB may refuse to read it with other files: declare it by parquet({ fields })`;
+function warnOfNulls(spec: TableSpec, name: string): void {
+  const message = `the column "${name}" has no value in a file, and so no type; pandas and DuckDB may refuse to read it with other files: declare it by ${spec.kind}({ fields })`;
   warnOnce(spec, `nulls ${name}`, message);
 }
 
-function warnOfMix(spec: ParquetSpec, name: string): void {
-  const message = `the column "${name}" has numbers and bigints and is written as 64-bit integers, but a file with only numbers in it gets doubles; declare it as "bigint" by parquet({ fields })`;
+function warnOfMix(spec: TableSpec, name: string): void {
+  const message = `the column "${name}" has numbers and bigints and is written as 64-bit integers, but a file with only numbers in it gets doubles; declare it as "bigint" by ${spec.kind}({ fields })`;
   warnOnce(spec, `mix ${name}`, message);
 }
 

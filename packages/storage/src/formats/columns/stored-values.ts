@@ -1,0 +1,59 @@
+/** Makes JavaScript values of the numbers and bytes that typed tables (Parquet, Arrow) store, so that all of them give the same. */
+import { jsonTextOf, simpleTextOf } from "./json-text.js";
+/** Makes the value of what the library gives; undefined where that is the value. */
+export type Conversion = ((raw: unknown) => unknown) | undefined;
+
+export function converted(conversion: Conversion, raw: unknown): unknown {
+  if (raw === null || raw === undefined) return null;
+  return conversion === undefined ? raw : conversion(raw);
+}
+
+/** Keys that are bytes, lists or structs are written as `jsonLines()` writes them. */
+export function keyText(key: unknown): string {
+  return typeof key === "object" && key !== null ? (simpleTextOf(key) ?? jsonTextOf(key)) : String(key);
+}
+
+/** More digits after the point than PostgreSQL has, and it has the most. */
+export const scaleMax = 20_000;
+const isoDateLength = "1970-01-01T".length;
+export const nanosPerDay: bigint = 86_400_000_000_000n;
+
+export function timeText(nanos: bigint): string {
+  return nanos === nanosPerDay ? "24:00:00.000" : isoText(nanos).slice(isoDateLength, -1);
+}
+
+/** DuckDB stores `infinity` as the largest number, which would become an invalid Date. */
+export function dateAt(ms: number): Date {
+  const date = new Date(ms);
+  if (Number.isNaN(date.getTime())) throw new Error("has a date that a Date cannot hold, such as infinity");
+  return date;
+}
+
+export function ownBytes(raw: unknown): unknown {
+  return raw instanceof Uint8Array ? new Uint8Array(raw) : raw;
+}
+
+export function numberIfHeld(raw: unknown): unknown {
+  const value = Number(raw);
+  return Number.isSafeInteger(value) ? value : raw;
+}
+
+export function decimalText(value: bigint, scale: number): string {
+  if (scale <= 0) return String(value * 10n ** BigInt(-scale));
+  const digits = String(value < 0n ? -value : value).padStart(scale + 1, "0");
+  return `${value < 0n ? "-" : ""}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
+}
+
+export function floorDivided(value: bigint, by: bigint): bigint {
+  const rest = ((value % by) + by) % by;
+  return (value - rest) / by;
+}
+
+/** ISO 8601, with as many digits as needed, but three at least. */
+export function isoText(nanos: bigint): string {
+  const ms = floorDivided(nanos, 1_000_000n);
+  const rest = String(nanos - ms * 1_000_000n)
+    .padStart(6, "0")
+    .replace(/(000)+$/, "");
+  return dateAt(Number(ms)).toISOString().replace("Z", `${rest}Z`);
+}

@@ -1,0 +1,101 @@
+/** `csv()`. */
+
+import { basename } from "node:path";
+import { setImmediate } from "node:timers/promises";
+import type { CsvReaderSpec, CsvWriterSpec, InputRange } from "@fanfold/job";
+import { FanfoldError } from "@fanfold/job";
+import { recordBytesMax } from "../../bytes/line-blocks.js";
+import type { FormatReader, FormatWriter, ReaderOf } from "../format.js";
+import type { OpenInput } from "../open-input.js";
+import { openRange } from "../open-input.js";
+import { ReadSession } from "../text/block-batch.js";
+import { showBeginning, textReader } from "../text/text-batches.js";
+import type { TextInput } from "../text/text-input.js";
+import { plainInputOf, rulesOf } from "../text/text-input.js";
+import { dialectOf } from "./csv-dialect.js";
+import { CsvRecords } from "./csv-records.js";
+import { CsvScanner } from "./csv-rows.js";
+import { CsvSink } from "./csv-sink.js";
+import { RowStarts } from "./row-starts.js";
+export const csvReader: FormatReader<ReaderOf<"csv">> = {
+  ...textReader<ReaderOf<"csv">>({
+    records: (spec, session) => new CsvRecords(spec, session),
+    wholeRecordsIn: (lines, spec) => (spec.isMultiline ? wholeRowsIn(lines, spec) : lines.length),
+  }),
+  async look(spec, input) {
+    const { records } = await beginTable(spec, input);
+    return { written: records.description, columns: records.columns };
+  },
+  cuts: async (spec, file, wanted) => (spec.isMultiline ? await rowStartsIn(spec, file, wanted) : wanted),
+};
+
+/** The output of a job, which takes pairs. No other output can have this name. */
+const mainOutputName = "part";
+
+export const csvWriter: FormatWriter<CsvWriterSpec> = {
+  open: (spec, fileStem) => new CsvSink(`${fileStem}.csv`, spec, basename(fileStem) === mainOutputName),
+};
+
+/** Finds the dialect of a file, and the position of its first row. */
+async function beginTable(
+  spec: CsvReaderSpec,
+  input: OpenInput,
+): Promise<{ readonly text: TextInput; readonly records: CsvRecords; readonly first: number }> {
+  const text = await plainInputOf(input, spec);
+  const records = new CsvRecords(spec, new ReadSession(false));
+  const context = { path: input.file.range.path, decoding: rulesOf(spec, text.form), recordBytesMax };
+  return { text, records, first: await showBeginning(text, records, context) };
+}
+
+/** So much is looked at between two turns of the event loop. More would fall out of the cache between read and scan. */
+const scannedAtOnce = 512 * 1024;
+
+/**
+ * Where a file of CSV can be cut whose fields may hold line breaks: for each position the first row from there on, as far as that is
+ * known without reading the rows.
+ *
+ * @param wanted positions, ascending
+ */
+async function rowStartsIn(
+  reader: CsvReaderSpec,
+  range: InputRange,
+  wanted: readonly number[],
+): Promise<readonly number[]> {
+  const input = await openRange(range);
+  try {
+    const { text, records, first } = await beginTable(reader, input);
+    const { encoding, endsInReturns } = text.form;
+    const hasBytes = encoding === undefined || (encoding.keepsAscii && encoding.bytesPerCharacter === 1);
+    if (input.isCompressed || endsInReturns || !hasBytes || !RowStarts.canTell(records.style)) return [];
+    const starts = new RowStarts(records.style, first, wanted);
+    text.goTo(first);
+    const buffer = Buffer.allocUnsafeSlow(scannedAtOnce);
+    while (!starts.isDone) {
+      const count = await text.bytes.read(buffer, 0, buffer.length);
+      if (count === 0 || !starts.take(buffer.subarray(0, count))) break;
+      await setImmediate();
+    }
+    return starts.found;
+  } finally {
+    input.close();
+  }
+}
+
+const byteOrderMark = "\uFEFF";
+
+/** A line may end within a quoted field. What is wrong with the file or a row is for the job's own reader to say. */
+function wholeRowsIn(lines: Buffer, reader: CsvReaderSpec): number {
+  const all = lines.toString("utf8");
+  const text = all.startsWith(byteOrderMark) ? all.slice(1) : all;
+  const problem = (_: number, reason: string): FanfoldError => new FanfoldError("RECORD_MALFORMED", reason);
+  try {
+    const dialect = dialectOf({ text, isWhole: false }, reader, problem);
+    if (dialect === undefined) return 0;
+    const rows = text.slice(dialect.dataAt);
+    const { used } = new CsvScanner(dialect.style).scan(rows, false, problem, () => undefined);
+    return lines.length - Buffer.byteLength(rows.slice(used));
+  } catch (error) {
+    if (error instanceof FanfoldError) return lines.length;
+    throw error;
+  }
+}

@@ -1,0 +1,67 @@
+/** Values of the declared fields of a JSON object. */
+
+import type { FieldSpec } from "@fanfold/job";
+import { type FanfoldError, isDateType } from "@fanfold/job";
+import { typeNamed } from "../columns/cell-values.js";
+import { dateAdvice, dateValue } from "../columns/date-values.js";
+import { quotedStart } from "../quoted-start.js";
+/** The value of a field of a JSON object. @throws `RECORD_MALFORMED` by `problem`. */
+export function jsonField(
+  record: Readonly<Record<string, unknown>>,
+  field: FieldSpec,
+  problem: (reason: string) => FanfoldError,
+): unknown {
+  const value = Object.hasOwn(record, field.name) ? record[field.name] : undefined;
+  if (value === undefined || value === null) {
+    if (field.isOptional) return undefined;
+    throw problem(`the field "${field.name}" is ${value === null ? "null" : "missing"}`);
+  }
+  if (field.type === "int32") {
+    if (isInt32(value)) return value | 0;
+  } else if (field.type === "bigint") {
+    const whole = wholeNumberOf(value);
+    if (whole !== undefined) return whole;
+  } else if (isDateType(field.type)) {
+    return jsonDate(value, field, problem);
+  } else if (typeof value === field.type) {
+    return value;
+  }
+  if (typeof value === "bigint") {
+    throw problem(
+      `the field "${field.name}" is ${value}, which a number cannot hold: declare it as "bigint", or say jsonLines({ longNumbers: "round" })`,
+    );
+  }
+  throw problem(`the field "${field.name}" is ${describe(value)}, not ${typeNamed(field)}`);
+}
+
+function jsonDate(value: unknown, field: FieldSpec, problem: (reason: string) => FanfoldError): Date {
+  const wanted = `not ${typeNamed(field)}`;
+  if (typeof value !== "string") {
+    const advice =
+      typeof value === "number"
+        ? ': a number does not say its unit; declare it as "number", and make a Date of it'
+        : "";
+    throw problem(`the field "${field.name}" is ${describe(value)}, ${wanted}${advice}`);
+  }
+  const date = dateValue(value, field);
+  if (date !== undefined) return date;
+  throw problem(
+    `the field "${field.name}" is ${quotedStart(value)}, ${wanted}: ${dateAdvice(value, field, "jsonLines")}`,
+  );
+}
+
+/** Also of the digits in quotes, as `jsonLines()` writes a bigint. */
+function wholeNumberOf(value: unknown): bigint | undefined {
+  if (typeof value === "bigint") return value;
+  const isWhole = typeof value === "string" ? /^-?\d+$/.test(value) : Number.isSafeInteger(value);
+  return isWhole ? BigInt(value as string | number) : undefined;
+}
+
+function isInt32(value: unknown): value is number {
+  return typeof value === "number" && value === (value | 0);
+}
+
+function describe(value: unknown): string {
+  if (Array.isArray(value)) return "an array";
+  return typeof value === "number" ? String(value) : `of type ${typeof value}`;
+}

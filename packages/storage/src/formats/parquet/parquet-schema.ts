@@ -1,0 +1,39 @@
+/** The schema of a Parquet file that is written. */
+
+import type { SchemaElement } from "hyparquet";
+import type { ColumnType } from "../columns/column-types.js";
+import { unfit } from "../columns/column-types.js";
+
+const schemaElements: Readonly<
+  Record<Exclude<ColumnType["kind"], "list" | "object">, Partial<SchemaElement>>
+> = {
+  string: { type: "BYTE_ARRAY", converted_type: "UTF8", logical_type: { type: "STRING" } },
+  int32: { type: "INT32" },
+  number: { type: "DOUBLE" },
+  bigint: { type: "INT64" },
+  boolean: { type: "BOOLEAN" },
+  date: { type: "INT32", converted_type: "DATE", logical_type: { type: "DATE" } },
+  timestamp: { type: "INT64", converted_type: "TIMESTAMP_MILLIS" },
+  bytes: { type: "BYTE_ARRAY" },
+  // The type of no values. With any other, readers would convert the values of other files to it.
+  nothing: { type: "INT32", logical_type: { type: "NULL" } },
+};
+
+/** The column in the file's schema, with all its parts. */
+export function schemaOf(name: string, type: ColumnType): SchemaElement[] {
+  const optional = { name, repetition_type: "OPTIONAL" } as const;
+  if (type.kind === "list") {
+    return [
+      { ...optional, num_children: 1, converted_type: "LIST" },
+      { name: "list", repetition_type: "REPEATED", num_children: 1 },
+      ...schemaOf("element", type.item),
+    ];
+  }
+  if (type.kind === "object") {
+    if (type.fields.size === 0)
+      throw unfit(name, "has only objects without fields, which Parquet cannot store");
+    const fields = [...type.fields].flatMap(([field, inner]) => schemaOf(field, inner));
+    return [{ ...optional, num_children: type.fields.size }, ...fields];
+  }
+  return [{ ...optional, ...schemaElements[type.kind] }];
+}

@@ -1,0 +1,141 @@
+/** Reads a range of a text file in blocks of whole lines. A text format says only how a block becomes records. */
+
+import type { RecordBatch } from "@fanfold/dataflow";
+import type { ReaderSpec } from "@fanfold/job";
+import type { LineBlock } from "../../bytes/line-blocks.js";
+import { blockBytesDefault, LineBlocks, recordTooLarge } from "../../bytes/line-blocks.js";
+import { textFormOf, textHeadBytes } from "../../bytes/text-form.js";
+import type { FormatReader, ReadContext } from "../format.js";
+import type { OpenInput } from "../open-input.js";
+import { type ReadSession, wasMapped } from "./block-batch.js";
+import { goingOn } from "./malformed.js";
+import type { TextInput } from "./text-input.js";
+import {
+  batchesOf,
+  beginningBlock,
+  firstByteOf,
+  plainInputOf,
+  rulesOf,
+  unitsOf,
+  utf8Batch,
+} from "./text-input.js";
+import type { BlockContext } from "./text-lines.js";
+export type BatchParser = (block: LineBlock, context: BlockContext) => RecordBatch;
+export type FileContext = Omit<BlockContext, "inputBytes">;
+
+/** Makes records of blocks. */
+export interface BlockRecords {
+  readonly batch: BatchParser;
+  /**
+   * Sees how the file begins, whichever range of it is read. Returns where its first record may be, or undefined if more of the
+   * beginning is needed.
+   */
+  begin?(beginning: LineBlock, context: FileContext): number | undefined;
+  /** Whether a record may have several lines. Ranges are then cut exactly between records. */
+  readonly spansLines?: boolean;
+}
+
+/** For formats in which no record goes beyond its line, so that a malformed line can be skipped. */
+export function lineRecords(parse: BatchParser, { keepsGoing }: ReadSession): BlockRecords {
+  return { batch: keepsGoing ? goingOn(parse) : parse };
+}
+
+/** The parts of reading that differ between text formats. */
+export interface TextParsing<Spec> {
+  records(spec: Spec, session: ReadSession): BlockRecords;
+  /** Default: the text with the lines that the file has. */
+  open?(input: OpenInput, spec: Spec): Promise<TextInput>;
+  /** Returns how many bytes of these whole lines are whole records. Default: all. */
+  wholeRecordsIn?(lines: Buffer, spec: Spec): number;
+}
+
+export function textReader<Spec extends ReaderSpec>(parsing: TextParsing<Spec>): FormatReader<Spec> {
+  return {
+    read: (spec, input, context) => textBatches(parsing, spec, input, context),
+    wholeRecordsIn: (spec, beginning) =>
+      wholeLinesIn(spec, beginning, (lines) => parsing.wholeRecordsIn?.(lines, spec)),
+  };
+}
+
+/** Returns how many bytes of a file's beginning are whole lines. `shortened` gets those as UTF-8, and may choose fewer. */
+export function wholeLinesIn(
+  spec: ReaderSpec,
+  beginning: Buffer,
+  shortened?: (lines: Buffer) => number | undefined,
+): number {
+  const { block, sourceOf } = beginningBlock(
+    beginning,
+    false,
+    textFormOf("the input", beginning, rulesOf(spec)),
+  );
+  const length = shortened?.(block.bytes.subarray(0, block.length)) ?? block.length;
+  return length === 0 ? 0 : sourceOf(length);
+}
+
+/** Blocks that kernels map leave no records behind: larger ones save calls. With the usual size, what the kernels take at most. */
+const mappedBlocksFactor = 4;
+
+async function* textBatches<Spec extends ReaderSpec>(
+  parsing: TextParsing<Spec>,
+  spec: Spec,
+  input: OpenInput,
+  { session, blockBytes = blockBytesDefault, recordBytesMax, warn }: ReadContext,
+): AsyncGenerator<RecordBatch, void, undefined> {
+  const { file } = input;
+  const { path, end, fileBytes } = file.range;
+  const text = await (parsing.open ?? plainInputOf)(input, spec);
+  const { form, isDocument = false } = text;
+  const context = { path, decoding: rulesOf(spec, form), recordBytesMax, warn };
+  if (form.doubt !== undefined) warn("encoding", form.doubt);
+  const records = parsing.records(spec, session);
+  const first = await showBeginning(text, records, context);
+  const isWithin = file.range.start > first;
+  const start = isWithin ? firstByteOf(file.range, form) : first;
+  if (isDocument && file.range.start > 0) return;
+  const isWhole = input.isCompressed || isDocument || (records.spansLines === true && end === fileBytes);
+  if (!isWhole && start > 0 && start >= end) return;
+  const blocks = new LineBlocks(text.bytes, blockBytes, {
+    path,
+    start,
+    end: isWhole ? Number.POSITIVE_INFINITY : end,
+    recordBytesMax,
+    units: unitsOf(form),
+    hasGrown: () => file.hasGrown(),
+  });
+  try {
+    text.goTo(start);
+    if (isWithin) await blocks.skipLine();
+    for (let block = await blocks.next(); block !== undefined; block = await blocks.next()) {
+      const blockContext = { ...context, inputBytes: file.takeBytesRead() };
+      const parse = (lines: LineBlock): RecordBatch => records.batch(lines, blockContext);
+      for (const batch of batchesOf(block, (lines) => utf8Batch(lines, form, parse))) {
+        const hasAny = batch.block !== undefined || batch.records.length > 0 || batch.malformed !== undefined;
+        if (hasAny || batch.inputBytes > 0) yield batch;
+        blocks.resize(wasMapped(batch) ? blockBytes * mappedBlocksFactor : blockBytes);
+      }
+    }
+  } finally {
+    blocks.close();
+  }
+}
+
+/** A header that is longer is not one. */
+const beginningBytesMax: number = 16 * 1024 * 1024;
+
+/** Returns where the first record may be. */
+export async function showBeginning(
+  text: TextInput,
+  records: BlockRecords,
+  context: FileContext,
+): Promise<number> {
+  if (records.begin === undefined) return 0;
+  const { path } = context;
+  const limit = Math.min(context.recordBytesMax, beginningBytesMax);
+  for (let count = textHeadBytes; ; count *= 2) {
+    const bytes = await text.peek(count);
+    const { block, sourceOf } = beginningBlock(bytes, bytes.length < count, text.form);
+    const first = records.begin(block, context);
+    if (first !== undefined) return sourceOf(first);
+    if (count > limit) throw recordTooLarge(path, 0, limit);
+  }
+}
