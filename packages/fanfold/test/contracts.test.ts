@@ -1,4 +1,5 @@
 import {
+  arrow,
   csv,
   defineFormat,
   defineSource,
@@ -6,12 +7,15 @@ import {
   jsonLines,
   parquet,
   type Reader,
+  type ReaderSpec,
   type SinkTransaction,
   type Source,
   splitFields,
   type TransactionalSink,
   textLines,
+  tsv,
   type Writer,
+  words,
 } from "@fanfold/job";
 import { describe, expect, it } from "vitest";
 import { type ContractCase, formatContract, sinkContract, sourceContract } from "../src/testing/index.js";
@@ -181,32 +185,71 @@ describe("formatContract", () => {
   }));
   const texts = ["one", "", "zwölf 12", "a,b;c"];
   const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
-  const formats: Readonly<Record<string, readonly ContractCase[]>> = {
-    "csv({ fields })": formatContract({ format: csv({ fields }), records: items }),
-    "csv()": formatContract({
-      format: csv(),
-      values: items,
-      records: items.map((item) => ({ id: `${item.id}`, name: item.name, price: `${item.price}` })),
-    }),
-    "jsonLines()": formatContract({ format: jsonLines(), records: items }),
-    "jsonLines({ fields })": formatContract({ format: jsonLines({ fields }), records: items }),
-    "parquet()": formatContract({ format: parquet(), records: items }),
-    "parquet({ fields })": formatContract({ format: parquet({ fields }), records: items }),
-    "textLines()": formatContract({ format: textLines(), records: texts }),
-    "splitFields()": formatContract({
-      format: splitFields({ fields: [1] }),
-      file: "a\tb\nc\td\n",
-      records: [["b"], ["d"]],
-    }),
-    "fixedRecords()": formatContract({
-      format: fixedRecords({ bytes: 4, keyBytes: 1 }),
-      values: ["aone", "btwo"],
-      records: ["one", "two"].map((text, index) => ({
-        key: bytes("ab"[index]!),
-        value: bytes(text),
-      })),
-    }),
+  const typed = { ...fields, day: "date" } as const;
+  const dated = items.map((item) => ({ ...item, day: new Date(Date.UTC(2024, 1, item.id)) }));
+  // A new kind of reader does not compile until it is listed here. Formats of users follow below.
+  const byKind: Record<Exclude<ReaderSpec["kind"], "own">, Record<string, readonly ContractCase[]>> = {
+    csv: {
+      "{ fields }": formatContract({ format: csv({ fields }), records: items }),
+      "{ fields, dateFormat }": formatContract({
+        format: csv({ fields: typed, dateFormat: "d.M.yyyy" }),
+        records: dated,
+      }),
+      "": formatContract({
+        format: csv(),
+        values: items,
+        records: items.map((item) => ({ id: `${item.id}`, name: item.name, price: `${item.price}` })),
+      }),
+    },
+    jsonLines: {
+      "": formatContract({ format: jsonLines(), records: items }),
+      "{ fields }": formatContract({ format: jsonLines({ fields: typed }), records: dated }),
+    },
+    parquet: {
+      "": formatContract({ format: parquet(), records: items }),
+      "{ fields }": formatContract({ format: parquet({ fields: typed }), records: dated }),
+    },
+    arrow: {
+      "": formatContract({ format: arrow(), records: items }),
+      "{ fields, compression }": formatContract({
+        format: arrow({ fields: typed, compression: "zstd" }),
+        records: dated,
+      }),
+      "{ stream }": formatContract({ format: arrow({ stream: true, compression: "lz4" }), records: items }),
+    },
+    textLines: { "": formatContract({ format: textLines(), records: texts }) },
+    words: {
+      "": formatContract({ format: words(), file: "one two\n\n zwölf", records: ["one", "two", "zwölf"] }),
+    },
+    splitFields: {
+      "": formatContract({
+        format: splitFields({ fields: [1] }),
+        file: "a\tb\nc\td\n",
+        records: [["b"], ["d"]],
+      }),
+      "{ escapes }, written by tsv": formatContract({
+        format: { ...splitFields({ fields: [0, 1], escapes: true }), ...tsv() },
+        records: [
+          ["a", "b\tc"],
+          ["d\n", "e"],
+        ],
+      }),
+    },
+    // Its only record has the path of the file, which the contract chooses.
+    wholeFiles: {},
+    fixedRecords: {
+      "": formatContract({
+        format: fixedRecords({ bytes: 4, keyBytes: 1 }),
+        values: ["aone", "btwo"],
+        records: ["one", "two"].map((text, index) => ({ key: bytes("ab"[index]!), value: bytes(text) })),
+      }),
+    },
   };
+  const formats = Object.fromEntries(
+    Object.entries(byKind).flatMap(([kind, uses]) =>
+      Object.entries(uses).map(([options, cases]) => [`${kind}(${options})`, cases] as const),
+    ),
+  );
 
   for (const [format, cases] of Object.entries(formats))
     describe(`holds for ${format}`, () => {

@@ -70,9 +70,16 @@ export {
   type ObservedStage,
   warningsOfStage,
 } from "./findings.js";
+export { type ArrowOptions, type ArrowSpec, arrow } from "./formats/arrow.js";
 export { type CsvOptions, type CsvRow, csv } from "./formats/csv.js";
 export type { CsvReaderSpec, CsvWriterSpec } from "./formats/csv-spec.js";
-export { type DateColumn, type DateColumns, type DateToken, dateParts } from "./formats/date-format.js";
+export {
+  type DateColumn,
+  type DateColumns,
+  type DateOptions,
+  type DateToken,
+  dateParts,
+} from "./formats/date-format.js";
 export type { TextOptions } from "./formats/decoding.js";
 export { defineFormat, type FormatDefinition } from "./formats/define-format.js";
 export { defineSource, type SourceContext, type SourceDefinition } from "./formats/define-source.js";

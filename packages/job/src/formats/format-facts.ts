@@ -28,6 +28,7 @@ export const readerFacts: Readonly<Record<ReaderSpec["kind"], ReaderFacts>> = {
   fixedRecords: { unit: "record", isText: false, place: "byte", hasColumns: false },
   own: { unit: "stream", isText: false, place: "line", hasColumns: false },
   parquet: typedTable,
+  arrow: typedTable,
 };
 
 export interface WriterFacts {
@@ -50,6 +51,11 @@ export const writerFacts: Readonly<Record<WriterSpec["kind"], WriterFacts>> = {
   // Each file has a header.
   csv: { isJoinable: false, isTable: true },
   parquet: { isJoinable: false, isTable: true, standalone: { name: "Parquet", extensions: [".parquet"] } },
+  arrow: {
+    isJoinable: false,
+    isTable: true,
+    standalone: { name: "Arrow", extensions: [".arrow", ".arrows"] },
+  },
 };
 
 /** As `WriterFacts` says, but a user's own format may have a head or a tail. */

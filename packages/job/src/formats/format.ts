@@ -5,6 +5,7 @@
 
 import { FanfoldError } from "../fanfold-error.js";
 import type { Warned } from "../option-names.js";
+import type { ArrowSpec } from "./arrow.js";
 import type { CsvReaderSpec, CsvWriterSpec } from "./csv-spec.js";
 import type { DateColumns } from "./date-format.js";
 import type { SourceContext } from "./define-source.js";
@@ -136,6 +137,7 @@ export type ReaderSpec = InFolders &
     | TextReaderSpec
     | OwnReaderSpec
     | ParquetSpec
+    | ArrowSpec
     | { readonly kind: "fixedRecords"; readonly bytes: number; readonly keyBytes: number }
   );
 
@@ -144,6 +146,7 @@ export type WriterSpec = InFolders &
     | { readonly kind: "tsv" }
     | OwnWriterSpec
     | ParquetSpec
+    | ArrowSpec
     | { readonly kind: "fixedRecords"; readonly bytes: number }
     | { readonly kind: "textLines" }
     | { readonly kind: "jsonLines"; readonly dates?: DateColumns }

@@ -41,6 +41,7 @@ const richText: Signature = {
   is: "a Rich Text document",
   unpack: on("libreoffice --headless --convert-to txt:Text"),
 };
+export const featherOne: Signature = { is: "an Arrow file (Feather 1)" };
 const sqlite: Signature = {
   is: "an SQLite database",
   unpack: (path) => `sqlite3 -csv -header ${shellWord(path)} "SELECT * FROM TABLE" > TABLE.csv`,
@@ -76,9 +77,9 @@ const table: readonly (readonly [Signature, ...Magic[]])[] = [
   [{ ...office, is: "an Office document, such as .xls" }, [0, "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"]],
   [{ is: "a Parquet file", reader: "parquet()" }, [0, "PAR1\x15"]],
   [{ is: "an Avro file" }, [0, "Obj\x01"]],
-  [{ is: "an Arrow file" }, [0, "ARROW1\0\0"]],
-  [{ is: "an Arrow stream" }, [0, "\xff\xff\xff\xff"], [7, "\0\x10\0\0\0"]],
-  [{ is: "an Arrow file (Feather 1)" }, [0, "FEA1\0"]],
+  [{ is: "an Arrow file", reader: "arrow()" }, [0, "ARROW1\0\0"]],
+  [{ is: "an Arrow stream", reader: "arrow()" }, [0, "\xff\xff\xff\xff"], [7, "\0"], [9, "\0\0\0"]],
+  [featherOne, [0, "FEA1\0"]],
   [{ is: "an encrypted Parquet file" }, [0, "PARE"], [6, "\0\0"]],
   [{ is: "a Hadoop SequenceFile" }, [0, "SEQ\x06"]],
   [{ is: "a Stata file" }, [0, "<stata_dta><header>"]],

@@ -43,9 +43,9 @@ async function loaded(): Promise<ZstdLibrary> {
   });
 }
 
-function noAddressSpace(cause: Error): FanfoldError {
+export function noAddressSpace(cause: Error): FanfoldError {
   const message =
-    "zstd is decompressed by WebAssembly, which reserves 10 GB of address space, and the system refuses that; raise ulimit -v, or set NODE_OPTIONS=--disable-wasm-trap-handler";
+    "zstd needs WebAssembly, which reserves 10 GB of address space, and the system refuses that; raise ulimit -v, or set NODE_OPTIONS=--disable-wasm-trap-handler";
   return new FanfoldError("LIMIT_EXCEEDED", message, { cause });
 }
 

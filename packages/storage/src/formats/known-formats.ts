@@ -2,6 +2,7 @@
 
 import type { InternalWriterSpec } from "@fanfold/dataflow";
 import type { ReaderSpec } from "@fanfold/job";
+import { arrowReader, arrowWriter } from "./arrow/arrow-format.js";
 import { fixedRecordsReader, fixedRecordsWriter, recordsWriter } from "./binary/binary-formats.js";
 import { csvReader, csvWriter } from "./csv/csv-format.js";
 import type { FormatReader, FormatWriter, ReaderOf } from "./format.js";
@@ -27,6 +28,7 @@ const readers: { readonly [Kind in ReaderSpec["kind"]]: FormatReader<ReaderOf<Ki
   csv: csvReader,
   jsonLines: jsonReader,
   parquet: parquetReader,
+  arrow: arrowReader,
   fixedRecords: fixedRecordsReader,
   own: ownReader,
 };
@@ -37,6 +39,7 @@ const writers: { readonly [Kind in InternalWriterSpec["kind"]]: FormatWriter<Int
   csv: csvWriter,
   jsonLines: jsonWriter,
   parquet: parquetWriter,
+  arrow: arrowWriter,
   fixedRecords: fixedRecordsWriter,
   records: recordsWriter,
   own: ownWriter,

@@ -1,0 +1,59 @@
+import { type OptionNames, warned } from "../option-names.js";
+import { formatInvalid, type Reader, type Writer } from "./format.js";
+import { type ColumnDeclaration, type ColumnRecord, type ColumnSpec, columnSpecs } from "./schema.js";
+
+export interface ArrowSpec {
+  readonly kind: "arrow";
+  /** Undefined: all columns, as the file or the first rows have them. */
+  readonly fields?: readonly ColumnSpec[];
+  readonly compression?: "lz4" | "zstd";
+  readonly isStream?: true;
+}
+
+/** Options for writing. Reading needs none: each file says how it is written. */
+export interface ArrowOptions {
+  /** Default `"none"`, which every program can read. */
+  readonly compression?: "none" | "lz4" | "zstd";
+  /** Writes the IPC stream format (`.arrows`) instead of the file format (`.arrow`, the same as Feather). Default `false`. */
+  readonly stream?: boolean;
+}
+
+type AnyArrowOptions = ArrowOptions & { readonly fields?: ColumnDeclaration };
+
+const arrowOptions: OptionNames<AnyArrowOptions> = {
+  fields: ["columns", "schema"],
+  compression: ["codec"],
+  stream: [],
+};
+
+/**
+ * Reads Arrow IPC files, streams and Feather files as objects by column name, splitting large files by record batch. With `fields`, it
+ * gives only those columns and checks their types, as `parquet()` does; otherwise the type `T` is not checked. Writes one row per pair or
+ * value, with the columns of `fields`, or else those of the first rows.
+ *
+ * @throws `RECORD_MALFORMED` for a value that is not of its declared type, `VALUE_UNSUPPORTED` for a row that does not fit the columns;
+ * `JOB_INVALID` for an invalid declaration or option.
+ * @example
+ * arrow({ fields: { customer: "bigint", day: "date", amount: "number?" }, compression: "zstd" })
+ */
+export function arrow<const F extends ColumnDeclaration>(
+  options: ArrowOptions & { readonly fields: F },
+): Reader<ColumnRecord<F>> & Writer;
+export function arrow<T = Readonly<Record<string, unknown>>>(options?: ArrowOptions): Reader<T> & Writer;
+export function arrow(options: AnyArrowOptions = {}): Reader<unknown> & Writer {
+  const warnings = warned("arrow", options, arrowOptions);
+  const { fields, compression = "none", stream = false } = options;
+  if (!["none", "lz4", "zstd"].includes(compression))
+    throw formatInvalid('arrow: compression must be "none", "lz4" or "zstd"');
+  if (typeof stream !== "boolean") throw formatInvalid("arrow: stream must be true or false");
+  const reader: ArrowSpec = {
+    kind: "arrow",
+    ...(fields === undefined ? {} : { fields: columnSpecs("arrow", fields) }),
+  };
+  const writer: ArrowSpec = {
+    ...reader,
+    ...(compression === "none" ? {} : { compression }),
+    ...(stream ? { isStream: true } : {}),
+  };
+  return { reader, writer, ...warnings };
+}

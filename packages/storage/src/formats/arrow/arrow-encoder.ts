@@ -1,0 +1,93 @@
+/** Writes each group of rows as a record batch. Flechette encodes it as a stream of its own, from which the batch is taken. */
+import type { ArrowSpec } from "@fanfold/job";
+import type { DataType } from "@uwdata/flechette";
+import type { ColumnType } from "../columns/column-types.js";
+import type { TableEncoder, TypedColumn } from "../columns/table-sink.js";
+import { type ArrowLibrary, loadedArrowLibrary } from "./arrow-library.js";
+import { type Block, fileEnd, fileStart, headerOf, streamEnd } from "./ipc-messages.js";
+
+export class ArrowEncoder implements TableEncoder {
+  readonly #library: ArrowLibrary = loadedArrowLibrary();
+  readonly #spec: ArrowSpec;
+  readonly #columns: readonly TypedColumn[];
+  readonly #append: (bytes: Uint8Array) => void;
+  readonly #schema: Buffer;
+  readonly #batches: Block[] = [];
+  #position = 0;
+
+  constructor(spec: ArrowSpec, columns: readonly TypedColumn[], append: (bytes: Uint8Array) => void) {
+    this.#spec = spec;
+    this.#columns = columns;
+    this.#append = append;
+    const empty = this.#streamOf(columns.map(() => []));
+    this.#schema = empty.subarray(0, headerOf(empty).headBytes);
+    if (!spec.isStream) this.#put(fileStart);
+    this.#put(this.#schema);
+  }
+
+  write(values: readonly unknown[][]): void {
+    const batch = this.#streamOf(values).subarray(this.#schema.length);
+    const { headBytes, bodyBytes } = headerOf(batch);
+    this.#batches.push({ start: this.#position, headBytes, bodyBytes });
+    this.#put(batch.subarray(0, headBytes + bodyBytes));
+  }
+
+  finish(): void {
+    this.#put(streamEnd);
+    if (!this.#spec.isStream) this.#put(fileEnd(this.#schema, this.#batches));
+  }
+
+  #put(bytes: Uint8Array): void {
+    this.#append(bytes);
+    this.#position += bytes.length;
+  }
+
+  #streamOf(values: readonly unknown[][]): Buffer {
+    const library = this.#library;
+    const columns = this.#columns.map(({ name, type }, index) => {
+      // Flechette cannot build the null type inside of a list or struct. It writes no buffers for it, so any other type can stand in.
+      const { data } = library.columnFromArray(values[index]!, arrowType(type, library, library.bool()));
+      return [name, new library.Column([...data], arrowType(type, library, library.nullType()))] satisfies [
+        string,
+        unknown,
+      ];
+    });
+    const { LZ4_FRAME, ZSTD } = library.CompressionType;
+    const codec = { lz4: LZ4_FRAME, zstd: ZSTD, none: null }[this.#spec.compression ?? "none"];
+    const bytes = library.tableToIPC(library.tableFromColumns(columns), { format: "stream", codec })!;
+    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  }
+}
+
+/** Arrow's TimeUnit. */
+const milliseconds = 1;
+
+/** `nothing` is the type for columns, and parts of them, that have no values. */
+function arrowType(type: ColumnType, library: ArrowLibrary, nothing: DataType): DataType {
+  switch (type.kind) {
+    case "string":
+      return library.utf8();
+    case "int32":
+      return library.int32();
+    case "number":
+      return library.float64();
+    case "bigint":
+      return library.int64();
+    case "boolean":
+      return library.bool();
+    case "date":
+      return library.dateDay();
+    case "timestamp":
+      return library.timestamp(milliseconds, "UTC");
+    case "bytes":
+      return library.binary();
+    case "nothing":
+      return nothing;
+    case "list":
+      return library.list(library.field("item", arrowType(type.item, library, nothing)));
+    case "object":
+      return library.struct(
+        [...type.fields].map(([name, inner]) => library.field(name, arrowType(inner, library, nothing))),
+      );
+  }
+}

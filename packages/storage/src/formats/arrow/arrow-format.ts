@@ -1,0 +1,28 @@
+/** `arrow()`: Arrow IPC files (also called Feather) and streams. */
+import type { ArrowSpec } from "@fanfold/job";
+import { tableBigintAdvice } from "../columns/table-rows.js";
+import { TableSink } from "../columns/table-sink.js";
+import type { FormatReader, FormatWriter } from "../format.js";
+import { beginningOf } from "../open-input.js";
+import { ArrowEncoder } from "./arrow-encoder.js";
+import { loadArrowWriter } from "./arrow-library.js";
+import { arrowBatches, describeArrow } from "./arrow-records.js";
+import { fileStart, isArrowFile } from "./ipc-messages.js";
+
+export const arrowReader: FormatReader<ArrowSpec> = {
+  read: arrowBatches,
+  look: describeArrow,
+  // A stream has no index of its batches.
+  cuts: async (_, file, wanted) => (isArrowFile(await beginningOf(file, fileStart.length)) ? wanted : []),
+  bigintAdvice: tableBigintAdvice,
+};
+
+export const arrowWriter: FormatWriter<ArrowSpec> = {
+  load: loadArrowWriter,
+  open: (spec, fileStem) =>
+    new TableSink(
+      `${fileStem}.${spec.isStream ? "arrows" : "arrow"}`,
+      spec,
+      (columns, append) => new ArrowEncoder(spec, columns, append),
+    ),
+};

@@ -1,0 +1,174 @@
+/** Finds the messages of an input range: by the footer of a file, or one after the other in a stream or a compressed file. */
+import { featherOne, signatureOf } from "../../bytes/file-signature.js";
+import { type ByteReader, bytesAt, type InputFile } from "../../bytes/input-file.js";
+import { PeekedBytes } from "../../bytes/peeked-bytes.js";
+import { unsupported } from "../file-errors.js";
+import type { OpenInput } from "../open-input.js";
+import {
+  type Block,
+  fileStart,
+  fileTailBytes,
+  footerBytesOf,
+  footerOf,
+  headerOf,
+  isArrowFile,
+  type MessageHeader,
+  prefixBytes,
+  prefixOf,
+} from "./ipc-messages.js";
+
+export interface Message extends MessageHeader {
+  /** Aligned to 8 bytes, as typed arrays over them must be. */
+  readonly bytes: Buffer;
+}
+
+export interface ArrowInput {
+  readonly schema: Buffer;
+  /** Of the whole file; undefined if it has no index. */
+  readonly batchCount: number | undefined;
+  /** Counts the rows of the file before the range. */
+  rowsBefore(): Promise<number>;
+  /** Yields the record batches that begin in the range, each after the dictionaries that it needs. */
+  messages(): AsyncGenerator<Message, void, undefined>;
+}
+
+/** A message is held whole, and one read of a file returns no more than this. */
+const messageBytesMax: number = 2 ** 31 - 1;
+/** The schema of a hundred thousand columns is smaller. */
+const metadataBytesMax: number = 64 * 1024 * 1024;
+/** Enough for every signature. */
+const startBytes = 512;
+
+/** @throws `INPUT_UNSUPPORTED` for a file of another kind, and other errors for one that is damaged. */
+export async function openArrow({ file, bytes, head, isCompressed }: OpenInput): Promise<ArrowInput> {
+  if (!isCompressed && isArrowFile(head)) return await openFile(file);
+  const stream = new PeekedBytes(bytes);
+  const start = await stream.peek(startBytes);
+  const isFile = isArrowFile(start);
+  if (isFile) stream.skip(fileStart.length);
+  else if (!mayBeStream(start)) throw unsupported(file.range.path, otherThanArrow(start));
+  const messages = streamMessages(stream, isFile, file.range.path);
+  const { value: first } = await messages.next();
+  if (first?.type !== "schema") throw new Error("it does not begin with a schema");
+  return {
+    schema: first.bytes,
+    batchCount: undefined,
+    rowsBefore: () => Promise.resolve(0),
+    messages: () => messages,
+  };
+}
+
+/** Streams have no magic. They begin with a length that keeps the alignment, and the short offset of a root table. */
+function mayBeStream(start: Buffer): boolean {
+  if (start.length < prefixBytes + 4) return false;
+  const { prefix, metadata } = prefixOf(start);
+  return (
+    (prefix + metadata) % 8 === 0 &&
+    metadata <= metadataBytesMax &&
+    start.readUInt32LE(prefix) < Math.min(metadata, 256)
+  );
+}
+
+function otherThanArrow(start: Buffer): string {
+  const other = signatureOf(start);
+  if (other === featherOne)
+    return "is in version 1 of Feather, which cannot be read; save it again with pyarrow.feather.write_feather, which writes version 2";
+  if (other?.reader !== undefined) return `is ${other.is}, not an Arrow file; read it with ${other.reader}`;
+  if (other?.filter !== undefined) return `is ${other.is}; decompress it first (${other.filter})`;
+  if (other !== undefined) return `is ${other.is}, not an Arrow file; convert it to Arrow or CSV first`;
+  return "is not an Arrow file or stream; choose the reader of its format, such as csv() or jsonLines()";
+}
+
+async function openFile(file: InputFile): Promise<ArrowInput> {
+  const { start, end, fileBytes, path } = file.range;
+  const tailAt = Math.max(0, fileBytes - fileTailBytes);
+  const footerBytes = footerBytesOf(await bytesAt(file, tailAt, fileTailBytes));
+  if (footerBytes === undefined || footerBytes > tailAt)
+    throw new Error("it has no footer, so it may be cut off");
+  const { schema, dictionaries, batches } = footerOf(await bytesAt(file, tailAt - footerBytes, footerBytes));
+  const endOf = (block: Block): number => block.start + block.headBytes + block.bodyBytes;
+  if ([...dictionaries, ...batches].some((block) => endOf(block) > tailAt))
+    throw new Error("its footer names a batch outside of the file");
+  const own = batches.filter((block) => block.start >= start && block.start < end);
+  const blocks = own.length === 0 ? [] : [...dictionaries, ...own];
+  return {
+    schema,
+    batchCount: batches.length,
+    async rowsBefore() {
+      // Nothing is to be prefetched yet.
+      file.willRead?.([]);
+      let rows = 0;
+      for (const block of batches.slice(0, Math.max(0, batches.indexOf(own[0]!))))
+        rows += headerOf(await bytesAt(file, block.start, block.headBytes)).rows;
+      return rows;
+    },
+    async *messages() {
+      file.willRead?.(blocks.map((block) => ({ start: block.start, end: endOf(block) })));
+      for (const [index, block] of blocks.entries()) {
+        file.seek(block.start);
+        const message = await nextMessage(file, path);
+        if (
+          typeof message !== "object" ||
+          message.type !== (index < dictionaries.length ? "dictionary" : "batch")
+        )
+          throw new Error("a batch is not where its footer says");
+        yield message;
+      }
+    },
+  };
+}
+
+/** A stream may end without its end marker. In a file, the footer follows that marker. */
+async function* streamMessages(
+  bytes: ByteReader,
+  isFile: boolean,
+  path: string,
+): AsyncGenerator<Message, void, undefined> {
+  let next = await nextMessage(bytes, path);
+  for (; typeof next === "object"; next = await nextMessage(bytes, path)) yield next;
+  if (isFile && next === "nothing") throw cutOff();
+  // Reading to the end also checks the checksum of a compressed file.
+  const rest = Buffer.allocUnsafe(64 * 1024);
+  while ((await bytes.read(rest, 0, rest.length)) > 0) {
+    if (!isFile)
+      throw new Error("it goes on behind the end of its stream; give joined streams as separate files");
+  }
+}
+
+async function nextMessage(bytes: ByteReader, path: string): Promise<Message | "end marker" | "nothing"> {
+  const start = Buffer.alloc(prefixBytes);
+  const count = await fill(bytes, start.subarray(0, 4));
+  if (count === 0) return "nothing";
+  if (count < 4) throw cutOff();
+  const { prefix } = prefixOf(start);
+  const known = await extended(start.subarray(0, 4), prefix - 4, bytes);
+  const { metadata } = prefixOf(known);
+  if (metadata === 0) return "end marker";
+  if (metadata > metadataBytesMax) throw new Error("a message has an impossible length");
+  const head = await extended(known, metadata, bytes);
+  const header = headerOf(head);
+  if (head.length + header.bodyBytes > messageBytesMax)
+    throw unsupported(path, "has a record batch of more than 2 GiB; write it in smaller batches");
+  return { ...header, bytes: await extended(head, header.bodyBytes, bytes) };
+}
+
+/** Returns `start` with the next `count` bytes behind it. */
+async function extended(start: Buffer, count: number, bytes: ByteReader): Promise<Buffer> {
+  const all = Buffer.allocUnsafeSlow(start.length + count);
+  if ((await fill(bytes, all.subarray(start.copy(all)))) < count) throw cutOff();
+  return all;
+}
+
+async function fill(bytes: ByteReader, target: Buffer): Promise<number> {
+  let filled = 0;
+  while (filled < target.length) {
+    const count = await bytes.read(target, filled, target.length - filled);
+    if (count === 0) break;
+    filled += count;
+  }
+  return filled;
+}
+
+function cutOff(): Error {
+  return new Error("it is cut off");
+}

@@ -1,0 +1,55 @@
+/** Flechette and its codecs, loaded with the first Arrow file. `scripts/lazy-packages.ts` lists the exports that are used. */
+import { hasRoomForWasm } from "@fanfold/dataflow";
+import { type ArrowSpec, FanfoldError } from "@fanfold/job";
+import { noAddressSpace, unpackZstd } from "../../bytes/zstd-library.js";
+import { compressLz4, decompressLz4 } from "./lz4-frame.js";
+
+export type ArrowLibrary = typeof import("@uwdata/flechette");
+
+let library: ArrowLibrary | undefined;
+/** Each direction has a module of its own, which is loaded only for those who need it. */
+let decompressZstd: ((bytes: Uint8Array, length: number) => Uint8Array) | undefined;
+let compressZstd: ((bytes: Uint8Array) => Uint8Array) | undefined;
+
+/** zstd's own default. */
+const zstdLevel = 3;
+
+export async function arrowLibrary(): Promise<ArrowLibrary> {
+  if (library !== undefined) return library;
+  const loaded = await import("@uwdata/flechette");
+  loaded.setCompressionCodec(loaded.CompressionType.LZ4_FRAME, {
+    decode: decompressLz4,
+    encode: compressLz4,
+  });
+  loaded.setCompressionCodec(loaded.CompressionType.ZSTD, {
+    decode: (bytes, length) => decompressZstd!(bytes, length),
+    encode: (bytes) => compressZstd!(bytes),
+  });
+  library = loaded;
+  return loaded;
+}
+
+/** To be awaited before a batch that is compressed with zstd is decoded. */
+export async function loadZstdReader(): Promise<void> {
+  if (decompressZstd !== undefined) return;
+  if (hasRoomForWasm()) decompressZstd = await unpackZstd();
+  else {
+    const { decompressZstd: inJavaScript } = await import("hyparquet-compressors");
+    decompressZstd = (bytes) => inJavaScript(bytes).slice();
+  }
+}
+
+export async function loadArrowWriter({ compression }: ArrowSpec): Promise<void> {
+  await arrowLibrary();
+  if (compression !== "zstd" || compressZstd !== undefined) return;
+  const { Zstd } = await import("@hpcc-js/wasm-zstd");
+  const zstd = await Zstd.load().catch((error: Error) => {
+    throw hasRoomForWasm() ? error : noAddressSpace(error);
+  });
+  compressZstd = (bytes) => zstd.compress(bytes, zstdLevel);
+}
+
+export function loadedArrowLibrary(): ArrowLibrary {
+  if (library === undefined) throw new FanfoldError("INTERNAL", "the Arrow library was not loaded");
+  return library;
+}

@@ -1,0 +1,158 @@
+/**
+ * The framing of Arrow IPC ("Serialization and Interprocess Communication" in the Arrow specification; Message.fbs and File.fbs).
+ *
+ * Flechette reads and writes only whole files in memory. To keep memory bounded, Fanfold cuts a file into its messages and hands
+ * Flechette a few at a time. A stream is a schema, then dictionaries and record batches. A file is a stream with a footer that lists them.
+ */
+import { FlatTable } from "./flat-table.js";
+
+const magic = "ARROW1";
+export const fileStart: Buffer = Buffer.from(`${magic}\0\0`);
+/** The length of the footer, and the magic again. */
+export const fileTailBytes: number = 4 + magic.length;
+/** Before the length of a message. Writers before Arrow 0.15 have left it out. */
+const continuation = -1;
+export const prefixBytes = 8;
+export const streamEnd: Buffer = Buffer.from([0xff, 0xff, 0xff, 0xff, 0, 0, 0, 0]);
+
+export function isArrowFile(head: Buffer): boolean {
+  return head.subarray(0, fileStart.length).equals(fileStart);
+}
+
+/** Returns the bytes before a message's metadata, and the length of that; 0 at the end of a stream. */
+export function prefixOf(start: Buffer): { readonly prefix: number; readonly metadata: number } {
+  const prefix = start.readInt32LE(0) === continuation ? prefixBytes : 4;
+  return { prefix, metadata: start.readUInt32LE(prefix - 4) };
+}
+
+const messageTypes = [undefined, "schema", "dictionary", "batch"] as const;
+const zstdCodec = 1;
+
+export interface MessageHeader {
+  readonly type: "schema" | "dictionary" | "batch";
+  /** Bytes of prefix and metadata. */
+  readonly headBytes: number;
+  readonly bodyBytes: number;
+  readonly rows: number;
+  readonly isZstd: boolean;
+  readonly dictionary?: { readonly id: number; readonly isDelta: boolean };
+}
+
+/** `message` may end behind the metadata. @throws for one that is damaged, or not part of a table. */
+export function headerOf(message: Buffer): MessageHeader {
+  const { prefix, metadata } = prefixOf(message);
+  const root = FlatTable.root(message.subarray(prefix, prefix + metadata));
+  const [type, content, bodyBytes] = [messageTypes[root.integer(1, 1)], root.table(2), root.integer(3, 8)];
+  if (type === undefined || content === undefined) throw new Error("a message is not part of a table");
+  const batch = {
+    schema: undefined,
+    dictionary: type === "dictionary" ? content.table(1) : undefined,
+    batch: content,
+  }[type];
+  const rows = batch?.integer(0, 8) ?? 0;
+  if (bodyBytes < 0 || rows < 0) throw new Error("a message has a negative length");
+  const header = {
+    type,
+    headBytes: prefix + metadata,
+    bodyBytes,
+    rows,
+    isZstd: batch?.table(3)?.integer(0, 1) === zstdCodec,
+  };
+  if (type !== "dictionary") return header;
+  return { ...header, dictionary: { id: content.integer(0, 8), isDelta: content.integer(2, 1) !== 0 } };
+}
+
+/** Where a message lies in a file. */
+export interface Block {
+  readonly start: number;
+  readonly headBytes: number;
+  readonly bodyBytes: number;
+}
+
+const blockBytes = 24;
+
+export interface Footer {
+  /** As a message. */
+  readonly schema: Buffer;
+  readonly dictionaries: readonly Block[];
+  readonly batches: readonly Block[];
+}
+
+export function footerOf(bytes: Buffer): Footer {
+  const root = FlatTable.root(bytes);
+  const schema = root.table(1);
+  if (schema === undefined) throw new Error("its footer has no schema");
+  const blocksOf = (field: number): Block[] =>
+    root.structs(field, blockBytes).map((block) => ({
+      start: Number(block.readBigUInt64LE(0)),
+      headBytes: block.readUInt32LE(8),
+      bodyBytes: Number(block.readBigUInt64LE(16)),
+    }));
+  return {
+    schema: schemaMessage(bytes, schema, root.integer(0, 2)),
+    dictionaries: blocksOf(2),
+    batches: blocksOf(3),
+  };
+}
+
+/**
+ * Offsets in FlatBuffers are relative and point forward. So a table that is put before other FlatBuffers can point to a table in them,
+ * which need not be encoded again. This returns the start of such a buffer: the pointer to the root, its vtable, and room for `bytes` in
+ * all. The root is at `rootAt`, and has its fields at `offsets` from there.
+ */
+function rootBefore(bytes: number, offsets: readonly number[], tableBytes: number): Buffer {
+  const head = Buffer.alloc(bytes);
+  head.writeUInt32LE(rootAt, 0);
+  for (const [index, entry] of [4 + 2 * offsets.length, tableBytes, ...offsets].entries())
+    head.writeUInt16LE(entry, 4 + 2 * index);
+  head.writeInt32LE(rootAt - 4, rootAt);
+  return head;
+}
+
+/** Leaves room for a vtable of four fields. */
+const rootAt = 16;
+
+function point(bytes: Buffer, offset: number, target: number): void {
+  bytes.writeUInt32LE(target - (rootAt + offset), rootAt + offset);
+}
+
+/** The schema is taken from the footer, because not all writers have one with a proper prefix at the start of a file. */
+function schemaMessage(footer: Buffer, schema: FlatTable, version: number): Buffer {
+  const at = { version: 8, type: 10, header: 4 };
+  const head = rootBefore(32, Object.values(at), 12);
+  head.writeInt16LE(version, rootAt + at.version);
+  head.writeUInt8(messageTypes.indexOf("schema"), rootAt + at.type);
+  point(head, at.header, head.length + schema.position);
+  const prefix = Buffer.from(streamEnd);
+  prefix.writeUInt32LE(head.length + footer.length, 4);
+  return Buffer.concat([prefix, head, footer]);
+}
+
+/** Returns all that follows the stream in a file without dictionaries. `schema` is its first message. */
+export function fileEnd(schema: Buffer, batches: readonly Block[]): Buffer {
+  const metadata = schema.subarray(prefixBytes);
+  const message = FlatTable.root(metadata);
+  const at = { version: 16, schema: 4, dictionaries: 8, batches: 12 };
+  // Each vector begins with its length, and its elements must be aligned to 8 bytes.
+  const [dictionariesAt, batchesAt] = [36, 44];
+  const head = rootBefore(batchesAt + 4 + batches.length * blockBytes, Object.values(at), 20);
+  head.writeInt16LE(message.integer(0, 2), rootAt + at.version);
+  point(head, at.schema, head.length + message.table(2)!.position);
+  point(head, at.dictionaries, dictionariesAt);
+  point(head, at.batches, batchesAt);
+  head.writeUInt32LE(batches.length, batchesAt);
+  for (const [index, { start, headBytes, bodyBytes }] of batches.entries()) {
+    const block = head.subarray(batchesAt + 4 + index * blockBytes);
+    block.writeBigUInt64LE(BigInt(start), 0);
+    block.writeUInt32LE(headBytes, 8);
+    block.writeBigUInt64LE(BigInt(bodyBytes), 16);
+  }
+  const tail = Buffer.alloc(fileTailBytes);
+  tail.write(magic, tail.writeUInt32LE(head.length + metadata.length));
+  return Buffer.concat([head, metadata, tail]);
+}
+
+/** Returns the length of a file's footer from its last bytes; undefined if the file does not end as one should. */
+export function footerBytesOf(tail: Buffer): number | undefined {
+  return tail.toString("latin1", 4) === magic ? tail.readUInt32LE(0) : undefined;
+}

@@ -1,0 +1,120 @@
+/**
+ * The LZ4 frame format, in which Arrow compresses its buffers ("LZ4 Frame Format Description" and "LZ4 Block Format Description").
+ *
+ * The block decoder of `hyparquet-compressors` cannot follow matches into the previous block, which pyarrow writes. `lz4js` checks no
+ * bounds, and breaks the rules for the end of a block.
+ */
+
+const magic = 0x184d2204;
+/** Version 1, independent blocks of at most 4 MiB, no checksums; then the checksum of these two bytes. */
+const frameStart: Buffer = Buffer.from([0x04, 0x22, 0x4d, 0x18, 0x60, 0x70, 0x73]);
+const blockBytesMax = 4 * 1024 * 1024;
+const flags = { blockChecksums: 0x10, contentSize: 0x08, dictionary: 0x01 } as const;
+/** Added to the size of a block that is stored as it is. */
+const storedBlock = 2 ** 31;
+const matchBytesMin = 4;
+const distanceMax = 65_535;
+/** A length of this in a token goes on in further bytes. */
+const tokenLengthMax = 15;
+/** One byte of input gives no more output than this. */
+const ratioMax = 255;
+
+/** @throws for damaged data, or data of another length. Checksums are skipped: Arrow's writers add none. */
+export function decompressLz4(bytes: Uint8Array, length: number): Uint8Array {
+  const source = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  if (source.readUInt32LE(0) !== magic || length > source.length * ratioMax) throw damaged();
+  const has = (flag: number): boolean => (source[4]! & flag) !== 0;
+  const target = new Uint8Array(length);
+  let at = frameStart.length + (has(flags.contentSize) ? 8 : 0) + (has(flags.dictionary) ? 4 : 0);
+  let filled = 0;
+  for (let header = source.readUInt32LE(at); header !== 0; header = source.readUInt32LE(at)) {
+    const size = header % storedBlock;
+    const block = source.subarray(at + 4, at + 4 + size);
+    if (header >= storedBlock) target.set(block, filled);
+    filled = header >= storedBlock ? filled + size : decompressBlock(block, target, filled);
+    at += 4 + size + (has(flags.blockChecksums) ? 4 : 0);
+  }
+  if (filled !== length) throw damaged();
+  return target;
+}
+
+/** Returns the end of the output. */
+function decompressBlock(block: Uint8Array, target: Uint8Array, start: number): number {
+  let to = start;
+  for (let at = 0; at < block.length; ) {
+    const token = block[at++]!;
+    let literals = token >> 4;
+    for (let more = literals === tokenLengthMax; more; more = block[at++] === 255) literals += block[at] ?? 0;
+    if (at + literals > block.length || to + literals > target.length) throw damaged();
+    for (const end = at + literals; at < end; ) target[to++] = block[at++]!;
+    if (at === block.length) break;
+    const distance = block[at++]! | (block[at++]! << 8);
+    let match = token & tokenLengthMax;
+    for (let more = match === tokenLengthMax; more; more = block[at++] === 255) match += block[at] ?? 0;
+    const end = to + match + matchBytesMin;
+    if (at > block.length || distance === 0 || distance > to || end > target.length) throw damaged();
+    // Byte by byte, because a match may overlap its own output.
+    for (; to < end; to += 1) target[to] = target[to - distance]!;
+  }
+  return to;
+}
+
+function damaged(): Error {
+  return new Error("LZ4 data is damaged");
+}
+
+export function compressLz4(bytes: Uint8Array): Uint8Array {
+  const source = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  const parts: Uint8Array[] = [frameStart];
+  for (let at = 0; at < source.length; at += blockBytesMax) {
+    const block = source.subarray(at, at + blockBytesMax);
+    const compressed = compressBlock(block);
+    const isStored = compressed.length >= block.length;
+    const header = Buffer.alloc(4);
+    header.writeUInt32LE(isStored ? storedBlock + block.length : compressed.length);
+    parts.push(header, isStored ? block : compressed);
+  }
+  return Buffer.concat([...parts, Buffer.alloc(4)]);
+}
+
+const hashBits = 14;
+/** A block ends with this many literals, and its last match starts at least `lastMatchBytes` before its end. */
+const lastLiterals = 5;
+const lastMatchBytes = 12;
+
+/** Takes the first match that a table of hashes finds, and looks at fewer positions the longer it finds none. */
+function compressBlock(block: Buffer): Uint8Array {
+  const target = Buffer.allocUnsafe(block.length + Math.ceil(block.length / 255) + 16);
+  const seen = new Int32Array(2 ** hashBits).fill(-distanceMax - 1);
+  let [to, anchor] = [0, 0];
+  const writeLength = (length: number): void => {
+    if (length < tokenLengthMax) return;
+    let rest = length - tokenLengthMax;
+    for (; rest >= 255; rest -= 255) target[to++] = 255;
+    target[to++] = rest;
+  };
+  const writeLiterals = (end: number, match: number): void => {
+    target[to++] = (Math.min(end - anchor, tokenLengthMax) << 4) | Math.min(match, tokenLengthMax);
+    writeLength(end - anchor);
+    while (anchor < end) target[to++] = block[anchor++]!;
+  };
+  for (let at = 0; at + lastMatchBytes <= block.length; ) {
+    const word = block.readInt32LE(at);
+    const hash = Math.imul(word, 0x9e3779b1) >>> (32 - hashBits);
+    const distance = at - seen[hash]!;
+    seen[hash] = at;
+    if (distance > distanceMax || block.readInt32LE(at - distance) !== word) {
+      at += 1 + ((at - anchor) >> 6);
+      continue;
+    }
+    let end = at + matchBytesMin;
+    while (end < block.length - lastLiterals && block[end] === block[end - distance]) end += 1;
+    writeLiterals(at, end - at - matchBytesMin);
+    to = target.writeUInt16LE(distance, to);
+    writeLength(end - at - matchBytesMin);
+    anchor = end;
+    at = end;
+  }
+  writeLiterals(block.length, 0);
+  return target.subarray(0, to);
+}
