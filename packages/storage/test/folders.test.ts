@@ -171,7 +171,9 @@ describe("a table in folders", () => {
     await expect(written(inFolders(["a"], csv()), [{ a: {} }])).rejects.toThrow('in the column "a"');
     const path = fileOf(folder, "alone.csv", "x\n1\n");
     await expect(rowsIn(inFolders(["a"], csv()), path)).rejects.toThrow("none is named a=…");
-    expect(() => inFolders(["a"], textLines() as never)).toThrow("must be csv(), jsonLines() or parquet()");
+    expect(() => inFolders(["a"], textLines() as never)).toThrow(
+      "must be csv(), jsonLines(), parquet() or arrow()",
+    );
     expect(() => inFolders(["a"], csv(), { only: { b: [1] } as never })).toThrow('only has "b"');
     expect(() => inFolders(["_a"], csv())).toThrow("may not begin with");
   });
