@@ -84,8 +84,8 @@ class Builder {
     return `f${this.#names++}`;
   }
 
-  #stepName(): string {
-    return `${this.#prefix} step ${this.#names++}`;
+  #stepName(): { name: string } {
+    return { name: `${this.#prefix} step ${this.#names++}` };
   }
 
   #query(rows: Rows, columns: readonly Column[], sql: string): Query {
@@ -289,7 +289,7 @@ class Builder {
     }
     const other = this.#draws.pick(this.#queries);
     const column = this.#draws.pick(other.columns);
-    const greatest = other.rows.total(this.#stepName(), max(column.name));
+    const greatest = other.rows.total(this.#stepName().name, max(column.name));
     return this.#query(
       rows.map((row: Row, side: Row) => ({ ...row, [name]: side["greatest"] }), { greatest }),
       [...columns, { name, type: column.type }],
