@@ -79,6 +79,24 @@ describe("the installed package", () => {
     expect(type(command, place)).toContain("line 4");
   });
 
+  it("writes and reads compressed Arrow files", () => {
+    const home = join(dir, "home");
+    const job = (
+      input: string,
+      output: string,
+    ): string => `import { arrow, csv, definePipeline } from "fanfold";
+export default definePipeline({ name: "copy", inputs: { rows: ${input} }, plan: ({ rows }) => ({ rows: rows.write(${output}) }) });`;
+    writeFileSync(join(home, "towns.csv"), "town,size\nUlm,small\n");
+    writeFileSync(join(home, "from-arrow.mjs"), job("arrow()", "csv()"));
+    for (const compression of ["lz4", "zstd"]) {
+      writeFileSync(join(home, "to-arrow.mjs"), job("csv()", `arrow({ compression: "${compression}" })`));
+      type(`npx fanfold run to-arrow.mjs towns.csv --out ${compression} --quiet`, home);
+    }
+    expect(type("npx fanfold run from-arrow.mjs lz4 zstd --out - --quiet", home)).toBe(
+      "town,size\nUlm,small\nUlm,small\n",
+    );
+  });
+
   it("keeps the files of a project that is there, and says how to run the test beside them", () => {
     const old = join(dir, "home", "old");
     mkdirSync(old);

@@ -50,7 +50,7 @@ export { returnBytes, takeBuffer } from "./segment/buffer-pool.js";
 export { type DiskUse, diskFullError, isDiskFull } from "./segment/full-disk.js";
 export { readSegmentIndex } from "./segment/segment-index.js";
 export type { Compression, SegmentSummary } from "./segment/segment-writer.js";
-export { skippedOutputName, twinOf } from "./task/attempt-outputs.js";
+export { placeholderOf, skippedOutputName, twinOf } from "./task/attempt-outputs.js";
 export { FallbackLines } from "./task/fallback-lines.js";
 export type { Obstacle } from "./task/map-path.js";
 export { type PlannedJob, PlanRun, plannedTaskOf, sliceOf } from "./task/plan-run.js";

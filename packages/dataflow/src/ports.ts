@@ -149,4 +149,10 @@ export interface SinkFactory {
   /** Loads what sinks of these formats need; to be awaited before one is opened. */
   load?(writers: readonly InternalWriterSpec[]): Promise<void> | undefined;
   open(writer: InternalWriterSpec, fileStem: string): RecordSink;
+  /** Writes a file with columns and no rows, if the columns are known: from the writer, or else from `fields`. */
+  writeEmpty?(
+    writer: InternalWriterSpec,
+    fileStem: string,
+    fields?: readonly string[],
+  ): SinkSummary | undefined;
 }

@@ -43,7 +43,12 @@ export interface ProgramOutputs {
   /** For `context.output(name)`; without them, any name may be used. */
   readonly named?: Readonly<Record<string, Writer>> | undefined;
   /** Outputs of a pipeline. Each task has a file of each, even an empty one. */
-  readonly rows: readonly { readonly name: string; readonly writer: WriterSpec }[];
+  readonly rows: readonly {
+    readonly name: string;
+    readonly writer: WriterSpec;
+    /** The fields of its rows, if the plan knows them. */
+    readonly fields?: readonly string[];
+  }[];
   /** Names of the outputs that go to sinks. */
   readonly sinks: readonly string[];
 }

@@ -34,6 +34,8 @@ export interface Manifest {
   readonly jobName: string;
   /** ISO 8601. */
   readonly createdAt: string;
+  /** The outputs of a pipeline in an object store, where an empty one has no folder. */
+  readonly outputs?: readonly string[];
   readonly files: readonly ManifestFile[];
   readonly counters: Readonly<Record<string, number>>;
   readonly totals: Readonly<Record<string, number>>;
@@ -46,7 +48,7 @@ export interface Manifest {
 }
 
 /** The fields that tell whose a manifest is. They stand before its files. */
-export type ManifestHead = Pick<Manifest, "jobId" | "main">;
+export type ManifestHead = Pick<Manifest, "jobId" | "main" | "outputs">;
 
 /**
  * Reads the whole manifest of the output in `out`.

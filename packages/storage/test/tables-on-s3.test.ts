@@ -1,13 +1,14 @@
 /** Formats whose bytes have to be fetched: Parquet files in folders, and packed texts. */
 import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { inFolders, parquet, type ReaderSpec, textLines } from "@fanfold/job";
+import { arrow, inFolders, parquet, type ReaderSpec, textLines } from "@fanfold/job";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
   createSinkFactory,
   discardDestination,
   planSplits,
   prepareDestination,
+  publish,
   uploadOutputs,
   useS3Access,
 } from "../src/index.js";
@@ -17,6 +18,7 @@ import { askS3 } from "../src/stores/s3-requests.js";
 import { S3Store } from "../src/stores/s3-store.js";
 import { recordsOf, takeListed, temporaryFolder } from "./files.js";
 import { outputInFolders } from "./finished-job.js";
+import { uploadedJob } from "./s3-jobs.js";
 import { keys, type S3Server, s3Problem, startS3 } from "./s3-server.js";
 
 const folder = temporaryFolder();
@@ -106,6 +108,23 @@ describe.skipIf(s3Problem !== undefined)("a table on S3", () => {
     expect(found.length).toBe(70_000);
     expect(found.at(-1)).toEqual(rows[69_999]);
     expect((await rowsOf(table.reader, "sales")).length).toBe(rows.length);
+  });
+
+  test("in Arrow's format is read by its record batches", async () => {
+    const { reader, writer } = arrow({ fields: { n: "int32" }, compression: "lz4" });
+    const sinks = createSinkFactory();
+    await sinks.load?.([writer]);
+    const sink = sinks.open(writer, join(folder, "numbers"));
+    const rows = Array.from({ length: 140_000 }, (_, n) => ({ n }));
+    for (const row of rows) sink.writeValue(row);
+    await store.write("arrow/numbers.arrow", readFileSync(sink.close().path));
+    expect(JSON.stringify(await rowsOf(reader, "arrow", 200_000)) === JSON.stringify(rows)).toBe(true);
+  });
+
+  test("without files is read as empty, and one that was never written is not", async () => {
+    await publish({ ...(await uploadedJob(`s3://${bucket}/none`)), tasks: [], outputNames: ["sales"] });
+    expect(await rowsOf(parquet().reader, "none/sales")).toEqual([]);
+    await expect(rowsOf(parquet().reader, "none/seals")).rejects.toMatchObject({ code: "INPUT_NOT_FOUND" });
   });
 
   test("is decompressed while it is fetched", async () => {

@@ -41,7 +41,10 @@ export function programOfStage(
       partitions: planned?.[index]?.partitions ?? "all",
     })),
     outputs: {
-      rows: work.outputs,
+      rows: work.outputs.map((output) => {
+        const schema = pipeline.steps[output.of]?.schema;
+        return schema === undefined ? output : { ...output, fields: [...schema.keys()] };
+      }),
       sinks: work.outputs.filter(({ sink }) => sink !== undefined).map(({ name }) => name),
     },
     // The stack shows which one.

@@ -36,9 +36,17 @@ export function twinOf({ name, path }: { readonly name: string; readonly path: s
   return name.startsWith(`${recordsName}.`) ? name.slice(recordsName.length + 1) : undefined;
 }
 
+const placeholderPrefix = "_empty.";
+
+/** Returns the output that a file without rows stands in for. It is published only if that output has no other file. */
+export function placeholderOf({ name }: { readonly name: string }): string | undefined {
+  return name.startsWith(placeholderPrefix) ? name.slice(placeholderPrefix.length) : undefined;
+}
+
 interface OpenOutput {
   readonly name: string;
   readonly kind: OutputFile["kind"];
+  readonly spec: InternalWriterSpec;
   readonly sink: RecordSink;
 }
 
@@ -166,10 +174,12 @@ export class AttemptOutputs {
   async close(pace: Pace): Promise<OutputFile[]> {
     for (const { sink } of this.#open)
       if (sink.settled !== undefined) await sink.settled(() => pace.restWhenDue());
-    return this.#open.flatMap(({ name, kind, sink }) => {
+    return this.#open.flatMap(({ name, kind, spec, sink }) => {
       if (sink.hasNothing !== true) return [{ ...sink.close(), name, kind }];
       sink.abort();
-      return [];
+      const { fields } = this.#outputs.rows.find((each) => each.name === name) ?? {};
+      const empty = this.#sinks.writeEmpty?.(spec, join(this.#outputDir, name), fields);
+      return empty === undefined ? [] : [{ ...empty, name: placeholderPrefix + name, kind }];
     });
   }
 
@@ -180,7 +190,7 @@ export class AttemptOutputs {
 
   #openSink(name: string, kind: OutputFile["kind"], spec: InternalWriterSpec): RecordSink {
     const sink = this.#sinks.open(spec, join(this.#outputDir, name));
-    this.#open.push({ name, kind, sink });
+    this.#open.push({ name, kind, spec, sink });
     return sink;
   }
 

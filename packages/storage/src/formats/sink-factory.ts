@@ -1,6 +1,7 @@
 /** Opens the output files of tasks. */
 
-import type { InternalWriterSpec, RecordSink, SinkFactory } from "@fanfold/dataflow";
+import type { InternalWriterSpec, RecordSink, SinkFactory, SinkSummary } from "@fanfold/dataflow";
+import type { WriterSpec } from "@fanfold/job";
 import { FolderSink } from "./folders/folder-sink.js";
 import { formatWriter } from "./known-formats.js";
 
@@ -11,7 +12,7 @@ import { formatWriter } from "./known-formats.js";
  * format cannot carry.
  */
 export function createSinkFactory(): SinkFactory {
-  return { open: openSink, load };
+  return { open: openSink, load, writeEmpty };
 }
 
 function load(writers: readonly InternalWriterSpec[]): Promise<void> | undefined {
@@ -22,4 +23,29 @@ function load(writers: readonly InternalWriterSpec[]): Promise<void> | undefined
 function openSink(writer: InternalWriterSpec, fileStem: string): RecordSink {
   if ("folders" in writer && writer.folders !== undefined) return new FolderSink(fileStem, writer, openSink);
   return formatWriter(writer).open(writer, fileStem);
+}
+
+function writeEmpty(
+  writer: InternalWriterSpec,
+  fileStem: string,
+  fields?: readonly string[],
+): SinkSummary | undefined {
+  const flat = writer.kind === "records" ? undefined : withColumns(writer, fields);
+  return flat && formatWriter(flat).open(flat, fileStem).close();
+}
+
+/** Returns a writer of one file with all columns, those of folders too; undefined if they are unknown. */
+function withColumns(
+  { folders: _, ...given }: WriterSpec,
+  names?: readonly string[],
+): WriterSpec | undefined {
+  const writer = given as WriterSpec;
+  if (writer.kind === "csv") {
+    const columns = writer.columns ?? names;
+    return columns?.length ? { ...writer, columns } : undefined;
+  }
+  if (writer.kind !== "parquet" && writer.kind !== "arrow")
+    return writer.kind === "jsonLines" ? writer : undefined;
+  const fields = writer.fields ?? names?.map((name) => ({ name, type: "any" as const, isOptional: true }));
+  return fields?.length ? { ...writer, fields } : undefined;
 }

@@ -9,6 +9,7 @@ import { checkIsText, packingOf } from "../formats/input-content.js";
 import { manifestName } from "../manifest.js";
 import { inParallel } from "../stores/in-parallel.js";
 import { storeOf } from "../stores/known-stores.js";
+import { manifestHeadAt } from "../stores/manifest-head.js";
 import { isWithin, objectLocation, objectPlaceOf } from "../stores/object-place.js";
 import { bufferOf, type InputStore, type StoredObject } from "../stores/object-store.js";
 import { listedObjectError, objectInputError } from "../stores/store-errors.js";
@@ -24,7 +25,7 @@ import {
 } from "./input-files.js";
 import { mixedOutputWarning } from "./mixed-outputs.js";
 import { beingPublished } from "./pending-input.js";
-import { ListedOutputs, watchOutputs } from "./pending-objects.js";
+import { ignoreRefusal, ListedOutputs, watchOutputs } from "./pending-objects.js";
 
 /** Files whose beginnings are asked for at a time. */
 const looksAtATime = 32;
@@ -87,8 +88,7 @@ async function objectsOf(
   );
   if (below !== undefined || alone !== undefined) return below ?? alone;
   const special = key.search(specialCharacters);
-  // An output without rows has only its manifest.
-  if (special < 0) return (await store.find(folder + manifestName)) && [];
+  if (special < 0) return (await isEmptyOutput(store, key)) ? [] : undefined;
   const root = await globRoot(store, key);
   const pattern = key.slice(root.length);
   const literal = pattern.search(specialCharacters);
@@ -106,6 +106,14 @@ async function objectsOf(
     },
     choice,
   );
+}
+
+/** An output without files has only its manifest. That of a pipeline lies one folder above. */
+async function isEmptyOutput(store: InputStore, key: string): Promise<boolean> {
+  if ((await store.find(key === "" ? manifestName : `${key}/${manifestName}`)) !== undefined) return true;
+  const nameAt = key.lastIndexOf("/") + 1;
+  const above = await manifestHeadAt(store, key.slice(0, nameAt) + manifestName).catch(ignoreRefusal);
+  return above?.outputs?.includes(key.slice(nameAt)) === true;
 }
 
 /** Leading folders are taken literally as far as they exist. Names with `*` or `?` are not asked for: they are patterns nearly always. */

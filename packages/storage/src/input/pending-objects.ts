@@ -71,7 +71,7 @@ export class ListedOutputs {
 }
 
 /** Credentials may reach no further than the input. Only S3 tells such a refusal from a failure. */
-function ignoreRefusal(error: unknown): undefined {
+export function ignoreRefusal(error: unknown): undefined {
   if (error instanceof S3Error && error.status !== 403) throw error;
   return undefined;
 }

@@ -1,4 +1,5 @@
 import type { Manifest } from "../manifest.js";
+import { isInStore } from "../stores/object-place.js";
 
 /** An output file of a winning attempt, in the staging folder; dataflow's `OutputFile`. */
 export interface WinningFile {
@@ -53,13 +54,25 @@ export type AfterStep = (step: string) => void;
 
 /** Returns the manifest without its files. */
 export function manifestOf(request: PublishRequest): Manifest {
-  const { fanfoldVersion, jobId, jobName, createdAt, counters, totals, main, others } = request;
+  const {
+    fanfoldVersion,
+    jobId,
+    jobName,
+    createdAt,
+    counters,
+    totals,
+    main,
+    others,
+    out,
+    outputNames = [],
+  } = request;
   return {
     fanfold: fanfoldVersion,
     jobId,
     jobName,
     createdAt,
     ...(main === undefined ? {} : { main }),
+    ...(isInStore(out) && outputNames.length > 0 ? { outputs: outputNames } : {}),
     files: [],
     counters,
     totals,

@@ -1,6 +1,6 @@
 /** What the files of a published output are called. */
 import { extname } from "node:path";
-import { twinOf } from "@fanfold/dataflow";
+import { placeholderOf, twinOf } from "@fanfold/dataflow";
 import { FanfoldError, isOutputName } from "@fanfold/job";
 import { DiskSort } from "../disk-sort.js";
 import { isFileList } from "../formats/folders/file-list.js";
@@ -68,9 +68,16 @@ export async function* winnersOf(
   tasks: readonly WinningTask[],
   read: (list: WinningFile) => AsyncIterable<readonly WinningFile[]>,
 ): AsyncGenerator<Winner> {
+  const written = new Set(tasks.flatMap(({ outputs }) => outputs.map(({ name }) => name)));
   for (const task of tasks) {
     for (const output of task.outputs) {
       if (twinOf(output) !== undefined) continue;
+      const empty = placeholderOf(output);
+      if (empty !== undefined) {
+        if (!written.has(empty)) yield { task, winner: { ...output, name: empty }, isListed: false };
+        written.add(empty);
+        continue;
+      }
       const isListed = isFileList(output);
       for await (const files of isListed ? read(output) : [[output]])
         for (const winner of files) yield { task, winner, isListed };
@@ -94,10 +101,11 @@ function joined(before: NamedFile, { winners, file }: NamedFile): NamedFile {
 /** `isShared`: reduce tasks write an output of this name as well. */
 export function publishedName(
   task: Pick<WinningTask, "stage" | "stageId" | "index" | "partition">,
-  { name, path }: Pick<WinningFile, "name" | "path">,
+  file: Pick<WinningFile, "name" | "path">,
   { inFolders, isShared }: { readonly inFolders: boolean; readonly isShared: boolean },
 ): string {
   const { stage, stageId } = task;
+  const [name, path] = [placeholderOf(file) ?? file.name, file.path];
   const end = `-${paddedNumber(numberOf(task))}${extname(path)}`;
   if (name === skippedFolder)
     return `${skippedFolder}/part-${stage}${stageId === undefined ? "" : `-${stageId}`}${end}`;

@@ -1,6 +1,6 @@
 /** What a worker does for a job as a whole, since it sees the storage: lists the input, publishes the output. */
 import { join } from "node:path";
-import { skippedOutputName, twinOf } from "@fanfold/dataflow";
+import { placeholderOf, skippedOutputName, twinOf } from "@fanfold/dataflow";
 import { FanfoldError } from "@fanfold/job";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import type { ManifestSummary, PublicationWinner } from "@fanfold/scheduler";
@@ -113,7 +113,9 @@ function totalsOf(winners: readonly PublicationWinner[]): {
   readonly bytes: number;
 } {
   const files = winners.flatMap(({ outputs }) =>
-    outputs.filter((file) => twinOf(file) === undefined && file.name !== skippedOutputName),
+    outputs.filter(
+      (file) => (twinOf(file) ?? placeholderOf(file)) === undefined && file.name !== skippedOutputName,
+    ),
   );
   return {
     records: files.reduce((sum, file) => sum + file.records, 0),

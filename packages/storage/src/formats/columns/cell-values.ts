@@ -30,6 +30,8 @@ export type CellProblem = (reason: string) => FanfoldError;
 const numberText = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?$/;
 /** As pandas, R and PostgreSQL write it. */
 const infinityText = /^[+-]?inf(?:inity)?$/i;
+/** C libraries print a sign too. */
+const nanText = /^[+-]?nan$/i;
 /** Three digits each, with the same sign between them. With a leading zero, as in `0.125`, they are decimals. */
 const groupedText = /^([+-]?[1-9]\d{0,2})((?:([.,'\u2019 \u00a0\u2009\u202f])\d{3})(?:\3\d{3})*)(?!\d)(.*)$/;
 /** What programs write for a missing value. */
@@ -118,7 +120,7 @@ function typedValue(text: string, { type }: FieldSpec, { decimal, longNumbers }:
     return digits === undefined ? undefined : BigInt(digits);
   }
   if (type === "number" && infinityText.test(plain)) return plain.startsWith("-") ? -Infinity : Infinity;
-  if (!numberText.test(plain)) return undefined;
+  if (!numberText.test(plain)) return type === "number" && nanText.test(plain) ? Number.NaN : undefined;
   const value = Number(plain);
   if (type === "int32") return value === (value | 0) ? value | 0 : undefined;
   return Number.isFinite(value) && (longNumbers === "round" || isHeldByDouble(plain)) ? value : undefined;

@@ -79,6 +79,8 @@ export class FolderColumns {
   /** @throws `RECORD_MALFORMED` for a file that is not in such folders. */
   added(batch: RecordBatch): RecordBatch {
     const { path, malformed, inputBytes } = batch;
+    // The only file of an empty table lies in no folder.
+    if (batch.records.length === 0) return batch;
     if (path !== this.#path) this.#values = this.#valuesOf(path);
     this.#path = path;
     const values = this.#values;

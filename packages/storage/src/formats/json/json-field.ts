@@ -5,6 +5,10 @@ import { type FanfoldError, isDateType } from "@fanfold/job";
 import { typeNamed } from "../columns/cell-values.js";
 import { dateAdvice, dateValue } from "../columns/date-values.js";
 import { quotedStart } from "../quoted-start.js";
+
+/** JSON has no such numbers, so `jsonLines()` writes them as strings. */
+const nonFinite: ReadonlySet<unknown> = new Set(["NaN", "Infinity", "-Infinity"]);
+
 /** The value of a field of a JSON object. @throws `RECORD_MALFORMED` by `problem`. */
 export function jsonField(
   record: Readonly<Record<string, unknown>>,
@@ -25,6 +29,8 @@ export function jsonField(
     return jsonDate(value, field, problem);
   } else if (typeof value === field.type) {
     return value;
+  } else if (field.type === "number" && nonFinite.has(value)) {
+    return Number(value);
   }
   if (typeof value === "bigint") {
     throw problem(
