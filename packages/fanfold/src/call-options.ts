@@ -25,6 +25,7 @@ const submitOptions: OptionNames<SubmitOptions> = {
   inputs: ["files"],
   out: ["output", "outputs", "outDir"],
   force: ["overwrite"],
+  mode: [],
   folders: [],
   params: ["parameters", "set"],
 };

@@ -173,6 +173,7 @@ export {
   warned,
   warningsOfPart,
 } from "./option-names.js";
+export { type OutputMode, outputModes } from "./output-mode.js";
 export {
   type Partitioner,
   type PartitionFunction,

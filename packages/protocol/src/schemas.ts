@@ -8,6 +8,7 @@ import {
   type JobOptions,
   type JobWarning,
   jobOptions,
+  outputModes,
   type PartitionPiece,
   type Plan,
   type Split,
@@ -247,6 +248,7 @@ const specOptions: SchemaOf<SpecOptions> = record<SpecOptions>({
   memoryBytes: whole,
   keepsNumbers: optional(flag),
   force: flag,
+  mode: optional(oneOf(outputModes)),
   collectRecords: flag,
 });
 

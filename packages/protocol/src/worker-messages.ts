@@ -3,7 +3,7 @@
  *
  * Orders are the scheduler's effects with the same names; see `packages/scheduler`.
  */
-import type { ErrorReport, Split } from "@fanfold/job";
+import { type ErrorReport, outputModes, type Split } from "@fanfold/job";
 import type {
   AttemptId,
   AttemptProgress,
@@ -297,6 +297,7 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
     ...jobPlaces,
     mark: s.optional(s.name),
     force: s.flag,
+    mode: s.optional(s.oneOf(outputModes)),
     code: s.optional(
       s.record<NonNullable<FromCoordinator<"listInputs">["code"]>>({
         bundle: s.digest,
@@ -319,6 +320,7 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
     main: s.orNull(s.path),
     others: s.list(s.path),
     force: s.flag,
+    mode: s.optional(s.oneOf(outputModes)),
     collectRecords: s.flag,
     bundle: s.digest,
     params: s.bytes as s.SchemaOf<unknown>,

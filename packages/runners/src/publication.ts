@@ -89,6 +89,7 @@ async function perform(
     main: spec.out,
     others: isMain ? foldersOf(spec).filter((folder) => folder !== spec.out) : [],
     force: spec.options.force,
+    ...(spec.options.mode && { mode: spec.options.mode }),
     collectRecords: false,
     bundle: spec.bundle,
     params: spec.params,

@@ -77,13 +77,13 @@ async function runFrom(
   const bundle = await bundleJob(jobFile, options);
   const prepared = await prepareRun(bundle, options, { dir, collectRecords: false });
   const { spec } = prepared;
-  for (const folder of foldersOf(spec)) await checkDestination(folder, { force: spec.options.force });
+  for (const folder of foldersOf(spec)) await checkDestination(folder, spec.options);
   const jobId = randomUUID();
   const bundlePath = join(dir, `${jobId}.mjs`);
   writeFileSync(bundlePath, bundle.code);
   const splits = await splitsOf(spec, { jobId, bundlePath });
   try {
-    for (const folder of foldersOf(spec)) await prepareDestination(folder, jobId);
+    for (const folder of foldersOf(spec)) await prepareDestination(folder, jobId, true);
     const job = await jobOf(prepared, { jobId, splits });
     const stages = enginePlan(job.plan, {
       sources: splitsPerSource(job.splits),

@@ -15,7 +15,7 @@ import { runSequentially, type SequentialRun, splitsOf } from "./sequential-run.
 import type { Impurities } from "./user-code.js";
 import { UserCode } from "./user-code.js";
 
-export interface SimulationOptions extends Omit<SubmitOptions, "out" | "force"> {
+export interface SimulationOptions extends Omit<SubmitOptions, "out" | "force" | "mode"> {
   /** Default {@link allFaults}. */
   readonly faults?: Faults;
   /** Default 3. */

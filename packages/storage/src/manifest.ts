@@ -1,7 +1,7 @@
 /** The manifest of a published output: `_SUCCESS`, a JSON file that says what belongs to it and where it came from. */
 import { closeSync, fstatSync, openSync, readFileSync, readSync } from "node:fs";
 import { join } from "node:path";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, type OutputMode } from "@fanfold/job";
 import {
   ManifestParser,
   type ManifestPart,
@@ -25,6 +25,8 @@ export interface ManifestFile {
   readonly stage: "map" | "reduce";
   readonly task: number;
   readonly attempt: number;
+  /** The job that added it, if that job updated a table. */
+  readonly jobId?: string;
 }
 
 export interface Manifest {
@@ -34,6 +36,10 @@ export interface Manifest {
   readonly jobName: string;
   /** ISO 8601. */
   readonly createdAt: string;
+  /** The job has updated a table: `files` and `totals` include what it kept. */
+  readonly mode?: OutputMode;
+  /** The latest jobs that wrote the table before. */
+  readonly earlierJobs?: readonly string[];
   /** The outputs of a pipeline in an object store, where an empty one has no folder. */
   readonly outputs?: readonly string[];
   readonly files: readonly ManifestFile[];
@@ -43,12 +49,22 @@ export interface Manifest {
   readonly main?: string;
   /** Of a job's own folder: its further ones. */
   readonly folders?: readonly string[];
-  /** In an object store, while the output is being published: files of the earlier output, which go. */
+  /** While the output is being published: files of the earlier output, which go. */
   readonly replaces?: readonly string[];
 }
 
 /** The fields that tell whose a manifest is. They stand before its files. */
-export type ManifestHead = Pick<Manifest, "jobId" | "main" | "outputs">;
+export type ManifestHead = Pick<Manifest, "jobId" | "main" | "outputs" | "mode" | "earlierJobs" | "folders">;
+
+/** Whether the job has committed to the output with this manifest. */
+export function includesJob(manifest: ManifestHead | undefined, jobId: string): boolean {
+  return manifest?.jobId === jobId || manifest?.earlierJobs?.includes(jobId) === true;
+}
+
+/** Returns the files that the pending manifest of an update names, and that are not part of the table. */
+export function uncountedNames(pending: ManifestPart, isCommitted: boolean): readonly string[] {
+  return isCommitted ? (pending.replaces ?? []) : [...namesOf([pending])];
+}
 
 /**
  * Reads the whole manifest of the output in `out`.

@@ -164,14 +164,14 @@ describe("an output in a store", () => {
     const objects = { "lake/_SUCCESS": '{"committer":"one"}' };
     const check = await watch(objects);
     objects["lake/_SUCCESS"] = '{"committer":"two"}';
-    await expect(check()).resolves.toBeUndefined();
+    await expect(check()).resolves.toEqual([]);
   });
 
   test("may be out of the credentials' reach, but a failing service is reported", async () => {
     const failing = (status: number): Record<string, Error> => ({
       _PENDING: new S3Error("refused", { status, code: "Refused", endpoint: "" }),
     });
-    await expect((await watch(failing(403)))()).resolves.toBeUndefined();
+    await expect((await watch(failing(403)))()).resolves.toEqual([]);
     await expect(watch(failing(500))).rejects.toMatchObject({ status: 500 });
   });
 });

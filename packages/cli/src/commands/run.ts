@@ -26,6 +26,7 @@ export interface SubmissionOptions extends InputOptions {
   readonly set: Readonly<Record<string, string>>;
   readonly external?: readonly string[];
   readonly force: boolean;
+  readonly mode?: NonNullable<SubmitOptions["mode"]>;
   readonly json: boolean;
   readonly quiet: boolean;
   readonly out: string;
@@ -42,7 +43,7 @@ export interface RunCommandOptions extends Omit<SubmissionOptions, "out"> {
 
 /** The options as the programmatic API takes them. */
 export function submitOptions(
-  options: Pick<SubmissionOptions, "set" | "folder" | "external" | "force">,
+  options: Pick<SubmissionOptions, "set" | "folder" | "external" | "force" | "mode">,
 ): Omit<SubmitOptions, "inputs"> {
   const given = new Map(Object.entries(options));
   const names = Object.keys(jobOptions).filter((name) => given.has(settingName(name)));
@@ -51,6 +52,7 @@ export function submitOptions(
     params: options.set,
     folders: options.folder,
     force: options.force,
+    ...(options.mode && { mode: options.mode }),
     ...(options.external === undefined ? {} : { external: options.external }),
   };
 }

@@ -1,5 +1,5 @@
 /** Options that several verbs take. */
-import { jobOptions, settingName } from "@fanfold/job";
+import { jobOptions, outputModes, settingName } from "@fanfold/job";
 import { Option } from "commander";
 import {
   collectFiles,
@@ -132,6 +132,7 @@ export const runOptions: readonly Option[] = [
   set,
   external,
   flag("--force", "replace an existing output folder, once the job has succeeded"),
+  option("--mode <mode>", "update an existing output instead").choices(outputModes),
   flag("--json", "print the result as JSON"),
   settable(flag("--quiet", "show no progress")),
 ];

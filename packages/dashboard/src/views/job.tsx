@@ -281,7 +281,7 @@ function Counters({ job }: { readonly job: JobSummary }): JSX.Element {
 function Specification({ view }: { readonly view: JobView }): JSX.Element {
   const { spec, job, splits, partitions } = view;
   const more = spec.inputsTotal - spec.inputs.length;
-  const { memoryBytes, force } = spec.options;
+  const { memoryBytes, force, mode } = spec.options;
   return (
     <Section title="Submission">
       <dl class="facts">
@@ -307,7 +307,7 @@ function Specification({ view }: { readonly view: JobView }): JSX.Element {
         <dt>Limits</dt>
         <dd>
           {memoryText(memoryBytes)} per attempt, {spec.tries} {spec.tries === 1 ? "try" : "tries"}
-          {force ? ", replaces its output" : ""}
+          {force ? ", replaces its output" : mode && `, ${mode}`}
         </dd>
         <dt>Submitted</dt>
         <dd>{timeText(job.times.submittedMs)}</dd>

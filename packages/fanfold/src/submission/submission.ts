@@ -12,6 +12,8 @@ import {
   type JobOptions,
   loggedReader,
   mapperSpecOf,
+  type OutputMode,
+  outputModes,
   type Reader,
   type TextDecoding,
   type Warned,
@@ -40,6 +42,8 @@ export interface SubmitOptions extends BundleOptions, JobOptions {
   readonly out?: string;
   /** Replace an earlier output in that folder, at the moment of publication. Files added to it are kept. */
   readonly force?: boolean;
+  /** Update the output in that folder: `"append"` adds files, and `"replace-partitions"` replaces only the folders that the job writes. */
+  readonly mode?: OutputMode;
   /**
    * Named outputs that go to folders of their own, by the output's name. They appear together with `out`, or not at
    * all.
@@ -99,6 +103,7 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
       memoryBytes: memoryBytesDefault,
       ...checkedJobOptions({ ...options, reducers: options.reducers ?? definition.reducers }),
       force: options.force ?? false,
+      ...modePart(options),
       collectRecords: place.collectRecords,
       ...(code.job !== undefined && keepsNumbers(code.job) ? { keepsNumbers: true } : {}),
     },
@@ -239,6 +244,26 @@ export async function loadBundle(bundle: Bundle, dir: string): Promise<AnyJob | 
     throw outputError(path, error, "temporary files");
   }
   return await withMappedStacks(() => loadDefinition(path, bundle.jobFile));
+}
+
+function modePart({ mode, force, folders = {} }: SubmitOptions): { readonly mode?: OutputMode } {
+  if (mode === undefined) return {};
+  if (!outputModes.includes(mode))
+    throw new FanfoldError(
+      "USAGE",
+      `The mode must be ${outputModes.join(" or ")}, not ${JSON.stringify(mode)}.`,
+    );
+  if (force === true)
+    throw new FanfoldError(
+      "USAGE",
+      `--force replaces the whole output, and --mode ${mode} keeps it: give only one of them.`,
+    );
+  if (Object.keys(folders).length > 0)
+    throw new FanfoldError(
+      "USAGE",
+      "--mode cannot be used with --folder: only one folder can be updated atomically.",
+    );
+  return { mode };
 }
 
 function checkOutput({ out }: SubmitOptions): void {

@@ -26,7 +26,7 @@ import { hintsOfPipeline, stepsOfStage } from "./explain-pipeline.js";
 import { type ExplainedStep, stepsOf } from "./explain-steps.js";
 import { splitsOfInputs } from "./input-splits.js";
 
-export interface ExplainOptions extends Omit<SubmitOptions, "out" | "force"> {
+export interface ExplainOptions extends Omit<SubmitOptions, "out" | "force" | "mode"> {
   /** Executor processes that it would run on; default one per core that this process may use. */
   readonly workers?: number;
 }

@@ -158,7 +158,7 @@ async function run(job: EngineJob, order: TaskOrder, links: TaskSetting): Promis
 /** Uploads the files for an output in an object store, under the names that Fanfold's own workers give them. */
 async function uploaded(
   { outputs, metrics, sinks }: TaskOutcome & { readonly sinks: readonly string[] },
-  { jobId, out, folders, plan, partitions }: EngineJob,
+  { jobId, out, folders, plan, partitions, options }: EngineJob,
   { stage, task, id }: TaskOrder,
   { onProgress }: TaskLinks,
 ): Promise<TaskOutcome["outputs"]> {
@@ -171,6 +171,7 @@ async function uploaded(
     out,
     task: { stage: kind, index: task, ...(inFolders ? { stageId: stage } : {}) },
     inFolders,
+    isUpdate: options.mode !== undefined,
     sinks,
     isShared: kind === "map" && partitions > 0,
     onProgress: () => onProgress({ recordsIn: metrics.recordsIn ?? 0 }),

@@ -117,6 +117,7 @@ export function publicationOf(
     main: spec.out,
     others: index === mainParticipant ? others : [],
     force: spec.options.force,
+    ...(spec.options.mode && { mode: spec.options.mode }),
     collectRecords: index === mainParticipant && spec.options.collectRecords,
     bundle: spec.bundle,
     params: spec.params,

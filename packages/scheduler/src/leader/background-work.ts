@@ -194,6 +194,7 @@ export class BackgroundWork {
       workerId: worker.workerId,
       ...places,
       force: options.force,
+      ...(options.mode && { mode: options.mode }),
       mark,
       ...(needsCode ? { code: { bundle, jobName, params } } : {}),
     });

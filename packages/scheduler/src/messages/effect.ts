@@ -3,7 +3,7 @@
  * `sendMapOutputs` comes before the `assignTask` that needs it. Effects for one worker must reach it in order or not
  * at all.
  */
-import type { ErrorReport } from "@fanfold/job";
+import type { ErrorReport, OutputMode } from "@fanfold/job";
 import type { AttemptId } from "../attempt-id.js";
 import type { Quarantine } from "../health/worker-summary.js";
 import type { Command } from "../table/command.js";
@@ -158,6 +158,7 @@ export interface ListInputs {
   /** Further folders for named outputs. */
   readonly folders: readonly string[];
   readonly force: boolean;
+  readonly mode?: OutputMode;
   /** The job's own code, where it has a part in this: its sources have splits, or its sinks something to check. */
   readonly code?: { readonly bundle: string; readonly jobName: string; readonly params: unknown };
   /** Names a file to put into each staging folder, by which other workers recognise the folder. */
@@ -200,6 +201,7 @@ export interface PublishOutput {
   /** For the job's own folder: the folders that are published with it, and before it. */
   readonly others: readonly string[];
   readonly force: boolean;
+  readonly mode?: OutputMode;
   readonly collectRecords: boolean;
   readonly bundle: string;
   readonly params: unknown;

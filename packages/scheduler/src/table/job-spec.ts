@@ -1,6 +1,6 @@
 /** What a submitted job is, as plain data: the log carries it, so it names the bundle and never holds it. */
 
-import type { InputSpec, JobOptions, Plan } from "@fanfold/job";
+import type { InputSpec, JobOptions, OutputMode, Plan } from "@fanfold/job";
 import { isPipelinePlan } from "@fanfold/job";
 import { keepMsDefault } from "../limits.js";
 
@@ -53,6 +53,8 @@ export interface SpecOptions extends JobOptions {
   readonly memoryBytes: number;
   /** Replace an existing output folder, at publication only. */
   readonly force: boolean;
+  /** Update an existing output. */
+  readonly mode?: OutputMode;
   /** Maps keep a number or two of each key, whatever the size of their splits. */
   readonly keepsNumbers?: boolean;
   /** Also keep the main pairs as typed records, for the programmatic interface. */

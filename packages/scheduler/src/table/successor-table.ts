@@ -27,7 +27,8 @@ function successorJob(job: JobRecord): JobSnapshot {
     return { ...takeJob(job), workers: job.workers.map((_, index) => `former-worker-${index}`) };
   }
   const fresh = new JobRecord(job.id, job.key, job.spec, job.submittedMs);
-  const mayOverwrite = job.spec.options.force || (job.spec.sinks ?? []).length > 0;
+  const mayOverwrite =
+    job.spec.options.force || job.spec.options.mode !== undefined || (job.spec.sinks ?? []).length > 0;
   if (job.state === "paused" || mayOverwrite) fresh.state = "paused";
   return takeJob(fresh);
 }

@@ -18,7 +18,7 @@ import { edgesCrcOf, headOf } from "../bytes/input-change.js";
 import { openInput, statOf, unsupportedInput } from "../bytes/local-file.js";
 import { checkIsText, type Packing, packingOf } from "../formats/input-content.js";
 import { inputError, osCodeOf } from "../os-error.js";
-import { paced } from "../steps.js";
+import { inTurns, paced } from "../steps.js";
 import { isInStore, isWithin } from "../stores/object-place.js";
 import { sortByBytes } from "./byte-order.js";
 import { type GlobVisitor, globFiles } from "./glob-files.js";
@@ -75,8 +75,7 @@ export async function listInputFiles(
     if (isInStore(input)) await walk.addObjects(input);
     else await walk.addInput(input);
   }
-  await walk.end();
-  return walk.files;
+  return walk.end();
 }
 
 class InputWalk {
@@ -144,8 +143,11 @@ class InputWalk {
     if (mixed !== undefined) this.#options.warn?.(mixed);
   }
 
-  async end(): Promise<void> {
-    for (const _ of this.#outputs.check()) await this.#takeTurn();
+  async end(): Promise<PlannedFile[]> {
+    const uncounted = await inTurns(this.#outputs.check());
+    return uncounted.size === 0
+      ? this.files
+      : this.files.filter(({ path }) => !uncounted.has(realPathIfAny(path)));
   }
 
   /** Watches the outputs that a glob reaches, because their matches may be yet to appear. */

@@ -175,15 +175,14 @@ async function shownBelow(
       checkFileCount(chosen.length);
     }
   }
-  await checkUnchanged();
-  await outputs.check(store, locationOf);
+  const uncounted = new Set([...(await checkUnchanged()), ...(await outputs.check(store, locationOf))]);
   // A `_PENDING` that cannot be read as a manifest counts only beside files. Unchosen ones were not kept, so list again.
   for (const folder of outputs.pending) {
     for await (const page of store.list(folder)) {
       if (page.some(isShown)) throw beingPublished(locationOf(folder), "a job");
     }
   }
-  return hasShown ? chosen : undefined;
+  return hasShown ? chosen.filter(({ key }) => !uncounted.has(key)) : undefined;
 }
 
 async function lookInto(

@@ -2,12 +2,21 @@
  * Keeps a job from reading half of another job's output.
  *
  * A listing takes time. Files of an output change only while it has no `_SUCCESS`, so a listing is whole if the same job's
- * manifest is there before and after it.
+ * manifest is there before and after it. An update of a table is the exception: its `_PENDING` names the files to leave out.
  */
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
-import { manifestHead, manifestIfAny, manifestName, pendingName, readManifest } from "../manifest.js";
+import {
+  includesJob,
+  manifestHead,
+  manifestIfAny,
+  manifestName,
+  manifestParts,
+  pendingName,
+  readManifest,
+  uncountedNames,
+} from "../manifest.js";
 import type { Steps } from "../steps.js";
 import { checkNotMoved, isStagingName, namesIfAny, outputNameOf } from "./moved-output.js";
 
@@ -60,12 +69,29 @@ export class OutputWatch {
     return this.#published;
   }
 
-  /** Call it after the listing. @throws `INPUT_CHANGED`, `INPUT_UNREADABLE` */
-  *check(): Steps {
+  /** Call it after the listing. Returns the real paths of files that do not count. @throws `INPUT_CHANGED`, `INPUT_UNREADABLE` */
+  *check(): Steps<ReadonlySet<string>> {
+    const uncounted = new Set<string>();
     for (const [folder, jobId] of this.#jobs) {
+      if (jobId !== undefined) for (const name of uncountedIn(folder)) uncounted.add(join(folder, name));
       if (publisherOf(folder) !== jobId) throw changedWhileListed(folder);
       yield;
     }
+    return uncounted;
+  }
+}
+
+function* uncountedIn(folder: string): Generator<string> {
+  const pending = manifestHead(folder, pendingName);
+  if (pending?.mode === undefined) return;
+  const isCommitted = includesJob(manifestHead(folder, manifestName), pending.jobId);
+  try {
+    for (const part of manifestParts(join(folder, pendingName))) {
+      if ((part.jobId ?? pending.jobId) !== pending.jobId) throw new Error("another update has begun");
+      yield* uncountedNames(part, isCommitted);
+    }
+  } catch {
+    throw changedWhileListed(folder);
   }
 }
 
@@ -81,8 +107,10 @@ export function isSignOfOutput(name: string): boolean {
 function publisherOf(folder: string): string | undefined {
   if (!existsSync(join(folder, pendingName)) && !existsSync(join(folder, manifestName))) return undefined;
   // In this order, because the first is renamed to the second.
-  const manifest = manifestHead(folder, pendingName) ?? manifestHead(folder, manifestName);
-  if (manifest !== undefined) checkNotPending(folder);
+  const pending = manifestHead(folder, pendingName);
+  const manifest =
+    pending !== undefined && pending.mode === undefined ? pending : manifestHead(folder, manifestName);
+  if ((pending ?? manifest) !== undefined) checkNotPending(folder);
   return manifest?.jobId;
 }
 

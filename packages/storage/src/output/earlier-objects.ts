@@ -4,11 +4,11 @@ import { manifestName, pendingName } from "../manifest.js";
 import { manifestChunkBytes } from "../manifest-text.js";
 import { paced } from "../steps.js";
 import { outputStoreOf } from "../stores/known-stores.js";
+import { manifestPartsAt } from "../stores/manifest-head.js";
 import { isMissing, type ObjectStore } from "../stores/object-store.js";
 import { objectOutputError } from "../stores/store-errors.js";
 import { insidePrefix, namedMax } from "./earlier-output.js";
 import { NameDifference } from "./name-difference.js";
-import { manifestPartsAt } from "./object-manifest.js";
 import { below } from "./object-staging.js";
 import { holdsForeignFiles, outputExists, type TargetOptions } from "./output-target.js";
 

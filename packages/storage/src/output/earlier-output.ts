@@ -15,6 +15,8 @@ import { unlistedEntries } from "./unlisted-entries.js";
 export const namedMax = 3;
 /** Begins the names of folders that jobs keep inside an output folder while they fill it. */
 export const insidePrefix = ".fanfold-";
+/** Held by the job that changes the output in place; see `output-lock.ts`. */
+export const lockName: string = `${insidePrefix}lock`;
 /** Ends the name of a staging folder that is being removed. */
 export const discardedSuffix = ".discarded";
 /** What the folder `publish` within those becomes, phase by phase; see `filled-folder.ts`. */
@@ -102,7 +104,7 @@ function* writtenNames(folders: readonly string[]): Generator<string> {
 
 function* namesIfAny(manifest: string): Generator<string, undefined> {
   try {
-    yield* namesOf(manifestParts(manifest));
+    for (const part of manifestParts(manifest)) yield* [...namesOf([part]), ...(part.replaces ?? [])];
     yield* [manifestName, pendingName];
   } catch {
     // It is missing or damaged, so it does not count as Fanfold's itself.

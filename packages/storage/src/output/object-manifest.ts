@@ -1,20 +1,11 @@
 /** Reads and writes manifests of any size in an object store. */
 import { randomUUID } from "node:crypto";
 import type { ManifestFile } from "../manifest.js";
-import { ManifestParser, type ManifestPart, manifestChunkBytes } from "../manifest-text.js";
+import type { ManifestPart } from "../manifest-text.js";
 import { whileTrue } from "../stores/leased-store.js";
 import { isManifestOf } from "../stores/manifest-head.js";
-import { ObjectMissing, type ObjectStore, type Upload, type UploadedPart } from "../stores/object-store.js";
-import { chunksOf, noteUploads, partBytesLeast } from "./object-staging.js";
-
-/** @throws `ObjectMissing`, `ObjectReplaced`; `SyntaxError` if the object is not a manifest */
-export async function* manifestPartsAt(store: ObjectStore, key: string): AsyncGenerator<ManifestPart> {
-  const found = await store.find(key);
-  if (found === undefined) throw new ObjectMissing(`${key} is gone`);
-  const parser = new ManifestParser();
-  for await (const chunk of chunksOf(store, found, manifestChunkBytes)) yield parser.add(chunk);
-  yield parser.end();
-}
+import type { ObjectStore, Upload, UploadedPart } from "../stores/object-store.js";
+import { noteUploads, partBytesLeast } from "./object-staging.js";
 
 export async function* filesOf(parts: AsyncIterable<ManifestPart>): AsyncGenerator<ManifestFile> {
   for await (const { files = [] } of parts) yield* files;

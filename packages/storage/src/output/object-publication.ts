@@ -5,6 +5,7 @@
  * What is to be done stands in the store before the first step that shows: the plan in the job's staging, and `_PENDING` in
  * the output, which also names the files of an earlier output. So whoever finds the job half published can go on, and
  * each step may be repeated. A further folder of a job keeps `_PENDING` until the job's own is there (`pending-folder.ts`).
+ * One job at a time publishes to a path (`output-lock.ts`).
  * A worker may wake when a later job has published here, so it changes the output only under a lease (`leased-store.ts`).
  */
 import { mkdir } from "node:fs/promises";
@@ -14,12 +15,12 @@ import { manifestName, pendingName } from "../manifest.js";
 import { type ManifestPart, manifestText } from "../manifest-text.js";
 import { eachInParallel, inParallel, mapInParallel } from "../stores/in-parallel.js";
 import { whileTrue } from "../stores/leased-store.js";
-import { isManifestOf, manifestHeadAt } from "../stores/manifest-head.js";
+import { isManifestOf, manifestHeadAt, manifestPartsAt } from "../stores/manifest-head.js";
 import { isMissing, type ObjectStore } from "../stores/object-store.js";
 import { confined } from "./confined-path.js";
 import { checkReplaceableObjects, replacedNames } from "./earlier-objects.js";
 import { moveFile } from "./moved-file.js";
-import { manifestPartsAt, removeManifest, writeText } from "./object-manifest.js";
+import { filesOf, removeManifest, writeText } from "./object-manifest.js";
 import {
   below,
   listedUploads,
@@ -30,11 +31,14 @@ import {
   stagingPrefix,
   uploadOf,
 } from "./object-staging.js";
+import { OutputLock } from "./output-lock.js";
+import type { NewFiles } from "./output-site.js";
 import { settlePending } from "./pending-folder.js";
 import { type PlannedFile, PublicationPlan, withoutUpload } from "./publication-plan.js";
 import { type AfterStep, manifestOf, type PublishRequest } from "./publish-request.js";
 import { manifestFileOf, recordsFileOf, type Winner, winnersOf } from "./published-names.js";
 import { type ShortManifest, shortManifest } from "./short-manifest.js";
+import { storeSite } from "./store-site.js";
 
 export class ObjectPublication {
   readonly #store: ObjectStore;
@@ -59,8 +63,27 @@ export class ObjectPublication {
     const begun = (await this.#ownManifest(manifestName)) ?? (await this.#ownManifest(pendingName));
     if (begun !== undefined) return begun;
     await checkReplaceableObjects(this.#store, this.#key, this.#request);
+    return this.#writePlan();
+  }
+
+  /** For a job that updates a table. */
+  newFiles(): NewFiles {
+    const planned = (): AsyncIterable<PlannedFile> =>
+      filesOf(manifestPartsAt(this.#store, this.#plan)) as AsyncIterable<PlannedFile>;
+    async function* uploads(): AsyncGenerator<PlannedFile["upload"]> {
+      for await (const { upload } of planned()) yield upload;
+    }
+    return {
+      prepare: () => this.#writePlan(),
+      list: () => filesOf(this.#plannedManifest()),
+      moveIn: async (holds) =>
+        void (await whileTrue(this.#store, holds, (leased) => this.#completeUploads(leased, uploads()))),
+    };
+  }
+
+  async #writePlan(): Promise<ShortManifest> {
     await this.#keepRecords();
-    const winners = winnersOf(this.#request.tasks, (list) => listedUploads(this.#store, this.#staging, list));
+    const winners = winnersOf(this.#request, (list) => listedUploads(this.#store, this.#staging, list));
     await this.#write(this.#store, this.#plan, {
       files: mapInParallel(winners, requestsAtATime, (each) => this.#planned(each)),
     });
@@ -89,8 +112,9 @@ export class ObjectPublication {
 
   async #commit(plan: PublicationPlan | undefined): Promise<ShortManifest> {
     const { out, jobId, main, others = [] } = this.#request;
+    const lock = new OutputLock(storeSite(out, this.#store, this.#key), jobId, this.#request.warn);
     // The plan goes only when all files are there.
-    if (plan !== undefined && !(await this.#isOwn(manifestName))) await this.#fill(plan);
+    if (plan !== undefined && !(await this.#isOwn(manifestName))) await lock.during(() => this.#fill(plan));
     let published = await this.#ownManifest(manifestName);
     if (main !== undefined) published ??= await this.#ownManifest(pendingName);
     if (published === undefined) throw this.#lost(out, "was replaced while it was published, or taken away");
@@ -99,6 +123,7 @@ export class ObjectPublication {
     this.#afterStep("remove the pending manifest");
     for (const other of others) await settlePending(other, jobId);
     if (others.length > 0) this.#afterStep("settle further folders");
+    await lock.release().catch(leaveToDiscard);
     await removeStaging(this.#store, this.#staging, plan?.uploads()).catch(leaveToDiscard);
     this.#afterStep("remove staging");
     return published;
@@ -109,7 +134,7 @@ export class ObjectPublication {
     const hasWithdrawn = await this.#withdraw();
     const isFilled =
       (await this.#step("remove the old files", (store) => this.#removeOldFiles(store))) &&
-      (await this.#step("complete uploads", (store) => this.#completeUploads(store, plan)));
+      (await this.#step("complete uploads", (store) => this.#completeUploads(store, plan.uploads())));
     const writeManifest = (store: ObjectStore): Promise<void> =>
       this.#write(store, below(this.#key, manifestName), { files: plan.files() });
     if (isFilled && (this.#request.main !== undefined || (await this.#step("write manifest", writeManifest))))
@@ -177,8 +202,8 @@ export class ObjectPublication {
     }
   }
 
-  #completeUploads(store: ObjectStore, plan: PublicationPlan): Promise<void> {
-    return eachInParallel(plan.uploads(), requestsAtATime, async (upload) => {
+  #completeUploads(store: ObjectStore, uploads: AsyncIterable<PlannedFile["upload"]>): Promise<void> {
+    return eachInParallel(uploads, requestsAtATime, async (upload) => {
       if (await store.completeUpload(upload, upload.parts)) return;
       // Done by whoever was here before, or dropped.
       const found = await store.find(upload.key);
@@ -239,7 +264,8 @@ export async function discardObjects(store: ObjectStore, key: string, jobId: str
   const pending = below(key, pendingName);
   // First, so that a worker that still publishes stops.
   await store.remove(stagingPrefix(key, jobId) + markName);
-  if (await isManifestOf(store, pending, jobId)) {
+  const announced = await manifestHeadAt(store, pending);
+  if (announced?.jobId === jobId && announced.mode === undefined) {
     const complete = await manifestHeadAt(store, below(key, manifestName));
     let hasEarlier = false;
     for await (const { files = [], replaces } of complete?.jobId === jobId

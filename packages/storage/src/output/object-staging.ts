@@ -24,6 +24,7 @@ import { eachInParallel, inParallel } from "../stores/in-parallel.js";
 import { outputStoreOf } from "../stores/known-stores.js";
 import {
   bufferOf,
+  chunksOf,
   isMissing,
   type ObjectStore,
   type StoredObject,
@@ -47,6 +48,8 @@ export const partBytesLeast: number = 8 * mebibyte;
 const partsMax = 10_000;
 /** There while the job goes on. */
 export const markName = "job";
+/** Names the process that the job ends with, if there is one. */
+export const ownerName = "owner";
 /** What is to be published. */
 export const planName = "plan";
 /** Holds the values for sinks and the lists of files, an object per attempt and output. */
@@ -84,6 +87,8 @@ export interface FinishedAttempt {
   readonly inFolders: boolean;
   /** Other tasks may write outputs of the same names. */
   readonly isShared: boolean;
+  /** The job updates a table, so its files have its id in their names. */
+  readonly isUpdate?: boolean;
   /** Names of the outputs that go to sinks. */
   readonly sinks?: readonly string[];
   readonly onProgress: () => void;
@@ -157,7 +162,7 @@ async function uploadFiles<F extends WinningFile>(
     onProgress();
     const place = staysStaged(file)
       ? `${staging}${valuesFolder}${attempt}-${file.name}`
-      : below(key, publishedName(task, file, target));
+      : below(key, publishedName(task, file, { ...target, tag: target.isUpdate ? jobId : undefined }));
     return store.beginUpload(place, jobId);
   });
   await noteUploads(store, `${staging}${note}`, uploads);
@@ -238,15 +243,6 @@ async function* stagedBytes(
   yield* chunksOf(store, found, isFileList(file) ? mebibyte : partBytesLeast);
 }
 
-export async function* chunksOf(
-  store: ObjectStore,
-  { key, bytes, version }: StoredObject,
-  chunkBytes: number,
-): AsyncGenerator<Uint8Array> {
-  for (let start = 0; start < bytes; start += chunkBytes)
-    yield await store.read(key, { start, end: Math.min(bytes, start + chunkBytes), version });
-}
-
 interface ValuesDownload {
   readonly out: string;
   readonly jobId: string;
@@ -292,7 +288,7 @@ export async function removeStaging(
     for await (const page of store.list(staging)) {
       await inParallel(page, requestsAtATime, async (object) => {
         const name = object.key.slice(staging.length);
-        if (name === markName || name === planName) return void last.push(object.key);
+        if ([markName, ownerName, planName].includes(name)) return void last.push(object.key);
         objects.addFound(object.key);
         if (name.startsWith(valuesFolder)) return;
         for (const upload of await notedUploads(store, object)) uploads.addFound(nameOf(upload));
@@ -306,8 +302,9 @@ export async function removeStaging(
     uploads.close();
     objects.close();
   }
-  // The plan last: without it nobody could go on.
-  for (const key of last.reverse()) await store.remove(key);
+  // Without the plan nobody could go on, and without the owner nobody would clean up.
+  for (const name of [planName, markName, ownerName])
+    if (last.includes(staging + name)) await store.remove(staging + name);
 }
 
 /** Returns none if another worker has removed the note. */

@@ -123,7 +123,7 @@ export function targetStats(out: string): Stats | undefined {
 }
 
 export function outputExists(out: string): FanfoldError {
-  const message = `The output folder ${out} already exists. Choose another, or replace it with --force (in a program, force: true).`;
+  const message = `The output folder ${out} already exists. Choose another, or replace it with --force (in a program, force: true). To add to it, use --mode append or --mode replace-partitions.`;
   return new FanfoldError("OUTPUT_EXISTS", message, { details: { path: out } });
 }
 

@@ -161,7 +161,7 @@ export class PreparedFolder {
   }
 }
 
-async function writeDurably(path: string, text: AsyncIterable<string>): Promise<void> {
+export async function writeDurably(path: string, text: AsyncIterable<string>): Promise<void> {
   const handle = await open(path, "w");
   try {
     await writeFile(handle, text);

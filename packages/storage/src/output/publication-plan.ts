@@ -7,8 +7,9 @@
 import { DiskSort } from "../disk-sort.js";
 import type { ManifestFile } from "../manifest.js";
 import { paced } from "../steps.js";
+import { manifestPartsAt } from "../stores/manifest-head.js";
 import { isMissing, type ObjectStore, type Upload, type UploadedPart } from "../stores/object-store.js";
-import { filesOf, manifestPartsAt } from "./object-manifest.js";
+import { filesOf } from "./object-manifest.js";
 
 /** The stored plan is the manifest, with an upload in each entry. */
 export interface PlannedFile extends ManifestFile {

@@ -9,9 +9,9 @@
  * Commit"); that the job is decided is in the coordinators' log before this runs.
  *
  * With `force`, an earlier output is moved aside first: while it is searched for other people's files there is no output,
- * but never a mixture. A target that no rename can replace is filled instead: see `filled-folder.ts`.
+ * but never a mixture. With a `mode`, it is changed in place: see `table-update.ts`. A target that no rename can replace is filled instead: see `filled-folder.ts`.
  */
-import { chmodSync, renameSync } from "node:fs";
+import { chmodSync, existsSync, renameSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { isDiskFull } from "@fanfold/dataflow";
@@ -23,9 +23,11 @@ import { valueFolderRemoval, wholeTree } from "../removed-tree.js";
 import { inTurns, paced } from "../steps.js";
 import { isInStore } from "../stores/object-place.js";
 import { objectOutputError } from "../stores/store-errors.js";
-import { holdsOutput, namedMax } from "./earlier-output.js";
+import { discardedSuffix, holdsOutput, lockName, namedMax } from "./earlier-output.js";
 import { fillFolder, retiredFolderOf } from "./filled-folder.js";
 import { obstaclesIn, returnKeptFiles } from "./kept-files.js";
+import { OutputLock } from "./output-lock.js";
+import { siteOf } from "./output-site.js";
 import { checkReplaceable, holdsForeignFiles, outputExists, targetStats } from "./output-target.js";
 import { settlePending } from "./pending-folder.js";
 import { PreparedFolder } from "./prepared-folder.js";
@@ -34,7 +36,7 @@ import { renameIfAny, unlessGone } from "./raced-files.js";
 import { closeGates, openGate } from "./replaced-output.js";
 import { replacementWarnings } from "./replacement-warnings.js";
 import { type ShortManifest, shortManifest } from "./short-manifest.js";
-import { isInside, stagingDirOf } from "./staging.js";
+import { isInside, stagingDirOf, takeAway } from "./staging.js";
 import { syncFolderIfAny } from "./sync-folder.js";
 
 /**
@@ -70,7 +72,7 @@ export async function preparePublication(
   try {
     return await (await publicationOf(request, afterStep)).prepare();
   } catch (error) {
-    throw publicationError(request, error);
+    throw publicationError(request.out, error);
   }
 }
 
@@ -82,12 +84,12 @@ export async function commitPublication(
   try {
     return await (await publicationOf(request, afterStep)).commit();
   } catch (error) {
-    throw publicationError(request, error);
+    throw publicationError(request.out, error);
   }
 }
 
 /** Publishing to a store also writes to this machine's disk. */
-function publicationError({ out }: PublishRequest, error: unknown): FanfoldError {
+export function publicationError(out: string, error: unknown): FanfoldError {
   return isInStore(out) && !isDiskFull(error) ? objectOutputError(out, error) : outputError(out, error);
 }
 
@@ -95,6 +97,8 @@ async function publicationOf(
   request: PublishRequest,
   afterStep: AfterStep,
 ): Promise<Pick<Publication, "prepare" | "commit">> {
+  if (request.mode !== undefined)
+    return new (await import("./table-update.js")).TableUpdate(await siteOf(request.out), request, afterStep);
   if (!isInStore(request.out)) return new Publication(request, afterStep);
   const { ObjectPublication } = await import("./object-publication.js");
   const { outputStoreOf } = await import("../stores/known-stores.js");
@@ -137,6 +141,7 @@ class Publication {
 
   async commit(): Promise<ShortManifest> {
     const { out, force, others = [] } = this.#request;
+    if (existsSync(join(out, lockName)) && !this.#isPublished()) await this.#awaitUpdate();
     if (this.#isInPlace) await this.#fill();
     await this.#checkTarget();
     if (!this.#isPublished() && !this.#isInPlace) {
@@ -153,11 +158,22 @@ class Publication {
     if (published === undefined || !isSettled) fail(out, force);
     for (const aside of this.#isInPlace ? [retiredFolderOf(this.#staging)] : closeGates(this.#staging))
       await inTurns(returnKeptFiles(aside, out));
-    await inTurns(valueFolderRemoval(this.#staging));
-    // Asynchronous, because an earlier output may have large files.
-    await rm(this.#staging, wholeTree);
+    // Under this name, a later job removes the rest if this one is killed.
+    takeAway(this.#staging, this.#staging + discardedSuffix);
+    for (const folder of [this.#staging, this.#staging + discardedSuffix]) {
+      await inTurns(valueFolderRemoval(folder));
+      // Asynchronous, because an earlier output may have large files.
+      await rm(folder, wholeTree);
+    }
     this.#afterStep("remove staging");
     return published;
+  }
+
+  async #awaitUpdate(): Promise<void> {
+    const { out, jobId, warn } = this.#request;
+    const site = await siteOf(out);
+    const dead = await new OutputLock(site, jobId, warn).waitForTurn();
+    if (dead !== undefined) await new OutputLock(site, dead.jobId).release();
   }
 
   #isPublished(): boolean {

@@ -1,3 +1,4 @@
+import type { OutputMode } from "@fanfold/job";
 import type { Manifest } from "../manifest.js";
 import { isInStore } from "../stores/object-place.js";
 
@@ -28,6 +29,8 @@ export interface PublishRequest {
   readonly jobId: string;
   readonly jobName: string;
   readonly force: boolean;
+  /** The job changes the existing output, instead of making a new one. */
+  readonly mode?: OutputMode | undefined;
   /** Every task that wrote output, in the order of stages and indexes. */
   readonly tasks: readonly WinningTask[];
   readonly counters: Readonly<Record<string, number>>;
@@ -63,6 +66,7 @@ export function manifestOf(request: PublishRequest): Manifest {
     totals,
     main,
     others,
+    mode,
     out,
     outputNames = [],
   } = request;
@@ -72,6 +76,7 @@ export function manifestOf(request: PublishRequest): Manifest {
     jobName,
     createdAt,
     ...(main === undefined ? {} : { main }),
+    ...(mode === undefined ? {} : { mode }),
     ...(isInStore(out) && outputNames.length > 0 ? { outputs: outputNames } : {}),
     files: [],
     counters,

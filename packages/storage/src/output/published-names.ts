@@ -29,22 +29,24 @@ export interface NamedFile {
  * not among them. `folder` takes a temporary file if the lists are long.
  */
 export async function* namedFiles(
-  { tasks, inFolders = false }: Pick<PublishRequest, "tasks" | "inFolders">,
+  request: Pick<PublishRequest, "tasks" | "inFolders" | "mode" | "jobId">,
   read: (list: WinningFile) => AsyncIterable<readonly WinningFile[]>,
   folder: string,
 ): AsyncGenerator<NamedFile> {
+  const { tasks, inFolders = false } = request;
+  const tag = request.mode && request.jobId;
   const ofReduces = new Set(
     tasks.flatMap(({ stage, outputs }) => (stage === "reduce" ? outputs.map(({ name }) => name) : [])),
   );
   const named = (task: WinningTask, winner: WinningFile): NamedFile => {
     const isShared = task.stage === "map" && ofReduces.has(winner.name);
-    const name = publishedName(task, winner, { inFolders, isShared });
+    const name = publishedName(task, winner, { inFolders, isShared, tag });
     return { winners: [winner], file: manifestFileOf(name, task, winner) };
   };
   const plain = new Map<string, NamedFile>();
   const listed = new DiskSort<NamedFile>(() => folder);
   try {
-    for await (const { task, winner, isListed } of winnersOf(tasks, read)) {
+    for await (const { task, winner, isListed } of winnersOf(request, read)) {
       const each = named(task, winner);
       const { name } = each.file;
       if (isListed) listed.add(name, each);
@@ -65,7 +67,7 @@ export interface Winner {
 
 /** Yields the files to publish, with the files of each list in its place. */
 export async function* winnersOf(
-  tasks: readonly WinningTask[],
+  { tasks, mode }: Pick<PublishRequest, "tasks" | "mode">,
   read: (list: WinningFile) => AsyncIterable<readonly WinningFile[]>,
 ): AsyncGenerator<Winner> {
   const written = new Set(tasks.flatMap(({ outputs }) => outputs.map(({ name }) => name)));
@@ -74,7 +76,9 @@ export async function* winnersOf(
       if (twinOf(output) !== undefined) continue;
       const empty = placeholderOf(output);
       if (empty !== undefined) {
-        if (!written.has(empty)) yield { task, winner: { ...output, name: empty }, isListed: false };
+        // The table that is updated may have files.
+        if (!written.has(empty) && mode === undefined)
+          yield { task, winner: { ...output, name: empty }, isListed: false };
         written.add(empty);
         continue;
       }
@@ -98,15 +102,19 @@ function joined(before: NamedFile, { winners, file }: NamedFile): NamedFile {
   return { winners: [...before.winners, ...winners], file: { ...before.file, bytes, records } };
 }
 
-/** `isShared`: reduce tasks write an output of this name as well. */
+/** `isShared`: reduce tasks write an output of this name as well. `tag` sets the name apart from those of other jobs. */
 export function publishedName(
   task: Pick<WinningTask, "stage" | "stageId" | "index" | "partition">,
   file: Pick<WinningFile, "name" | "path">,
-  { inFolders, isShared }: { readonly inFolders: boolean; readonly isShared: boolean },
+  {
+    inFolders,
+    isShared,
+    tag,
+  }: { readonly inFolders: boolean; readonly isShared: boolean; readonly tag?: string | undefined },
 ): string {
   const { stage, stageId } = task;
   const [name, path] = [placeholderOf(file) ?? file.name, file.path];
-  const end = `-${paddedNumber(numberOf(task))}${extname(path)}`;
+  const end = `${tag === undefined ? "" : `-${tag}`}-${paddedNumber(numberOf(task))}${extname(path)}`;
   if (name === skippedFolder)
     return `${skippedFolder}/part-${stage}${stageId === undefined ? "" : `-${stageId}`}${end}`;
   if (name !== "part" && !isOutputName(name)) {

@@ -10,6 +10,7 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { FanfoldError, isPortableName } from "@fanfold/job";
+import { entriesIn } from "../folder-entries.js";
 import { outputError } from "../os-error.js";
 import { treeRemoval } from "../removed-tree.js";
 import { atOnce, type Steps } from "../steps.js";
@@ -30,10 +31,30 @@ export function stagingDirOf(out: string, jobId: string): string {
     throw new FanfoldError("MESSAGE_INVALID", `not a job id: ${JSON.stringify(jobId)}`);
   const inside = join(out, `${insidePrefix}${jobId}`);
   if (existsSync(inside)) return inside;
+  return join(dirname(out), besidePrefix(out) + jobId);
+}
+
+function besidePrefix(out: string): string {
   const name = basename(out);
   const isShort = Buffer.byteLength(name) <= spelledNameMax;
-  const short = isShort ? name : createHash("sha256").update(name).digest("hex").slice(0, 32);
-  return join(dirname(out), `.${short}.fanfold-${jobId}`);
+  return `.${isShort ? name : createHash("sha256").update(name).digest("hex").slice(0, 32)}.fanfold-`;
+}
+
+/** Returns the jobs that have a staging folder for `out`, and removes the folders that were only partly removed. */
+export function* stagedJobsOf(out: string): Steps<string[]> {
+  const jobs: string[] = [];
+  for (const [folder, prefix] of [
+    [out, insidePrefix],
+    [dirname(out), besidePrefix(out)],
+  ] as const) {
+    for (const { name } of entriesIn(folder)) {
+      yield;
+      if (!name.startsWith(prefix)) continue;
+      if (name.endsWith(discardedSuffix)) yield* treeRemoval(join(folder, name));
+      else jobs.push(name.slice(prefix.length));
+    }
+  }
+  return jobs.filter(isPortableName);
 }
 
 /** Whether the staging folder lies in the output folder, which is then filled file by file. */
@@ -108,7 +129,7 @@ export function* stagingRemoval(out: string, jobId: string): Steps {
 }
 
 /** Stops those who use a folder by its name. */
-function takeAway(folder: string, to: string): void {
+export function takeAway(folder: string, to: string): void {
   try {
     renameSync(folder, to);
   } catch {

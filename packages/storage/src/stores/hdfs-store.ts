@@ -94,6 +94,19 @@ class HdfsStore implements ObjectStore {
       throw new Error(`/${key} was removed while it was written`);
   }
 
+  /** Only the creation is atomic: HDFS cannot make a rename depend on a version. */
+  async writeIf(key: string, bytes: Uint8Array, version: string | undefined): Promise<void> {
+    if (version !== undefined) {
+      if ((await this.#fileAt(key))?.version === version) await this.write(key, bytes);
+      return;
+    }
+    const hidden = hiddenPathOf({ key, id: randomUUID() });
+    await this.#create(hidden, bytes, { createparent: "true" });
+    // Without options, it leaves an existing file alone.
+    await this.#ask("PUT", hidden, { op: "RENAME", destination: `/${key}` });
+    await this.remove(hidden);
+  }
+
   /** Also removes Fanfold's hidden folders once they are empty. Other folders stay: they may have permissions and quotas. */
   async remove(key: string, beforeRetry?: () => Promise<void>): Promise<void> {
     try {

@@ -1,7 +1,7 @@
-/** Tells whose output is at a place in a store, without reading its list of files. */
+/** Reads manifests in a store: their head, which tells whose output it is, or all of one in parts. */
 import type { ManifestHead } from "../manifest.js";
-import { manifestChunkBytes, manifestHeadIn } from "../manifest-text.js";
-import { bufferOf, type InputStore, isMissing, isReplaced } from "./object-store.js";
+import { ManifestParser, type ManifestPart, manifestChunkBytes, manifestHeadIn } from "../manifest-text.js";
+import { bufferOf, chunksOf, type InputStore, isMissing, isReplaced, ObjectMissing } from "./object-store.js";
 
 const triesMax = 3;
 
@@ -26,4 +26,13 @@ async function readHead(store: InputStore, key: string): Promise<ManifestHead | 
   if (found === undefined || found.bytes === 0) return undefined;
   const range = { start: 0, end: Math.min(found.bytes, manifestChunkBytes), version: found.version };
   return manifestHeadIn(bufferOf(await store.read(key, range)));
+}
+
+/** @throws `ObjectMissing`, `ObjectReplaced`; `SyntaxError` if the object is not a manifest */
+export async function* manifestPartsAt(store: InputStore, key: string): AsyncGenerator<ManifestPart> {
+  const found = await store.find(key);
+  if (found === undefined) throw new ObjectMissing(`${key} is gone`);
+  const parser = new ManifestParser();
+  for await (const chunk of chunksOf(store, found, manifestChunkBytes)) yield parser.add(chunk);
+  yield parser.end();
 }

@@ -41,6 +41,11 @@ export interface InputStore {
 export interface ObjectStore extends InputStore {
   /** A store that retries awaits `beforeRetry` each time, and passes on its error: the change may be outdated by then. */
   write(key: string, bytes: Uint8Array, beforeRetry?: () => Promise<void>): Promise<void>;
+  /**
+   * Writes a small object only if the present one has `version`, or without a version only if there is none; otherwise does nothing.
+   * Without this method, two jobs that begin to publish to one path at the same moment may not notice each other.
+   */
+  writeIf?(key: string, bytes: Uint8Array, version: string | undefined): Promise<void>;
   /** Does nothing where there is none. `beforeRetry` is as for `write`. */
   remove(key: string, beforeRetry?: () => Promise<void>): Promise<void>;
   beginUpload(key: string, owner: string): Promise<Upload>;
@@ -76,4 +81,13 @@ export function isMissing(error: unknown): boolean {
 
 export function isReplaced(error: unknown): boolean {
   return (error as Error | undefined)?.name === "ObjectReplaced";
+}
+
+export async function* chunksOf(
+  store: InputStore,
+  { key, bytes, version }: StoredObject,
+  chunkBytes: number,
+): AsyncGenerator<Uint8Array> {
+  for (let start = 0; start < bytes; start += chunkBytes)
+    yield await store.read(key, { start, end: Math.min(bytes, start + chunkBytes), version });
 }

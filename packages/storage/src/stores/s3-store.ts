@@ -86,6 +86,23 @@ export class S3Store implements ObjectStore {
     await askS3(this.#bucket, { method: "PUT", key, body: bytes, beforeRetry });
   }
 
+  async writeIf(key: string, body: Buffer, version: string | undefined): Promise<void> {
+    // Some versions of Ceph match an ETag only without its quotes.
+    const conditions =
+      version === undefined
+        ? [{ "If-None-Match": "*" }]
+        : [version, version.replaceAll('"', "")].map((etag) => ({ "If-Match": etag }));
+    for (const headers of conditions) {
+      try {
+        return void (await askS3(this.#bucket, { method: "PUT", key, body, headers }));
+      } catch (error) {
+        if (!(error instanceof S3Error)) throw error;
+        if (error.status === 501 || error.code === "NotImplemented") return this.write(key, body);
+        if (error.status !== 412 && error.status !== 409 && error.code !== "NoSuchKey") throw error;
+      }
+    }
+  }
+
   async remove(key: string, beforeRetry?: () => Promise<void>): Promise<void> {
     await this.#unlessMissing({ method: "DELETE", key, beforeRetry });
   }

@@ -98,7 +98,7 @@ export class JobWork {
     const open =
       code === undefined ? undefined : () => this.#openings.run(order, bundles.pathOf(code.bundle));
     return outputs.listInputs(
-      order,
+      { ...order, isAlone: this.#isAlone },
       open,
       (message) => lines.addJobWarning(jobId, "planning", message),
       marks,

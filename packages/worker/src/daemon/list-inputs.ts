@@ -6,7 +6,10 @@ import { checkDestination, isInStore, markStaging, planSplits, prepareDestinatio
 import { compressedSplit } from "./compressed-split.js";
 import { hasLocalFiles, outsOf, ViewOfFiles, viewOfError } from "./storage-view.js";
 
-type ListOrder = Extract<WorkerOrder, { type: "listInputs" }>;
+type ListOrder = Extract<WorkerOrder, { type: "listInputs" }> & {
+  /** The job ends with this process. */
+  readonly isAlone?: boolean;
+};
 
 /** Has the job's own code begin, and gives the splits of each input that is a source. */
 type OpenJob = () => Promise<readonly (readonly Split[] | null)[]>;
@@ -20,11 +23,11 @@ export async function listInputs(
   warn?: Warn,
   marks: readonly string[] = order.mark === undefined ? [] : [order.mark],
 ): Promise<WorkerToCoordinator> {
-  const { jobId, sources, splitBytes, keepsNumbers, force } = order;
+  const { jobId, sources, splitBytes, keepsNumbers, force, mode } = order;
   const outs = outsOf(order);
   const view = marks.length > 0 && hasLocalFiles(order) ? new ViewOfFiles() : undefined;
   try {
-    for (const each of outs) await checkDestination(each, { force });
+    for (const each of outs) await checkDestination(each, { force, mode, warn });
     const given = (await open?.()) ?? [];
     const list = new SplitList();
     for (const [source, { inputs, reader }] of sources.entries()) {
@@ -35,7 +38,7 @@ export async function listInputs(
         await list.add(sources.length === 1 ? split : { ...split, source });
       }
     }
-    for (const each of outs) await prepareDestination(each, jobId);
+    for (const each of outs) await prepareDestination(each, jobId, order.isAlone);
     for (const mark of marks)
       for (const each of outs) if (!isInStore(each)) await markStaging(each, jobId, mark);
     return { type: "inputsListed", jobId, splits: list.splits, ...(view && { view: view.end() }) };

@@ -77,6 +77,7 @@ function publicationOf(order: PublishOrder, out: string, recordsDir: string): Pu
     jobId,
     jobName,
     force,
+    mode: order.mode,
     counters,
     inFolders,
     outputNames: order.outputNames,

@@ -25,6 +25,7 @@ export async function uploadedOutputs<F extends OutputFile>(
     inFolders: pipeline !== undefined,
     // Its reduce tasks may write outputs of the same names later.
     isShared: isMap && partitions > 0,
+    isUpdate: assignment.options.mode !== undefined,
     sinks,
     onProgress,
     signal,

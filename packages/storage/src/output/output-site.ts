@@ -1,0 +1,66 @@
+/** The place of an output, on a disk or in an object store, for the code that treats both alike. */
+import type { ManifestFile, ManifestHead } from "../manifest.js";
+import type { ManifestPart } from "../manifest-text.js";
+import { isInStore } from "../stores/object-place.js";
+import type { AfterStep, PublishRequest } from "./publish-request.js";
+import type { ShortManifest } from "./short-manifest.js";
+
+/** A small text that a job keeps at the output. */
+export interface Note {
+  readonly text: string;
+  /** Changes whenever it is written. */
+  readonly version: string;
+  readonly modifiedMs: number;
+}
+
+/** Asked before a change: a worker that was frozen must not go on as if nothing had happened. */
+export type Condition = () => Promise<boolean>;
+
+/** The files of the output itself. Names are relative to it. */
+export interface SiteFiles {
+  head(name: string): Promise<ManifestHead | undefined>;
+  /** @throws if there is no such manifest */
+  parts(name: string): AsyncIterable<ManifestPart>;
+  /** Replaces a manifest atomically, unless the job's staging is gone. */
+  write(jobId: string, name: string, text: AsyncIterable<string>, holds: Condition): Promise<void>;
+  remove(names: readonly string[], holds: Condition): Promise<void>;
+}
+
+/** The staging of the jobs that write the output. */
+export interface SiteStaging {
+  jobs(): Promise<readonly string[]>;
+  exists(jobId: string): Promise<boolean>;
+  owner(jobId: string): Promise<Note | undefined>;
+  setOwner(jobId: string, text: string): Promise<void>;
+  /** Afterwards no worker can publish the job. Undoes an unfinished replacement of the whole output. */
+  remove(jobId: string): Promise<void>;
+}
+
+export interface SiteLock {
+  read(): Promise<Note | undefined>;
+  /** Writes the lock if it is still `present`, as far as the storage can ensure that. Only reading it again tells who has it. */
+  swap(jobId: string, text: string, present: Note | undefined): Promise<void>;
+  remove(jobId: string, holds: Condition): Promise<void>;
+}
+
+/** The files of a job's winning attempts, on their way into an existing table. Each method is idempotent. */
+export interface NewFiles {
+  prepare(): Promise<ShortManifest>;
+  list(): AsyncIterable<ManifestFile>;
+  moveIn(holds: Condition): Promise<void>;
+}
+
+export interface OutputSite {
+  readonly out: string;
+  readonly files: SiteFiles;
+  readonly staging: SiteStaging;
+  readonly lock: SiteLock;
+  newFiles(request: PublishRequest, afterStep: AfterStep): NewFiles;
+}
+
+export async function siteOf(out: string): Promise<OutputSite> {
+  if (!isInStore(out)) return (await import("./folder-site.js")).folderSite(out);
+  const { outputStoreOf } = await import("../stores/known-stores.js");
+  const { store, key } = await outputStoreOf(out);
+  return (await import("./store-site.js")).storeSite(out, store, key);
+}
