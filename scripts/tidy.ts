@@ -99,6 +99,7 @@ const floors: Readonly<Record<string, readonly string[]>> = {
   dataflow: [
     "task",
     "operators",
+    "calls",
     "collect",
     "merge",
     "checks",

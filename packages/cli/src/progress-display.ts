@@ -154,10 +154,16 @@ function fitting([first = "", ...others]: readonly string[], room: number): stri
 /** What matters most comes first. */
 function stageParts(stage: ShownStage): readonly string[] {
   const parts = [`${stage.done}/${counted(stage.tasks, "task")}`];
+  if (stage.calls !== undefined) {
+    const { called, cached, retried } = stage.calls;
+    parts.push(`${countText(called)} called`, `${countText(cached)} cached`, `${countText(retried)} retried`);
+    if (stage.running > 0) parts.push(`${countText(stage.recordsInPerSecond)}/s`);
+  }
   if (stage.failed > 0) parts.push(counted(stage.failed, "failed attempt"));
   const eta = remainingMs(stage);
   if (stage.loopLeftMs !== undefined) parts.push(`up to ${durationText(stage.loopLeftMs)} left`);
   else if (eta !== undefined) parts.push(`about ${durationText(eta)} left`);
+  if (stage.calls !== undefined) return parts;
   parts.push(counted(stage.recordsIn, "record"));
   if (stage.bytesIn > 0) parts.push(bytesText(stage.bytesIn));
   if (stage.running > 0 && stage.bytesInPerSecond > 0) parts.push(`${bytesText(stage.bytesInPerSecond)}/s`);

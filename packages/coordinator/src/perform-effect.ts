@@ -28,6 +28,7 @@ export function performEffect(
     }
     case "stopAttempt":
     case "settleAttempt":
+    case "leaseCalls":
     case "sendMapOutputs":
     case "sendBoundaries":
     case "releaseWorker":

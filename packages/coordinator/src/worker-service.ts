@@ -357,6 +357,7 @@ export class WorkerService {
         });
         return;
       }
+      case "callsRequested":
       case "storageChecked":
         handle({ ...message, workerId });
         return;

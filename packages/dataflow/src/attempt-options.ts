@@ -7,6 +7,7 @@ import {
   type PartitionPiece,
   type Split,
 } from "@fanfold/job";
+import type { CallPorts } from "./calls/call-ports.js";
 import type { RecordSource, SinkFactory, SinkSummary } from "./ports.js";
 import type { MapProgram, Program, ReduceProgram } from "./program.js";
 import type { SegmentSlice } from "./segment/block-reader.js";
@@ -89,6 +90,8 @@ export interface ReduceAttemptOptions extends AttemptOptions<ReduceProgram>, Par
 export interface AttemptPorts {
   readonly source: RecordSource;
   readonly sinks: SinkFactory;
+  /** For the stage of an async step. */
+  readonly calls?: CallPorts | undefined;
 }
 
 export interface AttemptProgress {

@@ -9,6 +9,10 @@ export type {
   MapAttemptResult,
   OutputFile,
 } from "./attempt-options.js";
+export { ownLedger } from "./calls/call-gate.js";
+export { cacheFolderOf } from "./calls/call-keys.js";
+export type { CallPorts, JournalFolder, Journals, JournalWriter, StoredJournal } from "./calls/call-ports.js";
+export { Resources } from "./calls/resources.js";
 export { decodeKey, decodeValue, encodeKey, encodeValue } from "./codec/codec.js";
 export { addPlainPrototype, isPlainPrototype } from "./codec/plain-prototypes.js";
 export { type NumberedWords, type Numbers, numberedBytesMax, TextNumberer } from "./collect/text-numberer.js";

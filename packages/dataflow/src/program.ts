@@ -17,6 +17,8 @@ import {
   type Writer,
   type WriterSpec,
 } from "@fanfold/job";
+import type { SideValues, StepOf } from "@fanfold/planner";
+import type { KeyRange } from "./calls/call-keys.js";
 import type { Observer } from "./checks/observer.js";
 import type { EmitFunction } from "./task/emitter.js";
 
@@ -92,6 +94,17 @@ export interface ReduceChain extends ChainParts {
     | undefined;
   /** Takes each value by itself, if keys do not matter. */
   readonly push?: (row: unknown) => void;
+  readonly calls?: CallChain;
+}
+
+/** Takes the results of an async step. */
+export interface CallChain {
+  readonly step: StepOf<"mapAsync">;
+  /** The keys of the task's rows. */
+  readonly range: KeyRange;
+  sides(): SideValues;
+  /** Takes an encoded result with the position of its row: the place of the task that sent it, and its index there. */
+  take(place: number, index: number, result: Uint8Array): void;
 }
 
 interface ProgramParts<Chain> {
@@ -120,6 +133,8 @@ export interface ReduceProgram extends ProgramParts<ReduceChain> {
   readonly kind: "reduce";
   readonly shuffle: Shuffle;
   readonly join?: JoinSpec | undefined;
+  /** Its chain has `calls`. */
+  readonly makesCalls?: true | undefined;
 }
 
 export type Program = MapProgram | ReduceProgram;

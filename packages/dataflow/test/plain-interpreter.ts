@@ -85,6 +85,10 @@ class PlainRows {
   }
 
   map = (f: UserFunction, side?: Side) => new PlainRows(this.rows.map((row) => call(f, [row], side)));
+  mapAsync = (_name: string, f: UserFunction, { side }: { side?: Side } = {}) =>
+    this.map((row, sides) => f(row, { side: sides }), side);
+  mapBatches = (name: string, f: UserFunction, options: { side?: Side }) =>
+    this.mapAsync(name, (row, context) => (f([row], context) as unknown[])[0], options);
   flatMap = (f: UserFunction, side?: Side) =>
     new PlainRows(this.rows.flatMap((row) => [...(call(f, [row], side) as unknown[])]));
   filter = (f: UserFunction, side?: Side) => new PlainRows(this.rows.filter((row) => call(f, [row], side)));

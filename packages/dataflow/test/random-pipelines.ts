@@ -219,6 +219,18 @@ const rowSteps: readonly Maker[] = [
       }),
     ),
   (from) => same(from, from.pairs.persist()),
+  (from, scope) => {
+    const options = { side: { n: pick(scope, scope.values) }, concurrency: 1 + scope.random(4) };
+    const call = ([key, value]: readonly [Key, unknown], n: unknown) => [key, digest([value, n])];
+    const called =
+      scope.random(2) === 0
+        ? from.pairs.mapAsync(scope.name(), (pair, { side }) => call(pair, side.n), options)
+        : from.pairs.mapBatches(scope.name(), (pairs, { side }) => pairs.map((pair) => call(pair, side.n)), {
+            ...options,
+            size: 3,
+          });
+    return same(from, keyed(called));
+  },
   (from, { random }) => same(from, keyed(from.pairs.sample(random(6) === 0 ? 0 : 1))),
 ];
 

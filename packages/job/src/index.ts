@@ -12,6 +12,16 @@ export {
 export { collect, count, countDistinct, distinct, first, mean, sum } from "./aggregators.js";
 export { approxDistinct } from "./approx-distinct.js";
 export {
+  type CallCounts,
+  type CallLease,
+  CallLedger,
+  type CallLimits,
+  type CallRequest,
+  callLeaseMs,
+  callRenewalMs,
+  callStartsMax,
+} from "./call-ledger.js";
+export {
   type AggregatorPart,
   aggregatesNumbers,
   aggregatorName,
@@ -51,7 +61,7 @@ export {
   reducersMax,
   type TaskContext,
 } from "./definition.js";
-export { describeThrown, missingModuleAdvice } from "./describe-thrown.js";
+export { chainOf, describeThrown, missingModuleAdvice } from "./describe-thrown.js";
 export { ExactSum } from "./exact-sum.js";
 export {
   type ErrorCode,
@@ -181,6 +191,7 @@ export {
   rangePartitioner,
 } from "./partitioners.js";
 export { mayPass } from "./passing-fault.js";
+export type { AsyncOptions, BatchOptions, CallContext, Duration } from "./pipeline/async-steps.js";
 export type { JoinOnKind } from "./pipeline/flat-rows.js";
 export { checkPipeline, definePipeline, isPipeline } from "./pipeline/pipeline.js";
 export type {

@@ -36,6 +36,8 @@ export interface JobOptions {
    * Default true.
    */
   readonly earlyFetch?: boolean;
+  /** The folder or `s3://` path for the results of async steps with `cache`. Default: `.fanfold-cache` beside the output. */
+  readonly cacheDir?: string;
 }
 
 /** Flags and settings take values with a unit, so their names have none. */
@@ -54,8 +56,8 @@ type Unitless<N> = N extends keyof typeof unitless ? (typeof unitless)[N] : N;
 export type JobSettings = { readonly [N in keyof JobOptions as Unitless<N>]?: JobOptions[N] | string };
 
 export interface JobOption {
-  /** What its flag takes: a whole number, a size, a time. A switch is on by default, and its flag turns it off. */
-  readonly kind: "n" | "bytes" | "time" | "switch";
+  /** What its flag takes: a whole number, a size, a time, a folder. A switch is on by default, and its flag turns it off. */
+  readonly kind: "n" | "bytes" | "time" | "dir" | "switch";
   /** Default 1. */
   readonly least?: number;
   readonly most?: number;
@@ -95,6 +97,10 @@ export const jobOptions: Readonly<Record<keyof JobOptions, JobOption>> = {
     help: "how long a cluster keeps the results of a failed job, for fanfold resume (default: 24h for a pipeline, 0 for a job)",
   },
   earlyFetch: { kind: "switch", help: "start reduce tasks only when all maps are done" },
+  cacheDir: {
+    kind: "dir",
+    help: "where async steps cache results, also s3://bucket/path (default: .fanfold-cache beside the output)",
+  },
 };
 
 /** The name of an option in settings files; with hyphens, that of its flag. */
@@ -111,6 +117,10 @@ export function checkedJobOptions(given: { readonly [N in keyof JobOptions]?: un
 
 function check(name: keyof JobOptions, value: unknown): void {
   const { kind, least = 1, most = Number.MAX_SAFE_INTEGER } = jobOptions[name];
+  if (kind === "dir") {
+    if (typeof value === "string" && value !== "") return;
+    throw new FanfoldError("USAGE", `${name} must be the name of a folder.`);
+  }
   const isNumber = Number.isSafeInteger(value) && Number(value) >= least && Number(value) <= most;
   if (kind === "switch" ? typeof value === "boolean" : isNumber) return;
   const from = `from ${least}${least === memoryBytesMin ? " (8M)" : ""}`;

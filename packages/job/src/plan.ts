@@ -101,6 +101,8 @@ export interface Stage {
   readonly isKeptTwice?: true;
   /** How a partition may be cut where it is much larger than others, so that several tasks read it; absent: not at all. */
   readonly cut?: PartitionPiece["by"];
+  /** It calls the function of an async step, so its tasks get no backups. */
+  readonly makesCalls?: true;
   /** The stage that may end the loop before this one's round; then, or when that one is skipped, this one is skipped. */
   readonly unless?: number;
   /** The round of the innermost loop that it belongs to, from 1. Plans of 0f7a39b have it only in the name. */

@@ -63,6 +63,8 @@ export type Needs =
       readonly cut?: PartitionPiece["by"] | undefined;
       /** Steps whose work it does as it reads. */
       readonly absorbs?: readonly number[];
+      /** It calls the function of an async step. */
+      readonly makesCalls?: true;
     }
   /** A value that each task computes from other values. */
   | { readonly type: "computed" }

@@ -2,6 +2,7 @@
 import type { ErrorReport } from "@fanfold/job";
 import type { AttemptId, MapOutputEntry, MapOutputRef, TaskAssignment, TaskResult } from "@fanfold/scheduler";
 import type { SnapshotName, SnapshotSignal } from "@fanfold/snapshot";
+import { type CallsRequested, callsRequested, type LeaseCalls, leaseCallsFields } from "./call-schemas.js";
 import {
   type LinkCount,
   linkCounts,
@@ -68,6 +69,9 @@ export type DaemonToExecutor =
       readonly read: number;
       readonly sources: SegmentSources;
     }
+  | LeaseCalls
+  /** The job is over: dispose of the resources of its async steps. The answer is `jobReleased`. */
+  | { readonly type: "releaseJob"; readonly jobId: string }
   /** Abort the attempt at hand; answered by nothing. An executor that does not end it in time is killed. */
   | { readonly type: "stop"; readonly attempt: AttemptId };
 
@@ -81,6 +85,8 @@ export type ExecutorToDaemon =
     }
   /** A reduce attempt has all its segments, or gives up: from here on its node is gone, and this is what it received. */
   | { readonly type: "fetched"; readonly attempt: AttemptId; readonly counts: readonly LinkCount[] }
+  | CallsRequested
+  | { readonly type: "jobReleased"; readonly jobId: string }
   /** First on the link: ready for work. */
   | { readonly type: "ready"; readonly executorId: string }
   /** A few times a second while it runs. */
@@ -148,6 +154,8 @@ const daemonToExecutor = s.variant<DaemonToExecutor>("type", [
     read: s.whole,
     sources,
   }),
+  s.record<LeaseCalls>(leaseCallsFields),
+  s.record<ToExecutor<"releaseJob">>({ type: s.literal("releaseJob"), jobId: s.name }),
   s.record<ToExecutor<"stop">>({ type: s.literal("stop"), attempt: s.attemptId }),
 ]);
 
@@ -164,6 +172,8 @@ const executorToDaemon = s.variant<ExecutorToDaemon>("type", [
     part: picturePart,
   }),
   s.record<FromExecutor<"fetched">>({ type: s.literal("fetched"), attempt: s.attemptId, counts: linkCounts }),
+  callsRequested,
+  s.record<FromExecutor<"jobReleased">>({ type: s.literal("jobReleased"), jobId: s.name }),
   s.record<FromExecutor<"ready">>({ type: s.literal("ready"), executorId: s.name }),
   s.record<FromExecutor<"progress">>({
     type: s.literal("progress"),

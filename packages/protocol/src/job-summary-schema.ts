@@ -26,6 +26,9 @@ const stage = s.record<Stage>({
   bytesOut: s.amount,
   recordsInPerSecond: s.amount,
   bytesInPerSecond: s.amount,
+  calls: s.optional(
+    s.record<NonNullable<Stage["calls"]>>({ called: s.amount, cached: s.amount, retried: s.amount }),
+  ),
   metrics: s.numbersByName,
   startedMs: s.orNull(s.amount),
   finishedMs: s.orNull(s.amount),

@@ -221,6 +221,7 @@ const stage: SchemaOf<Stage> = record<Stage>({
   unless: optional(whole),
   round: optional(whole),
   isKeptTwice: optional(literalTrue),
+  makesCalls: optional(literalTrue),
   cut: optional(oneOf(["keys", "rows"])),
 });
 
@@ -239,7 +240,7 @@ const furtherFolders: SchemaOf<NonNullable<JobSpec["folders"]>> = list(
 const howToRun = Object.fromEntries(
   Object.entries(jobOptions).map(([name, { kind }]) => [
     name,
-    optional<unknown>(kind === "switch" ? flag : whole),
+    optional<unknown>(kind === "switch" ? flag : kind === "dir" ? path : whole),
   ]),
 ) as { readonly [N in keyof JobOptions]-?: SchemaOf<Required<JobOptions>[N]> };
 
@@ -395,6 +396,7 @@ export const taskAssignment: SchemaOf<TaskAssignment> = record<TaskAssignment>({
   sampleRecordsMax: optional(whole),
   replica: optional(record<ReplicaTarget>({ workerId: name, shuffleUrl: path })),
   boundaryCount: optional(whole),
+  winner: optional(attemptId),
   pipeline: optional(record<NonNullable<TaskAssignment["pipeline"]>>({ stage, tasks: whole, digest })),
 });
 

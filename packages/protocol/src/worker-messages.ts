@@ -22,6 +22,7 @@ import type {
   WorkerInfo,
 } from "@fanfold/scheduler";
 import type { SnapshotName } from "@fanfold/snapshot";
+import { type CallsRequested, callsRequested, type LeaseCalls, leaseCallsFields } from "./call-schemas.js";
 import { type ClusterMembers, clusterMembers } from "./cluster-members.js";
 import {
   type PartMessage,
@@ -79,6 +80,7 @@ export type WorkerToCoordinator =
       readonly view: StorageView;
     }
   | Probed
+  | CallsRequested
   | {
       readonly type: "outputPublished";
       readonly jobId: string;
@@ -121,6 +123,7 @@ export type WorkerOrder =
   | Omit<CheckStorage, "workerId">
   | { readonly type: "leaveOut"; readonly jobId: string; readonly reason: string }
   | Probe
+  | LeaseCalls
   | Omit<PublishOutput, "workerId">
   | { readonly type: "dropOutputs"; readonly jobId: string; readonly stage: number }
   | { readonly type: "discardJob"; readonly jobId: string; readonly out: string | null }
@@ -179,6 +182,7 @@ const workerToCoordinator = s.variant<WorkerToCoordinator>("type", [
     view: storageView,
   }),
   probed as s.SchemaOf<WorkerToCoordinator>,
+  callsRequested,
   s.record<FromWorker<"heartbeat">>({
     type: s.literal("heartbeat"),
     progress: s.list(s.attemptProgress),
@@ -235,6 +239,7 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
     cluster: clusterMembers,
     epoch: s.whole,
   }),
+  s.record<FromCoordinator<"leaseCalls">>({ ...leaseCallsFields, epoch: s.whole }),
   s.record<FromCoordinator<"probe">>({ ...probeFields, epoch: s.whole }),
   s.record<FromCoordinator<"leaveOut">>({
     type: s.literal("leaveOut"),

@@ -4,7 +4,14 @@
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { type AttemptSettings, compile, decodeValue, PlanRun, type TaskOutcome } from "@fanfold/dataflow";
+import {
+  type AttemptSettings,
+  type CallPorts,
+  compile,
+  decodeValue,
+  PlanRun,
+  type TaskOutcome,
+} from "@fanfold/dataflow";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -35,9 +42,10 @@ export async function runSequentially(
   job: AnyJob | AnyPipeline,
   spec: JobSpec,
   dir: string,
+  calls?: CallPorts,
 ): Promise<SequentialRun> {
   const run = new Run(job, spec, dir, await resolveParams(job, decodeValue(spec.params as Uint8Array)));
-  return await run.all(await splitsOf(spec));
+  return await run.all(await splitsOf(spec), calls);
 }
 
 /** Of all inputs, one after the other. */
@@ -73,14 +81,14 @@ class Run {
     this.#params = params;
   }
 
-  async all(splits: readonly Split[]): Promise<SequentialRun> {
+  async all(splits: readonly Split[], calls: CallPorts | undefined): Promise<SequentialRun> {
     const { plan } = this.#spec;
     const code = compile(this.#job, this.#params);
     const run = new PlanRun(
       { plan, splits, partitions: this.#partitions(), code },
       {
         attempt: (stage, task) => this.#options(stage.kind, task),
-        ports: taskPorts,
+        ports: (task) => ({ ...taskPorts(task), calls }),
         onWarning: () => undefined,
         onOutcome: (stage, task, outcome) => this.#add(stage, task, outcome),
       },

@@ -125,7 +125,7 @@ async function sequentially(
   };
   try {
     const job = code.load({ chance: new Chance(seed), clock, impurities, onExit });
-    const run = await runSequentially(job, spec, dir);
+    const run = await runSequentially(job, spec, dir, code.calls);
     // Code that caught what was thrown in the place of its end has gone on as it could not have.
     if (ended === undefined) return run;
   } catch (error) {

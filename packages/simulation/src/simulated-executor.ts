@@ -108,7 +108,8 @@ function meansOf(host: ExecutorHost, { process, chance, exit }: ExecutorLife): E
     host.onAttempt(process, basename(options.workDir).split("-").slice(-4, -2).join("/"));
     const told: AttemptProgress[] = [];
     const onProgress = (progress: AttemptProgress): void => void told.push(progress);
-    const result = await host.world.work(() => runTask({ ...options, onProgress }, ports), process);
+    const own = { ...ports, calls: host.code.calls };
+    const result = await host.world.work(() => runTask({ ...options, onProgress }, own), process);
     const durationMs = chance.between(attemptMs.least, attemptMs.most) * host.slowness();
     for (let step = 1; step <= progressSteps; step += 1) {
       await pause(clock, durationMs / progressSteps);

@@ -9,6 +9,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import type { CallPorts } from "@fanfold/dataflow";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -17,6 +18,7 @@ import {
   FanfoldError,
   isPipeline,
 } from "@fanfold/job";
+import { journalsAt } from "@fanfold/storage";
 import type { Clock } from "@fanfold/transport";
 import { defaultExportOf } from "@fanfold/worker";
 import type { Bundle } from "fanfold";
@@ -50,10 +52,14 @@ export class UserCode {
   readonly token: Uint8Array;
   readonly digest: string;
   readonly jobFile: string;
+  /** All runs share the results of async steps, so each row is called once however many seeds there are. */
+  readonly calls: CallPorts;
   readonly #body: Body;
   readonly #require: NodeJS.Require;
 
-  private constructor(body: Body, jobFile: string) {
+  private constructor(body: Body, jobFile: string, dir: string) {
+    const places = { out: null, localDir: dir, cacheDir: undefined };
+    this.calls = { journals: journalsAt({ jobId: "simulated", attempt: "any", ...places }) };
     this.token = Buffer.from("simulated bundle");
     this.jobFile = jobFile;
     this.digest = createHash("sha256").update(this.token).digest("hex");
@@ -91,7 +97,7 @@ export class UserCode {
     // Nothing before the code but on its own first line, or the map would be of other lines.
     writeFileSync(path, `module.exports = (function (${parameters}) {${code}\n});\n${inline}\n`);
     process.setSourceMapsEnabled(true);
-    return new UserCode(createRequire(pathToFileURL(path))(path) as Body, bundle.jobFile);
+    return new UserCode(createRequire(pathToFileURL(path))(path) as Body, bundle.jobFile, dir);
   }
 
   /** The job or pipeline, as a process that has just started sees it. @throws `JOB_LOAD_FAILED`, `JOB_INVALID`, `EXECUTOR_EXITED` */

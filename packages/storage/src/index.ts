@@ -18,6 +18,7 @@ export { outputError } from "./os-error.js";
 export { confined, isConfined } from "./output/confined-path.js";
 export { deliverOutputs } from "./output/delivered-outputs.js";
 export { checkDestination, discardDestination, prepareDestination } from "./output/destination.js";
+export { cacheDirBeside, cacheDirName, journalsAt } from "./output/journal-places.js";
 export { downloadValues, uploadOutputs } from "./output/object-staging.js";
 export { commitPublication, preparePublication, publish } from "./output/publication.js";
 export type { AfterStep, PublishRequest, WinningFile, WinningTask } from "./output/publish-request.js";

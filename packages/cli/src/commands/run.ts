@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { setImmediate } from "node:timers/promises";
 import { jobOptions, settingName, writerFacts } from "@fanfold/job";
-import { makeTemporaryFolder, spoolStandardInput } from "@fanfold/storage";
+import { cacheDirName, makeTemporaryFolder, spoolStandardInput } from "@fanfold/storage";
 import { bundleJob, FanfoldError, type JobResult, prepareRun, runJob, type SubmitOptions } from "fanfold";
 import { type Runner, runThere, wordsForEngine } from "../engine-run.js";
 import { withoutResults } from "../error-text.js";
@@ -37,6 +37,7 @@ export interface RunCommandOptions extends Omit<SubmissionOptions, "out"> {
   readonly out?: string;
   readonly workers?: number;
   readonly tempDir?: string;
+  readonly cacheDir?: string;
   readonly inline: boolean;
   readonly runner?: Runner;
 }
@@ -84,7 +85,10 @@ export async function run(
     const out = hasFolder ? options.out! : join(scratch ?? "", "output");
     if (options.out === undefined)
       await checkWritesToSinks(jobFile, { ...submitOptions(options), inputs, out });
-    const result = await runToEnd(jobFile, inputs, out, options);
+    const result = await runToEnd(jobFile, inputs, out, {
+      ...(hasFolder ? {} : { cacheDir: cacheDirName }),
+      ...options,
+    });
     isKept = options.out === undefined && hasRecords(result);
     if (toStdout) await writeToStdout(result, out);
     else if (options.json) printJson(resultJson(result));

@@ -85,7 +85,8 @@ export function findSetting(setting: Setting, sources: SettingSources): FoundSet
   for (const { path, values } of sources.files) {
     const given = values.get(setting.name);
     if (given === undefined) continue;
-    const located = setting.isPath ? resolve(dirname(path), String(given)) : given;
+    const located =
+      setting.isPath && !String(given).includes("://") ? resolve(dirname(path), String(given)) : given;
     return { value: parse(setting.option, located, `"${setting.name}" in ${path}`), source: path };
   }
   return undefined;

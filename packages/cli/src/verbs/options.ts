@@ -101,6 +101,7 @@ const parsers: Readonly<Record<string, (text: string, least?: number) => number>
 /** The options of the job itself, as flags and as settings. */
 export const howToRun: readonly Option[] = Object.entries(jobOptions).map(([name, { kind, least, help }]) => {
   const flag = settingName(name).replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+  if (kind === "dir") return settable(option(`--${flag} <dir>`, help), { isPath: true });
   const parse = parsers[kind];
   if (parse === undefined) return settable(new Option(`--no-${flag}`, help));
   return settable(option(`--${flag} <${kind}>`, help, (text) => parse(text, least)));

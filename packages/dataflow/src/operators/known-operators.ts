@@ -9,6 +9,7 @@ import { joinOn } from "./join-on.js";
 import { keyBy } from "./key-by.js";
 import { kept, lastRows } from "./loop.js";
 import { filter, flatMap, map, mapValues } from "./map.js";
+import { mapAsync, results } from "./map-async.js";
 import type { OperatorKind } from "./operator.js";
 import { reduce, total } from "./reduce.js";
 import { sample } from "./sample.js";
@@ -23,6 +24,8 @@ const kinds: { readonly [T in Step["type"]]: OperatorKind<StepOf<T>> } = {
   flatMap,
   filter,
   mapValues,
+  mapAsync,
+  results,
   keyBy,
   reduce,
   total,

@@ -21,7 +21,7 @@ export interface TaskGiven {
 /** @throws `VALUE_TOO_LARGE`, `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE` */
 export function programOfStage(
   pipeline: PipelineSteps,
-  { steps, output }: Stage,
+  { steps, output, makesCalls }: Stage,
   given: TaskGiven | undefined,
 ): Program {
   const stage = steps!;
@@ -67,6 +67,7 @@ export function programOfStage(
     kind: "reduce",
     shuffle,
     join: kind.join?.(head, place),
+    makesCalls,
     open: (task) => new StageChain(place, work, pairs, task).ofShuffle(),
   };
 }

@@ -22,6 +22,9 @@ import {
 } from "@fanfold/job";
 import { boundariesOf } from "@fanfold/placement";
 import type { AttemptPorts, AttemptSettings } from "../attempt-options.js";
+import { ownLedger } from "../calls/call-gate.js";
+import type { CallLink } from "../calls/call-ports.js";
+import { Resources } from "../calls/resources.js";
 import type { Compiled } from "../compile.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import { readSegmentIndex } from "../segment/segment-index.js";
@@ -66,6 +69,9 @@ export class PlanRun {
   readonly #skipped = new Set<number>();
   readonly #observed: ObservedStage[] = [];
   readonly #topics = new Set<string>();
+  readonly #resources = new Resources();
+  /** By the stage of an async step. */
+  readonly #ledgers = new Map<number, CallLink>();
   #hasSkips = false;
 
   constructor(job: PlannedJob, host: PlanHost) {
@@ -76,13 +82,21 @@ export class PlanRun {
 
   /** Runs every task once. @throws as `runTask`. */
   async all(): Promise<void> {
-    for (const stage of this.#job.plan.stages) await this.#complete(stage);
+    try {
+      for (const stage of this.#job.plan.stages) await this.#complete(stage);
+    } finally {
+      await this.#resources.dispose();
+    }
   }
 
   /** Runs one task, after all tasks that it needs. @throws as `runTask`. */
   async task(stage: Stage, task: number): Promise<TaskOutcome> {
-    for (const id of stage.after) await this.#complete(this.#job.plan.stages[id]!);
-    return this.#run(stage, task);
+    try {
+      for (const id of stage.after) await this.#complete(this.#job.plan.stages[id]!);
+      return await this.#run(stage, task);
+    } finally {
+      await this.#resources.dispose();
+    }
   }
 
   async #complete(stage: Stage): Promise<void> {
@@ -131,7 +145,10 @@ export class PlanRun {
   async #run(stage: Stage, task: number): Promise<TaskOutcome> {
     const options = this.#optionsOf(stage, task);
     const split = splitIndexOf(stage, task, this.#planned);
-    const outcome = await runTask(options, this.#host.ports(options, stage, split));
+    const ports = this.#host.ports(options, stage, split);
+    if (stage.makesCalls && !this.#ledgers.has(stage.id)) this.#ledgers.set(stage.id, ownLedger());
+    const calls = { resources: this.#resources, link: this.#ledgers.get(stage.id), ...ports.calls };
+    const outcome = await runTask(options, { ...ports, calls });
     for (const { topic, text } of outcome.warnings ?? []) this.#warn(topic, text);
     this.#host.onOutcome?.(stage, task, outcome);
     return outcome;

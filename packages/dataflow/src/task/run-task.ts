@@ -11,6 +11,7 @@ import type {
 } from "../attempt-options.js";
 import { slicesOfPiece } from "../merge/partition-piece.js";
 import { runAttempt } from "./attempt.js";
+import { CallFeed } from "./call-feed.js";
 import { JoinFeed } from "./join-feed.js";
 import { glimpsesOf } from "./sampled-split.js";
 import { ShuffleFeed } from "./shuffle-feed.js";
@@ -68,6 +69,8 @@ export async function runReduceAttempt(
   options: ReduceAttemptOptions,
   ports: AttemptPorts,
 ): Promise<ReduceAttemptResult> {
+  if (options.program.makesCalls)
+    return await runAttempt(options, ports, (attempt, told) => new CallFeed(attempt, told, ports.calls));
   const Feed = options.program.join === undefined ? ShuffleFeed : JoinFeed;
   return await runAttempt(withPiece(options), ports, (attempt, told) => new Feed(attempt, told));
 }

@@ -9,7 +9,7 @@ import {
   type JobOptions,
 } from "@fanfold/job";
 import type { JobChange } from "@fanfold/scheduler";
-import { makeTemporaryFolder } from "@fanfold/storage";
+import { makeTemporaryFolder, resolveLocation } from "@fanfold/storage";
 import { checkCall } from "../call-options.js";
 import { type BundleOptions, bundleJob } from "../submission/bundle-job.js";
 import { changeOf, submittedAgain } from "../submission/job-change.js";
@@ -104,7 +104,11 @@ async function changeFor(
   const { module, from } = options;
   const { bundle, plan, options: before } = job.spec;
   const given = checkedJobOptions(options);
-  const changed = { ...before, ...given };
+  const changed = {
+    ...before,
+    ...given,
+    ...(given.cacheDir && { cacheDir: resolveLocation(given.cacheDir) }),
+  };
   if (module === undefined && from === undefined)
     return Object.keys(given).length === 0 ? undefined : [{ bundle, plan, options: changed, anew: [] }];
   const dir = makeTemporaryFolder("fanfold-resume-");

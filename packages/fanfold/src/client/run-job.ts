@@ -133,7 +133,11 @@ async function runOn<J extends AnyJob | AnyPipeline>(
   // Without an output folder, the job publishes into a folder that goes with its other files.
   const out = resolveLocation(options.out ?? join(dir, "output"));
   // What is left of a job is removed when it ends.
-  const submission = await prepareRun(bundle, { ...options, keepMs: 0, out }, { dir, collectRecords });
+  const submission = await prepareRun(
+    bundle,
+    { ...options, keepMs: 0, out },
+    { dir, collectRecords, hidesOutput: options.out === undefined },
+  );
   const { target } = cluster;
   const jobId = await submit(submission, target);
   cluster.beginJob(jobId, out);

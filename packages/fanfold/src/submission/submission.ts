@@ -24,7 +24,7 @@ import {
 } from "@fanfold/job";
 import type { PipelineSteps } from "@fanfold/planner";
 import type { JobSpec } from "@fanfold/scheduler";
-import { isWithin, outputError, resolveLocation } from "@fanfold/storage";
+import { cacheDirBeside, cacheDirName, isWithin, outputError, resolveLocation } from "@fanfold/storage";
 import { loadDefinition, resolveParams } from "@fanfold/worker";
 import { warnOnce } from "../call-options.js";
 import type { Bundle, BundleOptions } from "./bundle-job.js";
@@ -73,6 +73,8 @@ interface Place {
   /** For the bundle, to load the definition from. */
   readonly dir: string;
   readonly collectRecords: boolean;
+  /** The output folder is temporary, so no cache goes beside it. */
+  readonly hidesOutput?: boolean;
 }
 
 /** @throws as `prepareRun`; `USAGE` for a pipeline. */
@@ -102,6 +104,7 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
     options: {
       memoryBytes: memoryBytesDefault,
       ...checkedJobOptions({ ...options, reducers: options.reducers ?? definition.reducers }),
+      ...cachePart(code.pipeline, options, place),
       force: options.force ?? false,
       ...modePart(options),
       collectRecords: place.collectRecords,
@@ -125,6 +128,19 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
   const sinks = sinkPart(code.sinks);
   if (sinks.sinks !== undefined) checkHasOut(options);
   return { bundle, pipeline, steps, spec: { ...common, ...spec, ...sinks, ...toldPart(steps.warnings) } };
+}
+
+/** Only a pipeline with a cached step has a cache. */
+function cachePart(
+  pipeline: PipelineSteps | undefined,
+  { cacheDir, out }: SubmitOptions,
+  { hidesOutput = false }: Place,
+): Pick<JobOptions, "cacheDir"> {
+  if (cacheDir !== undefined) return { cacheDir: resolveLocation(cacheDir) };
+  if (!pipeline?.steps.some((step) => step.type === "mapAsync" && step.policy.version !== undefined))
+    return {};
+  const isBeside = out !== undefined && !hidesOutput;
+  return { cacheDir: isBeside ? cacheDirBeside(resolveLocation(out)) : resolveLocation(cacheDirName) };
 }
 
 /** Prints the warnings now, because the job may wait or never be followed. The job keeps them too. */

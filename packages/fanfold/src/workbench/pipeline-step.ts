@@ -42,7 +42,8 @@ function stepNamed({ steps, sources, name }: PipelineSteps, wanted: string): num
       ("name" in step && step.name === wanted) ||
       (step.type === "input" && !step.withPath && sources[step.source]!.name === wanted),
   );
-  if (found >= 0) return found;
+  // The next step has the results of an async step in order.
+  if (found >= 0) return steps[found]!.type === "mapAsync" ? found + 1 : found;
   const named = steps.flatMap((step) => ("name" in step ? [step.name] : []));
   const names = [...sources.map((source) => source.name), ...named].map((each) => `"${each}"`);
   const more = names.length > stepsShown ? `, and ${names.length - stepsShown} more` : "";

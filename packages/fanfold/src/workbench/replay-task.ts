@@ -14,7 +14,7 @@ import {
 } from "@fanfold/dataflow";
 import { FanfoldError, type JobLog, type Split, type Stage } from "@fanfold/job";
 import { stageLabel } from "@fanfold/scheduler";
-import { taskPorts } from "@fanfold/storage";
+import { journalsAt, taskPorts } from "@fanfold/storage";
 import { loadDefinition, resolveParams } from "@fanfold/worker";
 import type { ReplayedJob } from "../client/fetch-job.js";
 import { splitsOfInputs } from "./input-splits.js";
@@ -121,7 +121,14 @@ function planRun(replay: Replay): PlanRun {
       ports: (task, stage) => {
         const isAskedFor = stage === replay.stage && task.taskIndex === options.task;
         const { source, sinks } = taskPorts(task);
-        return { source, sinks: (isAskedFor ? options.sinks : undefined) ?? sinks };
+        const {
+          out,
+          options: { cacheDir },
+        } = job.spec;
+        // An async step that is replayed itself calls for all its rows, and stores nothing.
+        const places = { jobId: job.summary.id, attempt: "replay", out, cacheDir, localDir: task.workDir };
+        const calls = isAskedFor ? undefined : ({ journals: journalsAt(places), ifMissing: "fail" } as const);
+        return { source, sinks: (isAskedFor ? options.sinks : undefined) ?? sinks, calls };
       },
     },
   );

@@ -10,6 +10,7 @@ import type { Reader, Source, Writer } from "../formats/format.js";
 import type { Key } from "../key.js";
 import type { StandardSchema } from "../standard-schema.js";
 import type { TransactionalSink } from "../transactional-sink.js";
+import type { AsyncOptions, BatchOptions, CallContext } from "./async-steps.js";
 import type { Flat, JoinedRow, JoinFields, JoinOnKind } from "./flat-rows.js";
 
 declare const planned: unique symbol;
@@ -68,6 +69,21 @@ export interface Rows<T> extends Planned {
   flatMap<U, S extends Sides = NoSides>(
     f: (row: T, side: Given<S>, context: StepContext) => Iterable<U>,
     side?: S,
+  ): Rows<U>;
+  /**
+   * Maps rows by a function that waits or is expensive, such as a call of an API. Limits hold for the whole job. Results are journaled, so
+   * a failure does not repeat finished calls, and equal rows share one call. Rows and results must be plain data; their order is kept.
+   */
+  mapAsync<U, R = undefined, S extends Sides = NoSides>(
+    name: string,
+    f: (row: T, context: CallContext<R, Given<S>>) => U | PromiseLike<U>,
+    options?: AsyncOptions<T, R, S>,
+  ): Rows<U>;
+  /** Works like `mapAsync`, but `f` gets up to `size` rows and returns one result for each. */
+  mapBatches<U, R = undefined, S extends Sides = NoSides>(
+    name: string,
+    f: (rows: T[], context: CallContext<R, Given<S>>) => readonly U[] | PromiseLike<readonly U[]>,
+    options: BatchOptions<T, R, S>,
   ): Rows<U>;
   /** Keeps the rows for which `f` is true. A type guard narrows the type of the rows. */
   filter<U extends T, S extends Sides = NoSides>(

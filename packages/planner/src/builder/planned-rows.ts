@@ -21,7 +21,9 @@ import type { GroupsStep } from "../steps/groups.js";
 import { joinKinds } from "../steps/join.js";
 import { isFilter, joinArguments } from "../steps/join-on.js";
 import type { KindOfStep } from "../steps/known-steps.js";
+import type { MapAsyncStep } from "../steps/map-async.js";
 import { orderOf } from "../steps/order-by.js";
+import { callPolicyOf } from "./call-policy.js";
 import { type MethodsOf, Planned, PlannedValue } from "./planned.js";
 
 type KeyOf = (row: unknown) => Key;
@@ -37,6 +39,14 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
 
   filter(f: unknown, side?: unknown): PlannedRows {
     return this.#same(this.each("filter", f, side));
+  }
+
+  mapAsync(name: unknown, f: unknown, options?: unknown): PlannedRows {
+    return this.#calls("mapAsync", name, f, options);
+  }
+
+  mapBatches(name: unknown, f: unknown, options: unknown): PlannedRows {
+    return this.#calls("mapBatches", name, f, options);
   }
 
   keyBy(key: unknown, value?: unknown): KeyedRows {
@@ -206,6 +216,25 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     return { type, of: this.step, run: this.function<RowFunction>(f, type), side: this.sides(side, type) };
   }
 
+  #calls(method: "mapAsync" | "mapBatches", given: unknown, f: unknown, options: unknown): PlannedRows {
+    if (typeof given === "function" || typeof f !== "function")
+      throw this.list.invalid(
+        `${method} takes a name and a function, as in ${method}("label", async (…) => …)`,
+      );
+    const [name, what] = [this.list.name(given), `${method}("${String(given)}")`];
+    const policy = this.checked(what, () => callPolicyOf(options, method === "mapBatches"));
+    const side = this.sides((options as { readonly side?: unknown } | undefined)?.side, what);
+    const of = this.list.add({
+      type: "mapAsync",
+      name,
+      of: this.step,
+      run: f as MapAsyncStep["run"],
+      side,
+      policy,
+    });
+    return this.#then({ type: "results", name: this.list.freeName(`${String(given)} results`), of });
+  }
+
   #then(step: KindOfStep): PlannedRows {
     return new PlannedRows(this.list, this.list.add(step));
   }
@@ -290,7 +319,7 @@ function pairsOf({ map }: AnyJob, name: string): RowFunction {
 export function promiseRefused(name: string): FanfoldError {
   return new FanfoldError(
     "USER_CODE_FAILED",
-    `the function of ${name} returned a promise; functions of a pipeline must return at once`,
+    `the function of ${name} returned a promise; use mapAsync() for a function that awaits`,
   );
 }
 

@@ -26,7 +26,7 @@ export class Planned {
     if (typeof f !== "function") throw this.list.invalid(`${what} takes a function, not ${shown(f)}`);
     if (isAsyncFunction(f))
       throw this.list.invalid(
-        `${what} cannot take an async function: its result would be a promise. Functions of a pipeline must return at once; the map of defineJob() may await`,
+        `${what} cannot take an async function: its result would be a promise. Use mapAsync("name", f) or mapBatches() for a function that awaits`,
       );
     return f as F;
   }

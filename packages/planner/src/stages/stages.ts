@@ -91,6 +91,9 @@ class StageList {
       ...(values.length === 0 ? {} : { values }),
       ...(exchanges.length > 0 && this.#roundHeads.has(head) ? { isKeptTwice: true as const } : {}),
       ...(maySplit && needs?.type === "shuffle" ? { cut: needs.cut! } : {}),
+      ...(needs?.type === "shuffle" && needs.makesCalls && !draft.isStored
+        ? { makesCalls: true as const }
+        : {}),
       ...(unless === undefined ? {} : { unless }),
       ...(round === undefined ? {} : { round: round.number }),
     };

@@ -11,6 +11,7 @@ import { type KeyByStep, keyBy } from "./key-by.js";
 import { type LimitStep, limit } from "./limit.js";
 import { type KeptStep, kept, type LastRowsStep, type LastValueStep, lastRows, lastValue } from "./loop.js";
 import { type MapStep, map } from "./map.js";
+import { type MapAsyncStep, mapAsync, type ResultsStep, results } from "./map-async.js";
 import { type OrderByStep, orderBy } from "./order-by.js";
 import { type ReduceStep, reduce, type TotalStep, total } from "./reduce.js";
 import { type SampleStep, sample } from "./sample.js";
@@ -24,6 +25,8 @@ import { type WithFieldsStep, withFields } from "./with-fields.js";
 export type KindOfStep =
   | InputStep
   | MapStep
+  | MapAsyncStep
+  | ResultsStep
   | KeyByStep
   | ReduceStep
   | TotalStep
@@ -56,6 +59,8 @@ const kinds: { readonly [T in KindOfStep["type"]]: StepKind<StepOf<T>> } = {
   flatMap: map,
   filter: map,
   mapValues: map,
+  mapAsync,
+  results,
   keyBy,
   reduce,
   total,

@@ -9,6 +9,7 @@ import {
   type AttemptSettings,
   compile,
   decodeValue,
+  ownLedger,
   type PlannedJob,
   plannedTaskOf,
   readSegmentIndex,
@@ -27,6 +28,7 @@ import { boundariesOf } from "@fanfold/placement";
 import {
   deliverOutputs,
   isInStore,
+  journalsAt,
   prepareAttemptOutputDir,
   stagingDirOf,
   taskPorts,
@@ -148,7 +150,16 @@ async function run(job: EngineJob, order: TaskOrder, links: TaskSetting): Promis
     // The engine compresses what it moves.
     compression: "none",
   });
-  const outcome = await runTask(options, taskPorts(options));
+  const {
+    jobId,
+    out,
+    options: { cacheDir },
+  } = job;
+  const attempt = `${order.stage}-${order.task}-${order.id}`;
+  const journals = journalsAt({ jobId, attempt, out, cacheDir, localDir: links.workDir });
+  // No leader divides the limits of an async step here, so each task has a fixed part.
+  const calls = { journals, link: ownLedger(job.partitions) };
+  const outcome = await runTask(options, { ...taskPorts(options), calls });
   if (outcome.segment !== undefined)
     await sendSegment(outcome.segment.path, segmentPartitions(stage, job.partitions), order.task, links);
   const { sinks } = options.program.outputs;

@@ -54,6 +54,11 @@ export function assignmentOf(
     readOf(job, read, index < (plan.values?.length ?? 0) ? 0 : place.partition),
   );
   const split = splitOf(job, stage, attempt.task);
+  const { columns } = stage;
+  const winner =
+    plan.makesCalls && columns.hasWinner(attempt.task)
+      ? { ...attempt, attempt: columns.attempt[attempt.task]!, epoch: columns.epoch[attempt.task]! }
+      : undefined;
   return {
     ...all,
     kind: plan.kind,
@@ -64,6 +69,7 @@ export function assignmentOf(
       : {}),
     ...(boundaries === undefined ? {} : { boundaryCount: boundaries.length }),
     ...(replica === undefined ? {} : { replica }),
+    ...(winner === undefined ? {} : { winner }),
     ...(digest === undefined ? {} : { pipeline: { stage: plan, tasks: stage.tasks, digest } }),
   };
 }

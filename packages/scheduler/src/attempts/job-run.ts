@@ -37,6 +37,8 @@ export interface AttemptRun {
   readonly isAdopted: boolean;
   hasReported: boolean;
   progress: Progress;
+  /** The last reported metrics, for the stage of an async step. */
+  metrics?: Readonly<Record<string, number>>;
 }
 
 export class JobRun {

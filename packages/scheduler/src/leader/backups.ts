@@ -38,6 +38,8 @@ export class Backups {
   }
 
   #backUp(run: JobRun, stage: StageRun, nowMs: number): void {
+    // A second attempt would pay for the same calls again.
+    if (stage.table.stage.makesCalls) return;
     if (stage.running === 0 || stage.pending.size > 0 || nowMs - stage.surveyedMs < backupCheckMs) return;
     stage.surveyedMs = nowMs;
     if (!run.areInputsThere(stage)) return;

@@ -18,6 +18,7 @@ import type { JobTable } from "../table/job-table.js";
 import { describeJob } from "../view/describe-job.js";
 import type { JobSummary } from "../view/job-summary.js";
 import { Backups } from "./backups.js";
+import { CallLeases } from "./call-leases.js";
 import { Departures } from "./departures.js";
 import { Dispatcher } from "./dispatcher.js";
 import { LeaderState } from "./leader-state.js";
@@ -41,6 +42,7 @@ export class Scheduler {
   readonly #dispatcher: Dispatcher;
   readonly #backups: Backups;
   readonly #departures: Departures;
+  readonly #callLeases: CallLeases;
   /** Set at the first tick. Until then, attempts of earlier leaders are left alone. */
   #graceEndsMs: number | undefined = undefined;
 
@@ -52,6 +54,7 @@ export class Scheduler {
     this.#dispatcher = new Dispatcher(this.#leader);
     this.#backups = new Backups(this.#leader.registry, this.#leader.pool);
     this.#departures = new Departures(this.#leader);
+    this.#callLeases = new CallLeases(this.#leader);
   }
 
   /** Processes one input and returns the effects in order. */
@@ -110,6 +113,9 @@ export class Scheduler {
         break;
       case "heartbeat":
         this.#workers.heartbeat(input);
+        break;
+      case "callsRequested":
+        this.#callLeases.answer(input);
         break;
       case "attemptReported":
         this.#workers.reported(input);

@@ -3,7 +3,7 @@
  * `sendMapOutputs` comes before the `assignTask` that needs it. Effects for one worker must reach it in order or not
  * at all.
  */
-import type { ErrorReport, OutputMode } from "@fanfold/job";
+import type { CallLease, ErrorReport, OutputMode } from "@fanfold/job";
 import type { AttemptId } from "../attempt-id.js";
 import type { Quarantine } from "../health/worker-summary.js";
 import type { Command } from "../table/command.js";
@@ -32,6 +32,13 @@ export type Effect =
       readonly workerId: string;
       readonly attempt: AttemptId;
       readonly hasWon: boolean;
+    }
+  /** Pass the lease on to the attempt, if it still runs. */
+  | {
+      readonly type: "leaseCalls";
+      readonly workerId: string;
+      readonly attempt: AttemptId;
+      readonly lease: CallLease;
     }
   | SendMapOutputs
   | SendBoundaries

@@ -1,5 +1,5 @@
 /** What the leader's scheduler is told. Whoever drives it hands inputs over one by one, in the order they came. */
-import type { ErrorReport, Split } from "@fanfold/job";
+import type { CallRequest, ErrorReport, Split } from "@fanfold/job";
 import type { AttemptId } from "../attempt-id.js";
 import type { Command, JobChange, ManifestSummary } from "../table/command.js";
 import type { JobSpec } from "../table/job-spec.js";
@@ -21,6 +21,13 @@ export type SchedulerInput =
   | { readonly type: "workerDraining"; readonly workerId: string }
   /** `progress` names every attempt that the worker runs; those that it should not be running are stopped. */
   | { readonly type: "heartbeat"; readonly workerId: string; readonly progress: readonly AttemptProgress[] }
+  /** An attempt of an async step asks for a share of the step's limits. The answer is `leaseCalls`. */
+  | {
+      readonly type: "callsRequested";
+      readonly workerId: string;
+      readonly attempt: AttemptId;
+      readonly request: CallRequest;
+    }
   /** The end of an attempt. Workers repeat it to each new leader until it is settled. */
   | { readonly type: "attemptReported"; readonly workerId: string; readonly report: AttemptReport }
   /** A command was decided and the table has applied it, with these events. Every command, whoever proposed it. */

@@ -40,6 +40,8 @@ export interface TaskAssignment {
   readonly replica?: ReplicaTarget;
   /** Range partitioning: how many boundaries there are; they came in `sendBoundaries` before. */
   readonly boundaryCount?: number;
+  /** For an async step: the attempt whose output was lost, and must be made again from the same results. */
+  readonly winner?: AttemptId;
   /** Set for a pipeline: the stage, its number of tasks, and the digest of the plan. */
   readonly pipeline?: { readonly stage: Stage; readonly tasks: number; readonly digest: string };
 }

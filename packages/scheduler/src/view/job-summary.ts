@@ -1,5 +1,5 @@
 /** A job as people see it: plain data for `status --json`, progress displays and the dashboard. */
-import type { ErrorReport } from "@fanfold/job";
+import type { CallCounts, ErrorReport } from "@fanfold/job";
 import type { ManifestSummary, PublishedFile } from "../table/command.js";
 import type { JobState } from "../table/job-spec.js";
 
@@ -82,6 +82,8 @@ export interface StageSummary {
   /** Over the last few seconds; 0 when not known. */
   readonly recordsInPerSecond: number;
   readonly bytesInPerSecond: number;
+  /** For an async step: its counts so far. */
+  readonly calls?: CallCounts;
   /** All metrics of winning attempts, by name. */
   readonly metrics: Readonly<Record<string, number>>;
   /** Since when its tasks may run, and when the last one finished. */

@@ -52,8 +52,8 @@ export const markName = "job";
 export const ownerName = "owner";
 /** What is to be published. */
 export const planName = "plan";
-/** Holds the values for sinks and the lists of files, an object per attempt and output. */
-const valuesFolder = "values/";
+/** Holds the values for sinks and the lists of files, an object per attempt and output, and the journals of async steps. */
+export const valuesFolder = "values/";
 
 /** Keys that begin so belong to the staging of a job. */
 export function stagingPrefix(key: string, jobId: string): string {

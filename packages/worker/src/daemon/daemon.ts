@@ -116,6 +116,7 @@ export class WorkerDaemon {
     this.#discards = new JobDiscards({
       folders: this.#folders,
       outputs,
+      release: (jobId) => this.#pool.releases.release(jobId),
       memories: [this.#inputs, this.#replicas, this.#snapshot, this.#work],
       log: this.#log,
     });
@@ -255,6 +256,9 @@ export class WorkerDaemon {
       case "settleAttempt":
         this.#settle(order.attempt, order.hasWon);
         return;
+      case "leaseCalls":
+        this.#pool.tell({ type: order.type, attempt: order.attempt, lease: order.lease });
+        return;
       case "sendMapOutputs":
         this.#learn(order);
         return;
@@ -324,6 +328,8 @@ export class WorkerDaemon {
     const key = formatAttemptId(message.attempt);
     const live = this.#live.get(key);
     if (live === undefined) return;
+    // An attempt renews its lease even while its calls hang, so that is no progress.
+    if (message.type === "callsRequested") return void this.#link.send(message);
     this.#stalls.heard(key, this.#surroundings.clock.elapsedMs());
     switch (message.type) {
       case "snapshotSignal":

@@ -10,6 +10,8 @@ interface Memory {
 interface JobDiscardsOptions {
   readonly folders: JobFolders;
   readonly outputs: OutputService;
+  /** Disposes of what executors keep for a job. Returns a promise only if there is something. */
+  readonly release: (jobId: string) => Promise<void> | undefined;
   readonly memories: readonly Memory[];
   readonly log: NodeLog;
 }
@@ -66,6 +68,7 @@ export class JobDiscards {
       if (removal !== undefined) removals.push(removal.catch((error: unknown) => this.#failed(jobId, error)));
     };
     this.#remove(jobId, () => {
+      follow(this.#options.release(jobId));
       follow(folders.removeJob(jobId));
       if (out !== null) follow(outputs.discardOutput(out, jobId));
     });

@@ -20,7 +20,7 @@ export async function launchMeansOf(
   return { assignment, ...code, ...access };
 }
 
-function usesS3({ out, folders = [], split }: TaskAssignment): boolean {
-  const outs = [out ?? "", ...folders.map((folder) => folder.out)];
+function usesS3({ out, folders = [], split, options }: TaskAssignment): boolean {
+  const outs = [out ?? "", options.cacheDir ?? "", ...folders.map((folder) => folder.out)];
   return outs.some(isOnS3) || split?.ranges.some(({ path }) => isOnS3(path)) === true;
 }

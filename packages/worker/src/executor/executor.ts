@@ -41,6 +41,7 @@ import type { PrintedBytes } from "../printed-lines.js";
 import { traced } from "../record-trace.js";
 import { asFetchFailure, FetchFailure, fetchSegments } from "../shuffle/shuffle-fetch.js";
 import { compiledHere } from "./compiled-here.js";
+import { ExecutorCalls } from "./executor-calls.js";
 import { FetchSnapshot } from "./fetch-snapshot.js";
 import { KnownSegments } from "./known-segments.js";
 import { loadDefinition, resolveParams } from "./load-job.js";
@@ -137,6 +138,7 @@ export class Executor {
   readonly #link: Link<ExecutorToDaemon>;
   readonly #onSpoilt: () => void;
   readonly #means: ExecutorMeans;
+  readonly #calls = new ExecutorCalls((message) => this.#link.send(message));
   #running: Running | undefined;
 
   /** `onSpoilt` is called when stray code of an attempt may still be running, and the process should be replaced. */
@@ -177,6 +179,12 @@ export class Executor {
       case "snapshotSignal":
         if (this.#running !== undefined && isSameAttempt(this.#running.attempt, message.attempt))
           this.#running.snapshot?.signal(message.signal);
+        return;
+      case "leaseCalls":
+        this.#calls.leased(message);
+        return;
+      case "releaseJob":
+        void this.#calls.release(message.jobId);
         return;
       case "stop":
         if (this.#running !== undefined && isSameAttempt(this.#running.attempt, message.attempt)) {
@@ -261,10 +269,10 @@ export class Executor {
         compression,
       } as const;
       const task = taskOptionsOf(code, this.#settingsOf(run, params, signal), inputs);
-      const outcome = await this.#means.runTask(
-        tracesRecords === true ? traced(task) : task,
-        taskPorts(task),
-      );
+      const outcome = await this.#means.runTask(tracesRecords === true ? traced(task) : task, {
+        ...taskPorts(task),
+        calls: this.#calls.portsOf(run),
+      });
       const written = { outputs: outcome.outputs, sinks: task.program.outputs.sinks };
       const outputs = await uploadedOutputs(assignment, written, () => this.#showLife(assignment), signal);
       return this.#resultOf(run, { ...outcome, outputs });

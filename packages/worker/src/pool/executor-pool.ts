@@ -10,6 +10,7 @@ import { type AttemptId, isSameAttempt, type TaskAssignment } from "@fanfold/sch
 import { type Cancel, type Clock, createToken, type Link, type Route } from "@fanfold/transport";
 import type { PrintedBytes } from "../printed-lines.js";
 import type { ExecutorProcessHandlers, ExecutorProcessOptions } from "./executor-process.js";
+import { JobReleases } from "./job-releases.js";
 import { StderrTail } from "./stderr-tail.js";
 
 export const executorPath = "/v1/executor";
@@ -72,7 +73,9 @@ export interface PoolHandlers {
 }
 
 /** Messages of an executor about its attempt. */
-export type AttemptMessage = Exclude<ExecutorToDaemon, { type: "ready" | "printed" }>;
+export type AttemptMessage = Exclude<ExecutorToDaemon, { type: "ready" | "printed" | "jobReleased" }>;
+
+type Told = Extract<DaemonToExecutor, { readonly type: "sources" | "leaseCalls" }>;
 
 interface RunningAttempt {
   readonly attempt: AttemptId;
@@ -93,6 +96,7 @@ interface Slot {
 }
 
 export class ExecutorPool {
+  readonly releases: JobReleases;
   readonly #options: PoolOptions;
   readonly #handlers: PoolHandlers;
   readonly #dependencies: PoolDependencies;
@@ -100,7 +104,7 @@ export class ExecutorPool {
   readonly #slots: Slot[] = [];
   readonly #queue: RunOrder[] = [];
   /** Messages for attempts in the queue. */
-  #untold: Extract<DaemonToExecutor, { readonly type: "sources" }>[] = [];
+  #untold: Told[] = [];
   readonly #preloads = new Map<string, string>();
   #url = "";
   #isClosed = false;
@@ -110,6 +114,7 @@ export class ExecutorPool {
     this.#options = options;
     this.#handlers = handlers;
     this.#dependencies = dependencies;
+    this.releases = new JobReleases(dependencies.clock);
   }
 
   /** Returns the route on which executors connect. */
@@ -187,7 +192,7 @@ export class ExecutorPool {
    * Sends a message to the executor that runs an attempt, and returns whether it runs. An attempt in the queue gets
    * the message when it starts.
    */
-  tell(message: Extract<DaemonToExecutor, { readonly type: "sources" }>): boolean {
+  tell(message: Told): boolean {
     const { attempt } = message;
     const slot = this.#slots.find(({ running }) => running && isSameAttempt(running.attempt, attempt));
     if (slot !== undefined) slot.link?.send(message);
@@ -282,6 +287,7 @@ export class ExecutorPool {
           else this.#ready(slot, link);
           return;
         }
+        if (message.type === "jobReleased") return this.releases.remove(link, message.jobId);
         const running = slot?.running;
         if (slot === undefined || running === undefined || !isSameAttempt(running.attempt, message.attempt))
           return;
@@ -328,6 +334,7 @@ export class ExecutorPool {
     slot.link = undefined;
     slot.running = undefined;
     if (link === undefined) slot.startFailures += 1;
+    else this.releases.remove(link);
     if (running !== undefined) this.#handlers.onDeath(running.attempt, how, lastPrinted, running.isStopping);
     if (this.#isClosed) return;
     if (slot.startFailures < startFailuresMax) this.#spawn(slot);
@@ -344,6 +351,7 @@ export class ExecutorPool {
 
   #begin(link: Link<DaemonToExecutor>, order: RunOrder): void {
     this.#handlers.onBegun(order.assignment);
+    if (order.assignment.pipeline?.stage.makesCalls) this.releases.add(order.assignment.attempt.jobId, link);
     if (order.assignment.reads === undefined) link.send(order);
     else {
       const node = this.#handlers.fetchNode(order.assignment.attempt, (message) => link.send(message));

@@ -1,0 +1,56 @@
+/** The context of one try of a call. It has no reference to the task, so a call that outlives its timeout cannot change the output. */
+import type { CallContext, JobLog } from "@fanfold/job";
+import type { SideValues } from "@fanfold/planner";
+import { Counters } from "../task-context.js";
+import { digestOf } from "./call-keys.js";
+
+/** The part of the context that is the same for all calls of a task. */
+export interface StepFacts {
+  readonly log: JobLog;
+  readonly resource: unknown;
+  readonly side: SideValues;
+  /** Identifies the step, its version and its side values. */
+  readonly scope: string;
+}
+
+/** The costly parts are made when they are first used. */
+export class TryContext implements CallContext<unknown, SideValues> {
+  readonly log: JobLog;
+  readonly resource: unknown;
+  readonly side: SideValues;
+  readonly #scope: string;
+  readonly #keys: readonly string[];
+  #abort: AbortController | undefined;
+  #counters: Counters | undefined;
+
+  constructor({ log, resource, side, scope }: StepFacts, keys: readonly string[]) {
+    this.log = log;
+    this.resource = resource;
+    this.side = side;
+    this.#scope = scope;
+    this.#keys = keys;
+  }
+
+  get signal(): AbortSignal {
+    this.#abort ??= new AbortController();
+    return this.#abort.signal;
+  }
+
+  get counters(): Counters {
+    this.#counters ??= new Counters();
+    return this.#counters;
+  }
+
+  get idempotencyKey(): string {
+    return digestOf([this.#scope, ...this.#keys].join());
+  }
+
+  static abort(context: TryContext, reason: unknown): void {
+    context.#abort ??= new AbortController();
+    context.#abort.abort(reason);
+  }
+
+  static countersOf(context: TryContext): Readonly<Record<string, number>> | undefined {
+    return context.#counters?.isEmpty === false ? context.#counters.toRecord() : undefined;
+  }
+}

@@ -1,0 +1,190 @@
+/**
+ * Holds an attempt's calls back until its lease allows them. A call first needs a part of the attempt's share of `concurrency`, and then
+ * a start time if there is a rate limit. Each method takes the time, so the gate has no timers.
+ */
+import {
+  type CallLease,
+  CallLedger,
+  type CallLimits,
+  callLeaseMs,
+  callRenewalMs,
+  callStartsMax,
+} from "@fanfold/job";
+import type { CallLink } from "./call-ports.js";
+
+/** Calls that become ready within this time share a request. */
+const requestGapMs = 4;
+/** A call that has missed its start time by more than this, and by more than its interval, needs a new one. It would cause a burst. */
+const lateMsMax = 100;
+
+interface Clock {
+  nowMs(): number;
+  /** Called when a lease has come. */
+  wake(): void;
+}
+
+export class CallGate<Call extends { readonly cost: number }> {
+  running = 0;
+  readonly #limits: CallLimits;
+  readonly #link: CallLink;
+  readonly #clock: Clock;
+  /** A step without limits does not depend on the leader. It asks only to learn of pauses. */
+  readonly #needsLease: boolean;
+  #waiting: Call[] = [];
+  /** Calls whose start times are requested. */
+  #requested: Call[] = [];
+  #scheduled: { readonly call: Call; readonly startMs: number }[] = [];
+  #share: number;
+  #leaseEndsMs = 0;
+  #pausedUntilMs = 0;
+  #busyUntilMs = 0;
+  /** The last request. */
+  #last = { sequence: 0, sentMs: Number.NEGATIVE_INFINITY, held: 0, wanted: 0, isAnswered: true };
+  #renewMs: number = callRenewalMs.least;
+  /** The last lease had too few start times, so an early request would get none. */
+  #isThrottled = false;
+  #hasNewPause = false;
+
+  constructor({ concurrency, intervalMs }: CallLimits, link: CallLink, clock: Clock) {
+    this.#limits = { concurrency, intervalMs };
+    this.#link = link;
+    this.#clock = clock;
+    this.#needsLease = concurrency !== undefined || intervalMs !== undefined;
+    this.#share = concurrency === undefined ? 1 : 0;
+  }
+
+  add(call: Call, isUrgent = false): void {
+    if (isUrgent) this.#waiting.unshift(call);
+    else this.#waiting.push(call);
+  }
+
+  /** Returns a call that may start now. It counts as running until `release`. */
+  take(nowMs: number): Call | undefined {
+    if (nowMs < this.#pausedUntilMs || (this.#needsLease && nowMs >= this.#leaseEndsMs)) {
+      this.#unschedule(this.#scheduled.length);
+      return undefined;
+    }
+    const call = this.#limits.intervalMs === undefined ? this.#takeWaiting() : this.#takeScheduled(nowMs);
+    if (call !== undefined) this.running += 1;
+    return call;
+  }
+
+  release(): void {
+    this.running -= 1;
+  }
+
+  /** Stops new calls here at once, and in other attempts when they renew their leases. */
+  pause(untilMs: number): void {
+    this.#hasNewPause ||= untilMs > this.#pausedUntilMs;
+    this.#pausedUntilMs = Math.max(this.#pausedUntilMs, untilMs);
+  }
+
+  /** Drops the calls that have not started. */
+  clear(): void {
+    [this.#waiting, this.#requested, this.#scheduled] = [[], [], []];
+  }
+
+  /** Sends a request if one is due, and returns when the gate must be looked at again. */
+  tend(nowMs: number): number {
+    if (nowMs >= this.#requestDueMs) this.request(nowMs);
+    const pauseEndsMs = this.#pausedUntilMs > nowMs ? this.#pausedUntilMs : Number.POSITIVE_INFINITY;
+    return Math.min(this.#requestDueMs, this.#scheduled[0]?.startMs ?? pauseEndsMs);
+  }
+
+  request(nowMs: number): void {
+    this.#waiting = [...this.#requested, ...this.#waiting];
+    this.#requested = [];
+    const [using, wanted] = [this.#using, this.#wanted];
+    if (this.#limits.concurrency !== undefined) this.#share = Math.min(this.#share, wanted);
+    this.#requested = this.#waiting.splice(0, Math.min(this.#startsNeeded, callStartsMax));
+    const [sequence, held] = [this.#last.sequence + 1, this.#held];
+    this.#last = { sequence, sentMs: nowMs, held, wanted, isAnswered: false };
+    this.#hasNewPause = false;
+    const costs = this.#requested.map(({ cost }) => cost);
+    const [pauseMs = 0, busyMs = 0] = [this.#pausedUntilMs, this.#busyUntilMs].map((ms) =>
+      Math.max(0, ms - nowMs),
+    );
+    const request = { ...this.#limits, sequence, using, held, wanted, costs, pauseMs, busyMs };
+    this.#link(request, (lease) => this.#accept(lease));
+  }
+
+  get #using(): number {
+    return this.running + this.#scheduled.length;
+  }
+
+  get #held(): number {
+    return Math.max(this.#share, this.#using);
+  }
+
+  get #wanted(): number {
+    return Math.min(this.#limits.concurrency ?? 1, this.#using + this.#waiting.length);
+  }
+
+  get #startsNeeded(): number {
+    if (this.#limits.intervalMs === undefined) return 0;
+    return Math.max(0, Math.min(this.#waiting.length, this.#share - this.#using));
+  }
+
+  get #requestDueMs(): number {
+    const { sentMs, isAnswered, held, wanted } = this.#last;
+    if (this.#hasNewPause) return sentMs + requestGapMs;
+    if (!isAnswered) return sentMs + callLeaseMs / 2;
+    const wantsMore = this.#wanted > wanted && this.#share >= wanted;
+    const hasNews = this.#held < held || wantsMore || (this.#startsNeeded > 0 && !this.#isThrottled);
+    return sentMs + (hasNews && this.#needsLease ? requestGapMs : this.#renewMs);
+  }
+
+  #accept({ sequence, concurrency, startsMs, pauseMs, renewMs }: CallLease): void {
+    if (sequence !== this.#last.sequence || this.#last.isAnswered) return;
+    const nowMs = this.#clock.nowMs();
+    const { sentMs } = this.#last;
+    this.#last.isAnswered = true;
+    // Counted from the request, so that a delayed answer cannot prolong the lease or a pause.
+    this.#leaseEndsMs = sentMs + callLeaseMs;
+    if (pauseMs > 0) this.#pausedUntilMs = Math.max(this.#pausedUntilMs, sentMs + pauseMs);
+    this.#renewMs = renewMs;
+    if (this.#limits.concurrency !== undefined) this.#share = concurrency;
+    const granted = this.#requested.splice(0, startsMs.length);
+    for (const [index, call] of granted.entries()) {
+      const startMs = nowMs + startsMs[index]!;
+      this.#scheduled.push({ call, startMs });
+      this.#busyUntilMs = startMs + call.cost * this.#limits.intervalMs!;
+    }
+    this.#isThrottled = this.#requested.length > 0;
+    if (this.#isThrottled) this.#waiting = [...this.#requested.splice(0), ...this.#waiting];
+    this.#clock.wake();
+  }
+
+  #takeWaiting(): Call | undefined {
+    return this.running < this.#share ? this.#waiting.shift() : undefined;
+  }
+
+  #takeScheduled(nowMs: number): Call | undefined {
+    const timely = this.#scheduled.findIndex(
+      ({ call, startMs }) =>
+        nowMs - startMs <= Math.max(lateMsMax, (call.cost * this.#limits.intervalMs!) / 2),
+    );
+    this.#unschedule(timely < 0 ? this.#scheduled.length : timely);
+    return (this.#scheduled[0]?.startMs ?? Number.POSITIVE_INFINITY) <= nowMs
+      ? this.#scheduled.shift()!.call
+      : undefined;
+  }
+
+  #unschedule(count: number): void {
+    if (count > 0)
+      this.#waiting = [...this.#scheduled.splice(0, count).map(({ call }) => call), ...this.#waiting];
+  }
+}
+
+/** Returns a link to a ledger in this process, for one of `tasks` tasks that cannot share one. Each gets an equal part of the limits. */
+export function ownLedger(tasks = 1): CallLink {
+  const ledger = new CallLedger<0>(() => true);
+  return (request, onLease) => {
+    const { concurrency, intervalMs } = request;
+    const part = {
+      concurrency: concurrency && Math.max(1, Math.floor(concurrency / tasks)),
+      intervalMs: intervalMs && intervalMs * tasks,
+    };
+    onLease(ledger.answer(0, { ...request, ...part }, performance.now()));
+  };
+}

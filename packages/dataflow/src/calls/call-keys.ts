@@ -1,0 +1,64 @@
+/** The hashes that identify rows, steps and their results. They are stored in caches, so a change makes users pay for every row again. */
+import { createHash } from "node:crypto";
+import { inspect } from "node:util";
+import type { SideValues, StepOf } from "@fanfold/planner";
+import { encodeValue } from "../codec/codec.js";
+
+export const keyBytes = 16;
+const prefixes = 2 ** 32;
+
+/** Returns the first 128 bits of the SHA-256, in hex. */
+export function digestOf(data: Uint8Array | string): string {
+  return createHash("sha256")
+    .update(data)
+    .digest("hex")
+    .slice(0, 2 * keyBytes);
+}
+
+export function prefixOf(key: string): number {
+  return Number.parseInt(key.slice(0, 8), 16);
+}
+
+/** Partitions are ranges of keys, so that a job with another number of them finds the journals that it needs by their names. */
+export function partitionOfKey(key: string, partitions: number): number {
+  return Math.floor((prefixOf(key) * partitions) / prefixes);
+}
+
+/** The least and the greatest prefix of some keys. */
+export interface KeyRange {
+  readonly first: number;
+  readonly last: number;
+}
+
+export function rangeOfPartition(partition: number, partitions: number): KeyRange {
+  const startOf = (index: number): number => Math.ceil((index * prefixes) / partitions);
+  return { first: startOf(partition), last: startOf(partition + 1) - 1 };
+}
+
+/** Returns the name of the folder with the cached results of a step. */
+export function cacheFolderOf(step: string, version: string): string {
+  const readable = step.replace(/[^A-Za-z0-9]+/g, "-").replace(/^-|-$/g, "");
+  return `${readable.slice(0, 40) || "step"}-${digestOf(JSON.stringify([step, version])).slice(0, 16)}`;
+}
+
+export function digestOfSides(sides: SideValues): string {
+  const digests = Object.entries(sides).map(([name, value]) => `${name}=${digestOf(bytesOf(value))}`);
+  return digestOf(digests.sort().join("\n")).slice(0, 16);
+}
+
+/** Covers the text of the step's functions, and the parameters whose names occur in it. Functions that they call are not seen. */
+export function digestOfCode({ run, policy }: StepOf<"mapAsync">, params: unknown): string {
+  const text = `${String(run)}\n${String(policy.open)}`;
+  const words = new Set(text.split(/[^\w$]+/));
+  const used = Object.entries(params ?? {}).filter(([name]) => words.has(name));
+  return digestOf(`${text}\n${digestOfSides(Object.fromEntries(used))}`).slice(0, 8);
+}
+
+/** A value that is made in `plan` need not be plain data. */
+function bytesOf(value: unknown): Uint8Array | string {
+  try {
+    return encodeValue(value);
+  } catch {
+    return inspect(value, { depth: null, maxArrayLength: null, maxStringLength: null });
+  }
+}

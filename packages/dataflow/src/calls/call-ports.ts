@@ -1,0 +1,51 @@
+/** The ports of a task that calls the function of an async step. Without any, it keeps the limits by itself and stores nothing. */
+import type { CallLease, CallRequest } from "@fanfold/job";
+import type { Resources } from "./resources.js";
+
+export interface CallPorts {
+  readonly journals?: Journals | undefined;
+  readonly link?: CallLink | undefined;
+  /** Default: the task opens its own resource, and disposes of it. */
+  readonly resources?: Resources | undefined;
+  /** The task only uses stored results. A row without one fails it, or is left out. */
+  readonly ifMissing?: "fail" | "omit" | undefined;
+}
+
+/** Reaches the ledger of the step's limits. A request or its answer may be lost. */
+export type CallLink = (request: CallRequest, onLease: (lease: CallLease) => void) => void;
+
+export interface Journals {
+  readonly jobId: string;
+  /** Names this attempt among those of its job. */
+  readonly attempt: string;
+  /** The attempt whose output was lost. This one must give the same. */
+  readonly winner?: string | undefined;
+  /** Returns a folder that is removed when the job ends. */
+  temporary(name: string): JournalFolder;
+  /** Returns a folder of the cache; `undefined` if the job has no cache. */
+  cached(name: string): JournalFolder | undefined;
+}
+
+export interface StoredJournal {
+  readonly name: string;
+  readonly bytes: number;
+}
+
+/** Append-only files, each with one writer. Failures are `FanfoldError`. */
+export interface JournalFolder {
+  /** Returns none if the folder does not exist. */
+  list(): Promise<readonly StoredJournal[]>;
+  /** Yields the first `bytes` of a file; fewer if it is shorter or gone. */
+  read(journal: StoredJournal): AsyncIterable<Uint8Array>;
+  /** Makes the folder if needed. The file appears with its first bytes. */
+  create(name: string): JournalWriter;
+}
+
+export interface JournalWriter {
+  /** Takes over the bytes, and makes them durable within a second. @throws earlier failures to do so */
+  append(bytes: Uint8Array): void;
+  /** Returns a promise while the storage is behind; no more calls should start until it resolves. */
+  backlog(): Promise<void> | undefined;
+  /** Resolves when all bytes are durable. */
+  close(): Promise<void>;
+}

@@ -1,0 +1,280 @@
+/** Calls the function of an async step for rows: in batches, within the limits, with timeouts and retries. */
+import { inspect } from "node:util";
+import { describeThrown, FanfoldError, mayPass, missingModuleAdvice } from "@fanfold/job";
+import type { StepOf } from "@fanfold/planner";
+import { decodeValue, encodeValue } from "../codec/codec.js";
+import { type StepFacts, TryContext } from "./call-context.js";
+import { CallGate } from "./call-gate.js";
+import type { CallLink } from "./call-ports.js";
+import type { Entry } from "./journal-format.js";
+import { backoffAfter, pauseAskedBy } from "./retry-delay.js";
+
+export interface CallRow {
+  readonly key: string;
+  /** Each try decodes its own copy, because the function may modify it. */
+  readonly bytes: Uint8Array;
+}
+
+/** The outcome of a row: its result, or the error that makes it a bad record. */
+export interface Settled<Row> {
+  readonly row: Row;
+  readonly entry: Entry;
+}
+
+interface Call<Row> {
+  readonly rows: readonly Row[];
+  readonly cost: number;
+  /** Failed tries of these rows, including those of the batch that they were part of. */
+  tries: number;
+  retriesLeft: number;
+  /** Its batch has had all retries, so only transient errors get more. */
+  readonly isHalf: boolean;
+  counters: Record<string, number> | undefined;
+}
+
+interface CallerParts {
+  readonly facts: StepFacts;
+  readonly link: CallLink;
+  /** Called when there is something new to do. */
+  readonly wake: () => void;
+}
+
+const rowCharsMax = 200;
+const noResult: Uint8Array = new Uint8Array(0);
+
+export class Caller<Row extends CallRow> {
+  retried = 0;
+  /** The number of tries that have ended. */
+  ended = 0;
+  /** A mistake in the step itself, which fails the task whatever may be skipped. */
+  mistake: FanfoldError | undefined;
+  readonly gate: CallGate<Call<Row>>;
+  readonly #step: StepOf<"mapAsync">;
+  readonly #parts: CallerParts;
+  readonly #tries = new Set<TryContext>();
+  readonly #timers = new Set<NodeJS.Timeout>();
+  #settled: Settled<Row>[] = [];
+  #batch: Row[] = [];
+  #isStopped = false;
+
+  constructor(step: StepOf<"mapAsync">, parts: CallerParts) {
+    this.#step = step;
+    this.#parts = parts;
+    this.gate = new CallGate(step.policy, parts.link, { nowMs: () => performance.now(), wake: parts.wake });
+  }
+
+  add(row: Row): void {
+    if (this.#batch.push(row) === (this.#step.policy.size ?? 1)) this.endBatch();
+  }
+
+  /** The number of rows that wait for their batch to fill. */
+  get batched(): number {
+    return this.#batch.length;
+  }
+
+  /** Queues the rows that wait for their batch to fill. */
+  endBatch(): void {
+    if (this.#batch.length === 0) return;
+    const rows = this.#batch;
+    this.#batch = [];
+    this.#queue(rows, undefined);
+  }
+
+  /** Starts the next call if the limits allow it, and returns whether it did. */
+  startNext(nowMs: number): boolean {
+    const call = this.gate.take(nowMs);
+    if (call !== undefined) this.#try(call);
+    return call !== undefined;
+  }
+
+  takeSettled(): readonly Settled<Row>[] {
+    const settled = this.#settled;
+    if (settled.length > 0) this.#settled = [];
+    return settled;
+  }
+
+  /** No more calls start. Those in progress go on. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#batch = [];
+    this.gate.clear();
+  }
+
+  /** Aborts the calls in progress, and returns the lease. */
+  close(reason: unknown): void {
+    this.stop();
+    for (const timer of this.#timers) clearTimeout(timer);
+    for (const context of [...this.#tries]) {
+      this.#tries.delete(context);
+      this.gate.release();
+      TryContext.abort(context, reason);
+    }
+    this.gate.request(performance.now());
+  }
+
+  #queue(rows: readonly Row[], whole: Call<Row> | undefined): void {
+    const cost = this.#costOf(rows);
+    if (this.#isStopped) return;
+    const [retriesLeft, isHalf] = [this.#step.policy.retries, whole !== undefined];
+    this.gate.add(
+      { rows, cost, tries: whole?.tries ?? 0, retriesLeft, isHalf, counters: whole?.counters },
+      isHalf,
+    );
+    if (whole !== undefined) whole.counters = undefined;
+  }
+
+  #costOf(rows: readonly Row[]): number {
+    const { cost } = this.#step.policy;
+    if (cost === undefined) return 1;
+    let sum = 0;
+    for (const row of rows) {
+      try {
+        const own = cost(decodeValue(row.bytes));
+        if (typeof own === "number" && Number.isFinite(own) && own >= 0) sum += own;
+        else
+          this.#refuse(
+            `rateLimit.cost must return a number from 0, not ${shown(own)}, at row ${rowText(row)}`,
+          );
+      } catch (thrown) {
+        this.#refuse(`rateLimit.cost threw ${describeThrown(thrown)}, at row ${rowText(row)}`, thrown);
+      }
+    }
+    return sum;
+  }
+
+  #try(call: Call<Row>): void {
+    const { run, policy } = this.#step;
+    const context = new TryContext(
+      this.#parts.facts,
+      call.rows.map(({ key }) => key),
+    );
+    const end = (outcome: () => void): void => {
+      if (!this.#tries.delete(context)) return;
+      if (timer !== undefined) this.#cancel(timer);
+      this.gate.release();
+      this.ended += 1;
+      for (const [name, n] of Object.entries(TryContext.countersOf(context) ?? {})) {
+        call.counters ??= Object.create(null) as Record<string, number>;
+        call.counters[name] = (call.counters[name] ?? 0) + n;
+      }
+      outcome();
+      this.#parts.wake();
+    };
+    const timeOut = (): void => {
+      const error = new DOMException(`the call took more than ${policy.timeoutMs} ms`, "TimeoutError");
+      end(() => this.#failed(call, error));
+      TryContext.abort(context, error);
+    };
+    const timer = policy.timeoutMs === undefined ? undefined : this.#after(policy.timeoutMs, timeOut);
+    const rows = call.rows.map(({ bytes }) => decodeValue(bytes));
+    this.#tries.add(context);
+    new Promise((resolve) => resolve(run(policy.size === undefined ? rows[0] : rows, context))).then(
+      (returned) => end(() => this.#returned(call, returned)),
+      (thrown: unknown) => end(() => this.#failed(call, thrown)),
+    );
+  }
+
+  #returned(call: Call<Row>, returned: unknown): void {
+    const { rows } = call;
+    const results = this.#step.policy.size === undefined ? [returned] : returned;
+    if (!Array.isArray(results) || results.length !== rows.length) {
+      const got = Array.isArray(results) ? `${results.length} results` : shown(results);
+      this.#refuse(
+        `the function must return an array with one result per row, but gave ${got} for ${rows.length} rows`,
+      );
+      return;
+    }
+    for (const [index, row] of rows.entries()) {
+      const counters = index === 0 ? call.counters : undefined;
+      try {
+        const entry = { key: row.key, result: encodeValue(results[index]), note: counters && { counters } };
+        this.#settled.push({ row, entry });
+      } catch (thrown) {
+        const { code, message } = FanfoldError.from(thrown, "VALUE_UNSUPPORTED");
+        const text = `the result of "${this.#step.name}" cannot be stored: ${message}, at row ${rowText(row)}`;
+        this.#giveUp(row, new FanfoldError(code, text), counters);
+      }
+    }
+  }
+
+  #failed(call: Call<Row>, thrown: unknown): void {
+    const { rows } = call;
+    const pauseMs = pauseAskedBy(thrown);
+    call.tries += 1;
+    if (pauseMs !== undefined) this.gate.pause(performance.now() + pauseMs);
+    if (this.#isStopped) return;
+    if (call.retriesLeft > 0 && this.#deservesRetry(call, thrown, pauseMs !== undefined)) {
+      call.retriesLeft -= 1;
+      this.retried += 1;
+      this.#after(backoffAfter(this.#step.policy.retries - call.retriesLeft), () => {
+        if (!this.#isStopped) this.gate.add(call, true);
+        this.#parts.wake();
+      });
+    } else if (rows.length > 1) {
+      const middle = rows.length >> 1;
+      this.retried += 2;
+      for (const half of [rows.slice(middle), rows.slice(0, middle)]) this.#queue(half, call);
+    } else {
+      const tries = call.tries === 1 ? "" : ` (tried ${call.tries} times)`;
+      const message = `"${this.#step.name}" threw ${describeThrown(thrown)}${tries}, at row ${rowText(rows[0]!)}${missingModuleAdvice(thrown)}`;
+      this.#giveUp(rows[0]!, new FanfoldError("USER_CODE_FAILED", message, { cause: thrown }), call.counters);
+    }
+  }
+
+  #deservesRetry({ isHalf }: Call<Row>, thrown: unknown, asksForPause: boolean): boolean {
+    const { retryIf } = this.#step.policy;
+    const isTransient = asksForPause || mayPass(thrown);
+    if (retryIf === undefined || (isHalf && !isTransient)) return isTransient;
+    try {
+      return Boolean(retryIf(thrown));
+    } catch (own) {
+      this.#refuse(`retryIf threw ${describeThrown(own)}, when it was given ${describeThrown(thrown)}`, own);
+      return false;
+    }
+  }
+
+  #giveUp(row: Row, error: FanfoldError, counters: Call<Row>["counters"]): void {
+    this.#settled.push({
+      row,
+      entry: { key: row.key, result: noResult, note: { error: error.toReport(), counters } },
+    });
+  }
+
+  #refuse(message: string, cause?: unknown): void {
+    const details = { function: "map", retry: "never" };
+    this.mistake ??= new FanfoldError("USER_CODE_FAILED", `"${this.#step.name}": ${message}`, {
+      details,
+      cause,
+    });
+    this.stop();
+  }
+
+  #after(delayMs: number, action: () => void): NodeJS.Timeout {
+    const timer = setTimeout(() => {
+      this.#timers.delete(timer);
+      action();
+    }, delayMs);
+    this.#timers.add(timer);
+    return timer;
+  }
+
+  #cancel(timer: NodeJS.Timeout): void {
+    clearTimeout(timer);
+    this.#timers.delete(timer);
+  }
+}
+
+/** Returns the beginning of a row, for messages. */
+export function rowText({ bytes }: CallRow): string {
+  return shown(decodeValue(bytes));
+}
+
+function shown(value: unknown): string {
+  const text = inspect(value, {
+    breakLength: Infinity,
+    compact: true,
+    maxStringLength: 80,
+    maxArrayLength: 10,
+  });
+  return text.length <= rowCharsMax ? text : `${text.slice(0, rowCharsMax)}…`;
+}

@@ -1,0 +1,48 @@
+/** The results of the `open` functions of one job in one process. */
+import { describeThrown, type JobLog } from "@fanfold/job";
+import type { Step, StepOf } from "@fanfold/planner";
+
+interface Opened {
+  /** Differs in another round of a loop, and after a job was resumed with another `open`. */
+  readonly identity: string;
+  readonly resource: unknown;
+}
+
+/** The first of these methods that a resource has is called. */
+const disposers = [Symbol.asyncDispose, Symbol.dispose, "dispose", "close", "end"] as const;
+
+export class Resources {
+  /** All rounds of a step have one entry, so that a loop does not load a model many times over. */
+  readonly #opened = new Map<string, Opened>();
+
+  async of({ name, round, policy }: StepOf<"mapAsync"> & Pick<Step, "round">, log: JobLog): Promise<unknown> {
+    const { open } = policy;
+    if (open === undefined) return undefined;
+    const key = round === undefined ? name : name.replace(/#\d+/g, "");
+    const identity = `${name}\n${String(open)}`;
+    const known = this.#opened.get(key);
+    if (known?.identity === identity) return known.resource;
+    this.#opened.delete(key);
+    await dispose(known?.resource);
+    const resource = await open({ log });
+    this.#opened.set(key, { identity, resource });
+    return resource;
+  }
+
+  /** Never rejects: the results do not depend on it. */
+  async dispose(): Promise<void> {
+    const opened = [...this.#opened.values()];
+    this.#opened.clear();
+    await Promise.all(opened.map(({ resource }) => dispose(resource)));
+  }
+}
+
+async function dispose(resource: unknown): Promise<void> {
+  const methods = Object(resource) as Record<PropertyKey, unknown>;
+  try {
+    const name = disposers.find((each) => typeof methods[each] === "function");
+    if (name !== undefined) await (methods[name] as () => unknown)();
+  } catch (thrown) {
+    console.warn(`The result of open could not be disposed of: ${describeThrown(thrown)}`);
+  }
+}

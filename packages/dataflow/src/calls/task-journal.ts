@@ -1,0 +1,175 @@
+/**
+ * The stored results of one attempt: the journals that it reads, and the one that it writes.
+ *
+ * A row can have several results, for example from an attempt that was given up but kept running. The first one counts. Before an attempt
+ * reports success, it saves the list of the journals and lengths that it used. If its output is lost, the next attempt reads that list, and
+ * so gives the same output even if the function's answers vary.
+ */
+import { randomBytes } from "node:crypto";
+import type { StepOf } from "@fanfold/planner";
+import { cacheFolderOf, digestOf, type KeyRange, prefixOf } from "./call-keys.js";
+import type { JournalFolder, Journals, JournalWriter, StoredJournal } from "./call-ports.js";
+import {
+  type Entry,
+  entriesOf,
+  formatJournalName,
+  frameOf,
+  labelName,
+  parseJournalName,
+} from "./journal-format.js";
+
+export interface TaskJournalOptions {
+  readonly step: StepOf<"mapAsync">;
+  readonly range: KeyRange;
+  /** Digests of the side values and of the function. */
+  readonly sides: string;
+  readonly code: string;
+}
+
+/** Where an entry comes from. */
+export interface Origin {
+  readonly isOwnJob: boolean;
+  readonly isOwnCode: boolean;
+}
+
+interface UsedJournal extends StoredJournal {
+  /** Its attempt has won, so the rows that it skipped stay skipped. */
+  readonly hasWon?: true;
+}
+
+/** Results are collected for this long, so that fast functions do not pay a system call per row. */
+const flushMs = 20;
+const bufferBytesMax: number = 1024 * 1024;
+
+export class TaskJournal {
+  readonly #options: TaskJournalOptions;
+  readonly #journals: Journals;
+  readonly #temporary: JournalFolder;
+  readonly #folder: JournalFolder;
+  readonly #job: string;
+  #used: readonly UsedJournal[] = [];
+  #lacksLabel = false;
+  #labelling: Promise<void> | undefined;
+  #own: { readonly name: string; readonly writer: JournalWriter; bytes: number } | undefined;
+  #frames: Buffer[] = [];
+  #frameBytes = 0;
+  #flushedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: TaskJournalOptions, journals: Journals) {
+    const { name, policy } = options.step;
+    const { version } = policy;
+    const cached = version === undefined ? undefined : journals.cached(cacheFolderOf(name, version));
+    this.#options = options;
+    this.#journals = journals;
+    // Without a version, only its text tells that a resumed job has another function.
+    this.#temporary = journals.temporary(cacheFolderOf(name, version ?? options.code));
+    this.#folder = cached ?? this.#temporary;
+    this.#job = digestOf(journals.jobId).slice(0, 16);
+  }
+
+  /** Yields the stored entries in the task's range of keys. Those that take precedence come first. */
+  async *stored(): AsyncGenerator<Origin & { readonly entries: readonly Entry[] }> {
+    const { range, code } = this.#options;
+    const listed = await this.#folder.list();
+    this.#lacksLabel = this.#folder !== this.#temporary && !listed.some(({ name }) => name === labelName);
+    this.#used =
+      (await this.#usedByWinner()) ?? listed.filter(({ name }) => this.#isRelevant(name)).sort(byName);
+    for (const journal of this.#used) {
+      const name = parseJournalName(journal.name)!;
+      const origin = { isOwnJob: name.job === this.#job, isOwnCode: name.code === code };
+      for await (const all of entriesOf(this.#folder.read(journal))) {
+        const entries = all.filter(({ key, note }) => {
+          const prefix = prefixOf(key);
+          return (
+            prefix >= range.first && prefix <= range.last && (note?.error === undefined || journal.hasWon)
+          );
+        });
+        yield { ...origin, entries };
+      }
+    }
+  }
+
+  append(entry: Entry): void {
+    const frame = frameOf(entry);
+    this.#frames.push(frame);
+    this.#frameBytes += frame.length;
+  }
+
+  /** When `flush` must be called next. */
+  get dueMs(): number {
+    if (this.#frames.length === 0) return Number.POSITIVE_INFINITY;
+    return this.#frameBytes > bufferBytesMax ? 0 : this.#flushedMs + flushMs;
+  }
+
+  /** Returns a promise while the storage is behind. */
+  flush(nowMs: number): Promise<void> | undefined {
+    if (this.#frames.length === 0) return undefined;
+    this.#own ??= this.#create();
+    const bytes = Buffer.concat(this.#frames);
+    [this.#frames, this.#frameBytes, this.#flushedMs] = [[], 0, nowMs];
+    this.#own.writer.append(bytes);
+    this.#own.bytes += bytes.length;
+    return this.#own.writer.backlog();
+  }
+
+  /** Makes the results durable. May be repeated. */
+  async close(): Promise<void> {
+    try {
+      await this.flush(0);
+    } finally {
+      await Promise.all([this.#own?.writer.close(), this.#labelling]);
+    }
+  }
+
+  /** Saves the list of the journals that the attempt's output is made of. */
+  async seal(): Promise<void> {
+    await this.close();
+    const own = this.#own && { name: this.#own.name, bytes: this.#own.bytes, hasWon: true };
+    await save(this.#temporary, `${this.#journals.attempt}.json`, [...this.#used, ...(own ? [own] : [])]);
+  }
+
+  #create(): { readonly name: string; readonly writer: JournalWriter; bytes: number } {
+    const { step, range, sides, code } = this.#options;
+    const attempt = randomBytes(4).toString("hex");
+    const name = formatJournalName({ createdMs: Date.now(), sides, ...range, code, job: this.#job, attempt });
+    const label = { step: step.name, version: step.policy.version };
+    // The label is only for people. If the folder cannot be written, the journal reports it.
+    if (this.#lacksLabel) this.#labelling = save(this.#folder, labelName, label).catch(() => undefined);
+    return { name, writer: this.#folder.create(name), bytes: 0 };
+  }
+
+  #isRelevant(file: string): boolean {
+    const { sides, range } = this.#options;
+    const name = parseJournalName(file);
+    return name?.sides === sides && name.first <= range.last && name.last >= range.first;
+  }
+
+  async #usedByWinner(): Promise<readonly UsedJournal[] | undefined> {
+    const { winner } = this.#journals;
+    if (winner === undefined) return undefined;
+    const file = (await this.#temporary.list()).find(({ name }) => name === `${winner}.json`);
+    const used = file && (await readJson<readonly UsedJournal[]>(this.#temporary, file));
+    return used?.filter(({ name }) => this.#isRelevant(name));
+  }
+}
+
+function byName(a: StoredJournal, b: StoredJournal): number {
+  return a.name < b.name ? -1 : 1;
+}
+
+async function save(folder: JournalFolder, name: string, data: unknown): Promise<void> {
+  const writer = folder.create(name);
+  writer.append(Buffer.from(JSON.stringify(data)));
+  await writer.close();
+}
+
+/** Returns `undefined` for a damaged file. */
+export async function readJson<T>(folder: JournalFolder, file: StoredJournal): Promise<T | undefined> {
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of folder.read(file)) chunks.push(chunk);
+  try {
+    return JSON.parse(Buffer.concat(chunks).toString()) as T;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,44 @@
+/** The shuffles before and after the calls of an async step. `task/call-feed.ts` makes the calls. */
+import type { StepOf } from "@fanfold/planner";
+import { digestOf, partitionOfKey, rangeOfPartition } from "../calls/call-keys.js";
+import { decodeValue, encodeValue } from "../codec/codec.js";
+import type { OperatorKind } from "./operator.js";
+
+/** Keeps a task's place from being rounded into the partition before its own. */
+const nudge = 1 / 1024;
+
+export const mapAsync: OperatorKind<StepOf<"mapAsync">> = {
+  shuffle: () => ({
+    partitioner: (key: unknown, partitions: number) => partitionOfKey(key as string, partitions),
+  }),
+  write(_step, emit, { taskIndex, tasks }) {
+    const place = (taskIndex + nudge) / tasks;
+    let index = 0;
+    return {
+      push(row) {
+        const bytes = encodeValue(row);
+        emit(digestOf(bytes), [place, index++, bytes]);
+      },
+    };
+  },
+  read(step, { push }, at) {
+    // Without a later stage, someone looks at the results themselves.
+    const isShown = at.stage.exchanges.length === 0;
+    return {
+      calls: {
+        step,
+        range: rangeOfPartition(at.taskIndex, at.tasks),
+        sides: () => at.sides(step.side),
+        take: (place, index, result) => push(isShown ? decodeValue(result) : [[place, index], result]),
+      },
+    };
+  },
+};
+
+export const results: OperatorKind<StepOf<"results">> = {
+  shuffle: () => ({
+    partitioner: (key: unknown, partitions: number) =>
+      Math.floor((key as readonly number[])[0]! * partitions),
+  }),
+  read: (_step, { push }) => ({ push: (result) => push(decodeValue(result as Uint8Array)) }),
+};

@@ -1,0 +1,287 @@
+/**
+ * Runs the stage of an async step: reads rows in the order of their keys, takes stored results where there are any, and has the others
+ * called. One loop does all the work; calls that end, leases and timers only wake it.
+ */
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { type CallCounts, FanfoldError, warnJob } from "@fanfold/job";
+import { budgetOf, type ReduceAttemptOptions } from "../attempt-options.js";
+import { Alarm } from "../calls/alarm.js";
+import { ownLedger } from "../calls/call-gate.js";
+import { digestOfCode, digestOfSides, prefixOf } from "../calls/call-keys.js";
+import type { CallPorts } from "../calls/call-ports.js";
+import { Caller, type CallRow, rowText } from "../calls/caller.js";
+import type { Entry } from "../calls/journal-format.js";
+import { Resources } from "../calls/resources.js";
+import { type Origin, TaskJournal } from "../calls/task-journal.js";
+import { decodeValue } from "../codec/codec.js";
+import { decodeValueAt } from "../codec/value-decoder.js";
+import { GroupStream } from "../group/group-stream.js";
+import { progressIntervalMs } from "../limits.js";
+import type { CallChain } from "../program.js";
+import { thrownByUser } from "../user-error.js";
+import type { Attempt, Feed } from "./attempt.js";
+import { PartitionFeed } from "./partition-feed.js";
+import { StoredResults } from "./stored-results.js";
+
+/** A distinct row. */
+interface Row extends CallRow {
+  /** The positions that wait for its outcome, two numbers each. */
+  readonly positions: number[];
+  outcome: Entry | undefined;
+  /** Whether its next position counts as called. */
+  isCalled: boolean;
+}
+
+/** Rows that are read between two looks at the calls. */
+const rowsPerTurn = 256;
+/** The approximate memory of a waiting row besides its bytes, and of one position. */
+const [rowBytes, positionBytes] = [400, 16];
+/** Calls that are ready beyond those that can run, so that retries do not hold up the others. */
+const spareCalls = 16;
+/** When a row has failed, calls in progress get this long to end: they are paid for. */
+const drainMs = 10_000;
+/** A larger row is saved with a skipped record only in part. */
+const skippedRowBytesMax: number = 64 * 1024;
+
+export class CallFeed extends PartitionFeed {
+  readonly #ports: CallPorts;
+  readonly #calls: CallChain;
+  readonly #alarm = new Alarm();
+  #input: GroupStream | undefined;
+  #hasInput = true;
+  #journal: TaskJournal | undefined;
+  #stored: StoredResults | undefined;
+  #caller: Caller<Row> | undefined;
+  /** The row that is being read, and one for which no caller exists yet. */
+  #row: Row | undefined;
+  #first: Row | undefined;
+  readonly #waiting = { rows: 0, bytes: 0 };
+  readonly #counts = { read: 0, done: 0, called: 0, cached: 0 };
+  #failure: FanfoldError | undefined;
+  #hasWarned = false;
+
+  constructor(attempt: Attempt, options: ReduceAttemptOptions, ports: CallPorts = {}) {
+    super(attempt, options);
+    this.#ports = ports;
+    this.#calls = this.chain.calls!;
+  }
+
+  async run(): Promise<void> {
+    const { segments, signal, workDir, params } = this.options;
+    // A value's function may fail for an empty input.
+    if (segments.every(({ start, end }) => start === end)) return;
+    const { step, range } = this.#calls;
+    const side = await this.#asUser("a side value", () => this.#calls.sides());
+    const sides = digestOfSides(side);
+    const { journals, resources = new Resources(), link = ownLedger() } = this.#ports;
+    const open = async (): Promise<Caller<Row>> => {
+      const { log } = this.options;
+      const resource = await this.#asUser(`open of "${step.name}"`, () => resources.of(step, log));
+      const facts = { log, resource, side, scope: JSON.stringify([step.name, step.policy.version, sides]) };
+      return new Caller(step, { facts, link, wake: this.#alarm.ring });
+    };
+    signal.addEventListener("abort", this.#alarm.ring);
+    try {
+      this.#journal =
+        journals && new TaskJournal({ step, range, sides, code: digestOfCode(step, params) }, journals);
+      const room = { workDir, memoryBytes: Math.floor(budgetOf(this.options) / 4), pace: this.attempt.pace };
+      this.#stored = this.#journal && (await StoredResults.open(this.#journal, room));
+      this.#input = new GroupStream((await this.openSide(segments, {}, 2)).stream);
+      await this.#work(open);
+      this.#caller?.close(undefined);
+      if (this.#ports.ifMissing === undefined) await this.#journal?.seal();
+    } catch (thrown) {
+      await this.#saveResults(signal.reason ?? new FanfoldError("JOB_CANCELLED", "The task has failed."));
+      throw thrown;
+    } finally {
+      signal.removeEventListener("abort", this.#alarm.ring);
+      this.#alarm.close();
+      if (resources !== this.#ports.resources) await resources.dispose();
+    }
+  }
+
+  /** Keys are evenly spread, so the last key tells how much was read. Bytes would not: a small input is read at once. */
+  override progress(): ReturnType<Feed["progress"]> {
+    const { bytesIn: bytesTotal, recordsIn } = this.metrics();
+    const { first, last } = this.#calls.range;
+    const prefix = this.#row === undefined ? first : prefixOf(this.#row.key);
+    const readShare = this.#hasInput ? (prefix - first) / (last + 1 - first) : 1;
+    const bytesIn = Math.floor((bytesTotal * readShare * recordsIn) / Math.max(1, this.#counts.read));
+    return { recordsIn, bytesIn, bytesTotal, ...this.#callCounts };
+  }
+
+  override metrics(): ReturnType<Feed["metrics"]> {
+    return { ...super.metrics(), recordsIn: this.#counts.done, ...this.#callCounts };
+  }
+
+  override close(): void {
+    super.close();
+    this.#stored?.close();
+    rmSync(join(this.options.workDir, "stored"), { recursive: true, force: true });
+  }
+
+  get #callCounts(): CallCounts {
+    const { called, cached } = this.#counts;
+    return { called, cached, retried: this.#caller?.retried ?? 0 };
+  }
+
+  async #work(open: () => Promise<Caller<Row>>): Promise<void> {
+    const { pace } = this.attempt;
+    let [endsMs, reportedEnds] = [Number.POSITIVE_INFINITY, 0];
+    for (;;) {
+      this.options.signal.throwIfAborted();
+      const caller = this.#caller;
+      for (const { row, entry } of caller?.takeSettled() ?? []) this.#settle(row, entry);
+      const hasRead = this.#failure === undefined && this.#read();
+      if (this.#first !== undefined) {
+        // A task whose rows are all stored opens nothing.
+        this.#caller = await open();
+        this.#caller.add(this.#first);
+        this.#first = undefined;
+        continue;
+      }
+      this.#failure ??= caller?.mistake;
+      const nowMs = performance.now();
+      if (this.#failure !== undefined) {
+        caller?.stop();
+        endsMs = Math.min(endsMs, nowMs + drainMs);
+        if (!caller?.gate.running || nowMs >= endsMs) throw this.#failure;
+      } else if (!this.#hasInput && this.#waiting.rows === 0) return;
+      const backlog = nowMs >= (this.#journal?.dueMs ?? Infinity) ? this.#journal!.flush(nowMs) : undefined;
+      if (backlog !== undefined) await backlog;
+      const hasStarted = caller?.startNext(performance.now()) === true;
+      const dueMs = Math.min(
+        caller?.gate.tend(performance.now()) ?? Infinity,
+        this.#journal?.dueMs ?? Infinity,
+      );
+      await (hasRead || hasStarted
+        ? undefined
+        : this.#alarm.sleep(Math.min(dueMs, nowMs + progressIntervalMs)));
+      // Calls that hang without a timeout are no progress, so that the stall timeout ends them.
+      const mayHang = caller?.gate.running && this.#calls.step.policy.timeoutMs === undefined;
+      if (!pace.isDue() || (mayHang && !hasRead && !hasStarted && caller.ended === reportedEnds)) continue;
+      reportedEnds = caller?.ended ?? 0;
+      await pace.rest();
+    }
+  }
+
+  /** Reads some rows if there is room for them, and returns whether it did. */
+  #read(): boolean {
+    const input = this.#input!;
+    const waiting = this.#waiting;
+    const { size = 1, concurrency = 1 } = this.#calls.step.policy;
+    const [rowsMax, bytesMax] = [(2 * concurrency + spareCalls) * size, budgetOf(this.options) / 8];
+    let count = 0;
+    for (; count < rowsPerTurn && this.#hasInput && this.#first === undefined; count++) {
+      if (waiting.bytes > bytesMax || (waiting.rows >= rowsMax && !input.isInGroup)) break;
+      const isNew = !input.isInGroup;
+      this.#hasInput = input.isInGroup || input.nextGroup();
+      if (!this.#hasInput) {
+        this.#caller?.endBatch();
+        return true;
+      }
+      const { bytes, valueStart, valueEnd } = input.view;
+      const [place, index, row] = decodeValueAt(bytes, valueStart, valueEnd) as [number, number, Uint8Array];
+      if (isNew) this.#row = this.#begin(input.keyOfGroup() as string, row);
+      input.advance();
+      this.#counts.read += 1;
+      if (this.#row!.outcome !== undefined) this.#deliver(this.#row!, place, index);
+      else if (this.#ports.ifMissing === undefined) {
+        this.#row!.positions.push(place, index);
+        waiting.bytes += positionBytes;
+      }
+    }
+    // A batch that cannot fill for lack of memory runs as it is.
+    if (waiting.bytes > bytesMax && this.#caller?.batched === waiting.rows) this.#caller.endBatch();
+    return count > 0;
+  }
+
+  #begin(key: string, bytes: Uint8Array): Row {
+    const stored = this.#stored?.find(key);
+    const row: Row = { key, bytes, positions: [], outcome: stored, isCalled: stored?.isOwnJob ?? true };
+    if (stored !== undefined) this.#reuse(stored);
+    else if (this.#ports.ifMissing === "fail") throw this.#notStored(row);
+    else if (this.#ports.ifMissing === undefined) {
+      this.#waiting.rows += 1;
+      this.#waiting.bytes += rowBytes + bytes.length;
+      if (this.#caller === undefined) this.#first = row;
+      else this.#caller.add(row);
+    }
+    return row;
+  }
+
+  #reuse(stored: Entry & Origin): void {
+    if (stored.isOwnJob) this.#count(stored);
+    if (stored.isOwnCode || this.#hasWarned) return;
+    this.#hasWarned = true;
+    const { name, policy } = this.#calls.step;
+    warnJob(
+      `The function of "${name}", or a parameter that it uses, has changed, but its cache version is still ${JSON.stringify(policy.version)}. Results of the earlier function were used. Change the version to compute them again.`,
+    );
+  }
+
+  #settle(row: Row, entry: Entry): void {
+    const { positions } = row;
+    const error = entry.note?.error;
+    if (error !== undefined && this.attempt.skips === undefined) {
+      // The call has had its retries; another attempt of the task would only repeat them.
+      this.#failure ??= FanfoldError.fromReport({ ...error, details: { retry: "never" } });
+      return;
+    }
+    this.#journal?.append(entry);
+    this.#count(entry);
+    row.outcome = entry;
+    this.#waiting.rows -= 1;
+    this.#waiting.bytes -= rowBytes + row.bytes.length + (positions.length / 2) * positionBytes;
+    for (let i = 0; i < positions.length; i += 2) this.#deliver(row, positions[i]!, positions[i + 1]!);
+  }
+
+  #deliver(row: Row, place: number, index: number): void {
+    if (this.#failure !== undefined) return;
+    const { result, note } = row.outcome!;
+    this.#counts.done += 1;
+    this.#counts[row.isCalled ? "called" : "cached"] += 1;
+    row.isCalled = false;
+    try {
+      if (note?.error === undefined) this.#calls.take(place, index, result);
+      else this.#skip(row, FanfoldError.fromReport(note.error));
+    } catch (thrown) {
+      this.#failure = FanfoldError.from(thrown);
+    }
+  }
+
+  #skip(row: Row, error: FanfoldError): void {
+    if (this.attempt.skips === undefined) throw error;
+    const key = row.bytes.length <= skippedRowBytesMax ? decodeValue(row.bytes) : rowText(row);
+    this.attempt.skips.add({ partition: this.options.partition, key }, error);
+  }
+
+  #count({ note }: Entry): void {
+    if (note?.counters === undefined) return;
+    for (const [name, n] of Object.entries(note.counters)) this.attempt.context.counters.add(name, n);
+  }
+
+  /** Keeps what a failed or stopped attempt has paid for. The error that ended it comes first. */
+  async #saveResults(reason: unknown): Promise<void> {
+    for (const { entry } of this.#caller?.takeSettled() ?? [])
+      if (entry.note?.error === undefined) this.#journal?.append(entry);
+    this.#caller?.close(reason);
+    await this.#journal?.close().catch(() => undefined);
+  }
+
+  async #asUser<T>(subject: string, action: () => T | Promise<T>): Promise<T> {
+    try {
+      return await action();
+    } catch (thrown) {
+      throw thrownByUser(thrown, { function: "setup", subject });
+    }
+  }
+
+  #notStored(row: Row): FanfoldError {
+    return new FanfoldError(
+      "USAGE",
+      `"${this.#calls.step.name}" has no stored result for the row ${rowText(row)}, and a replay of a later step does not call it. Without cache, results are removed when the job ends.`,
+    );
+  }
+}

@@ -1,0 +1,138 @@
+/**
+ * Divides the `concurrency` and `rateLimit` of an async step among the attempts that run it.
+ *
+ * Concurrency is leased in shares. A share counts until its holder confirms that it uses less, so the sum never exceeds the limit while
+ * shares move. The rate is a schedule of start times, one per call (the generic cell rate algorithm, without bursts). The ledger is
+ * volatile: attempts repeat their state in every request, so a new one is complete once the leases of the old one have run out.
+ */
+
+/** An attempt starts no call later than this after the last request that was answered. */
+export const callLeaseMs = 2_000;
+/** Leases are renewed this often; less often if there are many attempts, so that the leader is not flooded. */
+export const callRenewalMs = { least: 100, most: 500 } as const;
+/** The most start times in one request. */
+export const callStartsMax = 1_000;
+
+export interface CallLimits {
+  readonly concurrency?: number | undefined;
+  /** The time that one unit of cost takes from the rate limit. */
+  readonly intervalMs?: number | undefined;
+}
+
+/** Sent by an attempt to get or renew its lease. All times are relative, so no clocks need to agree. */
+export interface CallRequest extends CallLimits {
+  readonly sequence: number;
+  /** Calls that run or have a start time. */
+  readonly using: number;
+  /** The most calls that it may be running until it gets the answer. */
+  readonly held: number;
+  /** The calls that it would run now without limits. */
+  readonly wanted: number;
+  /** The costs of the calls that need a start time. */
+  readonly costs: readonly number[];
+  /** The rest of a pause that the service has asked for. */
+  readonly pauseMs: number;
+  /** The rest of the time that its last call has taken from the rate limit. */
+  readonly busyMs: number;
+}
+
+export interface CallLease {
+  /** The request that it answers. */
+  readonly sequence: number;
+  readonly concurrency: number;
+  /** When the first of the requested calls may start. */
+  readonly startsMs: readonly number[];
+  readonly pauseMs: number;
+  readonly renewMs: number;
+}
+
+/** Counts of an async step, in rows. */
+export interface CallCounts {
+  /** Rows that this job has called the function for. */
+  readonly called: number;
+  /** Rows whose result came from the cache, or from an equal row. */
+  readonly cached: number;
+  /** Calls that were repeated. */
+  readonly retried: number;
+}
+
+interface Share {
+  held: number;
+  wanted: number;
+  heardMs: number;
+}
+
+export class CallLedger<Holder> {
+  readonly #shares = new Map<Holder, Share>();
+  readonly #isRunning: (holder: Holder) => boolean;
+  #closedUntilMs = 0;
+  #pausedUntilMs = 0;
+  #nextStartMs = 0;
+
+  constructor(isRunning: (holder: Holder) => boolean) {
+    this.#isRunning = isRunning;
+  }
+
+  /** Grants nothing before this time, because leases of another ledger may still be valid. */
+  closeUntil(atMs: number): void {
+    this.#closedUntilMs = atMs;
+  }
+
+  answer(holder: Holder, request: CallRequest, nowMs: number): CallLease {
+    const { sequence, held, wanted, using } = request;
+    const own = { held, wanted, heardMs: nowMs };
+    this.#shares.set(holder, own);
+    this.#expire(nowMs);
+    this.#pausedUntilMs = Math.max(this.#pausedUntilMs, nowMs + request.pauseMs);
+    const renewMs = Math.min(callRenewalMs.most, Math.max(callRenewalMs.least, this.#shares.size));
+    const lease = { sequence, pauseMs: this.#pausedUntilMs - nowMs, renewMs };
+    if (nowMs < this.#closedUntilMs) {
+      this.#nextStartMs = Math.max(this.#nextStartMs, nowMs + request.busyMs);
+      return { ...lease, concurrency: 0, startsMs: [] };
+    }
+    const concurrency = request.concurrency === undefined ? 1 : this.#shareOf(own, request.concurrency);
+    own.held = Math.max(held, concurrency);
+    const costs = lease.pauseMs > 0 ? [] : request.costs.slice(0, Math.max(0, concurrency - using));
+    // Start times are only given shortly ahead, so that they fall within the lease.
+    const startsMs = this.#schedule(costs, request.intervalMs ?? 0, { nowMs, aheadMs: 3 * renewMs });
+    return { ...lease, concurrency, startsMs };
+  }
+
+  /** An attempt that was given up may still run, so its share is free only when its lease has ended. */
+  #expire(nowMs: number): void {
+    for (const [holder, share] of this.#shares) {
+      if (this.#isRunning(holder)) continue;
+      share.wanted = 0;
+      if (share.held === 0 || nowMs - share.heardMs > callLeaseMs) this.#shares.delete(holder);
+    }
+  }
+
+  /** Returns the max-min fair share, as far as others do not hold it. */
+  #shareOf(own: Share, limit: number): number {
+    const all = [...this.#shares.values()];
+    const free = all.reduce((left, share) => (share === own ? left : left - share.held), limit);
+    const wanting = all.filter(({ wanted }) => wanted > 0).sort((a, b) => a.wanted - b.wanted);
+    let left = limit;
+    for (const [index, share] of wanting.entries()) {
+      const fair = Math.min(share.wanted, Math.ceil(left / (wanting.length - index)));
+      if (share === own) return Math.max(0, Math.min(fair, free));
+      left -= fair;
+    }
+    return 0;
+  }
+
+  #schedule(
+    costs: readonly number[],
+    intervalMs: number,
+    { nowMs, aheadMs }: { readonly nowMs: number; readonly aheadMs: number },
+  ): readonly number[] {
+    const startsMs: number[] = [];
+    for (const cost of costs) {
+      const startMs = Math.max(nowMs, this.#nextStartMs);
+      if (startMs - nowMs > aheadMs) break;
+      startsMs.push(startMs - nowMs);
+      this.#nextStartMs = startMs + cost * intervalMs;
+    }
+    return startsMs;
+  }
+}

@@ -1,0 +1,46 @@
+/** The options and context of `mapAsync` and `mapBatches`. */
+import type { JobLog, JobSignal, TaskContext } from "../definition.js";
+
+/** A time with its unit, such as `"500ms"`, `"30s"` or `"1m"`. */
+export type Duration = `${number}${"ms" | "s" | "m" | "h" | "d"}`;
+
+/** The second argument of the function of `mapAsync` and `mapBatches`. */
+export interface CallContext<R = undefined, S = Readonly<Record<never, never>>> {
+  /** Aborted when the call times out or its task is stopped. Pass it on to `fetch` or the client that you use. */
+  readonly signal: JobSignal;
+  readonly counters: TaskContext<unknown>["counters"];
+  readonly log: JobLog;
+  /** The result of `open`. */
+  readonly resource: R;
+  /** The side values, by name. */
+  readonly side: S;
+  /** 32 hex digits that depend only on the step's name, its cache version, the side values and the call's rows. */
+  readonly idempotencyKey: string;
+}
+
+/** How `mapAsync` calls its function. */
+export interface AsyncOptions<T, R = undefined, S = Readonly<Record<never, never>>> {
+  /** The most calls in progress at once in the whole job. Default: one per slot. */
+  readonly concurrency?: number;
+  /** The most calls per time in the whole job; they are evenly spaced. With `cost`, the limit is on the sum of the rows' costs. */
+  readonly rateLimit?: { readonly limit: number; readonly per: Duration; readonly cost?: (row: T) => number };
+  /** How often a failed call is repeated, with exponential backoff. Default: 3 times, and only after transient errors. */
+  readonly retries?: number;
+  /** Decides which errors are retried. */
+  readonly retryIf?: (error: unknown) => boolean;
+  /** A call that takes longer is aborted, and fails with a transient error. */
+  readonly timeout?: Duration;
+  /** Makes `context.resource`, such as a model or a client, once per process. It is disposed of when the job ends. */
+  readonly open?: (context: { readonly log: JobLog }) => R | PromiseLike<R>;
+  /** Keeps the results for later jobs. Change `version` when the function should give other results. */
+  readonly cache?: { readonly version: string };
+  /** Values of earlier steps, for `context.side`. */
+  readonly side?: S;
+}
+
+/** How `mapBatches` calls its function. */
+export interface BatchOptions<T, R = undefined, S = Readonly<Record<never, never>>>
+  extends AsyncOptions<T, R, S> {
+  /** The most rows in one call. */
+  readonly size: number;
+}

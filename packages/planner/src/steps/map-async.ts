@@ -1,0 +1,69 @@
+/**
+ * `mapAsync` and `mapBatches` are two steps. The first gets the rows by their hash, which spreads them over all tasks and brings equal
+ * rows and their stored results together. The second puts the results back into the order of the rows. So the stage that calls the function
+ * does nothing else, and no sample, backup or repetition of another stage can call it.
+ */
+import type { CallContext, CallLimits, JobLog } from "@fanfold/job";
+import type { Needs, SideSteps, SideValues, StepKind } from "../step-kind.js";
+
+/** The checked options of an async step. */
+export interface CallPolicy extends CallLimits {
+  /** Set if the function takes and returns arrays. */
+  readonly size: number | undefined;
+  readonly cost: ((row: unknown) => unknown) | undefined;
+  readonly retries: number;
+  /** Default: transient errors are retried. */
+  readonly retryIf: ((error: unknown) => unknown) | undefined;
+  readonly timeoutMs: number | undefined;
+  readonly open: ((context: { readonly log: JobLog }) => unknown) | undefined;
+  /** Set if the results are cached. */
+  readonly version: string | undefined;
+}
+
+export interface MapAsyncStep {
+  readonly type: "mapAsync";
+  readonly name: string;
+  readonly of: number;
+  readonly run: (given: unknown, context: CallContext<unknown, SideValues>) => unknown;
+  readonly side: SideSteps;
+  readonly policy: CallPolicy;
+}
+
+export interface ResultsStep {
+  readonly type: "results";
+  readonly name: string;
+  readonly of: number;
+}
+
+/** Rows are numbered within the task that sends them. */
+function byPosition(of: number, by: number): Extract<Needs, { type: "shuffle" }> {
+  return { type: "shuffle", sides: [[{ of, by, partitions: "all", spread: "tasks" }]], tasks: "partitions" };
+}
+
+export const mapAsync: StepKind<MapAsyncStep> = {
+  gives: "rows",
+  hashed: ["name", "of"],
+  inputs: ({ of }) => [of],
+  needs: ({ of }, { id }) => ({ ...byPosition(of, id), makesCalls: true }),
+  args: ({ policy }) => policy.version,
+  functions: ({ run }) => [run],
+  describe: () => "look up stored results",
+  describeCall: ({ policy: { size, concurrency, intervalMs, cost } }) => {
+    const perSecond = intervalMs === undefined ? undefined : Number((1000 / intervalMs).toPrecision(6));
+    return [
+      size === undefined ? "call for each other row" : `call for batches of ${size}`,
+      concurrency === undefined ? "one at a time per slot" : `${concurrency} at a time`,
+      ...(perSecond === undefined ? [] : [`${perSecond} ${cost ? "units" : "calls"} per second`]),
+    ].join(", ");
+  },
+  describeWrite: ({ name }) => `spread the rows for "${name}"`,
+};
+
+export const results: StepKind<ResultsStep> = {
+  gives: "rows",
+  hashed: ["name", "of"],
+  inputs: ({ of }) => [of],
+  needs: ({ of }, { id }) => byPosition(of, id),
+  describe: () => "merge in the order of the rows",
+  describeWrite: () => "sort the results by position",
+};

@@ -1,0 +1,32 @@
+/** Answers the attempts of async steps that ask for a share of their step's limits. Nothing of this is logged; see `CallLedger`. */
+import { CallLedger, callLeaseMs, callRenewalMs } from "@fanfold/job";
+import type { AttemptRun, JobRun, StageRun } from "../attempts/job-run.js";
+import type { SchedulerInput } from "../messages/scheduler-input.js";
+import type { LeaderState } from "./leader-state.js";
+
+export class CallLeases {
+  readonly #leader: LeaderState;
+  readonly #ledgers = new WeakMap<StageRun, CallLedger<AttemptRun>>();
+  /** Jobs for which an earlier leader may have given leases. */
+  readonly #inherited: WeakSet<JobRun>;
+
+  constructor(leader: LeaderState) {
+    this.#leader = leader;
+    this.#inherited = new WeakSet([...leader.runs.values()].filter(({ isRecovering }) => isRecovering));
+  }
+
+  /** An attempt that this leader does not count gets no answer, so it stops calling when its lease ends. */
+  answer({ workerId, attempt: id, request }: Extract<SchedulerInput, { type: "callsRequested" }>): void {
+    const { registry, runs, outbox, nowMs } = this.#leader;
+    const attempt = registry.current(id, runs.get(id.jobId));
+    if (attempt === undefined || attempt.hasReported || attempt.workerId !== workerId) return;
+    const { job, stage } = attempt;
+    const known = this.#ledgers.get(stage);
+    const ledger = known ?? new CallLedger<AttemptRun>(({ hasReported }) => !hasReported);
+    this.#ledgers.set(stage, ledger);
+    // Until the job has recovered, some workers may still follow the earlier leader.
+    if (job.isRecovering || (known === undefined && this.#inherited.has(job)))
+      ledger.closeUntil(nowMs + callLeaseMs + callRenewalMs.most);
+    outbox.add({ type: "leaseCalls", workerId, attempt: id, lease: ledger.answer(attempt, request, nowMs) });
+  }
+}

@@ -1,0 +1,51 @@
+/** Connects the tasks of async steps in one executor to their journals, to the leader's leases and to their resources. */
+import { dirname } from "node:path";
+import { type CallPorts, Resources } from "@fanfold/dataflow";
+import type { CallLease } from "@fanfold/job";
+import type { DaemonToExecutor, ExecutorToDaemon } from "@fanfold/protocol";
+import { type AttemptId, formatAttemptId, isSameAttempt } from "@fanfold/scheduler";
+import { journalsAt } from "@fanfold/storage";
+
+type Order<T> = Extract<DaemonToExecutor, { readonly type: T }>;
+
+export class ExecutorCalls {
+  readonly #send: (message: ExecutorToDaemon) => void;
+  readonly #resources = new Map<string, Resources>();
+  #waiting: { readonly attempt: AttemptId; readonly onLease: (lease: CallLease) => void } | undefined;
+
+  constructor(send: (message: ExecutorToDaemon) => void) {
+    this.#send = send;
+  }
+
+  /** Returns `undefined` for a task of another stage. */
+  portsOf({ assignment, workDir }: Order<"run">): CallPorts | undefined {
+    const { attempt, out, options, pipeline, winner } = assignment;
+    if (pipeline?.stage.makesCalls !== true) return undefined;
+    const { jobId } = attempt;
+    const resources = this.#resources.get(jobId) ?? new Resources();
+    this.#resources.set(jobId, resources);
+    const names = { jobId, attempt: formatAttemptId(attempt), winner: winner && formatAttemptId(winner) };
+    return {
+      journals: journalsAt({ ...names, out, localDir: dirname(workDir), cacheDir: options.cacheDir }),
+      resources,
+      ifMissing: pipeline.stage.steps?.shows === undefined ? undefined : "omit",
+      link: (request, onLease) => {
+        this.#waiting = { attempt, onLease };
+        this.#send({ type: "callsRequested", attempt, request });
+      },
+    };
+  }
+
+  leased({ attempt, lease }: Order<"leaseCalls">): void {
+    if (this.#waiting !== undefined && isSameAttempt(this.#waiting.attempt, attempt))
+      this.#waiting.onLease(lease);
+  }
+
+  /** Disposes of a job's resources, and confirms it. */
+  async release(jobId: string): Promise<void> {
+    const resources = this.#resources.get(jobId);
+    this.#resources.delete(jobId);
+    await resources?.dispose();
+    this.#send({ type: "jobReleased", jobId });
+  }
+}
