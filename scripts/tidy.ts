@@ -130,7 +130,7 @@ const pure: ReadonlySet<string> = new Set([
 const impure: readonly (readonly [RegExp, string])[] = [
   [/\bDate\.now\b|\bnew Date\(\)/, "the time"],
   [/\bMath\.random\b/, "chance"],
-  [/\basync\b|\bawait\b/, "async code"],
+  [/(?<!-)\basync\b(?!-)|\bawait\b/, "async code"],
   [/\bsetTimeout\b|\bsetInterval\b|\bsetImmediate\b/, "timers"],
   [/\bprocess\.|\bconsole\./, "the process"],
   [/from "node:/, "Node"],

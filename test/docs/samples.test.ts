@@ -17,6 +17,7 @@ const root = fileURLToPath(new URL("../../", import.meta.url));
 const dir = join(root, ".fanfold", `samples-${process.pid}`);
 const pages = [
   "README.md",
+  "docs/async-steps.md",
   "docs/cli.md",
   "docs/databases.md",
   "docs/extending.md",
@@ -72,6 +73,7 @@ const inputs: Readonly<Record<string, string | Buffer | Readonly<Record<string, 
   },
   "best-countries": { orders: oneOrder, customers: "id,country\n1,DE\n" },
   "best-towns": { sales: "shop,customer,price,discount\ns,1,2.5,0\n", shops: "shop,town\ns,Ulm\n" },
+  "label-reviews": "id,text\n1,fine\n",
   "typical-price": "shop,price\ns,2\ns,8\n",
   "long-words": "short words and longer words\n",
   "amounts-by-day": "day,amount\n24.12.2026,2.5\n",
@@ -157,7 +159,7 @@ describe("the documentation's samples", () => {
   it("are found", () => {
     expect(samples.filter((sample) => sample.kind === "job").length).toBeGreaterThanOrEqual(5);
     expect(samples.filter((sample) => sample.kind === "program")).toHaveLength(3);
-    expect(samples.filter(({ kind, page }) => kind === "check" && page !== docstrings)).toHaveLength(7);
+    expect(samples.filter(({ kind, page }) => kind === "check" && page !== docstrings)).toHaveLength(8);
     expect(docstringChecks.length).toBeGreaterThanOrEqual(6);
   });
 
@@ -202,6 +204,7 @@ async function runSample(index: number, sample: Sample): Promise<void> {
       : Object.fromEntries(Object.entries(given).map(([input, text]) => [input, fileFor(text, input)]));
   const run = await runJob<AnyJob>(fileOf(index, sample), {
     ...(sources.has(name) ? {} : { inputs: files }),
+    ...(name === "label-reviews" ? { params: { url: "data:,good" }, cacheDir: dir } : {}),
     workers: 1,
   });
   let pairs = 0;

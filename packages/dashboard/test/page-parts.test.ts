@@ -106,12 +106,12 @@ describe("a limit of memory", () => {
 });
 
 describe("the built page", () => {
-  it("is under 60 kB gzipped, all files together", () => {
+  it("is under 62 kB gzipped, all files together", () => {
     const bytes = readdirSync(page).reduce(
       (sum, file) => sum + gzipSync(readFileSync(page + file), { level: 9 }).length,
       0,
     );
-    expect(bytes).toBeLessThan(60_000);
+    expect(bytes).toBeLessThan(62_000);
   });
 
   it("names no other host, and no inline code that its policy would refuse", () => {

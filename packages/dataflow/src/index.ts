@@ -12,7 +12,9 @@ export type {
 export { ownLedger } from "./calls/call-gate.js";
 export { cacheFolderOf } from "./calls/call-keys.js";
 export type { CallPorts, JournalFolder, Journals, JournalWriter, StoredJournal } from "./calls/call-ports.js";
+export { entriesOf, labelName, parseJournalName } from "./calls/journal-format.js";
 export { Resources } from "./calls/resources.js";
+export { readJson } from "./calls/task-journal.js";
 export { decodeKey, decodeValue, encodeKey, encodeValue } from "./codec/codec.js";
 export { addPlainPrototype, isPlainPrototype } from "./codec/plain-prototypes.js";
 export { type NumberedWords, type Numbers, numberedBytesMax, TextNumberer } from "./collect/text-numberer.js";

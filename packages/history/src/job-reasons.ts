@@ -29,6 +29,7 @@ export interface Reason {
     | "failures"
     | "losses"
     | "quarantined"
+    | "mostlyWaits"
     | "skew"
     | "fewMayFail";
   readonly text: string;
@@ -76,9 +77,16 @@ export function jobReasons(sources: ReasonSources): Reason[] {
     ...holdUps(job, sources),
     ...setbacks(job, sources),
     ...quarantines(job, sources),
+    ...waits(job),
     ...skews(job),
     ...warnings(job, cluster),
   ];
+}
+
+function waits({ stages }: JobSummary): Reason[] {
+  const text =
+    "the async map mostly waits, for one record at a time; mapAsync() in a pipeline makes many calls at once";
+  return stages.some(({ mostlyWaits }) => mostlyWaits) ? [{ code: "mostlyWaits", text }] : [];
 }
 
 function holdUps(job: JobSummary, sources: ReasonSources): Reason[] {

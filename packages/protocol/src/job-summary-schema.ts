@@ -29,6 +29,7 @@ const stage = s.record<Stage>({
   calls: s.optional(
     s.record<NonNullable<Stage["calls"]>>({ called: s.amount, cached: s.amount, retried: s.amount }),
   ),
+  mostlyWaits: s.optional(s.literalTrue),
   metrics: s.numbersByName,
   startedMs: s.orNull(s.amount),
   finishedMs: s.orNull(s.amount),

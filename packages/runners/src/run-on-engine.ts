@@ -131,11 +131,18 @@ async function splitsOf(
 }
 
 async function jobOf(
-  { bundle, spec }: Prepared,
+  { bundle, spec, steps }: Prepared,
   { jobId, splits }: { readonly jobId: string; readonly splits: readonly Split[] },
 ): Promise<EngineJob> {
   const { plan, options, params, name } = spec;
   const isShuffled = plan.stages.some(({ output }) => output.type === "shuffle");
+  const partitions = isShuffled ? (options.reducers ?? partitionsDefault) : 0;
+  for (const step of steps?.steps ?? []) {
+    if (step.type !== "mapAsync" || (step.policy.concurrency ?? partitions) >= partitions) continue;
+    const { concurrency } = step.policy;
+    const message = `"${step.name}" allows ${concurrency} calls at once, but on this engine each of its ${partitions} tasks needs one of its own. Add --reducers ${concurrency}, or use Fanfold's own workers.`;
+    throw new FanfoldError("USAGE", message);
+  }
   return {
     jobId,
     name,
@@ -145,15 +152,21 @@ async function jobOf(
     ...(await storesOf(spec)),
     plan,
     splits,
-    partitions: isShuffled ? (options.reducers ?? partitionsDefault) : 0,
-    options,
+    partitions,
+    // A backup would repeat the calls of an async step.
+    options: plan.stages.some(({ makesCalls }) => makesCalls) ? { ...options, backups: false } : options,
     params,
   };
 }
 
 async function storesOf(spec: JobSpec): Promise<Pick<EngineJob, "s3" | "hdfsUser">> {
   const { inputs, sources = [] } = spec;
-  const paths = [...foldersOf(spec), ...inputs, ...sources.flatMap((source) => source.inputs)];
+  const paths = [
+    ...foldersOf(spec),
+    spec.options.cacheDir ?? "",
+    ...inputs,
+    ...sources.flatMap((source) => source.inputs),
+  ];
   const access = paths.some(isOnS3) ? await s3Access() : undefined;
   return {
     s3: access && { endpoint: access.endpoint, region: access.region },

@@ -30,6 +30,7 @@ export interface DevOptions extends InputOptions {
   /** In bytes. */
   readonly sample?: number;
   readonly lines?: number;
+  readonly cacheDir?: string;
   readonly once: boolean;
   readonly json: boolean;
 }
@@ -80,7 +81,8 @@ async function runOnce(
   options: DevOptions,
 ): Promise<void> {
   const startedMs = performance.now();
-  const submission = { ...bundling(options), inputs, params: options.set };
+  const { cacheDir, set: params } = options;
+  const submission = { ...bundling(options), ...(cacheDir && { cacheDir }), inputs, params };
   const bundle = await bundleJob(jobFile, submission);
   const prepared = await prepareRun(bundle, submission, { dir, collectRecords: true });
   const sample = await sampleOf(prepared, dir, options.sample ?? sampleBytesDefault);

@@ -57,6 +57,8 @@ export function planText(plan: JobExplanation): string {
   }
   if (plan.partitions > 0) lines.push(`shuffle ${partitionsText(plan)}, by ${plan.partitioner}`);
   lines.push(`memory  ${bytesText(plan.memoryBytes)} for the buffers of each slot`);
+  for (const { step, dir, results } of plan.caches ?? [])
+    lines.push(`cache   "${step}": ${counted(results, "result")} in ${dir}`);
   if (plan.rules?.length) lines.push(`rules   ${plan.rules.join(", ")}`);
   for (const hint of plan.hints) lines.push(`faster  ${hint}`);
   return lines.join("\n");

@@ -8,6 +8,7 @@ import { type JobCommandOptions, statusJson } from "./jobs.js";
 
 export interface ResumeCommandOptions extends JobCommandOptions {
   readonly from?: string;
+  readonly quiet: boolean;
   readonly external?: readonly string[];
 }
 
@@ -31,6 +32,7 @@ export async function resume(
     printJson(statusJson(job));
     return;
   }
+  if (options.quiet) return;
   process.stdout.write(`${terminalSafe(`${job.id} ${job.state}`)}\n`);
   process.stderr.write(`Follow it: fanfold status ${job.id} --follow\n`);
 }

@@ -127,6 +127,7 @@ export const jobVerbs: readonly Verb[] = [
       ...clusterOptions,
       json,
       option("--from <step>", "first step to do again (default: the one that failed)"),
+      flag("--quiet", "print nothing but errors"),
       ...howToGoOn,
       external,
     ],

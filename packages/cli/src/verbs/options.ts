@@ -112,6 +112,8 @@ export const howToGoOn: readonly Option[] = howToRun.filter(
   (each) => !["reducers", "splitSize"].includes(each.attributeName()),
 );
 
+export const cacheDir: Option = howToRun.find((each) => each.attributeName() === "cacheDir")!;
+
 export const workers: Option = settable(
   option("--workers <n>", "worker processes (default: one per core)", parseWhole),
 );

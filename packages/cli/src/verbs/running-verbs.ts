@@ -1,8 +1,9 @@
 /** Verbs for writing a job and running it on this machine. */
 import { Option } from "commander";
 import { runners } from "../engine-run.js";
-import { parseBytes, parseShare, parseWhole } from "../option-values.js";
+import { parseBytes, parseDuration, parseShare, parseWhole } from "../option-values.js";
 import {
+  cacheDir,
   external,
   flag,
   howToRun,
@@ -73,6 +74,7 @@ export const runningVerbs: readonly Verb[] = [
       external,
       option("--sample <bytes>", "how much of the input to read (default: 1M)", parseBytes),
       option("--lines <n>", "lines of output to show (default: 20)", parseWhole),
+      cacheDir,
       flag("--once", "run once and exit"),
       s3Endpoint,
       json,
@@ -88,6 +90,26 @@ export const runningVerbs: readonly Verb[] = [
     options: [input, ...howToRun, set, external, workers, s3Endpoint, json],
     examples: ['fanfold explain word-count.ts "books/*.txt"'],
     load: async () => (await import("../commands/explain.js")).explain,
+  },
+  {
+    name: "cache",
+    summary: "list or remove the cached results of async steps",
+    group,
+    options: [
+      cacheDir,
+      option("--step <name>", "only this step"),
+      option(
+        "--older-than <time>",
+        "only versions without a new result for this long, e.g. 30d",
+        parseDuration,
+      ),
+      flag("--old-versions", "all but the most recently written version of each step"),
+      flag("--prune", "remove them"),
+      s3Endpoint,
+      json,
+    ],
+    examples: ["fanfold cache", "fanfold cache --prune --old-versions"],
+    load: async () => (await import("../commands/cache.js")).cache,
   },
   {
     name: "map",

@@ -204,6 +204,18 @@ function Figures({ view: { job } }: { readonly view: JobView }): JSX.Element {
             : `${durationText(busyMs)} in tasks, ${(busyMs / Math.max(1, took)).toFixed(1)} at a time`
         }
       />
+      {job.stages.map(
+        ({ id, name = "", calls, running, recordsInPerSecond }) =>
+          calls &&
+          calls.called + calls.cached + running > 0 && (
+            <Tile
+              key={id}
+              name={name}
+              value={`${countText(calls.called)} called`}
+              note={`${countText(calls.cached)} cached, ${countText(calls.retried)} retried${running > 0 ? `, ${countText(recordsInPerSecond)}/s` : ""}`}
+            />
+          ),
+      )}
       <Tile
         name="Attempts failed"
         value={countText(failed)}

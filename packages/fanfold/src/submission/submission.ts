@@ -24,7 +24,7 @@ import {
 } from "@fanfold/job";
 import type { PipelineSteps } from "@fanfold/planner";
 import type { JobSpec } from "@fanfold/scheduler";
-import { cacheDirBeside, cacheDirName, isWithin, outputError, resolveLocation } from "@fanfold/storage";
+import { cacheDirOf, isWithin, outputError, resolveLocation } from "@fanfold/storage";
 import { loadDefinition, resolveParams } from "@fanfold/worker";
 import { warnOnce } from "../call-options.js";
 import type { Bundle, BundleOptions } from "./bundle-job.js";
@@ -136,11 +136,12 @@ function cachePart(
   { cacheDir, out }: SubmitOptions,
   { hidesOutput = false }: Place,
 ): Pick<JobOptions, "cacheDir"> {
-  if (cacheDir !== undefined) return { cacheDir: resolveLocation(cacheDir) };
-  if (!pipeline?.steps.some((step) => step.type === "mapAsync" && step.policy.version !== undefined))
-    return {};
-  const isBeside = out !== undefined && !hidesOutput;
-  return { cacheDir: isBeside ? cacheDirBeside(resolveLocation(out)) : resolveLocation(cacheDirName) };
+  const isCached = pipeline?.steps.some(
+    (step) => step.type === "mapAsync" && step.policy.version !== undefined,
+  );
+  return isCached || cacheDir !== undefined
+    ? { cacheDir: cacheDirOf(cacheDir, hidesOutput ? undefined : out) }
+    : {};
 }
 
 /** Prints the warnings now, because the job may wait or never be followed. The job keeps them too. */

@@ -14,9 +14,9 @@ import {
   type Split,
   taskCount,
 } from "@fanfold/job";
-import { planOf } from "@fanfold/planner";
+import { type PipelineSteps, planOf } from "@fanfold/planner";
 import { partitionsFor } from "@fanfold/scheduler";
-import { lookAtInput, makeTemporaryFolder } from "@fanfold/storage";
+import { cacheDirOf, cachedResults, lookAtInput, makeTemporaryFolder } from "@fanfold/storage";
 import { availableCores, resolveParams } from "@fanfold/worker";
 import { checkCall } from "../call-options.js";
 import { bundleJob } from "../submission/bundle-job.js";
@@ -62,6 +62,8 @@ export interface JobExplanation {
   readonly hints: readonly string[];
   /** For a pipeline: the planner's rules that applied. */
   readonly rules?: readonly string[];
+  /** For async steps with `cache`: how many results are there for their version. */
+  readonly caches?: readonly { readonly step: string; readonly dir: string; readonly results: number }[];
 }
 
 export interface ExplainedStage {
@@ -75,6 +77,23 @@ export interface ExplainedStage {
   readonly after: readonly number[];
   /** The steps of a task, in order. */
   readonly steps: readonly ExplainedStep[];
+}
+
+async function cachesOf(
+  pipeline: PipelineSteps | undefined,
+  { cacheDir }: ExplainOptions,
+): Promise<Pick<JobExplanation, "caches">> {
+  const dir = cacheDirOf(cacheDir, undefined);
+  const caches = [];
+  for (const step of pipeline?.steps ?? []) {
+    if (step.type === "mapAsync" && step.policy.version !== undefined)
+      caches.push({
+        step: step.name,
+        dir,
+        results: await cachedResults(dir, step.name, step.policy.version),
+      });
+  }
+  return caches.length === 0 ? {} : { caches };
 }
 
 /** @throws as `runJob`, for what is found before any work. */
@@ -105,6 +124,7 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
             rules: planOf(prepared.steps).rules,
             inputs: prepared.steps.sources.map(({ name }, index) => ({ name, ...looked[index]! })),
           }),
+      ...(await cachesOf(prepared.steps, options)),
       stages: spec.plan.stages.map((stage) => {
         const { id, kind, name, after } = stage;
         const tasks = taskCount(stage, planned);

@@ -180,7 +180,7 @@ export class AttemptRegistry {
     addProgress(attempt.stage.live, attempt.progress, -1);
     attempt.progress = progressOf(metrics);
     addProgress(attempt.stage.live, attempt.progress, 1);
-    if (attempt.stage.table.stage.makesCalls) attempt.metrics = metrics;
+    attempt.metrics = metrics;
     const fraction = fractionOf(metrics);
     if (attempt.isAdopted && attempt.fraction === 0) attempt.fractionThen = fraction;
     attempt.fraction = Math.max(attempt.fraction, fraction);

@@ -37,7 +37,7 @@ export interface AttemptRun {
   readonly isAdopted: boolean;
   hasReported: boolean;
   progress: Progress;
-  /** The last reported metrics, for the stage of an async step. */
+  /** The last reported metrics. */
   metrics?: Readonly<Record<string, number>>;
 }
 

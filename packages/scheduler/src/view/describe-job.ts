@@ -1,5 +1,5 @@
 /** A job for people to read: the table's facts, and what is going on if the leader is asked. */
-import type { CallCounts, ErrorReport } from "@fanfold/job";
+import type { ErrorReport } from "@fanfold/job";
 import type { StageRun } from "../attempts/job-run.js";
 import { addProgress, emptyProgress, progressOf } from "../attempts/stage-rates.js";
 import { slowWorkersShown } from "../limits.js";
@@ -75,20 +75,23 @@ function describeStage(table: StageTable, run: StageRun | undefined): StageSumma
     ...progress,
     recordsInPerSecond: run?.rates.recordsInPerSecond ?? 0,
     bytesInPerSecond: run?.rates.bytesInPerSecond ?? 0,
-    ...(table.stage.makesCalls ? { calls: callCountsOf(metrics, run) } : {}),
+    ...waitsOf(table, run),
     metrics,
     startedMs: table.startedMs,
     finishedMs: table.finishedMs,
   };
 }
 
-function callCountsOf(finished: StageSummary["metrics"], run: StageRun | undefined): CallCounts {
-  const running = [...(run?.current.values() ?? [])].filter(
-    ({ id }) => !run!.table.columns.hasWinner(id.task),
-  );
-  const all = [finished, ...running.map(({ metrics = {} }) => metrics)];
-  const sum = (name: keyof CallCounts): number => all.reduce((total, own) => total + (own[name] ?? 0), 0);
-  return { called: sum("called"), cached: sum("cached"), retried: sum("retried") };
+/** A shorter wait may be the start of a connection. */
+const awaitMsMin = 3_000;
+
+function waitsOf(table: StageTable, run: StageRun | undefined): Pick<StageSummary, "calls" | "mostlyWaits"> {
+  const running = [...(run?.current.values() ?? [])].filter(({ id }) => !table.columns.hasWinner(id.task));
+  const sum = (name: string): number =>
+    running.reduce((total, { metrics }) => total + (metrics?.[name] ?? 0), table.metrics.get(name) ?? 0);
+  if (table.stage.makesCalls)
+    return { calls: { called: sum("called"), cached: sum("cached"), retried: sum("retried") } };
+  return sum("awaitMs") > Math.max(awaitMsMin, 2 * sum("activeMs")) ? { mostlyWaits: true } : {};
 }
 
 function shareDone({ tasks, done }: StageTable, run: StageRun | undefined): number {

@@ -84,6 +84,8 @@ export interface StageSummary {
   readonly bytesInPerSecond: number;
   /** For an async step: its counts so far. */
   readonly calls?: CallCounts;
+  /** Its `map` is async and has mostly waited, for one record at a time. */
+  readonly mostlyWaits?: true;
   /** All metrics of winning attempts, by name. */
   readonly metrics: Readonly<Record<string, number>>;
   /** Since when its tasks may run, and when the last one finished. */

@@ -1,7 +1,7 @@
 /** Where the journals of a job's async steps are. */
 import { dirname, join } from "node:path";
 import type { JournalFolder, Journals } from "@fanfold/dataflow";
-import { isInStore, objectLocation, objectPlaceOf } from "../stores/object-place.js";
+import { isInStore, objectLocation, objectPlaceOf, resolveLocation } from "../stores/object-place.js";
 import { journalsOnDisk } from "./journal-files.js";
 import { journalsInStore } from "./journal-objects.js";
 import { stagingPrefix, valuesFolder } from "./object-staging.js";
@@ -9,8 +9,10 @@ import { stagingDirOf } from "./staging.js";
 
 export const cacheDirName = ".fanfold-cache";
 
-/** Returns the cache of a job that names none: beside its output. */
-export function cacheDirBeside(out: string): string {
+/** Returns the cache of a job: the one that it names, else one beside its output, else one in the working directory. */
+export function cacheDirOf(named: string | undefined, output: string | undefined): string {
+  if (named !== undefined || output === undefined) return resolveLocation(named ?? cacheDirName);
+  const out = resolveLocation(output);
   if (!isInStore(out)) return join(dirname(out), cacheDirName);
   const place = objectPlaceOf(out);
   return objectLocation({ ...place, key: place.key.replace(/[^/]*$/, cacheDirName) });

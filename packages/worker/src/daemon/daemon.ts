@@ -245,26 +245,20 @@ export class WorkerDaemon {
       case "heartbeat":
         return;
       case "credentials":
-        this.#listener.take(order);
-        return;
+        return void this.#listener.take(order);
       case "assignTask":
         this.#assign(order.assignment, order.segmentsToken);
         return;
       case "stopAttempt":
-        this.#stop(order.attempt);
-        return;
+        return void this.#stop(order.attempt);
       case "settleAttempt":
-        this.#settle(order.attempt, order.hasWon);
-        return;
+        return void this.#settle(order.attempt, order.hasWon);
       case "leaseCalls":
-        this.#pool.tell({ type: order.type, attempt: order.attempt, lease: order.lease });
-        return;
+        return void this.#pool.tell({ type: order.type, attempt: order.attempt, lease: order.lease });
       case "sendMapOutputs":
-        this.#learn(order);
-        return;
+        return void this.#learn(order);
       case "sendBoundaries":
-        this.#inputs.boundaries.apply(order);
-        return;
+        return void this.#inputs.boundaries.apply(order);
       case "drain":
         this.#options.onDrainOrdered?.();
         return;

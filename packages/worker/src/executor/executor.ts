@@ -40,6 +40,7 @@ import { type Clock, type Link, type Network, systemSurroundings } from "@fanfol
 import type { PrintedBytes } from "../printed-lines.js";
 import { traced } from "../record-trace.js";
 import { asFetchFailure, FetchFailure, fetchSegments } from "../shuffle/shuffle-fetch.js";
+import { awaitWatchOf } from "./await-watch.js";
 import { compiledHere } from "./compiled-here.js";
 import { ExecutorCalls } from "./executor-calls.js";
 import { FetchSnapshot } from "./fetch-snapshot.js";
@@ -268,14 +269,17 @@ export class Executor {
         boundaries: run.boundaries,
         compression,
       } as const;
-      const task = taskOptionsOf(code, this.#settingsOf(run, params, signal), inputs);
+      const waited = awaitWatchOf(
+        assignment.kind === "map" && this.#means.startWatch ? code.job?.map : undefined,
+      );
+      const task = taskOptionsOf(code, this.#settingsOf(run, params, signal, waited), inputs);
       const outcome = await this.#means.runTask(tracesRecords === true ? traced(task) : task, {
         ...taskPorts(task),
         calls: this.#calls.portsOf(run),
       });
       const written = { outputs: outcome.outputs, sinks: task.program.outputs.sinks };
       const outputs = await uploadedOutputs(assignment, written, () => this.#showLife(assignment), signal);
-      return this.#resultOf(run, { ...outcome, outputs });
+      return this.#resultOf(run, { ...outcome, outputs, metrics: { ...outcome.metrics, ...waited() } });
     } catch (error) {
       throw fetchFailureOf(error, run, { segments, known }) ?? error;
     }
@@ -358,7 +362,7 @@ export class Executor {
     this.#link.send({ type: "progress", attempt, metrics: {} });
   }
 
-  #settingsOf(run: Run, params: unknown, signal: AbortSignal): AttemptSettings {
+  #settingsOf(run: Run, params: unknown, signal: AbortSignal, waited: () => object): AttemptSettings {
     const { assignment } = run;
     const { attempt } = assignment;
     return {
@@ -372,7 +376,8 @@ export class Executor {
       outputDir: run.outputDir,
       log: this.#logOf(attempt),
       signal,
-      onProgress: (metrics) => this.#link.send({ type: "progress", attempt, metrics: { ...metrics } }),
+      onProgress: (metrics) =>
+        this.#link.send({ type: "progress", attempt, metrics: { ...metrics, ...waited() } }),
     };
   }
 

@@ -1,0 +1,13 @@
+/** Measures how much of its time an `async map` waits, so that `fanfold why` can point to `mapAsync`. */
+import { type AnyJob, isAsyncFunction } from "@fanfold/job";
+
+/** Returns a function that gives the metrics so far; none for another `map`, and in runtimes that cannot tell. */
+export function awaitWatchOf(map: AnyJob["map"] | undefined): () => Readonly<Record<string, number>> {
+  if (map === undefined || !isAsyncFunction(map) || "Bun" in globalThis || "Deno" in globalThis)
+    return () => ({});
+  const start = performance.eventLoopUtilization();
+  return () => {
+    const { idle, active } = performance.eventLoopUtilization(start);
+    return { awaitMs: Math.round(idle), activeMs: Math.round(active) };
+  };
+}
