@@ -1,6 +1,7 @@
 /** The reader and the writers of a task that works on real files. */
 import type { AttemptOptions, AttemptPorts } from "@fanfold/dataflow";
 import { textLines } from "@fanfold/job";
+import { infersTypes } from "./columns/table-schema.js";
 import { beginWarnings } from "./reader-warning.js";
 import { createRecordSource } from "./record-source.js";
 import { createSinkFactory } from "./sink-factory.js";
@@ -8,8 +9,13 @@ import { createSinkFactory } from "./sink-factory.js";
 export function taskPorts({ program, params, skipBadRecords = 0 }: AttemptOptions): AttemptPorts {
   beginWarnings();
   const { reader } = program.kind === "map" ? program : textLines();
+  const sinks = createSinkFactory();
   return {
     source: createRecordSource(reader, { keepsGoing: skipBadRecords > 0, params }),
-    sinks: createSinkFactory(),
+    sinks: {
+      ...sinks,
+      open: (writer, fileStem) =>
+        sinks.open(infersTypes(writer) ? Object.assign({ notesSchema: true }, writer) : writer, fileStem),
+    },
   };
 }

@@ -28,6 +28,7 @@ import {
   planName,
   removeStaging,
   requestsAtATime,
+  schemasFolder,
   stagingPrefix,
   uploadOf,
 } from "./object-staging.js";
@@ -37,6 +38,7 @@ import { settlePending } from "./pending-folder.js";
 import { type PlannedFile, PublicationPlan, withoutUpload } from "./publication-plan.js";
 import { type AfterStep, manifestOf, type PublishRequest } from "./publish-request.js";
 import { manifestFileOf, recordsFileOf, type Winner, winnersOf } from "./published-names.js";
+import { compareSchemaNotes } from "./shared-schema.js";
 import { type ShortManifest, shortManifest } from "./short-manifest.js";
 import { storeSite } from "./store-site.js";
 
@@ -83,6 +85,7 @@ export class ObjectPublication {
 
   async #writePlan(): Promise<ShortManifest> {
     await this.#keepRecords();
+    await compareSchemaNotes(this.#store, this.#staging + schemasFolder, this.#request.warn);
     const winners = winnersOf(this.#request, (list) => listedUploads(this.#store, this.#staging, list));
     await this.#write(this.#store, this.#plan, {
       files: mapInParallel(winners, requestsAtATime, (each) => this.#planned(each)),

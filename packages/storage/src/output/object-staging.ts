@@ -36,6 +36,7 @@ import { insidePrefix } from "./earlier-output.js";
 import { NameDifference } from "./name-difference.js";
 import type { WinningFile, WinningTask } from "./publish-request.js";
 import { publishedName } from "./published-names.js";
+import { uploadSchemaNotes } from "./shared-schema.js";
 
 /** Requests under way for one purpose. */
 export const requestsAtATime = 16;
@@ -54,6 +55,7 @@ export const ownerName = "owner";
 export const planName = "plan";
 /** Holds the values for sinks and the lists of files, an object per attempt and output, and the journals of async steps. */
 export const valuesFolder = "values/";
+export const schemasFolder: string = `${valuesFolder}schemas/`;
 
 /** Keys that begin so belong to the staging of a job. */
 export function stagingPrefix(key: string, jobId: string): string {
@@ -114,6 +116,7 @@ export async function uploadOutputs<F extends WinningFile>(
     const ready: F[] = [];
     for (const file of files) ready.push(isFileList(file) ? await uploadListed(target, file) : file);
     const uploaded = await uploadFiles(target, attempt, ready);
+    await uploadSchemaNotes(target.store, stagingPrefix(target.key, target.jobId) + schemasFolder, files);
     return outputs.map((file) => uploaded[files.indexOf(file)] ?? file);
   } catch (error) {
     finished.signal?.throwIfAborted();

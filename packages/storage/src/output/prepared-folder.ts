@@ -23,6 +23,7 @@ import { joinFiles } from "./joined-file.js";
 import { missingFile, moveFile, sizeIfAny } from "./moved-file.js";
 import { type AfterStep, manifestOf, type PublishRequest, type WinningFile } from "./publish-request.js";
 import { type NamedFile, namedFiles, recordsFileOf } from "./published-names.js";
+import { withSharedSchemas } from "./shared-schema.js";
 import { type ShortManifest, shortManifest } from "./short-manifest.js";
 import { isInside, stagingDirOf } from "./staging.js";
 import { syncFolderIfAny } from "./sync-folder.js";
@@ -62,7 +63,8 @@ export class PreparedFolder {
     this.#folders.make(this.#folder);
     this.#afterStep("make folder");
     const manifest = `${this.#partial}.json`;
-    await writeDurably(manifest, manifestText(manifestOf(this.#request), { files: this.#placedFiles() }));
+    const request = await withSharedSchemas(this.#request, this.#source, (file) => this.#checked(file));
+    await writeDurably(manifest, manifestText(manifestOf(request), { files: this.#placedFiles(request) }));
     this.#afterStep("write manifest");
     if (await this.#removeStrays(namesOf(manifestParts(manifest)))) await this.#checkAllThere(manifest);
     for (const name of this.#request.outputNames?.filter(isOutputName) ?? [])
@@ -79,10 +81,10 @@ export class PreparedFolder {
     return summary;
   }
 
-  async *#placedFiles(): AsyncGenerator<ManifestFile> {
+  async *#placedFiles(request: PublishRequest): AsyncGenerator<ManifestFile> {
     let before = "";
     const read = (list: WinningFile): AsyncIterable<WinningFile[]> => listedFiles(this.#checked(list));
-    for await (const named of namedFiles(this.#request, read, this.#staging)) {
+    for await (const named of namedFiles(request, read, this.#staging)) {
       for (const folder of newFolders(named.file.name, before))
         this.#folders.make(join(this.#folder, folder));
       before = named.file.name;

@@ -4,6 +4,7 @@ import { placeholderOf, twinOf } from "@fanfold/dataflow";
 import { FanfoldError, isOutputName } from "@fanfold/job";
 import { DiskSort } from "../disk-sort.js";
 import { isFileList } from "../formats/folders/file-list.js";
+import { foldersOf } from "../formats/folders/folder-names.js";
 import type { ManifestFile } from "../manifest.js";
 import { paced } from "../steps.js";
 import type { PublishRequest, WinningFile, WinningTask } from "./publish-request.js";
@@ -128,7 +129,7 @@ export function publishedName(
 
 /** The folders named by values, `date=2026-12-21/`, that an attempt's file is in. */
 function valueFolderOf(path: string): string {
-  const folders = path.split("/").slice(0, -1);
+  const folders = foldersOf(path);
   const named = folders.slice(folders.findLastIndex((name) => !name.includes("=")) + 1);
   return named.map((name) => `${name}/`).join("");
 }

@@ -34,20 +34,20 @@ function typeOf(value: unknown, name: string): ColumnType {
 
 /** A type for all values. @throws `UnfitValue` where there is none. */
 export function typeOfAll(values: readonly unknown[], name: string): ColumnType {
-  return values.reduce<ColumnType>((type, value) => common(type, typeOf(value, name), name), {
+  return values.reduce<ColumnType>((type, value) => commonType(type, typeOf(value, name), name), {
     kind: "nothing",
   });
 }
 
-function common(a: ColumnType, b: ColumnType, name: string): ColumnType {
+export function commonType(a: ColumnType, b: ColumnType, name: string): ColumnType {
   if (a.kind === "nothing") return b;
   if (b.kind === "nothing") return a;
   if (a.kind === "list" && b.kind === "list")
-    return { kind: "list", item: common(a.item, b.item, `${name}[]`) };
+    return { kind: "list", item: commonType(a.item, b.item, `${name}[]`) };
   if (a.kind === "object" && b.kind === "object") {
     const fields = new Map(a.fields);
     for (const [field, type] of b.fields) {
-      fields.set(field, common(fields.get(field) ?? { kind: "nothing" }, type, `${name}.${field}`));
+      fields.set(field, commonType(fields.get(field) ?? { kind: "nothing" }, type, `${name}.${field}`));
     }
     return { kind: "object", fields };
   }

@@ -19,6 +19,7 @@ import {
 } from "./column-types.js";
 import { isFields } from "./json-text.js";
 import { pairCells, valueCells } from "./row-cells.js";
+import { noteSchema } from "./table-schema.js";
 import { UnusedColumns } from "./unused-columns.js";
 
 /** A row group is what other programs read in one piece. With more rows, most of the time goes to garbage collection. */
@@ -30,6 +31,10 @@ const groupBytesMax = 32 * 1024 * 1024;
 export interface TableSpec {
   readonly kind: string;
   readonly fields?: readonly ColumnSpec[];
+  /** The types of all columns, where they were found from more rows than this file gets. */
+  readonly columnTypes?: readonly TypedColumn[] | undefined;
+  /** The types that are found are noted for publication, which also gives the warnings about them. */
+  readonly notesSchema?: boolean;
 }
 
 export interface TypedColumn {
@@ -78,6 +83,8 @@ export class TableSink implements RecordSink {
     for (const field of fields ?? []) {
       this.#columns.set(field.name, { ...field, type: declaredType(field), values: [] });
     }
+    for (const { name, type } of spec.columnTypes ?? [])
+      this.#columns.set(name, { isOptional: true, ...this.#columns.get(name), name, type, values: [] });
     this.#file = new OutputFile(path);
   }
 
@@ -119,6 +126,8 @@ export class TableSink implements RecordSink {
     } catch (error) {
       throw namingFormat(error, this.#spec.kind);
     }
+    const columns = [...this.#columns.values()].map(({ name, type }) => ({ name, type: type! }));
+    if (this.#spec.notesSchema) noteSchema(this.#file.path, this.#spec, columns);
     return this.#file.close();
   }
 
@@ -185,12 +194,12 @@ export class TableSink implements RecordSink {
 
 function warnOfNulls(spec: TableSpec, name: string): void {
   const message = `the column "${name}" has no value in a file, and so no type; pandas and DuckDB may refuse to read it with other files: declare it by ${spec.kind}({ fields })`;
-  warnOnce(spec, `nulls ${name}`, message);
+  if (!spec.notesSchema) warnOnce(spec, `nulls ${name}`, message);
 }
 
 function warnOfMix(spec: TableSpec, name: string): void {
   const message = `the column "${name}" has numbers and bigints and is written as 64-bit integers, but a file with only numbers in it gets doubles; declare it as "bigint" by ${spec.kind}({ fields })`;
-  warnOnce(spec, `mix ${name}`, message);
+  if (!spec.notesSchema) warnOnce(spec, `mix ${name}`, message);
 }
 
 const nothing: Buffer = Buffer.alloc(0);

@@ -4,31 +4,38 @@ import { FanfoldError, type FolderSpec, type FolderValue } from "@fanfold/job";
 
 /** What Hive calls the folder of rows without a value. */
 const nullName = "__HIVE_DEFAULT_PARTITION__";
-/** What Hive escapes (`FileUtils.escapePathName`), and all other control characters. */
-const escaped = /[\p{Cc}"#%'*/:=?\\{[\]^]/gu;
+/** What Hive escapes (`FileUtils.escapePathName`). It is all ASCII: DuckDB and pyarrow read an escape as a byte of UTF-8. */
+const escaped = /[^ -~\P{ASCII}]|["#%'*/:=?\\{[\]^]/gu;
+/** Windows refuses these in a name. */
+const refusedByWindows = /[<>|]|[. ]$/g;
 const folderTime =
   /^(\d{4}|[+-]\d{6})-(\d\d?)-(\d\d?)(?:[ T](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+-]\d\d(?::?\d\d)?)?)?$/;
 
 /** @throws `VALUE_UNSUPPORTED` for a value that no name can stand for. */
-export function folderName(column: string, value: unknown): string {
-  return `${escapedText(column)}=${escapedText(valueText(column, value))}`;
+export function folderName(column: string, value: unknown, isTimestamp = false): string {
+  const text = valueText(column, value, isTimestamp);
+  const name = `${column.replaceAll(escaped, escapeOf)}=${text.replaceAll(escaped, escapeOf)}`;
+  return process.platform === "win32" ? name.replaceAll(refusedByWindows, escapeOf) : name;
 }
 
-function escapedText(text: string): string {
-  return text.replaceAll(
-    escaped,
-    (found) => `%${found.charCodeAt(0).toString(16).toUpperCase().padStart(2, "0")}`,
-  );
+function escapeOf(character: string): string {
+  return `%${character.charCodeAt(0).toString(16).toUpperCase().padStart(2, "0")}`;
 }
 
-function valueText(column: string, value: unknown): string {
+function valueText(column: string, value: unknown, isTimestamp: boolean): string {
   // As in Hive, an empty text is no value.
   if (value === null || value === undefined || value === "") return nullName;
   if (typeof value === "string" && value.isWellFormed()) return value;
   if (typeof value === "number" || typeof value === "bigint" || typeof value === "boolean")
     return String(value);
-  if (value instanceof Date && !Number.isNaN(value.getTime()))
-    return value.toISOString().replace("T00:00:00.000Z", "");
+  if (value instanceof Date && !Number.isNaN(value.getTime())) {
+    // Spark and DuckDB take only this form for a time.
+    const time = value
+      .toISOString()
+      .replace("T", " ")
+      .replace(/(?:\.000)?Z$/, "");
+    return isTimestamp ? time : time.replace(/ 00:00:00$/, "");
+  }
   const kind =
     typeof value === "string" ? "a text with a lone surrogate" : `a value of the type ${typeof value}`;
   throw new FanfoldError(
@@ -39,7 +46,7 @@ function valueText(column: string, value: unknown): string {
 
 /** The values that the folders of a path name, by column; null for the folder of rows without one. */
 export function folderValues(path: string): ReadonlyMap<string, string | null> {
-  const folders = path.split("/").slice(0, -1);
+  const folders = foldersOf(path);
   return new Map(
     folders.flatMap((name) => {
       const at = name.indexOf("=");
@@ -47,6 +54,11 @@ export function folderValues(path: string): ReadonlyMap<string, string | null> {
       return at < 1 ? [] : [[unescaped(name.slice(0, at)), value === nullName ? null : value] as const];
     }),
   );
+}
+
+/** Returns the names of the folders that lead to a file. */
+export function foldersOf(path: string): string[] {
+  return path.split(process.platform === "win32" ? /[/\\]/ : "/").slice(0, -1);
 }
 
 /** What is no escape stays. DuckDB escapes the bytes of all other characters, too. */

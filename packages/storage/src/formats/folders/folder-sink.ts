@@ -15,6 +15,8 @@ import { valueFolderRemoval } from "../../removed-tree.js";
 import { atOnce } from "../../steps.js";
 import { checkDeclared } from "../columns/column-types.js";
 import { isFields } from "../columns/json-text.js";
+import { infersTypes, noteSchema, RowSchema } from "../columns/table-schema.js";
+import type { TableSpec } from "../columns/table-sink.js";
 import { FileList } from "./file-list.js";
 import { fileWriter } from "./folder-columns.js";
 import { folderName } from "./folder-names.js";
@@ -33,6 +35,8 @@ export class FolderSink implements RecordSink {
   readonly #names: readonly string[];
   /** Those of the folders' columns that have a type. The files' sinks never see them. */
   readonly #declared: readonly ColumnSpec[];
+  readonly #timestamps: ReadonlySet<string>;
+  readonly #schema: RowSchema | undefined;
   /** The folders' columns that no row has had so far. */
   readonly #unseen: Set<string>;
   readonly #stem: string;
@@ -51,6 +55,10 @@ export class FolderSink implements RecordSink {
     this.#declared = fields.filter(({ name }) => this.#names.includes(name));
     this.#unseen = new Set(this.#names);
     this.#writer = fileWriter(writer);
+    this.#timestamps = new Set(
+      this.#declared.filter(({ type }) => type === "timestamp").map(({ name }) => name),
+    );
+    this.#schema = infersTypes(this.#writer) ? new RowSchema(this.#writer) : undefined;
     this.#open = open;
   }
 
@@ -70,14 +78,19 @@ export class FolderSink implements RecordSink {
     for (const name of this.#unseen) if (name in value) this.#unseen.delete(name);
     const rest: Record<string, unknown> = { ...value };
     for (const name of this.#names) delete rest[name];
-    this.#rows.add(this.#names.map((name) => folderName(name, value[name])).join("/"), rest);
+    const folders = this.#names.map((name) => folderName(name, value[name], this.#timestamps.has(name)));
+    this.#rows.add(folders.join("/"), rest);
+    this.#schema?.see(rest);
   }
 
   /** Writes the files. @throws as the sinks of the format do */
   async settled(rest?: () => Promise<void> | undefined): Promise<void> {
+    const columnTypes = this.#schema?.columns;
+    const writer =
+      this.#schema === undefined ? this.#writer : { ...this.#writer, columnTypes, notesSchema: false };
     for (const [name, groups] of this.#rows.groups()) {
       this.#list ??= new FileList(this.#stem);
-      const sink = this.#open(this.#writer, this.#stemIn(name));
+      const sink = this.#open(writer, this.#stemIn(name));
       this.#current = sink;
       for (const group of groups) {
         for (const row of group.values()) sink.writeValue(row);
@@ -94,6 +107,13 @@ export class FolderSink implements RecordSink {
         `inFolders: no row of this task has a field "${name}", so all are in the folder ${folderName(name, null)}`,
       );
     this.#summary = await this.#list?.close();
+    if (this.#summary === undefined || this.#schema === undefined) return;
+    const { kind, notesSchema } = this.#writer as TableSpec;
+    if (columnTypes === undefined)
+      warnJob(
+        `inFolders: a column has values of different types, so the files have different schemas, and other programs may refuse them; declare the columns by ${kind}({ fields })`,
+      );
+    else if (notesSchema) noteSchema(this.#summary.path, this.#writer as TableSpec, columnTypes);
   }
 
   get hasNothing(): boolean {

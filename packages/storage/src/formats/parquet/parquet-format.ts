@@ -35,15 +35,30 @@ function beginParquet(columns: readonly TypedColumn[], append: (bytes: Uint8Arra
     { name: "root", num_children: columns.length },
     ...columns.flatMap(({ name, type }) => schemaOf(name, type)),
   ];
+  const [hasBooleans, hasDoubles] = [["BOOLEAN"], ["DOUBLE", "FLOAT"]].map((wanted) =>
+    columns.map(({ name, type }) => schemaOf(name, type).some((part) => wanted.includes(part.type ?? ""))),
+  ) as [boolean[], boolean[]];
   const output = Object.assign(bytes, { flush, finish: flush });
   const writer = new library.ParquetWriter({ writer: output, schema, createdBy: "fanfold" });
   return {
     write(values, rowGroupSize) {
       writer.write({
-        columnData: columns.map(({ name }, index) => ({ name, data: values[index]! })),
+        columnData: columns.map(({ name }, index) => ({
+          name,
+          data: values[index]!,
+          // Spark before 3.3 and StarRocks refuse booleans in RLE.
+          ...(hasBooleans[index] ? { encoding: "PLAIN" as const } : {}),
+          // Bounds leave NaN out, so Spark and DuckDB would skip the group in a search for it.
+          statistics: !(hasDoubles[index] && hasNaN(values[index])),
+        })),
         rowGroupSize,
       });
     },
     finish: () => void writer.finish(),
   };
+}
+
+function hasNaN(value: unknown): boolean {
+  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return Number.isNaN(value);
+  return (Array.isArray(value) ? value : Object.values(value)).some(hasNaN);
 }

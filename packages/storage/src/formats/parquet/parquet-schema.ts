@@ -13,7 +13,11 @@ const schemaElements: Readonly<
   bigint: { type: "INT64" },
   boolean: { type: "BOOLEAN" },
   date: { type: "INT32", converted_type: "DATE", logical_type: { type: "DATE" } },
-  timestamp: { type: "INT64", converted_type: "TIMESTAMP_MILLIS" },
+  timestamp: {
+    type: "INT64",
+    converted_type: "TIMESTAMP_MILLIS",
+    logical_type: { type: "TIMESTAMP", isAdjustedToUTC: true, unit: "MILLIS" },
+  },
   bytes: { type: "BYTE_ARRAY" },
   // The type of no values. With any other, readers would convert the values of other files to it.
   nothing: { type: "INT32", logical_type: { type: "NULL" } },
@@ -24,7 +28,7 @@ export function schemaOf(name: string, type: ColumnType): SchemaElement[] {
   const optional = { name, repetition_type: "OPTIONAL" } as const;
   if (type.kind === "list") {
     return [
-      { ...optional, num_children: 1, converted_type: "LIST" },
+      { ...optional, num_children: 1, converted_type: "LIST", logical_type: { type: "LIST" } },
       { name: "list", repetition_type: "REPEATED", num_children: 1 },
       ...schemaOf("element", type.item),
     ];

@@ -1,0 +1,91 @@
+/**
+ * The schema that the files of one output share, where their columns are not all declared.
+ *
+ * Each task finds the types of its own rows, and notes them in a file beside its output. Publication compares the notes
+ * (`output/shared-schema.ts`).
+ */
+import { writeFileSync } from "node:fs";
+import { outputError } from "../../os-error.js";
+import { type ColumnType, commonType, declaredType, typeOfAll } from "./column-types.js";
+import type { TableSpec, TypedColumn } from "./table-sink.js";
+
+export interface SchemaNote {
+  readonly writer: TableSpec;
+  readonly columns: readonly TypedColumn[];
+}
+
+export function schemaNotePath(output: string): string {
+  return `${output}.schema`;
+}
+
+/** Whether the writer takes a type from its rows. */
+export function infersTypes(writer: { readonly kind: string }): writer is TableSpec {
+  const { kind, fields } = writer as TableSpec;
+  return (kind === "parquet" || kind === "arrow") && (fields?.some(({ type }) => type === "any") ?? true);
+}
+
+/** @throws `OUTPUT_UNWRITABLE`, `DISK_FULL` */
+export function noteSchema(output: string, spec: TableSpec, columns: readonly TypedColumn[]): void {
+  const { notesSchema: _, columnTypes: __, ...writer } = spec;
+  const text = JSON.stringify({ writer, columns }, (_, value) =>
+    value instanceof Map ? { entries: [...value] } : value,
+  );
+  try {
+    writeFileSync(schemaNotePath(output), text);
+  } catch (error) {
+    throw outputError(output, error);
+  }
+}
+
+export function schemaNoteIn(text: string): SchemaNote {
+  return JSON.parse(text, (name, value) =>
+    name === "fields" && !Array.isArray(value) ? new Map(value.entries) : value,
+  );
+}
+
+/** Finds columns that can hold all that it is given. */
+export class SchemaUnion {
+  readonly #types = new Map<string, ColumnType>();
+
+  /** @throws what `namingFormat` takes, if a column would have two types */
+  add(name: string, type: ColumnType): void {
+    this.#types.set(name, commonType(this.#types.get(name) ?? type, type, name));
+  }
+
+  get columns(): TypedColumn[] {
+    return [...this.#types].map(([name, type]) => ({ name, type }));
+  }
+}
+
+/** Finds one schema for rows that go to several files. */
+export class RowSchema {
+  readonly #union = new SchemaUnion();
+  readonly #inferred: ReadonlySet<string> | undefined;
+  readonly #fractional = new Set<string>();
+  #hasFailed = false;
+
+  constructor({ fields }: TableSpec) {
+    for (const field of fields ?? []) this.#union.add(field.name, declaredType(field) ?? { kind: "nothing" });
+    this.#inferred = fields && new Set(fields.filter(({ type }) => type === "any").map(({ name }) => name));
+  }
+
+  see(row: Readonly<Record<string, unknown>>): void {
+    if (this.#hasFailed) return;
+    try {
+      for (const name of this.#inferred ?? Object.keys(row)) {
+        const value = row[name];
+        this.#union.add(name, typeOfAll([value], name));
+        if (typeof value === "number" && !Number.isSafeInteger(value)) this.#fractional.add(name);
+      }
+    } catch {
+      this.#hasFailed = true;
+    }
+  }
+
+  /** Undefined if there is no such schema. Each file may still have one of its own. */
+  get columns(): readonly TypedColumn[] | undefined {
+    const { columns } = this.#union;
+    const isLossy = columns.some(({ name, type }) => type.kind === "bigint" && this.#fractional.has(name));
+    return this.#hasFailed || isLossy ? undefined : columns;
+  }
+}
