@@ -32,7 +32,7 @@ export interface S3Server {
  * A loopback address of this process alone. Seconds pass between choosing a port and listening on it; on 127.0.0.1 another test could
  * take it meanwhile.
  */
-const host = `127.${1 + (process.pid >> 16)}.${(process.pid >> 8) & 255}.${process.pid & 255}`;
+export const host: string = `127.${1 + (process.pid >> 16)}.${(process.pid >> 8) & 255}.${process.pid & 255}`;
 
 export async function startS3(): Promise<S3Server> {
   const ceph = new Ceph();
@@ -148,7 +148,7 @@ rgw enable lc threads = false
 `;
 }
 
-async function freePort(): Promise<number> {
+export async function freePort(): Promise<number> {
   const server = createServer().listen(0, host);
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;

@@ -72,6 +72,8 @@ export type DaemonToExecutor =
   | LeaseCalls
   /** The job is over: dispose of the resources of its async steps. The answer is `jobReleased`. */
   | { readonly type: "releaseJob"; readonly jobId: string }
+  /** The worker has renewed the credentials that it gave to the attempt. */
+  | { readonly type: "s3Access"; readonly attempt: AttemptId; readonly s3Access: string }
   /** Abort the attempt at hand; answered by nothing. An executor that does not end it in time is killed. */
   | { readonly type: "stop"; readonly attempt: AttemptId };
 
@@ -145,9 +147,10 @@ const daemonToExecutor = s.variant<DaemonToExecutor>("type", [
     sources: s.optional(s.list(sources)),
     boundaries: s.optional(s.list(s.bytes)),
     isLocal: s.optional(s.flag),
-    s3Access: s.optional(s.path),
+    s3Access: s.optional(s.text),
     node: s.optional(s.record<FetchNode>({ id: s.path, worker: s.path, bornAfter: snapshotNames })),
   }),
+  s.record<ToExecutor<"s3Access">>({ type: s.literal("s3Access"), attempt: s.attemptId, s3Access: s.text }),
   s.record<ToExecutor<"sources">>({
     type: s.literal("sources"),
     attempt: s.attemptId,

@@ -3,11 +3,13 @@
  *
  * `job` says what tasks run, and `plan.json` what the engine does. The other files are programs.
  */
+
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { decodeValue, encodeValue } from "@fanfold/dataflow";
 import type { Plan, Split } from "@fanfold/job";
 import type { JobSpec } from "@fanfold/scheduler";
+import type { S3Access } from "@fanfold/storage";
 import type { EngineStage } from "./engine-plan.js";
 
 export interface EngineJob {
@@ -18,7 +20,9 @@ export interface EngineJob {
   readonly out: string;
   readonly folders?: JobSpec["folders"];
   /** The client's service for `s3://` paths. Never its credentials: the engine stores and copies this file. */
-  readonly s3: { readonly endpoint: string | undefined; readonly region: string } | undefined;
+  readonly s3:
+    | { readonly [Name in "endpoint" | "region" | "addressing" | "headers"]?: S3Access[Name] | undefined }
+    | undefined;
   /** The client's user on HDFS: tasks often run as the engine's own. */
   readonly hdfsUser: string | undefined;
   readonly plan: Plan;

@@ -16,6 +16,7 @@ import {
   makeTemporaryFolder,
   planSplits,
   prepareDestination,
+  type S3Access,
   s3Access,
 } from "@fanfold/storage";
 import { openedSplits } from "@fanfold/worker";
@@ -169,9 +170,21 @@ async function storesOf(spec: JobSpec): Promise<Pick<EngineJob, "s3" | "hdfsUser
   ];
   const access = paths.some(isOnS3) ? await s3Access() : undefined;
   return {
-    s3: access && { endpoint: access.endpoint, region: access.region },
+    s3: access && {
+      endpoint: access.endpoint,
+      region: access.region,
+      addressing: access.addressing,
+      headers: plainHeaders(access),
+    },
     hdfsUser: paths.some(isOnHdfs) ? hdfsUser() : undefined,
   };
+}
+
+/** Leaves out a customer's encryption key. */
+function plainHeaders({ headers }: S3Access): S3Access["headers"] {
+  return (
+    headers && Object.fromEntries(Object.entries(headers).filter(([name]) => !name.includes("-customer-")))
+  );
 }
 
 /** Resolves when all tasks have succeeded. @throws why they have not */

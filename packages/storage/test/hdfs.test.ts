@@ -6,6 +6,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { listInputFiles } from "../src/index.js";
 import { askHdfs } from "../src/stores/hdfs-requests.js";
 import { resolveLocation } from "../src/stores/object-place.js";
 
@@ -77,6 +78,41 @@ describe("a request to HDFS", () => {
     });
     expect(await askHdfs(`${standby},${active}`, request)).toEqual(request.body);
     expect(asked).toEqual(["standby", "active", "data", "active", "data"]);
+  });
+
+  it("goes to another DataNode when one is dead, and has the type that HttpFS demands", async () => {
+    const dead = await serve((_, response) => response.destroy());
+    const alive = await serve(({ headers }, response) => response.end(headers["content-type"]));
+    const nameNode = await serve(({ url }, response) => {
+      const isExcluded = new URL(url!, "http://name").searchParams.get("excludedatanodes") === "127.0.0.1";
+      response.writeHead(307, { location: `http://${isExcluded ? alive : dead}/` }).end();
+    });
+    expect(String(await askHdfs(nameNode, request))).toBe("application/octet-stream");
+  });
+
+  it("lists no folder that is hidden, or that a glob cannot match", async () => {
+    const listed: string[] = [];
+    const entry = (pathSuffix: string, type: string) => ({
+      pathSuffix,
+      type,
+      length: 0,
+      modificationTime: 1,
+      fileId: 1,
+    });
+    const nameNode = await serve(({ url }, response) => {
+      const [path = "", query = ""] = url!.slice("/webhdfs/v1/".length).split("?");
+      if (!query.includes("LISTSTATUS"))
+        return void response.writeHead(404).end('{"RemoteException":{"exception":"FileNotFoundException"}}');
+      listed.push(path);
+      const FileStatus =
+        path === "t/"
+          ? [".staging", "_tmp", "a", "b"].map((name) => entry(name, "DIRECTORY"))
+          : [entry("f", "FILE")];
+      response.end(JSON.stringify({ FileStatuses: { FileStatus } }));
+    });
+    expect(await listInputFiles([`webhdfs://${nameNode}/t`])).toHaveLength(2);
+    expect(await listInputFiles([`webhdfs://${nameNode}/t/[a]/*`])).toHaveLength(1);
+    expect(listed.filter((path) => /^t\/[.b_]/.test(path))).toEqual(["t/b/"]);
   });
 
   it.each([

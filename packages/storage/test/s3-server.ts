@@ -1,11 +1,17 @@
 /** A real S3 service for the tests of one file, and a proxy that makes it fail. */
 import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { cephProblem } from "../../../scripts/s3/ceph.js";
+import { cephProblem, startS3 as startCeph } from "../../../scripts/s3/ceph.js";
+import { startSeaweedFs } from "../../../scripts/s3/seaweedfs.js";
 
-export { cephProblem as s3Problem, keys, type S3Server, startS3 } from "../../../scripts/s3/ceph.js";
+export { keys, type S3Server } from "../../../scripts/s3/ceph.js";
 
-if (cephProblem !== undefined) console.warn(`S3 is NOT tested. ${cephProblem}`);
+/** `pnpm test:seaweedfs` runs tests on the second service. */
+const isSeaweedFs = process.env["FANFOLD_TEST_S3"] === "seaweedfs";
+export const startS3 = isSeaweedFs ? startSeaweedFs : startCeph;
+export const s3Problem = isSeaweedFs ? undefined : cephProblem;
+
+if (s3Problem !== undefined) console.warn(`S3 is NOT tested. ${s3Problem}`);
 
 /** What becomes of a request: nothing bad, an answer in place of the service's, or a connection that breaks half way. */
 export type Fault = undefined | { readonly status: number; readonly code: string } | "cut";

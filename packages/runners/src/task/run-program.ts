@@ -114,7 +114,11 @@ function keptWarnings(): { readonly warnings: readonly string[]; restore(): void
 export function useStoresOf({ s3, hdfsUser }: EngineJob): void {
   if (hdfsUser !== undefined) process.env["HADOOP_USER_NAME"] ||= hdfsUser;
   if (s3 === undefined) return;
-  process.env["AWS_DEFAULT_REGION"] ||= s3.region;
+  process.env["AWS_DEFAULT_REGION"] ||= s3.region ?? "";
+  process.env["FANFOLD_S3_ADDRESSING"] ||= s3.addressing ?? "";
+  process.env["FANFOLD_S3_HEADERS"] ||= Object.entries(s3.headers ?? {})
+    .map((pair) => pair.join("="))
+    .join();
   if (s3.endpoint !== undefined) process.env["AWS_ENDPOINT_URL"] ||= s3.endpoint;
 }
 

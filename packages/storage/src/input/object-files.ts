@@ -128,7 +128,8 @@ async function globRoot(store: InputStore, key: string): Promise<string> {
 }
 
 async function hasObjects(store: InputStore, prefix: string): Promise<boolean> {
-  for await (const page of store.list(prefix)) if (page.length > 0) return true;
+  for await (const page of store.list(prefix, (folder) => !/(^|\/)[._]/.test(folder.slice(prefix.length))))
+    if (page.length > 0) return true;
   return false;
 }
 
@@ -153,16 +154,18 @@ async function shownBelow(
   };
   const chosen: StoredObject[] = [];
   let hasShown = false;
-  const outputs = new ListedOutputs((folder) => {
+  // Hidden folders may belong to other users, who do not let this one list them.
+  const mayMatch = (folder: string): boolean => {
     const name = folder.slice(wanted.folder.length, -1);
-    return isVisible(name) && wanted.reaches(name) && isChosen(locationOf(folder));
-  });
+    return isVisible(name) && wanted.reaches(name);
+  };
+  const outputs = new ListedOutputs((folder) => mayMatch(folder) && isChosen(locationOf(folder)));
   const checkUnchanged = await watchOutputs(store, wanted.folder, locationOf);
   for (let mustList = true; mustList; ) {
     mustList = false;
     chosen.length = 0;
     let previousKey: string | undefined;
-    for await (const page of store.list(wanted.prefix)) {
+    for await (const page of store.list(wanted.prefix, mayMatch)) {
       mustList = outputs.add(page, previousKey) || mustList;
       previousKey = page.at(-1)?.key ?? previousKey;
       // The `_SUCCESS` of other programs is empty.
@@ -178,7 +181,7 @@ async function shownBelow(
   const uncounted = new Set([...(await checkUnchanged()), ...(await outputs.check(store, locationOf))]);
   // A `_PENDING` that cannot be read as a manifest counts only beside files. Unchosen ones were not kept, so list again.
   for (const folder of outputs.pending) {
-    for await (const page of store.list(folder)) {
+    for await (const page of store.list(folder, mayMatch)) {
       if (page.some(isShown)) throw beingPublished(locationOf(folder), "a job");
     }
   }

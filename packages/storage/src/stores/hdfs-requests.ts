@@ -44,12 +44,13 @@ const answering = new Map<string, string>();
  */
 export async function askHdfs(nameNodes: string, request: HdfsRequest): Promise<Buffer | undefined> {
   const all = nameNodes.split(",");
+  const failedNodes = new Set<string>();
   for (let round = 1; ; round += 1) {
     let failure: unknown;
     for (const address of new Set([answering.get(nameNodes) ?? all[0]!, ...all])) {
       if (round > 1 || failure !== undefined) await request.beforeRetry?.();
       try {
-        return await askOnce(address, request, () => answering.set(nameNodes, address));
+        return await askOnce(address, request, failedNodes, () => answering.set(nameNodes, address));
       } catch (error) {
         if (!(error instanceof HdfsError && passing.test(error.kind))) throw error;
         failure ??= error;
@@ -62,15 +63,31 @@ export async function askHdfs(nameNodes: string, request: HdfsRequest): Promise<
 
 async function askOnce(
   address: string,
-  { method, key, query, body }: HdfsRequest,
+  request: HdfsRequest,
+  failedNodes: Set<string>,
   onAnswer: () => void,
 ): Promise<Buffer | undefined> {
+  const { method, key, query, body } = request;
   const path = key.split("/").map(encodeURIComponent).join("/");
   const search = new URLSearchParams({ ...query, "user.name": hdfsUser() });
+  // The NameNode takes minutes to give a DataNode up, and would name it again.
+  const excluded = [...failedNodes].join();
+  if (excluded !== "") search.set("excludedatanodes", excluded);
   let answer = await send(`http://${address}/webhdfs/v1/${path}?${search}`, method);
   onAnswer();
   // The NameNode names the DataNode that takes or has the bytes.
-  if (answer.status === 307) answer = await send(answer.location, method, body);
+  if (answer.status === 307) {
+    const { location } = answer;
+    answer = await send(location, method, body).catch((error: unknown) => {
+      // Not with its port, which is not the one that the NameNode knows it by.
+      failedNodes.add(new URL(location).hostname);
+      throw error;
+    });
+  } else if (answer.status >= 400 && excluded !== "") {
+    // No other DataNode may have the block, and the failure may have been transient.
+    failedNodes.clear();
+    return askOnce(address, request, failedNodes, onAnswer);
+  }
   if (answer.status < 300) return answer.body;
   const error = refusalOf(answer, address);
   if (error.kind === "FileNotFoundException") return undefined;
@@ -87,7 +104,9 @@ interface Answer {
 async function send(url: string, method: string, body?: Uint8Array): Promise<Answer> {
   try {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const sent = requestHttp(url, { method, timeout: silenceMaxMs }, resolve);
+      // HttpFS refuses data of another type.
+      const headers = body === undefined ? {} : { "Content-Type": "application/octet-stream" };
+      const sent = requestHttp(url, { method, headers, timeout: silenceMaxMs }, resolve);
       sent.on("timeout", () => sent.destroy(new Error(`no byte came in ${silenceMaxMs / 1000} seconds`)));
       sent.on("error", reject).end(body);
     });

@@ -48,7 +48,10 @@ class HdfsStore implements ObjectStore {
     this.#nameNodes = nameNodes;
   }
 
-  async *list(prefix: string): AsyncGenerator<readonly StoredObject[]> {
+  async *list(
+    prefix: string,
+    isWanted?: (folder: string) => boolean,
+  ): AsyncGenerator<readonly StoredObject[]> {
     const folder = folderOf(prefix);
     const entries = (await this.#entriesOf(folder)).filter(
       ({ pathSuffix }) =>
@@ -57,8 +60,10 @@ class HdfsStore implements ObjectStore {
     yield entries
       .filter(({ type }) => type === "FILE")
       .map((file) => objectOf(folder + file.pathSuffix, file));
-    for (const { type, pathSuffix } of entries)
-      if (type === "DIRECTORY") yield* this.list(`${folder}${pathSuffix}/`);
+    for (const { type, pathSuffix } of entries) {
+      const inner = `${folder}${pathSuffix}/`;
+      if (type === "DIRECTORY" && isWanted?.(inner) !== false) yield* this.list(inner, isWanted);
+    }
   }
 
   async find(key: string): ReturnType<ObjectStore["find"]> {

@@ -26,8 +26,8 @@ export interface UploadedPart {
 
 /** One bucket that can be read. Requests that fail for a moment are repeated within; what is thrown is final. */
 export interface InputStore {
-  /** Objects whose keys begin with `prefix`, each once, in any order, a page at a time. */
-  list(prefix: string): AsyncIterable<readonly StoredObject[]>;
+  /** Objects whose keys begin with `prefix`, each once, in any order, a page at a time. A store with folders may skip those that `isWanted` refuses; their keys end in a slash. */
+  list(prefix: string, isWanted?: (folder: string) => boolean): AsyncIterable<readonly StoredObject[]>;
   /** The object, and the owner that its upload was begun for; undefined where there is none. */
   find(key: string): Promise<(StoredObject & { readonly owner?: string }) | undefined>;
   /** `bytes[start, end)` of the object. @throws `ObjectMissing`; `ObjectReplaced` if it does not have `version` any more. */

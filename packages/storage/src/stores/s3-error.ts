@@ -21,3 +21,8 @@ export class S3Error extends Error {
     this.endpoint = about.endpoint;
   }
 }
+
+/** Whether the code is one of OpenSSL's for a certificate that cannot be verified. */
+export function isUntrusted(code: string): boolean {
+  return /CERT|UNABLE_TO_VERIFY/.test(code);
+}

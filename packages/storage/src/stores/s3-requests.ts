@@ -2,19 +2,15 @@
  * Signed requests to S3 over HTTP, repeated as the service asks for: errors of its own (5xx), `SlowDown`, connections that
  * break or fall silent. Waits grow and are random, so that many workers do not come back at once.
  */
-import { createHash } from "node:crypto";
-import {
-  Agent as HttpAgent,
-  type IncomingHttpHeaders,
-  type IncomingMessage,
-  request as requestHttp,
-} from "node:http";
-import { Agent as HttpsAgent, request as requestHttps } from "node:https";
+import { createHash, getFips } from "node:crypto";
+import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { setTimeout } from "node:timers/promises";
+import { FanfoldError } from "@fanfold/job";
 import aws4 from "aws4";
 import { osCodeOf } from "../os-error.js";
 import { type S3Access, s3Access } from "./s3-access.js";
-import { S3Error } from "./s3-error.js";
+import { openRequest } from "./s3-connections.js";
+import { isUntrusted, S3Error } from "./s3-error.js";
 import { textOf } from "./s3-xml.js";
 
 export interface S3Request {
@@ -25,6 +21,7 @@ export interface S3Request {
   readonly body?: Buffer;
   /** Whether the answer is an XML document. A success without a complete one was cut off, and the request is repeated. */
   readonly hasResult?: true;
+  readonly acceptsGzip?: boolean;
   readonly beforeRetry?: (() => Promise<void>) | undefined;
 }
 
@@ -38,15 +35,10 @@ export interface S3Answer {
 const triesMax = 10;
 /** A service that refuses connections, or has no address, is mostly misspelt: somebody is waiting to be told. */
 const unreachableTriesMax = 4;
+const expiredTriesMax = 3;
+const expiredWaitMs = 1_000;
 const waitLeastMs = 50;
 const waitMostMs = 10_000;
-/** Without a byte for so long, a connection is taken for dead. */
-const silenceMaxMs = 30_000;
-
-const agents = {
-  "http:": new HttpAgent({ keepAlive: true }),
-  "https:": new HttpsAgent({ keepAlive: true }),
-} as const;
 
 /** Buckets whose region turned out to be another one than the settings say. */
 const regions = new Map<string, string>();
@@ -68,7 +60,13 @@ export async function askS3(bucket: string, request: S3Request): Promise<S3Answe
       }
       failure = refusalOf(answer, placeOf(bucket, access).origin);
     } catch (error) {
+      if (error instanceof FanfoldError) throw error;
       failure = unreached(error, placeOf(bucket, access).origin);
+    }
+    // New credentials may be on their way.
+    if (tries <= expiredTriesMax && mayHaveExpired(failure, access)) {
+      await setTimeout(expiredWaitMs);
+      continue;
     }
     const most = isUnreachable(failure) ? unreachableTriesMax : triesMax;
     if (tries >= most || !isPassing(failure)) throw failure;
@@ -86,13 +84,18 @@ function hasFailedLate({ hasResult }: S3Request, { body }: S3Answer): boolean {
 
 function isPassing({ status, code }: S3Error): boolean {
   if (status === 0 || status >= 500 || status === 429 || status === 408) return status !== 501;
-  return code === "RequestTimeout" || code === "SlowDown" || code === "InternalError" || code === cutAnswer;
+  return ["RequestTimeout", "SlowDown", "InternalError", cutAnswer].includes(code);
 }
 
 const cutAnswer = "IncompleteAnswer";
 
 function isUnreachable({ code }: S3Error): boolean {
-  return ["ECONNREFUSED", "ENOTFOUND", "EHOSTUNREACH", "ENETUNREACH"].includes(code);
+  return ["ECONNREFUSED", "ENOTFOUND", "EHOSTUNREACH", "ENETUNREACH"].includes(code) || isUntrusted(code);
+}
+
+/** An answer to `HEAD` has only its status. */
+function mayHaveExpired({ code }: S3Error, { sessionToken }: S3Access): boolean {
+  return sessionToken !== undefined && ["ExpiredToken", "HTTP 400"].includes(code);
 }
 
 function refusalOf({ status, body }: S3Answer, endpoint: string): S3Error {
@@ -115,65 +118,76 @@ function unreached(error: unknown, endpoint: string): S3Error {
   return new S3Error((error as Error).message, { status: 0, code, endpoint, cause: error });
 }
 
-/** Where a bucket is: in the path, as other services have it, or in the name of AWS's host. */
 function placeOf(
   bucket: string,
-  { endpoint, region }: S3Access,
+  { endpoint, region, addressing, awsService = "s3" }: S3Access,
 ): { readonly origin: string; readonly path: string } {
-  if (endpoint !== undefined) {
-    const { origin, pathname } = new URL(endpoint);
-    return { origin, path: `${pathname.replace(/\/$/, "")}/${bucket}` };
-  }
-  const host = `s3.${region}.amazonaws.com${region.startsWith("cn-") ? ".cn" : ""}`;
+  const aws = `https://${awsService}.${region}.amazonaws.com${region.startsWith("cn-") ? ".cn" : ""}`;
+  const { protocol, host, pathname } = new URL(endpoint ?? aws);
+  const path = pathname.replace(/\/$/, "");
   // Certificates do not cover names with dots.
-  if (bucket.includes(".")) return { origin: `https://${host}`, path: `/${bucket}` };
-  return { origin: `https://${bucket}.${host}`, path: "" };
+  const isVirtual =
+    addressing === undefined ? endpoint === undefined && !bucket.includes(".") : addressing === "virtual";
+  return isVirtual
+    ? { origin: `${protocol}//${bucket}.${host}`, path }
+    : { origin: `${protocol}//${host}`, path: `${path}/${bucket}` };
+}
+
+/** S3 refuses these on any request that does not create an object. */
+const creationHeader =
+  /^(?:x-amz-(?:server-side-encryption(?!-customer)|storage-class|acl|grant-|tagging|meta-|object-lock-)|cache-control)/;
+
+function headersOf(
+  { method, key, query = {}, headers, body }: S3Request,
+  access: S3Access,
+): Record<string, string | number> {
+  const creates = key !== undefined && (method === "PUT" ? !("uploadId" in query) : "uploads" in query);
+  return {
+    ...Object.fromEntries(
+      Object.entries(access.headers ?? {}).filter(([name]) => creates || !creationHeader.test(name)),
+    ),
+    ...headers,
+    ...(body === undefined
+      ? {}
+      : { "Content-Type": "application/octet-stream", "Content-Length": body.length }),
+    // Buckets with Object Lock demand it.
+    ...(body !== undefined && method === "PUT" && !getFips()
+      ? { "Content-MD5": createHash("md5").update(body).digest("base64") }
+      : {}),
+    // The service refuses a body that was damaged on its way.
+    "X-Amz-Content-Sha256": createHash("sha256")
+      .update(body ?? "")
+      .digest("hex"),
+  };
 }
 
 function askOnce(bucket: string, request: S3Request, access: S3Access): Promise<S3Answer> {
-  const { method, key, query = {}, headers = {}, body } = request;
-  const { origin, path } = placeOf(bucket, access);
-  const { protocol, host, hostname, port } = new URL(origin);
+  const { method, key, query = {}, body, acceptsGzip } = request;
+  const place = placeOf(bucket, access);
+  const service = new URL(place.origin);
   const asked = new URLSearchParams(query).toString().replaceAll("+", "%20");
+  const path = `${place.path}/${key === undefined ? "" : encoded(key)}${asked === "" ? "" : `?${asked}`}`;
   const signed = aws4.sign(
     {
       service: "s3",
       region: access.region,
       method,
-      host,
-      path: `${path}/${key === undefined ? "" : encoded(key)}${asked === "" ? "" : `?${asked}`}`,
-      headers: {
-        ...headers,
-        ...(body === undefined
-          ? {}
-          : { "Content-Type": "application/octet-stream", "Content-Length": body.length }),
-        // The service refuses a body that was damaged on its way.
-        "X-Amz-Content-Sha256": createHash("sha256")
-          .update(body ?? "")
-          .digest("hex"),
-      },
+      host: service.host,
+      path,
+      headers: headersOf(request, access),
     },
     access,
   );
-  const isSecure = protocol === "https:";
-  const options = {
-    method,
-    hostname: hostname.replace(/^\[|\]$/g, ""),
-    port,
-    path: signed.path,
-    headers: signed.headers,
-    agent: agents[isSecure ? "https:" : "http:"],
-  };
+  // Not signed, because proxies and Google's service change it.
+  const headers = { ...signed.headers, ...(acceptsGzip ? { "Accept-Encoding": "gzip" } : {}) };
   return new Promise((resolve, reject) => {
-    const sent = (isSecure ? requestHttps : requestHttp)(options, (response) => {
+    const sent = openRequest(service, { method, path: signed.path ?? path, headers }, access);
+    sent.on("response", (response) => {
       bodyOf(response, method === "HEAD").then(
         (bytes) => resolve({ status: response.statusCode ?? 0, headers: response.headers, body: bytes }),
         reject,
       );
     });
-    sent.setTimeout(silenceMaxMs, () =>
-      sent.destroy(new Error(`no byte came in ${silenceMaxMs / 1000} seconds`)),
-    );
     sent.on("error", reject);
     sent.end(body);
   });

@@ -10,7 +10,7 @@ import {
   type UploadedPart,
 } from "./object-store.js";
 import { S3Error } from "./s3-error.js";
-import { askS3, type S3Answer } from "./s3-requests.js";
+import { askS3, type S3Answer, type S3Request } from "./s3-requests.js";
 import { elementsOf, escaped, textOf } from "./s3-xml.js";
 
 export const s3: StoreDefinition = defineStore({ scheme: "s3", open: (bucket) => new S3Store(bucket) });
@@ -68,7 +68,7 @@ export class S3Store implements ObjectStore {
   ): Promise<Buffer> {
     try {
       const headers = { Range: `bytes=${start}-${end - 1}`, "If-Match": version };
-      const { body, headers: answered } = await askS3(this.#bucket, { method: "GET", key, headers });
+      const { body, headers: answered } = await this.#asStored({ method: "GET", key, headers });
       // Not every service looks at `If-Match`.
       if (answered.etag !== version) throw new ObjectReplaced(`${key} was replaced`);
       if (body.length === end - start) return body;
@@ -192,7 +192,7 @@ export class S3Store implements ObjectStore {
   async #head(key: string): Promise<S3Answer | undefined> {
     for (let isRetry = false; ; isRetry = true) {
       try {
-        return await this.#unlessMissing({ method: "HEAD", key });
+        return await this.#asStored({ method: "HEAD", key }).catch(ignoreMissing);
       } catch (error) {
         const isListed = isForbidden(error) ? await this.#isListed(key) : undefined;
         if (isListed === false) return undefined;
@@ -217,15 +217,24 @@ export class S3Store implements ObjectStore {
     return undefined;
   }
 
-  async #unlessMissing(request: Parameters<typeof askS3>[1]): Promise<S3Answer | undefined> {
-    try {
-      return await askS3(this.#bucket, request);
-    } catch (error) {
-      if (error instanceof S3Error && (error.code === "NoSuchKey" || error.code === "NoSuchUpload"))
-        return undefined;
-      throw error;
-    }
+  /** R2 and Google's service decompress an object with `Content-Encoding: gzip` unless the request accepts that. */
+  async #asStored(request: S3Request): Promise<S3Answer> {
+    const answer = await askS3(this.#bucket, { ...request, acceptsGzip: true });
+    const { etag = "", "content-encoding": encoding, "content-length": length } = answer.headers;
+    // Then a server on the way has compressed an object that is stored as it is.
+    const isRecoded = encoding === "gzip" && (etag.startsWith("W/") || length === undefined);
+    return isRecoded ? askS3(this.#bucket, request) : answer;
   }
+
+  #unlessMissing(request: S3Request): Promise<S3Answer | undefined> {
+    return askS3(this.#bucket, request).catch(ignoreMissing);
+  }
+}
+
+function ignoreMissing(error: unknown): undefined {
+  if (error instanceof S3Error && (error.code === "NoSuchKey" || error.code === "NoSuchUpload"))
+    return undefined;
+  throw error;
 }
 
 function isForbidden(error: unknown): boolean {

@@ -2,7 +2,7 @@
 import { type ErrorCode, FanfoldError } from "@fanfold/job";
 import { inputChanged } from "../bytes/input-change.js";
 import { isMissing, isReplaced } from "./object-store.js";
-import { S3Error } from "./s3-error.js";
+import { isUntrusted, S3Error } from "./s3-error.js";
 
 export function objectInputError(location: string, error: unknown): FanfoldError {
   if (error instanceof FanfoldError) return error;
@@ -40,8 +40,13 @@ function reasonOf(error: unknown): string {
   if (isMissing(error)) return "there is no such object";
   if (!(error instanceof S3Error)) return (error as Error).message;
   const { status, code, endpoint, message } = error;
+  if (isUntrusted(code))
+    return `the certificate of ${endpoint} is not trusted (${message}); AWS_CA_BUNDLE names the authorities to trust`;
   if (status === 0) return `S3 cannot be reached at ${endpoint} (${message}); is --s3-endpoint right?`;
   const known = reasons[code];
+  // The service names the missing right, such as one for a KMS key.
+  if (code === "AccessDenied" && !/^Access ?Denied\.?$|^$/.test(message))
+    return `${known} (${code} from ${endpoint}: ${message})`;
   return known === undefined
     ? `S3 at ${endpoint} says ${code}: ${message}`
     : `${known} (${code} from ${endpoint})`;

@@ -37,7 +37,7 @@ import { currentHostId } from "./host-id.js";
 import { JobDiscards } from "./job-discards.js";
 import { JobLogBuffer } from "./job-log-buffer.js";
 import { JobWork } from "./job-work.js";
-import { type LaunchMeans, launchMeansOf } from "./launch-means.js";
+import { type LaunchMeans, launchMeansOf, renewS3Access } from "./launch-means.js";
 import { outputService } from "./output-service.js";
 import { StallWatch, stallCheckMs } from "./stall-watch.js";
 import { WorkerListener } from "./worker-listener.js";
@@ -225,6 +225,7 @@ export class WorkerDaemon {
   }
 
   #heartbeat(): WorkerToCoordinator {
+    renewS3Access(this.#live.values(), this.#pool);
     this.#snapshot.tick();
     const [progress, clockMs] = [states.progressOf(this.#live), this.#surroundings.clock.nowMs()];
     return { type: "heartbeat", progress, clockMs, ...this.#hostLoad(this.#pool.pids) };

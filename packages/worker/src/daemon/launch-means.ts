@@ -1,10 +1,13 @@
 /** What an executor needs besides an attempt's files: the job's code, its whole split, and for data on S3 the way there. */
 import type { TaskAssignment } from "@fanfold/scheduler";
-import { isOnS3, s3Access } from "@fanfold/storage";
-import type { RunOrder } from "../pool/executor-pool.js";
+import { isOnS3, type S3Access, s3Access } from "@fanfold/storage";
+import type { ExecutorPool, RunOrder } from "../pool/executor-pool.js";
 import { expandedSplit } from "./compressed-split.js";
 
 export type LaunchMeans = Pick<RunOrder, "assignment" | "bundlePath" | "s3Access">;
+
+/** The access that each attempt on S3 was given last. */
+const accessOf = new WeakMap<TaskAssignment, string>();
 
 /**
  * Executors of a cluster do not have the worker's variables. Credentials are given to them for jobs that need them, and are
@@ -16,11 +19,29 @@ export async function launchMeansOf(
 ): Promise<LaunchMeans> {
   const code = { bundlePath: await bundlePath };
   const assignment = given.split === undefined ? given : { ...given, split: expandedSplit(given.split) };
-  const access = usesS3(assignment) ? { s3Access: JSON.stringify(await s3Access()) } : {};
-  return { assignment, ...code, ...access };
+  if (!usesS3(assignment)) return { assignment, ...code };
+  accessOf.set(given, JSON.stringify(await s3Access()));
+  return { assignment, ...code, s3Access: accessOf.get(given)! };
 }
 
 function usesS3({ out, folders = [], split, options }: TaskAssignment): boolean {
   const outs = [out ?? "", options.cacheDir ?? "", ...folders.map((folder) => folder.out)];
   return outs.some(isOnS3) || split?.ranges.some(({ path }) => isOnS3(path)) === true;
+}
+
+/** Sends the worker's present credentials to its attempts on S3, which may run longer than credentials last. Called with each heartbeat. */
+export function renewS3Access(
+  attempts: Iterable<{ readonly assignment: TaskAssignment }>,
+  pool: Pick<ExecutorPool, "tell">,
+): void {
+  const users = [...attempts].map(({ assignment }) => assignment).filter((each) => accessOf.has(each));
+  if (users.length === 0) return;
+  const send = (access: S3Access): void => {
+    const text = JSON.stringify(access);
+    for (const assignment of users.filter((each) => accessOf.get(each) !== text))
+      if (pool.tell({ type: "s3Access", attempt: assignment.attempt, s3Access: text }))
+        accessOf.set(assignment, text);
+  };
+  // An attempt fails by itself if its credentials end.
+  s3Access().then(send, () => undefined);
 }

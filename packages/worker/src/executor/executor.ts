@@ -35,7 +35,7 @@ import {
   type SegmentSummary,
   type TaskResult,
 } from "@fanfold/scheduler";
-import { type S3Access, taskPorts, useS3Access } from "@fanfold/storage";
+import { acceptS3Access, taskPorts } from "@fanfold/storage";
 import { type Clock, type Link, type Network, systemSurroundings } from "@fanfold/transport";
 import type { PrintedBytes } from "../printed-lines.js";
 import { traced } from "../record-trace.js";
@@ -173,6 +173,9 @@ export class Executor {
       case "run":
         void this.#run(message);
         return;
+      case "s3Access":
+        acceptS3Access(message.s3Access);
+        return;
       case "sources":
         if (this.#running !== undefined && isSameAttempt(this.#running.attempt, message.attempt))
           this.#running.known[message.read]?.add(message.sources);
@@ -250,7 +253,7 @@ export class Executor {
 
   async #execute(run: Run, signal: AbortSignal): Promise<TaskResult> {
     const { assignment } = run;
-    if (run.s3Access !== undefined) useS3Access(JSON.parse(run.s3Access) as S3Access);
+    if (run.s3Access !== undefined) acceptS3Access(run.s3Access);
     const loaded = await this.#means.loadJob(run.bundlePath, assignment.jobName);
     const encoded = assignment.params as Uint8Array;
     const params = await resolveParams(loaded, decodeValue(encoded));

@@ -75,7 +75,7 @@ export interface PoolHandlers {
 /** Messages of an executor about its attempt. */
 export type AttemptMessage = Exclude<ExecutorToDaemon, { type: "ready" | "printed" | "jobReleased" }>;
 
-type Told = Extract<DaemonToExecutor, { readonly type: "sources" | "leaseCalls" }>;
+type Told = Extract<DaemonToExecutor, { readonly type: "sources" | "s3Access" | "leaseCalls" }>;
 
 interface RunningAttempt {
   readonly attempt: AttemptId;
@@ -196,7 +196,10 @@ export class ExecutorPool {
     const { attempt } = message;
     const slot = this.#slots.find(({ running }) => running && isSameAttempt(running.attempt, attempt));
     if (slot !== undefined) slot.link?.send(message);
-    else if (this.#queue.some((order) => isSameAttempt(order.assignment.attempt, attempt)))
+    else if (
+      message.type === "sources" &&
+      this.#queue.some((order) => isSameAttempt(order.assignment.attempt, attempt))
+    )
       this.#untold.push(message);
     return slot !== undefined;
   }

@@ -1,0 +1,132 @@
+/** Opens HTTP requests to S3: directly or through a proxy, and with the certificate authorities of the settings. */
+import { readFileSync } from "node:fs";
+import {
+  type ClientRequest,
+  Agent as HttpAgent,
+  type OutgoingHttpHeaders,
+  request as requestHttp,
+} from "node:http";
+import { Agent as HttpsAgent, type RequestOptions, request as requestHttps } from "node:https";
+import type { Duplex } from "node:stream";
+import { connect } from "node:tls";
+import { FanfoldError } from "@fanfold/job";
+import { osCodeOf } from "../os-error.js";
+import type { Proxies, S3Settings } from "./s3-settings.js";
+
+/** Without a byte for so long, a connection is taken for dead. */
+const silenceMaxMs = 30_000;
+
+const agents = new Map<string, HttpAgent>();
+
+interface Request {
+  readonly method: string;
+  readonly path: string;
+  readonly headers: OutgoingHttpHeaders;
+}
+
+/** @throws `USAGE` for a proxy or a bundle that cannot be used */
+export function openRequest(
+  service: URL,
+  request: Request,
+  { proxies, caBundle }: S3Settings,
+): ClientRequest {
+  const proxy = proxyFor(service, proxies);
+  if (proxy === undefined || service.protocol === "https:")
+    return open(service, request, agentOf(service, caBundle, proxy));
+  const headers = { ...request.headers, ...authorizationOf(proxy) };
+  return open(proxy, { ...request, path: service.origin + request.path, headers }, agentOf(proxy, caBundle));
+}
+
+function open({ protocol, hostname, port }: URL, request: Request, agent: HttpAgent): ClientRequest {
+  const sent = (protocol === "https:" ? requestHttps : requestHttp)({
+    ...request,
+    hostname: hostname.replace(/^\[|\]$/g, ""),
+    port,
+    agent,
+  });
+  return sent.setTimeout(silenceMaxMs, () =>
+    sent.destroy(new Error(`no byte came in ${silenceMaxMs / 1000} seconds`)),
+  );
+}
+
+/** Reads `NO_PROXY` as curl does: `*`, or names that also stand for the hosts below them. A name may have a port. */
+export function proxyFor({ protocol, hostname, port }: URL, proxies: Proxies = {}): URL | undefined {
+  const given = proxies[protocol as "http:" | "https:"];
+  const hosts = [
+    hostname.replace(/^\[|\]$/g, ""),
+    `${hostname}:${port || (protocol === "https:" ? 443 : 80)}`,
+  ];
+  const isDirect = (proxies.except ?? "")
+    .toLowerCase()
+    .split(/[\s,]+/)
+    .some((entry) => {
+      const name = entry.replace(/^\*?\./, "");
+      return (
+        entry === "*" || (name !== "" && hosts.some((host) => host === name || host.endsWith(`.${name}`)))
+      );
+    });
+  if (given === undefined || isDirect) return undefined;
+  const url = given.includes("://") ? given : `http://${given}`;
+  if (URL.canParse(url) && /^https?:\/\//i.test(url)) return new URL(url);
+  // Not repeated, since it may hold a password.
+  throw new FanfoldError(
+    "USAGE",
+    `${protocol.slice(0, -1).toUpperCase()}_PROXY must be a URL such as http://proxy:3128, or NO_PROXY must name ${hostname}.`,
+  );
+}
+
+function authorizationOf({ username, password }: URL): OutgoingHttpHeaders {
+  if (username === "") return {};
+  const user = Buffer.from(`${decodeURIComponent(username)}:${decodeURIComponent(password)}`);
+  return { "Proxy-Authorization": `Basic ${user.toString("base64")}` };
+}
+
+function agentOf({ protocol }: URL, caBundle: string | undefined, proxy?: URL): HttpAgent {
+  const key = JSON.stringify([protocol, caBundle, proxy]);
+  let agent = agents.get(key);
+  if (agent === undefined && protocol === "http:") agent = new HttpAgent({ keepAlive: true });
+  if (agent === undefined) {
+    agent = new HttpsAgent({
+      keepAlive: true,
+      ...(caBundle === undefined ? {} : { ca: authoritiesIn(caBundle) }),
+    });
+    if (proxy !== undefined)
+      Object.assign(agent, { createConnection: tunnelsThrough(proxy, agentOf(proxy, caBundle)) });
+  }
+  agents.set(key, agent);
+  return agent;
+}
+
+function authoritiesIn(path: string): Buffer {
+  try {
+    return readFileSync(path);
+  } catch (cause) {
+    throw new FanfoldError("USAGE", `The CA bundle for S3, ${path}, cannot be read (${osCodeOf(cause)}).`, {
+      cause,
+    });
+  }
+}
+
+type Connect = (options: RequestOptions, done: (error: Error | null, socket?: Duplex) => void) => void;
+
+/** TLS runs from end to end, inside a connection that the proxy opens on request. */
+function tunnelsThrough(proxy: URL, agent: HttpAgent): Connect {
+  return ({ host = "", port, servername, ca }, done) => {
+    const path = `${host?.includes(":") ? `[${host}]` : host}:${port}`;
+    const sent = open(
+      proxy,
+      { method: "CONNECT", path, headers: { Host: path, ...authorizationOf(proxy) } },
+      agent,
+    );
+    const fail = (reason: string, code: string | undefined): void =>
+      done(Object.assign(new Error(`the proxy ${proxy.host}: ${reason}`), { code }));
+    sent.on("error", (error) => fail(error.message, osCodeOf(error)));
+    sent.on("connect", ({ statusCode = 0, statusMessage }, socket) => {
+      socket.setTimeout(0);
+      if (statusCode === 200) return done(null, connect({ socket, host: host ?? "", servername, ca }));
+      socket.destroy();
+      fail(`${statusCode} ${statusMessage}`, statusCode < 500 ? "ECONNREFUSED" : "ECONNRESET");
+    });
+    sent.end();
+  };
+}
