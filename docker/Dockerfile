@@ -1,11 +1,11 @@
 # One image for every role: `docker run fanfold coordinator …`, `worker …`, `submit …`.
 # Build from the root of the checkout: docker build -f docker/Dockerfile -t fanfold .
-FROM node:20-bookworm-slim AS build
+FROM node:24-bookworm-slim AS build
 WORKDIR /src
 COPY . .
 RUN npm pack && npm install --global --prefix /app --omit=peer ./fanfold-*.tgz
 
-FROM node:20-bookworm-slim
+FROM node:24-bookworm-slim
 # The image's own unprivileged user; the folders it writes to exist beforehand, so that volumes get its rights.
 RUN mkdir -p /var/lib/fanfold /certs /data && chown node:node /var/lib/fanfold /certs /data
 COPY --from=build --chown=root:root /app /app

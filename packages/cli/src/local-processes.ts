@@ -17,6 +17,7 @@ import {
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { type ClusterSummary, CoordinatorClient, FanfoldError } from "fanfold";
+import { commandLineOf } from "./command-line-of.js";
 import { planFileName } from "./local-cluster-place.js";
 import { type ClusterPlan, decodePlan, encodePlan, type PlannedProcess } from "./local-cluster-plan.js";
 import {
@@ -213,7 +214,7 @@ export class LocalProcesses {
   /** Returns whether the process with this id is still ours, because ids are reused. */
   #isRunning({ pid, name }: PlannedProcess): boolean {
     if (pid === undefined || !isAlive(pid)) return false;
-    const commandLine = readProc(pid, "cmdline");
+    const commandLine = commandLineOf(pid);
     return commandLine === undefined || commandLine.includes(join(this.dir, "data", name));
   }
 

@@ -60,9 +60,20 @@ def command_of(program, *arguments):
 def probe(program):
     """Returns a line that refuses the job (see refusal.ts), or an empty text if this machine can run it."""
     try:
-        return subprocess.check_output(command_of(program, "probe"), stdin=subprocess.DEVNULL, encoding="utf-8")
+        command = command_of(program, "probe")
+        check_version(command[0])
+        return subprocess.check_output(command, stdin=subprocess.DEVNULL, encoding="utf-8")
     except NodeMissing as error:
         return "fanfold-refusal %s\n" % urllib.parse.quote(str(error))
+
+
+def check_version(node):
+    """An older Node refuses the option of `command_of` before any program of ours could say why."""
+    version = subprocess.check_output([node, "--version"], encoding="utf-8").strip()
+    major, minor = (int(part) for part in version.lstrip("v").split(".")[:2])
+    if (major, minor) < (22, 2) and not (major == 20 and minor >= 15):
+        remedy = "Install Node 20.19, or 22.12 and newer, or pass --conf spark.executorEnv.FANFOLD_NODE=/path/to/node."
+        raise NodeMissing("The host %s has Node %s. %s" % (socket.gethostname(), version, remedy))
 
 
 def run_task(program, stage, task, blocks):

@@ -58,6 +58,12 @@ export async function runOnEngine(
   engine: Engine,
   options: EngineOptions,
 ): Promise<JobResult> {
+  // The engines' commands are batch files there, and stopping a run needs process groups.
+  if (process.platform === "win32")
+    throw new FanfoldError(
+      "USAGE",
+      `Jobs cannot be started on ${engine.name} from Windows itself: run fanfold in WSL.`,
+    );
   engine.check();
   const dir = makeTemporaryFolder("fanfold-engine-");
   try {
@@ -242,7 +248,7 @@ async function follow(
 
 function adviceWithoutReports({ out }: EngineJob): string {
   const access = isOnS3(out) ? "have credentials for" : "see";
-  return `No task has reported. Does each machine ${access} ${out}, and have Node 20 in its PATH or at FANFOLD_NODE?`;
+  return `No task has reported. Does each machine ${access} ${out}, and have Node 20.19 or 22.12 and newer in its PATH or at FANFOLD_NODE?`;
 }
 
 async function published(

@@ -1,5 +1,6 @@
 /** Spark, by its own `spark-submit`: standalone, YARN, Kubernetes, or this machine. */
-import { join } from "node:path";
+import { readFileSync, realpathSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import type { Engine } from "./engine.js";
 import { findProgram } from "./find-program.js";
@@ -24,11 +25,13 @@ export function spark({ args, env = process.env }: SparkOptions): Engine {
   return {
     name: "Spark",
     check: () => {
-      submit();
-      if (/(?:--deploy-mode[ =]|spark\.submit\.deployMode=)cluster\b/.test(args.join(" ")))
+      const defaults = defaultsOf(submit(), args, env);
+      const [, mode = defaults.get("spark.submit.deployMode")] =
+        /(?:--deploy-mode[ =]|spark\.submit\.deployMode=)(\w+)/.exec(args.join(" ")) ?? [];
+      if (mode === "cluster")
         throw new FanfoldError("USAGE", "Spark's driver must run on this machine: use --deploy-mode client.");
       const hasMaster = args.some((arg) => /^(?:--master(?:=|$)|spark\.master=)/.test(arg));
-      if (hasMaster || env["MASTER"] !== undefined) return;
+      if (hasMaster || defaults.has("spark.master") || env["MASTER"] !== undefined) return;
       const example = "--runner spark -- --master spark://HOST:7077";
       throw new FanfoldError(
         "USAGE",
@@ -37,4 +40,25 @@ export function spark({ args, env = process.env }: SparkOptions): Engine {
     },
     start: (folder) => supervise({ commands: [[submit(), ...args, join(folder, sparkProgram), folder]] }),
   };
+}
+
+/** Returns the settings that `spark-submit` takes from a file. */
+function defaultsOf(
+  submit: string,
+  args: readonly string[],
+  env: NodeJS.ProcessEnv,
+): ReadonlyMap<string, string> {
+  const words = args.flatMap((arg) => arg.split(/(?<=^--properties-file)=/));
+  const at = words.indexOf("--properties-file");
+  try {
+    const folder =
+      env["SPARK_CONF_DIR"] ?? join(env["SPARK_HOME"] ?? dirname(dirname(realpathSync(submit))), "conf");
+    const text = readFileSync(at < 0 ? join(folder, "spark-defaults.conf") : words[at + 1]!, "utf8");
+    return new Map(
+      [...text.matchAll(/^[ \t]*(spark\.[\w.]+)[ \t=:]+(\S+)/gm)].map(([, name, value]) => [name!, value!]),
+    );
+  } catch {
+    // Spark reports a file that was named and is missing.
+    return new Map();
+  }
 }

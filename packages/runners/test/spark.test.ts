@@ -28,6 +28,20 @@ describe("Spark", () => {
     expect(engine("client").check).not.toThrow();
   });
 
+  it("takes its master and deploy mode from spark-defaults.conf, unless the arguments have them", () => {
+    const conf = join(dir, "spark-defaults.conf");
+    writeFileSync(
+      conf,
+      "# spark.submit.deployMode client\nspark.master  yarn\nspark.submit.deployMode=cluster\n",
+    );
+    const env = { PATH: dir, SPARK_CONF_DIR: dir };
+    expect(spark({ args: [], env }).check).toThrow("use --deploy-mode client");
+    expect(spark({ args: [`--properties-file=${conf}`], env: { PATH: dir } }).check).toThrow(
+      "use --deploy-mode client",
+    );
+    expect(spark({ args: ["--deploy-mode", "client"], env }).check).not.toThrow();
+  });
+
   it("tells what its command says, without what is no error", async () => {
     const run = spark({ args: ["--master", "x"], env: { PATH: dir } }).start("/nowhere");
     const { isDone, how } = await run.ended;

@@ -54,7 +54,7 @@ describe.skipIf(!hasPython(["duckdb"], "footers and folder names"))("DuckDB", ()
     ).toEqual([[null], [39]]);
   });
 
-  test("takes the folders of a timestamp for times, and reads control characters beyond ASCII", async () => {
+  test("reads the times in the names of folders, and control characters beyond ASCII", async () => {
     const table = inFolders(
       ["hour", "text"],
       parquet({ fields: { hour: "timestamp", text: "string", n: "int32" } }),
@@ -65,8 +65,10 @@ describe.skipIf(!hasPython(["duckdb"], "footers and folder names"))("DuckDB", ()
       table,
       times.map((time, n) => ({ hour: new Date(time), text: "a\u0085\tb", n })),
     );
-    expect(await sql(`select typeof(hour), epoch_ms(hour), text from ${files} order by n`)).toEqual(
-      times.map((time) => ["TIMESTAMP", Date.parse(time), "a\u0085\tb"]),
-    );
+    expect(
+      await sql(
+        `select typeof(hour), epoch_ms(hour), text from read_parquet(${files}, hive_types = {hour: timestamp}) order by n`,
+      ),
+    ).toEqual(times.map((time) => ["TIMESTAMP", Date.parse(time), "a\u0085\tb"]));
   });
 });

@@ -11,7 +11,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { dirname, isAbsolute, join, relative, sep } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import { manifestName } from "../manifest.js";
 import { manifestChunkBytes } from "../manifest-text.js";
@@ -136,5 +136,5 @@ export function holdsForeignFiles(out: string, files: readonly string[]): Fanfol
 
 function isAround(folder: string, inner: string): boolean {
   const way = relative(folder, inner);
-  return way !== ".." && !way.startsWith("../");
+  return way !== ".." && !way.startsWith(`..${sep}`) && !isAbsolute(way);
 }

@@ -1,4 +1,5 @@
 /** What a worker's machine is up to, for people to see. */
+import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { loadavg } from "node:os";
 import type { HostLoad } from "@fanfold/protocol";
@@ -18,16 +19,34 @@ export function readHostLoad(executorPids: readonly number[]): HostLoad {
 }
 
 /**
- * Memory that a process holds, in bytes; 0 where there is no /proc, or no such process any more.
+ * Memory that a process holds, in bytes; 0 where it is unknown, or there is no such process any more.
  *
  * Read from `status`, which counts in kB: `statm` counts in pages, whose size differs between machines (proc(5)).
  */
 export function rssOf(pid: number): number {
+  if (process.platform !== "linux" && process.platform !== "win32") return rssByPs(pid);
   try {
     return Number(/^VmRSS:\s*(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1] ?? 0) * 1024;
   } catch {
     return 0;
   }
+}
+
+const answersOfPs = new Map<number, { bytes: number; isAsked: boolean }>();
+/** Nothing says when a process is no longer asked about. */
+const answersMax = 1024;
+
+/** For systems without /proc. Returns the last answer and asks for the next, because waiting would hold up the daemon. */
+function rssByPs(pid: number): number {
+  if (answersOfPs.size >= answersMax) answersOfPs.clear();
+  const answer = answersOfPs.get(pid) ?? { bytes: 0, isAsked: false };
+  answersOfPs.set(pid, answer);
+  if (answer.isAsked) return answer.bytes;
+  answer.isAsked = true;
+  execFile("ps", ["-o", "rss=", "-p", String(pid)], (_, kilobytes) => {
+    [answer.bytes, answer.isAsked] = [Number(kilobytes) * 1024 || 0, false];
+  });
+  return answer.bytes;
 }
 
 /** The machine is looked at every so many heartbeats. */

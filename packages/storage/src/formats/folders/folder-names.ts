@@ -29,7 +29,7 @@ function valueText(column: string, value: unknown, isTimestamp: boolean): string
   if (typeof value === "number" || typeof value === "bigint" || typeof value === "boolean")
     return String(value);
   if (value instanceof Date && !Number.isNaN(value.getTime())) {
-    // Spark and DuckDB take only this form for a time.
+    // Spark takes only this form for a time.
     const time = value
       .toISOString()
       .replace("T", " ")
