@@ -2,7 +2,7 @@
  * Jobs on a real Hadoop, with HDFS and YARN. `pnpm test:hadoop` gets its programs by Maven, and the tests start it. Needs Java 17 and the
  * right to use network namespaces.
  */
-import { existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -95,6 +95,35 @@ describe.skipIf(problem !== undefined)("a job on Hadoop", { timeout: 15 * minute
     const lines = Array.from({ length: 20_000 }, (_, index) => String(index).padEnd(1_000, "x"));
     const own = { ...command, args: [], env: { ...command.env, HADOOP_USER_NAME: "ada" } };
     return expectSameOnHdfs({ ...words, inputs: { "a.txt": lines.join("\n") } }, "/tmp/large", [own, own]);
+  });
+
+  it("replaces one partition of a table on HDFS, also after a run that was killed at its commit", async () => {
+    const code = `import { csv, definePipeline, inFolders } from "fanfold";
+export default definePipeline({ name: "days", inputs: { rows: csv() }, plan: ({ rows }) => ({ t: rows.write(inFolders(["day"], csv())) }) });`;
+    const place = new JobPlace({
+      code,
+      inputs: { "old.csv": "day,item\nmon,a\ntue,b\n", "new.csv": "day,item\ntue,c\n" },
+    });
+    const killer = join(place.dir, "killer.cjs");
+    writeFileSync(
+      killer,
+      `const http = require("node:http");
+const { request } = http;
+http.request = (url, ...rest) => /destination=[^&]*_SUCCESS/.test(url) ? process.kill(process.pid, "SIGKILL") : request(url, ...rest);`,
+    );
+    const night = (input: string, env = {}) =>
+      place.start([input, "--out", "hdfs:///lake", "--mode", "replace-partitions"], {
+        ...command,
+        args: [],
+        env: { ...command.env, ...env },
+      });
+    await resultOf(night("in/old.csv"));
+    expect(await night("in/new.csv", { NODE_OPTIONS: `--require ${killer}` }).finished).toMatchObject({
+      exitCode: null,
+    });
+    await resultOf(night("in/new.csv"));
+    await cluster.fs("-get", "/lake", join(place.dir, "there"));
+    expect(Object.values(place.contentOf("there"))).toEqual(["item\na\n", "item\nc\n"]);
   });
 
   it.each([

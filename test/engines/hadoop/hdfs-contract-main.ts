@@ -22,5 +22,9 @@ await Promise.all([store.completeUpload(upload, parts), store.completeUpload(upl
 const { version } = (await store.find(upload.key))!;
 deepEqual(await store.read(upload.key, { start: 0, end: bytes.length, version }), bytes);
 
+// Of two that create an object, the first wins.
+for (const text of ["1", "22"]) await store.writeIf!("lock", Buffer.from(text), undefined);
+deepEqual((await store.find("lock"))?.bytes, 1);
+
 await rejects(store.uploadPart(upload, 1, bytes), /was removed/);
 await rejects(store.uploadPart(await store.beginUpload("a,b/c", "job"), 2, bytes), /without a comma/);

@@ -312,8 +312,7 @@ export class WorkerDaemon {
     const live = this.#live.get(key);
     if (live === undefined) return;
     try {
-      const files = this.#files.create(assignment);
-      this.#pool.run({ type: "run", ...means, ...files, ...this.#inputs.of(live) });
+      this.#pool.run({ type: "run", ...means, ...this.#files.create(assignment), ...this.#inputs.of(live) });
     } catch (error) {
       this.#failed(assignment.attempt, FanfoldError.from(error, "OUTPUT_UNWRITABLE").toReport());
     }
