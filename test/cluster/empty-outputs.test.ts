@@ -25,7 +25,7 @@ it.skipIf(!hasPython(["duckdb"], "empty tables"))(
     for (const glob of ["text/*.csv", "days/**/*.parquet"])
       expect(await columnsOf(join(out, glob))).toEqual(["day", "amount"]);
     const { reader } = inFolders(["day"], parquet());
-    const splits = await planSplits({ inputs: [join(out, "days")], reader });
+    const splits = await planSplits({ inputs: [join(out, "days")], reader, splitBytes: undefined });
     expect(
       await recordsOf(
         reader,

@@ -44,5 +44,5 @@ export {
   type Upload,
   type UploadedPart,
 } from "./stores/object-store.js";
-export { acceptS3Access, type S3Access, s3Access, useS3Access } from "./stores/s3-access.js";
+export { acceptS3Access, lentS3Access, type S3Access, s3Access, useS3Access } from "./stores/s3-access.js";
 export { objectOutputError } from "./stores/store-errors.js";

@@ -1,9 +1,23 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, statSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { expect, test } from "vitest";
-import { checkDestination, prepareDestination, publish, stagingDirOf } from "../src/index.js";
+import {
+  checkDestination,
+  commitPublication,
+  prepareDestination,
+  publish,
+  stagingDirOf,
+} from "../src/index.js";
 import { temporaryFolder } from "./files.js";
-import { nightlyJob, testUpdates } from "./table-updates.js";
+import { nightlyJob, rowsIn, testUpdates } from "./table-updates.js";
 
 // The tests publish some hundred times, and each sync takes milliseconds on a disk.
 const folder = temporaryFolder(existsSync("/dev/shm") ? "/dev/shm" : undefined);
@@ -34,4 +48,23 @@ test("the staging of a job that lives, or belongs to a cluster, is left alone", 
     true,
     true,
   ]);
+});
+
+test("a job that has fallen silent with the lock is undone by the next, and can add nothing when it wakes", async () => {
+  const out = newOut();
+  await publish(await nightlyJob(out, ["mon a"]));
+  const silent = await nightlyJob(out, ["tue a"], { mode: "append" });
+  const freezing = publish(silent, (step) => {
+    if (step === "add the files") throw new Error("frozen");
+  });
+  await expect(freezing).rejects.toThrow("frozen");
+  const warnings: string[] = [];
+  const next = publish(
+    await nightlyJob(out, ["wed a"], { mode: "append", warn: (text) => warnings.push(text) }),
+  );
+  utimesSync(join(out, ".fanfold-lock", silent.jobId), 1, 1);
+  await next;
+  expect(warnings).toEqual([expect.stringContaining(`job ${silent.jobId} stopped`)]);
+  await expect(commitPublication(silent)).rejects.toThrow("nothing was added");
+  expect(await rowsIn(out)).toEqual(["mon a", "wed a"]);
 });

@@ -69,7 +69,7 @@ export async function nightlyJob(
 }
 
 export async function rowsIn(input: string): Promise<string[]> {
-  const splits = await planSplits({ inputs: [input], reader: table.reader });
+  const splits = await planSplits({ inputs: [input], reader: table.reader, splitBytes: undefined });
   const found = await recordsOf(
     table.reader,
     splits.flatMap(({ ranges }) => ranges),
@@ -204,6 +204,29 @@ export function testUpdates({ newOut, entriesOf }: Place, isThorough = true): vo
     await discardDestination(out, request.jobId);
     await expectTable(out, before);
   });
+
+  test("a table without partitions is not replaced by one partition", async () => {
+    const out = newOut();
+    await publish(await nightlyJob(out, before, {}, csv()));
+    await expect(publish(await nightlyJob(out, night, { mode: "replace-partitions" }))).rejects.toThrow(
+      "files without folders",
+    );
+  });
+
+  thorough(
+    "a first publication that was killed after any step is removed or found complete by the next run",
+    async () => {
+      for (let step = 1; ; step += 1) {
+        const out = newOut();
+        if (!(await crashes(await nightlyJob(out, before), step, true))) break;
+        const again = await nightlyJob(out, before).catch((error) =>
+          expect(error.code).toBe("OUTPUT_EXISTS"),
+        );
+        if (again) await publish(again);
+        await expectTable(out, before);
+      }
+    },
+  );
 
   thorough("a partition is replaced under the name that an earlier release gave its time", async () => {
     const out = newOut();

@@ -11,6 +11,7 @@ import {
   publish,
   uploadOutputs,
   useS3Access,
+  type WinningTask,
 } from "../src/index.js";
 import { writeText } from "../src/output/object-manifest.js";
 import { stagingPrefix } from "../src/output/object-staging.js";
@@ -125,6 +126,35 @@ describe.skipIf(s3Problem !== undefined)("a table on S3", () => {
     await publish({ ...(await uploadedJob(`s3://${bucket}/none`)), tasks: [], outputNames: ["sales"] });
     expect(await rowsOf(parquet().reader, "none/sales")).toEqual([]);
     await expect(rowsOf(parquet().reader, "none/seals")).rejects.toMatchObject({ code: "INPUT_NOT_FOUND" });
+  });
+
+  test("gets a warning if the files of its tasks have different schemas", async () => {
+    const request = await uploadedJob(`s3://${bucket}/sparse`);
+    const sinks = createSinkFactory();
+    const writer = { ...parquet().writer, notesSchema: true };
+    await sinks.load?.([writer]);
+    const tasks: WinningTask[] = [];
+    for (const [index, note] of [null, "gift"].entries()) {
+      const sink = sinks.open(writer, join(folder, `sparse-${index}`));
+      sink.writeValue({ id: index, note });
+      const task = { stage: "map", index } as const;
+      const attempt = {
+        ...request,
+        attempt: `a${index}`,
+        task,
+        inFolders: false,
+        isShared: false,
+        onProgress() {},
+      };
+      tasks.push({
+        ...task,
+        attempt: 1,
+        outputs: await uploadOutputs(attempt, [{ ...sink.close(), name: "part" }]),
+      });
+    }
+    const warnings: string[] = [];
+    await publish({ ...request, tasks, warn: (text) => warnings.push(text) });
+    expect(warnings).toEqual([expect.stringMatching(/different schemas.*"note"/)]);
   });
 
   test("is decompressed while it is fetched", async () => {

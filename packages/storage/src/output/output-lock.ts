@@ -97,6 +97,10 @@ export class OutputLock {
         );
         return held;
       }
+      if (seen.polls * pollMs === 2 * renewalMs)
+        this.#warn?.(
+          `job ${held.jobId} has the lock of ${this.#site.out}, but is silent; this job takes over if that lasts for a minute`,
+        );
       await sleep(pollMs);
     }
   }

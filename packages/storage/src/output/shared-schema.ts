@@ -19,6 +19,7 @@ import {
 import { FileList, isFileList, listedFiles } from "../formats/folders/file-list.js";
 import { createRecordSource } from "../formats/record-source.js";
 import { createSinkFactory } from "../formats/sink-factory.js";
+import { osCodeOf } from "../os-error.js";
 import { paced } from "../steps.js";
 import { bufferOf, type ObjectStore } from "../stores/object-store.js";
 import type { PublishRequest, WinningFile } from "./publish-request.js";
@@ -56,6 +57,8 @@ export async function withSharedSchemas(
       for (const file of others.flatMap(([, files]) => files))
         rewritten.set(file, await rewrite(file, shared, { staging, check }));
     } catch (error) {
+      // An earlier try got no further than this file, and has moved it as it is.
+      if (osCodeOf(error) === "ENOENT") continue;
       if (!(error instanceof FanfoldError) || error.code !== "VALUE_UNSUPPORTED") throw error;
       request.warn?.(differing(output, error.message));
     }

@@ -117,15 +117,16 @@ export class TableChange {
 
   async #seeNewFiles(): Promise<void> {
     const replaces = this.#request.mode === "replace-partitions";
-    // An output without partitions is replaced even if it is empty now.
-    for (const name of replaces ? (this.#request.outputNames ?? []) : [])
-      this.#partitions.add(partitionOf(`${name}/`));
     for await (const file of this.#new.list()) {
       const table = tableOf(file.name);
       this.#layouts.set(table, (this.#layouts.get(table) ?? new Set<string>()).add(layoutOf(file.name)));
-      if (replaces) this.#partitions.add(partitionOf(file.name));
+      // The skipped records of earlier runs are those of other partitions.
+      if (replaces && table !== skippedOutputName) this.#partitions.add(partitionOf(file.name));
       this.#count(file);
     }
+    // An output without partitions is replaced even if it is empty now.
+    for (const name of replaces ? (this.#request.outputNames ?? []) : [])
+      if (!this.#layouts.has(name)) this.#partitions.add(partitionOf(`${name}/`));
   }
 
   async #seeOldFiles(): Promise<void> {

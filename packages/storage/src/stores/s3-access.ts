@@ -27,6 +27,7 @@ const rolePauseMs = 5_000;
 const filePauseMs = 1_000;
 
 let given: S3Access | undefined;
+let isLender = false;
 let own: S3AccessSource | undefined;
 
 /** Uses `access` in this process from now on. */
@@ -34,9 +35,15 @@ export function useS3Access(access: S3Access): void {
   given = access;
 }
 
+/** Returns the present access as a text for a worker's executors. @throws as `s3Access` */
+export async function lentS3Access(): Promise<string> {
+  isLender = true;
+  return JSON.stringify(await s3Access());
+}
+
 /** Takes the access that a worker has sent to its executor. One that runs in the worker's process shares the worker's own. */
 export function acceptS3Access(text: string): void {
-  if (own === undefined) given = JSON.parse(text) as S3Access;
+  if (!isLender) given = JSON.parse(text) as S3Access;
 }
 
 /** @throws `USAGE` where there are no credentials, or a setting is wrong */

@@ -1,6 +1,6 @@
 /** What an executor needs besides an attempt's files: the job's code, its whole split, and for data on S3 the way there. */
 import type { TaskAssignment } from "@fanfold/scheduler";
-import { isOnS3, type S3Access, s3Access } from "@fanfold/storage";
+import { isOnS3, lentS3Access } from "@fanfold/storage";
 import type { ExecutorPool, RunOrder } from "../pool/executor-pool.js";
 import { expandedSplit } from "./compressed-split.js";
 
@@ -20,7 +20,7 @@ export async function launchMeansOf(
   const code = { bundlePath: await bundlePath };
   const assignment = given.split === undefined ? given : { ...given, split: expandedSplit(given.split) };
   if (!usesS3(assignment)) return { assignment, ...code };
-  accessOf.set(given, JSON.stringify(await s3Access()));
+  accessOf.set(given, await lentS3Access());
   return { assignment, ...code, s3Access: accessOf.get(given)! };
 }
 
@@ -36,12 +36,11 @@ export function renewS3Access(
 ): void {
   const users = [...attempts].map(({ assignment }) => assignment).filter((each) => accessOf.has(each));
   if (users.length === 0) return;
-  const send = (access: S3Access): void => {
-    const text = JSON.stringify(access);
+  const send = (text: string): void => {
     for (const assignment of users.filter((each) => accessOf.get(each) !== text))
       if (pool.tell({ type: "s3Access", attempt: assignment.attempt, s3Access: text }))
         accessOf.set(assignment, text);
   };
   // An attempt fails by itself if its credentials end.
-  s3Access().then(send, () => undefined);
+  lentS3Access().then(send, () => undefined);
 }
