@@ -190,14 +190,14 @@ export class ExecutorPool {
 
   /**
    * Sends a message to the executor that runs an attempt, and returns whether it runs. An attempt in the queue gets
-   * the message when it starts.
+   * the message when it starts, except credentials, which are sent again.
    */
   tell(message: Told): boolean {
     const { attempt } = message;
     const slot = this.#slots.find(({ running }) => running && isSameAttempt(running.attempt, attempt));
     if (slot !== undefined) slot.link?.send(message);
     else if (
-      message.type === "sources" &&
+      message.type !== "s3Access" &&
       this.#queue.some((order) => isSameAttempt(order.assignment.attempt, attempt))
     )
       this.#untold.push(message);
