@@ -219,9 +219,9 @@ export function testUpdates({ newOut, entriesOf }: Place, isThorough = true): vo
       for (let step = 1; ; step += 1) {
         const out = newOut();
         if (!(await crashes(await nightlyJob(out, before), step, true))) break;
-        const again = await nightlyJob(out, before).catch((error) =>
-          expect(error.code).toBe("OUTPUT_EXISTS"),
-        );
+        const again = await nightlyJob(out, before).catch((error) => {
+          expect(error.code).toBe("OUTPUT_EXISTS");
+        });
         if (again) await publish(again);
         await expectTable(out, before);
       }
