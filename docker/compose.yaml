@@ -13,7 +13,7 @@ x-node: &node
 
 x-coordinator-environment: &coordinator
   FANFOLD_COORDINATOR_LISTEN: 0.0.0.0:7101
-  FANFOLD_COORDINATOR_PEERS: a=coordinator-a:7101,b=coordinator-b:7101,c=coordinator-c:7101
+  FANFOLD_COORDINATOR_INITIAL_PEERS: a=coordinator-a:7101,b=coordinator-b:7101,c=coordinator-c:7101
   FANFOLD_COORDINATOR_DATA_DIR: /var/lib/fanfold
   FANFOLD_TOKEN_FILE: /certs/secret
   FANFOLD_TLS_CA: /certs/ca.pem

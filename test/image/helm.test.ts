@@ -207,28 +207,30 @@ describe.skipIf(!hasHelm || !hasApiServer)("the chart, on a real API server", ()
     );
   });
 
-  it("upgrades the image and the workers, but not the number of coordinators", () => {
+  it("adds coordinators without restarting a pod, and drops them only when they were removed", () => {
+    const upgrade = (values: string): string[] => [
+      "upgrade",
+      "upgraded",
+      chart,
+      "--set",
+      `image.tag=0.2.0,${values}`,
+    ];
+    const get = (what: string): Kubernetes =>
+      JSON.parse(succeed("kubectl", ["get", what, "--output", "json"]));
+    const specs = (): Kubernetes[] =>
+      ["statefulset/upgraded-coordinator", "deployment/upgraded-worker"].map((what) => get(what).spec);
     succeed("helm", ["install", "upgraded", chart]);
-    succeed("helm", [
-      "upgrade",
-      "upgraded",
-      chart,
-      "--set",
-      "image.tag=0.2.0,workers.autoscaling.enabled=true",
-    ]);
-    const refused = server.run("helm", [
-      "upgrade",
-      "upgraded",
-      chart,
-      "--set",
-      "coordinators.replicas=5",
-      ...namespace,
-    ]);
-    expect(refused.stderr).toContain("This cluster has 3 coordinators");
-    const set = JSON.parse(
-      succeed("kubectl", ["get", "statefulset", "upgraded-coordinator", "--output", "json"]),
-    );
-    expect([set.spec.replicas, containerOf(set).image]).toEqual([3, "fanfold:0.2.0"]);
+    succeed("helm", upgrade("workers.autoscaling.enabled=true"));
+    const before = specs();
+    expect(before[0].template.spec.containers[0].image).toBe("fanfold:0.2.0");
+    succeed("helm", upgrade("coordinators.replicas=5"));
+    const after = specs();
+    expect(after[0].replicas).toBe(5);
+    expect(after.map(({ template }) => template)).toEqual(before.map(({ template }) => template));
+    const refused = server.run("helm", [...upgrade("coordinators.replicas=1"), ...namespace]);
+    expect(refused.stderr).toContain("This cluster has 5 coordinators");
+    succeed("helm", upgrade("coordinators.replicas=1,coordinators.removedDownTo=1"));
+    expect(specs()[0].replicas).toBe(1);
   });
 });
 

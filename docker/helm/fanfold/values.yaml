@@ -13,8 +13,12 @@ workerSecret: fanfold-worker-door
 clusterDomain: cluster.local
 
 coordinators:
-  # 1, 3, 5 or 7. An upgrade cannot change it.
+  # 1, 3, 5 or 7. docker/README.md says how to change it later.
   replicas: 3
+  # The value of replicas at the first installation. Helm remembers it; set it if you deploy with helm template.
+  founders: 0
+  # Confirms, for an upgrade to fewer replicas, that the others were removed from the cluster.
+  removedDownTo: 0
   # Never two on one host. Only for trying the chart on a single node: false.
   separateHosts: true
   storage: 10Gi

@@ -4,16 +4,22 @@
 {{ $chart.Release.Name }}-coordinator-{{ last . }}.{{ $chart.Release.Name }}-coordinators.{{ $chart.Release.Namespace }}.svc.{{ $chart.Values.clusterDomain }}:7101
 {{- end -}}
 
-{{/* The value of a coordinator's --peers. */}}
+{{/* How many coordinators founded the cluster. It stays the same when others are added, so that no pod restarts. */}}
+{{- define "fanfold.founders" -}}
+{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-coordinator" .Release.Name) -}}
+{{- .Values.coordinators.founders | default (dig "metadata" "annotations" "fanfold/founders" .Values.coordinators.replicas $installed) -}}
+{{- end -}}
+
+{{/* The value of a coordinator's --initial-peers. */}}
 {{- define "fanfold.peers" -}}
-{{- range $i := until (int .Values.coordinators.replicas) -}}
+{{- range $i := until (int (include "fanfold.founders" .)) -}}
 {{ if $i }},{{ end }}{{ $.Release.Name }}-coordinator-{{ $i }}={{ include "fanfold.coordinatorAddress" (list $ $i) }}
 {{- end -}}
 {{- end -}}
 
 {{/* The value of a worker's --coordinators. */}}
 {{- define "fanfold.coordinatorUrls" -}}
-{{- range $i := until (int .Values.coordinators.replicas) -}}
+{{- range $i := until (int (include "fanfold.founders" .)) -}}
 {{ if $i }},{{ end }}wss://{{ include "fanfold.coordinatorAddress" (list $ $i) }}
 {{- end -}}
 {{- end -}}
@@ -28,8 +34,8 @@
 {{- if $installed -}}
 {{- /* Not spec.replicas, which is 0 while somebody has stopped the cluster with kubectl scale. */ -}}
 {{- $members := int (index $installed.metadata.annotations "fanfold/members") -}}
-{{- if ne $members (int .Values.coordinators.replicas) -}}
-{{- fail (printf "This cluster has %d coordinators, and an upgrade cannot change its members. Keep coordinators.replicas=%d." $members $members) -}}
+{{- if and (gt $members (int .Values.coordinators.replicas)) (ne (int .Values.coordinators.removedDownTo) (int .Values.coordinators.replicas)) -}}
+{{- fail (printf "This cluster has %d coordinators, and could lose its majority. Remove the last ones first with fanfold cluster remove, then also set coordinators.removedDownTo=%d." $members (int .Values.coordinators.replicas)) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -27,7 +27,9 @@ kind: StatefulSet
 metadata:
   name: {{ .Release.Name }}-coordinator
   labels: { app: {{ quote .Release.Name }}, role: coordinator }
-  annotations: { fanfold/members: {{ quote .Values.coordinators.replicas }} }
+  annotations:
+    fanfold/members: {{ quote .Values.coordinators.replicas }}
+    fanfold/founders: {{ include "fanfold.founders" . | quote }}
 spec:
   serviceName: {{ .Release.Name }}-coordinators
   replicas: {{ .Values.coordinators.replicas }}
@@ -61,7 +63,8 @@ spec:
             - --tls-ca=/door/ca.pem
             - --tls-cert=/door/tls.pem
             - --tls-key=/door/tls-key.pem
-            - --peers=$(PEERS)
+            - --advertise=$(POD_NAME).{{ .Release.Name }}-coordinators.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}:7101
+            - --initial-peers=$(PEERS)
           env:
             - name: POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
