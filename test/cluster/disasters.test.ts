@@ -60,6 +60,16 @@ it("restores a backup with the code of its jobs, runs those that were open, and 
   await cluster.succeed("wait", open);
   expect(outputLines(join(dir, "open")).sort()).toEqual(["x\t2", "y\t1"]);
   expect(await states()).toEqual(["forced paused", "open succeeded"]);
+
+  // A second restore is no successor of the first, and the worker has learned its address from that one.
+  await cluster.succeed("cluster", "replace", "a", await cluster.newcomer("b"));
+  await cluster.kill("a", "b");
+  rmSync(join(dir, "b"), { recursive: true });
+  await fanfold(["cluster", "restore", backup, "--id", "b", "--data-dir", join(dir, "b")]);
+  await cluster.start("b");
+  await cluster.succeed(...count("again"));
+  const overwriting = await cluster.run(["cluster", "backup", "--out", join(dir, "in.txt")]);
+  expect(overwriting.stderr).toContain("is not a backup");
 });
 
 it("recovers from one of three, asks first, finishes the running job on the same worker, and fences the old members", async () => {
@@ -99,6 +109,34 @@ it("recovers from one of three, asks first, finishes the running job on the same
   rmSync(join(dir, "b"), { recursive: true });
   await cluster.succeed("cluster", "add", await cluster.newcomer("b"));
   expect(await states()).toEqual(["job/out succeeded"]);
+});
+
+it("fences an old majority that does not know the new address, and clients refuse it meanwhile", async () => {
+  await cluster.found("a", "b", "c");
+  await cluster.kill("a", "b", "c");
+  await cluster.succeed("cluster", "recover", "--yes", "--data-dir", join(dir, "a"));
+  await cluster.place("a");
+  cluster.entry = ["a", "b"].map((id) => `ws://${cluster.addresses.get(id)}`).join();
+  await cluster.start("a");
+  await cluster.succeed("jobs");
+  await cluster.kill("a");
+
+  await Promise.all(["b", "c"].map((id) => cluster.start(id)));
+  expect((await cluster.run(["jobs"])).stderr).toContain("was replaced in a restore or a recovery");
+  await cluster.start("a");
+  for (const id of ["b", "c"])
+    expect((await cluster.processes.get(id)?.finished)?.stderr).toContain("was replaced by cluster");
+});
+
+it("starts with the same --initial-peers before and after a change of the members", async () => {
+  const initial = ["--initial-peers", await cluster.place("a")];
+  await cluster.start("a", initial);
+  const member = await cluster.place("b");
+  await cluster.start("b", initial);
+  await cluster.succeed("cluster", "add", member);
+  await cluster.kill("a", "b");
+  await Promise.all(["a", "b"].map((id) => cluster.start(id, initial)));
+  await cluster.untilWhole(["a", "b"]);
 });
 
 it("does not recover a cluster that has a majority, and names the way out for one that has none", async () => {

@@ -1,6 +1,6 @@
 /** Credentials that expire, disks that stop working, and clocks that differ. */
 import { X509Certificate } from "node:crypto";
-import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "node:tls";
 import { TokenSigner } from "@fanfold/transport";
@@ -8,6 +8,8 @@ import { expect, it } from "vitest";
 import {
   FanfoldProcess,
   fanfold,
+  jobs,
+  outputLines,
   startCoordinator,
   startWorker,
   tempFolder,
@@ -141,4 +143,73 @@ it("a clock that is off is named in the log, the overview, the metrics and the c
     /problem: the clock of worker late-\w+ is (29|30)\d s behind/,
   );
   expect(await metricsOf(url.replace("ws:", "http:"))).toMatch(/^fanfold_clock_skew_seconds 30\d/m);
+});
+
+it("a new secret and a new authority are taken without a restart, and the old ones are refused", async () => {
+  const dir = tempFolder();
+  for (const set of ["old", "new"]) {
+    await fanfold(["certs", "create", "a", "--secret", "--dir", join(dir, set)]);
+    await fanfold(["certs", "create", "w1", "w2", "--role", "worker", "--dir", join(dir, set)]);
+  }
+  cpSync(join(dir, "old"), join(dir, "used"), { recursive: true });
+  const tls = (name: string): string[] =>
+    [
+      ["ca", "ca"],
+      ["cert", name],
+      ["key", `${name}-key`],
+    ].flatMap(([flag, file]) => [`--tls-${flag}`, join(dir, "used", `${file}.pem`)]);
+  const start = (...args: string[]): FanfoldProcess =>
+    new FanfoldProcess(args, { env: { FANFOLD_TOKEN: "" } });
+  const secretOf = (set: string): string[] => ["--token-file", join(dir, set, "secret")];
+  const coordinator = start(
+    "coordinator",
+    "--listen",
+    "127.0.0.1:0",
+    "--data-dir",
+    join(dir, "a"),
+    ...secretOf("used"),
+    ...tls("a"),
+  );
+  const target = ["--coordinators", (await coordinator.printed(/"url":"(wss:[^"]+)"/))[1] ?? ""];
+  const workers = ["w1", "w2"].map((name) =>
+    start(
+      "worker",
+      "--name",
+      name,
+      "--slots",
+      "1",
+      "--network-shuffle",
+      "--data-dir",
+      join(dir, name),
+      ...target,
+      ...tls(name),
+    ),
+  );
+  for (const worker of workers) await worker.printed(/worker is up/);
+  writeFileSync(join(dir, "in.txt"), "x y x\n".repeat(4));
+  const count = (set: string, out: string): ReturnType<typeof fanfold> =>
+    fanfold([
+      "submit",
+      join(jobs, "word-count.ts"),
+      join(dir, "in.txt"),
+      "--split-size",
+      "6",
+      "--out",
+      join(dir, out),
+      "--json",
+      ...target,
+      ...secretOf(set),
+      "--tls-ca",
+      join(dir, "used", "ca.pem"),
+    ]);
+  expect((await count("old", "before")).exitCode).toBe(0);
+
+  cpSync(join(dir, "new"), join(dir, "used"), { recursive: true });
+  await coordinator.printed(/the secret was reloaded/);
+  for (const daemon of [coordinator, ...workers]) await daemon.printed(/the certificate was reloaded/);
+  await coordinator.printed(/(worker joined[\s\S]*){4}/);
+  expect((await count("old", "refused")).stderr).toContain("UNAUTHORIZED");
+  const { stdout } = await count("new", "after");
+  expect(JSON.parse(stdout).stages).toMatchObject([{ failedAttempts: 0 }, { failedAttempts: 0 }]);
+  expect(outputLines(join(dir, "after")).sort()).toEqual(["x\t8", "y\t4"]);
 });

@@ -27,6 +27,7 @@ export async function writeBackup(
   header: BackupHeader,
   parts: AsyncIterable<Uint8Array>,
 ): Promise<void> {
+  await refuseOtherFile(path);
   const temporary = `${path}.${process.pid}.part`;
   try {
     const file = await open(temporary, "w", 0o600);
@@ -46,6 +47,15 @@ export async function writeBackup(
     await rm(temporary, { force: true }).catch(() => undefined);
     throw error instanceof FanfoldError ? error : outputError(path, error);
   }
+}
+
+/** @throws `OUTPUT_EXISTS` if there is a file with content that is not a backup */
+async function refuseOtherFile(path: string): Promise<void> {
+  const file = await open(path, "r").catch(() => undefined);
+  const start = await file?.read(Buffer.alloc(magicStart.length)).catch(() => undefined);
+  await file?.close();
+  if (start !== undefined && start.bytesRead > 0 && start.buffer.toString("latin1") !== magicStart)
+    throw new FanfoldError("OUTPUT_EXISTS", `${path} exists and is not a backup. Choose another --out.`);
 }
 
 async function writePart(file: FileHandle, part: Uint8Array): Promise<void> {

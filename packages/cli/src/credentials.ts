@@ -1,5 +1,5 @@
 /**
- * Keeps a daemon's token and certificate current: reads their files again when they change and on SIGHUP, and warns before
+ * Keeps a daemon's token or secret, certificate and authority current: reads their files again when they change and on SIGHUP, and warns before
  * they expire. New connections use the new ones. Open connections end when the old ones expire, and are dialled again.
  */
 import { X509Certificate } from "node:crypto";
@@ -7,6 +7,7 @@ import { createSecureContext } from "node:tls";
 import type { NodeLog } from "@fanfold/coordinator";
 import { type Expiry, expiryWarningMs } from "@fanfold/monitor";
 import {
+  certificatesIn,
   type Listener,
   looksSigned,
   readToken as readClaims,
@@ -31,6 +32,7 @@ export class Credentials {
   readonly #listeners: Listener[] = [];
   /** When each warning was last logged. */
   readonly #warnedMs = new Map<string, number>();
+  #onRenewed: () => void = () => undefined;
   #token: string;
   #tls: TlsIdentity | undefined;
   #expiries: readonly Expiry[];
@@ -65,6 +67,18 @@ export class Credentials {
     return { ...systemSurroundings, network };
   }
 
+  get token(): string {
+    return this.#token;
+  }
+
+  readonly tls = (): TlsIdentity | undefined => this.#tls;
+
+  /** Calls `listener` now, for changes while the daemon was starting, and after each further one. */
+  onRenewed(listener: () => void): void {
+    this.#onRenewed = listener;
+    listener();
+  }
+
   readonly expiries = (): readonly Expiry[] => this.#expiries;
 
   /** Names a credential that has expired. */
@@ -93,6 +107,7 @@ export class Credentials {
         return false;
       }
     });
+    if (changes.includes(true)) this.#onRenewed();
     this.#warnOfExpiry();
     return changes.includes(true);
   }
@@ -101,12 +116,13 @@ export class Credentials {
     const { tokenFile } = this.#options;
     const token = tokenFile === undefined ? this.#token : readToken(tokenFile);
     if (token === this.#token) return false;
-    // Everything that the cluster has signed depends on the secret, so it cannot change on one node at a time.
-    if (!looksSigned(token) || !looksSigned(this.#token))
-      throw new Error(`${tokenFile} has changed, but a new secret needs a restart`);
+    if (looksSigned(token) !== looksSigned(this.#token))
+      throw new Error(
+        `${tokenFile} has changed between a secret and a token for one role, which needs a restart`,
+      );
     this.#expiries = expiriesOf(token, this.#tls);
     this.#token = token;
-    this.#log.info({ file: tokenFile }, "the token was reloaded");
+    this.#log.info({ file: tokenFile }, `the ${looksSigned(token) ? "token" : "secret"} was reloaded`);
     return true;
   }
 
@@ -115,15 +131,15 @@ export class Credentials {
     if (tls === undefined || JSON.stringify(tls) === JSON.stringify(this.#tls)) return false;
     // Throws while only one of certificate and key has been replaced.
     createSecureContext(tls);
+    if (tls.ca !== undefined && endOfCertificates(tls.ca, Math.max) === undefined)
+      throw new Error(`${this.#options.tlsCa} has no complete certificate`);
     this.#expiries = expiriesOf(this.#token, tls);
-    if (tls.ca !== this.#tls?.ca)
-      this.#log.warn(
-        {},
-        "the authority has changed: restart this daemon before certificates of a new one are used",
-      );
+    const before = this.#tls;
     this.#tls = tls;
     for (const listener of this.#listeners) listener.renew?.(tls);
-    this.#log.info({ file: this.#options.tlsCert }, "the certificate was reloaded");
+    if (tls.ca !== before?.ca) this.#log.info({ file: this.#options.tlsCa }, "the authority was reloaded");
+    if (tls.cert !== before?.cert)
+      this.#log.info({ file: this.#options.tlsCert }, "the certificate was reloaded");
     return true;
   }
 
@@ -163,10 +179,9 @@ function endOfCertificates(
   pem: string | undefined,
   choose: (...ends: number[]) => number,
 ): number | undefined {
-  const blocks = pem?.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? undefined;
-  return (
-    blocks && endOf(() => choose(...blocks.map((block) => Date.parse(new X509Certificate(block).validTo))))
-  );
+  const ends = (): number[] =>
+    certificatesIn(pem).map((block) => Date.parse(new X509Certificate(block).validTo));
+  return certificatesIn(pem).length === 0 ? undefined : endOf(() => choose(...ends()));
 }
 
 /** A credential that cannot be parsed has no known end. Whoever it is shown to says what is wrong. */

@@ -209,6 +209,12 @@ export class Coordinator implements CommandLogEvents {
     return this.#listener?.url ?? "";
   }
 
+  /** Takes a new secret. The surroundings must dial with it from now on. */
+  renewSecret(secret: string): void {
+    this.#authenticator.renewSecret(secret);
+    this.#workers.renewCredentials();
+  }
+
   termBegan(epoch: number): void {
     this.#snapshot.abortAll(`${this.#log.describe().id} has begun to lead`);
     const { clock } = this.#surroundings;
@@ -231,7 +237,9 @@ export class Coordinator implements CommandLogEvents {
   termEnded(): void {
     this.#snapshot.abortAll(`${this.#log.describe().id} leads no longer`);
     this.#engine = undefined;
-    const why = leaderText(this.#view());
+    const view = this.#view();
+    // Until it hears of a successor, a deposed leader still believes in its own ballot.
+    const why = leaderText(view.leader === this.#log.describe().id ? { ...view, leader: null } : view);
     this.#dependencies.log.warn({}, `the term has ended: ${why}`);
     this.#events.termEnded();
     this.#workers.dismiss(why);
@@ -435,12 +443,11 @@ export class Coordinator implements CommandLogEvents {
   }
 
   #inside(): CoordinatorInside {
-    const { replica, token } = this.#options;
+    const { replica } = this.#options;
     return {
       id: replica?.id ?? "local",
       peers: this.#replicated?.peers ?? new Map(),
       hostNames: this.#hostNames,
-      token,
       authenticator: this.#authenticator,
       events: this.#events,
       jobLog: (jobId) => this.#clients.logOf(jobId),

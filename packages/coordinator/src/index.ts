@@ -3,5 +3,12 @@ export { Coordinator } from "./coordinator.js";
 export type { LogFile, LogFiles } from "./log-files.js";
 export { replicasMax } from "./member-changes.js";
 export type { NodeLog } from "./ports.js";
-export { hasLog, readSurvivor, type Survivor, tableOfBackup, writeSuccessor } from "./successor-folder.js";
+export {
+  hasLog,
+  hasMembers,
+  readSurvivor,
+  type Survivor,
+  tableOfBackup,
+  writeSuccessor,
+} from "./successor-folder.js";
 export type { CoordinatorInside, CoordinatorWatcher, JobVerb, WatchedEvent } from "./watcher.js";

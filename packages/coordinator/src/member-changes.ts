@@ -176,7 +176,7 @@ function noMajority(after: readonly Member[], ready: readonly string[]): Fanfold
 
 function notReady({ id, url }: Member, problem: string | undefined): FanfoldError {
   return refusal(
-    `${id} at ${url} ${problem ?? "has not caught up"}. Start it first, with an empty data folder: fanfold coordinator --id ${id} --join ADDRESS`,
+    `${id} at ${url} ${problem?.replace(/\.$/, "") ?? "has not caught up"}. Start it first, with an empty data folder: fanfold coordinator --id ${id} --join ADDRESS`,
   );
 }
 

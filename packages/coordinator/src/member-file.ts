@@ -15,16 +15,22 @@ export interface MemberFile {
   readonly hasJoined?: true;
   /** The cluster that has replaced this replica's, in a restore or a recovery. The replica must not run again. */
   readonly fencedBy?: string;
+  /** The cluster that this replica has replaced in a recovery. Its other members are called until that time. */
+  readonly replaces?: {
+    readonly clusterId: string;
+    readonly urls: readonly string[];
+    readonly untilMs: number;
+  };
 }
 
-const fileName = "members";
+export const memberFileName = "members";
 const memberFileFormat = 1;
 
 /** Returns `undefined` for a new folder, and for one of a build without this file. @throws `LOG_CORRUPT`, `FORMAT_UNSUPPORTED` */
 export async function readMemberFile(files: LogFiles, dir: string): Promise<MemberFile | undefined> {
-  if (!(await files.list()).includes(fileName)) return undefined;
-  const path = `${dir}/${fileName}`;
-  const { format, ...file } = parsed(Buffer.from(await files.read(fileName)).toString());
+  if (!(await files.list()).includes(memberFileName)) return undefined;
+  const path = `${dir}/${memberFileName}`;
+  const { format, ...file } = parsed(Buffer.from(await files.read(memberFileName)).toString());
   if (typeof format === "number" && format !== memberFileFormat)
     throw formatUnsupported(path, "the list of members", { has: format, reads: [memberFileFormat] });
   const { members } = file;
@@ -37,7 +43,7 @@ export async function readMemberFile(files: LogFiles, dir: string): Promise<Memb
 /** Durable on return. */
 export async function writeMemberFile(files: LogFiles, file: MemberFile): Promise<void> {
   const text = `${JSON.stringify({ format: memberFileFormat, ...file })}\n`;
-  await (await createWhole(files, fileName, Buffer.from(text))).close();
+  await (await createWhole(files, memberFileName, Buffer.from(text))).close();
 }
 
 function parsed(text: string): Partial<MemberFile> & { readonly format?: unknown } {

@@ -43,6 +43,8 @@ export class PeerDialler {
   readonly #health: PeerHealth;
   /** The dialled link, which the peer may not have accepted yet. */
   #dialled: Link<ReplicaMessage> | undefined;
+  /** Dials that have not ended, the oldest first. */
+  readonly #dials: AbortController[] = [];
   #isWelcome = false;
   #pauseMs = redialMinMs;
   /** When the peer last reported that it hears this replica. */
@@ -71,17 +73,49 @@ export class PeerDialler {
   }
 
   start(): void {
-    const { url, path, token, frameBytesMax } = this.#options;
+    this.#dial();
+    this.#stopTimer = this.#options.surroundings.clock.every(redialMaxMs, () => this.#dial());
+  }
+
+  /**
+   * A dial whose packets were lost hangs for seconds, even if the path is repaired meanwhile. So a second one is started
+   * beside it, and replaced at every interval. The first one keeps its full time, which a slow peer needs.
+   */
+  #dial(): void {
+    const { url, path, token, frameBytesMax, surroundings } = this.#options;
     const { id: dialler } = this.#handlers.own();
-    this.#options.surroundings.network
-      .dial<ReplicaMessage, ReplicaMessage>({ url, path, token, dialler, frameBytesMax }, replicaCodec, {
-        onMessage: (message) => this.#receive(message),
-        onClose: (reason) => this.#closed(reason),
-      })
+    for (const second of this.#dials.splice(1)) second.abort();
+    const dial = new AbortController();
+    this.#dials.push(dial);
+    let isChosen = false;
+    const choose = (): boolean => {
+      if (dial.signal.aborted) return false;
+      this.#stopTimer?.();
+      for (const other of this.#dials.splice(0)) if (other !== dial) other.abort();
+      isChosen = true;
+      return true;
+    };
+    const { signal } = dial;
+    surroundings.network
+      .dial<ReplicaMessage, ReplicaMessage>(
+        { url, path, token, dialler, frameBytesMax, signal },
+        replicaCodec,
+        {
+          onMessage: (message) => isChosen && this.#receive(message),
+          onClose: (reason) => isChosen && this.#closed(reason),
+        },
+      )
       .then(
-        (link) => this.#greet(link),
-        (error: unknown) => this.#failed(FanfoldError.from(error)),
+        (link) => (choose() ? this.#greet(link) : link.cut("another connection was quicker")),
+        (error: unknown) => choose() && this.#failed(FanfoldError.from(error)),
       );
+  }
+
+  /** The peer has called, so it can probably be reached: a pause or a hanging dial is cut short. */
+  hurry(): void {
+    if (this.#dialled !== undefined || this.#health.state.type === "refused") return;
+    this.#stopTimer?.();
+    this.start();
   }
 
   /**
@@ -96,6 +130,7 @@ export class PeerDialler {
   close(): void {
     this.#isClosed = true;
     this.#stopTimer?.();
+    for (const dial of this.#dials.splice(0)) dial.abort();
     // At once, because another dialler may take this one's place before the link has closed.
     if (this.#isWelcome) this.#handlers.onLost("the link was given up");
     this.#isWelcome = false;

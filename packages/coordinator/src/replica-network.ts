@@ -193,6 +193,26 @@ export class ReplicaNetwork {
     if (link !== undefined && this.#fits(to, message) && hasRoom(link, message)) link.send(message);
   }
 
+  /** Tells the replica at this address, if there is one, that its cluster was replaced by this one. */
+  async fence(url: string, clusterId: string): Promise<void> {
+    const { id: dialler, token, surroundings } = this.#options;
+    const successor = this.#options.clusterId();
+    if (successor === null) return;
+    const ignore = (): undefined => undefined;
+    const link = await surroundings.network
+      .dial<ReplicaMessage, ReplicaMessage>(
+        { url, path: replicaPath, token, dialler, frameBytesMax },
+        replicaCodec,
+        {
+          onMessage: ignore,
+          onClose: ignore,
+        },
+      )
+      .catch(ignore);
+    link?.send({ type: "replicaFence", clusterId, successor });
+    link?.close("done");
+  }
+
   /** Returns whether a message of this size can be sent at all. */
   #fits(peer: string, message: ReplicaMessage): boolean {
     if (message.type !== "paxos" || message.message.length <= paxosBytesMax) return true;
@@ -274,6 +294,10 @@ export class ReplicaNetwork {
           if (from !== undefined) this.#handlers.snapshot.peerLeft(name, "it said hello again");
           from = this.#greet(message, link);
           if (from !== undefined) name = this.#handlers.snapshot.peerCame(from);
+        } else if (message.type === "replicaFence") {
+          if (message.clusterId === this.#options.clusterId())
+            this.#handlers.onSuperseded?.(message.successor);
+          link.close("done");
         } else if (from === undefined) link.close("say hello first");
         else if (!this.#handlers.snapshot.heardPeer(name, message)) this.#take(from, message, link);
       },
@@ -308,6 +332,7 @@ export class ReplicaNetwork {
         return;
       }
       case "replicaHello":
+      case "replicaFence":
       case "replicaWelcome":
       case "replicaRefused":
       case "snapshotSignal":
@@ -348,6 +373,7 @@ export class ReplicaNetwork {
       this.#told.delete(hello.id);
       this.#accepted.set(link, hello);
       link.send({ type: "replicaWelcome", id, clusterId });
+      this.#diallers.get(hello.id)?.hurry();
       this.#redial();
       return hello.id;
     }

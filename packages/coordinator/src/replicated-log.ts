@@ -28,6 +28,7 @@ interface ReplicatedLogDependencies {
 
 /** A removed replica stays so long, to tell the new members to workers and clients that know no other address. */
 const lingerMs = 3_000;
+const fenceIntervalMs = 2_000;
 
 export class ReplicatedLog {
   readonly log: PaxosLog;
@@ -41,6 +42,7 @@ export class ReplicatedLog {
   #file: MemberFile;
   #storing: Promise<void> = Promise.resolve();
   #isOver = false;
+  #fencedMs = Number.NEGATIVE_INFINITY;
 
   constructor({ place, file, log, members, network }: ReplicaParts, dependencies: ReplicatedLogDependencies) {
     this.#place = place;
@@ -73,6 +75,18 @@ export class ReplicatedLog {
     if (this.log.isLeading || (leadersIndex !== undefined && decidedIndex >= leadersIndex)) this.#upToDate();
     this.refresh();
     if (this.log.isLeading) this.changes.reconcile();
+    this.#fenceFormerMembers();
+  }
+
+  /** An old majority may come back at any time, and may not know or reach this replica's address. */
+  #fenceFormerMembers(): void {
+    const { replaces } = this.#file;
+    const { clock } = this.#with;
+    if (replaces === undefined || clock.nowMs() > replaces.untilMs) return;
+    if (clock.elapsedMs() - this.#fencedMs < fenceIntervalMs) return;
+    this.#fencedMs = clock.elapsedMs();
+    const present = new Set(this.peers.values());
+    for (const url of replaces.urls) if (!present.has(url)) void this.network.fence(url, replaces.clusterId);
   }
 
   refresh(): void {

@@ -9,14 +9,23 @@ const ttlMs: number = 24 * 3_600_000;
 const renewals = 8;
 
 export class SegmentTokens {
-  readonly #signer: Authenticator["signer"];
+  readonly #authenticator: Authenticator | undefined;
   readonly #clock: Clock;
   readonly #ofJobs = new Map<string, { readonly token: string; readonly madeMs: number }>();
 
   /** Without a signer there are no tokens, and workers use their own. */
-  constructor(signer: Authenticator["signer"], clock: Clock) {
-    this.#signer = signer;
+  constructor(authenticator: Authenticator | undefined, clock: Clock) {
+    this.#authenticator = authenticator;
     this.#clock = clock;
+  }
+
+  get #signer(): Authenticator["signer"] {
+    return this.#authenticator?.signer;
+  }
+
+  /** Call it when the secret has changed. */
+  forget(): void {
+    this.#ofJobs.clear();
   }
 
   /** Returns false also if the clock has been set back since: others would refuse a token from the future. */

@@ -12,7 +12,7 @@ import { JobTable, type Member, successorTable, type TableSnapshot } from "@fanf
 import { syncFolder } from "@fanfold/storage";
 import { type Surroundings, systemSurroundings } from "@fanfold/transport";
 import { newClusterId } from "./cluster-id.js";
-import { readMemberFile, writeMemberFile } from "./member-file.js";
+import { type MemberFile, memberFileName, readMemberFile, writeMemberFile } from "./member-file.js";
 import { NodeLogFiles } from "./node-log-files.js";
 import { logFolder, newLogFolder } from "./open-paxos-log.js";
 import { ReplicaStorage } from "./replica-storage.js";
@@ -39,6 +39,9 @@ const oldLogFolder = "replica.old";
 /** Epochs are indexes of the log and part of file names. The new log starts far behind any that the old cluster has used since. */
 const indexGap = 10_000_000;
 
+/** Each call carries the secret, and addresses are given to other machines in the end. */
+const fencingMs: number = 30 * 24 * 3_600_000;
+
 /** Reads the table that `takeBackup` has returned. @throws `FORMAT_UNSUPPORTED` */
 export function tableOfBackup(compressed: Uint8Array): JobTable {
   return JobTable.fromSnapshot(decodePlain(gunzipSync(compressed)) as TableSnapshot);
@@ -48,6 +51,11 @@ export function tableOfBackup(compressed: Uint8Array): JobTable {
 export function hasLog(dataDir: string): boolean {
   const dir = join(dataDir, logFolder);
   return existsSync(dir) && readdirSync(dir).length > 0;
+}
+
+/** Returns whether a data folder has recorded the members of its cluster. */
+export function hasMembers(dataDir: string): boolean {
+  return existsSync(join(dataDir, logFolder, memberFileName));
 }
 
 /** Reads the log of a replica that does not run. @throws `USAGE` if there is none; `FOLDER_MISMATCH`, `LOG_CORRUPT`, `FORMAT_UNSUPPORTED` */
@@ -99,7 +107,7 @@ function replay({ snapshot, slots }: DurableState): Omit<Survivor, "id" | "membe
 export async function writeSuccessor(
   dataDir: string,
   member: Member,
-  before: Predecessor,
+  before: Predecessor | Survivor,
   surroundings: Surroundings = systemSurroundings,
 ): Promise<JobTable> {
   const clusterId = newClusterId(surroundings);
@@ -119,7 +127,15 @@ export async function writeSuccessor(
     join(dataDir, oldLogFolder),
   ];
   rmSync(fresh, { recursive: true, force: true });
-  await writeLog(fresh, member, clusterId, [
+  // A backup may be restored for a trial, beside the running cluster. So only a recovery calls the old members.
+  const others = "members" in before ? before.members.filter(({ id }) => id !== member.id) : [];
+  const replaces = {
+    clusterId: before.table.clusterId ?? "",
+    urls: others.map(({ url }) => url),
+    untilMs: surroundings.clock.nowMs() + fencingMs,
+  };
+  const file = { members: [member], ...(others.length === 0 ? {} : { replaces }) };
+  await writeLog(fresh, { id: member.id, file }, clusterId, [
     { type: "incarnation", incarnation: 1, voting: true },
     { type: "snapshot", snapshot },
   ]);
@@ -134,17 +150,17 @@ export async function writeSuccessor(
 
 async function writeLog(
   dir: string,
-  member: Member,
+  { id, file }: { readonly id: string; readonly file: MemberFile },
   clusterId: string,
   records: readonly DurableRecord[],
 ): Promise<void> {
   const files = await NodeLogFiles.open(dir);
-  await writeMemberFile(files, { members: [member] });
+  await writeMemberFile(files, file);
   let failure: FanfoldError | undefined;
   const onFatal = (error: FanfoldError): void => {
     failure = error;
   };
-  const { storage, damage } = await ReplicaStorage.open(dir, { replica: member.id }, { files, onFatal });
+  const { storage, damage } = await ReplicaStorage.open(dir, { replica: id }, { files, onFatal });
   if (damage !== undefined) throw damage;
   storage.nameCluster(clusterId);
   storage.append(records, () => undefined);

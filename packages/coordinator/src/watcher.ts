@@ -45,7 +45,6 @@ export interface CoordinatorInside {
   readonly peers: ReadonlyMap<string, string>;
   /** The names under which it may be called, besides loopback and bare addresses. */
   readonly hostNames: ReadonlySet<string>;
-  readonly token: string;
   /** Identifies callers. */
   readonly authenticator: Authenticator;
   /** The events that clients can list. A watcher may keep them across a restart. */

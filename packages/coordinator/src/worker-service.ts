@@ -94,7 +94,7 @@ export class WorkerService {
   constructor(options: WorkerServiceOptions, dependencies: WorkerServiceDependencies) {
     this.#options = options;
     this.#dependencies = dependencies;
-    this.#tokens = new SegmentTokens(dependencies.authenticator?.signer, dependencies.clock);
+    this.#tokens = new SegmentTokens(dependencies.authenticator, dependencies.clock);
   }
 
   route(): Route {
@@ -182,6 +182,15 @@ export class WorkerService {
     }
   }
 
+  /** Gives all workers the key and the tokens of a new secret. */
+  renewCredentials(): void {
+    this.#tokens.forget();
+    for (const session of this.#sessions.values()) {
+      session.credentialsMs = Number.NEGATIVE_INFINITY;
+      this.#giveCredentials(session, this.#dependencies.epoch() ?? 0);
+    }
+  }
+
   #giveCredentials(session: Session, epoch: number): void {
     if (this.#tokens.isFresh(session.credentialsMs)) return;
     session.credentialsMs = this.#dependencies.clock.nowMs();
@@ -210,6 +219,8 @@ export class WorkerService {
     for (const session of sessions) {
       session.endGrace?.();
       this.#dependencies.snapshot.workerLost(session.info.workerId, why);
+      // The link closes only when the worker's answer arrives, which a leader that is cut off never gets.
+      if (session.link !== undefined) this.#announceTo(session.link);
       session.link?.close(why);
     }
   }

@@ -26,7 +26,7 @@ export interface HttpSideOptions extends AccessControlOptions {
   /** The rate per address; default `requestRate`. */
   readonly requestRate?: RateLimit | undefined;
   /** For requests to other replicas by https://. */
-  readonly tls?: TlsIdentity | undefined;
+  readonly tls?: (() => TlsIdentity | undefined) | undefined;
 }
 
 export interface HttpSideDependencies extends ViewSources {
@@ -93,7 +93,7 @@ export class HttpSide {
     const leaderUrl = this.#dependencies.leaderUrl();
     const isMine = !found.route.isLeaders || request.headers[forwardedHeader] !== undefined;
     if (!isMine && leaderUrl !== undefined) {
-      if (await forward({ origin: originOf(leaderUrl), ownId, tls }, request, response)) return;
+      if (await forward({ origin: originOf(leaderUrl), ownId, tls: tls?.() }, request, response)) return;
     }
     response.setHeader("fanfold-replica", ownId);
     const query = new Query(search);
@@ -173,7 +173,7 @@ export class HttpSide {
         : new FanfoldError("USAGE", `There is no coordinator ${id} in this cluster.`);
     }
     const token = role === "worker" ? this.#tokenForWorkers() : undefined;
-    const target = { origin: originOf(url), path: "/v1/log", believedRole: role, token, ownId, tls };
+    const target = { origin: originOf(url), path: "/v1/log", believedRole: role, token, ownId, tls: tls?.() };
     if (await forward(target, request, response)) return;
     throw new FanfoldError("CONNECTION_LOST", `${id} does not answer at ${url}.`);
   }

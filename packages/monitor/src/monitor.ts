@@ -36,7 +36,7 @@ export interface MonitorOptions {
   readonly historyPath?: string;
   readonly expiries?: () => readonly Expiry[];
   /** For requests to other replicas by https://. */
-  readonly tls?: TlsIdentity;
+  readonly tls?: () => TlsIdentity | undefined;
   /** The rate of HTTP requests per address. */
   readonly requestRate?: RateLimit;
   /** The log for events of jobs, written by the leader. */
@@ -276,12 +276,14 @@ export class Monitor implements CoordinatorWatcher {
   }
 
   #replicas(): ReturnType<typeof askReplicas> {
-    const { id, peers, token } = this.#inside;
+    const { id, peers, authenticator } = this.#inside;
+    const token =
+      authenticator.signer?.create({ role: "read-only", ttlMs: 120_000, nowMs: Date.now() }) ?? "";
     const cluster = this.#inside.describeCluster();
     const others = cluster.replicas
       .filter((replica) => replica.id !== id && replica.reachable && peers.has(replica.id))
       .map((replica) => originOf(peers.get(replica.id) ?? ""));
-    return askReplicas(this.#samples.view(cluster, id), others, { token, ca: this.#options.tls?.ca });
+    return askReplicas(this.#samples.view(cluster, id), others, { token, ca: this.#options.tls?.()?.ca });
   }
 
   async #control(verb: JobVerb, jobId: string): Promise<{ jobId: string; isNew: boolean }> {

@@ -35,6 +35,8 @@ export type ReplicaMessage =
       /** Where the dialler can be reached, also if it is no member. */
       readonly url: string;
     }
+  /** The only message of its link: the sender's cluster has replaced this one in a recovery. */
+  | { readonly type: "replicaFence"; readonly clusterId: string; readonly successor: string }
   /** The answer, on the same link: from now on the dialler is heard. */
   | { readonly type: "replicaWelcome"; readonly id: string; readonly clusterId: string | null }
   /** Or why not; the link is closed behind it. */
@@ -71,6 +73,7 @@ export type PeerMessage = Exclude<
   {
     type:
       | "replicaHello"
+      | "replicaFence"
       | "replicaWelcome"
       | "replicaRefused"
       | "replicaStatus"
@@ -95,6 +98,7 @@ const replicaMessage = s.variant<ReplicaMessage>("type", [
     version: s.whole,
     url: s.path,
   }),
+  s.record<Kind<"replicaFence">>({ type: s.literal("replicaFence"), clusterId: s.name, successor: s.name }),
   s.record<Kind<"replicaWelcome">>({
     type: s.literal("replicaWelcome"),
     id: s.name,

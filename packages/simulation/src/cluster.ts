@@ -54,6 +54,8 @@ export class Cluster {
   readonly coordinators: CoordinatorHost[];
   /** How often each task has begun to run, by stage and number. */
   readonly runs: Map<string, number> = new Map();
+  /** The tasks that have begun on each worker. */
+  readonly tasksOf: Map<string, Set<string>> = new Map();
   readonly workers: readonly Host[];
   /** Publications that are to be cut short, each at a step of its own. */
   publishCrashes = 0;
@@ -99,6 +101,11 @@ export class Cluster {
 
   get hosts(): readonly Host[] {
     return [...this.coordinators, ...this.workers];
+  }
+
+  /** The slots of all workers. */
+  get slots(): number {
+    return this.#options.workers * this.#options.slots;
   }
 
   /** Who last said that it leads. */
@@ -197,6 +204,7 @@ export class Cluster {
           slowness: () => host.slowness * this.#options.taskLength,
           onAttempt: (executor, task) => {
             this.runs.set(task, (this.runs.get(task) ?? 0) + 1);
+            this.tasksOf.set(host.name, (this.tasksOf.get(host.name) ?? new Set()).add(task));
             this.#mayCrash(executor);
           },
         }),

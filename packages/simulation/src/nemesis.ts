@@ -24,8 +24,8 @@ export class Nemesis {
   #isOver = false;
   /** Until when a coordinator is silenced, in a plan that spares the workers. */
   #silentUntilMs = 0;
-  /** Faults so far. */
-  blows = 0;
+  /** The hosts that each fault so far has hit. */
+  readonly blows: (readonly string[])[] = [];
 
   constructor(cluster: Cluster, plan: FaultPlan) {
     this.#cluster = cluster;
@@ -56,7 +56,7 @@ export class Nemesis {
     this.#cluster.world.note("healed");
     this.#cluster.publishCrashes = 0;
     this.#cluster.executorCrashes = 0;
-    this.#cluster.network.heal();
+    this.#cluster.network.healAll();
     for (const host of this.#cluster.hosts) {
       host.slowness = 1;
       this.#cluster.restart(host);
@@ -72,7 +72,6 @@ export class Nemesis {
     if (meanMs === undefined) return;
     this.#cluster.world.after(meanMs * this.#chance.between(0.2, 1.8), () => {
       if (this.#isOver) return;
-      this.blows += 1;
       strike();
       this.#again(meanMs, strike);
     });
@@ -108,6 +107,7 @@ export class Nemesis {
       this.#strike(this.#leader());
       return;
     }
+    this.blows.push(this.#cluster.coordinators.map(({ name }) => name));
     for (const host of this.#cluster.coordinators) this.#killForAWhile(host, true);
   }
 
@@ -126,8 +126,8 @@ export class Nemesis {
     if (way === "both" || way === "from") network.cut(name, anyHost);
     if (way === "both" || way === "to") network.cut(anyHost, name);
     world.after(forMs, () => {
-      network.mend(name, anyHost);
-      network.mend(anyHost, name);
+      network.heal(name, anyHost);
+      network.heal(anyHost, name);
       this.#cluster.restart(leader);
     });
   }
@@ -147,6 +147,7 @@ export class Nemesis {
     const { world } = this.#cluster;
     const { process } = host;
     if (process === undefined || !process.isAlive || process.isFrozen) return;
+    this.blows.push([host.name]);
     if (this.#chance.happens(0.3)) {
       const forMs = this.#chance.between(freezeMs.least, freezeMs.most);
       world.note(`freeze ${process.name} for ${forMs.toFixed(0)} ms`);
@@ -163,11 +164,12 @@ export class Nemesis {
     const isBothWays = this.#chance.happens(0.5);
     if (from === to) return;
     world.note(`cut ${from} ${isBothWays ? "and" : "to"} ${to}`);
+    this.blows.push([from, to]);
     network.cut(from, to);
     if (isBothWays) network.cut(to, from);
     world.after(this.#chance.between(cutMs.least, cutMs.most), () => {
-      network.mend(from, to);
-      network.mend(to, from);
+      network.heal(from, to);
+      network.heal(to, from);
     });
   }
 
@@ -179,6 +181,7 @@ export class Nemesis {
     disk.slowness = this.#chance.between(2, slownessMax);
     network.faults.delayFactor = this.#chance.between(1, slowLinkFactor);
     world.note(`slow ${host.name}`);
+    this.blows.push([]);
     world.after(this.#chance.between(slowMs.least, slowMs.most), () => {
       host.slowness = 1;
       disk.slowness = this.#plan.diskSlowness;

@@ -235,14 +235,22 @@ class Life {
     return this.#publishedOnce(summary) ?? this.#countedTwice(summary);
   }
 
-  /** A silent leader may cost no work. Otherwise each fault may cost at most one more run of each task. */
+  /**
+   * A silent leader may cost no work. Any other fault may cost the attempts that run meanwhile, and one that hits a worker
+   * also the tasks of that worker.
+   */
   #repeatedTooMuch(): string | undefined {
     const { sparesWorkers, executorCrashes, publishCrashes, lossRate } = this.#plan;
-    const failed = this.#summary?.stages.reduce((sum, stage) => sum + stage.failed, 0) ?? 0;
-    // One more for backups of slow tasks, which need no fault.
-    const faults = this.#nemesis.blows + executorCrashes + publishCrashes + (lossRate > 0 ? 1 : 0) + 1;
+    const { tasksOf, slots } = this.#cluster;
+    const busiest = Math.max(0, ...[...tasksOf.values()].map(({ size }) => size));
+    const costOf = (hosts: readonly string[]): number =>
+      hosts.reduce((sum, host) => sum + (tasksOf.get(host)?.size ?? 0), slots);
+    // These hit any worker. Backups of slow tasks need no fault, and count as one more.
+    const unplaced = executorCrashes + publishCrashes + (lossRate > 0 ? 1 : 0) + 1;
+    const allowed = this.#nemesis.blows.reduce((sum, hosts) => sum + costOf(hosts), unplaced * busiest);
     // The job's own code may fail, and is tried again.
-    const bound = (sparesWorkers ? 0 : faults * this.#cluster.runs.size) + failed;
+    const failed = this.#summary?.stages.reduce((sum, stage) => sum + stage.failed, 0) ?? 0;
+    const bound = (sparesWorkers ? 0 : allowed) + failed;
     const repeats = repeatsOf(this.#cluster);
     return repeats <= bound
       ? undefined

@@ -90,11 +90,11 @@ export class SimulatedNetwork {
     this.#cuts.add(`${from}>${to}`);
   }
 
-  mend(from: string, to: string): void {
+  heal(from: string, to: string): void {
     this.#cuts.delete(`${from}>${to}`);
   }
 
-  heal(): void {
+  healAll(): void {
     this.#cuts.clear();
     this.faults.lossRate = 0;
     this.faults.duplicateRate = 0;

@@ -3,7 +3,7 @@
  * coordinators have announced. So one address is enough, also after the cluster has grown or moved.
  *
  * A given address counts for whatever cluster answers there. A learned one counts only for the cluster that announced it
- * and for its successors, because the address may have been reused since.
+ * and for those that continue the same history, because the address may have been reused since.
  */
 import type { ClusterMembers } from "@fanfold/protocol";
 import { hostNameOf, isLoopback } from "./host-header.js";
@@ -43,8 +43,13 @@ export class AddressBook {
   /** Returns whether the cluster that answers at this address is the one that is looked for. */
   trusts(url: string, cluster: ClusterMembers): boolean {
     if (this.#given.includes(url)) return true;
-    const wanted = (this.#hinted ?? this.#known)?.clusterId ?? null;
-    return wanted === null || wanted === cluster.clusterId || cluster.formerClusters.includes(wanted);
+    const wanted = this.#hinted ?? this.#known;
+    return wanted === undefined || wanted.clusterId === null || areRelated(wanted, cluster);
+  }
+
+  /** Returns whether this cluster continues the known one, or a cluster that the known one continues too. */
+  isRelated(cluster: ClusterMembers): boolean {
+    return this.#known !== undefined && areRelated(this.#known, cluster);
   }
 
   /** Notes the members that a trusted coordinator has announced. */
@@ -68,6 +73,11 @@ export class AddressBook {
       return false;
     return !isLoopback(hostOfUrl(url)) || this.#given.some((each) => isLoopback(hostOfUrl(each)));
   }
+}
+
+function areRelated(a: ClusterMembers, b: ClusterMembers): boolean {
+  const names = [a.clusterId, ...a.formerClusters];
+  return [b.clusterId, ...b.formerClusters].some((name) => name !== null && names.includes(name));
 }
 
 /** Returns `ws://[::1]:7101` as `::1`. */

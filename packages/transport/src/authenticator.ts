@@ -6,7 +6,7 @@ import type { KeyObject } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import { TLSSocket } from "node:tls";
 import { isGrantedRole, type Peer } from "./roles.js";
-import { looksSigned, publicKeyOf, TokenSigner, verifyToken } from "./signed-token.js";
+import { looksSigned, publicKeyOf, type TokenClaims, TokenSigner, verifyToken } from "./signed-token.js";
 import { createToken, isSameToken } from "./token.js";
 
 export interface AuthenticatorOptions {
@@ -21,17 +21,35 @@ export interface AuthenticatorOptions {
 /** Requests without a token are compared with this, so that they take as long as those with a wrong one. */
 const unguessable: string = createToken();
 
+/** After a change of the secret, running tasks may still fetch map outputs with their tokens for this long. */
+const formerKeyMs = 600_000;
+
 export class Authenticator {
   readonly #options: AuthenticatorOptions;
-  readonly #signer: TokenSigner | undefined;
+  readonly #listeners = new Set<() => void>();
+  #secret = unguessable;
+  #signer: TokenSigner | undefined;
   #key: KeyObject | undefined;
+  #formerKey: { readonly key: KeyObject; readonly untilMs: number } | undefined;
 
   constructor(options: AuthenticatorOptions) {
     this.#options = options;
+    this.renewSecret(options.secret);
+  }
+
+  /** Takes a new secret of the cluster. The old one and its tokens are refused from now on. */
+  renewSecret(secret: string): void {
     // A process with a token for one role does not have the secret, and must be told the key.
-    if (options.secret === "" || looksSigned(options.secret)) return;
-    this.#signer = new TokenSigner(options.secret);
-    this.#key = publicKeyOf(this.#signer.publicKey);
+    if (secret === "" || looksSigned(secret)) return;
+    this.#secret = secret;
+    this.#signer = new TokenSigner(secret);
+    this.learnKey(this.#signer.publicKey);
+  }
+
+  /** Calls `listener` when a credential that was accepted may no longer be. Returns the function that stops it. */
+  onChange(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
   }
 
   /** Creates tokens; `undefined` if the secret is not known. */
@@ -44,7 +62,11 @@ export class Authenticator {
    * `UNAUTHORIZED`
    */
   learnKey(publicKey: string): void {
+    const before = this.#key;
     this.#key = publicKeyOf(publicKey);
+    if (before === undefined || before.equals(this.#key)) return;
+    this.#formerKey = { key: before, untilMs: this.#options.nowMs() + formerKeyMs };
+    for (const listener of this.#listeners) listener();
   }
 
   /**
@@ -57,14 +79,22 @@ export class Authenticator {
 
   /** Returns the holder of a token; `undefined` if the token is wrong or expired. */
   byToken(shown: string, secret?: string): Peer | undefined {
-    const own = secret ?? (this.#signer === undefined ? unguessable : this.#options.secret);
+    const own = secret ?? this.#secret;
     if (isSameToken(shown, own)) return { role: "admin", name: undefined, expiresMs: undefined };
     // A route with its own secret accepts nothing else.
     if (secret !== undefined || this.#key === undefined) return undefined;
-    const claims = verifyToken(shown, this.#key, this.#options.nowMs());
+    const claims = verifyToken(shown, this.#key, this.#options.nowMs()) ?? this.#byFormerKey(shown);
     if (claims === undefined) return undefined;
     const { role, name, job, expiresMs } = claims;
     return { role, name, job, expiresMs };
+  }
+
+  #byFormerKey(shown: string): TokenClaims | undefined {
+    const nowMs = this.#options.nowMs();
+    const { key, untilMs = 0 } = this.#formerKey ?? {};
+    const claims = key !== undefined && nowMs < untilMs ? verifyToken(shown, key, nowMs) : undefined;
+    if (claims?.role !== "segments") return undefined;
+    return { ...claims, expiresMs: Math.min(claims.expiresMs, untilMs) };
   }
 }
 
@@ -78,7 +108,7 @@ export function bearerOf({ authorization }: IncomingMessage["headers"]): string 
  * authority's signature.
  */
 function certificatePeer(socket: IncomingMessage["socket"]): Peer | undefined {
-  if (!(socket instanceof TLSSocket) || !socket.authorized) return undefined;
+  if (!(socket instanceof TLSSocket) || !socket.authorized || socket.destroyed) return undefined;
   const { subject, valid_to: validTo } = socket.getPeerCertificate();
   if (subject === undefined || !isGrantedRole(subject.OU)) return undefined;
   const expiresMs = Date.parse(validTo);

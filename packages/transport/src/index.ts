@@ -32,5 +32,5 @@ export {
   type Surroundings,
   systemSurroundings,
 } from "./surroundings.js";
-export { securedBy, type TlsIdentity } from "./tls-identity.js";
+export { certificatesIn, securedBy, type TlsIdentity } from "./tls-identity.js";
 export { createToken } from "./token.js";

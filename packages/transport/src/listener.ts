@@ -12,6 +12,7 @@ import { type WebSocket, WebSocketServer } from "ws";
 import { type Authenticator, bearerOf } from "./authenticator.js";
 import { isOwnHost } from "./host-header.js";
 import { linkRates, MessageRate, type RateLimit, throttledAccess } from "./message-rate.js";
+import { OpenLinks } from "./open-links.js";
 import { isProgress } from "./part-frame.js";
 import type { Codec, Link, LinkHandlers } from "./ports.js";
 import { mismatchStatus, protocolHeader, spokenProtocol } from "./protocol-header.js";
@@ -103,7 +104,7 @@ export interface Listener {
   readonly port: number;
   /** `ws://host:port`. */
   readonly url: string;
-  /** Shows this certificate to later callers; open links stay. Absent if links are not encrypted. */
+  /** Uses this certificate and authority for later callers. Absent if links are not encrypted. */
   renew?(tls: TlsIdentity): void;
   /** Closes every link and stops listening. */
   close(): Promise<void>;
@@ -120,6 +121,8 @@ export async function listen(options: ListenOptions, routes: readonly Route[]): 
     maxFragments: fragmentsMax,
   });
   const refusedPeers = new RefusedPeers();
+  const open = new OpenLinks(options.tls?.ca);
+  const stopWatching = options.authenticator?.onChange(() => open.closeRefused());
   server.on("upgrade", (request, socket, head) => {
     socket.on("error", () => socket.destroy());
     const route = routes.find((candidate) => candidate.path === pathOf(request));
@@ -139,7 +142,7 @@ export async function listen(options: ListenOptions, routes: readonly Route[]): 
     }
     refusedPeers.admitted(caller);
     let isAccepted = false;
-    route.accept((codec, open) => {
+    route.accept((codec, handlersOf) => {
       isAccepted = true;
       sockets.handleUpgrade(request, socket, head, (webSocket) => {
         let handlers: LinkHandlers<never> | undefined;
@@ -157,7 +160,9 @@ export async function listen(options: ListenOptions, routes: readonly Route[]): 
         );
         watchOver(webSocket, link, { ...admission, ...options }, told);
         limitRate(webSocket, link, route.access ?? "control", options.rates ?? {}, told);
-        handlers = open(link) as LinkHandlers<never>;
+        const isAdmitted = (): boolean => typeof admit(request, route, options) !== "number";
+        webSocket.once("close", open.add({ link, request, isAdmitted }));
+        handlers = handlersOf(link) as LinkHandlers<never>;
       });
     }, admission);
     if (!isAccepted) refuse(socket, 503);
@@ -169,11 +174,14 @@ export async function listen(options: ListenOptions, routes: readonly Route[]): 
     host,
     port,
     url: `${scheme}://${host.includes(":") ? `[${host}]` : host}:${port}`,
-    ...(server instanceof SecureServer
-      ? { renew: (tls: TlsIdentity) => server.setSecureContext({ ...tls, minVersion: "TLSv1.2" }) }
-      : {}),
-    close: () => closeServer(server, sockets),
+    ...(server instanceof SecureServer ? { renew: (tls: TlsIdentity) => renew(server, open, tls) } : {}),
+    close: () => closeServer(server, sockets).finally(stopWatching),
   };
+}
+
+function renew(server: SecureServer, open: OpenLinks, tls: TlsIdentity): void {
+  server.setSecureContext({ ...tls, minVersion: "TLSv1.2" });
+  open.trust(tls.ca);
 }
 
 function serverFor({ tls, serve }: ListenOptions): Server {

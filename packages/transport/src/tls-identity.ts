@@ -22,3 +22,8 @@ export function securedBy(tls: TlsIdentity, surroundings: Surroundings = systemS
   };
   return { ...surroundings, network: secured };
 }
+
+/** Returns each certificate of a PEM text. */
+export function certificatesIn(pem: string | undefined): string[] {
+  return pem?.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
+}

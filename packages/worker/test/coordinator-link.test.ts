@@ -34,7 +34,7 @@ class Stage {
   joined = 0;
   #wakers: (() => void)[] = [];
 
-  async start(pingIntervalMs = 30_000): Promise<void> {
+  async start(pingIntervalMs = 30_000, suffixes = [""]): Promise<void> {
     listener = await listen({ frameBytesMax, pingIntervalMs }, [
       {
         path: "/v1/worker",
@@ -53,7 +53,7 @@ class Stage {
     const say = (_fields: object, text: string): void => this.#note(() => this.lines.push(text));
     link = new CoordinatorLink(
       {
-        coordinators: [listener.url],
+        coordinators: suffixes.map((suffix) => `${listener?.url}${suffix}`),
         token: "secret",
         surroundings: systemSurroundings,
         onJoined: () => (this.joined += 1),
@@ -98,6 +98,21 @@ const welcome = (epoch: number, clusterId = "c1"): CoordinatorToWorker => ({
 });
 
 describe("a worker", () => {
+  it.each([
+    { when: "its leader says that it has stepped down", epoch: 0, heartbeatIntervalMs: 600_000 },
+    { when: "its leader sends bytes, but no orders", epoch: 4, heartbeatIntervalMs: 100 },
+  ])("asks the other coordinators when $when", async ({ epoch, heartbeatIntervalMs }) => {
+    const stage = new Stage();
+    // One listener under two addresses.
+    await stage.start(undefined, ["", "/"]);
+    const leader = await stage.greeted(1);
+    leader.send({ ...welcome(4), heartbeatIntervalMs } as CoordinatorToWorker);
+    const cluster = { clusterId: "c1", formerClusters: [], members: [] };
+    const talk = setInterval(() => leader.send({ type: "members", cluster, epoch }), 5);
+    await stage.greeted(2).finally(() => clearInterval(talk));
+    expect(leader.isOpen).toBe(true);
+  });
+
   it("obeys orders of the present term, and refuses each kind of an earlier one", async () => {
     const stage = new Stage();
     await stage.start();

@@ -27,6 +27,10 @@ export async function checkCluster(given: string, options: JobCommandOptions): P
         : problems.map((text) => `problem: ${text}`);
     process.stdout.write(`${terminalSafe([...table, ...verdict].join("\n"))}\n`);
   }
+  if (workers.length > 0 && workers.every(({ files }) => files === 0))
+    process.stderr.write(
+      `${terminalSafe(`warning: no worker sees a file at ${path}. That is fine for an output; for an input, check the path and the mounts.`)}\n`,
+    );
   if (problems.length > 0) throw new ExitError(1, "The check has found problems.", { isTold: true });
 }
 

@@ -1,7 +1,7 @@
 /** `fanfold coordinator`: runs a coordinator until it is stopped. */
 import { isIP } from "node:net";
 import { join, resolve } from "node:path";
-import { Coordinator, replicasMax } from "@fanfold/coordinator";
+import { Coordinator, hasMembers, replicasMax } from "@fanfold/coordinator";
 import { FanfoldError } from "@fanfold/job";
 import { Monitor, RecentLines } from "@fanfold/monitor";
 import type { ClusterMembers } from "@fanfold/protocol";
@@ -23,6 +23,7 @@ export interface CoordinatorCommandOptions extends TlsOptions {
   readonly listen: { readonly host: string; readonly port: number };
   readonly id: string;
   readonly peers?: ReadonlyMap<string, string>;
+  readonly initialPeers?: ReadonlyMap<string, string>;
   readonly join?: readonly string[];
   readonly advertise?: Address;
   readonly dataDir: string;
@@ -57,7 +58,8 @@ export async function coordinator(options: CoordinatorCommandOptions): Promise<v
   const credentials = new Credentials(options, token, log);
   credentials.watch();
   const { surroundings, expiries } = credentials;
-  const peers = peersOf(options);
+  const entry = { ...options, ...(await initialEntry(options, token, surroundings)) };
+  const peers = peersOf(entry);
   if (peers !== undefined && peers.size % 2 === 0) {
     const tolerated = Math.ceil(peers.size / 2) - 1;
     log.warn(
@@ -68,7 +70,7 @@ export async function coordinator(options: CoordinatorCommandOptions): Promise<v
   const elsewhere = addressElsewhere(options.listen.host, peers?.get(options.id) ?? urlOf(options.listen));
   if (elsewhere !== undefined) log.warn({ id: options.id }, elsewhere);
   const url = options.advertise && schemed(urlOf(options.advertise), tls?.cert !== undefined);
-  const asks = options.join && (() => membersToJoin(options, token, surroundings));
+  const asks = entry.join && (() => membersToJoin(entry, token, surroundings));
   const replica = { id: options.id, peers, url, join: asks, dataDir: resolve(options.dataDir) };
   const started = await Coordinator.start(
     { ...options.listen, token, hostNames: [options.listen.host, ...options.hostName], replica },
@@ -82,18 +84,44 @@ export async function coordinator(options: CoordinatorCommandOptions): Promise<v
         pageDir: pageDir(),
         historyPath: join(replica.dataDir, "history"),
         expiries,
-        ...(tls === undefined ? {} : { tls }),
+        tls: credentials.tls,
       }),
       onFatal: (error) => fail(error),
       onRemoved: () => onRemoved(),
     },
   );
+  credentials.onRenewed(() => started.renewSecret(credentials.token));
   log.info({ url: started.url, page: `${started.url.replace(/^ws/, "http")}/` }, "coordinator is listening");
   const signal = await Promise.race([signalled, failed, removed]);
   if (signal === "removed")
     log.warn({}, "this coordinator was removed from its cluster: its data folder can be deleted");
   log.info({ signal }, "coordinator is ending");
   await started.close();
+}
+
+/** Turns `--initial-peers` into `--peers`, `--join` or neither. @throws `USAGE` */
+async function initialEntry(
+  options: CoordinatorCommandOptions,
+  token: string,
+  surroundings: Surroundings,
+): Promise<Pick<CoordinatorCommandOptions, "peers" | "join">> {
+  const { id, initialPeers, dataDir, tlsCert } = options;
+  if (initialPeers === undefined) return {};
+  if (options.peers !== undefined || options.join !== undefined)
+    throw new FanfoldError("USAGE", "--initial-peers cannot be used with --peers or --join.");
+  if (hasMembers(dataDir)) return {};
+  const others = [...initialPeers].filter(([name]) => name !== id);
+  const coordinators = others.map(([, url]) => schemed(url, tlsCert !== undefined));
+  if (!initialPeers.has(id)) return { join: coordinators };
+  const view =
+    others.length === 0
+      ? undefined
+      : await CoordinatorClient.describe({ coordinators, token, surroundings }).catch(() => undefined);
+  // While the founders are the members, `--peers` is right also for a lost disk, and needs no leader.
+  const hasChanged =
+    view !== undefined &&
+    (view.replicas.length !== initialPeers.size || view.replicas.some((each) => !initialPeers.has(each.id)));
+  return hasChanged ? { join: coordinators } : { peers: initialPeers };
 }
 
 /** Asks the leader, since only its list is certain to be current. @throws `NO_COORDINATOR`, `NO_LEADER`, `UNAUTHORIZED`, `USAGE` */

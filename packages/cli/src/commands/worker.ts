@@ -96,6 +96,7 @@ export async function worker(options: WorkerCommandOptions): Promise<void> {
     },
   );
   await daemon.start();
+  credentials.onRenewed(() => daemon.renew(credentials.token, credentials.tls()?.ca));
   disk.start(surroundings.clock);
   log.info(place(), `worker is connecting to ${coordinators.join(", ")}`);
   const signal = await Promise.race([signalled, drainOrdered]);

@@ -207,6 +207,13 @@ export const clusterVerbs: readonly Verb[] = [
         ),
       ),
       ofCoordinator(
+        option(
+          "--initial-peers <list>",
+          "as --peers, but used only with an empty data folder; joins if the members have changed since",
+          parsePeers,
+        ),
+      ),
+      ofCoordinator(
         option("--listen <address>", "host:port to listen on", parseListen).default(
           { host: "127.0.0.1", port: 7101 },
           "127.0.0.1:7101",

@@ -416,6 +416,11 @@ async function askCoordinator(
   try {
     const result = await client.request({ type: "describeCluster" });
     const view = result.type === "cluster" ? result.cluster : undefined;
+    if (view !== undefined && book.isFormer(membersOf(view))) {
+      client.close();
+      const message = `${url} belongs to cluster ${view.clusterId}, which was replaced in a restore or a recovery.`;
+      throw new FanfoldError("CONNECTION_LOST", message);
+    }
     if (view !== undefined && !book.trusts(url, membersOf(view))) {
       client.close();
       throw new FanfoldError("CONNECTION_LOST", `${url} belongs to another cluster now.`);

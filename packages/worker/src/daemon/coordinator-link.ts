@@ -243,6 +243,8 @@ export class CoordinatorLink {
     else if (!this.#book.trusts(visit.url, cluster))
       this.#leave(`it belongs to another cluster, ${cluster.clusterId}`);
     else if (epoch === 0 || this.#isWelcome) this.#book.learn(cluster, this.#isWelcome);
+    // The leader has stepped down.
+    if (epoch === 0 && this.#isWelcome) this.#lookAround();
   }
 
   #receive(message: CoordinatorToWorker, visit: Visit): void {
@@ -266,11 +268,12 @@ export class CoordinatorLink {
 
   #follow(welcome: Welcome, { url, news }: Visit): void {
     const { clusterId, epoch, leaseMs, heartbeatIntervalMs, isRolledBack = false } = welcome;
+    const isRelated = news !== undefined && this.#book.isRelated(news.cluster);
     if (news !== undefined) this.#book.learn(news.cluster, true);
     const before = this.#clusterId;
     this.#clusterId = clusterId;
     if (before !== undefined && (before !== clusterId || isRolledBack)) {
-      const isSuccessor = isRolledBack || news?.cluster.formerClusters.includes(before) === true;
+      const isSuccessor = isRolledBack || isRelated;
       const what = isSuccessor
         ? "the cluster was restored to an earlier state"
         : "the coordinator is of another cluster now";

@@ -127,7 +127,10 @@ export class WorkerDaemon {
         onMessage: (message) => this.#heard(message),
         onDeath: (attempt, how, printed, wasStopped) => this.#died(attempt, how, printed, wasStopped),
         onStopped: (attempt) => this.#stopped(attempt),
-        onPrinted: (attempt, stream, line) => this.#printed(attempt, stream, line),
+        onPrinted: (attempt, stream, line) =>
+          attempt === undefined
+            ? this.#log.warn({ stream }, `an idle executor printed: ${line}`)
+            : this.#lines.addPrinted(attempt, stream, line),
         fetchNode: (attempt, send) => this.#snapshot.fetchBegins(attempt, send),
       },
       { clock: surroundings.clock, startExecutor },
@@ -157,6 +160,12 @@ export class WorkerDaemon {
     this.#pool.start(await this.#listener.open([this.#pool.route(), shuffle], () => this.status));
     this.#link.start();
     this.#stopStallTimer = this.#surroundings.clock.every(stallCheckMs, () => this.#endStalled(), true);
+  }
+
+  /** Takes a new token and authority. The surroundings must use them from now on. */
+  renew(token: string, tlsCa: string | undefined): void {
+    this.#listener.renewSecret(token);
+    this.#pool.trust(tlsCa);
   }
 
   get workerId(): string {
@@ -206,11 +215,8 @@ export class WorkerDaemon {
   }
 
   get status(): WorkerStatus {
-    const counts = {
-      running: this.#live.size,
-      unsettled: this.#unsettled.size,
-      heldJobs: this.#folders.heldJobs().length,
-    };
+    const heldJobs = this.#folders.heldJobs().length;
+    const counts = { running: this.#live.size, unsettled: this.#unsettled.size, heldJobs };
     const link = { url: this.#listener.url, isConnected: this.#link.isUp, problem: this.#link.problem };
     return { ...link, ...counts, isDraining: this.#drain.hasBegun, executorPids: this.#pool.pids };
   }
@@ -476,11 +482,6 @@ export class WorkerDaemon {
     this.#checkDrained();
   }
 
-  #printed(attempt: AttemptId | undefined, stream: "stdout" | "stderr", line: string): void {
-    if (attempt === undefined) this.#log.warn({ stream }, `an idle executor printed: ${line}`);
-    else this.#lines.addPrinted(attempt, stream, line);
-  }
-
   /** Forgets an earlier cluster: attempts, open reports and files. A successor runs the same jobs, so their staging folders stay. */
   #startAfresh(isSuccessor: boolean): Promise<unknown> {
     const outs = new Map([...this.#live.values()].map(({ assignment: a }) => [a.attempt.jobId, a.out]));
@@ -493,8 +494,7 @@ export class WorkerDaemon {
 
   /** Leaves if nothing is left to do. Files of jobs may still be read until the coordinator releases this worker. */
   #checkDrained(): void {
-    if (!this.#drain.hasBegun) return;
-    if (this.#live.size + this.#unsettled.size + this.#discards.size > 0) return;
+    if (!this.#drain.hasBegun || this.#live.size + this.#unsettled.size + this.#discards.size > 0) return;
     if (this.#drain.isReleased || this.#folders.heldJobs().length === 0) this.#drain.finish();
   }
 }

@@ -40,6 +40,10 @@ export class WorkerListener {
   /** Passes an event to the watcher. */
   readonly notice = (event: WorkerEvent): void => this.#watcher?.notice(event);
 
+  renewSecret(secret: string): void {
+    this.#authenticator.renewSecret(secret);
+  }
+
   /** Stores the credentials that a leader has sent. */
   take(credentials: { readonly tokenKey: string; readonly segmentsToken: string }): void {
     this.#authenticator.learnKey(credentials.tokenKey);

@@ -88,6 +88,8 @@ interface Slot {
   link: Link<DaemonToExecutor> | undefined;
   running: RunningAttempt | undefined;
   startFailures: number;
+  /** The authority that its process was started with. */
+  tlsCa?: string | undefined;
   /** Set while the executor is not ready. */
   stopTimer: Cancel | undefined;
   stderrTail: StderrTail;
@@ -107,12 +109,14 @@ export class ExecutorPool {
   #untold: Told[] = [];
   readonly #preloads = new Map<string, string>();
   #url = "";
+  #tlsCa: string | undefined;
   #isClosed = false;
   #isPatient = false;
 
   constructor(options: PoolOptions, handlers: PoolHandlers, dependencies: PoolDependencies) {
     this.#options = options;
     this.#handlers = handlers;
+    this.#tlsCa = options.tlsCa;
     this.#dependencies = dependencies;
     this.releases = new JobReleases(dependencies.clock);
   }
@@ -241,6 +245,12 @@ export class ExecutorPool {
     }
   }
 
+  /** Takes a new authority. Each executor is replaced when it is idle. */
+  trust(tlsCa: string | undefined): void {
+    this.#tlsCa = tlsCa;
+    this.#dispatch();
+  }
+
   /** Kills all executors. */
   close(): void {
     this.#isClosed = true;
@@ -248,7 +258,9 @@ export class ExecutorPool {
   }
 
   #spawn(slot: Slot): void {
-    const { cwd, env, nodeFlags, tlsCa, tempDir, executorBytesMax } = this.#options;
+    const { cwd, env, nodeFlags, tempDir, executorBytesMax } = this.#options;
+    const tlsCa = this.#tlsCa;
+    slot.tlsCa = tlsCa;
     const ownTemp = tempDir === undefined ? undefined : freshFolder(join(tempDir, slot.executorId));
     const handshake = {
       url: this.#url,
@@ -366,6 +378,11 @@ export class ExecutorPool {
   }
 
   #dispatch(): void {
+    for (const slot of this.#slots) {
+      if (slot.tlsCa === this.#tlsCa || slot.link === undefined || slot.running !== undefined) continue;
+      slot.link = undefined;
+      slot.process?.kill();
+    }
     for (const slot of this.#slots) {
       if (this.#queue.length === 0) return;
       if (slot.link === undefined || slot.running !== undefined) continue;
