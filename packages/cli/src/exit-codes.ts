@@ -43,6 +43,8 @@ const refusedCodes: ReadonlySet<ErrorCode> = new Set([
   "NO_LEADER",
   "NOT_LEADER",
   "UNAUTHORIZED",
+  "INVITATION_REFUSED",
+  "NOT_OWNER",
   "PROTOCOL_MISMATCH",
 ]);
 

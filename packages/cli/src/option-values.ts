@@ -100,6 +100,12 @@ export interface Address {
   readonly port: number;
 }
 
+/** An option that has this very object was not given. */
+export const defaultListen: Readonly<Record<"coordinator" | "worker", Address>> = {
+  coordinator: { host: "127.0.0.1", port: 7101 },
+  worker: { host: "127.0.0.1", port: 0 },
+};
+
 export function urlOf({ host, port }: Address): string {
   return `ws://${host.includes(":") ? `[${host}]` : host}:${port}`;
 }

@@ -2,6 +2,7 @@
 import { Command, Help, type Option } from "commander";
 import { clusterVerbs } from "./verbs/cluster-verbs.js";
 import { jobVerbs } from "./verbs/job-verbs.js";
+import { joiningVerbs } from "./verbs/joining-verbs.js";
 import { runningVerbs } from "./verbs/running-verbs.js";
 import { securityVerbs } from "./verbs/security-verbs.js";
 import { settingVerbs } from "./verbs/setting-verbs.js";
@@ -14,6 +15,7 @@ export const verbs: readonly Verb[] = [
   ...runningVerbs,
   ...jobVerbs,
   ...clusterVerbs,
+  ...joiningVerbs,
   ...securityVerbs,
   ...settingVerbs,
 ];
@@ -21,6 +23,20 @@ export const verbs: readonly Verb[] = [
 /** A switch that is off, and a list that is empty, need not be told. */
 function descriptionOf(option: Option): string {
   return new Help().optionDescription(option).replace(/ \(default: (false|none)\)$/, "");
+}
+
+/** Gives a command that asks a cluster the address and credentials of the user's login. A worker has its own. */
+async function applyLogin(command: Command): Promise<void> {
+  const isWorker = command.name() === "worker" && command.getOptionValue("drain") === undefined;
+  if (
+    isWorker ||
+    !command.options.some(({ long }) => long === "--tls-ca") ||
+    !command.options.some(({ long }) => long === "--coordinators")
+  )
+    return;
+  const { loginOptions } = await import("./joining/current-login.js");
+  for (const [name, value] of Object.entries(await loginOptions(command.opts())))
+    command.setOptionValueWithSource(name, value, "config");
 }
 
 export function createProgram(): Command {
@@ -37,6 +53,7 @@ export function createProgram(): Command {
   program.hook("preAction", async (_program, command) => {
     const { applySettings } = await import("./settings/apply-settings.js");
     await applySettings(command);
+    await applyLogin(command);
     // As the variable, it reaches all that reads or writes there, in this process and in those that it starts.
     const { s3Endpoint } = command.opts<{ readonly s3Endpoint?: string }>();
     if (s3Endpoint !== undefined) process.env["AWS_ENDPOINT_URL_S3"] = s3Endpoint;

@@ -1,6 +1,6 @@
 /** Finds the cluster that a command should use. */
 import { join } from "node:path";
-import { webSocketUrl } from "@fanfold/transport";
+import { type Network, webSocketUrl } from "@fanfold/transport";
 import type { ClientOptions } from "fanfold";
 import { localCoordinators } from "./local-cluster-place.js";
 import { memberMemoryIn } from "./member-memory.js";
@@ -26,5 +26,9 @@ export function targetOf(options: ClusterOptions): ClientOptions {
   const hasCertificate = tls?.cert !== undefined && !hasChosenToken(options.tokenFile);
   const token = hasCertificate ? "" : readToken(options.tokenFile);
   const members = memberMemoryIn(join(stateFolder(), "members"));
-  return { coordinators, token, surroundings: { ...surroundingsOf(tls), members } };
+  const surroundings = surroundingsOf(tls);
+  // A command may outlast its certificate, so each connection reads the files again.
+  const dial: Network["dial"] = (...given) => surroundingsOf(tlsIdentityOf(options)).network.dial(...given);
+  const network = hasCertificate ? { ...surroundings.network, dial } : surroundings.network;
+  return { coordinators, token, surroundings: { ...surroundings, network, members } };
 }

@@ -110,7 +110,7 @@ describe("a wrong word", () => {
       /^error USAGE: .* See: fanfold cluster up --help\n$/,
     );
     expect(await refusalOf("cluster", "upp")).toBe(
-      "error USAGE: unknown command 'cluster upp'. It has: up, down, status, check, add, remove, replace, backup, restore, recover. See: fanfold cluster --help\n",
+      "error USAGE: unknown command 'cluster upp'. It has: up, down, status, check, add, remove, replace, backup, restore, recover, init, invite, invitations, revoke. See: fanfold cluster --help\n",
     );
     for (const id of ["../x", "", "a b", "a/b"])
       expect(await refusalOf("status", id)).toMatch(
@@ -238,6 +238,8 @@ const coordinatorSettings: Readonly<Record<keyof CoordinatorConfig, true>> = {
   ...daemonSettings,
   id: true,
   peers: true,
+  initialPeers: true,
+  protectJobs: true,
   join: true,
 };
 const workerSettings: Readonly<Record<keyof WorkerConfig, true>> = {

@@ -1,4 +1,4 @@
-/** Carries out the requests of operators on the leader: changes of members, backups and checks. */
+/** Carries out the requests of operators on the leader: changes of members and access, backups and checks. */
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import { FanfoldError } from "@fanfold/job";
@@ -9,17 +9,24 @@ import {
   encodePlain,
   frameBytesMax,
 } from "@fanfold/protocol";
+import type { AccessChange } from "@fanfold/scheduler";
 import type { BundleReplicas } from "./bundle-replicas.js";
 import type { ClusterChecks } from "./cluster-checks.js";
 import type { MemberChanges } from "./member-changes.js";
 import type { CommandLog } from "./ports.js";
 
-export type AdminRequest = Extract<ClientRequest, { type: "changeMembers" | "takeBackup" | "checkCluster" }>;
+export type AdminRequest = Extract<
+  ClientRequest,
+  { type: "changeMembers" | "invite" | "revoke" | "listAccess" | "takeBackup" | "checkCluster" }
+>;
 
 export interface Administered {
   readonly log: CommandLog;
   /** `undefined` in an embedded cluster. */
   readonly changes: MemberChanges | undefined;
+  /** Logs a change; `undefined` in a cluster that gives no certificates. */
+  readonly changeAccess: ((change: AccessChange) => Promise<void>) | undefined;
+  readonly nowMs: number;
   readonly bundles: BundleReplicas;
   readonly checks: ClusterChecks;
   view(): ClusterSummary;
@@ -39,11 +46,33 @@ export async function administer(request: AdminRequest, cluster: Administered): 
         );
       await cluster.changes.change(request.change, cluster.bundles);
       return { type: "cluster", cluster: cluster.view() };
+    case "invite":
+    case "revoke":
+      await changeAccess(request, cluster);
+      return { type: "access", access: cluster.log.table.access };
+    case "listAccess":
+      return { type: "access", access: cluster.log.table.access };
     case "takeBackup":
       return await backupOf(cluster.log);
     case "checkCluster":
       return { type: "checked", check: await cluster.checks.run(request.path, cluster.view()) };
   }
+}
+
+async function changeAccess(
+  request: Extract<AdminRequest, { type: "invite" | "revoke" }>,
+  { changeAccess: decide, log, nowMs }: Administered,
+): Promise<void> {
+  if (decide === undefined)
+    throw new FanfoldError(
+      "USAGE",
+      "This cluster has no invitations: it was not made by fanfold cluster init. Use fanfold certs create and fanfold token create.",
+    );
+  if (request.type === "revoke") return await decide({ type: "revoked", ids: request.ids });
+  const { type: _type, ttlMs, ...invitation } = request;
+  const isLogged = (): boolean => log.table.access.invitations.some(({ id }) => id === invitation.id);
+  if (!isLogged()) await decide({ type: "invited", invitation: { ...invitation, expiresMs: nowMs + ttlMs } });
+  if (!isLogged()) throw new FanfoldError("LIMIT_EXCEEDED", "The cluster has too many invitations.");
 }
 
 async function backupOf(log: CommandLog): Promise<ClientResult> {

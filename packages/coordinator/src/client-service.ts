@@ -34,6 +34,7 @@ import {
 } from "@fanfold/transport";
 import type { AdminRequest } from "./administration.js";
 import type { EventHistory } from "./event-history.js";
+import { assertOwner, type Caller, nameOf } from "./ownership.js";
 import type { JobVerb } from "./watcher.js";
 
 export const clientPath = "/v1/client";
@@ -46,13 +47,15 @@ const answersBytesMax: number = 2 * frameBytesMax;
 
 export interface ClientServiceDependencies {
   readonly surroundings: Surroundings;
+  /** `none`: an embedded cluster, which has one user. `protected`: clients control only their own jobs. */
+  readonly owners: "none" | "recorded" | "protected";
   handle(input: SchedulerInput): void;
   describeJob(jobId: string): JobSummary | undefined;
   describeJobs(): readonly JobSummary[];
   describeCluster(): ClusterSummary;
   clusterId(): string | null;
   /** Tells all workers with this name or id to drain, and returns their ids. */
-  drainWorker(nameOrId: string): readonly string[];
+  drainWorker(nameOrId: string, by: string): readonly string[];
   /** @throws `NOT_LEADER` if this coordinator does not lead */
   assertLeading(): void;
   /** Resolves when this coordinator's state is known to be current. @throws `NOT_LEADER` */
@@ -62,7 +65,7 @@ export interface ClientServiceDependencies {
   bundleOf(digest: string): Promise<Uint8Array | undefined>;
   specOf(jobId: string): JobSpec | undefined;
   readonly events: EventHistory;
-  administer(request: AdminRequest): Promise<ClientResult>;
+  administer(request: AdminRequest, by: string): Promise<ClientResult>;
   /** @throws `SNAPSHOT_ABORTED` */
   takeSnapshot(timeoutMs: number): Promise<ClusterPicture>;
 }
@@ -89,6 +92,9 @@ export const requestAccess: Readonly<Record<ClientRequest["type"], Access>> = {
   checkCluster: "control",
   // The leader sends the cluster's secret to a new member.
   changeMembers: "replicate",
+  invite: "replicate",
+  revoke: "replicate",
+  listAccess: "replicate",
 };
 
 type ClientLink = Link<CoordinatorToClient>;
@@ -125,9 +131,12 @@ export class ClientService {
   }
 
   /** Requests a change of a job, and resolves with the log's answer. @throws `NOT_LEADER`, `JOB_UNKNOWN`, `USAGE` */
-  async request(verb: JobVerb, jobId: string): Promise<RequestOutcome> {
+  async request(verb: JobVerb, jobId: string, caller: Caller): Promise<RequestOutcome> {
     this.#dependencies.assertLeading();
-    const input = verb === "retry" ? this.#retryOf(jobId) : { type: verb, jobId };
+    const input =
+      verb === "retry"
+        ? this.#retryOf(jobId, caller)
+        : { type: verb, jobId, ...this.#askedBy(caller, jobId) };
     this.#requests += 1;
     const requestId = `r${this.#requests}`;
     return new Promise((resolve) => {
@@ -137,18 +146,34 @@ export class ClientService {
   }
 
   /** With this key, a button that is pressed twice starts one job. */
-  #retryOf(jobId: string): { type: "submit"; jobId: string; key: string; spec: JobSpec } {
+  #retryOf(jobId: string, caller: Caller): { type: "submit"; jobId: string; key: string; spec: JobSpec } {
     const spec = this.#dependencies.specOf(jobId);
     if (spec === undefined) throw unknownJob(jobId);
     assertRetriable(this.#jobOf(jobId));
     const { surroundings } = this.#dependencies;
-    return { type: "submit", jobId: newJobId(surroundings), key: `retry-${jobId}`, spec };
+    return {
+      type: "submit",
+      jobId: newJobId(surroundings),
+      key: `retry-${jobId}`,
+      spec: this.#ownedBy(caller, spec),
+    };
+  }
+
+  #ownedBy(caller: Caller, { owner: _claimed, ...spec }: JobSpec): JobSpec {
+    return this.#dependencies.owners === "none" ? spec : { ...spec, owner: nameOf(caller) };
+  }
+
+  /** @throws `NOT_OWNER` */
+  #askedBy(caller: Caller, jobId: string): { readonly by?: string } {
+    const { owners, specOf } = this.#dependencies;
+    if (owners === "protected") assertOwner(caller, jobId, specOf(jobId));
+    return owners === "none" ? {} : { by: nameOf(caller) };
   }
 
   /** Tells workers to drain and returns their ids. @throws `NOT_LEADER`, `WORKER_UNKNOWN` */
-  drainWorker(nameOrId: string): readonly string[] {
+  drainWorker(nameOrId: string, caller: Caller): readonly string[] {
     this.#dependencies.assertLeading();
-    const workerIds = this.#dependencies.drainWorker(nameOrId);
+    const workerIds = this.#dependencies.drainWorker(nameOrId, nameOf(caller));
     if (workerIds.length > 0) return workerIds;
     throw new FanfoldError("WORKER_UNKNOWN", `No worker ${nameOrId} is connected.`);
   }
@@ -229,7 +254,7 @@ export class ClientService {
           return;
         }
         try {
-          this.#serve(link, requestId, request);
+          this.#serve(link, { requestId, request }, peer);
         } catch (error) {
           this.#refuse(link, requestId, FanfoldError.from(error).toReport());
         }
@@ -238,7 +263,11 @@ export class ClientService {
     };
   }
 
-  #serve(link: ClientLink, requestId: number, request: ClientRequest): void {
+  #serve(
+    link: ClientLink,
+    { requestId, request }: Omit<ClientToCoordinator, "protocolVersion">,
+    caller: Caller,
+  ): void {
     if (request.type !== "describeCluster") this.#dependencies.assertLeading();
     switch (request.type) {
       case "hasBundle":
@@ -250,53 +279,51 @@ export class ClientService {
         return;
       case "submit": {
         const jobId = newJobId(this.#dependencies.surroundings);
-        const { key, spec } = request;
+        const [key, spec] = [request.key, this.#ownedBy(caller, request.spec)];
         const common = { type: "submit" as const, requestId: this.#await(link, requestId), jobId, spec };
         this.#dependencies.handle(key === undefined ? common : { ...common, key });
         return;
       }
       case "cancel":
       case "pause":
-      case "resume":
+      case "resume": {
+        const by = this.#askedBy(caller, request.jobId);
+        this.#dependencies.handle({ ...request, ...by, requestId: this.#await(link, requestId) });
+        return;
+      }
       case "showRows":
         this.#dependencies.handle({ ...request, requestId: this.#await(link, requestId) });
         return;
       case "getJob":
-        this.#read(link, requestId, () => {
-          this.#answer(link, requestId, { type: "job", job: this.#jobOf(request.jobId) });
-        });
-        return;
       case "listJobs":
-        this.#read(link, requestId, () => {
-          this.#answer(link, requestId, { type: "jobs", jobs: this.#dependencies.describeJobs() });
-        });
+      case "getSpec":
+        this.#read(link, requestId, () => this.#answer(link, requestId, this.#lookUp(request)));
         return;
       case "watchJob":
         this.#read(link, requestId, () => this.#watch(link, requestId, request.jobId));
         return;
       case "drainWorker":
-        this.#answer(link, requestId, { type: "draining", workerIds: this.drainWorker(request.worker) });
+        this.#answer(link, requestId, {
+          type: "draining",
+          workerIds: this.drainWorker(request.worker, caller),
+        });
         return;
       case "takeSnapshot":
         this.#takeSnapshot(link, requestId, request.timeoutMs);
         return;
       case "changeMembers":
+      case "invite":
+      case "revoke":
+      case "listAccess":
       case "takeBackup":
       case "checkCluster":
-        this.#dependencies.administer(request).then(
+        this.#dependencies.administer(request, nameOf(caller)).then(
           (result) => this.#answer(link, requestId, result),
           (error: unknown) => this.#refuse(link, requestId, FanfoldError.from(error).toReport()),
         );
         return;
       case "describeCluster":
         this.#answer(link, requestId, { type: "cluster", cluster: this.#dependencies.describeCluster() });
-        return;
-      case "getSpec":
-        this.#read(link, requestId, () => {
-          const spec = this.#dependencies.specOf(request.jobId);
-          if (spec === undefined) throw unknownJob(request.jobId);
-          this.#answer(link, requestId, { type: "spec", spec });
-        });
         return;
       case "getBundle":
         this.#sendBundle(link, requestId, request.digest);
@@ -305,6 +332,14 @@ export class ClientService {
         this.#read(link, requestId, () => this.#listEvents(link, requestId, request));
         return;
     }
+  }
+
+  #lookUp(request: Extract<ClientRequest, { type: "getJob" | "listJobs" | "getSpec" }>): ClientResult {
+    if (request.type === "listJobs") return { type: "jobs", jobs: this.#dependencies.describeJobs() };
+    if (request.type === "getJob") return { type: "job", job: this.#jobOf(request.jobId) };
+    const spec = this.#dependencies.specOf(request.jobId);
+    if (spec === undefined) throw unknownJob(request.jobId);
+    return { type: "spec", spec };
   }
 
   async #storeBundle(request: Extract<ClientRequest, { type: "hasBundle" | "putBundle" }>): Promise<boolean> {

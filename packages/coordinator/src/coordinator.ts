@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import {
+  type ClientResult,
   type ClusterPicture,
   type ClusterSummary,
   type ClusterWorker,
@@ -11,6 +12,8 @@ import {
   type ReplicaMessage,
 } from "@fanfold/protocol";
 import {
+  type AccessChange,
+  type AccessList,
   type Command,
   describeJob,
   type SchedulerInput,
@@ -23,12 +26,13 @@ import {
   type FolderLock,
   hostNameOf,
   type Listener,
+  type ListenOptions,
   type Route,
   refusedPeerText,
   type Surroundings,
   systemSurroundings,
 } from "@fanfold/transport";
-import { administer } from "./administration.js";
+import { type AdminRequest, administer } from "./administration.js";
 import { BundleReplicas } from "./bundle-replicas.js";
 import { BundleStore } from "./bundle-store.js";
 import { ClientService } from "./client-service.js";
@@ -36,47 +40,18 @@ import { ClusterChecks } from "./cluster-checks.js";
 import { newClusterId } from "./cluster-id.js";
 import { ClusterSnapshot } from "./cluster-snapshot.js";
 import { clusterView, leaderText } from "./cluster-view.js";
+import type { CoordinatorDependencies, CoordinatorOptions } from "./coordinator-options.js";
 import { Engine } from "./engine.js";
+import { Enrolment } from "./enrolment.js";
 import { EventHistory } from "./event-history.js";
-import type { LogFiles } from "./log-files.js";
 import { MemoryLog } from "./memory-log.js";
 import { openPaxosLog } from "./open-paxos-log.js";
 import { performEffect } from "./perform-effect.js";
-import type { CommandLog, CommandLogEvents, NodeLog } from "./ports.js";
+import type { CommandLog, CommandLogEvents } from "./ports.js";
 import type { ReplicaNetwork } from "./replica-network.js";
 import type { ReplicatedLog } from "./replicated-log.js";
-import type { ReplicaPlace } from "./starting-members.js";
 import type { CoordinatorInside, CoordinatorWatcher } from "./watcher.js";
 import { WorkerService } from "./worker-service.js";
-
-export interface CoordinatorOptions {
-  /** Default: loopback and any free port. */
-  readonly host?: string;
-  readonly port?: number;
-  /** The cluster's secret. Tokens for single roles are derived from it. */
-  readonly token: string;
-  /** Host names that clients may use, besides loopback, bare addresses, and the replica's own address. */
-  readonly hostNames?: readonly string[];
-  /** The other replicas. Without them, the job table exists only in this process' memory. */
-  readonly replica?: ReplicaPlace;
-  readonly heartbeatIntervalMs?: number;
-  readonly leaseMs?: number;
-  readonly reconnectGraceMs?: number;
-}
-
-export interface CoordinatorDependencies {
-  readonly log: NodeLog;
-  /** Default: those of this machine. */
-  readonly surroundings?: Surroundings;
-  /** Opens the folder of the replica's log. Default: on this machine's disk. */
-  openFiles?(dir: string): Promise<LogFiles>;
-  /** Serves the page, metrics and traces. */
-  readonly watcher?: CoordinatorWatcher;
-  /** Called when the log cannot be written any more. The process must end. */
-  onFatal(error: Error): void;
-  /** Called when the other members have removed this one. The process should end. */
-  onRemoved?(): void;
-}
 
 const defaultHeartbeatIntervalMs = 500;
 /** Ten heartbeats, because a machine under full load may miss several. */
@@ -99,6 +74,8 @@ export class Coordinator implements CommandLogEvents {
   readonly #clients: ClientService;
   readonly #events = new EventHistory();
   readonly #authenticator: Authenticator;
+  /** The list whose revocations the authenticator has. */
+  #access: AccessList | undefined;
   #listener: Listener | undefined;
   #lock: FolderLock | undefined;
   #engine: Engine | undefined;
@@ -143,11 +120,12 @@ export class Coordinator implements CommandLogEvents {
     const coordinator = new Coordinator(options, dependencies, replicated);
     const { watcher } = dependencies;
     watcher?.start(coordinator.#inside());
+    coordinator.#refuseRevoked();
     coordinator.#listener = await surroundings.network.listen(
       {
         ...(host === undefined ? {} : { host }),
         ...(port === undefined ? {} : { port }),
-        ...(watcher === undefined ? {} : { serve: (request, response) => watcher.serve(request, response) }),
+        ...(watcher === undefined ? {} : { serve: coordinator.#httpServer(watcher) }),
         frameBytesMax,
         authenticator: coordinator.#authenticator,
         hostNames: coordinator.#hostNames,
@@ -248,6 +226,7 @@ export class Coordinator implements CommandLogEvents {
 
   decided(index: number, command: Command, events: readonly TableEvent[]): void {
     this.#events.decided(index, command, events, this.#log.table);
+    this.#refuseRevoked();
     this.#handle({ type: "decided", index, command, events });
     for (const wake of this.#wakers.splice(0)) wake();
   }
@@ -278,6 +257,50 @@ export class Coordinator implements CommandLogEvents {
     await this.#lock?.release();
   }
 
+  #httpServer(watcher: CoordinatorWatcher): NonNullable<ListenOptions["serve"]> {
+    const enrolment = new Enrolment({
+      issuer: this.#dependencies.issuer,
+      log: this.#replicated?.log,
+      nodeLog: this.#dependencies.log,
+      clock: this.#surroundings.clock,
+      authenticator: this.#authenticator,
+      members: () => [...(this.#replicated?.peers.values() ?? [])],
+    });
+    return (request, response) => enrolment.serve(request, response) || watcher.serve(request, response);
+  }
+
+  #refuseRevoked(): void {
+    const { access } = this.#log.table;
+    if (access === this.#access) return;
+    this.#access = access;
+    const revoked = access.grants.filter(({ revokedMs }) => revokedMs !== undefined).map(({ id }) => id);
+    if (this.#authenticator.revoke(revoked)) this.#workers.renewCredentials();
+  }
+
+  #drain(nameOrId: string, by: string): readonly string[] {
+    const workerIds = this.#workers.drain(nameOrId);
+    for (const worker of workerIds) {
+      this.#events.drainOrdered(worker, by, this.#surroundings.clock.nowMs());
+      this.#dependencies.log.info({ worker, by }, "worker was told to drain");
+    }
+    return workerIds;
+  }
+
+  #administer(request: AdminRequest, by: string): Promise<ClientResult> {
+    const [replicated, atMs] = [this.#replicated, this.#surroundings.clock.nowMs()];
+    const changeAccess =
+      replicated === undefined || this.#dependencies.issuer === undefined
+        ? undefined
+        : (change: AccessChange) => replicated.log.decide({ type: "accessChanged", atMs, change, by });
+    const parts = {
+      log: this.#log,
+      changes: replicated?.changes,
+      bundles: this.#bundles,
+      checks: this.#checks,
+    };
+    return administer(request, { ...parts, changeAccess, nowMs: atMs, view: () => this.#view() });
+  }
+
   #routes(): Route[] {
     const routes = [this.#workers.route(), this.#clients.route()];
     return this.#network === undefined ? routes : [...routes, this.#network.route()];
@@ -293,6 +316,7 @@ export class Coordinator implements CommandLogEvents {
   #tick(): void {
     this.#dependencies.watcher?.notice({ type: "beat" });
     this.#replicated?.tick();
+    this.#refuseRevoked();
     this.#noteHostNames();
     this.#snapshot.tick();
     if (this.#engine === undefined) return;
@@ -406,7 +430,9 @@ export class Coordinator implements CommandLogEvents {
   }
 
   #createClientService(): ClientService {
-    return new ClientService(this.#options.token, {
+    const { token, replica, protectsJobs = false } = this.#options;
+    return new ClientService(token, {
+      owners: replica === undefined ? "none" : protectsJobs ? "protected" : "recorded",
       surroundings: this.#surroundings,
       handle: (input) => this.#handle(input),
       describeJob: (jobId) => this.#engine?.describeJob(jobId),
@@ -416,16 +442,9 @@ export class Coordinator implements CommandLogEvents {
       assertLeading: () => {
         if (this.#engine === undefined) throw new FanfoldError("NOT_LEADER", leaderText(this.#view()));
       },
-      drainWorker: (nameOrId) => this.#workers.drain(nameOrId),
+      drainWorker: (nameOrId, by) => this.#drain(nameOrId, by),
       confirmLeading: () => this.#log.confirm(),
-      administer: (request) =>
-        administer(request, {
-          log: this.#log,
-          changes: this.#replicated?.changes,
-          bundles: this.#bundles,
-          checks: this.#checks,
-          view: () => this.#view(),
-        }),
+      administer: (request, by) => this.#administer(request, by),
       takeSnapshot: (timeoutMs) => this.#takeSnapshot(timeoutMs),
       hasBundle: (digest) => this.#bundles.has(digest),
       putBundle: (digest, code) => this.#bundles.put(digest, code),
@@ -460,8 +479,8 @@ export class Coordinator implements CommandLogEvents {
       },
       describeCluster: () => this.#view(),
       describeWorkers: () => this.#engine?.describeWorkers() ?? [],
-      request: (verb, jobId) => this.#clients.request(verb, jobId),
-      drainWorker: (nameOrId) => this.#clients.drainWorker(nameOrId),
+      request: (verb, jobId, caller) => this.#clients.request(verb, jobId, caller),
+      drainWorker: (nameOrId, caller) => this.#clients.drainWorker(nameOrId, caller),
     };
   }
 

@@ -59,6 +59,11 @@ export class EventHistory {
     }
   }
 
+  /** Notes who has told a worker to drain. */
+  drainOrdered(workerId: string, by: string, atMs: number): void {
+    this.#note("workerDraining", atMs, `worker ${workerId} was told to drain by ${by}`);
+  }
+
   /** Notes that the scheduler has quarantined a worker, or tries it again. */
   quarantined(workerId: string, quarantine: Quarantine | undefined, atMs: number): void {
     if (quarantine === undefined) {
@@ -110,7 +115,7 @@ export function eventsOf(command: Command, events: readonly TableEvent[], table:
   const { atMs } = command;
   const told = ofCommand(command, events, table);
   for (const event of events) {
-    if (event.type === "jobStateChanged") told.push(...stateEvent(event, atMs, table));
+    if (event.type === "jobStateChanged") told.push(...stateEvent(event, command, table));
     if (event.type === "stageDone") {
       const stage = table.job(event.jobId)?.stages[event.stage];
       if (stage === undefined) continue;
@@ -136,6 +141,13 @@ function ofCommand(command: Command, events: readonly TableEvent[], table: JobTa
         ? [{ type: "membersChanged", atMs, jobId: null, text: `the coordinators are ${members}` }]
         : [];
     }
+    case "accessChanged":
+      return accessTexts(command, table.access).map((text) => ({
+        type: "accessChanged",
+        atMs,
+        jobId: null,
+        text,
+      }));
     case "outputsFound": {
       if (!events.some((event) => event.type === "outputFound")) return [];
       const text = `worker ${command.workerId} is back with its outputs, which need not be made again`;
@@ -143,7 +155,7 @@ function ofCommand(command: Command, events: readonly TableEvent[], table: JobTa
     }
     case "jobSubmitted": {
       const isNew = events.some((event) => event.type === "jobAccepted" && event.isNew);
-      const text = `${command.spec.name} was submitted`;
+      const text = `${command.spec.name} was submitted${byText(command.spec.owner)}`;
       return isNew ? [{ type: "jobSubmitted", atMs, jobId: command.jobId, text }] : [];
     }
     case "jobPlanned": {
@@ -181,6 +193,29 @@ function unfetched(events: readonly TableEvent[], atMs: number): Told[] {
   });
 }
 
+function accessTexts(
+  { change, by, atMs }: Extract<Command, { type: "accessChanged" }>,
+  { invitations, grants }: JobTable["access"],
+): string[] {
+  switch (change.type) {
+    case "invited":
+      return [`invitation ${change.invitation.id} for a ${change.invitation.role} was made${byText(by)}`];
+    case "admitted":
+      return grants
+        .filter(({ id, joinedMs }) => id === change.grant.id && joinedMs === atMs)
+        .map(({ role, name, invitation }) => `${role} ${name} was admitted with invitation ${invitation}`);
+    case "revoked":
+      return [...invitations, ...grants]
+        .filter(({ id }) => change.ids.includes(id))
+        .map((each) => ("joinedMs" in each ? `${each.role} ${each.name}` : `invitation ${each.id}`))
+        .map((what) => `${what} was revoked${byText(by)}`);
+  }
+}
+
+function byText(name: string | undefined): string {
+  return name === undefined ? "" : ` by ${name}`;
+}
+
 function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
@@ -215,22 +250,24 @@ function failureEvent(
 
 function stateEvent(
   event: Extract<TableEvent, { type: "jobStateChanged" }>,
-  atMs: number,
+  command: Command,
   table: JobTable,
 ): Told[] {
   const { jobId, from, state } = event;
+  const { atMs } = command;
+  const by = byText("by" in command ? command.by : undefined);
   const tell = (type: ClusterEventType, text: string): Told[] => [{ type, atMs, jobId, text }];
   switch (state) {
     case "paused":
-      return tell("jobPaused", "paused");
+      return tell("jobPaused", `paused${by}`);
     case "running":
-      return from === "paused" || from === "failed" ? tell("jobResumed", "resumed") : [];
+      return from === "paused" || from === "failed" ? tell("jobResumed", `resumed${by}`) : [];
     case "committing":
       return tell("jobCommitDecided", "the commit is decided");
     case "succeeded":
       return tell("jobSucceeded", "succeeded");
     case "cancelled":
-      return tell("jobCancelled", "cancelled");
+      return tell("jobCancelled", `cancelled${by}`);
     case "failed": {
       const error = table.job(jobId)?.error;
       return tell(

@@ -1,7 +1,9 @@
 export { BundleStore } from "./bundle-store.js";
 export { Coordinator } from "./coordinator.js";
+export type { CertificateWish, Issuer } from "./enrolment.js";
 export type { LogFile, LogFiles } from "./log-files.js";
 export { replicasMax } from "./member-changes.js";
+export type { Caller } from "./ownership.js";
 export type { NodeLog } from "./ports.js";
 export {
   hasLog,

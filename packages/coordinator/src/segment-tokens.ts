@@ -34,15 +34,21 @@ export class SegmentTokens {
     return ageMs >= 0 && ageMs < ttlMs / renewals;
   }
 
-  credentialsOf(workerId: string): Extract<WorkerOrder, { type: "credentials" }> | undefined {
+  credentialsOf(
+    workerId: string,
+    grant: string | undefined,
+  ): Extract<WorkerOrder, { type: "credentials" }> | undefined {
     if (this.#signer === undefined) return undefined;
     const segmentsToken = this.#signer.create({
       role: "segments",
       ttlMs,
       name: workerId,
+      grant,
       nowMs: this.#clock.nowMs(),
     });
-    return { type: "credentials", tokenKey: this.#signer.publicKey, segmentsToken };
+    const revoked = this.#authenticator?.revoked ?? [];
+    const tokenKey = this.#signer.publicKey;
+    return { type: "credentials", tokenKey, segmentsToken, ...(revoked.length === 0 ? {} : { revoked }) };
   }
 
   /** Returns a token for the map outputs of this job only. */

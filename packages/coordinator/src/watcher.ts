@@ -9,6 +9,7 @@ import type { JobSummary, JobTable, RequestOutcome, SchedulerInput, WorkerSummar
 import type { Authenticator, LinkCut } from "@fanfold/transport";
 import type { OutwardEffect } from "./engine.js";
 import type { EventHistory } from "./event-history.js";
+import type { Caller } from "./ownership.js";
 
 /** Requests that can be made for a job. */
 export type JobVerb = "cancel" | "pause" | "resume" | "retry";
@@ -62,7 +63,7 @@ export interface CoordinatorInside {
    * Resolves with the log's answer; for `retry`, it has the id of the new job. @throws `NOT_LEADER`, `JOB_UNKNOWN`,
    * `USAGE`
    */
-  request(verb: JobVerb, jobId: string): Promise<RequestOutcome>;
+  request(verb: JobVerb, jobId: string, caller: Caller): Promise<RequestOutcome>;
   /** Tells the workers with this name or id to finish their tasks and leave. @throws `NOT_LEADER`, `WORKER_UNKNOWN` */
-  drainWorker(nameOrId: string): readonly string[];
+  drainWorker(nameOrId: string, caller: Caller): readonly string[];
 }

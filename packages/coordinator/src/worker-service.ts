@@ -69,6 +69,7 @@ interface Session {
   /** When the worker got its latest token. */
   credentialsMs: number;
   readonly info: WorkerInfo;
+  readonly grant: string | undefined;
   link: Link<CoordinatorToWorker> | undefined;
   /** Updated by heartbeats only, because other messages are not regular. */
   detector: PhiAccrual;
@@ -182,7 +183,7 @@ export class WorkerService {
     }
   }
 
-  /** Gives all workers the key and the tokens of a new secret. */
+  /** Gives all workers the key and the tokens of a new secret, and the revoked grants. */
   renewCredentials(): void {
     this.#tokens.forget();
     for (const session of this.#sessions.values()) {
@@ -194,7 +195,7 @@ export class WorkerService {
   #giveCredentials(session: Session, epoch: number): void {
     if (this.#tokens.isFresh(session.credentialsMs)) return;
     session.credentialsMs = this.#dependencies.clock.nowMs();
-    const credentials = this.#tokens.credentialsOf(session.info.workerId);
+    const credentials = this.#tokens.credentialsOf(session.info.workerId, session.grant);
     if (credentials !== undefined) session.link?.send({ ...credentials, epoch });
   }
 
@@ -237,7 +238,7 @@ export class WorkerService {
         }
         if (message.type === "workerHello") {
           this.#greet(message, link, peer, (isRolledBack) => {
-            session = this.#welcome(message, link, isRolledBack);
+            session = this.#welcome(message, link, { isRolledBack, grant: peer.grant });
           });
           return;
         }
@@ -277,6 +278,10 @@ export class WorkerService {
       link.close(`the token is made out to ${peer.name}, not to ${hello.worker.name}`);
       return;
     }
+    if ((this.#sessions.get(hello.worker.workerId)?.info.name ?? hello.worker.name) !== hello.worker.name) {
+      link.close("another worker has this id");
+      return;
+    }
     const { followed } = hello;
     const { epoch, members, confirmLeading, leaderText } = this.#dependencies;
     const isBehind =
@@ -290,7 +295,11 @@ export class WorkerService {
     else welcome(false);
   }
 
-  #welcome(hello: Hello, link: Link<CoordinatorToWorker>, isRolledBack: boolean): Session | undefined {
+  #welcome(
+    hello: Hello,
+    link: Link<CoordinatorToWorker>,
+    { isRolledBack, grant }: Pick<Peer, "grant"> & { readonly isRolledBack: boolean },
+  ): Session | undefined {
     const epoch = this.#dependencies.epoch();
     this.#announceTo(link);
     if (epoch === undefined) {
@@ -321,6 +330,7 @@ export class WorkerService {
     const session: Session = {
       credentialsMs: Number.NEGATIVE_INFINITY,
       info: hello.worker,
+      grant,
       link,
       detector: this.#detector(),
       skew:

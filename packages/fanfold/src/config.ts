@@ -36,6 +36,10 @@ export interface DaemonConfig {
 export interface CoordinatorConfig extends DaemonConfig {
   readonly id?: string;
   readonly peers?: readonly string[] | string;
+  /** As `peers`, but used only with an empty data folder. */
+  readonly initialPeers?: readonly string[] | string;
+  /** Lets clients cancel, pause and resume only their own jobs. */
+  readonly protectJobs?: boolean | string;
   /** Coordinators of a running cluster to enter, with an empty data folder. */
   readonly join?: readonly string[] | string;
   /** Where others reach it, as `host:port`, if `peers` does not say. */

@@ -296,7 +296,13 @@ export class ClusterHistory {
       case "jobAccepted":
         if (!event.isNew || command.type !== "jobSubmitted") return;
         this.#jobOf(event.jobId);
-        this.#tell("submitted", "info", event.jobId, atMs, `${command.spec.name} was submitted`);
+        this.#tell(
+          "submitted",
+          "info",
+          event.jobId,
+          atMs,
+          `${command.spec.name} was submitted${command.spec.owner === undefined ? "" : ` by ${command.spec.owner}`}`,
+        );
         return;
       case "jobPlanned":
         this.#tell("planned", "info", event.jobId, atMs, "the input is listed, the stages are planned");
@@ -346,7 +352,8 @@ export class ClusterHistory {
     command: Command,
   ): void {
     const isFailed = state === "failed";
-    const why = command.type === "jobFailed" ? `: ${command.error.message}` : "";
+    const by = "by" in command ? ` by ${command.by}` : "";
+    const why = command.type === "jobFailed" ? `: ${command.error.message}` : by;
     const type = `job ${state === "preparing" ? "committing" : state}`;
     this.#tell(type, isFailed ? "error" : "info", jobId, command.atMs, `the job ${stateTexts[state]}${why}`);
     if (state !== "succeeded" && state !== "failed" && state !== "cancelled") {

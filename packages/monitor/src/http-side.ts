@@ -3,10 +3,10 @@
  * router checks each request; then the leader answers it, or this replica.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { JobVerb } from "@fanfold/coordinator";
+import type { Caller, JobVerb } from "@fanfold/coordinator";
 import { FanfoldError } from "@fanfold/job";
 import type { DaemonLogView } from "@fanfold/protocol";
-import type { RateLimit, TlsIdentity } from "@fanfold/transport";
+import type { Peer, RateLimit, TlsIdentity } from "@fanfold/transport";
 import { type AccessControlOptions, originOf } from "./access-control.js";
 import type { EventStreams } from "./event-streams.js";
 import { streamsMax } from "./event-streams.js";
@@ -38,8 +38,12 @@ export interface HttpSideDependencies extends ViewSources {
   confirm(): Promise<void>;
   metricsText(): string;
   /** Resolves with the changed job; for `retry`, with the new one. */
-  control(verb: JobVerb, jobId: string): Promise<{ readonly jobId: string; readonly isNew: boolean }>;
-  drainWorker(nameOrId: string): readonly string[];
+  control(
+    verb: JobVerb,
+    jobId: string,
+    caller: Caller,
+  ): Promise<{ readonly jobId: string; readonly isNew: boolean }>;
+  drainWorker(nameOrId: string, caller: Caller): readonly string[];
   answered(route: string, status: number): void;
   log(): DaemonLogView;
   workerUrl(workerId: string): string | undefined;
@@ -93,7 +97,9 @@ export class HttpSide {
     const leaderUrl = this.#dependencies.leaderUrl();
     const isMine = !found.route.isLeaders || request.headers[forwardedHeader] !== undefined;
     if (!isMine && leaderUrl !== undefined) {
-      if (await forward({ origin: originOf(leaderUrl), ownId, tls: tls?.() }, request, response)) return;
+      const token = this.#tokenInPlaceOfCertificate(request);
+      if (await forward({ origin: originOf(leaderUrl), token, ownId, tls: tls?.() }, request, response))
+        return;
     }
     response.setHeader("fanfold-replica", ownId);
     const query = new Query(search);
@@ -122,13 +128,17 @@ export class HttpSide {
         answerJson(
           response,
           200,
-          await this.#dependencies.control(found.route.name, found.params["job"] ?? ""),
+          await this.#dependencies.control(
+            found.route.name,
+            found.params["job"] ?? "",
+            this.#callerOf(request),
+          ),
         );
         return;
       case "drain":
         query.refuseOthers();
         answerJson(response, 200, {
-          workerIds: this.#dependencies.drainWorker(found.params["worker"] ?? ""),
+          workerIds: this.#dependencies.drainWorker(found.params["worker"] ?? "", this.#callerOf(request)),
         });
         return;
       default:
@@ -138,6 +148,22 @@ export class HttpSide {
         }
         answerJson(response, 200, await viewOf(found, query, this.#dependencies));
     }
+  }
+
+  /** @throws `UNAUTHORIZED` if its credentials have ended since the router checked them */
+  #callerOf(request: IncomingMessage): Peer {
+    const peer = this.#options.authenticator.identify(request);
+    if (peer === undefined) throw new FanfoldError("UNAUTHORIZED", "The token has expired.");
+    return peer;
+  }
+
+  /** A certificate cannot be passed on to another coordinator. */
+  #tokenInPlaceOfCertificate(request: IncomingMessage): string | undefined {
+    if (request.headers.authorization !== undefined) return undefined;
+    const { role, name, grant } = this.#callerOf(request);
+    if (role === "admin") return undefined;
+    const wish = { role, grant, ttlMs: workerTokenTtlMs, nowMs: Date.now() };
+    return this.#options.authenticator.signer?.create(name === undefined ? wish : { ...wish, name });
   }
 
   /** Confirms by the leader's lease, which costs nothing, or else by a round through the log. */
@@ -172,7 +198,7 @@ export class HttpSide {
         ? new FanfoldError("WORKER_UNKNOWN", `No worker ${id} is connected.`)
         : new FanfoldError("USAGE", `There is no coordinator ${id} in this cluster.`);
     }
-    const token = role === "worker" ? this.#tokenForWorkers() : undefined;
+    const token = role === "worker" ? this.#tokenForWorkers() : this.#tokenInPlaceOfCertificate(request);
     const target = { origin: originOf(url), path: "/v1/log", believedRole: role, token, ownId, tls: tls?.() };
     if (await forward(target, request, response)) return;
     throw new FanfoldError("CONNECTION_LOST", `${id} does not answer at ${url}.`);

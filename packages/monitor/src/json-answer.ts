@@ -7,6 +7,7 @@ const statuses: Partial<Record<ErrorCode, number>> = {
   UNAUTHORIZED: 401,
   JOB_UNKNOWN: 404,
   WORKER_UNKNOWN: 404,
+  NOT_OWNER: 403,
   LIMIT_EXCEEDED: 429,
   RATE_EXCEEDED: 429,
   CONNECTION_LOST: 502,

@@ -2,6 +2,7 @@
 import { randomBytes } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type {
+  Caller,
   CoordinatorInside,
   CoordinatorWatcher,
   JobVerb,
@@ -136,8 +137,8 @@ export class Monitor implements CoordinatorWatcher {
         log: () => this.#options.lines?.view() ?? { entries: [] },
         workerUrl: (workerId) => this.#workers.urlOf(workerId),
         replicaUrl: (id) => inside.peers.get(id),
-        control: (verb, jobId) => this.#control(verb, jobId),
-        drainWorker: (nameOrId) => inside.drainWorker(nameOrId),
+        control: (verb, jobId, caller) => this.#control(verb, jobId, caller),
+        drainWorker: (nameOrId, caller) => inside.drainWorker(nameOrId, caller),
         answered: (route, status) => this.#counts.answered(route, status),
       },
     );
@@ -286,8 +287,8 @@ export class Monitor implements CoordinatorWatcher {
     return askReplicas(this.#samples.view(cluster, id), others, { token, ca: this.#options.tls?.()?.ca });
   }
 
-  async #control(verb: JobVerb, jobId: string): Promise<{ jobId: string; isNew: boolean }> {
-    const outcome = await this.#inside.request(verb, jobId);
+  async #control(verb: JobVerb, jobId: string, caller: Caller): Promise<{ jobId: string; isNew: boolean }> {
+    const outcome = await this.#inside.request(verb, jobId, caller);
     if (!outcome.ok) throw FanfoldError.fromReport(outcome.error);
     return { jobId: outcome.jobId, isNew: outcome.isNew };
   }

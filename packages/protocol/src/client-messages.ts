@@ -1,6 +1,15 @@
 /** Messages between clients (the command and the API) and coordinators. */
 import type { ErrorReport } from "@fanfold/job";
-import type { JobChange, JobSpec, JobSummary, Quarantine, WorkerState } from "@fanfold/scheduler";
+import type {
+  AccessList,
+  InvitedRole,
+  JobChange,
+  JobSpec,
+  JobSummary,
+  Quarantine,
+  WorkerState,
+} from "@fanfold/scheduler";
+import { accessList, invitedRole } from "./access-messages.js";
 import { type ClusterEvent, clusterEvent } from "./cluster-events.js";
 import { type MembersChange, member } from "./cluster-members.js";
 import { type ClusterPicture, clusterPicture } from "./cluster-picture.js";
@@ -55,6 +64,18 @@ export type ClientRequest =
     }
   /** Adds, removes or replaces a coordinator. The answer is `cluster`, when the change is logged. */
   | { readonly type: "changeMembers"; readonly change: MembersChange }
+  /** Logs an invitation whose secret the caller has made. These three are answered by `access`. */
+  | {
+      readonly type: "invite";
+      readonly id: string;
+      readonly secretHash: string;
+      readonly role: InvitedRole;
+      readonly ttlMs: number;
+      readonly name?: string;
+      readonly usesLeft?: number;
+    }
+  | { readonly type: "revoke"; readonly ids: readonly string[] }
+  | { readonly type: "listAccess" }
   /** Asks for the job table, for a backup. */
   | { readonly type: "takeBackup" }
   /** Tests on all workers the storage at this path, their clocks, and their connections to each other. */
@@ -133,6 +154,7 @@ export type ClientResult =
       readonly table: Uint8Array;
       readonly bundles: readonly string[];
     }
+  | { readonly type: "access"; readonly access: AccessList }
   | { readonly type: "checked"; readonly check: ClusterCheck }
   | { readonly type: "spec"; readonly spec: JobSpec }
   | { readonly type: "bundle"; readonly code: Uint8Array }
@@ -198,6 +220,17 @@ const clientRequest = s.variant<ClientRequest>("type", [
     type: s.literal("changeMembers"),
     change: s.record<MembersChange>({ remove: s.optional(s.name), add: s.optional(member) }),
   }),
+  s.record<Request<"invite">>({
+    type: s.literal("invite"),
+    id: s.name,
+    secretHash: s.digest,
+    role: invitedRole,
+    ttlMs: s.whole,
+    name: s.optional(s.name),
+    usesLeft: s.optional(s.whole),
+  }),
+  s.record<Request<"revoke">>({ type: s.literal("revoke"), ids: s.list(s.name, 1_000) }),
+  s.record<Request<"listAccess">>({ type: s.literal("listAccess") }),
   s.record<Request<"takeBackup">>({ type: s.literal("takeBackup") }),
   s.record<Request<"checkCluster">>({ type: s.literal("checkCluster"), path: s.path }),
   s.record<Request<"takeSnapshot">>({ type: s.literal("takeSnapshot"), timeoutMs: s.whole }),
@@ -292,6 +325,7 @@ const clientResult = s.variant<ClientResult>("type", [
     table: s.bytes,
     bundles: s.list(s.digest),
   }),
+  s.record<Result<"access">>({ type: s.literal("access"), access: accessList }),
   s.record<Result<"checked">>({ type: s.literal("checked"), check: clusterCheck }),
   s.record<Result<"spec">>({ type: s.literal("spec"), spec: s.jobSpec }),
   s.record<Result<"bundle">>({ type: s.literal("bundle"), code: s.bytes }),

@@ -19,6 +19,7 @@ export const clusterEventTypes = [
   "outputsFound",
   "leaderChanged",
   "membersChanged",
+  "accessChanged",
   "workerJoined",
   "workerLost",
   "workerLeft",

@@ -1,6 +1,7 @@
 /** Commands of the job table as other replicas send them: checked like everything else that comes over a wire. */
 import type { Command, FailedAttempt, FinishedAttempt } from "@fanfold/scheduler";
 import * as v from "valibot";
+import { accessChange } from "./access-messages.js";
 import { member, memberList } from "./cluster-members.js";
 import { decodePlain } from "./codec.js";
 import * as s from "./schemas.js";
@@ -10,6 +11,7 @@ type Kind<T extends Command["type"]> = Extract<Command, { type: T }>;
 
 const atMs = s.amount;
 const jobId = s.name;
+const by = s.optional(s.text);
 
 const finished = s.record<FinishedAttempt>({
   attempt: s.attemptId,
@@ -71,15 +73,22 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     outputs: s.mapOutputRefs,
     workerId: s.name,
   }),
-  jobPaused: s.record<Extract<Command, { type: "jobPaused" }>>({ type: s.literal("jobPaused"), jobId, atMs }),
+  jobPaused: s.record<Extract<Command, { type: "jobPaused" }>>({
+    type: s.literal("jobPaused"),
+    jobId,
+    atMs,
+    by,
+  }),
   jobResumed: s.record<Kind<"jobResumed">>({
     type: s.literal("jobResumed"),
+    by,
     jobId,
     atMs,
     change: s.optional(s.jobChange),
   }),
   jobCancelRequested: s.record<Kind<"jobCancelRequested">>({
     type: s.literal("jobCancelRequested"),
+    by,
     jobId,
     atMs,
   }),
@@ -130,6 +139,12 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     atMs,
     members: memberList,
     joining: s.optional(member),
+  }),
+  accessChanged: s.record<Kind<"accessChanged">>({
+    type: s.literal("accessChanged"),
+    atMs,
+    change: accessChange,
+    by,
   }),
   reignBegan: s.record<Kind<"reignBegan">>({
     type: s.literal("reignBegan"),

@@ -1,4 +1,13 @@
 export {
+  type ClusterSettings,
+  type CoordinatorSecrets,
+  enrolmentPaths,
+  isJoinRequest,
+  isTokenWish,
+  type JoinAnswer,
+  type JoinRequest,
+} from "./access-messages.js";
+export {
   answersLane,
   type ClientRequest,
   type ClientResult,

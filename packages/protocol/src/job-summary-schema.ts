@@ -38,6 +38,8 @@ const stage = s.record<Stage>({
 export const jobSummary: s.SchemaOf<JobSummary> = s.record<JobSummary>({
   id: s.name,
   name: s.name,
+  owner: s.optional(s.text),
+  stoppedBy: s.optional(s.text),
   state: s.oneOf(["pending", "running", "paused", "committing", "succeeded", "failed", "cancelled"]),
   commit: s.orNull(s.oneOf(["preparing", "decided"])),
   out: s.orNull(s.path),

@@ -264,6 +264,7 @@ export const jobChange: SchemaOf<JobChange> = record<JobChange>({
 
 export const jobSpec: SchemaOf<JobSpec> = record<JobSpec>({
   name,
+  owner: optional(text),
   bundle: digest,
   plan,
   inputs: list(path, inputsMax),

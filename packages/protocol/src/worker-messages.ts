@@ -106,9 +106,14 @@ export type WorkerOrder =
   | { readonly type: "heartbeat" }
   /**
    * Sent after each welcome, and again long before the token expires: the key for checking tokens of other nodes, and
-   * the token with which this worker sends copies of its segments.
+   * the token with which this worker sends copies of its segments. `revoked` has the grants to refuse.
    */
-  | { readonly type: "credentials"; readonly tokenKey: string; readonly segmentsToken: string }
+  | {
+      readonly type: "credentials";
+      readonly tokenKey: string;
+      readonly segmentsToken: string;
+      readonly revoked?: readonly string[];
+    }
   /** `segmentsToken`: with it, a reduce attempt fetches the map outputs of its job from other workers. */
   | { readonly type: "assignTask"; readonly assignment: TaskAssignment; readonly segmentsToken?: string }
   | { readonly type: "stopAttempt"; readonly attempt: AttemptId; readonly reason: StopReason }
@@ -259,6 +264,7 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
     epoch: s.whole,
     tokenKey: s.key,
     segmentsToken: s.text,
+    revoked: s.optional(s.list(s.name)),
   }),
   s.record<FromCoordinator<"assignTask">>({
     type: s.literal("assignTask"),

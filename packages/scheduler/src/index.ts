@@ -25,6 +25,16 @@ export type {
   WorkerInfo,
 } from "./messages/scheduler-input.js";
 export type { AssignedRead, ReplicaTarget, TaskAssignment } from "./messages/task-assignment.js";
+export {
+  type AccessChange,
+  type AccessList,
+  accessEntriesMax,
+  admissionRefusal,
+  type Grant,
+  type Invitation,
+  type InvitedRole,
+  invitedRoles,
+} from "./table/access-list.js";
 export type { Command, JobChange, ManifestSummary, PublishedFile } from "./table/command.js";
 export { JobRecord } from "./table/job-record.js";
 export {

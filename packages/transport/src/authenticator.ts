@@ -2,7 +2,7 @@
  * Identifies peers by the cluster's secret, a signed token, or a certificate of the cluster's authority. `roles.ts`
  * decides what they may do.
  */
-import type { KeyObject } from "node:crypto";
+import { createHash, type KeyObject } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import { TLSSocket } from "node:tls";
 import { isGrantedRole, type Peer } from "./roles.js";
@@ -28,6 +28,7 @@ export class Authenticator {
   readonly #options: AuthenticatorOptions;
   readonly #listeners = new Set<() => void>();
   #secret = unguessable;
+  #revoked: ReadonlySet<string> = new Set();
   #signer: TokenSigner | undefined;
   #key: KeyObject | undefined;
   #formerKey: { readonly key: KeyObject; readonly untilMs: number } | undefined;
@@ -52,6 +53,19 @@ export class Authenticator {
     return () => void this.#listeners.delete(listener);
   }
 
+  /** The grants whose certificates and tokens are refused. */
+  get revoked(): readonly string[] {
+    return [...this.#revoked];
+  }
+
+  /** Replaces the revoked grants, and returns whether there is a new one. */
+  revoke(grants: readonly string[]): boolean {
+    const hasNew = grants.some((grant) => !this.#revoked.has(grant));
+    this.#revoked = new Set(grants);
+    if (hasNew) for (const listener of this.#listeners) listener();
+    return hasNew;
+  }
+
   /** Creates tokens; `undefined` if the secret is not known. */
   get signer(): TokenSigner | undefined {
     return this.#signer;
@@ -74,7 +88,9 @@ export class Authenticator {
    */
   identify(request: Pick<IncomingMessage, "headers" | "socket">, secret?: string): Peer | undefined {
     const shown = bearerOf(request.headers);
-    return shown === undefined ? certificatePeer(request.socket) : this.byToken(shown, secret);
+    if (shown !== undefined) return this.byToken(shown, secret);
+    const peer = certificatePeer(request.socket);
+    return this.#revoked.has(peer?.grant ?? "") ? undefined : peer;
   }
 
   /** Returns the holder of a token; `undefined` if the token is wrong or expired. */
@@ -84,9 +100,9 @@ export class Authenticator {
     // A route with its own secret accepts nothing else.
     if (secret !== undefined || this.#key === undefined) return undefined;
     const claims = verifyToken(shown, this.#key, this.#options.nowMs()) ?? this.#byFormerKey(shown);
-    if (claims === undefined) return undefined;
-    const { role, name, job, expiresMs } = claims;
-    return { role, name, job, expiresMs };
+    if (claims === undefined || this.#revoked.has(claims.grant ?? "")) return undefined;
+    const { role, name, job, grant, expiresMs } = claims;
+    return { role, name, job, grant, expiresMs };
   }
 
   #byFormerKey(shown: string): TokenClaims | undefined {
@@ -96,6 +112,11 @@ export class Authenticator {
     if (claims?.role !== "segments") return undefined;
     return { ...claims, expiresMs: Math.min(claims.expiresMs, untilMs) };
   }
+}
+
+/** Names a public key, given as an uncompressed point. The id stays the same when its certificate is renewed. */
+export function grantOf(point: Uint8Array): string {
+  return createHash("sha256").update(point).digest("hex").slice(0, 32);
 }
 
 /** Returns the token of a request. The scheme's name may have any case (RFC 9110, 11.1). */
@@ -109,11 +130,14 @@ export function bearerOf({ authorization }: IncomingMessage["headers"]): string 
  */
 function certificatePeer(socket: IncomingMessage["socket"]): Peer | undefined {
   if (!(socket instanceof TLSSocket) || !socket.authorized || socket.destroyed) return undefined;
-  const { subject, valid_to: validTo } = socket.getPeerCertificate();
+  const { subject, valid_to: validTo, pubkey } = socket.getPeerCertificate();
   if (subject === undefined || !isGrantedRole(subject.OU)) return undefined;
   const expiresMs = Date.parse(validTo);
+  // A connection may have been kept open since the handshake.
+  if (expiresMs <= Date.now()) return undefined;
   return {
     role: subject.OU,
+    grant: pubkey && grantOf(pubkey),
     name: typeof subject.CN === "string" ? subject.CN : undefined,
     expiresMs: Number.isNaN(expiresMs) ? undefined : expiresMs,
   };

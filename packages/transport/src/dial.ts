@@ -88,7 +88,7 @@ export function dial<In, Out>(
           ? new FanfoldError(
               "UNAUTHORIZED",
               response.statusCode === 401
-                ? `${options.url} refused the token (HTTP 401): ${tokenRefusalText(options.token, Date.parse(response.headers.date ?? ""), Date.now())}.`
+                ? `${options.url} refused the ${refusalOf(options, Date.parse(response.headers.date ?? ""))}.`
                 : `${options.url} refused (HTTP 403): the token's role may not do this, or the name is not one it goes by.`,
             )
           : new FanfoldError(
@@ -106,6 +106,12 @@ export function dial<In, Out>(
       });
     });
   });
+}
+
+function refusalOf({ token }: DialOptions, theirMs: number): string {
+  return token === ""
+    ? "certificate (HTTP 401): it was revoked, has expired, or is of another cluster"
+    : `token (HTTP 401): ${tokenRefusalText(token, theirMs, Date.now())}`;
 }
 
 function identityCheck({ tls, believedRole }: DialOptions): typeof checkServerIdentity {

@@ -1,5 +1,5 @@
 export { AddressBook, hostOfUrl, isWildcardUrl, type MemberMemory, processMemory } from "./address-book.js";
-export { Authenticator } from "./authenticator.js";
+export { Authenticator, grantOf } from "./authenticator.js";
 export { dial, webSocketUrl } from "./dial.js";
 export { type FolderLock, lockFolder } from "./folder-lock.js";
 export { hostNameOf, isLoopback, isOwnHost } from "./host-header.js";
@@ -33,4 +33,4 @@ export {
   systemSurroundings,
 } from "./surroundings.js";
 export { certificatesIn, securedBy, type TlsIdentity } from "./tls-identity.js";
-export { createToken } from "./token.js";
+export { createToken, isSameToken } from "./token.js";

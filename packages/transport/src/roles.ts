@@ -46,6 +46,8 @@ export interface Peer {
   readonly name: string | undefined;
   /** The one job that the token is for, where it says so. */
   readonly job?: string | undefined;
+  /** The key to which its certificate or token was given, by which it can be revoked. */
+  readonly grant?: string | undefined;
   /** When the token ends, in milliseconds since 1970. */
   readonly expiresMs: number | undefined;
 }

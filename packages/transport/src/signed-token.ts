@@ -21,6 +21,8 @@ export interface TokenClaims {
   readonly name: string | undefined;
   /** The only job whose map outputs it gives access to; `undefined` for all jobs. */
   readonly job: string | undefined;
+  /** It is revoked together with this grant. */
+  readonly grant?: string | undefined;
   readonly issuedMs: number;
   readonly expiresMs: number;
   /** The unique id of this token. */
@@ -33,6 +35,7 @@ export interface TokenRequest {
   readonly name?: string;
   /** For the role `segments`: restricts the token to this job. */
   readonly job?: string;
+  readonly grant?: string | undefined;
   readonly nowMs: number;
 }
 
@@ -60,14 +63,14 @@ export class TokenSigner {
   }
 
   /** Creates a token. @throws `USAGE` for a time that is not from 1 s to 366 days */
-  create({ role, ttlMs, name, job, nowMs }: TokenRequest): string {
+  create({ role, ttlMs, name, job, grant, nowMs }: TokenRequest): string {
     if (!(ttlMs >= 1_000 && ttlMs <= tokenTtlMaxMs)) {
       throw new FanfoldError("USAGE", "A token is good for 1 second to 366 days.");
     }
     const iat = Math.floor(nowMs / 1_000);
     const exp = Math.floor((nowMs + ttlMs) / 1_000);
     const narrow = { ...(name === undefined ? {} : { sub: name }), ...(job === undefined ? {} : { job }) };
-    const claims = { iss: "fanfold", role, ...narrow, iat, exp };
+    const claims = { iss: "fanfold", role, ...narrow, grant, iat, exp };
     const signed = `${headerText}.${encode({ ...claims, jti: randomUUID() })}`;
     return `${signed}.${sign(null, Buffer.from(signed), this.#key).toString("base64url")}`;
   }
@@ -104,7 +107,7 @@ export function looksSigned(token: string): boolean {
 export function readToken(token: string): TokenClaims {
   const [header, payload] = token.length > tokenCharsMax ? [] : token.split(".");
   const claims = header === undefined ? undefined : decode(payload ?? "");
-  const { role, sub, job, iat, exp, jti, iss } = claims ?? {};
+  const { role, sub, job, grant, iat, exp, jti, iss } = claims ?? {};
   const isSound =
     iss === "fanfold" &&
     isGrantedRole(role) &&
@@ -112,9 +115,18 @@ export function readToken(token: string): TokenClaims {
     Number.isSafeInteger(exp) &&
     typeof jti === "string" &&
     isNameOrNone(sub) &&
+    isNameOrNone(grant) &&
     isNameOrNone(job);
   if (!isSound) throw new FanfoldError("UNAUTHORIZED", "This is no signed token of Fanfold.");
-  return { role, name: sub, job, issuedMs: Number(iat) * 1_000, expiresMs: Number(exp) * 1_000, id: jti };
+  return {
+    role,
+    name: sub,
+    job,
+    grant,
+    issuedMs: Number(iat) * 1_000,
+    expiresMs: Number(exp) * 1_000,
+    id: jti,
+  };
 }
 
 /** A holder of the secret may create tokens with other tools, so tokens without an end are refused. */

@@ -1,15 +1,19 @@
 /** `fanfold coordinator`: runs a coordinator until it is stopped. */
 import { isIP } from "node:net";
 import { join, resolve } from "node:path";
-import { Coordinator, hasMembers, replicasMax } from "@fanfold/coordinator";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Coordinator, hasMembers, type NodeLog, replicasMax } from "@fanfold/coordinator";
 import { FanfoldError } from "@fanfold/job";
 import { Monitor, RecentLines } from "@fanfold/monitor";
 import type { ClusterMembers } from "@fanfold/protocol";
 import { isWildcardUrl, looksSigned, type Surroundings, webSocketUrl } from "@fanfold/transport";
 import { CoordinatorClient } from "fanfold";
-import { clusterOf } from "../ask-leader.js";
+import { ask, clusterOf } from "../ask-leader.js";
 import { Credentials } from "../credentials.js";
 import { createLog, untilSignalled } from "../daemon-process.js";
+import { issuerIn } from "../joining/issuer.js";
+import { chosenOptions, type Joined, joinedIn, listenerFor } from "../joining/joined-daemon.js";
+import { keepRenewed, renew } from "../joining/renewal.js";
 import { checkAddress } from "../open-address.js";
 import { type Address, urlOf } from "../option-values.js";
 import { pageDir } from "../page-dir.js";
@@ -19,6 +23,7 @@ import { hasChosenToken, readToken } from "../token-file.js";
 
 export interface CoordinatorCommandOptions extends TlsOptions {
   readonly insecure: boolean;
+  readonly protectJobs: boolean;
   readonly hostName: readonly string[];
   readonly listen: { readonly host: string; readonly port: number };
   readonly id: string;
@@ -31,7 +36,71 @@ export interface CoordinatorCommandOptions extends TlsOptions {
   readonly json: boolean;
 }
 
-export async function coordinator(options: CoordinatorCommandOptions): Promise<void> {
+const addPauseMs = 500;
+const membersPollMs = 60_000;
+
+export async function coordinator(given: CoordinatorCommandOptions): Promise<void> {
+  const joined = joinedIn(given, "coordinator");
+  await run(joined === undefined ? given : await optionsOfJoined(given, joined), joined);
+}
+
+async function optionsOfJoined(
+  given: CoordinatorCommandOptions,
+  { folder, identity }: Joined,
+): Promise<CoordinatorCommandOptions> {
+  const stored = identity.options as Partial<CoordinatorCommandOptions> & { readonly advertise: Address };
+  const { advertise = stored.advertise } = given;
+  if (urlOf(advertise) !== urlOf(stored.advertise)) {
+    const others = identity.coordinators.filter((url) => url !== schemed(urlOf(stored.advertise), true));
+    const coordinators = [schemed(urlOf(advertise), true), ...others];
+    folder.update({ coordinators, options: { ...stored, advertise } });
+    await renew(folder, []);
+  }
+  await keepRenewed(folder, {
+    urls: () => [],
+    onFailure: ({ message }) => process.emitWarning(message, "FanfoldWarning"),
+  });
+  // A coordinator whose log is lost must not found a second cluster.
+  const hasOthers = identity.isNewcomer !== undefined || identity.coordinators.length > 1;
+  const entry = hasOthers && !hasMembers(given.dataDir) ? { join: identity.coordinators } : {};
+  const defaults = {
+    listen: listenerFor(advertise),
+    protectJobs: identity.settings?.protectsJobs ?? false,
+    ...entry,
+  };
+  return { ...given, ...defaults, ...stored, ...folder.options, ...chosenOptions(given), id: identity.name };
+}
+
+/** Makes a coordinator that has joined by invitation a member, and keeps the list of the others in its folder current. */
+async function settleIn(
+  { folder, identity }: Joined,
+  options: CoordinatorCommandOptions,
+  log: NodeLog,
+): Promise<void> {
+  const add = { id: options.id, url: schemed(urlOf(options.advertise ?? options.listen), true) };
+  for (let told = ""; ; await sleep(told === "" ? membersPollMs : addPauseMs, undefined, { ref: false })) {
+    const { coordinators, isNewcomer } = folder.identity ?? identity;
+    const target = { ...options, coordinators };
+    try {
+      if (isNewcomer === true) {
+        await ask(target, (client) => client.request({ type: "changeMembers", change: { add } }));
+        folder.update({ isNewcomer: false });
+        log.info({}, "this coordinator is a member now");
+      }
+      const urls = (await ask(target, clusterOf)).replicas.map(({ url }) => url);
+      if (urls.join() !== coordinators.join()) folder.update({ coordinators: urls });
+      told = "";
+    } catch (error) {
+      const { message } = error as Error;
+      if (isNewcomer === true && message !== told)
+        log.warn({}, `this coordinator is not a member yet: ${message}`);
+      told = message;
+    }
+  }
+}
+
+/** Returns the secret, and a warning about the address. @throws `USAGE` */
+function checkedAccess(options: CoordinatorCommandOptions): { token: string; warning: string | undefined } {
   const tls = tlsIdentityOf(options);
   const warning = checkAddress(options.listen.host, {
     hasToken: hasChosenToken(options.tokenFile),
@@ -43,6 +112,11 @@ export async function coordinator(options: CoordinatorCommandOptions): Promise<v
     const message = "A coordinator needs the cluster's secret itself: tokens for one role are made of it.";
     throw new FanfoldError("USAGE", message);
   }
+  return { token, warning };
+}
+
+async function run(options: CoordinatorCommandOptions, joined: Joined | undefined): Promise<void> {
+  const { token, warning } = checkedAccess(options);
   const lines = new RecentLines();
   const log = await createLog("coordinator", options.json, lines);
   if (warning !== undefined) log.warn({}, warning);
@@ -69,11 +143,17 @@ export async function coordinator(options: CoordinatorCommandOptions): Promise<v
   }
   const elsewhere = addressElsewhere(options.listen.host, peers?.get(options.id) ?? urlOf(options.listen));
   if (elsewhere !== undefined) log.warn({ id: options.id }, elsewhere);
-  const url = options.advertise && schemed(urlOf(options.advertise), tls?.cert !== undefined);
+  const url = options.advertise && schemed(urlOf(options.advertise), options.tlsCert !== undefined);
   const asks = entry.join && (() => membersToJoin(entry, token, surroundings));
   const replica = { id: options.id, peers, url, join: asks, dataDir: resolve(options.dataDir) };
   const started = await Coordinator.start(
-    { ...options.listen, token, hostNames: [options.listen.host, ...options.hostName], replica },
+    {
+      ...options.listen,
+      token,
+      hostNames: [options.listen.host, ...options.hostName],
+      replica,
+      protectsJobs: options.protectJobs,
+    },
     {
       log,
       surroundings,
@@ -86,12 +166,14 @@ export async function coordinator(options: CoordinatorCommandOptions): Promise<v
         expiries,
         tls: credentials.tls,
       }),
+      issuer: joined?.identity.settings && issuerIn(joined.folder, joined.identity.settings),
       onFatal: (error) => fail(error),
       onRemoved: () => onRemoved(),
     },
   );
   credentials.onRenewed(() => started.renewSecret(credentials.token));
   log.info({ url: started.url, page: `${started.url.replace(/^ws/, "http")}/` }, "coordinator is listening");
+  if (joined !== undefined) void settleIn(joined, options, log);
   const signal = await Promise.race([signalled, failed, removed]);
   if (signal === "removed")
     log.warn({}, "this coordinator was removed from its cluster: its data folder can be deleted");

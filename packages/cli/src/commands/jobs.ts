@@ -35,10 +35,11 @@ export async function listJobs(options: JobCommandOptions): Promise<void> {
     const done = job.stages.reduce((sum, stage) => sum + stage.done, 0);
     const age = `${durationText(Date.now() - job.times.submittedMs)} ago`;
     const state = job.keptUntilMs === undefined ? job.state : `${job.state}, can resume`;
-    return [job.id, job.name, state, `${done}/${tasks}`, durationText(ageMs(job)), age];
+    const who = `${job.owner ?? "-"}${job.stoppedBy === undefined ? "" : ` (stopped by ${job.stoppedBy})`}`;
+    return [job.id, job.name, state, `${done}/${tasks}`, durationText(ageMs(job)), age, who];
   });
   process.stdout.write(
-    `${terminalSafe(columns(["ID", "NAME", "STATE", "TASKS", "TIME", "SUBMITTED"], rows))}\n`,
+    `${terminalSafe(columns(["ID", "NAME", "STATE", "TASKS", "TIME", "SUBMITTED", "OWNER"], rows))}\n`,
   );
 }
 
@@ -140,6 +141,8 @@ function statusText(job: JobSummary): string {
       `  ${terminalSafe(stepName(stage)).padEnd(width)} ${stage.done}/${stage.tasks} done, ${stage.running} running, ${records} records in${setbackText(stage)}`,
     );
   }
+  if (job.owner !== undefined) lines.push(`  owner: ${job.owner}`);
+  if (job.stoppedBy !== undefined) lines.push(`  stopped by: ${job.stoppedBy}`);
   for (const warning of job.warnings ?? []) lines.push(`  warning: ${warning}`);
   if (job.skippedRecords > 0) lines.push(`  skipped ${countText(job.skippedRecords)} bad records`);
   if (job.error !== null) lines.push(`  error ${job.error.code}: ${job.error.message}`);

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { text } from "node:stream/consumers";
 import { FanfoldError } from "@fanfold/job";
+import { enrolmentPaths } from "@fanfold/protocol";
 import {
   Authenticator,
   type GrantedRole,
@@ -10,8 +11,12 @@ import {
   TokenSigner,
 } from "@fanfold/transport";
 import { durationText } from "../figures.js";
+import { knownCoordinators, loginFor, loginOptions } from "../joining/current-login.js";
+import { enquire } from "../joining/enrolment-client.js";
+import type { IdentityFolder } from "../joining/identity-folder.js";
 import { printJson } from "../json-answer.js";
 import { terminalSafe } from "../terminal-safe.js";
+import { tlsIdentityOf } from "../tls-options.js";
 import { hasChosenToken, readToken } from "../token-file.js";
 
 export interface TokenCreateOptions {
@@ -26,17 +31,17 @@ export interface TokenCreateOptions {
 const namePattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/;
 
 /** @throws `USAGE` if the cluster's secret is not available */
-export function createSignedToken({ role, ttl, name, tokenFile, json }: TokenCreateOptions): void {
-  if (name !== undefined && !namePattern.test(name)) {
+export async function createSignedToken(options: TokenCreateOptions): Promise<void> {
+  const { role, json } = options;
+  if (options.name !== undefined && !namePattern.test(options.name)) {
     throw new FanfoldError("USAGE", "--name must be letters, digits, '.', '_' or '-', at most 100.");
   }
-  const secret = readToken(tokenFile);
-  if (looksSigned(secret)) {
-    throw new FanfoldError("USAGE", "Tokens are made of the cluster's secret, and this is a token itself.");
-  }
-  const request = { role, ttlMs: ttl, nowMs: Date.now() };
-  const token = new TokenSigner(secret).create(name === undefined ? request : { ...request, name });
-  const { expiresMs } = readClaims(token);
+  const login = loginFor(options);
+  const token =
+    login === undefined || login.has("secret")
+      ? signedToken(options, readToken(login?.path("secret") ?? options.tokenFile))
+      : await tokenOfLogin(options, login);
+  const { name, expiresMs } = readClaims(token);
   if (json) printJson({ token, role, name: name ?? null, expiresMs });
   else {
     process.stdout.write(`${token}\n`);
@@ -44,6 +49,26 @@ export function createSignedToken({ role, ttl, name, tokenFile, json }: TokenCre
       `For ${role}${name === undefined ? "" : ` ${name}`}, until ${new Date(expiresMs).toISOString()}.\n`,
     );
   }
+}
+
+function signedToken({ role, ttl, name }: TokenCreateOptions, secret: string): string {
+  if (looksSigned(secret)) {
+    throw new FanfoldError("USAGE", "Tokens are made of the cluster's secret, and this is a token itself.");
+  }
+  const request = { role, ttlMs: ttl, nowMs: Date.now() };
+  return new TokenSigner(secret).create(name === undefined ? request : { ...request, name });
+}
+
+/** A person without the secret gets a token in their own name from a coordinator. */
+async function tokenOfLogin({ role, ttl, name }: TokenCreateOptions, login: IdentityFolder): Promise<string> {
+  if (name !== undefined && name !== login.identity?.name)
+    throw new FanfoldError(
+      "USAGE",
+      `You are logged in as ${login.identity?.name}, and get tokens only in that name.`,
+    );
+  const tls = tlsIdentityOf(await loginOptions({})) ?? {};
+  const enquiry = { urls: knownCoordinators(login), path: enrolmentPaths.token, body: { role, ttlMs: ttl } };
+  return (await enquire<{ readonly token: string }>({ ...enquiry, tls, patienceMs: 0 })).token;
 }
 
 /** @throws `UNAUTHORIZED` if the text is not a token */

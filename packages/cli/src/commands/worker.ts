@@ -1,7 +1,10 @@
 /** `fanfold worker`: runs a worker until it is stopped. After a SIGTERM it first finishes its tasks. */
 import { hostname } from "node:os";
 import { join, resolve } from "node:path";
+import type { NodeLog } from "@fanfold/coordinator";
+import { FanfoldError } from "@fanfold/job";
 import { RecentLines, WorkerMonitor } from "@fanfold/monitor";
+import { AddressBook, isWildcardUrl } from "@fanfold/transport";
 import {
   availableCores,
   DiskWatch,
@@ -13,9 +16,18 @@ import {
 import { CoordinatorClient } from "fanfold";
 import { Credentials } from "../credentials.js";
 import { createLog, untilSignalled } from "../daemon-process.js";
+import {
+  addressTowards,
+  chosenOptions,
+  type Joined,
+  joinedIn,
+  listenerFor,
+} from "../joining/joined-daemon.js";
+import { hasExpired, keepRenewed } from "../joining/renewal.js";
 import { printJson } from "../json-answer.js";
 import { memberMemoryIn } from "../member-memory.js";
 import { checkAddress } from "../open-address.js";
+import { urlOf } from "../option-values.js";
 import { type ClusterOptions, targetOf } from "../target.js";
 import { tlsIdentityOf } from "../tls-options.js";
 import { hasChosenToken } from "../token-file.js";
@@ -39,11 +51,36 @@ export interface WorkerCommandOptions extends ClusterOptions {
   readonly json: boolean;
 }
 
-export async function worker(options: WorkerCommandOptions): Promise<void> {
-  if (options.drain !== undefined) {
-    await drainOther(options.drain, options);
-    return;
-  }
+export async function worker(given: WorkerCommandOptions): Promise<void> {
+  if (given.drain !== undefined) return await drainOther(given.drain, given);
+  const joined = joinedIn(given, "worker");
+  await run(joined === undefined ? given : await optionsOfJoined(given, joined), joined);
+}
+
+/** The address is found anew at each start, because a laptop's changes. @throws `UNAUTHORIZED` */
+async function optionsOfJoined(
+  given: WorkerCommandOptions,
+  { folder, identity }: Joined,
+): Promise<WorkerCommandOptions> {
+  if (hasExpired(folder))
+    throw new FanfoldError(
+      "UNAUTHORIZED",
+      `The certificate in ${folder.dir} has expired. Run fanfold join again, with a new invitation.`,
+    );
+  const { name, coordinators } = identity;
+  const chosen = { ...(identity.options as Partial<WorkerCommandOptions>), ...chosenOptions(given) };
+  const host = (await addressTowards(coordinators)) ?? hostname();
+  const {
+    listen = listenerFor({
+      host,
+      port: Number(/^(?:[^:]+|\[.*\]):(\d+)$/.exec(chosen.advertise ?? "")?.[1] ?? 0),
+    }),
+  } = chosen;
+  const advertised = isWildcardUrl(urlOf(listen)) ? { advertise: host } : {};
+  return { ...given, coordinators, listen, ...advertised, ...folder.options, ...chosen, name };
+}
+
+async function run(options: WorkerCommandOptions, joined: Joined | undefined): Promise<void> {
   const tls = tlsIdentityOf(options);
   const warning = checkAddress(options.listen.host, {
     // A certificate identifies the worker as well as a token.
@@ -54,8 +91,11 @@ export async function worker(options: WorkerCommandOptions): Promise<void> {
   const lines = new RecentLines();
   const log = await createLog("worker", options.json, lines);
   if (warning !== undefined) log.warn({}, warning);
-  const { coordinators, token } = targetOf(options);
+  const { coordinators, token: own } = targetOf(options);
+  // A token in the environment may be that of another cluster.
+  const token = joined === undefined ? own : "";
   const dataDir = resolve(options.dataDir);
+  if (joined !== undefined) renewInBackground(joined, dataDir, log);
   const credentials = new Credentials(options, token, log);
   credentials.watch();
   const surroundings = { ...credentials.surroundings, members: memberMemoryIn(join(dataDir, "members")) };
@@ -104,6 +144,14 @@ export async function worker(options: WorkerCommandOptions): Promise<void> {
   await Promise.race([daemon.drain(options.drainTimeout), untilSignalled()]);
   disk.close();
   await daemon.close();
+}
+
+function renewInBackground({ folder, identity }: Joined, dataDir: string, log: NodeLog): void {
+  const memory = memberMemoryIn(join(dataDir, "members"));
+  void keepRenewed(folder, {
+    urls: () => new AddressBook(identity.coordinators, memory).urls,
+    onFailure: ({ message }) => log.warn({}, `the certificate was not renewed: ${message}`),
+  });
 }
 
 /**

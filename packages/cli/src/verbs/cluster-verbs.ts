@@ -3,6 +3,7 @@ import { Option } from "commander";
 import {
   collectUrls,
   collectWord,
+  defaultListen,
   parseBytes,
   parseDuration,
   parseListen,
@@ -38,6 +39,29 @@ const coordinatorDir = ofCoordinator(
   true,
 );
 const newMember = ["<member>", "id=host:port of a coordinator that was started with --join"] as const;
+
+/** How a worker runs its tasks. */
+export const taskOptions: readonly Option[] = [
+  ofWorker(option("--slots <n>", "tasks at a time (default: one per core)", parseWhole)),
+  ofWorker(
+    option("--drain-timeout <time>", "how long a draining worker may take (default: 5m)", parseDuration),
+  ),
+  ofWorker(
+    option(
+      "--executor-memory <bytes>",
+      "memory limit of one task's process; one that exceeds it is killed",
+      parseBytes,
+    ),
+  ),
+  new Option(
+    "--pass-env <name>",
+    "environment variable to pass to jobs, besides PATH, HOME and the like; may be repeated",
+  )
+    .argParser(collectWord)
+    .default([], "none"),
+  s3Endpoint,
+  ofWorker(flag("--network-shuffle", "use the network even between workers of one machine")),
+];
 
 export const clusterVerbs: readonly Verb[] = [
   {
@@ -215,7 +239,7 @@ export const clusterVerbs: readonly Verb[] = [
       ),
       ofCoordinator(
         option("--listen <address>", "host:port to listen on", parseListen).default(
-          { host: "127.0.0.1", port: 7101 },
+          defaultListen.coordinator,
           "127.0.0.1:7101",
         ),
       ),
@@ -234,6 +258,7 @@ export const clusterVerbs: readonly Verb[] = [
         ),
       ),
       coordinatorDir,
+      ofCoordinator(flag("--protect-jobs", "let clients cancel, pause and resume only their own jobs")),
       tokenFile,
       ...tlsOptions,
       ...listenerOptions,
@@ -252,14 +277,13 @@ export const clusterVerbs: readonly Verb[] = [
     options: [
       ...clusterOptions,
       ofWorker(option("--name <name>", "name of this worker (default: the host name)")),
-      ofWorker(option("--slots <n>", "tasks at a time (default: one per core)", parseWhole)),
       ofWorker(
         option("--data-dir <dir>", "folder for map outputs and temporary files").default("./fanfold-worker"),
         true,
       ),
       ofWorker(
         option("--listen <address>", "host:port where other workers fetch map outputs", parseListen).default(
-          { host: "127.0.0.1", port: 0 },
+          defaultListen.worker,
           "127.0.0.1, any free port",
         ),
       ),
@@ -267,26 +291,9 @@ export const clusterVerbs: readonly Verb[] = [
         "--drain <name>",
         "instead of starting one: tell the worker of this name or id to finish its tasks and exit",
       ),
-      ofWorker(
-        option("--drain-timeout <time>", "how long a draining worker may take (default: 5m)", parseDuration),
-      ),
       ofWorker(option("--advertise <address>", "host or host:port where other workers reach this one")),
       ...listenerOptions,
-      ofWorker(
-        option(
-          "--executor-memory <bytes>",
-          "memory limit of one task's process; one that exceeds it is killed",
-          parseBytes,
-        ),
-      ),
-      new Option(
-        "--pass-env <name>",
-        "environment variable to pass to jobs, besides PATH, HOME and the like; may be repeated",
-      )
-        .argParser(collectWord)
-        .default([], "none"),
-      s3Endpoint,
-      ofWorker(flag("--network-shuffle", "use the network even between workers of one machine")),
+      ...taskOptions,
       flag("--json", "log as JSON even on a terminal"),
     ],
     examples: ["fanfold worker --name w1 --slots 2 --coordinators ws://127.0.0.1:7101"],

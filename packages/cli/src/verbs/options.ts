@@ -45,11 +45,16 @@ export const tlsOptions: readonly Option[] = [
   settable(option("--tls-key <file>", "private key of the certificate (PEM)"), { isPath: true }),
 ];
 
+export const hostName: Option = new Option(
+  "--host-name <name>",
+  "host name that others reach it by; may be repeated",
+)
+  .argParser(collectWord)
+  .default([], "none");
+
 /** Of processes that others connect to. */
 export const listenerOptions: readonly Option[] = [
-  new Option("--host-name <name>", "host name that others reach it by; may be repeated")
-    .argParser(collectWord)
-    .default([], "none"),
+  hostName,
   settable(flag("--insecure", "allow other machines to connect without a token or TLS")),
 ];
 
@@ -58,7 +63,7 @@ export const clusterOptions: readonly Option[] = [
   settable(
     option(
       "--coordinators <urls>",
-      "coordinators, separated by commas (default: those of cluster up, else ws://127.0.0.1:7101)",
+      "coordinators, separated by commas (default: those of cluster up or login, else ws://127.0.0.1:7101)",
       collectUrls,
     ),
   ),

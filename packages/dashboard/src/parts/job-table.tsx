@@ -53,6 +53,7 @@ const columns: readonly Column<JobSummary>[] = [
     sort: ({ times }) => times.submittedMs,
     isNumber: true,
   },
+  { name: "Owner", show: ({ owner = "" }) => owner, sort: ({ owner = "" }) => owner },
 ];
 
 export function JobTable(props: {

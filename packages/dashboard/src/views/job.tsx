@@ -322,7 +322,12 @@ function Specification({ view }: { readonly view: JobView }): JSX.Element {
           {force ? ", replaces its output" : mode && `, ${mode}`}
         </dd>
         <dt>Submitted</dt>
-        <dd>{timeText(job.times.submittedMs)}</dd>
+        <dd>
+          {timeText(job.times.submittedMs)}
+          {job.owner !== undefined && ` by ${job.owner}`}
+          {job.stoppedBy !== undefined &&
+            `; ${job.state === "cancelled" ? "cancelled" : "paused"} by ${job.stoppedBy}`}
+        </dd>
         {job.times.finishedMs !== null && (
           <>
             <dt>Ended</dt>

@@ -34,7 +34,7 @@ export class Requests {
   }
 
   control(control: Control, atMs: number): void {
-    const { type, requestId, jobId } = control;
+    const { type, requestId, jobId, by } = control;
     const job = this.#table.job(jobId);
     if (job === undefined) {
       const error = { code: "JOB_UNKNOWN", message: `there is no job ${jobId}` } as const;
@@ -44,7 +44,13 @@ export class Requests {
     } else {
       this.#wait(`${commandOf[type]} ${jobId}`, requestId);
       const change = type === "resume" && control.change !== undefined ? { change: control.change } : {};
-      this.#outbox.propose({ type: commandOf[type], jobId, atMs, ...change });
+      this.#outbox.propose({
+        type: commandOf[type],
+        jobId,
+        atMs,
+        ...change,
+        ...(by === undefined ? {} : { by }),
+      });
     }
   }
 

@@ -45,12 +45,14 @@ export type SchedulerInput =
       readonly key?: string;
       readonly spec: JobSpec;
     }
-  | { readonly type: "cancel"; readonly requestId: string; readonly jobId: string }
-  | { readonly type: "pause"; readonly requestId: string; readonly jobId: string }
+  /** `by`: who asks. */
+  | { readonly type: "cancel"; readonly requestId: string; readonly jobId: string; readonly by?: string }
+  | { readonly type: "pause"; readonly requestId: string; readonly jobId: string; readonly by?: string }
   | {
       readonly type: "resume";
       readonly requestId: string;
       readonly jobId: string;
+      readonly by?: string;
       /** Of a failed job that goes on otherwise. */
       readonly change?: JobChange;
     }

@@ -4,6 +4,7 @@
  * command about a job that is unknown or over is legal and changes nothing.
  */
 import type { ErrorReport, Split } from "@fanfold/job";
+import type { AccessChange } from "./access-list.js";
 import type { JobSpec } from "./job-spec.js";
 import type { Roster } from "./roster.js";
 import type { JobStorage } from "./storage-view.js";
@@ -29,12 +30,18 @@ export type Command =
   | JobDiscarded
   | FleetChanged
   | MembersChanged
+  | AccessChanged
   | ReignBegan;
 
 interface JobCommand {
   readonly jobId: string;
   /** Milliseconds since 1970, by the proposing leader's clock. */
   readonly atMs: number;
+}
+
+interface JobRequest extends JobCommand {
+  /** Who has asked for it. */
+  readonly by?: string;
 }
 
 /** Submits a client's job. If a known job has the same `key`, the command refers to that job. */
@@ -91,12 +98,12 @@ export interface OutputsFound extends JobCommand {
   readonly workerId: string;
 }
 
-export interface JobPaused extends JobCommand {
+export interface JobPaused extends JobRequest {
   readonly type: "jobPaused";
 }
 
 /** Continues a paused job, or one that has failed and kept its results. */
-export interface JobResumed extends JobCommand {
+export interface JobResumed extends JobRequest {
   readonly type: "jobResumed";
   /** Of a failed job: what is other than before. */
   readonly change?: JobChange;
@@ -109,7 +116,7 @@ export interface JobChange extends Pick<JobSpec, "bundle" | "plan" | "options"> 
 }
 
 /** Ends the job unless its commit is decided. A failed job loses the results that it has kept. */
-export interface JobCancelRequested extends JobCommand {
+export interface JobCancelRequested extends JobRequest {
   readonly type: "jobCancelRequested";
 }
 
@@ -199,6 +206,15 @@ export interface MembersChanged extends Omit<Roster, "version"> {
   readonly atMs: number;
 }
 
+/** Records an invitation, an admission or a revocation. */
+export interface AccessChanged {
+  readonly type: "accessChanged";
+  readonly atMs: number;
+  readonly change: AccessChange;
+  /** Who has invited or revoked. */
+  readonly by?: string;
+}
+
 /**
  * The first command of a leader's term. When it is decided, so are all proposals of earlier leaders. Its index is the
  * epoch, which no other term can have.
@@ -231,6 +247,7 @@ const commandTypes: { readonly [K in Command["type"]]: true } = {
   jobDiscarded: true,
   fleetChanged: true,
   membersChanged: true,
+  accessChanged: true,
   reignBegan: true,
 };
 

@@ -29,6 +29,8 @@ export class JobRecord {
   splits: Split[] = [];
   partitions = 0;
   storage: JobStorage | undefined = undefined;
+  /** Who has paused or cancelled it. */
+  stoppedBy: string | undefined = undefined;
   stages: StageTable[] = [];
   /** Workers that hold or made something of this job; columns name them by index. */
   readonly workers: string[] = [];

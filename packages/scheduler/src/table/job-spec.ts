@@ -25,6 +25,8 @@ export interface JobSource {
 export interface JobSpec {
   /** Name of the job's definition, for people. */
   readonly name: string;
+  /** Who has submitted it. The leader sets this, whatever the client says. Absent in jobs of earlier builds. */
+  readonly owner?: string;
   /** SHA-256 of the bundled code, in hex. */
   readonly bundle: string;
   readonly plan: Plan;

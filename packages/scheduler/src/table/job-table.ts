@@ -15,6 +15,7 @@ import {
   tasksPerStageMax,
   unfinishedJobsMax,
 } from "../limits.js";
+import { type AccessList, changeAccess, noAccess } from "./access-list.js";
 import {
   type Command,
   isKnownCommand,
@@ -56,6 +57,7 @@ export class JobTable {
   #clusterId: string | null = null;
   #roster: Roster | undefined = undefined;
   #formerClusters: readonly string[] = [];
+  #access: AccessList = noAccess;
   /** Checksums and sizes of jobs that cannot change any more, so that a long history costs little. */
   readonly #measures: WeakMap<JobRecord, JobMeasure> = new WeakMap();
 
@@ -94,6 +96,11 @@ export class JobTable {
   /** `undefined` until a leader has logged it, as in the logs of earlier formats. */
   get roster(): Roster | undefined {
     return this.#roster;
+  }
+
+  /** A new object after each change. */
+  get access(): AccessList {
+    return this.#access;
   }
 
   /** Ids of the workers that were connected according to the log. */
@@ -161,6 +168,7 @@ export class JobTable {
       finished: [...this.#finished],
       ...(this.#roster === undefined ? {} : { roster: this.#roster }),
       ...(this.#formerClusters.length === 0 ? {} : { formerClusters: this.#formerClusters }),
+      ...(this.#access === noAccess ? {} : { access: this.#access }),
     };
   }
 
@@ -170,6 +178,7 @@ export class JobTable {
     const table = new JobTable();
     table.#clusterId = snapshot.clusterId;
     table.#roster = snapshot.roster;
+    table.#access = snapshot.access ?? noAccess;
     table.#formerClusters = snapshot.formerClusters ?? [];
     for (const workerId of snapshot.fleet) table.#fleet.add(workerId);
     for (const taken of snapshot.jobs) {
@@ -225,6 +234,9 @@ export class JobTable {
         this.#roster = { version: (this.#roster?.version ?? 0) + 1, ...roster };
         break;
       }
+      case "accessChanged":
+        this.#access = changeAccess(this.#access, command.change, command.atMs);
+        break;
       case "reignBegan":
         this.#clusterId ??= command.clusterId;
         break;
@@ -318,6 +330,7 @@ type JobCommand = Exclude<
   | { type: "participantAborted" }
   | { type: "fleetChanged" }
   | { type: "membersChanged" }
+  | { type: "accessChanged" }
   | { type: "reignBegan" }
 >;
 
@@ -346,6 +359,8 @@ function applyToJob(job: JobRecord, command: JobCommand, events: TableEvent[]): 
       if (command.type === "jobPrepareBegan") job.preparedMs = command.atMs;
       if (command.type === "jobCommitDecided") job.committedMs = command.atMs;
       if (command.type === "jobPublished") job.manifest = command.manifest;
+      if (command.type === "jobPaused" || command.type === "jobCancelRequested") job.stoppedBy = command.by;
+      if (command.type === "jobResumed") job.stoppedBy = undefined;
       job.changeState(state, command.atMs, events);
     }
   }

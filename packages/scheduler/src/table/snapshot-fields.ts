@@ -11,8 +11,12 @@ import {
   tableFormatsRead,
 } from "./table-snapshot.js";
 
-const tableOptions: { readonly [K in TableOption]: true } = { roster: true, formerClusters: true };
-type TableOption = "roster" | "formerClusters";
+const tableOptions: { readonly [K in TableOption]: true } = {
+  roster: true,
+  formerClusters: true,
+  access: true,
+};
+type TableOption = "roster" | "formerClusters" | "access";
 
 const tableFields: { readonly [K in keyof Omit<TableSnapshot, TableOption>]: true } = {
   version: true,
@@ -51,8 +55,9 @@ const jobOptionalFields: { readonly [K in JobOption]: true } = {
   firstVersion: true,
   publicationRound: true,
   storage: true,
+  stoppedBy: true,
 };
-type JobOption = "isKept" | "warnings" | "firstVersion" | "publicationRound" | "storage";
+type JobOption = "isKept" | "warnings" | "firstVersion" | "publicationRound" | "storage" | "stoppedBy";
 
 const stageFields: { readonly [K in keyof Required<Omit<StageSnapshot, StageOption>>]: true } = {
   tasks: true,

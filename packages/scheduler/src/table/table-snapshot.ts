@@ -3,6 +3,7 @@
  * bytes, so the snapshot of 200,000 tasks is a few large values instead of millions of small ones.
  */
 import type { ErrorReport, Split } from "@fanfold/job";
+import type { AccessList } from "./access-list.js";
 import type { ManifestSummary, PublishedFile } from "./command.js";
 import { JobRecord } from "./job-record.js";
 import type { JobSpec, JobState } from "./job-spec.js";
@@ -21,8 +22,8 @@ import type { OutputFile, SkippedRecords } from "./task-result.js";
 export const tableFormat = 5;
 /**
  * Formats that are read. What format 4 has besides is optional, and its absence means what format 3 meant: plans of pipelines, and stages
- * that were skipped, whose outputs were dropped, or whose partitions were cut. Format 5 adds the roster, former clusters and a job's
- * storage, also as optional fields.
+ * that were skipped, whose outputs were dropped, or whose partitions were cut. Format 5 adds the roster, former clusters, the access list, and a job's
+ * storage and owner, also as optional fields.
  */
 export const tableFormatsRead: readonly number[] = [3, 4, tableFormat];
 
@@ -36,6 +37,7 @@ export interface TableSnapshot {
   readonly jobs: readonly JobSnapshot[];
   readonly finished: readonly string[];
   readonly roster?: Roster;
+  readonly access?: AccessList;
   readonly formerClusters?: readonly string[];
 }
 
@@ -68,6 +70,7 @@ export interface JobSnapshot {
   readonly warnings?: readonly (readonly [topic: string, text: string])[];
   readonly publicationRound?: number;
   readonly storage?: JobStorage;
+  readonly stoppedBy?: string;
 }
 
 export interface StageSnapshot {
@@ -144,6 +147,7 @@ export function takeJob(job: JobRecord): JobSnapshot {
     ...(job.firstVersion === 0 ? {} : { firstVersion: job.firstVersion }),
     ...(job.publicationRound === 0 ? {} : { publicationRound: job.publicationRound }),
     ...(job.storage === undefined ? {} : { storage: job.storage }),
+    ...(job.stoppedBy === undefined ? {} : { stoppedBy: job.stoppedBy }),
   };
 }
 
@@ -171,6 +175,7 @@ export function restoreJob(taken: JobSnapshot): JobRecord {
   job.firstVersion = taken.firstVersion ?? 0;
   job.publicationRound = taken.publicationRound ?? 0;
   job.storage = taken.storage;
+  job.stoppedBy = taken.stoppedBy;
   return job;
 }
 

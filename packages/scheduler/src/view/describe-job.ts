@@ -16,6 +16,8 @@ export function describeJob(job: JobRecord, live: readonly StageRun[] = []): Job
   return {
     id: job.id,
     name: job.spec.name,
+    ...(job.spec.owner === undefined ? {} : { owner: job.spec.owner }),
+    ...(job.stoppedBy === undefined ? {} : { stoppedBy: job.stoppedBy }),
     state: shownState(job.state),
     commit: commitStep(job.state),
     out: job.spec.out,

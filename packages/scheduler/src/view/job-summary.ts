@@ -12,6 +12,10 @@ export type CommitStep = "preparing" | "decided";
 export interface JobSummary {
   readonly id: string;
   readonly name: string;
+  /** Who has submitted it; absent in an embedded cluster, and for jobs of earlier builds. */
+  readonly owner?: string;
+  /** Who has paused or cancelled it. */
+  readonly stoppedBy?: string;
   readonly state: ShownJobState;
   /** `null` in any state but `committing`. */
   readonly commit: CommitStep | null;

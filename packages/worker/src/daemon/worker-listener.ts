@@ -45,7 +45,12 @@ export class WorkerListener {
   }
 
   /** Stores the credentials that a leader has sent. */
-  take(credentials: { readonly tokenKey: string; readonly segmentsToken: string }): void {
+  take(credentials: {
+    readonly tokenKey: string;
+    readonly segmentsToken: string;
+    readonly revoked?: readonly string[];
+  }): void {
+    this.#authenticator.revoke(credentials.revoked ?? []);
     this.#authenticator.learnKey(credentials.tokenKey);
     this.#segmentsToken = credentials.segmentsToken;
   }

@@ -1,0 +1,32 @@
+/** The text of an invitation: `fanfold1.ROLE.ID.SECRET.AUTHORITY`. The last part is the SHA-256 of the cluster's root certificate. */
+import { createHash, X509Certificate } from "node:crypto";
+import { FanfoldError } from "@fanfold/job";
+import { type InvitedRole, invitedRoles } from "@fanfold/scheduler";
+
+export interface InvitationText {
+  /** It only chooses the daemon to run. The cluster takes the role from its own record. */
+  readonly role: InvitedRole;
+  readonly id: string;
+  readonly secret: string;
+  readonly authority: string;
+}
+
+export function formatInvitation({ role, id, secret, authority }: InvitationText): string {
+  return ["fanfold1", role, id, secret, authority].join(".");
+}
+
+/** @throws `INVITATION_REFUSED` */
+export function parseInvitation(text: string): InvitationText {
+  const [, given, id = "", secret = "", authority = ""] =
+    /^fanfold1\.([a-z-]+)\.(\w{1,40})\.([\w-]{43})\.([\w-]{43})$/.exec(text.trim()) ?? [];
+  const role = invitedRoles.find((each) => each === given);
+  if (role !== undefined) return { role, id, secret, authority };
+  const message =
+    "This is not a whole invitation. It is the one line that fanfold cluster invite prints, and begins with fanfold1.";
+  throw new FanfoldError("INVITATION_REFUSED", message);
+}
+
+/** Takes a certificate as PEM or DER. */
+export function fingerprintOf(certificate: string | Buffer): string {
+  return createHash("sha256").update(new X509Certificate(certificate).raw).digest("base64url");
+}

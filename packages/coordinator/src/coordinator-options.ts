@@ -1,0 +1,40 @@
+/** The options and dependencies of a coordinator. */
+import type { Surroundings } from "@fanfold/transport";
+import type { Issuer } from "./enrolment.js";
+import type { LogFiles } from "./log-files.js";
+import type { NodeLog } from "./ports.js";
+import type { ReplicaPlace } from "./starting-members.js";
+import type { CoordinatorWatcher } from "./watcher.js";
+
+export interface CoordinatorOptions {
+  /** Default: loopback and any free port. */
+  readonly host?: string;
+  readonly port?: number;
+  /** The cluster's secret. Tokens for single roles are derived from it. */
+  readonly token: string;
+  /** Host names that clients may use, besides loopback, bare addresses, and the replica's own address. */
+  readonly hostNames?: readonly string[];
+  /** The other replicas. Without them, the job table exists only in this process' memory. */
+  readonly replica?: ReplicaPlace;
+  /** Clients may cancel, pause and resume only their own jobs. */
+  readonly protectsJobs?: boolean;
+  readonly heartbeatIntervalMs?: number;
+  readonly leaseMs?: number;
+  readonly reconnectGraceMs?: number;
+}
+
+export interface CoordinatorDependencies {
+  readonly log: NodeLog;
+  /** Default: those of this machine. */
+  readonly surroundings?: Surroundings;
+  /** Opens the folder of the replica's log. Default: on this machine's disk. */
+  openFiles?(dir: string): Promise<LogFiles>;
+  /** Without it, the cluster has no invitations. */
+  readonly issuer?: Issuer | undefined;
+  /** Serves the page, metrics and traces. */
+  readonly watcher?: CoordinatorWatcher;
+  /** Called when the log cannot be written any more. The process must end. */
+  onFatal(error: Error): void;
+  /** Called when the other members have removed this one. The process should end. */
+  onRemoved?(): void;
+}

@@ -1,0 +1,108 @@
+/**
+ * Invitations, and the machines and people that were admitted by them. The log has no secret: an invitation is known by the
+ * hash of its secret, and a grant by the hash of its public key.
+ */
+
+export const invitedRoles = ["coordinator", "worker", "client", "read-only"] as const;
+
+export type InvitedRole = (typeof invitedRoles)[number];
+
+export interface Invitation {
+  readonly id: string;
+  readonly role: InvitedRole;
+  /** SHA-256, in hex. */
+  readonly secretHash: string;
+  readonly expiresMs: number;
+  /** The only name that it admits. It may be in use already. */
+  readonly name?: string;
+  /** Absent if there is no limit. */
+  readonly usesLeft?: number;
+  readonly revokedMs?: number;
+}
+
+/** One key that may have certificates. */
+export interface Grant {
+  readonly id: string;
+  readonly role: InvitedRole;
+  readonly name: string;
+  readonly invitation: string;
+  readonly joinedMs: number;
+  readonly revokedMs?: number;
+}
+
+export interface AccessList {
+  readonly invitations: readonly Invitation[];
+  readonly grants: readonly Grant[];
+}
+
+export type AccessChange =
+  | { readonly type: "invited"; readonly invitation: Invitation }
+  | { readonly type: "admitted"; readonly grant: Grant }
+  /** Ids of invitations and grants. */
+  | { readonly type: "revoked"; readonly ids: readonly string[] };
+
+export const noAccess: AccessList = { invitations: [], grants: [] };
+/** The limit of each list. All of it is in every snapshot of the log. */
+export const accessEntriesMax = 10_000;
+
+const dayMs = 24 * 3_600_000;
+/** An invitation is remembered for this long after its end, to say why it is refused. */
+const invitationKeptMs: number = 7 * dayMs;
+/** No certificate of a revoked grant is valid any more after this time. */
+const revocationKeptMs: number = 400 * dayMs;
+/** These stand for holders of the secret, and of tokens without a name, as owners of jobs. */
+const reservedNames: ReadonlySet<string> = new Set(["admin", "client"]);
+
+/** Returns the list after a change. A change that is not allowed leaves it as it is. */
+export function changeAccess(before: AccessList, change: AccessChange, atMs: number): AccessList {
+  const invitations = before.invitations.filter(({ expiresMs }) => atMs < expiresMs + invitationKeptMs);
+  const grants = before.grants.filter(({ revokedMs = atMs }) => atMs < revokedMs + revocationKeptMs);
+  switch (change.type) {
+    case "invited":
+      if (invitations.length >= accessEntriesMax) return before;
+      return { invitations: [...invitations, change.invitation], grants };
+    case "admitted": {
+      const { grant } = change;
+      if (admissionRefusal(before, grant) !== undefined || grants.some(({ id }) => id === grant.id))
+        return before;
+      const used = (each: Invitation): Invitation =>
+        each.id === grant.invitation && each.usesLeft !== undefined
+          ? { ...each, usesLeft: each.usesLeft - 1 }
+          : each;
+      return { invitations: invitations.map(used), grants: [...grants, grant] };
+    }
+    case "revoked": {
+      const ids = new Set(change.ids);
+      const revoked = <T extends Invitation | Grant>(each: T): T =>
+        ids.has(each.id) ? { revokedMs: atMs, ...each } : each;
+      return { invitations: invitations.map(revoked), grants: grants.map(revoked) };
+    }
+  }
+}
+
+/** Returns why an invitation does not admit this key under this name. A repeated request is admitted again. */
+export function admissionRefusal({ invitations, grants }: AccessList, grant: Grant): string | undefined {
+  const { name, role, joinedMs } = grant;
+  const invitation = invitations.find(({ id }) => id === grant.invitation);
+  if (invitation?.role !== role)
+    return "The invitation is wrong, or has expired long ago. Ask for a new one.";
+  if (invitation.revokedMs !== undefined) return "The invitation was revoked. Ask for a new one.";
+  if (joinedMs >= invitation.expiresMs) return "The invitation has expired. Ask for a new one.";
+  if (invitation.name !== undefined && invitation.name !== name)
+    return `The invitation is for ${invitation.name}, not for ${name}.`;
+  const known = grants.find(({ id }) => id === grant.id);
+  if (known !== undefined) {
+    const isSame = known.revokedMs === undefined && known.name === name && known.role === role;
+    return isSame ? undefined : "This key was revoked, or has another name or role. Use an empty --data-dir.";
+  }
+  if (invitation.usesLeft === 0) return "The invitation is used up. Ask for a new one.";
+  if (grants.length >= accessEntriesMax)
+    return `The cluster has admitted ${accessEntriesMax} keys, which is the limit.`;
+  if (reservedNames.has(name)) return `The name ${name} is reserved. Choose another with --name.`;
+  const isTaken = grants.some(
+    (each) => each.role === role && each.name === name && each.revokedMs === undefined,
+  );
+  return isTaken && invitation.name === undefined
+    ? `There is a ${role} ${name} already. Choose another name with --name, or ask for an invitation with --name ${name}.`
+    : undefined;
+}
