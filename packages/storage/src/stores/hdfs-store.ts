@@ -3,6 +3,7 @@
  * is a hidden folder with a file per part, which the NameNode joins without copying them.
  */
 import { randomUUID } from "node:crypto";
+import { manifestName, pendingName } from "../manifest.js";
 import { defineStore, type StoreDefinition } from "./define-store.js";
 import { askHdfs, HdfsError, type HdfsRequest } from "./hdfs-requests.js";
 import {
@@ -87,7 +88,9 @@ class HdfsStore implements ObjectStore {
   }
 
   async write(key: string, bytes: Uint8Array, beforeRetry?: () => Promise<void>): Promise<void> {
-    const hidden = hiddenPathOf({ key, id: randomUUID() });
+    const name = key.slice(folderOf(key).length);
+    const isManifest = name === manifestName || name === pendingName;
+    const hidden = hiddenPathOf({ key, id: isManifest ? `${name}-${randomUUID()}` : randomUUID() });
     await this.#create(hidden, bytes, { createparent: "true" });
     // The creation may have been retried.
     await beforeRetry?.().catch(async (error: unknown) => {
@@ -97,6 +100,13 @@ class HdfsStore implements ObjectStore {
     // The hidden file is also missing when a rename is repeated after a lost answer.
     if (!(await this.#rename(hidden, key, beforeRetry)) && (await this.#fileAt(key))?.bytes !== bytes.length)
       throw new Error(`/${key} was removed while it was written`);
+    if (isManifest) await this.#removeUnfinished(folderOf(key), name);
+  }
+
+  /** Removes what killed jobs had written of a manifest. One job at a time writes it, and its workers write the same. */
+  async #removeUnfinished(folder: string, name: string): Promise<void> {
+    for (const { pathSuffix } of await this.#entriesOf(folder))
+      if (pathSuffix.startsWith(`${unfinishedPrefix}${name}-`)) await this.remove(folder + pathSuffix);
   }
 
   /** Only the creation is atomic: HDFS cannot make a rename depend on a version. */
