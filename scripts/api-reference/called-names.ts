@@ -13,6 +13,7 @@ const ownUse: ReadonlySet<string> = new Set([
   "FanfoldError.fromReport",
   "FanfoldError.name",
   "FanfoldError.toReport",
+  "HeldOutput",
   "JobRun.constructor",
   "JobRun.follow",
   "JobRun.planned",

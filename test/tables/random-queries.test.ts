@@ -52,12 +52,7 @@ async function expectAnswer(seed: number, tables: Tables, rows: readonly Row[]):
 
 async function rowsOf(run: JobRun<AnyPipeline>, output: string): Promise<Row[]> {
   const rows: Row[] = [];
-  try {
-    for await (const row of run.output(output)) rows.push(row as Row);
-  } catch (error) {
-    // An output that is made from empty files alone is reported as unknown.
-    if (!String(error).includes("There is no output")) throw error;
-  }
+  for await (const row of run.output(output)) rows.push(row as Row);
   return rows;
 }
 
@@ -79,7 +74,7 @@ describe.skipIf(!hasPython(["duckdb"], "random pipelines on tables"))("a random 
       records: tables,
       params: { seeds: `${seed}` },
     });
-    await expectAnswer(seed, tables, outputs[`seed${seed}`] ?? []);
+    await expectAnswer(seed, tables, outputs[`seed${seed}`]!);
   });
 
   it.each(range(0, seedCount / 100))(

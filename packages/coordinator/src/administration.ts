@@ -17,7 +17,9 @@ import type { CommandLog } from "./ports.js";
 
 export type AdminRequest = Extract<
   ClientRequest,
-  { type: "changeMembers" | "invite" | "revoke" | "listAccess" | "takeBackup" | "checkCluster" }
+  {
+    type: "changeMembers" | "invite" | "revoke" | "listAccess" | "takeBackup" | "checkCluster" | "askWorkers";
+  }
 >;
 
 export interface Administered {
@@ -54,6 +56,8 @@ export async function administer(request: AdminRequest, cluster: Administered): 
       return { type: "access", access: cluster.log.table.access };
     case "takeBackup":
       return await backupOf(cluster.log);
+    case "askWorkers":
+      return await cluster.checks.questions.ask(request.question, request.workerId);
     case "checkCluster":
       return { type: "checked", check: await cluster.checks.run(request.path, cluster.view()) };
   }

@@ -90,6 +90,7 @@ export const requestAccess: Readonly<Record<ClientRequest["type"], Access>> = {
   drainWorker: "control",
   takeBackup: "control",
   checkCluster: "control",
+  askWorkers: "control",
   // The leader sends the cluster's secret to a new member.
   changeMembers: "replicate",
   invite: "replicate",
@@ -317,6 +318,9 @@ export class ClientService {
       case "listAccess":
       case "takeBackup":
       case "checkCluster":
+      case "askWorkers":
+        if (request.type === "askWorkers" && request.question.type === "dropHeld")
+          this.#askedBy(caller, request.question.jobId);
         this.#dependencies.administer(request, nameOf(caller)).then(
           (result) => this.#answer(link, requestId, result),
           (error: unknown) => this.#refuse(link, requestId, FanfoldError.from(error).toReport()),

@@ -1,7 +1,15 @@
 /** Runs `fanfold cluster check` on the leader: asks all workers in steps, and compares their answers. */
-import type { CheckedWorker, ClusterCheck, ClusterSummary, Probe, Probed } from "@fanfold/protocol";
+import type {
+  CheckedWorker,
+  ClusterCheck,
+  ClusterSummary,
+  Probe,
+  Probed,
+  QuestionAsked,
+} from "@fanfold/protocol";
 import type { WorkerInfo } from "@fanfold/scheduler";
 import { clockSkewText, clockSkewToldMs, type Surroundings } from "@fanfold/transport";
+import { WorkerQuestions } from "./worker-questions.js";
 
 /** How long each step waits for a worker. Listing many files takes longest. */
 const timeoutsMs: Readonly<Record<Probe["step"], number>> = { write: 10_000, read: 60_000, remove: 2_000 };
@@ -13,7 +21,7 @@ const namedMax = 10;
 export interface ClusterChecksDependencies {
   readonly surroundings: Surroundings;
   workers(): readonly WorkerInfo[];
-  send(workerId: string, probe: Probe): void;
+  send(workerId: string, order: Probe | QuestionAsked): void;
 }
 
 interface Answer extends Probed {
@@ -24,11 +32,14 @@ interface Answer extends Probed {
 type Answers = ReadonlyMap<string, Answer>;
 
 export class ClusterChecks {
+  /** Single questions of clients, which go to the workers the same way. */
+  readonly questions: WorkerQuestions;
   readonly #with: ClusterChecksDependencies;
   readonly #open = new Map<string, (workerId: string, answer: Probed) => void>();
 
   constructor(dependencies: ClusterChecksDependencies) {
     this.#with = dependencies;
+    this.questions = new WorkerQuestions(dependencies);
   }
 
   async run(path: string, cluster: ClusterSummary): Promise<ClusterCheck> {

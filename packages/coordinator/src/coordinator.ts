@@ -412,6 +412,7 @@ export class Coordinator implements CommandLogEvents {
           members: this.#replicated?.members.voters ?? [],
         }),
         confirmLeading: () => this.#log.confirm(),
+        onAnswered: (workerId, answer) => this.#checks.questions.answered(workerId, answer),
         onProbed: (workerId, answer) => this.#checks.answered(workerId, answer),
         leaderText: () => leaderText(this.#view()),
         handle: (input) => {

@@ -8,6 +8,7 @@ import {
   ListingJoiner,
   type Probed,
   protocolVersion,
+  type QuestionAnswered,
   type WorkerToCoordinator,
 } from "@fanfold/protocol";
 import { PhiAccrual, type SchedulerInput, type WorkerInfo } from "@fanfold/scheduler";
@@ -53,6 +54,7 @@ export interface WorkerServiceDependencies {
   /** Resolves if a quorum follows this coordinator. */
   confirmLeading(): Promise<void>;
   onProbed(workerId: string, answer: Probed): void;
+  onAnswered(workerId: string, answer: QuestionAnswered): void;
   /** Describes the leader, for people. */
   leaderText(): string;
   handle(input: SchedulerInput): void;
@@ -381,6 +383,9 @@ export class WorkerService {
       case "callsRequested":
       case "storageChecked":
         handle({ ...message, workerId });
+        return;
+      case "answered":
+        this.#dependencies.onAnswered(workerId, message);
         return;
       case "probed":
         this.#dependencies.onProbed(workerId, message);

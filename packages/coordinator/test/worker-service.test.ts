@@ -58,6 +58,7 @@ class Bench {
         members: () => ({ clusterId: "c", formerClusters: [], members: [] }),
         confirmLeading: () => Promise.resolve(),
         onProbed: log,
+        onAnswered: log,
         leaderText: () => "another leads",
         handle: (input) => this.inputs.push(input),
         onJobLog: log,

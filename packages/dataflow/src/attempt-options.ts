@@ -32,6 +32,8 @@ export interface AttemptSettings {
   readonly collectRecords: boolean;
   /** Bad records that the job may skip; 0 or nothing: none. */
   readonly skipBadRecords?: number | undefined;
+  /** Set if the job has its own limit for the attempts of a task. */
+  readonly maxAttempts?: number | undefined;
   readonly log: JobLog;
   readonly signal: AbortSignal;
   /** Called at most every 100 ms or so. */

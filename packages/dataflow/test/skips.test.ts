@@ -25,6 +25,22 @@ const touchy = defineJob({
 }) as AnyJob;
 
 describe("a map attempt that may skip bad records", () => {
+  test("tries a record again after a transient error, as it was, and keeps nothing of the failed try", async () => {
+    let tries = 0;
+    const busy = defineJob({
+      ...base,
+      map(row: { n: number }, emit: Emit<string, number>) {
+        row.n *= 10;
+        emit("n", row.n);
+        if (row.n === 20 && ++tries < 3) throw Object.assign(new Error("busy"), { status: 503 });
+      },
+    } as never) as unknown as AnyJob;
+    const rows = [{ n: 1 }, { n: 2 }, { n: 3 }];
+    const { result, sinks } = await mapWith(busy, rows as never, { partitions: 0, skipBadRecords: 5 });
+    expect(sinks.pairs.get("part")?.map(([, n]) => n)).toEqual([10, 20, 30]);
+    expect([tries, result?.skipped?.count]).toEqual([3, 0]);
+  });
+
   test("skips what map throws at, leaves no trace of it, and saves where it was and why", async () => {
     const { result, sinks } = await mapWith(touchy, records, { partitions: 0, skipBadRecords: 5 });
     const pairs = sinks.pairs.get("part") ?? [];
@@ -72,7 +88,7 @@ describe("a map attempt that may skip bad records", () => {
           // Whoever swallows the refusal must not have the record count all the same.
         }
       },
-    }) as AnyJob;
+    }) as unknown as AnyJob;
     const { result, sinks } = await mapWith(job, records.slice(0, 10), { partitions: 0, skipBadRecords: 2 });
     expect(sinks.pairs.get("part")?.map(([key]) => key)).toEqual(
       records.slice(0, 10).filter((line) => line !== "line 3" && line !== "line 5"),
@@ -91,7 +107,7 @@ describe("a map attempt that may skip bad records", () => {
           emit(line, reused);
         }
       },
-    }) as AnyJob;
+    }) as unknown as AnyJob;
     const { sinks } = await mapWith(job, ["x"], { partitions: 0, skipBadRecords: 1 });
     expect(sinks.pairs.get("part")).toEqual([
       ["x", [1]],
@@ -130,7 +146,7 @@ describe("a map attempt that may skip bad records", () => {
     const job = defineJob({
       ...base,
       map: (line: string, emit: Emit<string, number>) => emit(line, 1),
-    }) as AnyJob;
+    }) as unknown as AnyJob;
     const sinks = new MemorySinks();
     const options = { ...mapOptions(job, [], 0), skipBadRecords: 1 };
     const result = await runMapAttempt(options, { source, sinks });
@@ -141,7 +157,7 @@ describe("a map attempt that may skip bad records", () => {
       map: () => {
         throw new FanfoldError("DISK_FULL", "no room");
       },
-    }) as AnyJob;
+    }) as unknown as AnyJob;
     expect((await mapWith(full, records, { skipBadRecords: 1000 })).error.code).toBe("DISK_FULL");
     const setup = {
       ...touchy,
@@ -201,7 +217,7 @@ describe("a reduce attempt that may skip bad keys", () => {
           if (typeof value !== "number") throw new TypeError("no number");
         }
       },
-    }) as AnyJob;
+    }) as unknown as AnyJob;
     const { result, sinks } = await reduced(job);
     expect(sinks.pairs.get("part")).toEqual([
       ["a", 1],
@@ -214,7 +230,7 @@ describe("a reduce attempt that may skip bad keys", () => {
   });
 
   test("skips a key whose values a built-in aggregator cannot take", async () => {
-    const job = defineJob({ ...base, map, reduce: sum() as never }) as AnyJob;
+    const job = defineJob({ ...base, map, reduce: sum() as never }) as unknown as AnyJob;
     const { sinks } = await reduced(job);
     expect(sinks.pairs.get("part")).toEqual([
       ["a", 1],

@@ -46,7 +46,12 @@ const runOptions: OptionNames<RunOptions> = {
   inline: ["isInline"],
 };
 
-const remoteOptions: OptionNames<RemoteOptions> = { ...submitOptions, ...clientOptions, key: [] };
+const remoteOptions: OptionNames<RemoteOptions> = {
+  ...submitOptions,
+  ...clientOptions,
+  key: [],
+  collectRecords: [],
+};
 
 const { reducers: _reducers, splitBytes: _splitBytes, ...howToGoOn } = howToRun;
 

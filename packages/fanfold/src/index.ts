@@ -32,6 +32,7 @@ export {
   whileLeadersChange,
 } from "./client/coordinator-client.js";
 export { fetchJob, type ReplayedJob } from "./client/fetch-job.js";
+export { HeldOutput } from "./client/held-output.js";
 export { type JobEvent, type JobResult, JobRun, type JobRunOptions } from "./client/job-run.js";
 export { LocalCluster, type LocalClusterOptions } from "./client/local-cluster.js";
 export { type ResumeOptions, resumeJob } from "./client/resume-job.js";
@@ -46,6 +47,7 @@ export {
   type WorkerConfig,
 } from "./config.js";
 export * from "./definitions.js";
+export { isMain } from "./is-main.js";
 export {
   type Bundle,
   type BundleOptions,

@@ -16,8 +16,13 @@ export * from "./definitions.js";
 function refuse(name: string): never {
   throw new FanfoldError(
     "JOB_API_IN_JOB",
-    `${name}() cannot be called while a job file is being loaded or run.`,
+    `${name}() cannot be called while a job file is being loaded or run. In a file that defines a job and runs it, put the call inside if (isMain(import.meta)) { … }.`,
   );
+}
+
+/** A job's module is never the script that was started. */
+export function isMain(): boolean {
+  return false;
 }
 
 /** @throws `JOB_API_IN_JOB` always. */

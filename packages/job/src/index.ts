@@ -138,10 +138,12 @@ export {
 export {
   textLines,
   type WholeFile,
+  type WholeFileBytes,
   type WordsOptions,
   wholeFiles,
   words,
 } from "./formats/text.js";
+export { isInProgram, range, values } from "./formats/values.js";
 export {
   checkedJobOptions,
   type JobOption,

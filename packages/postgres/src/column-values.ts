@@ -151,6 +151,7 @@ const numberTypes: readonly number[] = [...wholeTypes, typeIds.float4, typeIds.f
 const declarable: Readonly<Record<ColumnValueType, readonly number[] | undefined>> = {
   string: undefined,
   int32: wholeTypes,
+  float32: [typeIds.float4],
   number: numberTypes,
   bigint: [...wholeTypes, typeIds.numeric],
   boolean: [typeIds.bool],
@@ -178,6 +179,8 @@ export function declaredParser(declared: ColumnSpec, column: ResolvedType, warn:
     throw new PostgresError(`the column ${name} has null in an array: declare it as "${type}?[]"`);
   };
   const parseArray = arrayParser(asText, column.delimiter, warn);
+  if (type === "float32" && !elements.areOptional)
+    return (text) => new Float32Array(parseArray(text).map(parseElement) as number[]);
   return (text) => parseArray(text).map(parseElement);
 }
 
@@ -199,6 +202,8 @@ function valueParser({ name, type }: ColumnSpec, undeclared: ColumnParser): Colu
           `the column ${name} has ${text}, which is not a Date: declare it as "string" or "any"`,
         );
       };
+    case "float32":
+      return (text) => Math.fround(Number(text));
     case "number":
       return (text) => {
         const value = Number(text);

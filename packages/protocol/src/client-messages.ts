@@ -19,6 +19,12 @@ import { jobSummary } from "./job-summary-schema.js";
 import { type ReplicaRole, replicaRole } from "./replica-role.js";
 import * as s from "./schemas.js";
 import { type ClusterCheck, clusterCheck } from "./storage-probe.js";
+import {
+  type WorkerQuestion,
+  type WorkersAnswer,
+  workerQuestion,
+  workersAnswer,
+} from "./worker-questions.js";
 
 export type ClientRequest =
   /** Asks whether a bundle is stored, so that it need not be sent. */
@@ -80,6 +86,8 @@ export type ClientRequest =
   | { readonly type: "takeBackup" }
   /** Tests on all workers the storage at this path, their clocks, and their connections to each other. */
   | { readonly type: "checkCluster"; readonly path: string }
+  /** Asks all workers, or this one. The result is `workersAnswer`. */
+  | { readonly type: "askWorkers"; readonly question: WorkerQuestion; readonly workerId?: string | undefined }
   /** Asks for a consistent snapshot of the whole cluster. It is aborted when it takes longer. */
   | { readonly type: "takeSnapshot"; readonly timeoutMs: number };
 
@@ -160,6 +168,7 @@ export type ClientResult =
   | { readonly type: "bundle"; readonly code: Uint8Array }
   /** Answers `showRows`, by lines of JSON. */
   | { readonly type: "rows"; readonly lines: Uint8Array }
+  | WorkersAnswer
   | { readonly type: "events"; readonly events: readonly ClusterEvent[] }
   | { readonly type: "snapshot"; readonly takenMs: number; readonly picture: ClusterPicture };
 
@@ -233,6 +242,11 @@ const clientRequest = s.variant<ClientRequest>("type", [
   s.record<Request<"listAccess">>({ type: s.literal("listAccess") }),
   s.record<Request<"takeBackup">>({ type: s.literal("takeBackup") }),
   s.record<Request<"checkCluster">>({ type: s.literal("checkCluster"), path: s.path }),
+  s.record<Request<"askWorkers">>({
+    type: s.literal("askWorkers"),
+    question: workerQuestion,
+    workerId: s.maybe(s.name),
+  }),
   s.record<Request<"takeSnapshot">>({ type: s.literal("takeSnapshot"), timeoutMs: s.whole }),
 ]);
 
@@ -330,6 +344,7 @@ const clientResult = s.variant<ClientResult>("type", [
   s.record<Result<"spec">>({ type: s.literal("spec"), spec: s.jobSpec }),
   s.record<Result<"bundle">>({ type: s.literal("bundle"), code: s.bytes }),
   s.record<Result<"rows">>({ type: s.literal("rows"), lines: s.bytes }),
+  workersAnswer,
   s.record<Result<"events">>({ type: s.literal("events"), events: s.list(clusterEvent) }),
   s.record<Result<"snapshot">>({ type: s.literal("snapshot"), takenMs: s.amount, picture: clusterPicture }),
 ]);

@@ -50,6 +50,8 @@ export type DaemonToExecutor =
       readonly workDir: string;
       /** Of this attempt alone: output files. */
       readonly outputDir: string;
+      /** Takes the files that the client will read from this worker. */
+      readonly heldDir?: string;
       /** For each of the assignment's reads: the segments known so far. */
       readonly sources?: readonly SegmentSources[];
       /** For an attempt whose keys are cut into ranges. */
@@ -144,6 +146,7 @@ const daemonToExecutor = s.variant<DaemonToExecutor>("type", [
     bundlePath: s.path,
     workDir: s.path,
     outputDir: s.path,
+    heldDir: s.optional(s.path),
     sources: s.optional(s.list(sources)),
     boundaries: s.optional(s.list(s.bytes)),
     isLocal: s.optional(s.flag),

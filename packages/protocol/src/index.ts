@@ -96,3 +96,4 @@ export {
   type WorkerToCoordinator,
   workerCodec,
 } from "./worker-messages.js";
+export type { QuestionAnswered, QuestionAsked, WorkerQuestion, WorkersAnswer } from "./worker-questions.js";

@@ -251,6 +251,7 @@ const specOptions: SchemaOf<SpecOptions> = record<SpecOptions>({
   force: flag,
   mode: optional(oneOf(outputModes)),
   collectRecords: flag,
+  holdsOutput: optional(literalTrue),
 });
 
 const plan = record<Plan>({ stages: list(stage, stagesMax), digest: optional(digest) });

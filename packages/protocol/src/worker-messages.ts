@@ -36,6 +36,12 @@ import type { HostLoad } from "./http-views.js";
 import { type JobLogEntry, jobLogEntry } from "./job-log-schema.js";
 import * as s from "./schemas.js";
 import { type Probe, type Probed, probed, probeFields, storageView } from "./storage-probe.js";
+import {
+  type QuestionAnswered,
+  type QuestionAsked,
+  questionAnswered,
+  workerQuestion,
+} from "./worker-questions.js";
 
 export type WorkerToCoordinator =
   | SignalMessage
@@ -80,6 +86,7 @@ export type WorkerToCoordinator =
       readonly view: StorageView;
     }
   | Probed
+  | QuestionAnswered
   | CallsRequested
   | {
       readonly type: "outputPublished";
@@ -128,6 +135,7 @@ export type WorkerOrder =
   | Omit<CheckStorage, "workerId">
   | { readonly type: "leaveOut"; readonly jobId: string; readonly reason: string }
   | Probe
+  | QuestionAsked
   | LeaseCalls
   | Omit<PublishOutput, "workerId">
   | { readonly type: "dropOutputs"; readonly jobId: string; readonly stage: number }
@@ -188,6 +196,7 @@ const workerToCoordinator = s.variant<WorkerToCoordinator>("type", [
   }),
   probed as s.SchemaOf<WorkerToCoordinator>,
   callsRequested,
+  questionAnswered,
   s.record<FromWorker<"heartbeat">>({
     type: s.literal("heartbeat"),
     progress: s.list(s.attemptProgress),
@@ -245,6 +254,12 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
     epoch: s.whole,
   }),
   s.record<FromCoordinator<"leaseCalls">>({ ...leaseCallsFields, epoch: s.whole }),
+  s.record<FromCoordinator<"question">>({
+    type: s.literal("question"),
+    epoch: s.whole,
+    id: s.whole,
+    question: workerQuestion,
+  }),
   s.record<FromCoordinator<"probe">>({ ...probeFields, epoch: s.whole }),
   s.record<FromCoordinator<"leaveOut">>({
     type: s.literal("leaveOut"),
@@ -363,7 +378,7 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
 
 /** Heartbeats never wait. A list of inputs may have megabytes, and no later message of a worker depends on it. */
 function laneToCoordinator({ type }: WorkerToCoordinator): string {
-  return type === "heartbeat" || type === "inputsListed" ? type : defaultLane;
+  return type === "heartbeat" || type === "inputsListed" || type === "answered" ? type : defaultLane;
 }
 
 /** A job's code has its own lane: no order depends on it, because the worker asks for it and waits for it. */

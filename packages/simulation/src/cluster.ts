@@ -257,7 +257,7 @@ export class Cluster {
     return {
       listInputs: async (order) => {
         await takesTime();
-        return withoutRealTimes(await world.work(() => listInputs(order)));
+        return withoutRealTimes(await world.work(() => listInputs(order, async () => this.#code.ownSplits)));
       },
       checkStorage: async (order) => {
         await takesTime();

@@ -16,13 +16,14 @@ import {
   type AnyJob,
   type AnyPipeline,
   fileReaderOf,
+  isInProgram,
   isPipelinePlan,
   type JobLog,
   type Split,
   type Stage,
 } from "@fanfold/job";
 import type { JobSource, JobSpec } from "@fanfold/scheduler";
-import { planSplits, publish, taskPorts, type WinningTask } from "@fanfold/storage";
+import { planSplits, publish, splitsOfSource, taskPorts, type WinningTask } from "@fanfold/storage";
 import { resolveParams } from "@fanfold/worker";
 
 export interface SequentialRun {
@@ -42,19 +43,32 @@ export async function runSequentially(
   job: AnyJob | AnyPipeline,
   spec: JobSpec,
   dir: string,
-  calls?: CallPorts,
+  { calls, ownSplits }: { readonly calls?: CallPorts; readonly ownSplits?: OwnSplits } = {},
 ): Promise<SequentialRun> {
   const run = new Run(job, spec, dir, await resolveParams(job, decodeValue(spec.params as Uint8Array)));
-  return await run.all(await splitsOf(spec), calls);
+  return await run.all(await splitsOf(spec, ownSplits), calls);
+}
+
+/** By input: the splits of `values()` or `range()`; `null` for others. */
+export type OwnSplits = readonly (readonly Split[] | null)[];
+
+/** Other sources are real services, which a simulation must not read a thousand times. */
+export async function ownSplitsOf(job: AnyJob | AnyPipeline, spec: JobSpec): Promise<OwnSplits> {
+  const params = await resolveParams(job, decodeValue(spec.params as Uint8Array));
+  return Promise.all(
+    compile(job, params).sources.map(({ reader }) =>
+      reader.kind === "source" && isInProgram(reader) ? splitsOfSource(reader, { params }) : null,
+    ),
+  );
 }
 
 /** Of all inputs, one after the other. */
-export async function splitsOf(spec: JobSpec): Promise<readonly Split[]> {
+export async function splitsOf(spec: JobSpec, ownSplits: OwnSplits = []): Promise<readonly Split[]> {
   const { splitBytes, keepsNumbers } = spec.options;
   const splits: Split[] = [];
   for (const [source, given] of sourcesOf(spec).entries()) {
-    const reader = fileReaderOf(given.reader);
-    const own = await planSplits({ ...given, reader, splitBytes, keepsNumbers, excludes: [] });
+    const files = { ...given, splitBytes, keepsNumbers, excludes: [] };
+    const own = ownSplits[source] ?? (await planSplits({ ...files, reader: fileReaderOf(given.reader) }));
     splits.push(...own.map((split) => ({ ...split, source })));
   }
   return splits;

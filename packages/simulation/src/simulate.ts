@@ -11,7 +11,7 @@ import { Chance } from "./chance.js";
 import { allFaults, type Faults } from "./faults.js";
 import { outputDifference } from "./output-difference.js";
 import { runSeed, type SeedResult, type SimulatedJob } from "./run-seed.js";
-import { runSequentially, type SequentialRun, splitsOf } from "./sequential-run.js";
+import { ownSplitsOf, runSequentially, type SequentialRun, splitsOf } from "./sequential-run.js";
 import type { Impurities } from "./user-code.js";
 import { UserCode } from "./user-code.js";
 
@@ -96,9 +96,14 @@ async function prepareIn(dir: string, jobFile: string, options: SimulationOption
   const code = await UserCode.compile(bundle, join(dir, "code"));
   const place = { dir: join(dir, "client"), collectRecords: false };
   const wanted = { memoryBytes, ...options, out: join(dir, "out") };
-  const { spec: submitted } = await prepareRun(bundle, wanted, place);
+  const prepared = await prepareRun(bundle, wanted, place);
+  const { spec: submitted } = prepared;
+  code.ownSplits = await ownSplitsOf(
+    prepared.steps === undefined ? prepared.job : prepared.pipeline,
+    submitted,
+  );
   const { sinks: _sinks, checksSinks: _checks, ...withoutSinks } = submitted;
-  const spec = await withSmallTasks(withoutSinks);
+  const spec = await withSmallTasks(withoutSinks, code);
   const impurities: Impurities = new Map();
   const first = await sequentially(code, spec, { dir: join(dir, "first"), seed: 1, impurities });
   const second = await sequentially(code, spec, { dir: join(dir, "second"), seed: 2, impurities });
@@ -125,7 +130,7 @@ async function sequentially(
   };
   try {
     const job = code.load({ chance: new Chance(seed), clock, impurities, onExit });
-    const run = await runSequentially(job, spec, dir, code.calls);
+    const run = await runSequentially(job, spec, dir, code);
     // Code that caught what was thrown in the place of its end has gone on as it could not have.
     if (ended === undefined) return run;
   } catch (error) {
@@ -144,11 +149,11 @@ function endedError(how: string, error: unknown): FanfoldError {
 }
 
 /** A handful of tasks even from a small input; as many partitions whatever number of slots there is. */
-async function withSmallTasks(spec: JobSpec): Promise<JobSpec> {
+async function withSmallTasks(spec: JobSpec, { ownSplits }: UserCode): Promise<JobSpec> {
   const { options } = spec;
   const reducers = options.reducers ?? reducersDefault;
   if (options.splitBytes !== undefined) return { ...spec, options: { ...options, reducers } };
-  const splits = await splitsOf(spec);
+  const splits = await splitsOf(spec, ownSplits);
   const paths = new Set(splits.flatMap(({ ranges }) => ranges.map(({ path }) => path)));
   const bytes = [...paths].reduce((total, path) => total + statSync(path).size, 0);
   const splitBytes = Math.max(1, Math.ceil(bytes / splitsAimedAt));

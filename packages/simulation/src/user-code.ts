@@ -24,6 +24,7 @@ import { defaultExportOf } from "@fanfold/worker";
 import type { Bundle } from "fanfold";
 import type { Chance } from "./chance.js";
 import { simulatedProcessGlobal } from "./process-global.js";
+import type { OwnSplits } from "./sequential-run.js";
 
 /** Calls of `Date.now` that advance the time by a millisecond: code that waits for it goes on. */
 const callsPerMs = 16;
@@ -54,6 +55,8 @@ export class UserCode {
   readonly jobFile: string;
   /** All runs share the results of async steps, so each row is called once however many seeds there are. */
   readonly calls: CallPorts;
+  /** Set when the job is prepared. */
+  ownSplits: OwnSplits = [];
   readonly #body: Body;
   readonly #require: NodeJS.Require;
 

@@ -19,6 +19,7 @@ export { type CachedStep, cachedResults, cachedSteps, removeCachedStep } from ".
 export { confined, isConfined } from "./output/confined-path.js";
 export { deliverOutputs } from "./output/delivered-outputs.js";
 export { checkDestination, discardDestination, prepareDestination } from "./output/destination.js";
+export { heldFilesOf, heldPrefix, holdFiles, isHeld } from "./output/held-files.js";
 export { cacheDirName, cacheDirOf, journalsAt } from "./output/journal-places.js";
 export { downloadValues, uploadOutputs } from "./output/object-staging.js";
 export { commitPublication, preparePublication, publish } from "./output/publication.js";
@@ -30,6 +31,13 @@ export { syncFolder } from "./output/sync-folder.js";
 export { makeTemporaryFolder } from "./output/temporary-folder.js";
 export { removeTree } from "./removed-tree.js";
 export { shellWord } from "./shell-words.js";
+export {
+  attachedReader,
+  attachmentOf,
+  isAttached,
+  useAttachedFiles,
+  withAttachedFiles,
+} from "./stores/attached-files.js";
 export { defineStore, type StoreDefinition } from "./stores/define-store.js";
 export { hdfsUser, isOnHdfs } from "./stores/hdfs-location.js";
 export { inParallel } from "./stores/in-parallel.js";

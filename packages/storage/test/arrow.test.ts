@@ -324,3 +324,25 @@ it("names arrow() when it refuses a value", async () => {
     message: expect.stringMatching(/^arrow\(\): the column "n" .* arrow\(\{ fields \}\)/),
   });
 });
+
+describe.each([
+  ["Arrow", arrow, "load(path)"],
+  ["Parquet", parquet, "pq.read_table(path)"],
+])("a Float32Array in %s", (_name, format, table) => {
+  const rows = [
+    { vector: Float32Array.of(0.1, -2, Number.POSITIVE_INFINITY) },
+    { vector: new Float32Array(0) },
+  ];
+  const declared = format({ fields: { vector: "float32[]" } });
+
+  it("comes back as one, and is also taken by a column of doubles", async () => {
+    for (const { writer } of [format(), declared, format({ fields: { vector: "number[]" } })])
+      expect(await read(declared.reader, await write(writer, rows))).toEqual(rows);
+  });
+
+  it.runIf(hasPython(["pyarrow"], "32-bit floats"))("is a list of 32-bit floats to pyarrow", async () => {
+    const code = `result = [str(${table}.schema[0].type.value_type), ${table}["vector"][0].as_py()[:2]]`;
+    const path = await write(format().writer, rows);
+    expect(await python({ code, path })).toEqual(["float", [Math.fround(0.1), -2]]);
+  });
+});

@@ -6,6 +6,7 @@ export { Executor, type ExecutorMeans, reportOf, strayError } from "./executor/e
 export { openedSplits } from "./executor/job-opening.js";
 export { defaultExportOf, loadDefinition, loadJob, resolveParams } from "./executor/load-job.js";
 export { performSinkStep } from "./executor/sink-step.js";
+export { type OutsidePackage, packagesMark, versionAt } from "./executor/worker-packages.js";
 export { scrubbedEnvironment } from "./executor-environment.js";
 export { loadInlineExecutor } from "./pool/executor-code.js";
 export type { PoolDependencies } from "./pool/executor-pool.js";

@@ -57,6 +57,11 @@ export class JobFolders {
     return this.#inside(join(this.#jobDir(jobId), `sink-${participant}`));
   }
 
+  /** Output files that wait for a client, or one of them. They outlive their job. @throws `PATH_ESCAPES` */
+  heldDir(jobId: string, file = ""): string {
+    return this.#inside(join(this.#dataDir, "held", jobId, file));
+  }
+
   recordsDir(jobId: string): string {
     return join(this.#dataDir, "records", jobId);
   }

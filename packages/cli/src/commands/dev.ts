@@ -2,7 +2,7 @@
 import { type FSWatcher, mkdirSync, rmSync, watch } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { inspect } from "node:util";
-import { fileReaderOf } from "@fanfold/job";
+import { fileReaderOf, isInProgram } from "@fanfold/job";
 import { makeTemporaryFolder } from "@fanfold/storage";
 import {
   type BundleOptions,
@@ -112,7 +112,12 @@ async function sampleOf(
   const samples: InputSample[] = [];
   for (const [index, { inputs, reader }] of sources.entries())
     samples.push(
-      await sampleInputs({ inputs, reader: fileReaderOf(reader), bytesMax: share }, join(dir, String(index))),
+      isInProgram(reader)
+        ? { paths: [], bytes: 0 }
+        : await sampleInputs(
+            { inputs, reader: fileReaderOf(reader), bytesMax: share },
+            join(dir, String(index)),
+          ),
     );
   const bytes = samples.reduce((sum, sample) => sum + sample.bytes, 0);
   const [first] = samples;

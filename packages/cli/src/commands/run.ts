@@ -90,7 +90,7 @@ export async function run(
       ...options,
     });
     isKept = options.out === undefined && hasRecords(result);
-    if (toStdout) await writeToStdout(result, out);
+    if (toStdout) await writeToStdout(result.files, ({ name }) => join(out, name));
     else if (options.json) printJson(resultJson(result));
     if (!options.json && !options.quiet)
       process.stderr.write(`${resultText(hasFolder || isKept ? result : { ...result, out: null })}\n`);
@@ -266,17 +266,23 @@ class Interruption {
 }
 
 /** The outputs of a pipeline have folders of their own, and come one after the other. */
-async function writeToStdout(result: JobResult, out: string): Promise<void> {
-  checkJoinable(result.files.map(({ name }) => name));
-  const parts = result.files.filter(({ name }) => /^(?:[^_/][^/]*\/)?part-/.test(name));
+export async function writeToStdout(
+  files: JobResult["files"],
+  pathOf: (file: JobResult["files"][number]) => string,
+): Promise<void> {
+  checkJoinable(files.map(({ name }) => name));
+  const parts = files.filter(({ name }) => /^(?:[^_/][^/]*\/)?part-/.test(name));
   for (const folder of new Set(parts.map(({ name }) => dirname(name)))) {
-    const paths = parts.filter(({ name }) => dirname(name) === folder).map(({ name }) => join(out, name));
+    const paths = parts.filter(({ name }) => dirname(name) === folder).map(pathOf);
     await pipeline(joinedParts(paths), process.stdout, { end: false });
   }
 }
 
 /** Refuses files that would lose something as one stream. */
 function checkJoinable(names: readonly string[]): void {
+  const named = names.find((name) => !/-\d{5,}\.[^/]+$/.test(name));
+  if (named !== undefined)
+    throw new FanfoldError("USAGE", `The job writes files by name, such as ${named}: give --out a folder.`);
   const inFolder = names.find((name) => /(^|\/)[^/]+=[^/]*\//.test(name));
   if (inFolder !== undefined) {
     const message = `The names of folders hold values of the rows, as in ${inFolder}: give --out a folder.`;

@@ -1,5 +1,8 @@
 /** `fanfold submit`: a job for a cluster that is there. */
-import { CoordinatorClient, FanfoldError, type JobRun, submitJob } from "fanfold";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { heldPrefix, makeTemporaryFolder } from "@fanfold/storage";
+import { CoordinatorClient, FanfoldError, HeldOutput, type JobRun, submitJob } from "fanfold";
 import { ofJob } from "../error-text.js";
 import { earlyError } from "../exit-codes.js";
 import { followRun } from "../follow-run.js";
@@ -9,7 +12,7 @@ import { createDisplay, noDisplay } from "../progress-display.js";
 import { resultJson, resultText } from "../result-report.js";
 import { type ClusterOptions, targetOf } from "../target.js";
 import { jobGoesOn, watching } from "../watching.js";
-import { type SubmissionOptions, submitOptions } from "./run.js";
+import { type SubmissionOptions, submitOptions, writeToStdout } from "./run.js";
 
 export interface SubmitCommandOptions extends SubmissionOptions, ClusterOptions {
   readonly detach: boolean;
@@ -22,18 +25,17 @@ export async function submit(
   options: SubmitCommandOptions,
 ): Promise<void> {
   const inputs = givenInputs(files, options);
-  if (options.out === "-" || readsStandardInput(inputs)) {
-    throw new FanfoldError(
-      "USAGE",
-      "- works only with fanfold run. A cluster reads and writes files that its workers can reach.",
-    );
-  }
+  const toStdout = options.out === "-";
+  if (readsStandardInput(inputs))
+    throw new FanfoldError("USAGE", "- as an input works only with fanfold run. Name a file.");
+  if (toStdout && (options.json || options.detach))
+    throw new FanfoldError("USAGE", "--out - cannot be used with --json or --detach: give --out a folder.");
   try {
     const run = await submitJob(jobFile, {
       ...submitOptions(options),
       ...targetOf(options),
       inputs,
-      out: options.out,
+      ...(toStdout ? { collectRecords: false } : { out: options.out }),
       ...(options.key === undefined ? {} : { key: options.key }),
     });
     await warnWithoutWorkers(options);
@@ -66,6 +68,22 @@ async function wait(run: JobRun, options: SubmitCommandOptions): Promise<void> {
     const error = ofJob(thrown, run);
     throw run.job?.times.plannedMs === null ? earlyError(error) : error;
   });
+  if (options.out === "-") await printHeld(run, options);
   if (options.json) printJson(resultJson(result));
   else if (!options.quiet) process.stderr.write(`${resultText(result)}\n`);
+}
+
+/** All files are fetched before the first is printed, so that a lost one does not leave half an output. */
+async function printHeld({ id, job }: JobRun, options: SubmitCommandOptions): Promise<void> {
+  const [held, dir] = [new HeldOutput(targetOf(options), id), makeTemporaryFolder("fanfold-io-")];
+  // Also when the reader of standard output is gone, which ends the process at once.
+  process.once("exit", () => rmSync(dir, { recursive: true, force: true }));
+  const outputs = job?.outputs ?? [];
+  try {
+    for (const file of outputs) await held.download(file, join(dir, file.sha256));
+  } finally {
+    await held.drop();
+  }
+  const files = outputs.map((file) => ({ ...file, name: file.name.slice(heldPrefix.length) }));
+  await writeToStdout(files, ({ sha256 }) => join(dir, sha256));
 }

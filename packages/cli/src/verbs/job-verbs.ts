@@ -40,7 +40,12 @@ export const jobVerbs: readonly Verb[] = [
     options: [
       ...runOptions,
       ...clusterOptions,
-      needed(new Option("--out <dir>", "output folder that all workers see, also s3://bucket/path")),
+      needed(
+        new Option(
+          "--out <dir>",
+          "output folder that all workers see, also s3://bucket/path, or - for standard output",
+        ),
+      ),
       new Option("--wait", "wait for the job to end (the default)").default(true),
       flag("-d, --detach", "print the job's id and return at once"),
       option("--key <key>", "name of this submission: repeating it starts no second job"),

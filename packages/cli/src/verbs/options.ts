@@ -147,7 +147,10 @@ export const runOptions: readonly Option[] = [
 
 export const submitArguments = [
   ["<job>", "job file, TypeScript or JavaScript"],
-  ["[input...]", "files, folders or globs that all workers see, also s3://bucket/path"],
+  [
+    "[input...]",
+    "files, folders or globs, also s3://bucket/path; up to 8 MiB are sent to workers that do not see them",
+  ],
 ] as const;
 
 export const jobArguments = [

@@ -4,7 +4,7 @@
  * The synchronous path is a plain loop; it only awaits if `map` returns a promise. It checks the clock every few records, so that a slow
  * `map` cannot block the executor's messages.
  */
-import type { FanfoldError, MapContext } from "@fanfold/job";
+import { copyOf, type FanfoldError, type MapContext } from "@fanfold/job";
 import type { Collector } from "../collect/collector.js";
 import { type Numbers, touchTexts } from "../collect/text-numberer.js";
 import { isThenable, type Pace } from "../pace.js";
@@ -13,6 +13,7 @@ import type { MapChain } from "../program.js";
 import type { Guard, RecordPosition } from "../task-context.js";
 import type { UserPlace } from "../user-error.js";
 import type { EmitFunction } from "./emitter.js";
+import { RecordRetries } from "./record-retries.js";
 import type { ReturnedValues } from "./returned-values.js";
 import type { Skips } from "./skips.js";
 import { isBadRecord, type Trial } from "./trial.js";
@@ -42,6 +43,7 @@ export class Mapper {
   readonly #parts: MapperParts;
   readonly #emit: EmitFunction;
   readonly #pace: Pace;
+  readonly #retries = new RecordRetries();
   /** The first record of the batch that `#mapSome` has not reached. */
   #next = 0;
   /** The number of records in the batch. */
@@ -90,27 +92,31 @@ export class Mapper {
   async #tryAll(batch: RecordBatch, stride: number, trial: Trial): Promise<void> {
     const { chain, context, position, guard } = this.#parts;
     const count = batch.records.length;
+    let unchanged: unknown;
     for (let i = 0; i < count; i += stride) {
       position.index = i;
+      // A failed try may have modified its record.
+      const record = this.#retries.count === 0 ? batch.records[i] : unchanged;
+      unchanged = copyOf(record);
       try {
         trial.begin();
-        const returned: unknown = chain.map.call(
-          chain.receiver,
-          batch.records[i],
-          this.#emit as never,
-          context,
-        );
+        const returned: unknown = chain.map.call(chain.receiver, record, this.#emit as never, context);
         if (isThenable(returned)) this.#look(await returned, true);
         else this.#look(returned, false);
         guard.check();
         trial.commit();
         guard.check();
+        this.#retries.succeeded();
       } catch (thrown) {
         const place = { path: batch.path, offset: batch.offsetOf(i) };
         const error = this.#parts.blame(thrown, { function: "map", ...place });
         // An aborted attempt may throw because of that.
         if (!trial.canRollBack || context.signal.aborted) throw error;
         trial.rollback();
+        if (await this.#retries.wait(error, context.signal)) {
+          i -= stride;
+          continue;
+        }
         this.#skip(place, error);
       }
       this.#next = Math.min(i + stride, count);

@@ -18,6 +18,9 @@ export const clockInterval = 64;
 /** The share of a task's memory for the distinct values of one aggregator. */
 const setShare = 1 / 8;
 
+/** From this attempt on, a key is skipped even if its error is transient. */
+const skippingAttempt = 3;
+
 export abstract class PartitionFeed implements Feed {
   protected readonly attempt: Attempt;
   protected readonly options: ReduceAttemptOptions;
@@ -99,7 +102,7 @@ export abstract class PartitionFeed implements Feed {
   /** Sets the groups that errors and metrics refer to. */
   protected use(groups: Groups): void {
     const { trial, skips, guard, pace } = this.attempt;
-    const { partition, signal } = this.options;
+    const { partition, signal, attempt, maxAttempts = skippingAttempt } = this.options;
     this.groups = groups;
     if (trial === undefined || skips === undefined) return;
     this.tried = new TriedGroups({
@@ -110,6 +113,7 @@ export abstract class PartitionFeed implements Feed {
       partition,
       signal,
       groups,
+      hasAttemptsLeft: attempt < Math.min(maxAttempts, skippingAttempt),
       blame: (thrown) => this.blame(thrown),
     });
   }

@@ -3,6 +3,7 @@ import type { FanfoldError } from "@fanfold/job";
 import type { GroupStream } from "../group/group-stream.js";
 import type { Pace } from "../pace.js";
 import type { Guard } from "../task-context.js";
+import { isTransient } from "./record-retries.js";
 import type { Skips } from "./skips.js";
 import { isBadRecord, type Trial } from "./trial.js";
 
@@ -17,6 +18,8 @@ interface TriedGroupsParts {
   readonly partition: number;
   readonly signal: AbortSignal;
   readonly groups: Groups;
+  /** Another attempt of the task follows if this one fails. */
+  readonly hasAttemptsLeft: boolean;
   /** Adds the current key to an error. */
   readonly blame: (thrown: unknown) => FanfoldError;
 }
@@ -64,6 +67,8 @@ export class TriedGroups {
     const { trial, skips, partition, signal, groups, blame } = this.#parts;
     const error = blame(thrown);
     if (!trial.canRollBack || signal.aborted || !isBadRecord(error)) throw error;
+    // The values of a key can be read only once, so the whole task is tried again.
+    if (this.#parts.hasAttemptsLeft && isTransient(error)) throw error;
     trial.rollback();
     skips.add({ partition, key: groups.keyOfGroup() }, error);
   }

@@ -70,6 +70,7 @@ function timeoutOf(request: ClientRequest): number | undefined {
     case "changeMembers":
     case "takeBackup":
     case "checkCluster":
+    case "askWorkers":
       return undefined;
     default:
       return requestTimeoutMs;

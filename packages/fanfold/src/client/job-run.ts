@@ -1,9 +1,10 @@
 /** A submitted job as its submitter sees it: events, result, cancelling, and its output read back. */
-import { basename } from "node:path";
+import { existsSync, rmSync } from "node:fs";
+import { basename, join } from "node:path";
 import { type AnyJob, type AnyPipeline, FanfoldError, type OutputOf, type OutputPair } from "@fanfold/job";
 import { type JobLogEntry, JobLogRing } from "@fanfold/protocol";
-import { isFinalState, type JobSummary, type PublishedFile } from "@fanfold/scheduler";
-import { readRecords } from "@fanfold/storage";
+import { isFinalState, type JobSpec, type JobSummary, type PublishedFile } from "@fanfold/scheduler";
+import { heldPrefix, isInStore, makeTemporaryFolder, readRecords } from "@fanfold/storage";
 import { systemSurroundings } from "@fanfold/transport";
 import { warnOnce, wasWarned } from "../call-options.js";
 import {
@@ -12,6 +13,7 @@ import {
   isPassing,
   whileLeadersChange,
 } from "./coordinator-client.js";
+import { HeldOutput } from "./held-output.js";
 import { JobEvents } from "./job-events.js";
 
 export type JobEvent =
@@ -49,10 +51,20 @@ export interface JobRunOptions extends ClientOptions {
   readonly jobId: string;
   /** The output folder is nobody's business. */
   readonly hidesOutput?: boolean;
+  /** The outputs of a pipeline. One whose input is empty has no files to tell. */
+  readonly outputNames?: readonly string[];
+  readonly hasRecords?: boolean;
+  /** Warn if the output is not on this machine. */
+  readonly checksOutput?: boolean;
   /** Called once when the job has ended, before the result is told. */
   readonly onEnd?: () => Promise<void>;
   /** Called by `close`. */
   readonly onClose?: () => void;
+}
+
+export function outputFactsOf({ plan, options }: JobSpec): Pick<JobRunOptions, "outputNames" | "hasRecords"> {
+  const names = plan.stages.flatMap(({ steps }) => steps?.outputs ?? []);
+  return { outputNames: [...new Set(names)], hasRecords: options.collectRecords };
 }
 
 /** A submitted job. Its type parameter `J` is the job's definition, so that `output()` has its types. */
@@ -146,7 +158,7 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
     if (job.state === "succeeded") {
       const { id, name, counters, skippedRecords, stages, times, outputs } = job;
       const out = this.#options.hidesOutput ? null : job.out;
-      const files = outputs.filter((file) => !isRecordsFile(file));
+      const files = outputs.filter((file) => !isRecordsFile(file) && !isHeldFile(file));
       const warnings = [...this.#warnings];
       if (!this.#hasEventReader) warnings.forEach(warnOnce);
       return { jobId: id, name, out, counters, skippedRecords, warnings, stages, times, files };
@@ -201,28 +213,49 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
   async *output(wanted?: string): AsyncGenerator<unknown, void, undefined> {
     const job = await this.result().then(() => this.#job);
     const all = (job?.outputs ?? []).filter(isRecordsFile);
-    if (all.length === 0 && job?.stages.some((stage) => stage.tasks > 0 && stage.kind !== "sample")) {
+    const { hasRecords, outputNames = [] } = this.#options;
+    if (
+      !hasRecords &&
+      all.length === 0 &&
+      job?.stages.some((stage) => stage.tasks > 0 && stage.kind !== "sample")
+    ) {
       throw new FanfoldError(
         "USAGE",
-        "This job kept no records to read back: read its output files instead.",
+        "This job kept no records to read back: read its output files, or submit it with collectRecords: true.",
       );
     }
-    const outputs = [...new Set(all.map(outputOfFile))];
+    const outputs = [...new Set([...all.map(outputOfFile), ...outputNames])];
     const isPipeline = job?.stages.some((stage) => stage.name !== undefined) === true;
     if (isPipeline && wanted === undefined && outputs.length > 1)
       throw new FanfoldError("USAGE", `Which output? Name one of: ${outputs.join(", ")}.`);
     const name = isPipeline ? (wanted ?? outputs[0]) : wanted;
     if (name !== undefined && !outputs.includes(name))
       throw new FanfoldError("USAGE", `There is no output ${name}, only: ${outputs.join(", ")}.`);
-    for (const file of all) {
-      if (name !== undefined && outputOfFile(file) !== name) continue;
-      for (const pair of readRecords(file.name)) yield name === undefined ? pair : pair[1];
+    for await (const path of this.#pathsOf(
+      all.filter((file) => name === undefined || outputOfFile(file) === name),
+    ))
+      for (const pair of readRecords(path)) yield name === undefined ? pair : pair[1];
+  }
+
+  /** Yields a local path for each file. One that a worker holds is fetched, and removed when the next is asked for. */
+  async *#pathsOf(files: readonly PublishedFile[]): AsyncGenerator<string> {
+    if (!files.some(isHeldFile)) return yield* files.map(({ name }) => name);
+    const [held, dir] = [new HeldOutput(this.#options, this.id), makeTemporaryFolder("fanfold-output-")];
+    try {
+      for (const file of files) {
+        await held.download(file, join(dir, "records"));
+        yield join(dir, "records");
+      }
+    } finally {
+      held.close();
+      rmSync(dir, { recursive: true, force: true });
     }
   }
 
-  /** Releases the records that `output()` reads. This happens automatically when the process exits. */
+  /** Releases the records that `output()` reads. That happens by itself when the process exits, and on a cluster after a day. */
   close(): void {
     this.#options.onClose?.();
+    if (this.#job?.outputs.some(isHeldFile)) void new HeldOutput(this.#options, this.id).drop();
   }
 
   /** A coordinator whose data folder was replaced knows nothing of this job, and that is why. */
@@ -238,6 +271,17 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
     const before = this.#job?.state;
     this.#job = job;
     for (const text of job.warnings ?? []) this.#warned(text);
+    const { out, state } = job;
+    if (
+      this.#options.checksOutput &&
+      state === "succeeded" &&
+      out !== null &&
+      !isInStore(out) &&
+      !existsSync(out)
+    )
+      this.#warned(
+        `The output is at ${out} on the workers, and this machine does not see it there. To get it here, use a shared folder, an s3:// path, --out - or run.output().`,
+      );
     if (job.state !== before) this.#push({ type: "stateChanged", state: job.state, job });
     this.#wake();
     if (isFinalState(job.state)) void this.#end(() => this.#settle?.resolve(job));
@@ -291,11 +335,15 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
   }
 }
 
+function isHeldFile({ name }: PublishedFile): boolean {
+  return name.startsWith(heldPrefix);
+}
+
 function isRecordsFile(file: PublishedFile): boolean {
   return file.name.endsWith(".records");
 }
 
 /** Of `byAuthor-00003.records`: `byAuthor`. */
 function outputOfFile({ name }: PublishedFile): string {
-  return basename(name).replace(/-\d+\.records$/, "");
+  return basename(name.replace(heldPrefix, "")).replace(/-\d+\.records$/, "");
 }

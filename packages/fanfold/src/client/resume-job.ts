@@ -16,7 +16,7 @@ import { changeOf, submittedAgain } from "../submission/job-change.js";
 import { loadBundle, prepareRun } from "../submission/submission.js";
 import { type ClientOptions, CoordinatorClient, whileLeadersChange } from "./coordinator-client.js";
 import { fetchJob, type ReplayedJob } from "./fetch-job.js";
-import { JobRun } from "./job-run.js";
+import { JobRun, outputFactsOf } from "./job-run.js";
 import { pathOf } from "./run-job.js";
 
 export interface ResumeOptions
@@ -57,7 +57,7 @@ export async function resumeJob<J extends AnyJob | AnyPipeline = AnyJob>(
       client.close();
     }
   });
-  const run = new JobRun<J>({ ...target, jobId });
+  const run = new JobRun<J>({ ...target, jobId, ...outputFactsOf(job.spec) });
   await run.follow();
   return run;
 }

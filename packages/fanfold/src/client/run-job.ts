@@ -10,8 +10,9 @@ import { type Bundle, bundleJob } from "../submission/bundle-job.js";
 import { isSmallInput } from "../submission/small-input.js";
 import { type Prepared, prepareRun, type SubmitOptions } from "../submission/submission.js";
 import { type ClientOptions, CoordinatorClient, whileLeadersChange } from "./coordinator-client.js";
-import { JobRun } from "./job-run.js";
+import { JobRun, outputFactsOf } from "./job-run.js";
 import { LocalCluster, type LocalClusterOptions } from "./local-cluster.js";
+import { forCluster } from "./unshared-files.js";
 
 export interface RunOptions extends SubmitOptions {
   /** Run on this cluster, which stays: for many small jobs. `workers`, `tempDir` and `inline` are then the cluster's own. */
@@ -145,6 +146,7 @@ async function runOn<J extends AnyJob | AnyPipeline>(
   const run: JobRun<J> = new JobRun<J>({
     ...target,
     jobId,
+    ...outputFactsOf(submission.spec),
     hidesOutput: options.out === undefined,
     onEnd: async () => {
       await cluster.endJob(jobId, out);
@@ -174,10 +176,12 @@ export interface RemoteOptions extends SubmitOptions {
   readonly surroundings?: ClientOptions["surroundings"];
   /** Chosen by the caller: submitting again with the same key gives the same job. */
   readonly key?: string;
+  /** Keep the output as typed records on the workers, for `run.output()`. Default: true without `out`, false with it. */
+  readonly collectRecords?: boolean;
 }
 
 /**
- * Submits a job to a running cluster. Its inputs and output must be paths that the workers see. Resolves when the
+ * Submits a job to a running cluster. Its output, and inputs over 8 MiB, must be at paths that the workers see. Resolves when the
  * coordinator has accepted it; the job goes on whether or not this process does.
  *
  * @throws as `runJob`; `NO_COORDINATOR`, `UNAUTHORIZED`.
@@ -190,11 +194,14 @@ export async function submitJob<J extends AnyJob | AnyPipeline = AnyJob>(
   const bundle = await bundleJob(pathOf(module), options);
   const dir = makeTemporaryFolder("fanfold-submit-");
   try {
-    const submission = await prepareRun(bundle, options, { dir, collectRecords: false });
+    const { collectRecords = options.out === undefined } = options;
+    const prepared = await prepareRun(bundle, options, { dir, collectRecords });
+    const held = (collectRecords || options.out === undefined) && { holdsOutput: true as const };
+    const spec = { ...prepared.spec, options: { ...prepared.spec.options, ...held } };
     const { coordinators, token, surroundings } = options;
     const target = { coordinators, token, ...(surroundings === undefined ? {} : { surroundings }) };
-    const jobId = await submit(submission, target, options.key);
-    const run = new JobRun<J>({ ...target, jobId });
+    const jobId = await submit(await forCluster({ ...prepared, spec }, options, target), target, options.key);
+    const run = new JobRun<J>({ ...target, jobId, ...outputFactsOf(spec), checksOutput: true });
     await run.follow();
     return run;
   } finally {

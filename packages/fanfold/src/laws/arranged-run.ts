@@ -48,6 +48,8 @@ const silent: JobLog = { debug: nothing, info: nothing, warn: nothing, error: no
 export interface Receiver {
   addPair(key: unknown, value: unknown): void;
   addNamed(output: string, value: unknown): void;
+  /** Called first, for each output of a pipeline. */
+  addOutput?(name: string): void;
   addWarning?(text: string): void;
 }
 
@@ -103,6 +105,7 @@ class ArrangedRun {
   async all(): Promise<ReadonlyMap<string, number>> {
     const code = this.#code;
     const plan = code.plan();
+    for (const { name } of code.pipeline?.outputs ?? []) this.#receiver.addOutput?.(name);
     const hasShuffle = plan.stages.some(({ output }) => output.type === "shuffle");
     const job = {
       plan,

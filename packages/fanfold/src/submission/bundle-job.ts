@@ -9,7 +9,7 @@ import type { BuildFailure, BuildOptions, BuildResult, Message, Metafile, Plugin
 import { filesBySyntax, wasTakenForModule } from "./commonjs-job.js";
 import { missingFiles, missingIn, missingInPackages, missingModules } from "./missing-modules.js";
 import { ownPlaces, placeImports, placeVariables, withoutDeclarations } from "./module-place.js";
-import { isNested, outsidePackages, packageNameOf, packageNames } from "./outside-packages.js";
+import { isNested, outsidePackages, packageList, packageNameOf, packageNames } from "./outside-packages.js";
 
 export interface Bundle {
   /** Absolute path of the job file. */
@@ -22,7 +22,7 @@ export interface Bundle {
 export interface BundleOptions {
   /**
    * Packages that are not bundled but loaded from `node_modules`, as seen from the file that imports them; `*` stands for
-   * any text, as in `@aws-sdk/*`. They must be installed at the same path on every machine that runs the job.
+   * any text, as in `@aws-sdk/*`. A worker needs them at the same path, or in a compatible version in its working directory.
    */
   readonly external?: string | readonly string[];
 }
@@ -51,7 +51,10 @@ export async function bundleJob(file: string, options: BundleOptions = {}): Prom
   const { outputFiles, metafile } = await build(jobFile, options).catch(async (error: BuildFailure) => {
     throw Array.isArray(error.errors) ? await bundleFailure(jobFile, error.errors) : error;
   });
-  const code = withInlineMap(contentOf(outputFiles, ".js"), contentOf(outputFiles, ".js.map"));
+  const code = withInlineMap(
+    contentOf(outputFiles, ".js") + packageList(metafile),
+    contentOf(outputFiles, ".js.map"),
+  );
   if (code.byteLength > bundleBytesMax) {
     const message = `${jobFile} bundles to ${code.byteLength} bytes; at most ${bundleBytesMax} can be sent.`;
     const largest = largestPackage(metafile);

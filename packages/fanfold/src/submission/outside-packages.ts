@@ -5,9 +5,10 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join, relative } from "node:path";
-import { pathToFileURL } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { FanfoldError } from "@fanfold/job";
-import type { OnResolveArgs, OnResolveResult, Plugin, PluginBuild } from "esbuild";
+import { type OutsidePackage, packagesMark, versionAt } from "@fanfold/worker";
+import type { Metafile, OnResolveArgs, OnResolveResult, Plugin, PluginBuild } from "esbuild";
 
 /** The fields of a `package.json` that tell. */
 interface PackageManifest {
@@ -77,6 +78,20 @@ export function outsidePackages(external: readonly string[]): Plugin {
       builder.onLoad({ filter: /./, namespace: "outside" }, requireAtRunTime);
     },
   };
+}
+
+/** Returns the comment that lists the packages which a bundle loads from their folders; nothing if there are none. */
+export function packageList({ outputs }: Metafile): string {
+  const imports = Object.values(outputs).flatMap((output) =>
+    output.imports.filter(({ external }) => external),
+  );
+  const packages = new Map<string, OutsidePackage>();
+  for (const { path } of imports) {
+    const file = path.startsWith("file:") ? fileURLToPath(path) : path;
+    const [, folder, name] = /^(\/(?:.*\/)?node_modules\/((?:@[^/]+\/)?[^/]+))\//.exec(file) ?? [];
+    if (folder !== undefined) packages.set(folder, { name: name!, version: versionAt(folder), folder });
+  }
+  return packages.size === 0 ? "" : `${packagesMark}${JSON.stringify([...packages.values()])}`;
 }
 
 function requireAtRunTime({ path }: { readonly path: string }): { readonly contents: string } {

@@ -1,7 +1,7 @@
 /** From a job file and the caller's wishes to what is submitted: everything that can be refused early is. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { compile, encodeValue, keepsNumbers, memoryBytesDefault } from "@fanfold/dataflow";
+import { type Compiled, compile, encodeValue, keepsNumbers, memoryBytesDefault } from "@fanfold/dataflow";
 import {
   type AnyJob,
   type AnyPipeline,
@@ -98,6 +98,7 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
   const resolved = await resolveParams(definition, params);
   checkOutput(options);
   const code = await withMappedStacks(() => compile(definition, resolved));
+  checkNamesOfFiles(code, options);
   const common = {
     bundle: bundle.digest,
     out: options.out === undefined ? null : resolveLocation(options.out),
@@ -128,6 +129,16 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
   const sinks = sinkPart(code.sinks);
   if (sinks.sinks !== undefined) checkHasOut(options);
   return { bundle, pipeline, steps, spec: { ...common, ...spec, ...sinks, ...toldPart(steps.warnings) } };
+}
+
+/** @throws `USAGE` */
+function checkNamesOfFiles({ job, pipeline }: Compiled, { mode }: SubmitOptions): void {
+  const written = pipeline?.outputs ?? [job?.output, ...Object.values(job?.outputs ?? {})];
+  if (mode !== undefined && written.some((each) => each?.writer.kind === "wholeFiles"))
+    throw new FanfoldError(
+      "USAGE",
+      `--mode ${mode} cannot be used with an output of wholeFiles(), whose files could replace earlier ones.`,
+    );
 }
 
 /** Only a pipeline with a cached step has a cache. */

@@ -21,8 +21,8 @@ export interface PipelineTestOptions<P extends AnyPipeline> {
 }
 
 export interface TestedPipeline<P extends AnyPipeline> {
-  /** Rows by the names of the outputs; none for an output without rows. */
-  readonly outputs: { readonly [N in keyof ReturnType<P["plan"]>]?: readonly OutputOf<P, N>[] };
+  /** Rows by the names of the outputs. */
+  readonly outputs: { readonly [N in keyof ReturnType<P["plan"]>]: readonly OutputOf<P, N>[] };
   readonly counters: Readonly<Record<string, number>>;
   /** The warnings that a run would show; absent if there are none. */
   readonly warnings?: readonly string[];
@@ -72,6 +72,9 @@ export async function testJob(
   const warnings: string[] = [];
   const counters = await runTasks({ job, records: givenRecords(job, options.records), params }, inOrder, {
     addPair: (key, value) => output.push([key, value] as OutputPair<AnyJob>),
+    addOutput: (name) => {
+      outputs[name] = [];
+    },
     addNamed: (name, value) => {
       outputs[name] ??= [];
       outputs[name].push(value);

@@ -48,6 +48,8 @@ export const writerFacts: Readonly<Record<WriterSpec["kind"], WriterFacts>> = {
   fixedRecords: records,
   own: records,
   tsv: { isJoinable: true, isTable: true },
+  // The names of its files come from its rows, so those of several tasks need not be joined.
+  wholeFiles: records,
   // Each file has a header.
   csv: { isJoinable: false, isTable: true },
   parquet: { isJoinable: false, isTable: true, standalone: { name: "Parquet", extensions: [".parquet"] } },

@@ -46,7 +46,7 @@ export interface TextDecoding {
 export type TextReaderSpec = Partial<TextDecoding> &
   (
     | { readonly kind: "textLines" }
-    | { readonly kind: "wholeFiles" }
+    | { readonly kind: "wholeFiles"; readonly as?: "bytes" }
     | {
         readonly kind: "words";
         /** Undefined: whatever blanks separate. */
@@ -144,6 +144,7 @@ export type ReaderSpec = InFolders &
 export type WriterSpec = InFolders &
   (
     | { readonly kind: "tsv" }
+    | { readonly kind: "wholeFiles" }
     | OwnWriterSpec
     | ParquetSpec
     | ArrowSpec

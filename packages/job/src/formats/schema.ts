@@ -7,6 +7,7 @@ import { formatInvalid } from "./format.js";
 interface ValueTypes {
   readonly string: string;
   readonly int32: number;
+  readonly float32: number;
   readonly number: number;
   readonly bigint: bigint;
   readonly boolean: boolean;
@@ -18,17 +19,19 @@ interface ValueTypes {
 
 /**
  * `int32` is a whole number of 32 bits, `number` any that a double holds, and `bigint` a whole number of any length, such as an id.
+ * `float32` is a number that is stored in 32 bits; `"float32[]"` is read as a `Float32Array`.
  * `date` is a day (midnight in UTC), `timestamp` a moment, and `any` is for other values, such as objects.
  */
 export type ColumnValueType = keyof ValueTypes;
 
 /** The types that `csv()` and `jsonLines()` support. */
-export type FieldType = Exclude<ColumnValueType, "bytes" | "any">;
+export type FieldType = Exclude<ColumnValueType, "float32" | "bytes" | "any">;
 
 /** For each type, whether text formats support it. */
 const isInText: { readonly [T in ColumnValueType]: T extends FieldType ? true : false } = {
   string: true,
   int32: true,
+  float32: false,
   number: true,
   bigint: true,
   boolean: true,
@@ -49,9 +52,11 @@ export type ColumnDeclaration = Readonly<
 
 type ValueOf<D> = D extends `${infer T}?`
   ? ValueOf<T> | undefined
-  : D extends `${infer T}[]`
-    ? ValueOf<T>[]
-    : ValueTypes[D & ColumnValueType];
+  : D extends "float32[]"
+    ? Float32Array
+    : D extends `${infer T}[]`
+      ? ValueOf<T>[]
+      : ValueTypes[D & ColumnValueType];
 
 /** The row that a declaration of columns describes. */
 export type ColumnRecord<F extends ColumnDeclaration> = { readonly [N in keyof F]: ValueOf<F[N]> };

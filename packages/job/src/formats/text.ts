@@ -24,11 +24,26 @@ export function textLines(options: TextOptions = {}): Reader<string> & Writer {
   };
 }
 
-/** Reads one record per file, with its path and whole text. Files are never split. */
-export function wholeFiles(options: TextOptions = {}): Reader<WholeFile> {
+/** The record of `wholeFiles({ as: "bytes" })`. */
+export interface WholeFileBytes {
+  /** Absolute path of the file. */
+  readonly path: string;
+  readonly bytes: Uint8Array;
+}
+
+/**
+ * Reads one record per file, with its path and whole text; with `as: "bytes"`, its bytes as they are stored. Files are never split.
+ * Writes each row `{ path, bytes }` or `{ path, text }` as a file at that relative path in the output.
+ */
+export function wholeFiles(options: { readonly as: "bytes" }): Reader<WholeFileBytes> & Writer;
+export function wholeFiles(options?: TextOptions & { readonly as?: "text" }): Reader<WholeFile> & Writer;
+export function wholeFiles(options: TextOptions & { readonly as?: string } = {}): Reader<unknown> & Writer {
+  const { as = "text" } = Object(options) as typeof options;
+  if (as !== "text" && as !== "bytes") throw formatInvalid('wholeFiles: as must be "text" or "bytes"');
   return {
-    reader: { kind: "wholeFiles", ...decodingOf("wholeFiles", options) },
-    ...warned("wholeFiles", options, textOptions),
+    reader: { kind: "wholeFiles", ...(as === "bytes" ? { as } : decodingOf("wholeFiles", options)) },
+    writer: { kind: "wholeFiles" },
+    ...warned("wholeFiles", options, as === "bytes" ? { as: [] } : { ...textOptions, as: [] }),
   };
 }
 

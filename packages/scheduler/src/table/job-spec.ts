@@ -61,6 +61,8 @@ export interface SpecOptions extends JobOptions {
   readonly keepsNumbers?: boolean;
   /** Also keep the main pairs as typed records, for the programmatic interface. */
   readonly collectRecords: boolean;
+  /** Workers keep those records for the client to fetch; without them, all output files. */
+  readonly holdsOutput?: true;
 }
 
 /** How long the job keeps the results of its finished tasks if it fails. */

@@ -5,6 +5,7 @@ import type { ReaderSpec } from "@fanfold/job";
 import { arrowReader, arrowWriter } from "./arrow/arrow-format.js";
 import { fixedRecordsReader, fixedRecordsWriter, recordsWriter } from "./binary/binary-formats.js";
 import { csvReader, csvWriter } from "./csv/csv-format.js";
+import { wholeFilesWriter } from "./folders/whole-file-sink.js";
 import type { FormatReader, FormatWriter, ReaderOf } from "./format.js";
 import { jsonReader, jsonWriter } from "./json/json-format.js";
 import {
@@ -36,6 +37,7 @@ const readers: { readonly [Kind in ReaderSpec["kind"]]: FormatReader<ReaderOf<Ki
 const writers: { readonly [Kind in InternalWriterSpec["kind"]]: FormatWriter<InternalWriterOf<Kind>> } = {
   textLines: textLinesWriter,
   tsv: tsvWriter,
+  wholeFiles: wholeFilesWriter,
   csv: csvWriter,
   jsonLines: jsonWriter,
   parquet: parquetWriter,

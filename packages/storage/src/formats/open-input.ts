@@ -19,12 +19,13 @@ export interface OpenInput {
   close(): void;
 }
 
-export async function openRange(range: InputRange): Promise<OpenInput> {
+/** @param isRaw a compressed file is read as it is stored */
+export async function openRange(range: InputRange, isRaw = false): Promise<OpenInput> {
   const file = await openFile(range);
   try {
     const head = await bytesAt(file, 0, Math.min(edgeBytes, range.fileBytes));
     file.seek(range.start);
-    const packing = range.start === 0 ? packingOf(range.path, head) : undefined;
+    const packing = range.start === 0 && !isRaw ? packingOf(range.path, head) : undefined;
     const unpacked = packing === undefined ? undefined : await unpackedBytes(file, packing);
     const close = (): void => {
       unpacked?.close();

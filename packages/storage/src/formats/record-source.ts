@@ -127,7 +127,7 @@ class FileRecordSource implements RecordSource {
   }
 
   async *#readRange(range: InputRange, session: ReadSession): AsyncGenerator<RecordBatch, void, undefined> {
-    const input = await openRange(range);
+    const input = await openRange(range, "as" in this.#reader);
     try {
       yield* formatReader(this.#reader).read(this.#reader, input, {
         session,

@@ -10,6 +10,8 @@ export interface WinningFile {
   readonly bytes: number;
   readonly records: number;
   readonly sha256: string;
+  /** For a file of `wholeFiles()`: its path in the output. */
+  readonly ownName?: string | undefined;
 }
 
 export interface WinningTask {

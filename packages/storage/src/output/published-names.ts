@@ -7,6 +7,7 @@ import { isFileList } from "../formats/folders/file-list.js";
 import { foldersOf } from "../formats/folders/folder-names.js";
 import type { ManifestFile } from "../manifest.js";
 import { paced } from "../steps.js";
+import { OwnNames } from "./own-names.js";
 import type { PublishRequest, WinningFile, WinningTask } from "./publish-request.js";
 
 /** Beside the manifest, and as it hidden from readers of the folder by its sign. */
@@ -54,7 +55,11 @@ export async function* namedFiles(
       else plain.set(name, plain.has(name) ? joined(plain.get(name)!, each) : each);
     }
     yield* paced(plain.values());
-    for await (const [, pieces] of paced(listed.entries())) yield pieces.reduce(joined);
+    const ownNames = new OwnNames(plain.keys());
+    for await (const [name, pieces] of paced(listed.entries())) {
+      if (pieces.some(({ winners }) => winners[0].ownName !== undefined)) ownNames.check(name, pieces.length);
+      yield pieces.reduce(joined);
+    }
   } finally {
     listed.close();
   }
@@ -106,7 +111,7 @@ function joined(before: NamedFile, { winners, file }: NamedFile): NamedFile {
 /** `isShared`: reduce tasks write an output of this name as well. `tag` sets the name apart from those of other jobs. */
 export function publishedName(
   task: Pick<WinningTask, "stage" | "stageId" | "index" | "partition">,
-  file: Pick<WinningFile, "name" | "path">,
+  file: Pick<WinningFile, "name" | "path" | "ownName">,
   {
     inFolders,
     isShared,
@@ -121,6 +126,7 @@ export function publishedName(
   if (name !== "part" && !isOutputName(name)) {
     throw new FanfoldError("OUTPUT_NAME_INVALID", `not the name of an output: ${JSON.stringify(name)}`);
   }
+  if (file.ownName !== undefined) return `${name === "part" ? "" : `${name}/`}${file.ownName}`;
   const infix = isShared && !inFolders ? "-map" : "";
   const folder = valueFolderOf(path);
   if (folder !== "") return `${name === "part" ? "" : `${name}/`}${folder}part${infix}${end}`;

@@ -1,6 +1,6 @@
 /** Shortens a manifest for the log, the job table and clients, which must not grow with the number of folders. */
 import { createHash, type Hash } from "node:crypto";
-import { dirname, extname } from "node:path";
+import { basename, dirname, extname } from "node:path";
 import { isValueFolder } from "../folder-entries.js";
 import type { Manifest, ManifestFile } from "../manifest.js";
 import type { ManifestPart } from "../manifest-text.js";
@@ -24,13 +24,18 @@ export async function shortManifest(parts: AsyncIterable<ManifestPart>): Promise
   let last: ManifestPart = {};
   for await (last of parts) {
     for (const file of last.files ?? []) {
-      if (isValueFolder(file.name)) tables.add(file);
-      if (!isValueFolder(file.name) || tables.files <= namedFilesMax) named.push(file);
+      if (isOfMany(file.name)) tables.add(file);
+      if (!isOfMany(file.name) || tables.files <= namedFilesMax) named.push(file);
     }
   }
   const { replaces: _, ...manifest } = last as Manifest;
   if (tables.files <= namedFilesMax) return { ...manifest, files: named };
-  return { ...manifest, files: [...named.filter(({ name }) => !isValueFolder(name)), ...tables.entries()] };
+  return { ...manifest, files: [...named.filter(({ name }) => !isOfMany(name)), ...tables.entries()] };
+}
+
+/** Whether the number of such files depends on the rows: they are in folders named by values, or have names of their own. */
+function isOfMany(name: string): boolean {
+  return isValueFolder(name) || !/(?:^|\/)part-[^/]+$|^[^/]+-\d{5,}\.[^/]+$/.test(name);
 }
 
 class Tables {
@@ -41,7 +46,8 @@ class Tables {
   >();
 
   add({ name, bytes, records, sha256 }: ManifestFile): void {
-    const glob = `${dirname(name).replaceAll(/=[^/]*/g, "=*")}/*${extname(name)}`;
+    const isInTable = isValueFolder(name) && basename(name).startsWith("part-");
+    const glob = isInTable ? `${dirname(name).replaceAll(/=[^/]*/g, "=*")}/*${extname(name)}` : "**";
     const totals = this.#totals.get(glob) ?? { bytes: 0, records: 0, count: 0, hash: createHash("sha256") };
     this.#totals.set(glob, totals);
     totals.bytes += bytes;

@@ -29,7 +29,7 @@ interface Piece {
 
 export class ObjectFile implements InputFile {
   readonly range: InputRange;
-  readonly #store: InputStore;
+  readonly #store: Pick<InputStore, "read">;
   readonly #key: string;
   /** The parts that are worth prefetching, in ascending order. */
   #spans: readonly ByteSpan[];
@@ -43,7 +43,7 @@ export class ObjectFile implements InputFile {
   #bytesRead = 0;
   #countedTo: number;
 
-  constructor(store: InputStore, key: string, range: InputRange) {
+  constructor(store: Pick<InputStore, "read">, key: string, range: InputRange) {
     this.range = range;
     this.#store = store;
     this.#key = key;

@@ -13,10 +13,17 @@ export class AttemptFiles {
   }
 
   /** @throws `DISK_FULL`, `OUTPUT_UNWRITABLE`, `PATH_ESCAPES` */
-  create(assignment: TaskAssignment): { readonly workDir: string; readonly outputDir: string } {
+  create(assignment: TaskAssignment): {
+    readonly workDir: string;
+    readonly outputDir: string;
+    readonly heldDir?: string;
+  } {
     const workDir = this.#createWorkDir(assignment);
     try {
-      return { workDir, outputDir: this.#createOutputDir(assignment) };
+      const held = assignment.options.holdsOutput && {
+        heldDir: this.#folders.heldDir(assignment.attempt.jobId),
+      };
+      return { workDir, outputDir: this.#createOutputDir(assignment), ...held };
     } catch (error) {
       throw outputError(
         this.#outputDirOf(assignment),

@@ -7,6 +7,7 @@ import { SinkSteps, type SinkStepsOptions } from "../executor/sink-step.js";
 import type { JobFolders } from "../job-folders.js";
 import type { NodeLog } from "../ports.js";
 import type { BundleCache } from "./bundle-cache.js";
+import { answerQuestion, heldCheckMs, removeOldHeld } from "./client-questions.js";
 import type { JobLogBuffer } from "./job-log-buffer.js";
 import type { OutputService } from "./output-service.js";
 import { answerProbe, type Prober } from "./probe.js";
@@ -14,7 +15,7 @@ import { answerProbe, type Prober } from "./probe.js";
 type ListOrder = Extract<WorkerOrder, { type: "listInputs" }>;
 type WorkOrder = Extract<
   WorkerOrder,
-  { type: "listInputs" | "checkStorage" | "leaveOut" | "publishOutput" | "probe" }
+  { type: "listInputs" | "checkStorage" | "leaveOut" | "publishOutput" | "probe" | "question" }
 >;
 
 interface JobWorkDependencies {
@@ -36,6 +37,7 @@ export class JobWork {
   readonly #isAlone: boolean;
   readonly #sinkSteps: SinkSteps;
   readonly #openings: JobOpenings;
+  readonly #stopRemoving: () => void;
   readonly #listings = new Map<
     string,
     { readonly order: ListOrder; readonly marks: string[]; readonly answer: Promise<WorkerToCoordinator> }
@@ -48,6 +50,12 @@ export class JobWork {
       dependencies.lines.addJobWarning(jobId, "publishing", message),
     );
     this.#openings = new JobOpenings(options);
+    const { clock } = options;
+    this.#stopRemoving = clock.every(
+      heldCheckMs,
+      () => void removeOldHeld(dependencies.folders, clock.nowMs()),
+      true,
+    );
   }
 
   obey(order: WorkOrder): void {
@@ -67,6 +75,9 @@ export class JobWork {
       }
       case "publishOutput":
         track(`publishOutput ${order.jobId}`, this.#publish(order));
+        return;
+      case "question":
+        track(`question ${order.id}`, answerQuestion(order, this.#dependencies.folders));
         return;
       case "probe":
         track(`probe ${order.probe}`, answerProbe(order, prober));
@@ -125,5 +136,6 @@ export class JobWork {
   close(): void {
     this.#sinkSteps.close();
     this.#openings.close();
+    this.#stopRemoving();
   }
 }

@@ -8,6 +8,8 @@ import {
   type AfterStep,
   commitPublication,
   discardDestination,
+  heldFilesOf,
+  isHeld,
   type PublishRequest,
   preparePublication,
   recordsFileOf,
@@ -54,19 +56,24 @@ async function publishFiles(
   recordsDir: string,
   { warn = console.warn, afterStep }: PublishHooks,
 ): Promise<ManifestSummary> {
-  const { out, jobId, step, winners, collectRecords } = order;
-  if (out === null) return { out, files: [] };
+  const { out, jobId, step, collectRecords } = order;
+  const held = await heldFilesOf(publicationOf(order, out ?? "", recordsDir));
+  if (out === null) return { out, files: held };
+  const winners = order.winners.map((each) => ({
+    ...each,
+    outputs: each.outputs.filter((file) => !isHeld(file)),
+  }));
   if (step === "abort") {
     await discardDestination(out, jobId);
     return { out, files: [] };
   }
   const act = step === "prepare" ? preparePublication : commitPublication;
-  const manifest = await act({ ...publicationOf(order, out, recordsDir), warn }, afterStep);
+  const manifest = await act({ ...publicationOf({ ...order, winners }, out, recordsDir), warn }, afterStep);
   const files = manifest.files.map((file) => {
     const { name, bytes, records, sha256 } = file;
     return "count" in file ? file : { name, bytes, records, sha256 };
   });
-  return { out, files: collectRecords ? [...files, ...recordsFiles(winners, recordsDir)] : files };
+  return { out, files: collectRecords ? [...files, ...recordsFiles(winners, recordsDir), ...held] : files };
 }
 
 function publicationOf(order: PublishOrder, out: string, recordsDir: string): PublishRequest {

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { FanfoldError, fileReaderOf, type InputRange, type Split } from "@fanfold/job";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import type { StorageView } from "@fanfold/scheduler";
-import { hasStagingMark, isInStore, planSplits } from "@fanfold/storage";
+import { hasStagingMark, isAttached, isInStore, planSplits } from "@fanfold/storage";
 
 type CheckOrder = Extract<WorkerOrder, { type: "checkStorage" }>;
 type Places = Pick<CheckOrder, "sources" | "out" | "folders">;
@@ -31,7 +31,8 @@ export class ViewOfFiles {
 
   /** Adds the files that begin in this split, except objects of a store. */
   addSplit({ ranges }: Split): void {
-    for (const range of ranges) if (range.start === 0 && !isInStore(range.path)) this.add(range);
+    for (const range of ranges)
+      if (range.start === 0 && !isInStore(range.path) && !isAttached(range)) this.add(range);
   }
 
   end(): StorageView {

@@ -1,4 +1,5 @@
 /** Measures how much of its time an `async map` waits, so that `fanfold why` can point to `mapAsync`. */
+import { performance } from "node:perf_hooks";
 import { type AnyJob, isAsyncFunction } from "@fanfold/job";
 
 /** Returns a function that gives the metrics so far; none for another `map`, and in runtimes that cannot tell. */

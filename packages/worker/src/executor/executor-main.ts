@@ -147,9 +147,10 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
     void link.drained(0).then(() => process.exit(1));
   };
   const heap = new HeapCollector(systemSurroundings.clock);
+  // Bun and Deno do not count them.
   const printedBytes = (): PrintedBytes => ({
-    stdout: process.stdout.bytesWritten,
-    stderr: process.stderr.bytesWritten,
+    stdout: process.stdout.bytesWritten ?? 0,
+    stderr: process.stderr.bytesWritten ?? 0,
   });
   executor = new Executor(link, replaced, { printedBytes, ...ownMeans, network, tidy: () => heap.tidy() });
   link.send({ type: "ready", executorId: handshake.executorId });

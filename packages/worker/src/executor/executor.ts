@@ -35,7 +35,7 @@ import {
   type SegmentSummary,
   type TaskResult,
 } from "@fanfold/scheduler";
-import { acceptS3Access, taskPorts } from "@fanfold/storage";
+import { acceptS3Access, holdFiles, isAttached, taskPorts, useAttachedFiles } from "@fanfold/storage";
 import { type Clock, type Link, type Network, systemSurroundings } from "@fanfold/transport";
 import type { PrintedBytes } from "../printed-lines.js";
 import { traced } from "../record-trace.js";
@@ -254,6 +254,7 @@ export class Executor {
   async #execute(run: Run, signal: AbortSignal): Promise<TaskResult> {
     const { assignment } = run;
     if (run.s3Access !== undefined) acceptS3Access(run.s3Access);
+    if (isAttached(assignment.split?.ranges[0])) useAttachedFiles(run.bundlePath);
     const loaded = await this.#means.loadJob(run.bundlePath, assignment.jobName);
     const encoded = assignment.params as Uint8Array;
     const params = await resolveParams(loaded, decodeValue(encoded));
@@ -281,7 +282,9 @@ export class Executor {
         calls: this.#calls.portsOf(run),
       });
       const written = { outputs: outcome.outputs, sinks: task.program.outputs.sinks };
-      const outputs = await uploadedOutputs(assignment, written, () => this.#showLife(assignment), signal);
+      const delivered = await uploadedOutputs(assignment, written, () => this.#showLife(assignment), signal);
+      const which = assignment.options.collectRecords ? "twins" : "all";
+      const outputs = run.heldDir === undefined ? delivered : await holdFiles(delivered, run.heldDir, which);
       return this.#resultOf(run, { ...outcome, outputs, metrics: { ...outcome.metrics, ...waited() } });
     } catch (error) {
       throw fetchFailureOf(error, run, { segments, known }) ?? error;

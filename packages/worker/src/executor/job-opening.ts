@@ -2,10 +2,11 @@
  * What a job's own code does before its first task, in a process of its own: its sinks look whether they can take the output,
  * and its sources say which splits they have.
  */
+import { isDeepStrictEqual } from "node:util";
 import { compile, decodeValue } from "@fanfold/dataflow";
 import { describeThrown, type ErrorReport, FanfoldError, type InputSpec, type Split } from "@fanfold/job";
 import type { WorkerOrder } from "@fanfold/protocol";
-import { splitsOfSource } from "@fanfold/storage";
+import { attachedReader, attachmentOf, splitsOfSource } from "@fanfold/storage";
 import { loadDefinition, resolveParams } from "./load-job.js";
 import { inUserProcess, type UserProcessOptions } from "./user-process.js";
 
@@ -57,7 +58,9 @@ export class JobOpenings {
       const options = { ...this.#options, what, stopped: stopped.signal };
       const answer = await inUserProcess<OpeningAnswer>(opening, options);
       if (answer.error !== undefined) throw FanfoldError.fromReport(answer.error);
-      return splitsIn(answer);
+      const isAttached = order.sources.some(({ reader }) => isDeepStrictEqual(reader, attachedReader));
+      const attached = isAttached ? attachmentOf(opening.bundlePath)?.splits : undefined;
+      return splitsIn(answer).map((own, index) => attached?.[index] ?? own);
     } finally {
       if (this.#running.get(jobId) === stopped) this.#running.delete(jobId);
     }

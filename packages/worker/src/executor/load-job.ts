@@ -12,6 +12,10 @@ import {
   type SchemaIssue,
 } from "@fanfold/job";
 
+import { type LocatedBundle, withOwnPackages } from "./worker-packages.js";
+
+const locatedBundles = new Map<string, LocatedBundle>();
+
 /**
  * Imports a bundle. The module runs once a process, whatever number of attempts use it.
  *
@@ -19,17 +23,24 @@ import {
  */
 export async function loadDefinition(bundlePath: string, jobFile: string): Promise<AnyJob | AnyPipeline> {
   let module: { readonly default?: unknown };
+  let located: LocatedBundle | undefined;
   try {
-    module = (await import(pathToFileURL(bundlePath).href)) as { readonly default?: unknown };
+    located = locatedBundles.get(bundlePath) ?? withOwnPackages(bundlePath);
+    module = (await import(pathToFileURL(located.path).href)) as {
+      readonly default?: unknown;
+    };
   } catch (cause) {
     // Read while source maps are on: afterwards it would name the bundle's lines.
     if (cause instanceof Error) void cause.stack;
     if (cause instanceof FanfoldError) throw cause;
     const known = FanfoldError.from(cause, "JOB_LOAD_FAILED");
     if (isForeignFanfoldError(cause)) throw new FanfoldError(cause.code, `${jobFile}: ${known.message}`);
-    const message = `${jobFile} cannot be loaded: ${describeThrown(cause)}${missingModuleAdvice(cause)}`;
+    const advice = [missingModuleAdvice(cause), ...(located?.missing ?? [])].join("\n");
+    const message = `${jobFile} cannot be loaded: ${describeThrown(cause)}${advice}`;
     throw new FanfoldError("JOB_LOAD_FAILED", message, { cause });
   }
+  if (!locatedBundles.has(bundlePath)) for (const text of located.missing) console.warn(text);
+  locatedBundles.set(bundlePath, located);
   const definition = defaultExportOf(module);
   if (definition === undefined) {
     const message = `${jobFile} has no default export. A job file ends in: export default defineJob({ … }).`;

@@ -68,7 +68,7 @@ export class ExecutorGuard {
     });
     // It is no reason for this process to stay.
     shell.unref();
-    (shell.stdin as unknown as { unref(): void }).unref();
+    (shell.stdin as unknown as { unref?(): void }).unref?.();
     return shell;
   }
 }

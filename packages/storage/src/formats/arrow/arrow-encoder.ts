@@ -69,6 +69,8 @@ function arrowType(type: ColumnType, library: ArrowLibrary, nothing: DataType): 
       return library.utf8();
     case "int32":
       return library.int32();
+    case "float32":
+      return library.float32();
     case "number":
       return library.float64();
     case "bigint":

@@ -15,12 +15,20 @@ export type ColumnType =
 
 type Scalar = Exclude<ColumnValueType, "any">;
 
+/** Arrays and typed arrays are lists, except for `Uint8Array`, which is bytes. */
+export function isList(value: unknown): value is readonly unknown[] {
+  return (
+    Array.isArray(value) || (ArrayBuffer.isView(value) && "length" in value && !(value instanceof Uint8Array))
+  );
+}
+
 /** The type of a single value. @throws `UnfitValue` */
 function typeOf(value: unknown, name: string): ColumnType {
   if (value === null || value === undefined) return { kind: "nothing" };
   if (value instanceof Date) return { kind: "timestamp" };
   if (value instanceof Uint8Array) return { kind: "bytes" };
-  if (Array.isArray(value)) return { kind: "list", item: typeOfAll(value, `${name}[]`) };
+  if (value instanceof Float32Array) return { kind: "list", item: { kind: "float32" } };
+  if (isList(value)) return { kind: "list", item: typeOfAll(Array.from(value), `${name}[]`) };
   if (isFields(value)) {
     const fields = Object.entries(value).map(
       ([field, inner]) => [field, typeOf(inner, `${name}.${field}`)] as const,
@@ -52,6 +60,7 @@ export function commonType(a: ColumnType, b: ColumnType, name: string): ColumnTy
     return { kind: "object", fields };
   }
   if (a.kind === b.kind) return a;
+  if ([a, b].every(({ kind }) => kind === "number" || kind === "float32")) return { kind: "number" };
   // A column of 64-bit integers is read as both. A fraction among them is refused when it is stored.
   if ([a, b].every(({ kind }) => kind === "number" || kind === "bigint")) return { kind: "bigint" };
   throw unfit(name, `holds values of the types ${a.kind} and ${b.kind}`);
@@ -114,6 +123,7 @@ export function storedValue(value: unknown, type: ColumnType, name: string): unk
   if (value === null || value === undefined) return null;
   if (type.kind === "list") {
     if (Array.isArray(value)) return value.map((item) => storedValue(item, type.item, `${name}[]`));
+    if (isList(value)) return Array.from(value, (item) => storedValue(item, type.item, name));
   } else if (type.kind === "object") {
     if (isFields(value)) return storedFields(value, type.fields, name);
   } else if (type.kind === "nothing") {
@@ -149,6 +159,8 @@ function described(value: unknown): string {
 const scalars: Readonly<Record<Scalar, (value: unknown) => unknown>> = {
   string: (value) => (typeof value === "string" && value.isWellFormed() ? value : undefined),
   int32: (value) => (typeof value === "number" && value === (value | 0) ? value | 0 : undefined),
+  // Declaring the type asks for the rounding.
+  float32: (value) => (typeof value === "number" ? Math.fround(value) : undefined),
   number(value) {
     if (typeof value === "number") return value;
     return typeof value === "bigint" && BigInt(Number(value)) === value ? Number(value) : undefined;

@@ -14,11 +14,12 @@ export function fieldValue(value: unknown, column: ColumnSpec): unknown {
   }
   if (elements === undefined) return typedValue(value, type);
   if (!Array.isArray(value)) throw new Error(`has ${shown(value)}, not a list`);
-  return value.map((element) => {
+  const list = value.map((element) => {
     if (element !== null && element !== undefined) return typedValue(element, type);
     if (elements.areOptional) return undefined;
     throw new Error(`has null in a list: declare it as "${type}?[]"`);
   });
+  return type === "float32" && !elements.areOptional ? new Float32Array(list as number[]) : list;
 }
 
 function typedValue(value: unknown, type: ColumnValueType): unknown {
@@ -46,6 +47,7 @@ const typedAs: Readonly<Record<ColumnValueType, (value: unknown) => unknown>> = 
     return typeof value === "object" ? undefined : String(value);
   },
   int32: (value) => (typeof value === "number" && value === (value | 0) ? value | 0 : undefined),
+  float32: (value) => (typeof value === "number" ? Math.fround(value) : undefined),
   number(value) {
     if (typeof value === "number") return value;
     return typeof value === "string" && isDecimal(value) && isHeldByDouble(value) ? Number(value) : undefined;

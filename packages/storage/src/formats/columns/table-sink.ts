@@ -11,6 +11,7 @@ import type { ColumnType } from "./column-types.js";
 import {
   checkPresent,
   declaredType,
+  isList,
   lacksType,
   namingFormat,
   storedValue,
@@ -209,7 +210,7 @@ function keptValue(value: unknown, column: Column): unknown {
   const { name, type, elements } = column;
   checkPresent(value, column);
   if (elements !== undefined && value !== null && value !== undefined) {
-    if (!Array.isArray(value)) throw unfit(name, "is a list, and takes only arrays");
+    if (!isList(value)) throw unfit(name, "is a list, and takes only arrays");
     if (!elements.areOptional && (value.includes(null) || value.includes(undefined)))
       throw unfit(name, 'lacks an element, without a "?" before the "[]" in its type');
   }
@@ -230,6 +231,7 @@ function keptValue(value: unknown, column: Column): unknown {
 function bytesOf(value: unknown): number {
   if (typeof value === "string") return value.length;
   if (value instanceof Uint8Array) return value.length;
+  if (ArrayBuffer.isView(value)) return 2 * value.byteLength;
   if (typeof value !== "object" || value === null) return 8;
   return Object.values(value).reduce((bytes: number, inner) => bytes + bytesOf(inner), 32);
 }

@@ -26,9 +26,15 @@ export class FileList {
     this.#file = new OutputFile(fileStem + fileListExtension);
   }
 
-  /** The path of a file on disk is relative to the list's folder. */
-  add({ path, bytes, records, sha256 }: SinkSummary): void {
-    this.#file.writeRecord(`${JSON.stringify({ path, bytes, records, sha256 })}\n`);
+  /** The path of a file on disk is relative to the list's folder. `ownName` is its path in the output, if a row has given one. */
+  add({
+    path,
+    bytes,
+    records,
+    sha256,
+    ownName,
+  }: SinkSummary & { readonly ownName?: string | undefined }): void {
+    this.#file.writeRecord(`${JSON.stringify({ path, bytes, records, sha256, ownName })}\n`);
     this.#bytes += bytes;
     this.#records += records;
   }

@@ -124,7 +124,7 @@ function valueOfText(
   }
   if ("elements" in column)
     throw problem(`"${column.name}" is declared as a list, and a folder's name has one value`);
-  const { type } = column;
+  const type = column.type === "float32" ? "number" : column.type;
   if (type === "any") return text;
   if (type === "bytes") return Buffer.from(text);
   // No option of csv() applies to a folder.

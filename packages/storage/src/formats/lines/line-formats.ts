@@ -25,7 +25,7 @@ export const splitFieldsReader: FormatReader<ReaderOf<"splitFields">> = textRead
 export const wholeFilesReader: FormatReader<ReaderOf<"wholeFiles">> = {
   async *read(spec, { bytes, file, isCompressed }, { session, recordBytesMax, warn }) {
     const { path, fileBytes } = file.range;
-    const context = { path, decoding: rulesOf(spec), recordBytesMax, warn };
+    const context = { path, decoding: rulesOf(spec), recordBytesMax, warn, as: spec.as };
     yield await wholeFileBatch(bytes, isCompressed ? 0 : fileBytes, context, file).catch(
       (error: unknown): RecordBatch => {
         if (!session.keepsGoing || !isMalformed(error)) throw error;

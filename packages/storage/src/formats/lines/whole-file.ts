@@ -1,6 +1,6 @@
 /** A whole file as one record. */
 import type { RecordBatch } from "@fanfold/dataflow";
-import type { WholeFile } from "@fanfold/job";
+import type { WholeFile, WholeFileBytes } from "@fanfold/job";
 import { utf8Of } from "../../bytes/converted-lines.js";
 import type { ByteReader, InputFile } from "../../bytes/input-file.js";
 import { type LineBlock, recordTooLarge } from "../../bytes/line-blocks.js";
@@ -16,13 +16,13 @@ const lineFeed = 10;
 export async function wholeFileBatch(
   reader: ByteReader,
   sizeHint: number,
-  context: Omit<BlockContext, "inputBytes">,
+  context: Omit<BlockContext, "inputBytes"> & { readonly as?: "bytes" | undefined },
   file: Pick<InputFile, "hasGrown" | "takeBytesRead">,
 ): Promise<RecordBatch> {
   const { path, recordBytesMax: limit } = context;
   if (sizeHint > limit) throw recordTooLarge(path, 0, limit);
   // One byte more than expected, so that the end is seen without growing.
-  let bytes: Buffer = Buffer.allocUnsafe(sizeHint + 1);
+  let bytes: Buffer = Buffer.allocUnsafeSlow(sizeHint + 1);
   let length = 0;
   while (true) {
     const result = reader.read(bytes, length, bytes.length - length);
@@ -31,6 +31,10 @@ export async function wholeFileBatch(
     length += count;
     if (length > limit) throw recordTooLarge(path, 0, limit);
     if (length === bytes.length) bytes = grown(bytes, limit);
+  }
+  if (context.as === "bytes") {
+    const record: WholeFileBytes = { path, bytes: new Uint8Array(bytes.buffer, bytes.byteOffset, length) };
+    return { path, records: [record], offsetOf: () => 0, inputBytes: file.takeBytesRead() };
   }
   // A writer was at work when the job was planned: its last line may not have been whole.
   if (file.hasGrown()) length = bytes.subarray(0, length).lastIndexOf(lineFeed) + 1;

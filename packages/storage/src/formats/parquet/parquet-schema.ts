@@ -9,6 +9,7 @@ const schemaElements: Readonly<
 > = {
   string: { type: "BYTE_ARRAY", converted_type: "UTF8", logical_type: { type: "STRING" } },
   int32: { type: "INT32" },
+  float32: { type: "FLOAT" },
   number: { type: "DOUBLE" },
   bigint: { type: "INT64" },
   boolean: { type: "BOOLEAN" },

@@ -1,0 +1,57 @@
+/** Passes a client's question on to the workers, and returns the first yes. */
+import type { QuestionAnswered, QuestionAsked, WorkerQuestion, WorkersAnswer } from "@fanfold/protocol";
+import type { WorkerInfo } from "@fanfold/scheduler";
+import type { Surroundings } from "@fanfold/transport";
+
+/** A submission waits for `seesPath`, and a megabyte may have to cross a slow network for `readHeld`. */
+const timeoutsMs: Readonly<Record<WorkerQuestion["type"], number>> = {
+  seesPath: 3_000,
+  readHeld: 30_000,
+  dropHeld: 1_000,
+};
+
+interface Dependencies {
+  readonly surroundings: Surroundings;
+  workers(): readonly WorkerInfo[];
+  send(workerId: string, order: QuestionAsked): void;
+}
+
+export class WorkerQuestions {
+  readonly #with: Dependencies;
+  readonly #open = new Map<number, (workerId: string, answer: QuestionAnswered) => void>();
+  #lastId = 0;
+
+  constructor(dependencies: Dependencies) {
+    this.#with = dependencies;
+  }
+
+  /** @param only the worker to ask; default all */
+  ask(question: WorkerQuestion, only: string | undefined): Promise<WorkersAnswer> {
+    const id = ++this.#lastId;
+    const asked = this.#with
+      .workers()
+      .flatMap(({ workerId }) => ((only ?? workerId) === workerId ? workerId : []));
+    const silent = new Set(asked);
+    return new Promise((resolve) => {
+      const end = (found?: WorkersAnswer["found"]): void => {
+        cancel();
+        this.#open.delete(id);
+        const refusals = asked.length - silent.size - (found === undefined ? 0 : 1);
+        resolve({ type: "workersAnswer", found, refusals, silent: silent.size });
+      };
+      const cancel = this.#with.surroundings.clock.after(
+        asked.length === 0 ? 0 : timeoutsMs[question.type],
+        () => end(),
+      );
+      this.#open.set(id, (workerId, { bytes }) => {
+        if (!silent.delete(workerId)) return;
+        if (bytes !== undefined || silent.size === 0) end(bytes && { workerId, bytes });
+      });
+      for (const workerId of asked) this.#with.send(workerId, { type: "question", id, question });
+    });
+  }
+
+  answered(workerId: string, answer: QuestionAnswered): void {
+    this.#open.get(answer.id)?.(workerId, answer);
+  }
+}

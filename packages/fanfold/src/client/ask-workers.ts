@@ -1,0 +1,34 @@
+/** Asks a cluster's workers a question through its leader. */
+import { FanfoldError } from "@fanfold/job";
+import type { WorkerQuestion, WorkersAnswer } from "@fanfold/protocol";
+import { type ClientOptions, CoordinatorClient, whileLeadersChange } from "./coordinator-client.js";
+
+/** Keeps its link for further questions, until `close`. */
+export class WorkerAsker {
+  readonly #target: ClientOptions;
+  #client: CoordinatorClient | undefined;
+
+  constructor({ coordinators, token, surroundings }: ClientOptions) {
+    this.#target = { coordinators, token, ...(surroundings && { surroundings }) };
+  }
+
+  /** @param workerId the only worker to ask */
+  ask(question: WorkerQuestion, workerId?: string): Promise<WorkersAnswer> {
+    return whileLeadersChange(async () => {
+      try {
+        this.#client ??= await CoordinatorClient.connect(this.#target);
+        const result = await this.#client.request({ type: "askWorkers", question, workerId });
+        if (result.type === "workersAnswer") return result;
+        throw new FanfoldError("INTERNAL", `askWorkers was answered by ${result.type}.`);
+      } catch (error) {
+        this.close();
+        throw error;
+      }
+    });
+  }
+
+  close(): void {
+    this.#client?.close();
+    this.#client = undefined;
+  }
+}

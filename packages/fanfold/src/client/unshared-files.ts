@@ -1,0 +1,114 @@
+/** Prepares a job for a cluster that does not see this machine's files: small inputs are attached, and local outputs are refused. */
+import { createHash, randomUUID } from "node:crypto";
+import { existsSync, opendirSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, isAbsolute, join } from "node:path";
+import { FanfoldError, fileReaderOf, inputBytesOf, type Split } from "@fanfold/job";
+import type { JobSource } from "@fanfold/scheduler";
+import { attachedReader, isInStore, planSplits, withAttachedFiles } from "@fanfold/storage";
+import type { Prepared, SubmitOptions } from "../submission/submission.js";
+import { WorkerAsker } from "./ask-workers.js";
+import type { ClientOptions } from "./coordinator-client.js";
+
+/** Coordinators keep the files with the job's code, and each executor holds them in memory. */
+const attachedMax = { bytes: 8 * 1024 * 1024, files: 1_000 } as const;
+
+/** @throws `LIMIT_EXCEEDED` for a larger input, `STORAGE_MISMATCH` for an output or a cache that would be lost on a worker's disk */
+export async function forCluster(
+  prepared: Prepared,
+  given: SubmitOptions,
+  target: ClientOptions,
+): Promise<Prepared> {
+  const asker = new WorkerAsker(target);
+  // Without a clear no from every worker, the job is submitted as it is.
+  const isUnseen = async (path: string): Promise<boolean> => {
+    const { found, refusals, silent } = await asker.ask({ type: "seesPath", path });
+    return found === undefined && refusals > 0 && silent === 0;
+  };
+  try {
+    const { spec } = prepared;
+    const planned: (readonly Split[] | null)[] = [];
+    for (const source of spec.sources ?? [spec]) {
+      const sample = sampleOf(source);
+      const files = { inputs: source.inputs, splitBytes: spec.options.splitBytes };
+      const isHere = sample !== undefined && (await isUnseen(sample));
+      planned.push(isHere ? await planSplits({ ...files, reader: fileReaderOf(source.reader) }) : null);
+    }
+    // An absolute path may be meant as one of the cluster's. A relative one is meant to be here.
+    if (spec.out !== null && isRelative(given.out) && (await isUnshared(spec.out, isUnseen)))
+      throw mismatch(
+        spec.out,
+        "Name a shared folder or an s3:// path, or take the result back with --out - or run.output()",
+      );
+    const { cacheDir } = spec.options;
+    if (
+      cacheDir !== undefined &&
+      isRelative(given.cacheDir ?? given.out ?? ".") &&
+      (await isUnshared(cacheDir, isUnseen))
+    )
+      throw mismatch(cacheDir, "Give --cache-dir a shared folder or an s3:// path");
+    return planned.some((splits) => splits !== null) ? attached(prepared, planned) : prepared;
+  } finally {
+    asker.close();
+  }
+}
+
+function isRelative(location = "/"): boolean {
+  return !isInStore(location) && !isAbsolute(location);
+}
+
+function mismatch(path: string, advice: string): FanfoldError {
+  return new FanfoldError(
+    "STORAGE_MISMATCH",
+    `The workers do not share ${path} with this machine. ${advice}.`,
+  );
+}
+
+/** Returns a path that exists here, and that a worker would have if it saw the input. Listing a whole input may take minutes. */
+function sampleOf({ inputs, reader }: JobSource): string | undefined {
+  const [first] = inputs;
+  if (reader.kind === "source" || first === undefined || inputs.some(isInStore)) return undefined;
+  const root = existsSync(first) ? first : /^(.*?)\/[^/]*[*?[{(]/.exec(first)?.[1];
+  if (root === undefined || !existsSync(root)) return undefined;
+  try {
+    const folder = opendirSync(root);
+    const entry = folder.readSync();
+    folder.closeSync();
+    return entry === null ? undefined : join(root, entry.name);
+  } catch {
+    return root;
+  }
+}
+
+/** Leaves a mark in the nearest folder at the path, and asks whether the workers see it. */
+async function isUnshared(path: string, isUnseen: (path: string) => Promise<boolean>): Promise<boolean> {
+  let folder = dirname(path);
+  while (!existsSync(folder)) folder = dirname(folder);
+  const mark = join(existsSync(path) ? path : folder, `.storage-check-${randomUUID()}`);
+  try {
+    writeFileSync(mark, "");
+  } catch {
+    // Workers may have other permissions, so this tells nothing.
+    return false;
+  }
+  return await isUnseen(mark).finally(() => rmSync(mark, { force: true }));
+}
+
+function attached(prepared: Prepared, planned: readonly (readonly Split[] | null)[]): Prepared {
+  const { spec, bundle } = prepared;
+  const splits = planned.flatMap((own) => own ?? []);
+  const paths = new Set(splits.flatMap(({ ranges }) => ranges.map(({ path }) => path)));
+  const bytes = splits.reduce((sum, split) => sum + inputBytesOf(split), 0);
+  if (bytes > attachedMax.bytes || paths.size > attachedMax.files) {
+    const size = `${(bytes / 2 ** 20).toFixed(1)} MiB in ${paths.size} ${paths.size === 1 ? "file" : "files"}`;
+    const message = `The workers do not see ${[...paths][0]}. Up to ${attachedMax.bytes / 2 ** 20} MiB in ${attachedMax.files} files are sent with a job, and this input has ${size}. Put it on S3, or in a folder that the workers share.`;
+    throw new FanfoldError("LIMIT_EXCEEDED", message);
+  }
+  const code = withAttachedFiles(bundle.code, planned);
+  const digest = createHash("sha256").update(code).digest("hex");
+  const sources = (spec.sources ?? [spec]).map(({ inputs, reader }, index) => ({
+    inputs,
+    reader: planned[index] === null ? reader : attachedReader,
+  }));
+  const changed = { ...spec, ...sources[0]!, ...(spec.sources && { sources }), bundle: digest };
+  return { ...prepared, bundle: { ...bundle, code, digest }, spec: changed };
+}

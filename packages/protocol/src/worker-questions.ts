@@ -1,0 +1,59 @@
+/** Questions of a client that the leader passes on to the workers, for clients that share no storage with them. */
+import * as s from "./schemas.js";
+
+export type WorkerQuestion =
+  /** A worker that sees this path answers with no bytes. */
+  | { readonly type: "seesPath"; readonly path: string }
+  /** The worker that holds this output file answers with some of its bytes. */
+  | { readonly type: "readHeld"; readonly jobId: string; readonly sha256: string; readonly offset: number }
+  | { readonly type: "dropHeld"; readonly jobId: string };
+
+/** From the leader to a worker. */
+export interface QuestionAsked {
+  readonly type: "question";
+  readonly id: number;
+  readonly question: WorkerQuestion;
+}
+
+/** From a worker to the leader. Without `bytes`, the answer is no. */
+export interface QuestionAnswered {
+  readonly type: "answered";
+  readonly id: number;
+  readonly bytes?: Uint8Array | undefined;
+}
+
+/** From the leader to the client. */
+export interface WorkersAnswer {
+  readonly type: "workersAnswer";
+  /** The first yes. */
+  readonly found?: { readonly workerId: string; readonly bytes: Uint8Array } | undefined;
+  /** How many workers have said no, and how many nothing. */
+  readonly refusals: number;
+  readonly silent: number;
+}
+
+type Question<T> = Extract<WorkerQuestion, { type: T }>;
+
+export const workerQuestion: s.SchemaOf<WorkerQuestion> = s.variant<WorkerQuestion>("type", [
+  s.record<Question<"seesPath">>({ type: s.literal("seesPath"), path: s.path }),
+  s.record<Question<"readHeld">>({
+    type: s.literal("readHeld"),
+    jobId: s.name,
+    sha256: s.digest,
+    offset: s.whole,
+  }),
+  s.record<Question<"dropHeld">>({ type: s.literal("dropHeld"), jobId: s.name }),
+]);
+
+export const questionAnswered: s.SchemaOf<QuestionAnswered> = s.record<QuestionAnswered>({
+  type: s.literal("answered"),
+  id: s.whole,
+  bytes: s.maybe(s.bytes),
+});
+
+export const workersAnswer: s.SchemaOf<WorkersAnswer> = s.record<WorkersAnswer>({
+  type: s.literal("workersAnswer"),
+  found: s.maybe(s.record<{ workerId: string; bytes: Uint8Array }>({ workerId: s.name, bytes: s.bytes })),
+  refusals: s.whole,
+  silent: s.whole,
+});

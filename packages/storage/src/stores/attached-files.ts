@@ -1,0 +1,65 @@
+/**
+ * Input files that travel with a job's code, for a cluster that cannot see them. They are the last line of the bundle, a comment, so they
+ * are replicated and delivered with it. Their ranges keep the paths of the client.
+ */
+import { readFileSync } from "node:fs";
+import { decodeValue, encodeValue } from "@fanfold/dataflow";
+import type { InputRange, SourceSpec, Split } from "@fanfold/job";
+import { inputError } from "../os-error.js";
+import { type InputStore, ObjectMissing } from "./object-store.js";
+
+/** Stands in the log for the reader of such an input, so that no worker looks for its files. */
+export const attachedReader: SourceSpec = { kind: "source", name: "attached-files" };
+
+const version = "attached";
+const mark = "\n//# fanfoldFiles=";
+
+interface Attachment {
+  /** By input; `null` for one that is not attached. */
+  readonly splits: readonly (readonly Split[] | null)[];
+  readonly files: ReadonlyMap<string, Uint8Array>;
+}
+
+export function isAttached(range: InputRange | undefined): boolean {
+  return range?.version === version;
+}
+
+/** Returns the code with the files of these splits. @throws `INPUT_NOT_FOUND`, `INPUT_UNREADABLE` */
+export function withAttachedFiles(code: Uint8Array, planned: Attachment["splits"]): Buffer {
+  const files = new Map<string, Uint8Array>();
+  const attach = ({ path, start, end, fileBytes }: InputRange): InputRange => {
+    try {
+      if (!files.has(path)) files.set(path, readFileSync(path).subarray(0, fileBytes));
+    } catch (error) {
+      throw inputError(path, error);
+    }
+    return { path, start, end, fileBytes, modifiedMs: 0, version };
+  };
+  const splits = planned.map((own) => own?.map(({ ranges }) => ({ ranges: ranges.map(attach) })) ?? null);
+  const text = Buffer.from(encodeValue({ splits, files })).toString("base64");
+  return Buffer.concat([code, Buffer.from(`${mark}${text}\n`)]);
+}
+
+export function attachmentOf(bundlePath: string): Attachment | undefined {
+  const code = readFileSync(bundlePath);
+  const at = code.lastIndexOf(mark);
+  return at < 0
+    ? undefined
+    : (decodeValue(Buffer.from(code.toString("latin1", at + mark.length), "base64")) as Attachment);
+}
+
+let current: { readonly bundlePath: string; readonly files: Attachment["files"] | undefined } | undefined;
+
+/** Makes the files of this bundle those that the process reads. An executor runs one task at a time. */
+export function useAttachedFiles(bundlePath: string): void {
+  if (current?.bundlePath !== bundlePath) current = { bundlePath, files: attachmentOf(bundlePath)?.files };
+}
+
+/** Its keys are the client's paths. */
+export const attachedStore: Pick<InputStore, "read"> = {
+  async read(path, { start, end }) {
+    const bytes = current?.files?.get(path);
+    if (bytes === undefined) throw new ObjectMissing(path);
+    return bytes.subarray(start, end);
+  },
+};

@@ -1,0 +1,54 @@
+/** Answers the questions that clients send through the leader, and removes the held outputs that no client has taken. */
+import { access, open, readdir, rm, stat } from "node:fs/promises";
+import { join } from "node:path";
+import type { QuestionAnswered, QuestionAsked, WorkerQuestion } from "@fanfold/protocol";
+import type { JobFolders } from "../job-folders.js";
+
+const chunkBytes: number = 1024 * 1024;
+const heldMs: number = 24 * 3_600_000;
+export const heldCheckMs = 3_600_000;
+
+export async function answerQuestion(
+  { id, question }: QuestionAsked,
+  folders: JobFolders,
+): Promise<QuestionAnswered> {
+  return { type: "answered", id, bytes: await bytesFor(question, folders).catch(() => undefined) };
+}
+
+async function bytesFor(question: WorkerQuestion, folders: JobFolders): Promise<Uint8Array | undefined> {
+  switch (question.type) {
+    case "seesPath":
+      await access(question.path);
+      return new Uint8Array(0);
+    case "dropHeld":
+      await rm(folders.heldDir(question.jobId), { recursive: true, force: true });
+      return undefined;
+    case "readHeld": {
+      const file = await open(folders.heldDir(question.jobId, question.sha256));
+      try {
+        const { buffer, bytesRead } = await file.read(
+          Buffer.allocUnsafe(chunkBytes),
+          0,
+          chunkBytes,
+          question.offset,
+        );
+        return buffer.subarray(0, bytesRead);
+      } finally {
+        await file.close();
+      }
+    }
+  }
+}
+
+/** Removes the outputs of ended jobs a day after their last file was written. Never rejects; it is tried again later. */
+export async function removeOldHeld(folders: JobFolders, nowMs: number): Promise<void> {
+  try {
+    for (const jobId of await readdir(folders.heldDir(""))) {
+      const dir = join(folders.heldDir(""), jobId);
+      if (nowMs - (await stat(dir)).mtimeMs > heldMs && !folders.heldJobs().includes(jobId))
+        await rm(dir, { recursive: true, force: true });
+    }
+  } catch {
+    // Mostly there is no such folder.
+  }
+}

@@ -1,0 +1,83 @@
+/**
+ * Finds the packages that a bundle leaves outside. The bundle names them by their folders on the client, and lists them in a comment. On a
+ * machine without those folders, they are looked up by name, and a copy of the bundle with the new paths is loaded.
+ */
+import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+
+export interface OutsidePackage {
+  readonly name: string;
+  readonly version: string;
+  readonly folder: string;
+}
+
+export const packagesMark = "\n//# fanfoldPackages=";
+
+export interface LocatedBundle {
+  /** The file to import. */
+  readonly path: string;
+  /** A sentence on each package that is missing or incompatible. The job may not need it, as with an optional dependency. */
+  readonly missing: readonly string[];
+}
+
+export function withOwnPackages(bundlePath: string): LocatedBundle {
+  const missing: string[] = [];
+  const code = readFileSync(bundlePath);
+  const at = code.lastIndexOf(packagesMark);
+  if (at < 0) return { path: bundlePath, missing };
+  const listed = code.toString("utf8", at + packagesMark.length, code.indexOf("\n", at + 1));
+  const moved = (JSON.parse(listed) as readonly OutsidePackage[])
+    .map((wanted) => [wanted.folder, folderOf(wanted, missing)] as const)
+    .filter(([from, to]) => from !== to);
+  if (moved.length === 0) return { path: bundlePath, missing };
+  const spellings = (folder: string): string[] =>
+    [`${folder}/`, `${pathToFileURL(folder).href}/`].map((text) => JSON.stringify(text).slice(0, -1));
+  let text = code.toString();
+  for (const [from, to] of moved)
+    for (const [index, old] of spellings(from).entries())
+      text = text.replaceAll(old, () => spellings(to)[index]!);
+  const path = bundlePath.replace(/(\.mjs)?$/, ".here.mjs");
+  // Other executors may be reading it.
+  writeFileSync(`${path}.${process.pid}`, text);
+  renameSync(`${path}.${process.pid}`, path);
+  return { path, missing };
+}
+
+function folderOf({ name, version, folder }: OutsidePackage, missing: string[]): string {
+  const places = createRequire(join(process.cwd(), "job.js")).resolve.paths(name) ?? [];
+  const all = [folder, ...places.map((place) => join(place, name))];
+  const installed = all
+    .filter((each) => existsSync(each))
+    .map((each) => ({ folder: each, version: versionAt(each) }));
+  const found =
+    installed.find((each) => each.version === version) ??
+    installed.find((each) => each.folder === folder || seriesOf(each.version) === seriesOf(version));
+  if (found === undefined) {
+    const what =
+      installed.length === 0 ? "does not have it" : `has ${installed[0]!.version} in ${installed[0]!.folder}`;
+    const message = `The job needs the package ${name} ${version}, but this worker ${what}. Run "npm install ${name}@${version}" in the worker's working directory, ${process.cwd()}.`;
+    missing.push(message);
+    return folder;
+  }
+  if (found.version !== version)
+    console.warn(`The job was submitted with ${name} ${version}, and this worker has ${found.version}.`);
+  return found.folder;
+}
+
+/** Returns an empty text if the package names none. */
+export function versionAt(folder: string): string {
+  try {
+    return String(
+      (JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as { version?: unknown }).version ?? "",
+    );
+  } catch {
+    return "";
+  }
+}
+
+/** Versions of one series are compatible by semantic versioning: `2` of 2.1.0, `0.34` of 0.34.1. */
+function seriesOf(version: string): string {
+  return /^(?:0\.)*\d+/.exec(version)?.[0] ?? version;
+}

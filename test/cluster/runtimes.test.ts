@@ -1,0 +1,44 @@
+/** Runs a job on other runtimes. `FANFOLD_RUNTIMES` is a `node_modules` folder with their packages; `.ci/run` installs it. */
+import { spawnSync } from "node:child_process";
+import { existsSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { describe, expect, it } from "vitest";
+import { command, outputLines, tempFolder } from "./fanfold-process.js";
+
+const root = fileURLToPath(new URL("../../", import.meta.url));
+const example = join(root, "examples/async-steps");
+
+describe.each([
+  ["Bun", "bun/bin/bun", []],
+  ["Deno", "deno/deno", ["run", "-A"]],
+  ["Node 22", "node22/bin/node", []],
+  ["Node 24", "node24/bin/node", []],
+])("%s", (name, path, flags) => {
+  const program = join(process.env["FANFOLD_RUNTIMES"] ?? "/none", path);
+  if (!existsSync(program)) console.warn(`NOT TESTED: ${name}, since FANFOLD_RUNTIMES does not have it`);
+  const start = (cwd: string, ...args: string[]) =>
+    spawnSync(program, [...flags, ...args], {
+      cwd,
+      encoding: "utf8",
+      env: { ...process.env, DENO_NO_UPDATE_CHECK: "1" },
+    });
+
+  it.runIf(existsSync(program))("runs fanfold run and runJob", () => {
+    const dir = tempFolder();
+    const files = [join(example, "label-reviews.ts"), join(example, "data/reviews.csv")];
+    const ran = start(dir, command, "run", ...files, "--out", "out", "--workers", "1");
+    expect(ran.status, ran.stderr).toBe(0);
+    expect(outputLines(join(dir, "out/totals"))).toContain('{"label":"positive","reviews":5}');
+
+    writeFileSync(join(dir, "words.txt"), "to be to\n");
+    writeFileSync(
+      join(dir, "script.mjs"),
+      `import { runJob } from ${JSON.stringify(join(root, "dist/index.js"))};
+      const run = await runJob(${JSON.stringify(join(root, "examples/word-count/word-count.ts"))}, { inputs: "words.txt", workers: 1, reducers: 1 });
+      for await (const pair of run.output()) console.log(pair.join());`,
+    );
+    const { stdout, stderr } = start(dir, "script.mjs");
+    expect(stdout, stderr).toBe("be,1\nto,2\n");
+  });
+});
