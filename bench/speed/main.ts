@@ -18,6 +18,7 @@ import { measureScale, scaleTable } from "./scale.js";
 import { contestText, markdownTable, type Table } from "./table.js";
 import { targets } from "./targets.js";
 import { headlineTable, targetsTable } from "./targets-table.js";
+import { tpch } from "./tpch.js";
 import { type Work, type WorkName, works } from "./works.js";
 
 const workNames: readonly WorkName[] = [
@@ -52,6 +53,8 @@ async function bench(options: BenchOptions): Promise<number> {
       return report(await measureScale(options, progress), options, scaleTable);
     case "pagerank":
       return report(await measureRounds(options, progress), options, roundsTable);
+    case "tpch":
+      return tpch(options, progress);
     case "memory":
       return report(await measureMemory(options, progress), options, memoryTable);
     case "keys":

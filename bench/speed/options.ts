@@ -23,6 +23,10 @@ export interface BenchOptions {
   readonly memory: string | undefined;
   /** Contenders, or jobs, by parts of their names; all where it is empty. */
   readonly only: readonly string[];
+  /** For `tpch`. */
+  readonly scale: string;
+  readonly form: string;
+  readonly queries: readonly string[];
   /** Of `timeline`: segments over the network, from a worker daemon a slot. */
   readonly isRemote: boolean;
   readonly splitBytes: number | undefined;
@@ -39,6 +43,7 @@ export type Verb =
   | "shares"
   | "against"
   | "pagerank"
+  | "tpch"
   | "keys"
   | "kernels"
   | "scale"
@@ -64,6 +69,7 @@ export const verbs: readonly Verb[] = [
   "against",
   "engines",
   "pagerank",
+  "tpch",
   "keys",
   "kernels",
   "scale",
@@ -83,6 +89,7 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
   against           each job by this checkout and by the one that --checkout DIR names
   engines           a word count by Spark, by fanfold on Spark, and by fanfold's own workers
   pagerank          a round of PageRank, with fanfold, a plain Node program and Spark
+  tpch              the 22 queries of examples/tpch, with DuckDB, Polars and Spark; needs tpchgen-cli
   keys              more than 2^24 different keys in one partition: spilled, and right
   kernels           each kernel's work, with it and without, by CPU time
   scale             fanfold with 1 and 2 workers, job by job
@@ -98,6 +105,9 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
   --memory BYTES    as fanfold's --memory; sort's -S gets the same
   --only TEXT       only contenders with this in their names, such as countEach or DuckDB; of scale and memory only
                     such jobs, such as words-kernel; of kernels only such; may be given several times
+  --scale N         tpch: the scale factor (1)
+  --form FORM       tpch: flat (the examples), csv (the same from CSV) or keyed (keyBy, join and Dates; with --checkout, by that too)
+  --query NAME      tpch: only this query, such as q09; may be given several times
   --remote          timeline: segments over the network, from one worker daemon a slot
   --split-size N    timeline: of the input's splits
   --no-early-fetch  timeline: reduces begin when all maps are done
@@ -121,6 +131,9 @@ export function parseOptions(words: readonly string[]): BenchOptions {
       workers: { type: "string", default: "2" },
       memory: { type: "string" },
       only: { type: "string", multiple: true, default: [] },
+      scale: { type: "string", default: "1" },
+      form: { type: "string", default: "flat" },
+      query: { type: "string", multiple: true, default: [] },
       remote: { type: "boolean", default: false },
       "split-size": { type: "string" },
       "no-early-fetch": { type: "boolean", default: false },
@@ -144,6 +157,9 @@ export function parseOptions(words: readonly string[]): BenchOptions {
     workers: whole(values.workers, 1),
     memory: values.memory,
     only: values.only,
+    scale: values.scale,
+    form: values.form,
+    queries: values.query,
     isRemote: values.remote,
     earlyFetch: !values["no-early-fetch"],
     splitBytes: values["split-size"] === undefined ? undefined : parseSize(values["split-size"]),

@@ -26,15 +26,11 @@ def answer(request):
         db = duckdb.connect()
         for path in pathlib.Path(request["dir"]).glob("*.parquet"):
             db.read_parquet(str(path)).create(path.stem)
-        db.execute("""
-            CREATE VIEW items AS SELECT *, l_extendedprice * (1 - l_discount) net FROM lineitem;
-            CREATE VIEW sales AS FROM items JOIN orders ON o_orderkey = l_orderkey JOIN customer ON c_custkey = o_custkey;
-            CREATE VIEW suppliers AS FROM supplier JOIN nation ON n_nationkey = s_nationkey""")
     result = db.sql(request["sql"])
     return [dict(zip(result.columns, map(plain, row))) for row in result.fetchall()]
 `);
 
-const statements = readFileSync(new URL("queries.sql", import.meta.url), "utf8").split(";\n");
+const statements = readFileSync(new URL("../queries.sql", import.meta.url), "utf8").split(";\n");
 const queries = Array.from({ length: 22 }, (_, n) => ({
   name: `q${String(n + 1).padStart(2, "0")}`,
   sql: statements[n]!,
