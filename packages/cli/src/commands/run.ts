@@ -6,6 +6,7 @@ import { pipeline } from "node:stream/promises";
 import { setImmediate } from "node:timers/promises";
 import { jobOptions, settingName, writerFacts } from "@fanfold/job";
 import { cacheDirName, makeTemporaryFolder, spoolStandardInput } from "@fanfold/storage";
+import { executorsEnded } from "@fanfold/worker";
 import { bundleJob, FanfoldError, type JobResult, prepareRun, runJob, type SubmitOptions } from "fanfold";
 import { type Runner, runThere, wordsForEngine } from "../engine-run.js";
 import { withoutResults } from "../error-text.js";
@@ -100,6 +101,7 @@ export async function run(
   } finally {
     removeScratch();
     process.off("exit", removeScratch);
+    await executorsEnded();
   }
 }
 

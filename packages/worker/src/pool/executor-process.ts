@@ -5,6 +5,7 @@
  * When the worker is gone, its standard input ends, and it exits.
  */
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { type PrintedBytes, PrintedLines } from "../printed-lines.js";
 import { ExecutorGuard } from "./executor-guard.js";
@@ -51,6 +52,14 @@ const ownBytes: number = 96 * 1024 * 1024;
 
 /** Of all executors of this process. */
 const guard: ExecutorGuard = new ExecutorGuard();
+const exits = new Set<Promise<void>>();
+/** A killed process that waits for a disk does not end. */
+const exitWaitMs = 1_000;
+
+/** Waits for the executors that this process has killed. Their CPU time counts as that of its children only then. */
+export async function executorsEnded(): Promise<void> {
+  await Promise.race([Promise.all(exits), once(AbortSignal.timeout(exitWaitMs), "abort")]);
+}
 
 export function startExecutorProcess(
   options: ExecutorProcessOptions,
@@ -142,6 +151,10 @@ class ExecutorProcess {
     const { pid } = child;
     if (pid !== undefined) {
       guard.add(pid);
+      const exit = new Promise<void>((resolve) => child.once("exit", () => resolve())).then(() => {
+        exits.delete(exit);
+      });
+      exits.add(exit);
       child.once("exit", () => guard.remove(pid));
     }
     child.once("error", (error) => ended(`could not be started: ${error.message}`));
