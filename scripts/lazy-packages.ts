@@ -15,10 +15,8 @@ const packages: Readonly<Record<string, readonly [name: string, exports: string,
   "parquet-headers": ["hyparquet/src/column.js", "parquetHeader, readPage"],
   "parquet-pages": ["hyparquet/src/datapage.js", "decompressPage, readDataPage, readDataPageV2"],
   "parquet-values": ["hyparquet/src/convert.js", "convert, convertWithDictionary, DEFAULT_PARSERS"],
-  "parquet-codecs": [
-    "hyparquet-compressors",
-    "decompressLz4, decompressLz4Raw, decompressSnappy, decompressZstd",
-  ],
+  "parquet-codecs": ["hyparquet-compressors", "decompressLz4, decompressLz4Raw, decompressZstd"],
+  snappy: ["hysnappy", "snappyUncompressor"],
   "parquet-writer": ["hyparquet-writer", "ByteWriter, ParquetWriter"],
   arrow: [
     "@uwdata/flechette",

@@ -1,7 +1,7 @@
 /** The steps on flat rows and the warnings of a job, through the command: alone, in the simulator, and on a cluster that loses its leader. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type AnyPipeline, resumeJob, submitJob } from "fanfold";
+import { type AnyPipeline, resumeJob, stepRows, submitJob } from "fanfold";
 import { beforeEach, expect, it } from "vitest";
 import { fanfold, outputLines, startWorker, tempFolder, token } from "./fanfold-process.js";
 import { patiently, Replicas } from "./replicas.js";
@@ -91,7 +91,7 @@ it("keeps warnings and random rows through a failure, a new leader and a resume"
   const { stdout } = await fanfold(["status", run.id, "--coordinators", replicas.urls]);
   expect(stdout.split("\n").filter((line) => misspelled.test(line))).toHaveLength(1);
 
-  const module = write("mended.ts", plan("row"));
+  const module = write("repaired.ts", plan("row"));
   const again = await patiently(() => resumeJob<AnyPipeline>(run.id, { ...target, module }));
   expect((await again.result()).warnings).toEqual([expect.stringMatching(misspelled)]);
   const checked = rowsOf("out", "checked");
@@ -100,4 +100,38 @@ it("keeps warnings and random rows through a failure, a new leader and a resume"
   const pairs = (rows: { shop: string; total: number }[]) =>
     rows.map(({ shop, total }) => [shop, total]).sort();
   expect(pairs(rowsOf("out", "totals"))).toEqual(pairs(checked));
+});
+
+it("shows steps without a stage of their own, and repeats what a resume needs more fields of", async () => {
+  const plan = (last: string) => `
+    const rows = sales.map((sale) => ({ shop: sale.shop, price: sale.price, double: 2 * sale.price }));
+    const shops = rows.groupBy("shop", { sales: count() });
+    const top = shops.orderBy(["-sales", "shop"]).limit(2).select("shop");
+    const joined = rows.joinOn(shops, "shop", "inner", { name: "shuffled" }).joinOn(top.broadcast(), "shop", "semi", { name: "best" });
+    return { total: joined.map((row) => ${last}).total("all", sum()) };`;
+  const replicas = await Replicas.start(dir);
+  await replicas.leader();
+  await startWorker("w1", replicas.urls, at("w1"), ["--slots", "2"]);
+  const target = { coordinators: replicas.urls.split(","), token };
+  const options = { ...target, reducers: 1, inputs: at("sales.jsonl"), out: at("out") };
+  const run = await patiently(() =>
+    submitJob<AnyPipeline>(write("broken.ts", plan("row.price.no.such")), options),
+  );
+  await expect(run.result()).rejects.toMatchObject({ code: "USER_CODE_FAILED" });
+
+  const shown = async (step: string): Promise<unknown[]> => {
+    const rows: unknown[] = [];
+    for await (const line of stepRows(run.id, step, { ...target, rows: 1_000 })) rows.push(JSON.parse(line));
+    return rows;
+  };
+  const best = sales.filter(({ shop }) => shop === "s0" || shop === "s1");
+  expect(await shown("best")).toHaveLength(best.length);
+  expect(await shown("order by -sales, shop")).toEqual([
+    { shop: "s0", sales: 43 },
+    { shop: "s1", sales: 43 },
+  ]);
+
+  const module = write("repaired.ts", plan("row.double + row.sales"));
+  await (await patiently(() => resumeJob<AnyPipeline>(run.id, { ...target, module }))).result();
+  expect(rowsOf("out", "total")).toEqual([best.reduce((total, { price }) => total + 2 * price + 43, 0)]);
 });

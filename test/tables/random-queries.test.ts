@@ -2,13 +2,16 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type AnyPipeline, type JobRun, LocalCluster, runJob } from "fanfold";
+import { type AnyPipeline, csv, definePipeline, type JobRun, LocalCluster, parquet, runJob } from "fanfold";
 import { testJob } from "fanfold/testing";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
+import { knownRules } from "../../packages/planner/dist/index.js";
 import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
+import { Draws } from "./draws.js";
 import pipeline from "./jobs/random-queries.js";
-import { describeQuery } from "./random-queries.js";
+import { describeQuery, randomQuery } from "./random-queries.js";
 import { type Row, randomTables, schemas, type Tables } from "./random-tables.js";
+import { runOnFiles } from "./run-on-files.js";
 
 const seedCount = Number(process.env["FANFOLD_SEEDS"] ?? 200);
 const range = (from: number, length: number): number[] => Array.from({ length }, (_, n) => from + n);
@@ -56,6 +59,22 @@ async function rowsOf(run: JobRun<AnyPipeline>, output: string): Promise<Row[]> 
   return rows;
 }
 
+const optionalRules = ["partial-aggregation", "top-n", "broadcast-join", "filter-join", "prune-fields"];
+const copyOptions = { parquet: "(FORMAT parquet)", csv: "(FORMAT csv, NULLSTR 'NA', FORCE_QUOTE *)" };
+
+function inputsOf(format: "parquet" | "csv", hasUndeclared: boolean) {
+  const readers = Object.entries(schemas).map(([name, schema]) => {
+    const fields = Object.fromEntries(
+      Object.entries(schema).map(([field, type]) => [field, `${type}?`]),
+    ) as never;
+    if (format === "csv") return [name, csv({ fields, nulls: ["NA"] })] as const;
+    return [name, hasUndeclared && name > "b" ? parquet() : parquet({ fields })] as const;
+  });
+  return Object.fromEntries(readers);
+}
+
+afterEach(() => void vi.unstubAllEnvs());
+
 describe.skipIf(!hasPython(["duckdb"], "random pipelines on tables"))("a random pipeline on tables", () => {
   let cluster: LocalCluster;
   let dir: string;
@@ -68,7 +87,37 @@ describe.skipIf(!hasPython(["duckdb"], "random pipelines on tables"))("a random 
     rmSync(dir, { recursive: true, force: true });
   });
 
-  it.each(range(0, seedCount))("gives DuckDB's rows, with seed %i", async (seed) => {
+  it.each(range(0, seedCount))(
+    "does so from columns, whatever the rules, the sizes that they go by, the memory and the code, with seed %i",
+    async (n) => {
+      const seed = 2_000_000 + n;
+      const draws = new Draws(n);
+      const format = draws.pick(["parquet", "parquet", "csv"] as const);
+      // In CSV, an empty text is a missing one.
+      const text = JSON.stringify(randomTables(Math.floor(n / 4)));
+      const tables: Tables = JSON.parse(format === "csv" ? text.replaceAll('""', '"0"') : text);
+      const files = Object.keys(tables).map((name) => join(dir, `${name}.${format}`));
+      const copies = Object.keys(tables).map(
+        (name, index) => `COPY ${name} TO '${files[index]}' ${copyOptions[format]};`,
+      );
+      await askDuckDb({ schemas, tables, sql: copies.join("") });
+      if (draws.oneIn(5)) vi.stubEnv("FANFOLD_KERNELS", "off");
+      const query = definePipeline({
+        name: "query",
+        inputs: inputsOf(format, draws.oneIn(3)),
+        plan: (inputs) => ({ answer: randomQuery(seed, inputs as never).rows as never }),
+      });
+      const off = draws.pick([...optionalRules, "", "", "", ""]);
+      const { outputs } = await runOnFiles(query as AnyPipeline, files, dir, {
+        rules: knownRules.filter(({ name }) => name !== off),
+        sourceBytes: files.map(() => 2 ** draws.pick([10, 21, 26, 30])),
+        valueBytesMax: draws.oneIn(4) ? 100 : undefined,
+      });
+      await expectAnswer(seed, tables, outputs["answer"] as Row[]);
+    },
+  );
+
+  it.each(range(0, seedCount / 2))("gives DuckDB's rows, with seed %i", async (seed) => {
     const tables = randomTables(Math.floor(seed / 4));
     const { outputs } = await testJob(pipeline as AnyPipeline, {
       records: tables,

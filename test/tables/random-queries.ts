@@ -29,10 +29,13 @@ export interface Query {
 }
 
 const namesOf = (columns: readonly Column[]): string[] => columns.map(({ name }) => name);
-const ifPresent =
-  (name: string, f: (value: never) => unknown) =>
-  (row: Row): unknown =>
-    row[name] === null || row[name] === undefined ? row[name] : f(row[name] as never);
+/** Makes a function of a row from its source, in which the planner can see the fields. With `row[name]`, it cannot. */
+const written = (body: string, f?: unknown): ((row: Row) => unknown) =>
+  new Function("f", `return (row) => ${body}`)(f);
+const ifPresent = (name: string, f: (value: never) => unknown): ((row: Row) => unknown) =>
+  /[37s]$/.test(name)
+    ? (row) => (row[name] === null || row[name] === undefined ? row[name] : f(row[name] as never))
+    : written(`row.${name} === null || row.${name} === undefined ? row.${name} : f(row.${name})`, f);
 const isNumeric = (type: ColumnType): boolean => type === "number" || type === "bigint";
 
 class Builder {
@@ -102,7 +105,7 @@ class Builder {
   /** In SQL, dates and bigints stay numbers. */
   #expression({ name, type }: Column): [ColumnType, (row: Row) => unknown, string] {
     const choices: [ColumnType, (row: Row) => unknown, string][] = [
-      [type, (row) => row[name], name],
+      [type, written(`row.${name}`), name],
       ["boolean", (row) => (row[name] ?? null) === null, `${name} IS NULL`],
     ];
     if (type === "string")
@@ -164,10 +167,14 @@ class Builder {
     };
     const list = pairs.map(([to, from], n) => `${from ?? `NULL::${sqlTypes[columns[n]!.type]}`} AS ${to}`);
     const readers = pairs.map(
-      ([to, from]) => [to, (row: Row) => (from === undefined ? null : row[from])] as const,
+      ([to, from]) => [to, written(from === undefined ? "null" : `row.${from}`)] as const,
     );
+    const literal = written(
+      `({ ${pairs.map(([to, from]) => `${to}: ${from === undefined ? null : `row.${from}`}`)} })`,
+    );
+    const opaque = (row: Row): Row => Object.fromEntries(readers.map(([to, read]) => [to, read(row)]));
     const next = this.#draws.oneIn(2)
-      ? rows.map((row: Row) => Object.fromEntries(readers.map(([to, read]) => [to, read(row)])))
+      ? rows.map(this.#draws.oneIn(3) ? opaque : literal)
       : rows.withFields(Object.fromEntries(readers)).select(...namesOf(columns));
     return this.#query(next, columns, `SELECT ${list} FROM ${view}`);
   }

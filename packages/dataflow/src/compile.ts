@@ -12,7 +12,14 @@ import {
   type Stage,
   type TransactionalSink,
 } from "@fanfold/job";
-import { checkRounds, type PipelineSteps, planOf, shapeOf, stepsOfPipeline } from "@fanfold/planner";
+import {
+  checkRounds,
+  type PipelineSteps,
+  type PlanHints,
+  planOf,
+  shapeOf,
+  stepsOfPipeline,
+} from "@fanfold/planner";
 import { encodeValue } from "./codec/codec.js";
 import { isStateless, programOfStage, type TaskGiven } from "./operators/stage-program.js";
 import { type Program, programOfJob } from "./program.js";
@@ -30,7 +37,7 @@ export interface Compiled {
   readonly job?: AnyJob;
   readonly pipeline?: PipelineSteps;
   /** Cuts the code into stages. Workers do not: they run the plan in the log. @throws `JOB_INVALID` */
-  plan(): Plan;
+  plan(hints?: PlanHints): Plan;
   /** @throws `PLAN_DIFFERS` if a plan with this digest was made from other steps */
   check(digest: string | undefined): void;
   /** Returns a pipeline with the rows of one step as its only output, even if that step is in a round of a loop. */
@@ -65,9 +72,10 @@ function compileSteps(stepsOf: () => PipelineSteps, allowsRounds = false): Compi
       pipeline.outputs.flatMap(({ name, sink }) => (sink === undefined ? [] : [[name, sink]])),
     ),
     pipeline,
-    plan() {
+    plan(hints) {
+      const sourceBytes = hints?.sourceBytes;
       if (!allowsRounds) checkRounds(pipeline);
-      return { stages: planOf(pipeline).stages, digest };
+      return { stages: planOf(pipeline, hints).stages, ...(sourceBytes && { sourceBytes }), digest };
     },
     upTo: (of, name) =>
       compileSteps(() => ({ ...stepsOf(), outputs: [{ name, of, writer: jsonLines().writer }] }), true),

@@ -4,6 +4,7 @@
  */
 import type { FanfoldError, Split, WriterSpec } from "@fanfold/job";
 import type { Numbers } from "./collect/text-numberer.js";
+import type { ColumnBatch } from "./columns.js";
 import type { FieldLayout } from "./kernel/field-scanner.js";
 import type { WordClass } from "./kernel/word-class.js";
 
@@ -23,6 +24,10 @@ export interface RecordBatch {
   readonly inputBytes: number;
   /** Set by readers that give equal records the same string: the number of each record's text. */
   readonly numbered?: Numbers | undefined;
+  /** Set by readers that decode columns, and make `records` of them when asked. Ask for both before the next batch. */
+  readonly columns?: ColumnBatch | undefined;
+  /** Yields the same records in batches that have `columns` where possible. Each is valid until the next one is asked for. */
+  readonly inColumns?: (() => Iterable<RecordBatch>) | undefined;
   /** Set by readers that make records only when asked for them: what they are made of. */
   readonly block?: RecordBlock;
   /** The same of records of one size, one behind the other. */

@@ -20,6 +20,7 @@ import {
 import type { SideValues, StepOf } from "@fanfold/planner";
 import type { KeyRange } from "./calls/call-keys.js";
 import type { Observer } from "./checks/observer.js";
+import type { Column, ColumnBatch } from "./columns.js";
 import type { EmitFunction } from "./task/emitter.js";
 
 /** How the pairs of one shuffle are combined, partitioned, grouped and reduced. Its writers and its readers get the same. */
@@ -30,6 +31,8 @@ export type Shuffle = {
   readonly merges?: boolean;
   /** A writer keeps only this many pairs: its first ones, or with `isTop` those with the least keys. */
   readonly limit?: { readonly rows: number; readonly isTop: boolean };
+  /** A writer sends one `KeyHashes` in place of its pairs, without hashes if it has more keys than this. */
+  readonly hashesMax?: number;
   /** How the fields that `reduce` takes are checked. Absent: they are not. */
   readonly checks?: {
     readonly step: string;
@@ -37,6 +40,13 @@ export type Shuffle = {
     readonly knowsFields?: boolean;
   };
 };
+
+/** The keys of one task, by which the other side of a join is filtered. */
+export interface KeyHashes {
+  readonly hashes: Int32Array | undefined;
+  /** Some keys of different types. */
+  readonly examples: readonly unknown[];
+}
 
 /** The files that a task writes. */
 export interface ProgramOutputs {
@@ -61,6 +71,10 @@ export interface RunningTask {
   readonly emits: readonly EmitFunction[];
   readonly context: MapContext<unknown>;
   readonly observer: Observer;
+  /** For temporary files. */
+  readonly workDir: string;
+  /** Calls `release` when the attempt has ended in any way. */
+  atClose(release: () => void): void;
   output(name: string): { write(value: unknown): void };
   /** Whether every exchange has as many pairs as its limit allows. */
   isFull(): boolean;
@@ -75,11 +89,21 @@ interface ChainParts {
   end?(): boolean;
 }
 
+/** Does the work of `map` for the rows `[from, to)` of some columns, and keeps `position` at the current row. */
+export type ColumnLoop = (
+  columns: readonly Column[],
+  from: number,
+  to: number,
+  position: { index: number },
+) => void;
+
 /** Takes the records of a split. */
 export interface MapChain extends ChainParts {
   readonly map: AnyJob["map"];
   /** `this` of `map` where bad records are skipped, which released jobs may rely on. */
   readonly receiver?: unknown;
+  /** Returns the loop for a batch; `undefined` if its rows must be made. */
+  loopFor?(batch: ColumnBatch): ColumnLoop | undefined;
 }
 
 /** Takes what is read from a shuffle. */
@@ -124,6 +148,8 @@ interface ProgramParts<Chain> {
 export interface MapProgram extends ProgramParts<MapChain> {
   readonly kind: "map";
   readonly reader: InputSpec;
+  /** The reader may leave out other fields than these. */
+  readonly reads?: readonly string[] | undefined;
   /** Set if one mapper does all the work. Kernels can take the place of a built-in one. */
   readonly map: AnyJob["map"] | undefined;
 }

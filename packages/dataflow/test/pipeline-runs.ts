@@ -13,6 +13,7 @@ export interface PipelineRunOptions {
   /** So many tasks read each partition that may be cut. */
   readonly pieces?: number;
   readonly skipBadRecords?: number;
+  readonly sourceBytes?: readonly number[];
   readonly rules?: readonly Rule[];
   readonly onWarning?: (text: string) => void;
   /** Told how each task has ended. */
@@ -34,7 +35,7 @@ export async function runPipeline(
   const records = steps.sources.flatMap(({ name }, source) => splitsOf(inputs[name]!, source, splitRecords));
   const splits: Split[] = records.map(({ source }) => ({ ranges: [], source }));
   const outputs: Record<string, unknown[]> = Object.fromEntries(steps.outputs.map(({ name }) => [name, []]));
-  const plan = given.rules === undefined ? code.plan() : planOf(steps, given.rules);
+  const plan = given.rules === undefined ? code.plan(given) : planOf(steps, given, given.rules);
   const cut = plan.stages.filter((stage) => pieces > 1 && stage.cut !== undefined);
   const each = Array.from({ length: partitions }, () => pieces);
   const run = new PlanRun(

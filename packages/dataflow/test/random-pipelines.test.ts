@@ -14,7 +14,15 @@ afterEach(() => void vi.unstubAllEnvs());
 afterAll(() => folder.remove());
 
 /** The other rules do not only save time. */
-const optional = ["partial-aggregation", "reduce-in-join", "top-n", "broadcast-join", "split-partitions"];
+const optional = [
+  "partial-aggregation",
+  "reduce-in-join",
+  "top-n",
+  "broadcast-join",
+  "filter-join",
+  "split-partitions",
+  "prune-fields",
+];
 
 it.each(Array.from({ length: to - from }, (_, index) => from + index))(
   "a random pipeline gives the rows of a plain interpreter, whatever the splits, memory, kernels and rules: seed %i",
@@ -30,6 +38,8 @@ it.each(Array.from({ length: to - from }, (_, index) => from + index))(
       memoryBytes: random(2) === 0 ? 20_000 : 8 * 2 ** 20,
       pieces: random(4) === 0 ? 2 : 1,
       skipBadRecords: random(6) === 0 ? 1 : 0,
+      // The planner believes these sizes, so that it broadcasts and filters.
+      sourceBytes: Object.keys(inputs).map(() => 2 ** (10 + 6 * random(4))),
       rules: knownRules.filter(({ name }) => name !== off),
       onOutcome: ({ skipped }) => expect(skipped?.first ?? []).toEqual([]),
     });

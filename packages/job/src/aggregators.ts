@@ -1,5 +1,13 @@
 /** Aggregators that add up, count or collect values. */
-import type { Aggregator, Combiner, FieldOf, Missing, NumberSummary, WithField } from "./aggregator.js";
+import type {
+  Aggregator,
+  AggregatorRoom,
+  Combiner,
+  FieldOf,
+  Missing,
+  NumberSummary,
+  WithField,
+} from "./aggregator.js";
 import { ofField, type Taken } from "./composition.js";
 import { copyOf } from "./copy-of.js";
 import { ExactSum } from "./exact-sum.js";
@@ -205,16 +213,35 @@ export function countDistinct<F extends string>(field: F): Aggregator<WithField<
 export function countDistinct(of?: Taken): Aggregator<never, number> {
   return ofField(of, {
     kind: "countDistinct",
-    initial: (room) => room?.set() ?? new Set(),
-    add: (state: Set<unknown>, value) => {
-      if (!isMissing(value)) state.add(identityOf(value));
-      return state;
-    },
-    save: (state: Set<unknown>) => [...state],
-    merge: (state: Set<unknown>, later: readonly unknown[]) => {
+    initial: (room) => new Identities(room),
+    add: (state: Identities, value) => (isMissing(value) ? state : state.add(identityOf(value))),
+    save: ({ few, many }: Identities) => (many === undefined ? few : [...(many as Set<unknown>)]),
+    merge: (state: Identities, later: readonly unknown[]) => {
       for (const identity of later) state.add(identity);
       return state;
     },
-    finish: (state: Set<unknown>) => state.size,
+    finish: ({ few, many }: Identities) => many?.size ?? few.length,
   });
+}
+
+/** Most keys have few distinct values, for which a set costs several times as much as a list. */
+const fewMax = 12;
+
+class Identities {
+  readonly few: unknown[] = [];
+  many: ReturnType<AggregatorRoom["set"]> | undefined = undefined;
+  readonly #room: AggregatorRoom | undefined;
+
+  constructor(room: AggregatorRoom | undefined) {
+    this.#room = room;
+  }
+
+  add(identity: unknown): this {
+    if (this.many !== undefined) this.many.add(identity);
+    else if (!this.few.includes(identity) && this.few.push(identity) > fewMax) {
+      this.many = this.#room?.set() ?? new Set();
+      for (const each of this.few.splice(0)) this.many.add(each);
+    }
+    return this;
+  }
 }

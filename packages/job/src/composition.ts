@@ -219,7 +219,12 @@ function addTo({ field, of, by }: AggregatorPart, state: unknown, value: unknown
   try {
     return by.add(state as never, takenOf(value, field));
   } catch (thrown) {
-    if (!(thrown instanceof FanfoldError)) throw thrown;
-    throw new FanfoldError(thrown.code, `${thrown.message}, in the field ${JSON.stringify(field)}`);
+    throw thrownInField(thrown, field);
   }
+}
+
+/** Returns the error of an aggregator with the name of the field that it took. */
+export function thrownInField(thrown: unknown, field: string | undefined): unknown {
+  if (!(thrown instanceof FanfoldError) || field === undefined) return thrown;
+  return new FanfoldError(thrown.code, `${thrown.message}, in the field ${JSON.stringify(field)}`);
 }

@@ -38,6 +38,7 @@ export {
   summaryOf,
   type TakenByAll,
   takenOf,
+  thrownInField,
 } from "./composition.js";
 export { copyOf } from "./copy-of.js";
 export {
@@ -144,6 +145,7 @@ export {
   words,
 } from "./formats/text.js";
 export { isInProgram, range, values } from "./formats/values.js";
+export { fieldCode, generated, literalCode } from "./generated.js";
 export {
   checkedJobOptions,
   type JobOption,
@@ -227,6 +229,7 @@ export {
   type PlannedInput,
   partitionsOf,
   readsOf,
+  type SourceBytes,
   type Stage,
   type StageInput,
   type StageOutput,

@@ -57,6 +57,8 @@ export interface StepExchange {
   readonly by?: number;
   /** Which input of `by` it is, if that step treats its inputs differently. */
   readonly side?: number;
+  /** It carries the hashes of the keys of that side, by which the other side of a join is filtered. */
+  readonly isKeys?: true;
   /** It stores the rows in their order, for stages with `isStored`. */
   readonly isStored?: true;
 }
@@ -78,10 +80,16 @@ export interface StageSteps {
   readonly merges?: readonly number[];
   /** Joins that run in this stage on a table in memory, and the side that is in the table: 0 is the left one. */
   readonly broadcasts?: readonly { readonly step: number; readonly side: number }[];
+  /** The fields of the input that its steps use. Absent: all. */
+  readonly reads?: readonly string[];
+  /** Joins of this stage or a later one whose sides travel as arrays of these fields: first those of the left side. */
+  readonly joins?: readonly { readonly step: number; readonly fields: readonly (readonly string[])[] }[];
   /** Steps whose rows another stage computes too. Both report a digest of them. */
   readonly compares?: readonly number[];
   /** For people who look at the stage: it writes so many rows of `head`, and nothing else. */
   readonly shows?: number;
+  /** The step whose rows are shown in place of those of `head`. */
+  readonly shown?: number;
 }
 
 export interface Stage {
@@ -94,6 +102,8 @@ export interface Stage {
   readonly after: readonly number[];
   /** For people: the name of the pipeline's step. */
   readonly name?: string;
+  /** Other named steps whose rows its tasks make: broadcast joins, and a sort whose limit is the head. */
+  readonly within?: readonly { readonly name: string; readonly step: number }[];
   readonly steps?: StageSteps;
   /** Small results of earlier stages that every task reads whole. */
   readonly values?: readonly StageRead[];
@@ -120,8 +130,13 @@ export interface PartitionPiece {
   readonly by: "keys" | "rows";
 }
 
+/** The size of each input's files, as the client saw them; `null` where it could not tell. */
+export type SourceBytes = readonly (number | null)[];
+
 export interface Plan {
   readonly stages: readonly Stage[];
+  /** The sizes by which joins were planned. A resume plans with the same. */
+  readonly sourceBytes?: SourceBytes;
   /** Of a pipeline: tells apart plans that are not the same everywhere. */
   readonly digest?: string;
 }

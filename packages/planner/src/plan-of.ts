@@ -4,7 +4,7 @@ import type { PipelineSteps } from "./pipeline-steps.js";
 import { knownRules } from "./rules/known-rules.js";
 import { noDecisions, type Rule } from "./rules/rule.js";
 import { stagesOf } from "./stages/stages.js";
-import { StepGraph } from "./step-graph.js";
+import { type PlanHints, StepGraph } from "./step-graph.js";
 
 export interface PlannedStages extends Plan {
   /** The names of the rules that decided something. */
@@ -12,8 +12,12 @@ export interface PlannedStages extends Plan {
 }
 
 /** @throws `JOB_INVALID` for a plan with too many stages */
-export function planOf(pipeline: PipelineSteps, rules: readonly Rule[] = knownRules): PlannedStages {
-  const graph = new StepGraph(pipeline);
+export function planOf(
+  pipeline: PipelineSteps,
+  hints: PlanHints = {},
+  rules: readonly Rule[] = knownRules,
+): PlannedStages {
+  const graph = new StepGraph(pipeline, hints);
   let decided = noDecisions;
   const applied: string[] = [];
   for (const rule of rules) {

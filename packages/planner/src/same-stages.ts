@@ -21,9 +21,26 @@ export function sameStages(before: PlannedSteps, after: PlannedSteps): ReadonlyS
   return same;
 }
 
-/** `round` and `compares` do not change what a stage writes, and plans of 0f7a39b lack them. */
+/**
+ * Returns the ids of the stages that write the rows of a join with other fields, because a changed function uses others. They do the same
+ * steps, but their results do not fit the later stages.
+ */
+export function stagesWithOtherFields(before: Plan, after: Plan): readonly number[] {
+  const textOf = ({ steps }: Stage): string =>
+    plainText(
+      steps?.exchanges.map(
+        ({ by, side = 0 }) => steps.joins?.find(({ step }) => step === by)?.fields[side],
+      ) ?? [],
+    );
+  return after.stages.flatMap((stage) => {
+    const earlier = before.stages[stage.id];
+    return earlier !== undefined && textOf(earlier) !== textOf(stage) ? [stage.id] : [];
+  });
+}
+
+/** `round`, `within`, `reads` and `compares` do not change what a stage writes, and plans of 0f7a39b lack them. */
 function stageText(
-  { steps, round: _round, ...rest }: Stage,
+  { steps, round: _round, within: _within, ...rest }: Stage,
   { outputs }: PipelineSteps,
   hashes: readonly string[],
 ): string {

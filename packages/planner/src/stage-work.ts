@@ -19,7 +19,7 @@ export function workOf(pipeline: PipelineSteps, stage: StageSteps): StageWork {
   const outputs =
     stage.shows === undefined
       ? pipeline.outputs.filter(({ name }) => stage.outputs.includes(name))
-      : [{ name: "shown", of: stage.head, writer: jsonLines().writer }];
+      : [{ name: "shown", of: stage.shown ?? stage.head, writer: jsonLines().writer }];
   const broadcasts = new Map(stage.broadcasts?.map(({ step, side }) => [step, side]));
   const decided: Decisions = { ...noDecisions, broadcasts };
   const heads = new Set<number>();

@@ -1,16 +1,29 @@
 /** The steps that a pipeline's outputs need, and who reads each. */
+import type { SourceBytes } from "@fanfold/job";
 import type { PipelineSteps, Step } from "./pipeline-steps.js";
 import { usedBy } from "./steps/known-steps.js";
+import { TopFunctions } from "./syntax-tree.js";
+
+/** What the client knows besides the steps. Rules use it to save time. */
+export interface PlanHints {
+  readonly sourceBytes?: SourceBytes | undefined;
+  /** The source of the module that the steps' functions are from. */
+  readonly bundle?: string | undefined;
+}
 
 export class StepGraph {
   readonly pipeline: PipelineSteps;
   readonly steps: readonly Step[];
+  readonly sourceBytes: SourceBytes;
+  readonly top: TopFunctions;
   /** In ascending order. */
   readonly needed: readonly number[];
   /** By step: its only reader, or `null` if it has several or is an output. */
   readonly #readers = new Map<number, number | null>();
 
-  constructor(pipeline: PipelineSteps) {
+  constructor(pipeline: PipelineSteps, { sourceBytes = [], bundle = "" }: PlanHints = {}) {
+    this.top = new TopFunctions(bundle);
+    this.sourceBytes = sourceBytes;
     this.pipeline = pipeline;
     this.steps = pipeline.steps;
     const readers = this.#readers;

@@ -1,8 +1,10 @@
 /** The interface that each kind of step implements. Nothing outside `steps/` and `rules/` tests the type of a step. */
 import type { Exchange, PartitionPiece, StepContext, StepExchange } from "@fanfold/job";
+import type { Fields } from "./function-fields.js";
 import type { PipelineSteps } from "./pipeline-steps.js";
 import type { Decisions } from "./rules/rule.js";
 import type { Schema } from "./schema.js";
+import type { TopFunctions } from "./syntax-tree.js";
 
 /** Numbers of value steps, by the names that a function knows them by. */
 export type SideSteps = Readonly<Record<string, number>>;
@@ -21,6 +23,11 @@ export interface StepKind<S> {
   args?(step: S, pipeline: PipelineSteps): unknown;
   /** Returns the user's functions that it calls. */
   functions?(step: S): readonly UserFunction[];
+  /**
+   * Returns the fields that it needs of its input, if later steps use `wanted` of its rows. For pairs, these are fields of the values.
+   * Default: whole rows.
+   */
+  uses?(step: S, wanted: Fields, place: StepPlace & { readonly top: TopFunctions }): Fields;
   /** Returns the fields of its rows, if they are known. */
   schema?(
     step: S,
@@ -61,6 +68,8 @@ export type Needs =
       readonly tasks: "partitions" | "one";
       /** How a large partition may be split among tasks. */
       readonly cut?: PartitionPiece["by"] | undefined;
+      /** The keys of one side, which the tasks of the side with `awaits` read whole. */
+      readonly table?: Wanted;
       /** Steps whose work it does as it reads. */
       readonly absorbs?: readonly number[];
       /** It calls the function of an async step. */
@@ -78,6 +87,8 @@ export interface Wanted extends StepExchange {
   readonly spread?: "ranges" | "tasks";
   /** It is written only unless this step has ended a loop. Default: as `of` is. */
   readonly unless?: number | undefined;
+  /** It is written only when the `table` of this step is there. */
+  readonly awaits?: number;
 }
 
 /** A side that is partitioned by key. With `by`, no other step shares its exchange. */
@@ -88,4 +99,18 @@ export function byKey(of: number, by?: number): readonly Wanted[] {
 /** A side that one task reads whole. */
 export function inOneTask(of: number, by: number): readonly Wanted[] {
   return [{ of, by, partitions: "one" }];
+}
+
+/** The sides of a join, and the keys of one by which the other is filtered, if a rule says so. */
+export function joinedSides(
+  inputs: readonly number[],
+  { id, decided }: StepPlace,
+): Pick<Extract<Needs, { type: "shuffle" }>, "sides" | "table"> {
+  const sides = inputs.map((of, side): Wanted => ({ of, by: id, side, partitions: "all" }));
+  const keys = decided.filters.get(id);
+  if (keys === undefined) return { sides: sides.map((side) => [side]) };
+  return {
+    sides: sides.map((side, index) => [index === keys ? side : { ...side, awaits: id }]),
+    table: { ...sides[keys]!, isKeys: true, partitions: "one" },
+  };
 }

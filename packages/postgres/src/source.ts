@@ -6,6 +6,8 @@ import {
   columnSpecs,
   defineSource,
   FanfoldError,
+  generated,
+  literalCode,
   type OptionNames,
   type Source,
   type SourceContext,
@@ -193,10 +195,6 @@ async function* rowsOf(
 
 /** Makes an object of the columns' texts. Objects of one literal have one shape, and the code that reads them is fast. */
 function rowMaker(columns: readonly Column[]): (texts: readonly string[]) => unknown {
-  const values = columns.map(
-    ({ name }, index) => `[${JSON.stringify(name)}]: value(${index}, texts[${index}])`,
-  );
-  const make = new Function("value", "texts", `return { ${values.join(", ")} };`);
   const value = (index: number, column: string): unknown => {
     const { name, parse, isRequired, empty } = columns[index]!;
     const text = decodedColumn(column);
@@ -204,5 +202,11 @@ function rowMaker(columns: readonly Column[]): (texts: readonly string[]) => unk
     if (!isRequired) return empty;
     throw new PostgresError(`the column ${name} is null in a row: declare it with "?"`);
   };
-  return (texts) => make(value, texts) as unknown;
+  const fields = columns.map(({ name }, index) => [name, `value(${index}, texts[${index}])`] as const);
+  return (
+    generated<(texts: readonly string[]) => unknown>(`return (texts) => (${literalCode(fields)});`, {
+      value,
+    }) ??
+    ((texts) => Object.fromEntries(columns.map(({ name }, index) => [name, value(index, texts[index]!)])))
+  );
 }

@@ -55,6 +55,8 @@ export type ClientRequest =
       readonly stage: number;
       readonly task: number;
       readonly rows: number;
+      /** One of the stage's `within`. Default: its first step. */
+      readonly step?: string;
     }
   /** Asks for a job's code. */
   | { readonly type: "getBundle"; readonly digest: string }
@@ -218,6 +220,7 @@ const clientRequest = s.variant<ClientRequest>("type", [
     stage: s.whole,
     task: s.whole,
     rows: s.whole,
+    step: s.optional(s.text),
   }),
   s.record<Request<"listEvents">>({
     type: s.literal("listEvents"),

@@ -8,6 +8,7 @@ const stage = s.record<Stage>({
   id: s.whole,
   kind: s.oneOf(["sample", "map", "reduce"]),
   name: s.optional(s.path),
+  within: s.optional(s.list(s.text)),
   isSkipped: s.optional(s.literalTrue),
   tasks: s.whole,
   pieces: s.optional(s.list(s.whole)),

@@ -169,6 +169,7 @@ const stageSteps: SchemaOf<StageSteps> = record<StageSteps>({
       of: whole,
       by: optional(whole),
       side: optional(whole),
+      isKeys: optional(literalTrue),
       isStored: optional(literalTrue),
     }),
     readsMax,
@@ -180,8 +181,19 @@ const stageSteps: SchemaOf<StageSteps> = record<StageSteps>({
   broadcasts: optional(
     list(record<NonNullable<StageSteps["broadcasts"]>[number]>({ step: whole, side: whole }), readsMax),
   ),
+  reads: optional(list(text, readsMax)),
+  joins: optional(
+    list(
+      record<NonNullable<StageSteps["joins"]>[number]>({
+        step: whole,
+        fields: list(list(text, readsMax), 2),
+      }),
+      readsMax,
+    ),
+  ),
   compares: optional(list(whole, readsMax)),
   shows: optional(whole),
+  shown: optional(whole),
 });
 
 const stage: SchemaOf<Stage> = record<Stage>({
@@ -220,6 +232,7 @@ const stage: SchemaOf<Stage> = record<Stage>({
   values: optional(list(stageRead, readsMax)),
   unless: optional(whole),
   round: optional(whole),
+  within: optional(list(record<NonNullable<Stage["within"]>[number]>({ name: text, step: whole }), readsMax)),
   isKeptTwice: optional(literalTrue),
   makesCalls: optional(literalTrue),
   cut: optional(oneOf(["keys", "rows"])),
@@ -254,7 +267,11 @@ const specOptions: SchemaOf<SpecOptions> = record<SpecOptions>({
   holdsOutput: optional(literalTrue),
 });
 
-const plan = record<Plan>({ stages: list(stage, stagesMax), digest: optional(digest) });
+const plan = record<Plan>({
+  stages: list(stage, stagesMax),
+  sourceBytes: optional(list(orNull(whole), readsMax)),
+  digest: optional(digest),
+});
 
 export const jobChange: SchemaOf<JobChange> = record<JobChange>({
   bundle: digest,

@@ -6,6 +6,9 @@ import type { Observer } from "./observer.js";
 
 type Use = Extract<Observation, { type: "keys" }>["use"];
 
+/** By position in a tuple, plus one. */
+type KeyTypes = readonly ReadonlySet<KeyType | "long">[];
+
 /** Later parts of a tuple are not checked. */
 const positionsMax = 8;
 /** The first byte of an encoded tuple or bigint does not say all. The first of these keys are decoded, and then every n-th. */
@@ -30,7 +33,7 @@ export class KeyCheck {
   }
 
   see(key: unknown): void {
-    if (typeof key === this.#last[0]) return;
+    if (isOfType(key, this.#last[0])) return;
     this.seePart(key, -1);
     if (!Array.isArray(key)) return;
     for (let i = 0; i < key.length && i < positionsMax; i++) this.seePart(key[i], i);
@@ -38,7 +41,7 @@ export class KeyCheck {
 
   seePart(part: unknown, position: number): void {
     const index = position + 1;
-    if (typeof part === this.#last[index]) return;
+    if (isOfType(part, this.#last[index])) return;
     const isLong = typeof part === "bigint" && part > Number.MAX_SAFE_INTEGER;
     const type = isLong ? "long" : keyTypeOf(part);
     if (type === undefined || type === this.#last[index]) return;
@@ -46,6 +49,17 @@ export class KeyCheck {
     this.#last[index] = type === "bigint" ? "" : type;
     this.#types[index] ??= new Set();
     this.#types[index].add(type);
+  }
+
+  /** Returns the types that were seen so far. */
+  types(): KeyTypes {
+    return this.#types.map((types) => new Set(types));
+  }
+
+  seeTypes(seen: KeyTypes): void {
+    seen.forEach((types, index) => {
+      this.#types[index] = new Set([...(this.#types[index] ?? []), ...types]);
+    });
   }
 
   /** Looks at the current key of one side of a join, mostly without decoding it. */
@@ -63,4 +77,10 @@ export class KeyCheck {
   seeMatch(key: unknown): void {
     if (key === null || (Array.isArray(key) && key.includes(null))) this.#hasNullMatches = true;
   }
+}
+
+/** V8 compares `typeof` with a constant without computing the name of the type. */
+function isOfType(value: unknown, type: string | undefined): boolean {
+  if (typeof value === "number") return type === "number";
+  return typeof value === "string" ? type === "string" : typeof value === type;
 }

@@ -76,7 +76,9 @@ export class KeyEncoder {
         return length + 1;
       }
     }
-    return this.#encodeAny(key);
+    if (typeof key !== "number") return this.#encodeAny(key);
+    this.length = writeNumber(this.bytes, 0, key);
+    return this.length;
   }
 
   /** A string too long for the loop, short enough for the scratch buffer. UTF-8 and WTF-8 agree on it if well-formed. */

@@ -2,6 +2,7 @@
 import { FanfoldError, KeyMap } from "@fanfold/job";
 import { valueDepthMax } from "../limits.js";
 import { latin1Slice, ucs2Slice, utf8Slice } from "./native-text.js";
+import { emptyShape } from "./object-shape.js";
 import * as tag from "./value-tags.js";
 
 const doubleView = new Float64Array(1);
@@ -61,6 +62,8 @@ export function numberEndAt(bytes: Buffer, start: number): number {
 function read(bytes: Buffer, depth: number): unknown {
   const head = readByte(bytes);
   if (head >= tag.valueSmallInt) return head & 0x7f;
+  if (head === tag.valueInt) return readVarint(bytes);
+  if (head === tag.valueDouble) return readDouble(bytes);
   if (head >= tag.valueShortString) {
     if (head > tag.valueShortString + tag.shortStringMax) throw corrupt();
     return readLatin1(bytes, head - tag.valueShortString);
@@ -82,12 +85,8 @@ function readScalar(bytes: Buffer, head: number): unknown {
       return false;
     case tag.valueTrue:
       return true;
-    case tag.valueInt:
-      return readVarint(bytes);
     case tag.valueNegativeInt:
       return -1 - readVarint(bytes);
-    case tag.valueDouble:
-      return readDouble(bytes);
     case tag.valueBigint:
       return readBigint(bytes);
     case tag.valueNegativeBigint:
@@ -108,9 +107,9 @@ function readContainer(bytes: Buffer, head: number, depth: number): unknown {
     case tag.valueArray:
       return readArray(bytes, depth);
     case tag.valueObject:
-      return readFields(bytes, {}, depth);
+      return readObject(bytes, depth);
     case tag.valueBareObject:
-      return readFields(bytes, Object.create(null), depth);
+      return Object.setPrototypeOf(readObject(bytes, depth), null);
     case tag.valueMap:
     case tag.valueKeyMap: {
       const map = head === tag.valueMap ? new Map<unknown, unknown>() : new KeyMap([]);
@@ -141,18 +140,21 @@ function readArray(bytes: Buffer, depth: number): unknown[] {
   return array;
 }
 
-function readFields(bytes: Buffer, target: Record<string, unknown>, depth: number): Record<string, unknown> {
+/** Finds its shape by the bytes of the names, so that no string is made of them, and the object is a literal. */
+function readObject(bytes: Buffer, depth: number): unknown {
+  const values: unknown[] = [];
+  let shape = emptyShape;
   for (let left = readCount(bytes); left > 0; left--) {
-    const name = readString(bytes);
-    const value = read(bytes, depth + 1);
-    // Assignment would set the prototype.
-    if (name === "__proto__") {
-      Object.defineProperty(target, name, { value, writable: true, enumerable: true, configurable: true });
-    } else {
-      target[name] = value;
+    const start = position;
+    const known = shape.nextAt(bytes, start, limit);
+    if (known === undefined) shape = shape.add(readString(bytes), bytes.subarray(start, position));
+    else {
+      shape = known;
+      position += known.encoded.length;
     }
+    values.push(read(bytes, depth + 1));
   }
-  return target;
+  return shape.make(values);
 }
 
 function readRegExp(bytes: Buffer): RegExp {
@@ -237,8 +239,9 @@ function readBigint(bytes: Buffer): bigint {
 
 function readDouble(bytes: Buffer): number {
   if (position + 8 > limit) throw corrupt();
-  for (let i = 0; i < 8; i++) doubleBytes[i] = bytes[position + i]!;
-  position += 8;
+  const at = position;
+  for (let i = 0; i < 8; i++) doubleBytes[i] = bytes[at + i]!;
+  position = at + 8;
   return doubleView[0]!;
 }
 
@@ -251,14 +254,16 @@ function readCount(bytes: Buffer): number {
 
 function readVarint(bytes: Buffer): number {
   let value = 0;
-  let scale = 1;
-  for (let i = 0; i < 5; i++) {
-    const byte = readByte(bytes);
-    value += (byte & 0x7f) * scale;
+  let at = position;
+  for (let shift = 0; shift < 28 && at < limit; shift += 7) {
+    const byte = bytes[at++]!;
+    value |= (byte & 0x7f) << shift;
+    position = at;
     if (byte < 0x80) return value;
-    scale *= 128;
   }
-  throw corrupt();
+  const last = readByte(bytes);
+  if (last >= 0x80) throw corrupt();
+  return value + last * 2 ** 28;
 }
 
 function readByte(bytes: Buffer): number {

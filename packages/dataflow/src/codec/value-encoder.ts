@@ -92,30 +92,16 @@ export class ValueEncoder {
     return copy;
   }
 
+  /** A `switch` would make V8 compute the name of the type. */
   #write(value: unknown, depth: number): void {
-    switch (typeof value) {
-      case "number":
-        this.#writeNumber(value);
-        return;
-      case "string":
-        this.#writeString(value);
-        return;
-      case "boolean":
-        this.#put(value ? tag.valueTrue : tag.valueFalse);
-        return;
-      case "undefined":
-        this.#put(tag.valueUndefined);
-        return;
-      case "bigint":
-        this.#writeBigint(value);
-        return;
-      case "object":
-        if (value === null) this.#put(tag.valueNull);
-        else this.#writeObject(value, depth);
-        return;
-      default:
-        throw this.#unsupported(typeof value === "function" ? "a function" : "a symbol", depth);
-    }
+    if (typeof value === "number") this.#writeNumber(value);
+    else if (typeof value === "string") this.#writeString(value);
+    else if (value === null) this.#put(tag.valueNull);
+    else if (typeof value === "object") this.#writeObject(value, depth);
+    else if (typeof value === "boolean") this.#put(value ? tag.valueTrue : tag.valueFalse);
+    else if (value === undefined) this.#put(tag.valueUndefined);
+    else if (typeof value === "bigint") this.#writeBigint(value);
+    else throw this.#unsupported(typeof value === "function" ? "a function" : "a symbol", depth);
   }
 
   #writeNumber(value: number): void {
@@ -128,15 +114,22 @@ export class ValueEncoder {
       this.#put(tag.valueSmallInt | value);
       return;
     }
-    this.#put(value < 0 ? tag.valueNegativeInt : tag.valueInt);
-    this.#writeVarint(value < 0 ? -1 - value : value);
+    this.#reserve(6);
+    const { bytes } = this;
+    let at = this.length;
+    let rest = (value < 0 ? -1 - value : value) | 0;
+    bytes[at++] = value < 0 ? tag.valueNegativeInt : tag.valueInt;
+    for (; rest > 0x7f; rest >>= 7) bytes[at++] = (rest & 0x7f) | 0x80;
+    bytes[at++] = rest;
+    this.length = at;
   }
 
   #writeDouble(value: number): void {
     this.#reserve(8);
     doubleView[0] = Number.isNaN(value) ? Number.NaN : value;
-    for (let i = 0; i < 8; i++) this.bytes[this.length + i] = doubleBytes[i]!;
-    this.length += 8;
+    const { bytes, length } = this;
+    for (let i = 0; i < 8; i++) bytes[length + i] = doubleBytes[i]!;
+    this.length = length + 8;
   }
 
   #writeVarint(value: number): void {
@@ -231,8 +224,12 @@ export class ValueEncoder {
     this.#put(tag.valueArray);
     this.#writeVarint(array.length);
     for (let i = 0; i < array.length; i++) {
-      this.#path[depth] = i;
-      this.#write(array[i], depth + 1);
+      const item = array[i];
+      if (typeof item === "number") this.#writeNumber(item);
+      else {
+        this.#path[depth] = i;
+        this.#write(item, depth + 1);
+      }
     }
   }
 

@@ -2,16 +2,12 @@
  * Aggregates values before the shuffle by any aggregator that can merge its states. It holds a state per key, and passes the states on when
  * they outgrow their memory. They reach the reducer in input order, so aggregators such as `first()` give the same result as without it.
  */
-import { type Aggregator, savedOf } from "@fanfold/job";
-import { decodeKeyAt } from "../codec/key-decoder.js";
+import { type Aggregator, copyOf, savedOf } from "@fanfold/job";
 import { KeyEncoder } from "../codec/key-encoder.js";
-import { latin1Slice } from "../codec/native-text.js";
 import { ValueEncoder } from "../codec/value-encoder.js";
+import { KeyIndex } from "../group/key-index.js";
 import type { EmitTarget } from "../task/emitter.js";
-
-interface Entry {
-  state: unknown;
-}
+import { compiledAggregator, methodOf } from "./compiled-aggregator.js";
 
 /** The heap that a key takes besides its state, and how much larger a state is on the heap than encoded. Both are rough. */
 const entryBytes = 250;
@@ -19,37 +15,49 @@ const heapFactor = 8;
 /** The size of the states is estimated after this many values, and then each time that their number has doubled. */
 const valuesToFirstLook = 256;
 const statesSampled = 32;
-/** With fewer values per key than this, a full table is not worth its cost. */
-const valuesPerKeyMin = 1.5;
-/** A table that does not pay stays this small. It still joins neighbours with equal keys. */
-const smallTableKeys = 512;
+/** A table grows beyond this many keys only if it has found earlier keys again, and not just the latest. */
+const trialKeys = 16_384;
+/** With fewer such values per key than this, a large table is not worth its cost. */
+const returnsPerKeyMin = 1 / 128;
+/** A table that does not pay stays this small, so that its states die young. It still joins neighbours with equal keys. */
+const smallTableKeys = 256;
+/** After so many small tables, a large one is tried again. */
+const smallTables = 1024;
 
 export class StateTable implements EmitTarget {
   readonly #by: Aggregator<unknown, unknown>;
+  /** The aggregator's `add`. Code that reads it from there would be optimized anew for each task. */
+  readonly #addTo: Aggregator<unknown, unknown>["add"];
   readonly #target: EmitTarget;
   readonly #bytesMax: number;
-  /** Strings, numbers and the like are their own keys here. Dates, bytes and tuples are in the other map, by their encoding. */
-  readonly #scalars = new Map<unknown, Entry>();
-  readonly #encoded = new Map<string, Entry>();
-  readonly #keys = new KeyEncoder();
+  readonly #keysMax: number;
+  readonly #keyEncoder = new KeyEncoder();
   readonly #values = new ValueEncoder();
-  #keysMax: number;
+  #index = new KeyIndex();
+  #keys: unknown[] = [];
+  #states: unknown[] = [];
   #keyBytes = 0;
   #added = 0;
+  /** Values whose key a small table would have lost. */
+  #returns = 0;
+  #smallLeft = 0;
   #nextLook = valuesToFirstLook;
 
   constructor(by: Aggregator<unknown, unknown>, target: EmitTarget, bytesMax: number) {
-    this.#by = by;
+    this.#by = compiledAggregator(by);
+    this.#addTo = methodOf(this.#by, "add");
     this.#target = target;
     this.#bytesMax = bytesMax;
     this.#keysMax = Math.max(1, Math.floor(bytesMax / (2 * entryBytes)));
   }
 
   emit(key: unknown, value: unknown): void {
-    const entry = this.#entryOf(key);
-    entry.state = this.#by.add(entry.state as never, value);
-    this.#added += 1;
-    if (this.#added >= this.#nextLook) this.#look(entry);
+    let entry = this.#index.find(key);
+    if (entry < 0) entry = this.#add(key);
+    else if (entry < this.#states.length - smallTableKeys) this.#returns += 1;
+    const states = this.#states;
+    states[entry] = this.#addTo(states[entry] as never, value);
+    if (++this.#added >= this.#nextLook) this.#look(entry);
   }
 
   check(key: unknown, value: unknown): void {
@@ -59,49 +67,50 @@ export class StateTable implements EmitTarget {
 
   /** Passes all states on. */
   flush(): void {
-    for (const [key, { state }] of this.#scalars) this.#target.emit(key, savedOf(this.#by, state));
-    for (const [text, { state }] of this.#encoded)
-      this.#target.emit(decodeKeyAt(Buffer.from(text, "latin1"), 0, text.length), savedOf(this.#by, state));
-    this.#scalars.clear();
-    this.#encoded.clear();
+    const [keys, states] = [this.#keys, this.#states];
+    for (let i = 0; i < keys.length; i++) this.#target.emit(keys[i], savedOf(this.#by, states[i]));
+    this.#index = new KeyIndex();
+    this.#keys = [];
+    this.#states = [];
     this.#keyBytes = 0;
     this.#added = 0;
-    this.#nextLook = valuesToFirstLook;
+    this.#returns = 0;
+    this.#nextLook = this.#smallLeft > 0 ? 16 * valuesToFirstLook : valuesToFirstLook;
   }
 
-  #entryOf(key: unknown): Entry {
-    if (typeof key !== "object" || key === null)
-      return this.#scalars.get(key) ?? this.#add(this.#scalars, key, this.#keys.encode(key));
-    const length = this.#keys.encode(key);
-    const text = latin1Slice(this.#keys.bytes, 0, length);
-    return this.#encoded.get(text) ?? this.#add(this.#encoded, text, length);
-  }
-
-  #add<K>(entries: Map<K, Entry>, key: K, keyBytes: number): Entry {
-    const keys = this.#scalars.size + this.#encoded.size;
-    if (keys >= this.#keysMax || this.#keyBytes > this.#bytesMax / 2) {
-      if (this.#added < valuesPerKeyMin * keys) this.#keysMax = Math.min(this.#keysMax, smallTableKeys);
-      this.flush();
-    }
-    const entry = { state: this.#by.initial() };
-    entries.set(key, entry);
+  #add(key: unknown): number {
+    const keyBytes = this.#keyEncoder.encode(key);
+    if (this.#isFull()) this.flush();
     this.#keyBytes += keyBytes;
-    return entry;
+    this.#states.push(this.#by.initial());
+    this.#keys.push(typeof key === "object" ? copyOf(key) : key);
+    return this.#index.add(key);
+  }
+
+  #isFull(): boolean {
+    const keys = this.#keys.length;
+    const isAtLimit = keys >= this.#keysMax || this.#keyBytes > this.#bytesMax / 2;
+    if (this.#smallLeft > 0) {
+      if (keys >= smallTableKeys) this.#smallLeft -= 1;
+      return isAtLimit || keys >= smallTableKeys;
+    }
+    const isWasted =
+      keys === trialKeys ? this.#returns < returnsPerKeyMin * keys : isAtLimit && this.#returns < keys / 2;
+    if (isWasted) this.#smallLeft = smallTables;
+    return isAtLimit || isWasted;
   }
 
   /** The latest entry counts by itself, because a frequent key has the largest state. */
-  #look(latest: Entry): void {
+  #look(latest: number): void {
     this.#nextLook = 2 * this.#added;
-    const keys = this.#scalars.size + this.#encoded.size;
-    let [bytes, sampled] = [0, 0];
-    for (const entry of (this.#scalars.size > 0 ? this.#scalars : this.#encoded).values()) {
-      bytes += this.#bytesOf(entry);
-      if (++sampled === statesSampled) break;
-    }
+    const keys = this.#keys.length;
+    const sampled = Math.min(keys, statesSampled);
+    let bytes = 0;
+    for (let entry = 0; entry < sampled; entry++) bytes += this.#bytesOf(entry);
     if (heapFactor * ((keys * bytes) / sampled + this.#bytesOf(latest)) > this.#bytesMax) this.flush();
   }
 
-  #bytesOf({ state }: Entry): number {
-    return this.#values.encode(savedOf(this.#by, state));
+  #bytesOf(entry: number): number {
+    return this.#values.encode(savedOf(this.#by, this.#states[entry]));
   }
 }

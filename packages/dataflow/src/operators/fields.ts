@@ -3,23 +3,28 @@ import type { StepOf } from "@fanfold/planner";
 import { settled } from "./map.js";
 import { checkOfFields } from "./named-fields.js";
 import type { OperatorKind } from "./operator.js";
+import { RowCode } from "./row-code.js";
 import { ByFields, copied, flatRow, rowMaker } from "./row-literal.js";
 
 export const select: OperatorKind<StepOf<"select">> = {
-  run({ of, fields }, { push }, at) {
+  run({ of, fields }, next, at) {
     const make = rowMaker(copied(fields, 0));
     const check = checkOfFields(at, "select()", of, fields);
     return {
       push(row) {
         if (check.isOpen) check.see(row);
-        push(make(flatRow(row, "select()")));
+        next.push(make(flatRow(row, "select()")));
+      },
+      generate(row, code) {
+        code.flat(row, "select()", check);
+        code.pass(next, new RowCode({ cells: new Map(fields.map((field) => [field, row.cell(field)])) }));
       },
     };
   },
 };
 
 export const withFields: OperatorKind<StepOf<"withFields">> = {
-  run({ fields, runs, side }, { push }, at) {
+  run({ fields, runs, side }, next, at) {
     const [sides, { context }] = [at.sides(side), at.task];
     const makers = new ByFields("withFields()", (names) =>
       rowMaker(
@@ -31,12 +36,22 @@ export const withFields: OperatorKind<StepOf<"withFields">> = {
       ),
     );
     const values: unknown[] = [];
+    const push = (row: unknown): void => {
+      const make = makers.of(row);
+      for (let i = 0; i < runs.length; i++) values[i] = settled(runs[i]!(row, sides, context), "withFields");
+      next.push(make(row, values));
+    };
     return {
-      push(row) {
-        const make = makers.of(row);
-        for (let i = 0; i < runs.length; i++)
-          values[i] = settled(runs[i]!(row, sides, context), "withFields");
-        push(make(row, values));
+      push,
+      generate(row, code) {
+        const names = row.cells?.keys();
+        if (names === undefined) return code.line(`${code.bind(push)}(${row.code});`);
+        const results = runs.map((run) =>
+          code.compute(`${code.bind(settled)}(${code.call(run, row, sides, context)}, "withFields")`),
+        );
+        const cells = new Map([...names].map((name) => [name, row.cell(name)]));
+        for (const [index, field] of fields.entries()) cells.set(field, { code: results[index]! });
+        code.pass(next, new RowCode({ cells }));
       },
     };
   },

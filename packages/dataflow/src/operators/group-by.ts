@@ -1,44 +1,52 @@
 import {
   type Aggregator,
+  type AggregatorPart,
   type AnyJob,
   aggregatesNumbers,
   composed,
   count,
   fieldsTakenBy,
+  isComposition,
   keyBy,
   partsOf,
+  pick,
   takenOf,
+  thrownInField,
 } from "@fanfold/job";
-import type { StepOf } from "@fanfold/planner";
+import { fieldsOfAggregators, type StepOf } from "@fanfold/planner";
 import { checkOfFields } from "./named-fields.js";
 import type { OperatorKind, Place } from "./operator.js";
 import { checkingKeys, onlyResult, shuffleOfAggregator } from "./reduce.js";
-import { flatRow, getterOf, rowMaker } from "./row-literal.js";
+import { rowPusher } from "./row-code.js";
+import { flatRow, getterOf } from "./row-literal.js";
 
 type Step = StepOf<"groupBy">;
 type AnyAggregator = Aggregator<unknown, unknown>;
 
 export const groupBy: OperatorKind<Step> = {
   shuffle(step, at) {
-    const { by, project } = aggregationOf(step, at);
+    const { by, project, field } = aggregationOf(step, at);
     const { checks, ...shuffle } = shuffleOfAggregator(step, by, at);
     const merges = shuffle.merges === true && !aggregatesNumbers(by);
     return {
       ...shuffle,
       merges,
-      ...(checks && project === undefined && { checks: { ...checks, knowsFields: true } }),
+      ...(checks &&
+        (project === undefined || (by.kind === "sum" && field === undefined)) && {
+          checks: { ...checks, knowsFields: true },
+        }),
     };
   },
   mapper(step, at) {
-    const { by, hasMissingKeys } = aggregationOf(step, at);
+    const { by, hasMissingKeys, project, field } = aggregationOf(step, at);
     if (hasMissingKeys || step.fields.length === 0 || !aggregatesNumbers(by)) return undefined;
-    return (step.fields.length === 1
-      ? keyBy(step.fields[0]!)
-      : keyBy(step.fields)) as unknown as AnyJob["map"];
+    const key = (step.fields.length === 1 ? step.fields[0]! : step.fields) as string;
+    if (project === undefined || by.kind === "count") return keyBy(key) as unknown as AnyJob["map"];
+    return field === undefined ? undefined : (keyBy(key, pick(field)) as unknown as AnyJob["map"]);
   },
   write(step, emit, at) {
     const label = `"${step.name}"`;
-    const { project = (row: unknown): unknown => row } = aggregationOf(step, at);
+    const { project, hasMissingKeys } = aggregationOf(step, at);
     const taken = step.aggregators.flatMap(fieldsTakenBy);
     const check = checkOfFields(at, label, step.of, [...step.fields, ...taken]);
     const getters = step.fields.map(getterOf);
@@ -49,35 +57,40 @@ export const groupBy: OperatorKind<Step> = {
         if (check.isOpen) check.see(row);
         emit(
           getters.length > 1 ? getters.map((get) => get(row) ?? null) : (first(row) ?? null),
-          project(row),
+          project === undefined ? row : project(row),
         );
+      },
+      generate(row, code) {
+        code.flat(row, label, check);
+        const parts = step.fields.map((field) => `${row.cell(field).code} ?? null`);
+        const key = code.compute(parts.length > 1 ? `[${parts.join(", ")}]` : (parts[0] ?? "null"));
+        const used = fieldsOfAggregators(step.aggregators);
+        const value = code.part(row, used && hasMissingKeys ? new Set([...used, ...step.fields]) : used);
+        code.line(`${code.bind(emit)}(${key}, ${project ? `${code.bind(project)}(${value})` : value});`);
       },
     };
   },
-  read(step, { push }, at) {
+  read(step, next, at) {
     const { fields, results } = step;
     const { by, hasMissingKeys } = aggregationOf(step, at);
     const isList = by.kind === "all";
-    const make = rowMaker([
+    const sources = [
       ...fields.map((name, index) => ({
         name,
         from: 0 as const,
         field: fields.length > 1 ? index : undefined,
       })),
       ...results.map((name, index) => ({ name, from: 1 as const, field: isList ? index : undefined })),
-    ]);
-    if (fields.length === 0) return onlyResult(by, (result) => push(make(null, result)));
-    return {
-      take: checkingKeys(step.name, at, (key, result) => {
-        const row = make(key, result);
-        if (hasMissingKeys) {
-          const nulls = (result as readonly number[])[results.length]!;
-          for (let i = 0; i < fields.length; i++)
-            if (row[fields[i]!] === null && (nulls & (1 << i)) === 0) row[fields[i]!] = undefined;
-        }
-        push(row);
-      }),
+    ];
+    const push = rowPusher(sources, next);
+    if (fields.length === 0) return onlyResult(by, (result) => push(null, result));
+    const pushMissing = (key: unknown, result: unknown): void => {
+      const nulls = (result as readonly number[])[results.length]!;
+      const restored = (part: unknown, index: number): unknown =>
+        part === null && (nulls & (1 << index)) === 0 ? undefined : part;
+      push(fields.length > 1 ? (key as readonly unknown[]).map(restored) : restored(key, 0), result);
     };
+    return { take: checkingKeys(step.name, at, hasMissingKeys ? pushMissing : push) };
   },
 };
 
@@ -86,6 +99,8 @@ interface Aggregation {
   readonly by: AnyAggregator;
   /** Then the last result has a bit for each key field that was `null`, and not `undefined`, in some row of the group. */
   readonly hasMissingKeys: boolean;
+  /** The field that `project` returns, if it returns one. */
+  readonly field?: string | undefined;
   /** Returns the part of a row that `by` takes, if that is not the row. */
   readonly project?: (row: unknown) => unknown;
 }
@@ -96,15 +111,22 @@ function aggregationOf({ of, fields, aggregators }: Step, { id, pipeline, stage 
   const hasMissingKeys = fields.some((field) => schema?.get(field)?.isOptional !== false);
   if (!hasMissingKeys && aggregators.every(({ kind }) => kind === "count") && aggregators.length <= 1)
     return { by: count(), hasMissingKeys, project: () => 1 };
+  const plain = hasMissingKeys ? undefined : plainSumOf(aggregators);
+  if (plain !== undefined) return { ...plain, hasMissingKeys };
   const all = hasMissingKeys ? [...aggregators, nullsOf(fields)] : aggregators;
   const parts = all.flatMap(partsOf);
   const resultOf = (results: readonly unknown[]): readonly unknown[] => {
-    let end = 0;
-    return all.map((by) => {
-      const own = results.slice(end, end + partsOf(by).length);
-      end += own.length;
-      return "resultOf" in by ? (by as ReturnType<typeof composed>).resultOf(own) : own[0];
-    });
+    const own: unknown[] = [];
+    let at = 0;
+    for (const by of all) {
+      if (!isComposition(by)) own.push(results[at++]);
+      else if (by.parts.length === 1) own.push(by.resultOf([results[at++]]));
+      else {
+        own.push(by.resultOf(results.slice(at, at + by.parts.length)));
+        at += by.parts.length;
+      }
+    }
+    return own;
   };
   const by = composed(parts, resultOf);
   if (aggregatesNumbers(by) || stage.merges?.includes(id) === true) return { by, hasMissingKeys };
@@ -119,6 +141,29 @@ function aggregationOf({ of, fields, aggregators }: Step, { id, pipeline, stage 
     of: (values: unknown) => (values as readonly unknown[])[index],
   }));
   return { by: composed(projected, resultOf), hasMissingKeys, project };
+}
+
+/** Kernels add up the values of a key on both sides of the shuffle, if a sum is all that is asked for. */
+function plainSumOf([only, ...others]: readonly AnyAggregator[]):
+  | Omit<Aggregation, "hasMissingKeys">
+  | undefined {
+  if (others.length > 0 || !isComposition(only) || only.parts.length > 1) return undefined;
+  const [{ by, field, of = getterOf(field ?? "") }] = only.parts as readonly [AggregatorPart];
+  // `all()` of one aggregator puts its result into an object.
+  if (by.kind !== "sum" || only.resultOf([0]) !== 0) return undefined;
+  const project = (row: unknown): unknown => {
+    const value = of(row as never);
+    // The reducer would refuse it too, but could name neither row nor field.
+    if (typeof value !== "number") {
+      try {
+        by.add(by.initial() as never, value);
+      } catch (thrown) {
+        throw thrownInField(thrown, field);
+      }
+    }
+    return value;
+  };
+  return { by, project, field };
 }
 
 function nullsOf(fields: readonly string[]): AnyAggregator {

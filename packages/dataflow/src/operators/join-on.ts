@@ -1,151 +1,123 @@
 /** `joinOn`: by sorting both sides or, if one side is broadcast, by a table of it in each task of the other. */
-import { FanfoldError, isMissing } from "@fanfold/job";
-import { clashOf, isFilter, keepsUnmatched, type StepOf } from "@fanfold/planner";
+import { isFilter, keepsUnmatched, type StepOf } from "@fanfold/planner";
 import { KeyCheck } from "../checks/key-check.js";
-import { KeyEncoder } from "../codec/key-encoder.js";
-import { latin1Slice } from "../codec/native-text.js";
-import { checkOfFields } from "./named-fields.js";
-import type { Operator, OperatorKind, RunningPlace } from "./operator.js";
-import { ByFields, copied, flatRow, getterOf, type RowMaker, rowMaker } from "./row-literal.js";
+import { JoinKey, unmatchedKey } from "./join-key.js";
+import { holdsScalars, joinTableAt } from "./join-table.js";
+import { absent, carriedAt, joinedRows, sourcesOf } from "./joined-rows.js";
+import { keyFilterAt, shuffleOfJoin } from "./key-filter.js";
+import type { Operator, OperatorKind } from "./operator.js";
+import { type Cell, type Code, RowCode } from "./row-code.js";
+import { type FieldValues, getterOf } from "./row-literal.js";
 import { restoring } from "./row-snapshot.js";
 
-type Step = StepOf<"joinOn">;
-
-export const joinOn: OperatorKind<Step> = {
+export const joinOn: OperatorKind<StepOf<"joinOn">> = {
   join: ({ name, kind }) => ({ kind, step: `"${name}"`, folds: [] }),
-  write(step, emit, at, { side = 0 }) {
-    const keyOf = keyMaker(step, side, at);
-    const keepsMissing = keepsUnmatched(step.kind, side);
-    const needsRow = side === 0 || !isFilter(step.kind);
+  shuffle: (_step, at, exchange) => shuffleOfJoin(at, exchange),
+  write(step, emit, at, { side = 0, isKeys = false }) {
+    const key = new JoinKey(step, side, at);
+    const keepsMissing = keepsUnmatched(step.kind, side) && !isKeys;
+    const fields = isKeys || (side === 1 && isFilter(step.kind)) ? [] : carriedAt(at)?.[side];
+    const filter = isKeys ? undefined : keyFilterAt(at, `"${step.name}"`);
+    const carried = carrier(fields);
     let missing = 0;
+    const emitUnmatched = (value: unknown): void => emit(unmatchedKey(side, missing++), value);
     return {
       push(row) {
-        const key = keyOf(row);
-        if (key !== undefined) emit(key, needsRow ? row : null);
-        else if (keepsMissing) emit(unmatchedKey(side, missing++), row);
+        const own = key.of(row);
+        if (own === undefined) {
+          if (keepsMissing) emitUnmatched(carried(row));
+        } else if (filter?.passes(own) !== false) emit(own, carried(row));
+      },
+      generate(row, code) {
+        const own = key.generate(row, code);
+        const cells = fields?.map((field) => row.cell(field).code);
+        const value = cells === undefined ? row.code : cells.length === 0 ? "null" : `[${cells.join(", ")}]`;
+        const passes = filter === undefined ? "true" : `${code.bind(filter)}.passes(${own})`;
+        code.line(`if (${own} !== undefined) { if (${passes}) ${code.bind(emit)}(${own}, ${value}); }`);
+        if (keepsMissing) code.line(`else ${code.bind(emitUnmatched)}(${value});`);
       },
     };
   },
-  read(step, { push }, at) {
-    const merge = merger(step, at);
-    const take = (to: Operator["push"]) => (_key: unknown, pair: unknown) =>
-      to(merge((pair as readonly unknown[])[0], (pair as readonly unknown[])[1]));
-    return { take: take(push), takeShared: at.mayBeModified ? take(restoring(push)) : undefined };
+  read(step, next, at) {
+    const give = joinedRows(step, next, at);
+    const giveShared = at.mayBeModified ? joinedRows(step, { push: restoring(next.push) }, at) : give;
+    return {
+      take: (_key, pair) => give((pair as Pair)[0], (pair as Pair)[1]),
+      takeShared(_key, pair) {
+        const [left, right] = [(pair as Pair)[0], (pair as Pair)[1]];
+        (giveShared === give || (holdsScalars(left) && holdsScalars(right)) ? give : giveShared)(left, right);
+      },
+    };
   },
-  run(step, next, at) {
-    const small = at.stage.broadcasts!.find((each) => each.step === at.id)!.side;
-    const keyOf = keyMaker(step, 1 - small, at);
-    const keys = new KeyCheck(at.task.observer, `"${step.name}"`, "join");
-    const table = new Table();
-    for (const [key, row] of at.table()) {
-      keys.see(key);
-      table.add(key, row);
-    }
-    const push = at.mayBeModified ? restoring(next.push) : next.push;
-    const merge = merger(step, at);
+  run(step, given, at) {
     const { kind } = step;
+    const small = at.stage.broadcasts!.find((each) => each.step === at.id)!.side;
+    const key = new JoinKey(step, 1 - small, at);
+    const keys = new KeyCheck(at.task.observer, `"${step.name}"`, "join");
+    const table = joinTableAt(at, `"${step.name}"`, keys);
+    const first = (own: unknown): number => {
+      if (own === undefined) return -1;
+      keys.see(own);
+      return table.first(own);
+    };
+    const firstCode = (row: RowCode, code: Code): string =>
+      code.compute(`${code.bind(first)}(${key.generate(row, code)})`);
+    if (isFilter(kind))
+      return {
+        push(row) {
+          if (first(key.of(row)) >= 0 === (kind === "semi")) given.push(row);
+        },
+        generate: (row, code) =>
+          code.block(`if (${firstCode(row, code)} ${kind === "semi" ? ">=" : "<"} 0)`, () =>
+            code.pass(given, row),
+          ),
+      };
+    // The matches of one row share its values.
+    const next: Operator = at.mayBeModified && !table.isUnique ? { push: restoring(given.push) } : given;
+    const carried = carriedAt(at);
+    const carry = carrier(carried?.[1 - small]);
+    const join = joinedRows(step, next, at);
+    const give = small === 1 ? join : (row: unknown, match: unknown) => join(match, row);
     const keepsRow = keepsUnmatched(kind, 1 - small);
-    const give = small === 1 ? merge : (row: unknown, match: unknown) => merge(match, row);
     return {
       push(row) {
-        const key = keyOf(row);
-        if (key !== undefined) keys.see(key);
-        const matches = key === undefined ? undefined : table.get(key);
-        if (matches === undefined) {
-          if (keepsRow) next.push(give(row, undefined));
-        } else if (kind === "semi") next.push(row);
-        else if (kind !== "anti") for (const match of matches) push(give(row, match));
+        let entry = first(key.of(row));
+        if (entry < 0 && keepsRow) give(carry(row), undefined);
+        for (; entry >= 0; entry = table.next(entry)) give(carry(row), table.row(entry));
+      },
+      generate(row, code) {
+        const [entry, rows] = [firstCode(row, code), code.bind(table)];
+        const body = (): void => {
+          const match = code.compute(
+            `${entry} < 0 ? ${carried ? code.bind(absent) : "undefined"} : ${rows}.row(${entry})`,
+          );
+          if (carried === undefined) {
+            code.line(`${code.bind(give)}(${row.code}, ${match});`);
+            return;
+          }
+          const cells = sourcesOf(carried, 1 - small).map(({ name, from, field }): [string, Cell] => [
+            name,
+            from === small ? { code: `${match}[${field}]` } : row.cell(name),
+          ]);
+          const to = row.isScalar ? given : next;
+          code.pass(to, new RowCode({ cells: new Map(cells) }));
+        };
+        const more = `while (${entry} >= 0 && (${entry} = ${rows}.next(${entry})) >= 0);`;
+        code.block(
+          `if (${keepsRow || `${entry} >= 0`}) ${table.isUnique ? "" : "do"}`,
+          body,
+          table.isUnique ? "" : more,
+        );
       },
     };
   },
 };
 
-/** The rows of a broadcast side, by key. */
-class Table {
-  readonly #scalars = new Map<unknown, unknown[]>();
-  /** Dates, bytes and tuples, by their encoding. */
-  readonly #encoded = new Map<unknown, unknown[]>();
-  readonly #encoder = new KeyEncoder();
+type Pair = readonly unknown[];
 
-  add(key: unknown, row: unknown): void {
-    const [rows, name] = typeof key === "object" ? [this.#encoded, this.#textOf(key)] : [this.#scalars, key];
-    const known = rows.get(name);
-    if (known === undefined) rows.set(name, [row]);
-    else known.push(row);
-  }
-
-  get(key: unknown): readonly unknown[] | undefined {
-    return typeof key === "object" ? this.#encoded.get(this.#textOf(key)) : this.#scalars.get(key);
-  }
-
-  #textOf(key: unknown): string {
-    const length = this.#encoder.encode(key);
-    return latin1Slice(this.#encoder.bytes, 0, length);
-  }
-}
-
-/** Returns a function that gives the key of a row; `undefined` if a part of it is missing. */
-function keyMaker(step: Step, side: number, at: RunningPlace): (row: unknown) => unknown {
-  const label = `"${step.name}" (${side === 0 ? "left" : "right"} side)`;
-  const fields = side === 0 ? step.left : step.right;
-  const check = checkOfFields(at, label, side === 0 ? step.of : step.other, fields);
+/** Returns a function that gives the form in which a row travels: as it is, or as the values of some fields. */
+function carrier(fields: readonly string[] | undefined): (row: unknown) => unknown {
+  if (fields === undefined) return (row) => row;
   const getters = fields.map(getterOf);
-  const first = getters[0]!;
-  return (given) => {
-    const row = flatRow(given, label);
-    if (check.isOpen) check.see(row);
-    if (getters.length === 1) return keyPart(first(row));
-    const key = getters.map((get) => keyPart(get(row)));
-    return key.includes(undefined) ? undefined : key;
-  };
+  return fields.length === 0 ? () => null : (row) => getters.map((get) => get(row as FieldValues));
 }
-
-/** A bigint matches the number of the same value, as integers of different widths do in SQL. */
-function keyPart(value: unknown): unknown {
-  if (typeof value !== "bigint") return isMissing(value) ? undefined : value;
-  const number = Number(value);
-  return Number.isSafeInteger(number) || (Number.isFinite(number) && BigInt(number) === value)
-    ? number
-    : value;
-}
-
-/** These bytes are in no data. */
-const unmatched = Buffer.from("9f3c5ae1740b48d2a6e8c01d57b2f964", "hex");
-
-/** Returns a key that only one side has. There are many of them, so that rows without a key do not all go to one partition. */
-function unmatchedKey(side: number, row: number): Uint8Array {
-  return Uint8Array.of(...unmatched, side, row & 0xff);
-}
-
-/** Returns a function that makes the result of a left and a right row, one of which may be absent. */
-function merger(step: Step, { pipeline }: RunningPlace): RowMaker {
-  if (isFilter(step.kind)) return (left) => left as Record<string, unknown>;
-  const label = `"${step.name}"`;
-  const [leftFields = [], rightFields = []] = [step.of, step.other].map((id) => [
-    ...(pipeline.steps[id]!.schema?.keys() ?? []),
-  ]);
-  const makerOf = (left: readonly string[], right: readonly string[], isLeftAbsent = false): RowMaker => {
-    const clash = clashOf(step, left, right);
-    if (clash !== undefined)
-      throw new FanfoldError("USER_CODE_FAILED", `${label}: ${clash}`, {
-        details: { function: "map", retry: "never" },
-      });
-    const lefts = left.map((name) => copied([name], isLeftAbsent && right.includes(name) ? 1 : 0)[0]!);
-    return rowMaker([
-      ...lefts,
-      ...copied(
-        right.filter((name) => !left.includes(name)),
-        1,
-      ),
-    ]);
-  };
-  const both = new ByFields(label, (left) => new ByFields(label, (right) => makerOf(left, right)));
-  const leftOnly = new ByFields(label, (left) => makerOf(left, rightFields));
-  const rightOnly = new ByFields(label, (right) => makerOf(leftFields, right, true));
-  return (left, right) => {
-    if (right === undefined) return leftOnly.of(left)(left, absent);
-    return left === undefined ? rightOnly.of(right)(absent, right) : both.of(left).of(right)(left, right);
-  };
-}
-
-const absent = {};

@@ -1,7 +1,8 @@
 import { foldedChain, type StepOf } from "@fanfold/planner";
 import type { JoinSpec } from "../program.js";
+import { keyFilterAt, shuffleOfJoin } from "./key-filter.js";
 import { settled } from "./map.js";
-import { type OperatorKind, type Place, pairsTo } from "./operator.js";
+import { type OperatorKind, ofPairs, type Place, pairsTo } from "./operator.js";
 import { shuffleOfAggregator } from "./reduce.js";
 import { restoring } from "./row-snapshot.js";
 
@@ -11,6 +12,25 @@ export const join: OperatorKind<StepOf<"join">> = {
     step: `"${name}"`,
     folds: [foldOf(of, at), foldOf(other, at)],
   }),
+  shuffle: (_step, at, exchange) => shuffleOfJoin(at, exchange),
+  write({ name }, emit, at, { isKeys }) {
+    if (isKeys) return ofPairs(emit);
+    const filter = keyFilterAt(at, `"${name}"`);
+    if (filter === undefined) return ofPairs(emit);
+    const pairs = ofPairs((key, value) => {
+      if (filter.passes(key)) emit(key, value);
+    });
+    return {
+      ...pairs,
+      // The value is made only for a key that passes.
+      generate: ({ pair, code: row }, code) =>
+        code.line(
+          pair === undefined
+            ? `${code.bind(pairs.push)}(${row});`
+            : `if (${code.bind(filter)}.passes(${pair[0]})) ${code.bind(emit)}(${pair[0]}, ${pair[1].code});`,
+        ),
+    };
+  },
   read(_step, next, { mayBeModified }) {
     const shared = restoring(next.push);
     return {

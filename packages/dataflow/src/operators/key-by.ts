@@ -3,20 +3,35 @@ import type { StepOf } from "@fanfold/planner";
 import { FieldCheck } from "../checks/field-check.js";
 import type { EmitFunction } from "../task/emitter.js";
 import { type OperatorKind, pairsTo } from "./operator.js";
+import { RowCode } from "./row-code.js";
 
 type Mapper = (row: unknown, emit: EmitFunction) => void;
 
 export const keyBy: OperatorKind<StepOf<"keyBy">> = {
   run(step, next, at) {
+    const { key, value } = step;
     const [run, take] = [mapperOf(step), pairsTo(next)];
-    if (!needsCheck(step, at.pipeline.steps[step.of]!.schema)) return { push: (row) => run(row, take) };
-    const check = new FieldCheck(at.task.observer, "keyBy()", [
-      { field: step.value as string, isError: false },
-    ]);
+    const probes = needsCheck(step, at.pipeline.steps[step.of]!.schema)
+      ? [{ field: value as string, isError: false }]
+      : [];
+    const check = new FieldCheck(at.task.observer, "keyBy()", probes);
+    const push = (row: unknown): void => {
+      if (check.isOpen) check.see(row);
+      run(row, take);
+    };
     return {
-      push(row) {
-        if (check.isOpen) check.see(row);
-        run(row, take);
+      push,
+      generate(row, code) {
+        if (typeof key !== "function" && row.cells === undefined)
+          return code.line(`${code.bind(push)}(${row.code});`);
+        code.check(row, check);
+        const partOf = (given: NonNullable<typeof key | typeof value>): string => {
+          if (typeof given === "function") return code.call(given, row);
+          return typeof given === "string" ? row.cell(given).code : `[${given.map(partOf).join(", ")}]`;
+        };
+        const own = code.compute(partOf(key));
+        const taken = value === undefined ? row : new RowCode({ variable: code.compute(partOf(value)) });
+        code.pass(next, new RowCode({ pair: [own, taken] }));
       },
     };
   },

@@ -2,11 +2,18 @@ import { FanfoldError } from "@fanfold/job";
 import { promiseRefused, type StepOf } from "@fanfold/planner";
 import { isThenable } from "../pace.js";
 import { type OperatorKind, ofPairs, pairsTo } from "./operator.js";
+import { RowCode } from "./row-code.js";
 
 export const map: OperatorKind<StepOf<"map">> = {
-  run({ run, side }, { push }, at) {
-    const [sides, { context }] = [at.sides(side), at.task];
-    return { push: (row) => push(settled(run(row, sides, context), "map")) };
+  run({ run, side }, next, at) {
+    const [sides, { context }, { push }] = [at.sides(side), at.task, next];
+    return {
+      push: (row) => push(settled(run(row, sides, context), "map")),
+      generate(row, code) {
+        const variable = code.compute(`${code.bind(settled)}(${code.call(run, row, sides, context)}, "map")`);
+        code.pass(next, new RowCode({ variable }));
+      },
+    };
   },
 };
 
@@ -18,24 +25,40 @@ export const mapValues: OperatorKind<StepOf<"mapValues">> = {
 };
 
 export const filter: OperatorKind<StepOf<"filter">> = {
-  run({ run, side }, { push }, at) {
-    const [sides, { context }] = [at.sides(side), at.task];
+  run({ run, side }, next, at) {
+    const [sides, { context }, { push }] = [at.sides(side), at.task, next];
     return {
       push(row) {
-        const isKept = run(row, sides, context);
-        if (isKept === true || (isKept && !isThenable(isKept))) push(row);
-        else if (isKept) throw promiseRefused("filter");
+        if (isKept(run(row, sides, context))) push(row);
+      },
+      generate(row, code) {
+        const result = code.compute(code.call(run, row, sides, context));
+        const test = `${result} === true || (${result} !== false && ${code.bind(isKept)}(${result}))`;
+        code.block(`if (${test})`, () => code.pass(next, row));
       },
     };
   },
 };
 
+function isKept(result: unknown): boolean {
+  if (isThenable(result)) throw promiseRefused("filter");
+  return Boolean(result);
+}
+
 export const flatMap: OperatorKind<StepOf<"flatMap">> = {
-  run({ run, side }, { push }, at) {
-    const [sides, { context }] = [at.sides(side), at.task];
+  run({ run, side }, next, at) {
+    const [sides, { context }, { push }] = [at.sides(side), at.task, next];
     return {
       push(row) {
         for (const each of iterable(run(row, sides, context), "flatMap")) push(settled(each, "flatMap"));
+      },
+      generate(row, code) {
+        const rows = code.compute(
+          `${code.bind(iterable)}(${code.call(run, row, sides, context)}, "flatMap")`,
+        );
+        code.block(`for (const each of ${rows})`, () =>
+          code.pass(next, new RowCode({ variable: code.compute(`${code.bind(settled)}(each, "flatMap")`) })),
+        );
       },
     };
   },

@@ -2,16 +2,26 @@
 import type { AnyJob, StageSteps, StepExchange } from "@fanfold/job";
 import type { PipelineSteps, SideSteps, SideValues } from "@fanfold/planner";
 import type { JoinSpec, ReduceChain, RunningTask, Shuffle } from "../program.js";
+import type { SegmentSlice } from "../segment/block-reader.js";
 import type { EmitFunction } from "../task/emitter.js";
+import type { Code, RowCode } from "./row-code.js";
 
 /** Takes the rows of a step. Its functions do not use `this`. */
 export interface Operator {
   readonly push: (row: unknown) => void;
   /** Takes a row that is a pair, without the array. */
   readonly pushPair?: EmitFunction | undefined;
+  /** Writes code that does the same as `push`. */
+  readonly generate?: ((row: RowCode, code: Code) => void) | undefined;
 }
 
 export type Pairs = readonly (readonly [key: unknown, value: unknown])[];
+
+/** The segments of a result that each task reads whole, and the memory that it may take. */
+export interface Given {
+  readonly slices: readonly SegmentSlice[];
+  readonly bytesMax: number;
+}
 
 /** Where a step is. */
 export interface Place {
@@ -29,8 +39,8 @@ export interface RunningPlace extends Place {
   /** Returns the side values for the step's functions. */
   sides(side: SideSteps): SideValues;
   value(id: number): unknown;
-  /** Returns the pairs of the step's own table. */
-  table(): Pairs;
+  /** Returns the table or the keys of a join, if the stage is given them. */
+  table(): Given | undefined;
   /** Whether a later function of this stage may modify the step's rows. */
   readonly mayBeModified: boolean;
 }
@@ -41,7 +51,7 @@ export interface OperatorKind<S> {
   /** Returns the built-in mapper or function that does all of `run`, or of `write` if it has none. */
   mapper?(step: S, at: Place): AnyJob["map"] | undefined;
   /** Describes the exchange that serves this step. Default: plain pairs. */
-  shuffle?(step: S, at: Place): Shuffle;
+  shuffle?(step: S, at: Place, exchange?: StepExchange): Shuffle;
   /** Sends rows to that exchange. Default: each row is a pair. */
   write?(step: S, emit: EmitFunction, at: RunningPlace, exchange: StepExchange): Operator;
   join?(step: S, at: Place): JoinSpec;

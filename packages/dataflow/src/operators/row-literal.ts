@@ -1,8 +1,5 @@
-/**
- * Compiles functions that make rows with given fields. A literal is ten times as fast as a spread or a loop over names, and all rows get one
- * shape. A field's name enters the source only as a JSON string.
- */
-import { FanfoldError, fieldOf } from "@fanfold/job";
+/** Makes rows with given fields. A literal is ten times as fast as a spread or a loop over names, and all rows get one shape. */
+import { FanfoldError, fieldCode, fieldOf, generated, literalCode } from "@fanfold/job";
 
 /** A field of the new row: a field of the first or second argument or, without `field`, that argument itself. */
 export interface FieldSource {
@@ -13,42 +10,25 @@ export interface FieldSource {
 
 export type RowMaker = (first: unknown, second?: unknown) => Record<string, unknown>;
 
-type Fields = Readonly<Record<string | number, unknown>>;
+export type FieldValues = Readonly<Record<string | number, unknown>>;
 
 /** Rows of many shapes must not fill the memory with code. */
 const makersMax = 1_000;
-const makers = new Map<string, RowMaker>();
 
 export function rowMaker(sources: readonly FieldSource[]): RowMaker {
-  const fields = sources.map(({ name, from, field }) => {
-    const argument = from === 0 ? "a" : "b";
-    const key = JSON.stringify(field);
-    const read = field === undefined ? argument : `${argument}[${key}]`;
-    const isInherited = field !== undefined && field in Object.prototype;
-    // `"__proto__": x` would set the prototype.
-    return `${name === "__proto__" ? '["__proto__"]' : JSON.stringify(name)}: ${isInherited ? `Object.hasOwn(${argument}, ${key}) ? ${read} : undefined` : read}`;
-  });
-  const source = `return { ${fields.join(", ")} };`;
-  const maker = makers.get(source) ?? (makers.size < makersMax ? compiled(source) : undefined);
-  if (maker !== undefined) return maker;
-  return (...given) =>
-    Object.fromEntries(
-      sources.map(({ name, from, field }) => [
-        name,
-        field === undefined ? given[from] : fieldOf(given[from] as Fields, field),
-      ]),
-    );
+  const literal = literalCode(sources.map((source) => [source.name, sourceCode(source)]));
+  const taken = ({ from, field }: FieldSource, given: readonly unknown[]): unknown =>
+    field === undefined ? given[from] : fieldOf(given[from] as FieldValues, field);
+  return (
+    generated<RowMaker>(`return (a, b) => (${literal});`) ??
+    ((...given) => Object.fromEntries(sources.map((source) => [source.name, taken(source, given)])))
+  );
 }
 
-/** Returns `undefined` where generating code is forbidden. */
-function compiled(source: string): RowMaker | undefined {
-  try {
-    const maker = new Function("a", "b", source) as RowMaker;
-    makers.set(source, maker);
-    return maker;
-  } catch {
-    return undefined;
-  }
+/** Returns the code that reads a field from the arguments `a` and `b`. */
+export function sourceCode({ from, field }: FieldSource): string {
+  const argument = from === 0 ? "a" : "b";
+  return field === undefined ? argument : fieldCode(argument, field);
 }
 
 /** Returns the sources that copy these fields of an argument. */
@@ -86,8 +66,8 @@ export class ByFields<T> {
 }
 
 /** @throws `USER_CODE_FAILED` for a row without fields */
-export function flatRow(row: unknown, step: string): Fields {
-  if (typeof row === "object" && row !== null) return row as Fields;
+export function flatRow(row: unknown, step: string): FieldValues {
+  if (typeof row === "object" && row !== null) return row as FieldValues;
   throw new FanfoldError(
     "USER_CODE_FAILED",
     `${step} takes rows with fields, but got ${row === null ? "null" : `a value of type ${typeof row}`}`,
@@ -95,6 +75,6 @@ export function flatRow(row: unknown, step: string): Fields {
 }
 
 /** Returns a function that reads one field of a row. */
-export function getterOf(field: string): (row: Fields) => unknown {
+export function getterOf(field: string): (row: FieldValues) => unknown {
   return field in Object.prototype ? (row) => fieldOf(row, field) : (row) => row[field];
 }

@@ -10,7 +10,7 @@ const slots = 2 ** 16;
  * within a task, so that they are not all kept or all dropped.
  */
 export const sample: OperatorKind<StepOf<"sample">> = {
-  run({ share, seed }, { push }, { id, pipeline }) {
+  run({ share, seed }, { push }, { id, pipeline, taskIndex }) {
     // Two samples in a row must not draw the same rows, so each counts those before it.
     const start = hashOf(seed, samplesBefore(pipeline, id));
     const [hashes, repeats] = [new Int32Array(slots), new Int32Array(slots)];
@@ -20,7 +20,9 @@ export const sample: OperatorKind<StepOf<"sample">> = {
         const slot = hash & (slots - 1);
         repeats[slot] = hashes[slot] === hash ? repeats[slot]! + 1 : 0;
         hashes[slot] = hash;
-        if (mixBits(hash, repeats[slot]!) >>> 0 < share * 2 ** 32) push(row);
+        // Tasks must not all make the same draws for the repeats of a row.
+        const drawn = repeats[slot] === 0 ? hash : mixBits(hash, taskIndex);
+        if (mixBits(drawn, repeats[slot]!) >>> 0 < share * 2 ** 32) push(row);
       },
     };
   },

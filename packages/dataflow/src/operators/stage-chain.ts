@@ -1,10 +1,12 @@
 /** Connects the operators of a stage's steps for one attempt, from the last to the first. */
 import { hashOf, type StepExchange } from "@fanfold/job";
 import { kindOf, nameOf, type StageWork, type Step } from "@fanfold/planner";
-import type { MapChain, ReduceChain, RunningTask } from "../program.js";
+import { type ColumnBatch, layoutOf } from "../columns.js";
+import type { ColumnLoop, MapChain, ReduceChain, RunningTask } from "../program.js";
 import type { EmitFunction } from "../task/emitter.js";
 import { operatorOf } from "./known-operators.js";
 import {
+  type Given,
   type Operator,
   ofPairs,
   type Pairs,
@@ -13,8 +15,15 @@ import {
   type RunningPlace,
   withoutKey,
 } from "./operator.js";
+import { columnLoop, compiled } from "./row-code.js";
 import { restoring } from "./row-snapshot.js";
 import { isPureStep, StageValues } from "./stage-values.js";
+
+/** The results of earlier stages that a task reads whole, by step. */
+export interface GivenValues {
+  readonly pairs: ReadonlyMap<number, Pairs>;
+  readonly tables: ReadonlyMap<number, Given>;
+}
 
 /** One of those that get the rows of a step. */
 interface Consumer {
@@ -29,16 +38,16 @@ const hashedInterval = 64;
 export class StageChain {
   readonly #place: Place;
   readonly #work: StageWork;
-  readonly #pairs: ReadonlyMap<number, Pairs>;
+  readonly #tables: GivenValues["tables"];
   readonly #task: RunningTask;
   readonly #values: StageValues;
   /** By step: those that get its rows, in the order in which they get them. */
   readonly #consumers = new Map<number, Consumer[]>();
 
-  constructor(place: Place, work: StageWork, pairs: ReadonlyMap<number, Pairs>, task: RunningTask) {
+  constructor(place: Place, work: StageWork, { pairs, tables }: GivenValues, task: RunningTask) {
     this.#place = place;
     this.#work = work;
-    this.#pairs = pairs;
+    this.#tables = tables;
     this.#task = task;
     const { pipeline, stage } = place;
     const ids = [...work.heads, ...work.parents.keys()];
@@ -66,8 +75,15 @@ export class StageChain {
         mayModify: this.#mayBeModified(id),
       };
     });
-    const { push } = toAll(consumers);
-    return { map: (record) => void push(record), isDone: () => this.#isFull() };
+    const operator = toAll(consumers);
+    const { push } = operator;
+    const loops = new Map<string, ColumnLoop | undefined>();
+    const loopFor = (batch: ColumnBatch): ColumnLoop | undefined => {
+      const layout = layoutOf(batch);
+      if (!loops.has(layout)) loops.set(layout, columnLoop(batch, operator));
+      return loops.get(layout);
+    };
+    return { map: (record) => void push(record), loopFor, isDone: () => this.#isFull() };
   }
 
   ofShuffle(): ReduceChain {
@@ -90,7 +106,7 @@ export class StageChain {
       task: this.#task,
       value,
       sides: (side) => Object.fromEntries(Object.entries(side).map(([name, of]) => [name, value(of)])),
-      table: () => this.#pairs.get(id)!,
+      table: () => this.#tables.get(id),
       mayBeModified: this.#mayBeModified(id),
     };
   }
@@ -102,7 +118,7 @@ export class StageChain {
   /** Returns the operator that hands the rows of a step to all that follows from it. */
   #nextOf(id: number): Operator {
     const next = toAll(this.#consumers.get(id)!);
-    return this.#place.stage.compares?.includes(id) === true ? this.#digesting(id, next) : next;
+    return compiled(this.#place.stage.compares?.includes(id) === true ? this.#digesting(id, next) : next);
   }
 
   #writerOf(exchange: StepExchange, emit: EmitFunction): Consumer {
@@ -128,7 +144,7 @@ export class StageChain {
   }
 
   /** Reports the number of a step's rows and a sum of their hashes, to be compared with those of other stages. */
-  #digesting(id: number, { push }: Operator): Operator {
+  #digesting(id: number, next: Operator): Operator {
     const { observer } = this.#task;
     let [rows, hashes] = [0, 0];
     observer.atEnd(() => {
@@ -136,11 +152,19 @@ export class StageChain {
       observer.add({ type: "rows", step, id }, rows);
       observer.add({ type: "hashes", step, id }, hashes >>> 0);
     });
+    const isHashed = (): boolean => rows++ < hashedFirst || (rows & (hashedInterval - 1)) === 0;
+    const hash = (row: unknown): void => {
+      hashes = (hashes + hashOf(row, 0)) | 0;
+    };
+    const { push } = compiled(next);
     return {
       push(row) {
-        if (rows < hashedFirst || (rows & (hashedInterval - 1)) === 0) hashes = (hashes + hashOf(row, 0)) | 0;
-        rows += 1;
+        if (isHashed()) hash(row);
         push(row);
+      },
+      generate(row, code) {
+        code.line(`if (${code.bind(isHashed)}()) ${code.bind(hash)}(${row.code});`);
+        code.pass(next, row);
       },
     };
   }
@@ -164,10 +188,17 @@ function toAll(consumers: readonly Consumer[]): Operator {
   const push = (row: unknown): void => {
     for (const each of pushes) each(row);
   };
-  if (operators.some((operator) => !("pushPair" in operator))) return { push };
+  const generate: Operator["generate"] = (row, code) => {
+    // Each consumer can make a row of its own from fields that are not objects.
+    const isShared = !row.isScalar && consumers.slice(0, -1).some(({ mayModify }) => mayModify);
+    if (isShared) code.line(`${code.bind(push)}(${row.code});`);
+    else for (const { operator } of consumers) code.block("", () => code.pass(operator, row.copy()));
+  };
+  if (operators.some((operator) => !("pushPair" in operator))) return { push, generate };
   const pairs = operators.map(pairsTo);
   return {
     push,
+    generate,
     pushPair(key, value) {
       for (const each of pairs) each(key, value);
     },

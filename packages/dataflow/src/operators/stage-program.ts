@@ -5,8 +5,8 @@ import type { MapChain, Program, Shuffle } from "../program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import { readPairs } from "../segment/read-pairs.js";
 import { operatorOf } from "./known-operators.js";
-import { inTaskOrder, type Pairs, type Place } from "./operator.js";
-import { StageChain } from "./stage-chain.js";
+import { inTaskOrder, type Place } from "./operator.js";
+import { type GivenValues, StageChain } from "./stage-chain.js";
 import { isPureStep, withComputed } from "./stage-values.js";
 
 /** The inputs of one task of a stage. */
@@ -50,14 +50,24 @@ export function programOfStage(
     // The stack shows which one.
     subject: "a function",
   };
-  const pairs = given === undefined ? new Map() : pairsOf(pipeline, stage, given);
+  const values =
+    given === undefined ? { pairs: new Map(), tables: new Map() } : valuesOf(pipeline, stage, given);
   const head = pipeline.steps[stage.head]!;
   if (head.type === "input" && stage.isStored !== true) {
     const map = onlyMapperOf(work, place);
     const { reader } = pipeline.sources[head.source]!;
-    const open = (task: Parameters<Program["open"]>[0]): MapChain =>
-      map === undefined ? new StageChain(place, work, pairs, task).ofSplit() : { map };
-    return { ...parts, kind: "map", reader, map, open };
+    const open = (task: Parameters<Program["open"]>[0]): MapChain => ({
+      ...new StageChain(place, work, values, task).ofSplit(),
+      ...(map && { map }),
+    });
+    return {
+      ...parts,
+      kind: "map",
+      reader,
+      reads: stage.shows === undefined ? stage.reads : undefined,
+      map,
+      open,
+    };
   }
   const kind = stage.isStored ? {} : operatorOf(head);
   // Only writers need a partitioner or a limit.
@@ -68,7 +78,7 @@ export function programOfStage(
     shuffle,
     join: kind.join?.(head, place),
     makesCalls,
-    open: (task) => new StageChain(place, work, pairs, task).ofShuffle(),
+    open: (task) => new StageChain(place, work, values, task).ofShuffle(),
   };
 }
 
@@ -84,27 +94,29 @@ export function isStateless(pipeline: PipelineSteps, stage: StageSteps): boolean
   );
 }
 
-function shuffleOf({ by, isStored }: StepExchange, place: Place): Shuffle {
+function shuffleOf(exchange: StepExchange, place: Place): Shuffle {
+  const { by, isStored } = exchange;
   if (isStored) return inTaskOrder(place);
   const step = by === undefined ? undefined : place.pipeline.steps[by]!;
-  return (step && operatorOf(step).shuffle?.(step, { ...place, id: by! })) ?? { reduce: identity() };
+  return (
+    (step && operatorOf(step).shuffle?.(step, { ...place, id: by! }, exchange)) ?? { reduce: identity() }
+  );
 }
 
-function pairsOf(
+/** Joins read their tables themselves. */
+function valuesOf(
   { steps }: PipelineSteps,
   stage: StageSteps,
   { values, valueBytesMax }: TaskGiven,
-): ReadonlyMap<number, Pairs> {
-  return new Map(
-    stage.values.map((id, index) => {
-      const isTable = operatorOf(steps[id]!).run !== undefined;
-      const advice = isTable ? "remove broadcast()" : "use join() in place of toMap()";
-      return [
-        id,
-        readPairs(values[index]!, valueBytesMax, { name: nameOf(steps[id]!) ?? "a value", advice }),
-      ];
-    }),
+): GivenValues {
+  const given = stage.values.map(
+    (id, index) => [id, { slices: values[index]!, bytesMax: valueBytesMax }] as const,
   );
+  const pairs = given.flatMap(([id, { slices }]) => {
+    const about = { name: nameOf(steps[id]!) ?? "a value", advice: "use join() in place of toMap()" };
+    return operatorOf(steps[id]!).join ? [] : [[id, readPairs(slices, valueBytesMax, about)] as const];
+  });
+  return { pairs: new Map(pairs), tables: new Map(given) };
 }
 
 /** Returns the mapper that does all the work of a stage, from the input's records to its only exchange; `undefined` if there is none. */

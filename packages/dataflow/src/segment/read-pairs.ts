@@ -4,6 +4,7 @@ import { decodeKeyAt } from "../codec/key-decoder.js";
 import { decodeValueAt } from "../codec/value-decoder.js";
 import { blockBytes } from "../limits.js";
 import type { SegmentSlice } from "./block-reader.js";
+import type { RecordView } from "./record-view.js";
 import { SegmentReader } from "./segment-reader.js";
 
 /** @throws `VALUE_TOO_LARGE` for more than `bytesMax`, `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE` */
@@ -14,6 +15,16 @@ export function readPairs(
 ): readonly (readonly [unknown, unknown])[] {
   const pairs: (readonly [unknown, unknown])[] = [];
   let bytes = 0;
+  for (const { bytes: block, keyStart, keyEnd, valueStart, valueEnd } of recordsIn(slices)) {
+    bytes += keyEnd - keyStart + valueEnd - valueStart;
+    if (bytes > bytesMax) throw tooLarge(name, bytesMax, advice);
+    pairs.push([decodeKeyAt(block, keyStart, keyEnd), decodeValueAt(block, valueStart, valueEnd)]);
+  }
+  return pairs;
+}
+
+/** Yields the records of a shuffle with one partition, segment by segment. Each is valid until the next one. */
+export function* recordsIn(slices: readonly SegmentSlice[]): Generator<RecordView, void, undefined> {
   for (const slice of [...slices].sort((a, b) => a.order - b.order)) {
     if (slice.end === slice.start) continue;
     const reader = new SegmentReader(slice, {
@@ -22,20 +33,11 @@ export function readPairs(
       keepsFileOpen: true,
     });
     try {
-      const { view } = reader;
-      while (reader.next()) {
-        bytes += view.keyEnd - view.keyStart + view.valueEnd - view.valueStart;
-        if (bytes > bytesMax) throw tooLarge(name, bytesMax, advice);
-        pairs.push([
-          decodeKeyAt(view.bytes, view.keyStart, view.keyEnd),
-          decodeValueAt(view.bytes, view.valueStart, view.valueEnd),
-        ]);
-      }
+      while (reader.next()) yield reader.view;
     } finally {
       reader.close();
     }
   }
-  return pairs;
 }
 
 function tooLarge(name: string, bytesMax: number, advice: string): FanfoldError {

@@ -89,6 +89,8 @@ export class Attempt implements RunningTask {
   readonly exchanges: Exchanges | undefined;
   /** Takes the place of the exchange. A sample's outputs, counters and skips are discarded, because its records will be read again. */
   readonly sample: KeySample | undefined;
+  readonly workDir: string;
+  readonly #releases: (() => void)[] = [];
   readonly #options: Options;
   readonly #counters: Counters = new Counters();
   readonly #emitters: Emitter[];
@@ -101,6 +103,7 @@ export class Attempt implements RunningTask {
     const guard = new Guard(late);
     this.#options = options;
     this.guard = guard;
+    this.workDir = options.workDir;
     this.outputs = new AttemptOutputs(program.outputs, ports.sinks, options.outputDir);
     this.pace = new Pace(options, () => this.#progress());
     // A task that reads a shuffle needs half of its memory to merge.
@@ -129,6 +132,10 @@ export class Attempt implements RunningTask {
 
   output(name: string): { write(value: unknown): void } {
     return this.#written.named(name);
+  }
+
+  atClose(release: () => void): void {
+    this.#releases.push(release);
   }
 
   isFull(): boolean {
@@ -206,6 +213,7 @@ export class Attempt implements RunningTask {
 
   close(): void {
     this.#feed?.close?.();
+    for (const release of this.#releases.splice(0)) release();
   }
 
   /** Pairs emitted one by one. */

@@ -1,7 +1,7 @@
 /** What a task leaves for others to read: a collector for each exchange, and one segment of them all. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { type Aggregator, aggregatorName, partitionsOf, takenOf } from "@fanfold/job";
+import { type Aggregator, aggregatorName, fieldCode, generated, partitionsOf, takenOf } from "@fanfold/job";
 import { type AttemptOptions, budgetOf, type Partitioning } from "../attempt-options.js";
 import { checkOfShuffle } from "../checks/field-check.js";
 import type { Observer } from "../checks/observer.js";
@@ -16,6 +16,7 @@ import type { Shuffle } from "../program.js";
 import { joinSegments } from "../segment/joined-segment.js";
 import type { SegmentSummary } from "../segment/segment-writer.js";
 import type { EmitTarget } from "./emitter.js";
+import { HashedKeys } from "./hashed-keys.js";
 import { LimitedTarget } from "./limited-target.js";
 
 type ExchangesOptions = AttemptOptions & Partial<Partitioning>;
@@ -40,7 +41,7 @@ export class Exchanges {
   readonly targets: readonly EmitTarget[];
   readonly #collectors: readonly Collector[];
   readonly #shuffles: readonly Shuffle[];
-  readonly #tables: StateTable[] = [];
+  readonly #tables: (StateTable | HashedKeys)[] = [];
   readonly #observer: Observer;
   readonly #workDir: string;
 
@@ -76,8 +77,9 @@ export class Exchanges {
 
   /** For those who can fill a collector faster than by pairs; there is none where rows go to several exchanges. */
   get only(): Collector | undefined {
-    const [{ merges = false, limit } = {}] = this.#shuffles;
-    return this.#collectors.length === 1 && !merges && limit === undefined ? this.#collectors[0] : undefined;
+    const [{ merges = false, limit, hashesMax } = {}] = this.#shuffles;
+    const takesPairs = !merges && limit === undefined && hashesMax === undefined;
+    return this.#collectors.length === 1 && takesPairs ? this.#collectors[0] : undefined;
   }
 
   get spills(): number {
@@ -123,15 +125,24 @@ export class Exchanges {
   /** Returns the collector itself, unless the reader needs less than all pairs. */
   #targetOf(shuffle: Shuffle, collector: Collector, tableBytes: number): EmitTarget {
     if (shuffle.limit !== undefined) return new LimitedTarget(collector, shuffle.limit);
+    if (shuffle.hashesMax !== undefined) {
+      const keys = new HashedKeys(collector, Math.min(shuffle.hashesMax, tableBytes / 8));
+      this.#tables.push(keys);
+      return keys;
+    }
     const ahead = partialAggregatorOf(shuffle);
     if (ahead?.kind === "count") return new Counted(collector);
     const field = ahead?.field;
     if (field === undefined && shuffle.merges !== true) return collector;
     const check = checkOfShuffle(this.#observer, shuffle);
     if (field !== undefined) {
+      const take =
+        generated<(value: unknown) => unknown>(
+          `return (value) => value == null ? undefined : ${fieldCode("value", field)};`,
+        ) ?? ((value: unknown) => takenOf(value, field));
       const emit = (key: unknown, value: unknown): void => {
         if (check.isOpen) check.see(value);
-        collector.emit(key, takenOf(value, field));
+        collector.emit(key, take(value));
       };
       return { emit, check: (key) => collector.check(key) };
     }

@@ -7,9 +7,10 @@
 import { copyOf, type FanfoldError, type MapContext } from "@fanfold/job";
 import type { Collector } from "../collect/collector.js";
 import { type Numbers, touchTexts } from "../collect/text-numberer.js";
+import type { ColumnBatch } from "../columns.js";
 import { isThenable, type Pace } from "../pace.js";
 import type { RecordBatch } from "../ports.js";
-import type { MapChain } from "../program.js";
+import type { ColumnLoop, MapChain } from "../program.js";
 import type { Guard, RecordPosition } from "../task-context.js";
 import type { UserPlace } from "../user-error.js";
 import type { EmitFunction } from "./emitter.js";
@@ -20,6 +21,7 @@ import { isBadRecord, type Trial } from "./trial.js";
 
 /** How many records are mapped between two checks of the clock; a power of two. */
 const clockInterval = 64;
+const rowsAtOnceMax = 256;
 
 export interface MapperParts {
   readonly chain: MapChain;
@@ -50,6 +52,8 @@ export class Mapper {
   #count = 0;
   /** The number of records between two checks of the clock, minus one; 0 if records take long. */
   #clockMask = clockInterval - 1;
+  /** The same for columns. It starts small, in case rows take long. */
+  #rowsAtOnce = 1;
 
   constructor(parts: MapperParts, emit: EmitFunction, pace: Pace) {
     this.#parts = parts;
@@ -59,21 +63,24 @@ export class Mapper {
 
   /** Maps the records of `batch`; with `stride`, only every `stride`-th. */
   async mapBatch(batch: RecordBatch, stride = 1): Promise<void> {
-    const { position, guard, collector } = this.#parts;
+    const { chain, position, guard, collector, trial } = this.#parts;
     position.batch = batch;
+    const { columns } = batch;
+    const loop = columns && stride === 1 && trial === undefined ? chain.loopFor?.(columns) : undefined;
     const numbered = collector === undefined ? undefined : batch.numbered;
-    const count = numbered === undefined ? batch.records.length : numbered.numbers.length;
+    const count = columns?.count ?? numbered?.numbers.length ?? batch.records.length;
     this.#next = 0;
     this.#count = count;
     for (const error of batch.malformed ?? []) this.#skip(placeOf(batch, error), error);
-    const { trial } = this.#parts;
     if (trial !== undefined) await this.#tryAll(batch, stride, trial);
     while (this.#next < count) {
       try {
         const pending =
-          numbered === undefined
-            ? this.#mapSome(batch.records, stride)
-            : this.#mapNumbered(numbered, collector!);
+          loop !== undefined
+            ? this.#mapColumns(loop, columns!)
+            : numbered === undefined
+              ? this.#mapSome(batch.records, stride)
+              : this.#mapNumbered(numbered, collector!);
         if (pending !== undefined) this.#look(await pending, true);
         guard.check();
       } catch (thrown) {
@@ -181,6 +188,19 @@ export class Mapper {
     }
     collector.expectRecord();
     return undefined;
+  }
+
+  /** Maps rows until the time is up or the batch ends. */
+  #mapColumns(loop: ColumnLoop, { columns, count }: ColumnBatch): undefined {
+    const { position, guard } = this.#parts;
+    while (this.#next < count && !guard.hasFailed) {
+      const end = Math.min(count, this.#next + this.#rowsAtOnce);
+      loop(columns, this.#next, end, position);
+      this.#next = end;
+      const isDue = this.#pace.isDue();
+      this.#rowsAtOnce = isDue && this.#pace.isOverdue() ? 1 : Math.min(2 * this.#rowsAtOnce, rowsAtOnceMax);
+      if (isDue) break;
+    }
   }
 
   /** Maps records until one is asynchronous, the time is up, or the batch ends. */

@@ -5,6 +5,7 @@
  */
 import { type Aggregator, type AnyJob, isIdentity } from "@fanfold/job";
 import { combineOf, numericFoldOf } from "../fold/combine-groups.js";
+import { compiledAggregator } from "../fold/compiled-aggregator.js";
 import { foldOf } from "../fold/hash-aggregation.js";
 import { partialAggregatorOf } from "../fold/partial-aggregation.js";
 import { type Program, programOfJob, type ReduceProgram, type Shuffle } from "../program.js";
@@ -75,8 +76,9 @@ function reducePathOf({ shuffle, outputs }: ReduceProgram): RecordPath["reduce"]
 /** Returns the aggregator that takes the values of a shuffle as they arrive: as values, partial results or states. */
 export function aggregatorOf(shuffle: Shuffle): Aggregator<unknown, unknown> {
   const by = shuffle.reduce as unknown as Aggregator<unknown, unknown>;
-  if (shuffle.merges !== true) return partialAggregatorOf(shuffle) ?? by;
-  return { kind: "own", initial: by.initial, add: by.merge as typeof by.add, finish: by.finish };
+  if (shuffle.merges !== true) return partialAggregatorOf(shuffle) ?? compiledAggregator(by);
+  const { initial, merge, finish } = compiledAggregator(by);
+  return { kind: "own", initial, add: merge as typeof by.add, finish };
 }
 
 /** Returns whether map tasks add values up, but the reducer does something else. */

@@ -74,9 +74,14 @@ export class SplitFeed implements Feed {
       return undefined;
     }
     const { block } = batch;
-    return block !== undefined && this.#canMapBlock(block)
-      ? this.#mapBlock(block, batch)
-      : this.#mapper.mapBatch(batch);
+    if (block !== undefined && this.#canMapBlock(block)) return this.#mapBlock(block, batch);
+    const parts = this.#chain.loopFor === undefined ? undefined : batch.inColumns?.();
+    return parts === undefined ? this.#mapper.mapBatch(batch) : this.#mapParts(parts, batch.inputBytes);
+  }
+
+  async #mapParts(parts: Iterable<RecordBatch>, inputBytes: number): Promise<void> {
+    for (const part of parts) await this.#mapper.mapBatch(part);
+    this.#mapper.pass(0, inputBytes);
   }
 
   #sampleBatch(batch: RecordBatch): Promise<void> | undefined {

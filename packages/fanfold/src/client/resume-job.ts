@@ -116,7 +116,7 @@ async function changeFor(
     const old = { digest: bundle, code: job.code, jobFile: job.spec.name };
     const code = module === undefined ? old : await bundleJob(pathOf(module), options);
     const again = submittedAgain(job.spec, await loadBundle(code, dir));
-    const next = await prepareRun(code, again, { dir, collectRecords: false });
+    const next = await prepareRun(code, again, { dir, collectRecords: false, earlier: plan });
     const change = await changeOf({ ...job, load: () => loadBundle(old, dir) }, next, from);
     return [{ ...change, options: changed }, code];
   } finally {

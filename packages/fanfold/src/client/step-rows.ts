@@ -21,7 +21,7 @@ export async function* stepRows(
   const found = await whileLeadersChange(() => stageOf(jobId, step, target));
   let left = rows;
   for (let task = 0; task < found.tasks && left > 0; task += 1) {
-    const request = { type: "showRows", jobId, stage: found.id, task, rows: left } as const;
+    const request = { type: "showRows", jobId, stage: found.id, task, rows: left, step } as const;
     const lines = await whileLeadersChange(() => linesOf(request, target));
     left -= lines.length;
     yield* lines;
@@ -52,18 +52,22 @@ async function stageOf(
     const answer = await client.request({ type: "getJob", jobId });
     if (answer.type !== "job") throw new FanfoldError("INTERNAL", `getJob was answered by ${answer.type}.`);
     const stages = answer.job.stages.filter(({ kind, name }) => kind !== "sample" && name !== undefined);
-    const found = stages.find(({ name }) => name === step);
+    const found = stages.find(({ name, within }) => name === step || within?.includes(step));
     if (found !== undefined) return found;
     if (stages.length === 0)
       throw new FanfoldError(
         "USAGE",
         `Job ${jobId} has no steps to show: it is no pipeline, or its input is not listed.`,
       );
-    const names = [...new Set(stages.map((stage) => stageLabel(stage)))];
+    const names = [
+      ...new Set(
+        stages.flatMap((stage) => [stageLabel(stage), ...(stage.within ?? []).map((name) => `"${name}"`)]),
+      ),
+    ];
     const more = names.length > stepsShown ? `, and ${names.length - stepsShown} more` : "";
     throw new FanfoldError(
       "USAGE",
-      `Job ${jobId} has no step "${step}" of its own, only: ${names.slice(0, stepsShown).join(", ")}${more}.`,
+      `Job ${jobId} has no step "${step}", only: ${names.slice(0, stepsShown).join(", ")}${more}.`,
     );
   } finally {
     client.close();

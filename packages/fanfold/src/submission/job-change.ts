@@ -10,7 +10,7 @@ import {
   type Plan,
   type Stage,
 } from "@fanfold/job";
-import { type PipelineSteps, plainText, sameStages } from "@fanfold/planner";
+import { type PipelineSteps, plainText, sameStages, stagesWithOtherFields } from "@fanfold/planner";
 import { type JobChange, type JobSpec, type JobSummary, stageLabel } from "@fanfold/scheduler";
 import { resolveParams } from "@fanfold/worker";
 import type { SubmitOptions } from "./submission.js";
@@ -74,7 +74,8 @@ export async function changeOf(
       "PLAN_DIFFERS",
       `Before "${from}" comes ${stageLabel(changed)}, which has changed as well: go on from there, with --from ${quoted(changed)}.`,
     );
-  const others = plan.stages.filter(({ id }) => !same.has(id));
+  const refitted = stagesWithOtherFields(spec.plan, plan);
+  const others = plan.stages.filter(({ id }) => !same.has(id) || refitted.includes(id));
   return {
     bundle,
     plan,
@@ -112,10 +113,11 @@ function partialsOf(job: AnyJob | undefined): string {
 function stagesNamed(name: string, plan: Plan, steps: PipelineSteps | undefined): readonly Stage[] {
   const isMeant = (text: string): boolean =>
     text === name || text.startsWith(`${name}#`) || text.startsWith(`${name}/`);
-  const found = plan.stages.filter(({ name: own, kind, steps: within }) => {
-    const folded = (within?.folds ?? []).map((id) => steps?.steps[id]);
+  const found = plan.stages.filter(({ name: own, kind, steps: done, within = [] }) => {
+    const folded = (done?.folds ?? []).map((id) => steps?.steps[id]);
     const names = [
       own ?? kind,
+      ...within.map((each) => each.name),
       ...folded.flatMap((step) => (step !== undefined && "name" in step ? step.name : [])),
     ];
     return names.some(isMeant);

@@ -1,20 +1,31 @@
 /** What a pipeline is submitted as: its plan, and which files each of its inputs is. */
 
 import { type Compiled, compile } from "@fanfold/dataflow";
-import { type AnyPipeline, FanfoldError, loggedReader, nearestName } from "@fanfold/job";
+import { type AnyPipeline, FanfoldError, loggedReader, nearestName, type Plan } from "@fanfold/job";
 import type { JobSource, JobSpec } from "@fanfold/scheduler";
 import { resolveLocation } from "@fanfold/storage";
 import { fileList, type GivenFiles, type GivenInputs, refuseFiles } from "./given-inputs.js";
+import { sourceBytesOf } from "./source-bytes.js";
+
+interface PipelineGiven {
+  readonly inputs: GivenInputs | undefined;
+  readonly params: unknown;
+  readonly bundle: Uint8Array;
+  /** The plan of a job that is resumed. Its joins must be planned as they were. */
+  readonly earlier?: Plan | undefined;
+}
 
 /** @throws `JOB_INVALID` for a plan that makes no sense, `PLAN_DIFFERS` for one that is not deterministic, `USAGE` */
-export function pipelinePart(
+export async function pipelinePart(
   pipeline: AnyPipeline,
   code: Compiled,
-  { inputs = [], params }: { readonly inputs: GivenInputs | undefined; readonly params: unknown },
-): Pick<JobSpec, "name" | "plan" | "inputs" | "reader" | "sources"> {
-  const plan = code.plan();
-  compile(pipeline, params).check(plan.digest);
+  { inputs = [], params, bundle, earlier }: PipelineGiven,
+): Promise<Pick<JobSpec, "name" | "plan" | "inputs" | "reader" | "sources">> {
   const sources = sourcesOf(pipeline, inputs);
+  const hasJoin = code.pipeline!.steps.some(({ type }) => type === "join" || type === "joinOn");
+  const sourceBytes = hasJoin && earlier === undefined ? await sourceBytesOf(sources) : earlier?.sourceBytes;
+  const plan = code.plan({ sourceBytes, bundle: new TextDecoder().decode(bundle) });
+  compile(pipeline, params).check(plan.digest);
   return { name: pipeline.name, plan, ...sources[0]!, sources };
 }
 

@@ -14,6 +14,7 @@ import {
   mapperSpecOf,
   type OutputMode,
   outputModes,
+  type Plan,
   type Reader,
   type TextDecoding,
   type Warned,
@@ -75,6 +76,8 @@ interface Place {
   readonly collectRecords: boolean;
   /** The output folder is temporary, so no cache goes beside it. */
   readonly hidesOutput?: boolean;
+  /** The plan of a job that is resumed. */
+  readonly earlier?: Plan;
 }
 
 /** @throws as `prepareRun`; `USAGE` for a pipeline. */
@@ -124,7 +127,12 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
     );
   const [pipeline, steps] = [definition as AnyPipeline, code.pipeline!];
   const spec = await withMappedStacks(() =>
-    pipelinePart(pipeline, code, { inputs: options.inputs, params: resolved }),
+    pipelinePart(pipeline, code, {
+      inputs: options.inputs,
+      params: resolved,
+      bundle: bundle.code,
+      earlier: place.earlier,
+    }),
   );
   const sinks = sinkPart(code.sinks);
   if (sinks.sinks !== undefined) checkHasOut(options);

@@ -3,7 +3,7 @@
  * of its sources.
  */
 import { rmSync } from "node:fs";
-import { compile } from "@fanfold/dataflow";
+import { type Compiled, compile } from "@fanfold/dataflow";
 import {
   type AnyJob,
   FanfoldError,
@@ -14,13 +14,13 @@ import {
   type Split,
   taskCount,
 } from "@fanfold/job";
-import { type PipelineSteps, planOf } from "@fanfold/planner";
+import { adviceOn, type PipelineSteps, type PlanHints, planOf } from "@fanfold/planner";
 import { partitionsFor } from "@fanfold/scheduler";
 import { cacheDirOf, cachedResults, lookAtInput, makeTemporaryFolder } from "@fanfold/storage";
 import { availableCores, resolveParams } from "@fanfold/worker";
 import { checkCall } from "../call-options.js";
 import { bundleJob } from "../submission/bundle-job.js";
-import { keepsFilesWhole, prepareRun, type SubmitOptions } from "../submission/submission.js";
+import { keepsFilesWhole, type Prepared, prepareRun, type SubmitOptions } from "../submission/submission.js";
 import { hintsOf, unsplitHint } from "./explain-hints.js";
 import { hintsOfPipeline, stepsOfStage } from "./explain-pipeline.js";
 import { type ExplainedStep, stepsOf } from "./explain-steps.js";
@@ -113,6 +113,7 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
     const slots = options.workers ?? availableCores();
     const asked = spec.options.reducers;
     const partitions = partitionsFor(spec.plan, asked, slots);
+    const planHints = { sourceBytes: spec.plan.sourceBytes, bundle: new TextDecoder().decode(bundle.code) };
     const planned = { sources: splits.map(({ length }) => length), partitions };
     return {
       name: spec.name,
@@ -121,7 +122,7 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
         ? { input: looked[0]! }
         : {
             input: { reader: looked.map((each) => each.reader).join(", "), ...sizesOf(splits.flat()) },
-            rules: planOf(prepared.steps).rules,
+            rules: planOf(prepared.steps, planHints).rules,
             inputs: prepared.steps.sources.map(({ name }, index) => ({ name, ...looked[index]! })),
           }),
       ...(await cachesOf(prepared.steps, options)),
@@ -159,21 +160,21 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
               .join(", "),
       slots,
       memoryBytes: spec.options.memoryBytes,
-      hints:
-        prepared.steps === undefined
-          ? [
-              ...hintsOf(prepared.job, spec.options),
-              ...(keepsFilesWhole(prepared.job) && spec.options.splitBytes === undefined
-                ? [unsplitHint]
-                : []),
-            ]
-          : hintsOfPipeline(code, spec.plan.stages, spec.options),
+      hints: hintsFor(prepared, code, planHints),
     };
   } catch (error) {
     throw FanfoldError.from(error);
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }
+}
+
+function hintsFor(prepared: Prepared, code: Compiled, planHints: PlanHints): readonly string[] {
+  const { plan, options } = prepared.spec;
+  if (prepared.steps !== undefined)
+    return [...hintsOfPipeline(code, plan.stages, options), ...adviceOn(prepared.steps, plan, planHints)];
+  const isUnsplit = keepsFilesWhole(prepared.job) && options.splitBytes === undefined;
+  return [...hintsOf(prepared.job, options), ...(isUnsplit ? [unsplitHint] : [])];
 }
 
 async function inputOf(reader: InputSpec, splits: readonly Split[]): Promise<JobExplanation["input"]> {

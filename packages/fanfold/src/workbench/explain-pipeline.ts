@@ -23,8 +23,14 @@ export function stepsOfStage(code: Compiled, stage: Stage, options: PathOptions)
     program.kind === "map" && program.map !== undefined && "builtIn" in program.map ? program.map : undefined;
   const valueName = (id: number): string =>
     nameOf(steps[id]!) === undefined ? "of the last round" : `"${nameOf(steps[id]!)}"`;
+  const givenText = (id: number): string => {
+    if (own.broadcasts?.some(({ step }) => step === id)) return "the table of";
+    return own.exchanges.some(({ by, side }) => by === id && side !== undefined)
+      ? "the keys of the other side, to drop rows without a match in"
+      : "the value";
+  };
   return [
-    ...own.values.map((id) => builtIn(`get the value ${valueName(id)}`)),
+    ...own.values.map((id) => builtIn(`get ${givenText(id)} ${valueName(id)}`)),
     ...absorbed.map(described),
     ...reading(steps[own.head]!, own, program, path),
     ...(mapper === undefined ? [...parents.keys()].map(described) : [mapStep({ map: mapper }, path.map)]),
@@ -60,7 +66,12 @@ function reading(
   program: Program,
   path: RecordPath,
 ): readonly ExplainedStep[] {
-  if (program.kind === "map") return [builtIn(`read ${formatName(program.reader)}`)];
+  if (program.kind === "map")
+    return [
+      builtIn(
+        `read ${formatName(program.reader)}${stage.reads === undefined ? "" : `, only ${stage.reads.join(", ") || "to count"}`}`,
+      ),
+    ];
   if (stage.isStored) return [builtIn("read the stored rows")];
   const { reduce } = program.shuffle;
   const isReduced = reduce !== undefined && !("builtIn" in reduce);

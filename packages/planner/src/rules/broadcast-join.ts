@@ -1,30 +1,64 @@
 import type { Step } from "../pipeline-steps.js";
+import type { StepGraph } from "../step-graph.js";
 import { isFilter, keepsUnmatched } from "../steps/join-on.js";
+import { canWait } from "./can-wait.js";
 import type { Rule } from "./rule.js";
+import { bytesOf, type Size, sizesOf } from "./sizes.js";
+
+const mebibyte = 2 ** 20;
+/** Rows from larger files seldom fit in a task's memory for tables. */
+const smallBytesMax = 16 * mebibyte;
+/** A shuffle of less takes no longer than waiting for the table. */
+const largeBytesMin = mebibyte;
+/** The input of one task, and the time that it takes to load a row compared with the time to shuffle one. */
+const taskBytes = 32 * mebibyte;
+const loadCost = 1 / 4;
 
 /**
- * A side that is marked by `broadcast()` goes to every task of the other side, which is then not shuffled. A side whose unmatched rows the
- * join keeps cannot: no task would know that no other task has a match.
+ * A side that is marked by `broadcast()`, or comes from small inputs, goes to every task of the other side, which is then not shuffled. A
+ * side whose unmatched rows the join keeps cannot: no task would know that no other task has a match.
  */
 export const broadcastJoin: Rule = {
   name: "broadcast-join",
-  apply({ steps, needed }) {
+  apply(graph, decided) {
+    const { steps, needed } = graph;
+    const sizes = sizesOf(graph);
     const broadcasts = new Map<number, number>();
     for (const id of needed) {
       const step = steps[id]!;
       if (step.type !== "joinOn") continue;
-      if (!keepsUnmatched(step.kind, 1) && isMarked(steps, step.other)) broadcasts.set(id, 1);
-      else if (!keepsUnmatched(step.kind, 0) && !isFilter(step.kind) && isMarked(steps, step.of))
-        broadcasts.set(id, 0);
+      const sides = [step.of, step.other];
+      const possible = [1, 0].filter(
+        (side) => !keepsUnmatched(step.kind, side) && (side === 1 || !isFilter(step.kind)),
+      );
+      const side =
+        possible.find((side) => isMarked(graph, sides[side]!)) ??
+        possible.find(
+          (side) =>
+            step.round === undefined &&
+            pays(sizes[sides[side]!], sizes[sides[1 - side]!]) &&
+            canWait(graph, { ...decided, broadcasts }, sides[1 - side]!),
+        );
+      if (side !== undefined) broadcasts.set(id, side);
     }
     return { broadcasts };
   },
 };
 
+function pays(small: Size | undefined, large: Size | undefined): boolean {
+  if (small === undefined || large === undefined) return false;
+  const tasks = Math.max(4, large.most / taskBytes);
+  return (
+    small.most <= smallBytesMax &&
+    large.most >= largeBytesMin &&
+    bytesOf(small) * tasks * loadCost <= bytesOf(large)
+  );
+}
+
 /** The mark holds through steps that give no more rows than they get. */
 const keepsMark: readonly Step["type"][] = ["hint", "map", "filter", "select", "withFields", "sample"];
 
-function isMarked(steps: readonly Step[], id: number): boolean {
+function isMarked({ steps }: StepGraph, id: number): boolean {
   for (let step = steps[id]!; keepsMark.includes(step.type) && "of" in step; step = steps[step.of]!)
     if (step.type === "hint" && step.hint === "broadcast") return true;
   return false;

@@ -1,19 +1,23 @@
 import { broadcastJoin } from "./broadcast-join.js";
 import { compareRecomputed } from "./compare-recomputed.js";
+import { filterJoin } from "./filter-join.js";
 import { partialAggregation } from "./partial-aggregation.js";
+import { pruneFields } from "./prune-fields.js";
 import { reduceInJoin } from "./reduce-in-join.js";
 import type { Rule } from "./rule.js";
 import { splitPartitions } from "./split-partitions.js";
 import { storeRows } from "./store-rows.js";
 import { topN } from "./top-n.js";
 
-/** In the order in which they apply. The last three look at the stages that the first ones lead to. */
+/** In the order in which they apply. The last four look at the stages that the first ones lead to. */
 export const knownRules: readonly Rule[] = [
   partialAggregation,
   reduceInJoin,
   topN,
   broadcastJoin,
+  filterJoin,
   storeRows,
   compareRecomputed,
   splitPartitions,
+  pruneFields,
 ];

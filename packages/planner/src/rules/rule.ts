@@ -13,6 +13,8 @@ export interface Rule {
   apply(graph: StepGraph, decided: Decisions): Partial<Decisions>;
 }
 
+export type JoinFields = readonly [left: readonly string[], right: readonly string[]];
+
 /** The numbers are those of steps, except in `split`. */
 export interface Decisions {
   /** Aggregations whose map tasks send states in place of rows. */
@@ -21,6 +23,12 @@ export interface Decisions {
   readonly folded: ReadonlyMap<number, readonly number[]>;
   /** By join: the side that is sent to every task. */
   readonly broadcasts: ReadonlyMap<number, number>;
+  /** By join: the side by whose keys the other one is filtered before its shuffle. */
+  readonly filters: ReadonlyMap<number, number>;
+  /** By input: the fields that later steps use. */
+  readonly reads: ReadonlyMap<number, readonly string[]>;
+  /** By join: the fields of its sides that later steps use. */
+  readonly joins: ReadonlyMap<number, JoinFields>;
   /** Steps whose rows are stored, and read from there by all later steps. */
   readonly stored: ReadonlySet<number>;
   /** Steps whose rows are compared between the stages that compute them. */
@@ -33,6 +41,9 @@ export const noDecisions: Decisions = {
   merges: new Set(),
   folded: new Map(),
   broadcasts: new Map(),
+  filters: new Map(),
+  reads: new Map(),
+  joins: new Map(),
   stored: new Set(),
   compared: new Set(),
   split: new Set(),

@@ -99,10 +99,10 @@ export class Layout {
     return found;
   }
 
-  /** Returns the places that a value, or the table of a join, is read from. */
+  /** Returns the places that a value, or the table or keys of a join, is read from. */
   placesOfValue(id: number): readonly Wanted[] {
     const needs = this.needs[id]!;
-    if (needs.type === "sameTask") return [needs.table!];
+    if ("table" in needs) return [needs.table!];
     return needs.type === "read" ? needs.from : [{ of: id, partitions: "one" }];
   }
 
@@ -138,9 +138,13 @@ export class Layout {
     return this.#levels[id]! + (this.#decided.stored.has(id) ? 1 : 0);
   }
 
-  #levelOfExchange({ of, isStored, spread, unless }: Wanted): number {
+  #levelOfExchange({ of, isStored, spread, unless, awaits }: Wanted): number {
     if (isStored) return this.#levels[of]!;
-    const level = Math.max(this.#levelAfter(of), unless === undefined ? 0 : this.#levels[unless]! + 1);
+    const level = Math.max(
+      this.#levelAfter(of),
+      unless === undefined ? 0 : this.#levels[unless]! + 1,
+      awaits === undefined ? 0 : this.#levelOfExchange(this.placesOfValue(awaits)[0]!) + 1,
+    );
     return spread === "ranges" ? level + 1 : level;
   }
 
@@ -154,7 +158,11 @@ export class Layout {
       const needs = this.needs[id]!;
       if (needs.type === "computed") continue;
       const sides = needs.type === "shuffle" && !absorbed.has(id) ? needs.sides.flat() : [];
-      const values = [...this.valuesOf([id], seen), ...(endsLoop(steps[id]!) ? [id] : [])];
+      const values = [
+        ...this.valuesOf([id], seen),
+        ...sides.flatMap(({ awaits }) => awaits ?? []),
+        ...(endsLoop(steps[id]!) ? [id] : []),
+      ];
       const stored = this.#decided.stored.has(id) ? [storeOf(id)] : [];
       for (const each of [...sides, ...values.flatMap((value) => this.placesOfValue(value)), ...stored])
         wanted.set(this.nameOf(each), each);
@@ -163,8 +171,8 @@ export class Layout {
   }
 
   /** Returns a text that is equal for exchanges that can be shared. */
-  nameOf({ of, by, side, isStored, unless = this.#graph.steps[of]!.unless }: Wanted): string {
-    return [of, by, side, isStored, unless].join();
+  nameOf({ of, by, side, isStored, isKeys, unless = this.#graph.steps[of]!.unless }: Wanted): string {
+    return [of, by, side, isStored, isKeys, unless].join();
   }
 
   #drafts(): readonly Draft[] {

@@ -76,7 +76,11 @@ class StageList {
     const unless = draft.unless === undefined ? undefined : this.#stageOfHead.get(draft.unless);
     const after = new Set(reads.flatMap(({ from }) => from.map(({ stage }) => stage)));
     if (unless !== undefined) after.add(unless);
-    const { round } = this.#graph.steps[head]!;
+    const { round, type } = this.#graph.steps[head]!;
+    const within = [
+      ...(type === "limit" ? (steps.folds ?? []).map((id) => [id, head] as const) : []),
+      ...(steps.broadcasts ?? []).map(({ step }) => [step, step] as const),
+    ].map(([id, step]) => ({ name: nameOf(this.#graph.steps[id]!)!, step }));
     return {
       id: this.stages.length,
       kind: input.type === "splits" ? "map" : "reduce",
@@ -87,6 +91,7 @@ class StageList {
           : { type: "shuffle", exchanges: exchanges.map(({ partitions }) => ({ partitions })) },
       after: [...after].sort((a, b) => a - b),
       name: this.#nameOf(draft, input),
+      ...(within.length === 0 ? {} : { within }),
       steps,
       ...(values.length === 0 ? {} : { values }),
       ...(exchanges.length > 0 && this.#roundHeads.has(head) ? { isKeptTwice: true as const } : {}),
@@ -106,7 +111,7 @@ class StageList {
   }
 
   #stepsOf({ head, isStored, exchanges, outputs, within }: Draft): StageSteps {
-    const { merges, broadcasts, compared, folded } = this.#decided;
+    const { merges, broadcasts, compared, folded, joins, reads } = this.#decided;
     const firsts = new Set([...folded.values()].map(([first]) => first));
     const needs = this.#layout.needs[head];
     const folds =
@@ -118,16 +123,22 @@ class StageList {
       broadcasts: within.flatMap((step) =>
         broadcasts.has(step) ? [{ step, side: broadcasts.get(step)! }] : [],
       ),
+      joins: [...new Set([...within, ...exchanges.flatMap(({ by }) => by ?? [])])].flatMap((step) =>
+        joins.has(step) ? [{ step, fields: joins.get(step)! }] : [],
+      ),
       compares: within.filter((id) => compared.has(id)).slice(-comparesMax),
     };
     return {
       head,
       ...(isStored ? { isStored } : {}),
+      ...(!isStored && reads.has(head) ? { reads: reads.get(head)! } : {}),
       exchanges: exchanges.map(
-        ({ partitions: _all, spread: _spread, unless: _unless, ...exchange }) => exchange,
+        ({ partitions: _all, spread: _spread, unless: _unless, awaits: _awaits, ...exchange }) => exchange,
       ),
       outputs,
-      values: this.#layout.valuesOf(within).toSorted((a, b) => a - b),
+      values: [...this.#layout.valuesOf(within), ...exchanges.flatMap(({ awaits }) => awaits ?? [])].sort(
+        (a, b) => a - b,
+      ),
       ...Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0)),
     };
   }

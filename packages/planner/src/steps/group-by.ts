@@ -1,4 +1,5 @@
 import { type Aggregator, aggregatorSignature } from "@fanfold/job";
+import { fieldsOfAggregators, unionOf } from "../function-fields.js";
 import { functionsOfAggregator } from "../function-traits.js";
 import { schemaOf } from "../schema.js";
 import { byKey, inOneTask, type StepKind } from "../step-kind.js";
@@ -24,6 +25,8 @@ export const groupBy: StepKind<GroupByStep> = {
       : { type: "shuffle", sides: [byKey(of, id)], tasks: "partitions", cut: "keys" },
   args: ({ fields, results, aggregators }) => [fields, results, aggregators.map(aggregatorSignature)],
   functions: ({ aggregators }) => aggregators.flatMap(functionsOfAggregator),
+  uses: ({ fields, aggregators }, _wanted, { top }) =>
+    unionOf(new Set(fields), fieldsOfAggregators(aggregators, top)),
   schema: ({ fields, results }, [schema]) => new Map([...schemaOf(fields, schema), ...schemaOf(results)]),
   describe: () => "merge by key",
 };

@@ -13,6 +13,7 @@ export const hint: StepKind<HintStep> = {
   inputs: ({ of }) => [of],
   needs: ({ of }) => ({ type: "sameTask", of }),
   args: (step) => step.hint,
+  uses: (_step, wanted) => wanted,
   schema: (_step, [schema]) => schema,
   describe: (step) => step.hint,
 };

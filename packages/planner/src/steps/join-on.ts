@@ -1,6 +1,6 @@
 import type { JoinOnKind } from "@fanfold/job";
 import { checkFields, fieldList, type Schema, StepMistake, schemaOf, shown } from "../schema.js";
-import type { StepKind, Wanted } from "../step-kind.js";
+import { joinedSides, type StepKind } from "../step-kind.js";
 
 /** Joins flat rows by some of their fields. */
 export interface JoinOnStep {
@@ -66,13 +66,15 @@ export const joinOn: StepKind<JoinOnStep> = {
   gives: "rows",
   hashed: ["name", "of", "other", "left", "right", "kind"],
   inputs: ({ of, other }) => [of, other],
-  needs({ of, other, kind }, { id, decided }) {
-    const sides = [of, other].map((from, side): Wanted => ({ of: from, by: id, side, partitions: "all" }));
-    const small = decided.broadcasts.get(id);
-    if (small !== undefined)
-      return { type: "sameTask", of: sides[1 - small]!.of, table: { ...sides[small]!, partitions: "one" } };
+  needs({ of, other, kind }, place) {
+    const inputs = [of, other];
+    const side = place.decided.broadcasts.get(place.id);
+    if (side !== undefined) {
+      const table = { of: inputs[side]!, by: place.id, side, partitions: "one" } as const;
+      return { type: "sameTask", of: inputs[1 - side]!, table };
+    }
     const cut = keepsUnmatched(kind, 1) ? "keys" : "rows";
-    return { type: "shuffle", sides: sides.map((side) => [side]), tasks: "partitions", cut };
+    return { type: "shuffle", ...joinedSides(inputs, place), tasks: "partitions", cut };
   },
   args: ({ left, right, kind }) => [left, right, kind],
   schema({ kind }, [left, right]) {
@@ -84,5 +86,5 @@ export const joinOn: StepKind<JoinOnStep> = {
   },
   describe: ({ name, kind }, { isHead }) =>
     `${name} (${kind}), ${isHead ? "by sorting both sides" : "by a broadcast table"}`,
-  describeWrite: ({ name }) => `send the rows to "${name}"`,
+  describeWrite: ({ name }, { isKeys }) => `send the ${isKeys ? "hashes of the keys" : "rows"} to "${name}"`,
 };

@@ -1,5 +1,5 @@
 import type { JoinKind } from "@fanfold/job";
-import { byKey, type StepKind } from "../step-kind.js";
+import { byKey, joinedSides, type StepKind } from "../step-kind.js";
 import { type ReduceStep, reducedSide } from "./reduce.js";
 
 /** Pairs each value of a key with each value of that key on the other side. */
@@ -27,8 +27,10 @@ export const join: StepKind<JoinStep> = {
     });
     const absorbs = folded.flat();
     const cut = absorbs.length > 0 || kind === "right" || kind === "full" ? "keys" : "rows";
-    return { type: "shuffle", sides, tasks: "partitions", cut, absorbs };
+    const filtered = place.decided.filters.has(place.id) && joinedSides([of, other], place);
+    return { type: "shuffle", sides, ...filtered, tasks: "partitions", cut, absorbs };
   },
   args: ({ kind }) => kind,
   describe: ({ kind }) => `join by key (${kind})`,
+  describeWrite: ({ name }, { isKeys }) => (isKeys ? `send the hashes of the keys to "${name}"` : undefined),
 };

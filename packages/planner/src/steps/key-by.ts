@@ -1,4 +1,5 @@
 import type { Key } from "@fanfold/job";
+import { type Fields, fieldsReadBy, unionOf } from "../function-fields.js";
 import type { StepKind } from "../step-kind.js";
 
 /** Makes a pair of each row. Key and value are both fields or both functions; without `value`, the value is the row. */
@@ -16,5 +17,12 @@ export const keyBy: StepKind<KeyByStep> = {
   needs: ({ of }) => ({ type: "sameTask", of }),
   args: ({ key, value }) => [key, value].map((given) => (typeof given === "function" ? true : given)),
   functions: ({ key, value }) => [key, value].filter((given) => typeof given === "function"),
+  uses({ key, value }, wanted, { top }) {
+    const fieldsOf = (given: typeof key | NonNullable<typeof value>): Fields =>
+      typeof given === "function" ? fieldsReadBy(given, top) : new Set([given].flat());
+    // These names are the key and the value of the pair itself.
+    const ofValue = wanted?.has("0") || wanted?.has("1") ? undefined : wanted;
+    return unionOf(fieldsOf(key), value === undefined ? ofValue : fieldsOf(value));
+  },
   describe: ({ key }) => (typeof key === "function" ? "keyBy" : "map by keyBy() on each record"),
 };

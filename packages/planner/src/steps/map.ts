@@ -1,3 +1,4 @@
+import { fieldsReadBy, unionOf } from "../function-fields.js";
 import type { RowFunction, SideSteps, StepKind } from "../step-kind.js";
 
 /** A function of each row, or of the value of each pair. */
@@ -20,6 +21,8 @@ export const map: StepKind<MapStep> = {
   inputs: ({ of }) => [of],
   needs: ({ of }) => ({ type: "sameTask", of }),
   functions: ({ run }) => [run],
+  uses: ({ type, run }, wanted, { top }) =>
+    unionOf(fieldsReadBy(run, top), type === "filter" ? wanted : new Set()),
   schema: ({ type }, [schema]) => (type === "filter" ? schema : undefined),
   describe: ({ type }) => type,
 };

@@ -1,4 +1,5 @@
 import { type Aggregator, aggregatesNumbers, aggregatorSignature, aggregatorText } from "@fanfold/job";
+import { fieldsOfAggregators } from "../function-fields.js";
 import { functionsOfAggregator } from "../function-traits.js";
 import { byKey, inOneTask, type StepKind, type StepPlace, type Wanted } from "../step-kind.js";
 
@@ -25,6 +26,9 @@ const aggregation: Omit<StepKind<ReduceStep | TotalStep>, "gives" | "needs"> = {
   inputs: ({ of }) => [of],
   args: ({ by }) => aggregatorSignature(by),
   functions: ({ by }) => functionsOfAggregator(by),
+  // Other aggregators get the values after the shuffle, and what a stage writes must not depend on a later stage.
+  uses: ({ by }, _wanted, { id, decided, top }) =>
+    aggregatesNumbers(by) || decided.merges.has(id) ? fieldsOfAggregators([by], top) : undefined,
   describe: ({ name, by }, { isHead }) =>
     isHead ? "merge by key" : `reduce "${name}" by ${aggregatorText(by)}`,
 };

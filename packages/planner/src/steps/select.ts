@@ -14,6 +14,7 @@ export const select: StepKind<SelectStep> = {
   inputs: ({ of }) => [of],
   needs: ({ of }) => ({ type: "sameTask", of }),
   args: ({ fields }) => fields,
+  uses: ({ fields }) => new Set(fields),
   schema: ({ fields }, [schema]) => schemaOf(fields, schema),
   describe: ({ fields }) => `select ${fields.join(", ")}`,
 };

@@ -1,3 +1,4 @@
+import { fieldsReadBy, unionOf } from "../function-fields.js";
 import { schemaOf } from "../schema.js";
 import type { RowFunction, SideSteps, StepKind } from "../step-kind.js";
 
@@ -18,6 +19,11 @@ export const withFields: StepKind<WithFieldsStep> = {
   needs: ({ of }) => ({ type: "sameTask", of }),
   args: ({ fields }) => fields,
   functions: ({ runs }) => runs,
+  uses: ({ fields, runs }, wanted, { top }) =>
+    unionOf(
+      ...runs.map((run) => fieldsReadBy(run, top)),
+      wanted && new Set([...wanted].filter((field) => !fields.includes(field))),
+    ),
   schema: ({ fields }, [schema]) => schema && new Map([...schema, ...schemaOf(fields)]),
   describe: ({ fields }) => `withFields ${fields.join(", ")}`,
 };

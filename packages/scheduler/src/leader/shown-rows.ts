@@ -85,7 +85,7 @@ export class ShownRows {
     }
   }
 
-  #assign({ requestId, jobId, stage: id, task, rows }: ShowRows): void {
+  #assign({ requestId, jobId, stage: id, task, rows, step }: ShowRows): void {
     const job = this.#table.job(jobId);
     if (job === undefined) throw new FanfoldError("JOB_UNKNOWN", `there is no job ${jobId}`);
     const stage = job.stages[id];
@@ -104,7 +104,14 @@ export class ShownRows {
     }
     const assignment = assignmentOf(job, stage, attempt);
     const { boundaryCount: _count, ...all } = assignment;
-    const shows: StageSteps = { ...steps, exchanges: [], outputs: [], shows: Math.min(rows, shownRowsMax) };
+    const within = stage.stage.within?.find(({ name }) => name === step);
+    const shows: StageSteps = {
+      ...steps,
+      exchanges: [],
+      outputs: [],
+      shows: Math.min(rows, shownRowsMax),
+      ...(within && { shown: within.step }),
+    };
     const shown = { ...stage.stage, output: { type: "sink" } as const, steps: shows };
     this.#asked.set(formatAttemptId(attempt), { requestId, workerId, jobId });
     const pipeline = { ...assignment.pipeline!, stage: shown };

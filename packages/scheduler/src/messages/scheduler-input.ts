@@ -64,6 +64,7 @@ export type SchedulerInput =
       readonly stage: number;
       readonly task: number;
       readonly rows: number;
+      readonly step?: string;
     }
   /** Answer to `listInputs`. */
   | {

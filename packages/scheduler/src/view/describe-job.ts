@@ -62,6 +62,7 @@ function describeStage(table: StageTable, run: StageRun | undefined): StageSumma
     id: table.stage.id,
     kind: table.stage.kind,
     ...(table.stage.name === undefined ? {} : { name: table.stage.name }),
+    ...(table.stage.within && { within: table.stage.within.map(({ name }) => name) }),
     ...(table.isSkipped ? { isSkipped: true as const } : {}),
     tasks: table.isSkipped ? 0 : table.tasks,
     ...(table.pieces === undefined ? {} : { pieces: table.pieces }),

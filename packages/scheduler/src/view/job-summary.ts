@@ -56,6 +56,8 @@ export interface StageSummary {
   readonly kind: "sample" | "map" | "reduce";
   /** In a pipeline, the name of the stage's first step. */
   readonly name?: string;
+  /** The names of other steps whose rows it makes. */
+  readonly within?: readonly string[];
   /** The loop that it belongs to ended before its round. */
   readonly isSkipped?: true;
   readonly tasks: number;

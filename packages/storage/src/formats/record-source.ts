@@ -34,6 +34,8 @@ export interface RecordSourceLimits {
   readonly recordBytesMax?: number;
   /** Go on after a record that is malformed: batches name those under `malformed`. Default: it is thrown. */
   readonly keepsGoing?: boolean;
+  /** The fields that records need; a reader may leave out others, unless that could hide a bad record. Default: all. */
+  readonly reads?: readonly string[] | undefined;
   /** Parameters of the run, for sources. */
   readonly params?: unknown;
 }
@@ -90,6 +92,7 @@ class FileRecordSource implements RecordSource {
   readonly #blockBytes: number | undefined;
   readonly #recordBytesMax: number;
   readonly #keepsGoing: boolean;
+  readonly #reads: readonly string[] | undefined;
   #latest: RecordBatch | undefined;
 
   constructor(reader: ReaderSpec, limits: RecordSourceLimits) {
@@ -99,10 +102,11 @@ class FileRecordSource implements RecordSource {
     this.#blockBytes = limits.blockBytes;
     this.#recordBytesMax = limits.recordBytesMax ?? recordBytesMax;
     this.#keepsGoing = limits.keepsGoing ?? false;
+    this.#reads = limits.reads?.filter((name) => !reader.folders?.names.includes(name));
   }
 
   async *batches(split: Split): AsyncGenerator<RecordBatch, void, undefined> {
-    const session = new ReadSession(this.#keepsGoing);
+    const session = new ReadSession(this.#keepsGoing, this.#reads);
     try {
       for (const range of split.ranges) {
         for await (const batch of this.#readRange(range, session)) {

@@ -8,10 +8,10 @@ import { createSinkFactory } from "./sink-factory.js";
 
 export function taskPorts({ program, params, skipBadRecords = 0 }: AttemptOptions): AttemptPorts {
   beginWarnings();
-  const { reader } = program.kind === "map" ? program : textLines();
+  const { reader, reads } = program.kind === "map" ? program : { ...textLines(), reads: undefined };
   const sinks = createSinkFactory();
   return {
-    source: createRecordSource(reader, { keepsGoing: skipBadRecords > 0, params }),
+    source: createRecordSource(reader, { keepsGoing: skipBadRecords > 0, params, reads }),
     sinks: {
       ...sinks,
       open: (writer, fileStem) =>

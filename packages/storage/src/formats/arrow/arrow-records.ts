@@ -6,6 +6,7 @@ import type { RecordBatch } from "@fanfold/dataflow";
 import type { ArrowSpec } from "@fanfold/job";
 import type { Table } from "@uwdata/flechette";
 import { inputName } from "../../bytes/standard-input.js";
+import type { StoredCells } from "../columns/table-columns.js";
 import { batchRows, TableRows } from "../columns/table-rows.js";
 import { corrupt, unsupported } from "../file-errors.js";
 import type { FileLook, ReadContext } from "../format.js";
@@ -35,10 +36,11 @@ export async function* arrowBatches(
       for (const [batch, count] of table.counts.entries()) {
         for (let at = 0; at < count; at += batchRows) {
           const to = Math.min(count, at + batchRows);
-          const valuesOf = (column: number): ArrayLike<unknown> =>
-            table.columns[column]!.data[batch]!.slice(at, to);
-          const made = rows.rows(valuesOf, { from: row + at, to: row + to }, context.session.keepsGoing);
-          yield { ...made, inputBytes: file.takeBytesRead() };
+          const place = { from: row + at, to: row + to, inputBytes: file.takeBytesRead() };
+          const cellsOf = (column: number): StoredCells => ({
+            values: table.columns[column]!.data[batch]!.slice(at, to),
+          });
+          yield rows.rows(cellsOf, place, context.session.keepsGoing);
         }
         row += count;
       }

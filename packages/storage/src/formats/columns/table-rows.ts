@@ -1,15 +1,12 @@
 /** Makes the records of typed tables (Parquet, Arrow): finds the declared columns in a file, and converts and checks their values. */
 
-import type { RecordBatch } from "@fanfold/dataflow";
+import { type RecordBatch, rowsOf } from "@fanfold/dataflow";
 import { type ColumnSpec, FanfoldError } from "@fanfold/job";
 import { inputName } from "../../bytes/standard-input.js";
 import type { Warn } from "../reader-warning.js";
 import { ColumnNames } from "./column-names.js";
-import { fieldValue } from "./declared-values.js";
-import type { ColumnsMaker } from "./record-makers.js";
-import { columnsMaker } from "./record-makers.js";
 import type { Conversion } from "./stored-values.js";
-import { converted } from "./stored-values.js";
+import { type BulkConversion, ColumnsBatch, type StoredCells, TableColumn } from "./table-columns.js";
 import type { TableSpec } from "./table-sink.js";
 
 /** Rows that are made at once; more would only be garbage that lives longer. */
@@ -24,21 +21,18 @@ export interface StoredColumn {
   readonly isInt64: boolean;
   /** Is called only for columns that are read. `asText` keeps all digits of times. */
   conversion(asText: boolean): Conversion;
+  /** Without a field, the column is not declared. */
+  bulk?(field: ColumnSpec | undefined): BulkConversion | undefined;
+  /** Whether the file shows, without its rows, that no row is bad for this column. */
+  isValid?(field: ColumnSpec | undefined): boolean;
 }
 
 export interface StoredTable {
   readonly path: string;
   readonly columns: readonly StoredColumn[];
   readonly hasRows: boolean;
-}
-
-/** A column of the records. */
-interface Column {
-  readonly name: string;
-  /** In the file; -1 if it has no such column. */
-  readonly index: number;
-  readonly conversion: Conversion;
-  readonly field: ColumnSpec | undefined;
+  /** The fields that records need. Default: all. */
+  readonly reads?: readonly string[] | undefined;
 }
 
 export class TableRows {
@@ -46,19 +40,25 @@ export class TableRows {
   readonly names: ColumnNames;
   readonly #spec: TableSpec;
   readonly #path: string;
-  readonly #columns: readonly Column[];
-  readonly #append: ColumnsMaker;
+  readonly #columns: readonly TableColumn[];
+  readonly #isRead: (name: string) => boolean;
 
   /** @throws `RECORD_MALFORMED` if the file lacks a required column */
   constructor(spec: TableSpec, table: StoredTable, warn: Warn) {
     this.#spec = spec;
     this.#path = table.path;
     this.names = new ColumnNames(table.columns.map(({ name }) => name));
-    this.#columns =
-      spec.fields === undefined ? this.#all(table, warn) : this.#declared(spec.fields, table, warn);
-    // As for texts, the values are taken as they are.
-    const fields = this.#columns.map(({ name }) => ({ name, type: "string" as const, isOptional: true }));
-    this.#append = columnsMaker(fields, "object");
+    const all = spec.fields === undefined ? this.#all(table, warn) : this.#declared(spec.fields, table, warn);
+    // With a name that the file lacks, rows keep all fields, so that an error can list them.
+    const reads = table.reads?.every((name) => all.some((column) => column.name === name))
+      ? table.reads
+      : undefined;
+    this.#isRead = (name) => reads?.includes(name) ?? true;
+    // A column that no step uses is still read if it may make a record bad.
+    this.#columns = all.filter(
+      ({ name, index }, place) =>
+        this.#isRead(name) || table.columns[index]?.isValid?.(spec.fields?.[place]) !== true,
+    );
   }
 
   /** The columns of the file that must be read, by index. */
@@ -73,44 +73,39 @@ export class TableRows {
   }
 
   /**
-   * Makes the rows that have the numbers from `from` to `to` in the file. `valuesOf` returns their stored values in a wanted column.
+   * Makes the batch of the rows that have the numbers from `from` to `to` in the file. `cellsOf` returns their values in a wanted column.
    *
    * @throws `RECORD_MALFORMED`, unless `keepsGoing`: then the batch names such rows.
    */
   rows(
-    valuesOf: (index: number) => ArrayLike<unknown> | undefined,
-    { from, to }: { readonly from: number; readonly to: number },
+    cellsOf: (index: number) => StoredCells,
+    { from, to, inputBytes }: { readonly from: number; readonly to: number; readonly inputBytes: number },
     keepsGoing: boolean,
-  ): Omit<RecordBatch, "inputBytes"> {
+  ): RecordBatch {
+    const [path, count] = [this.#path, to - from];
     const malformed = new Map<number, FanfoldError>();
-    const cells = this.#columns.map((column) => {
-      const source = column.index < 0 ? undefined : valuesOf(column.index);
-      const values: unknown[] = [];
-      for (let row = from; row < to; row += 1) {
-        try {
-          values.push(valueIn(source?.[row - from], column));
-        } catch (error) {
-          const problem = this.#malformed(column, row, error);
-          if (!keepsGoing) throw problem;
-          malformed.set(row, problem);
-          values.push(undefined);
-        }
-      }
-      return values;
-    });
-    const all: unknown[] = [];
-    this.#append(cells, to - from, all);
-    if (malformed.size === 0) return { path: this.#path, records: all, offsetOf: (index) => from + index };
-    const rows = all.flatMap((_, index) => (malformed.has(from + index) ? [] : from + index));
+    const all = this.#columns.map((column) =>
+      column.of(column.index < 0 ? { values: [] } : cellsOf(column.index), count, (row, error) => {
+        const problem = this.#malformed(column, from + row, error);
+        if (!keepsGoing) throw problem;
+        malformed.set(row, problem);
+      }),
+    );
+    const columns = { count, columns: all.filter(({ name }) => this.#isRead(name)) };
+    if (malformed.size === 0)
+      return new ColumnsBatch({ path, inputBytes, offsetOf: (row) => from + row }, columns);
+    const records = rowsOf(columns);
+    const rows = records.flatMap((_, row) => (malformed.has(row) ? [] : row));
     return {
-      path: this.#path,
-      records: rows.map((row) => all[row - from]),
-      offsetOf: (index) => rows[index]!,
+      path,
+      inputBytes,
+      records: rows.map((row) => records[row]),
+      offsetOf: (index) => from + rows[index]!,
       malformed: [...malformed.values()],
     };
   }
 
-  #all({ columns }: StoredTable, warn: Warn): readonly Column[] {
+  #all({ columns }: StoredTable, warn: Warn): readonly TableColumn[] {
     const { kind } = this.#spec;
     const decimals = columns.filter(({ hasDecimals }) => hasDecimals).map(({ name }) => name);
     if (decimals.length > 0) {
@@ -123,12 +118,8 @@ export class TableRows {
     return columns.map((column, index) => {
       const { name, isInt64 } = column;
       const conversion = column.conversion(false);
-      return {
-        name,
-        index,
-        field: undefined,
-        conversion: isInt64 ? withMixWarning(conversion!, { name, kind }, warn) : conversion,
-      };
+      const own = isInt64 ? withMixWarning(conversion!, { name, kind }, warn) : conversion;
+      return new TableColumn({ name, index }, own, column.bulk?.(undefined));
     });
   }
 
@@ -136,7 +127,7 @@ export class TableRows {
     fields: readonly ColumnSpec[],
     { path, columns, hasRows }: StoredTable,
     warn: Warn,
-  ): readonly Column[] {
+  ): readonly TableColumn[] {
     const { names } = this;
     const absent = fields.filter(({ name }) => names.indexOf(name) < 0);
     const needed = absent.find(({ isOptional }) => !isOptional);
@@ -150,26 +141,17 @@ export class TableRows {
     }
     return fields.map((field) => {
       const index = names.indexOf(field.name);
-      return {
-        name: field.name,
-        index,
-        field,
-        conversion: columns[index]?.conversion(field.type === "string"),
-      };
+      const stored = columns[index];
+      const conversion = stored?.conversion(field.type === "string");
+      return new TableColumn({ name: field.name, index, field }, conversion, stored?.bulk?.(field));
     });
   }
 
-  #malformed({ name }: Column, row: number, error: unknown): FanfoldError {
+  #malformed({ name }: TableColumn, row: number, error: unknown): FanfoldError {
     const reason = error instanceof Error ? error.message : String(error);
     const message = `row ${row + 1} of ${inputName(this.#path)}: the column "${name}" ${reason}`;
     return new FanfoldError("RECORD_MALFORMED", message, { details: { path: this.#path, offset: row } });
   }
-}
-
-/** @throws what is wrong with the value. */
-function valueIn(raw: unknown, { conversion, field }: Column): unknown {
-  const value = converted(conversion, raw);
-  return field === undefined ? value : fieldValue(value, field);
 }
 
 export function tableBigintAdvice({ kind, fields }: TableSpec): string | undefined {

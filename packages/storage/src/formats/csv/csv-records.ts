@@ -181,11 +181,12 @@ export class CsvRecords {
       isMultiline,
       cells: { decimal, isDecimalOpen, openFields, nulls, comment: style.comment, header },
     };
-    const made = new ColumnRecords(layout, "object");
+    const made = new ColumnRecords(layout, "object", this.#session.reads);
     return {
       layout,
       fallback: (block, context) => this.#rows(block, context),
       make: (block, numberer) => made.read(block, numberer),
+      parts: (block, numberer, path) => made.parts(block, numberer, path),
     };
   }
 

@@ -1,7 +1,7 @@
 /** Rows of a table as objects by column name. */
 
 import { addPlainPrototype } from "@fanfold/dataflow";
-import { warnJob } from "@fanfold/job";
+import { generated, warnJob } from "@fanfold/job";
 import type { ColumnNames } from "../columns/column-names.js";
 import { isFirstWarning } from "../reader-warning.js";
 
@@ -26,11 +26,20 @@ export function rowMaker(columns: ColumnNames): RowMaker {
     return `${name === "constructor" ? `[${key}]` : key} = cells[${index}];`;
   });
   const source = `let cells; class Row { ${fields.join(" ")} } return [Row.prototype, (given) => { cells = given; return new Row(); }];`;
-  const [prototype, maker] = new Function(source)() as [object, RowMaker];
+  const [prototype, maker] = generated<Made>(source) ?? plainMaker(columns.names);
   addLookUp(prototype, columns);
   if (makers.size >= makersMax) makers.clear();
   makers.set(header, maker);
   return maker;
+}
+
+type Made = readonly [prototype: object, maker: RowMaker];
+
+function plainMaker(names: readonly string[]): Made {
+  const prototype = {};
+  const fieldsOf = (cells: readonly string[]): object =>
+    Object.fromEntries(names.map((name, index) => [name, cells[index]]));
+  return [prototype, (cells) => Object.setPrototypeOf(fieldsOf(cells), prototype)];
 }
 
 function addLookUp(prototype: object, columns: ColumnNames): void {

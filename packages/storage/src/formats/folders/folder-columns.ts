@@ -11,6 +11,7 @@ import {
 } from "@fanfold/job";
 import { inputName } from "../../bytes/standard-input.js";
 import { cellValue } from "../columns/cell-values.js";
+import { ColumnsBatch } from "../columns/table-columns.js";
 import { isWholeDay } from "../columns/whole-days.js";
 import { warnOnce } from "../reader-warning.js";
 import { folderDate, folderValues } from "./folder-names.js";
@@ -84,8 +85,19 @@ export class FolderColumns {
     if (path !== this.#path) this.#values = this.#valuesOf(path);
     this.#path = path;
     const values = this.#values;
-    const records = batch.records.map((row) => ({ ...(row as object), ...values }));
     const offsetOf = (index: number): number => batch.offsetOf(index);
+    if (batch.columns !== undefined) {
+      const { count, columns } = batch.columns;
+      const indices = new Int32Array(count);
+      const added = Object.entries(values).map(
+        ([name, value]) =>
+          ({ name, values: [value], indices, holds: typeof value === "object" ? "any" : "scalars" }) as const,
+      );
+      // A column of the file that has a folder's name keeps its place.
+      const all = new Map([...columns, ...added].map((column) => [column.name, column]));
+      return new ColumnsBatch({ path, inputBytes, offsetOf }, { count, columns: [...all.values()] });
+    }
+    const records = batch.records.map((row) => ({ ...(row as object), ...values }));
     return { path, records, offsetOf, inputBytes, ...(malformed === undefined ? {} : { malformed }) };
   }
 

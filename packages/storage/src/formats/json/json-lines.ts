@@ -19,7 +19,7 @@ export function jsonFieldParser(
 ): (block: LineBlock, context: BlockContext) => RecordBatch {
   const layout = { kind: "json", fields } as const;
   const make = objectMaker(fields);
-  const columns = new ColumnRecords(layout, "object");
+  const columns = new ColumnRecords(layout, "object", session.reads);
   const format: BlockFormat = {
     layout,
     fallback: (block, context) =>
@@ -33,6 +33,7 @@ export function jsonFieldParser(
         return make(fields.map((field) => jsonField(record, field, problem)));
       }),
     make: (block, numberer) => columns.read(block, numberer),
+    parts: (block, numberer, path) => columns.parts(block, numberer, path),
   };
   const hasOptional = fields.some(({ isOptional }) => isOptional);
   return (block, context) => {

@@ -19,6 +19,8 @@ export interface ParquetFile {
   /** The schema that pages are decoded by; see `plainElements`. */
   readonly plainSchema: SchemaTree;
   readonly compressors: Compressors;
+  /** By column: the memory that its pages are decoded into. */
+  readonly rooms: Map<string, Int32Array[]>;
 }
 
 export interface RowGroup {
@@ -47,7 +49,7 @@ export async function openParquet(file: InputFile, head: Buffer): Promise<Parque
   const library = await parquetLibrary();
   const buffer = { byteLength: fileBytes, slice: slicesOf(file) };
   try {
-    const metadata = await library.parquetMetadataAsync(buffer, { geoparquet: false });
+    const metadata = await footerOf(file, () => library.parquetMetadataAsync(buffer, { geoparquet: false }));
     const found = library.parquetSchema(metadata);
     const root = renameEqualColumns(metadata, found) ? library.parquetSchema(metadata) : found;
     const plainSchema = library.parquetSchema({ schema: plainElements(root) });
@@ -57,11 +59,23 @@ export async function openParquet(file: InputFile, head: Buffer): Promise<Parque
       metadata,
       columns: root.children,
       plainSchema,
+      rooms: new Map(),
       compressors: await compressors(library),
     };
   } catch (error) {
     throw corrupt(file.range, error);
   }
+}
+
+let lastFooter: { readonly file: string; readonly metadata: FileMetaData } | undefined;
+
+/** The splits of a large file each need its whole footer, which takes as long to parse as several row groups to read. */
+async function footerOf({ range }: InputFile, read: () => Promise<FileMetaData>): Promise<FileMetaData> {
+  const { start, end, ...identity } = range;
+  if (start === 0 && end === range.fileBytes) return await read();
+  const file = JSON.stringify(identity);
+  if (lastFooter?.file !== file) lastFooter = { file, metadata: await read() };
+  return lastFooter.metadata;
 }
 
 function otherThanParquet(head: Buffer): string {
@@ -110,22 +124,21 @@ function slicesOf(file: InputFile): AsyncBuffer["slice"] {
   };
 }
 
-/** The WebAssembly for Snappy is instantiated for each page, which takes longer than JavaScript needs for a small one. */
-const wasmPageBytesMin = 32 * 1024;
+let snappy: ((bytes: Uint8Array, length: number) => Uint8Array) | undefined;
 
 async function compressors({ decompressPage }: ParquetLibrary): Promise<Compressors> {
-  const { decompressLz4, decompressLz4Raw, decompressSnappy, decompressZstd } = await import(
-    "hyparquet-compressors"
-  );
+  const { decompressLz4, decompressLz4Raw, decompressZstd } = await import("hyparquet-compressors");
   const hasWasm = hasRoomForWasm();
+  if (hasWasm) snappy ??= (await import("hysnappy")).snappyUncompressor();
   // A page of nulls has no values, which writers pack as a byte or not at all.
   const unlessEmpty = (unpack: typeof decompressLz4): typeof decompressLz4 => {
     return (bytes, length) => (length === 0 ? new Uint8Array() : unpack(bytes, length));
   };
   return {
     SNAPPY: unlessEmpty((bytes, length) =>
-      hasWasm && length >= wasmPageBytesMin
-        ? decompressSnappy(bytes, length)
+      // The module's memory keeps earlier pages, which a page that is shorter than it says would show.
+      snappy !== undefined && snappyLengthOf(bytes) === length
+        ? snappy(bytes, length)
         : decompressPage(bytes, length, "SNAPPY", undefined),
     ),
     GZIP: unlessEmpty((bytes) => gunzipSync(bytes)),
@@ -134,6 +147,13 @@ async function compressors({ decompressPage }: ParquetLibrary): Promise<Compress
     LZ4: unlessEmpty(decompressLz4),
     LZ4_RAW: unlessEmpty(decompressLz4Raw),
   };
+}
+
+function snappyLengthOf(bytes: Uint8Array): number {
+  let length = 0;
+  for (let at = 0; at === 0 || (at < 5 && bytes[at - 1]! >= 0x80); at += 1)
+    length += (bytes[at]! & 0x7f) * 0x80 ** at;
+  return length;
 }
 
 /** @throws `Error` for a row group that cannot be what the footer says: its rows would be lost, or never end. */

@@ -10,7 +10,7 @@ import { describeParquet, parquetBatches } from "./parquet-records.js";
 import { schemaOf } from "./parquet-schema.js";
 export const parquetReader: FormatReader<ParquetSpec> = {
   read: (spec, input, { session, warn }) =>
-    parquetBatches(spec, { ...input, keepsGoing: session.keepsGoing, warn }),
+    parquetBatches(spec, { ...input, keepsGoing: session.keepsGoing, reads: session.reads, warn }),
   look: (spec, { file, head }) => describeParquet(spec, file, head),
   bigintAdvice: tableBigintAdvice,
 };

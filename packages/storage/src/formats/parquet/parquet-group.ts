@@ -3,10 +3,14 @@
  * for a million lists, and is slower for plain columns.
  */
 import type { DecodedArray, SchemaTree } from "hyparquet";
+import type { ColumnDecoder, PageHeader } from "hyparquet/src/types.js";
+import type { StoredCells } from "../columns/table-columns.js";
+import { batchRows } from "../columns/table-rows.js";
+import { type FlatPage, FlatPages } from "./flat-pages.js";
 import type { ParquetFile, RowGroup } from "./parquet-file.js";
 import type { ParquetLibrary } from "./parquet-library.js";
-import { ChunkPages, type Page } from "./parquet-pages.js";
-import { isVariant, parsersOf } from "./parquet-values.js";
+import { ChunkPages, type PageDecoder, readerOf } from "./parquet-pages.js";
+import { isFlat, isVariant, parsersOf } from "./parquet-values.js";
 
 /** Row groups up to this size are read in the file's order and held as stored, so that an object store can prefetch them. */
 const groupBytesMax = 256 * 1024 * 1024;
@@ -15,8 +19,11 @@ const windowBytes = 4 * 1024 * 1024;
 
 export interface GroupColumn {
   readonly name: string;
+  /** The most rows that `take` can give. If there are none, `load` must be awaited. */
+  readonly rows: number;
+  load(): Promise<void>;
   /** Returns the values of the next `count` rows. */
-  take(count: number): Promise<ArrayLike<unknown>>;
+  take(count: number): StoredCells | Promise<StoredCells>;
 }
 
 /** Returns the named columns in the file's order: going back would discard prefetched bytes. */
@@ -27,29 +34,46 @@ export function groupColumnsOf(
 ): GroupColumn[] {
   const { library, plainSchema: root, compressors } = file;
   const readBytes = group.bytesOf(names) <= groupBytesMax ? Number.POSITIVE_INFINITY : windowBytes;
-  const pagesOf = (schemaPath: SchemaTree[]): ChunkPages => {
+  const pagesOf = <P>(
+    schemaPath: SchemaTree[],
+    decoderOf: (decoder: ColumnDecoder) => PageDecoder<P>,
+  ): ChunkPages<P> => {
     const { element, path: pathInSchema } = schemaPath.at(-1)!;
     const parsers = { ...library.DEFAULT_PARSERS, ...(schemaPath.some(isVariant) ? {} : parsersOf()) };
     const { meta, ...span } = group.chunkOf(pathInSchema);
     const encoding = { type: meta.type, codec: meta.codec, compressors, utf8: false, parsers };
-    return new ChunkPages(
-      file,
-      { pathInSchema, element, schemaPath, ...encoding },
-      { ...span, readBytes, entries: Number(meta.num_values) },
-    );
+    return new ChunkPages(file, decoderOf({ pathInSchema, element, schemaPath, ...encoding }), {
+      ...span,
+      readBytes,
+      entries: Number(meta.num_values),
+      column: pathInSchema.join("."),
+    });
   };
   const columnOf = (tree: SchemaTree): GroupColumn => {
-    const { name, repetition_type: repetition } = tree.element;
-    if (tree.children.length === 0 && repetition !== "REPEATED")
-      return new FlatColumn(name, pagesOf([root, tree]));
-    const leaves = leafPaths([root, tree]).map((path) => new NestedLeaf(library, path, pagesOf(path)));
-    const take = async (count: number): Promise<DecodedArray> => {
+    const { name } = tree.element;
+    if (isFlat(tree)) {
+      const own = file.rooms.get(name) ?? [new Int32Array(), new Int32Array()];
+      file.rooms.set(name, own);
+      return new FlatColumn(
+        name,
+        pagesOf([root, tree], (decoder) => new FlatPages(library, decoder, own)),
+      );
+    }
+    const leaves = leafPaths([root, tree]).map(
+      (path) =>
+        new NestedLeaf(
+          library,
+          path,
+          pagesOf(path, (decoder) => new NestedPages(library, decoder)),
+        ),
+    );
+    const take = async (count: number): Promise<StoredCells> => {
       const parts = new Map<string, DecodedArray>();
       for (const leaf of leaves) parts.set(leaf.name, await leaf.take(count));
       library.assembleNested(parts, tree, library.DEFAULT_PARSERS);
-      return parts.get(name)!;
+      return { values: parts.get(name)! };
     };
-    return { name, take };
+    return { name, rows: batchRows, load: async () => undefined, take };
   };
   return root.children.filter(({ element }) => names.has(element.name)).map(columnOf);
 }
@@ -59,8 +83,6 @@ function leafPaths(path: SchemaTree[]): SchemaTree[][] {
   return children.length === 0 ? [path] : children.flatMap((child) => leafPaths([...path, child]));
 }
 
-const noPage: Page = { entries: 0, values: [], definitions: [], repetitions: [] };
-
 function tooShort(): never {
   throw new Error("a column has fewer values than there are rows");
 }
@@ -68,37 +90,75 @@ function tooShort(): never {
 /** A column with one value in each row. */
 class FlatColumn implements GroupColumn {
   readonly name: string;
-  readonly #pages: ChunkPages;
-  #page = noPage;
-  #entry = 0;
-  #value = 0;
+  rows = 0;
+  readonly #pages: ChunkPages<FlatPage>;
+  #page: FlatPage | undefined;
 
-  constructor(name: string, pages: ChunkPages) {
+  constructor(name: string, pages: ChunkPages<FlatPage>) {
     this.name = name;
     this.#pages = pages;
   }
 
-  async take(count: number): Promise<unknown[]> {
-    const taken: unknown[] = [];
-    while (taken.length < count) {
-      if (this.#entry === this.#page.entries)
-        [this.#page, this.#entry, this.#value] = [(await this.#pages.next()) ?? tooShort(), 0, 0];
-      this.#append(taken, Math.min(this.#page.entries, this.#entry + count - taken.length));
-    }
-    return taken;
+  async load(): Promise<void> {
+    this.#page = (await this.#pages.next()) ?? tooShort();
+    this.rows = this.#page.indices.length;
   }
 
-  #append(taken: unknown[], end: number): void {
-    const { definitions, values } = this.#page;
-    const hasNulls = definitions.length > 0;
-    for (let entry = this.#entry; entry < end; entry += 1) {
-      if (hasNulls && definitions[entry] === 0) taken.push(null);
-      else {
-        taken.push(values[this.#value]);
-        this.#value += 1;
-      }
-    }
-    this.#entry = end;
+  take(count: number): StoredCells {
+    const { values, indices, hasNulls = false } = this.#page!;
+    const start = indices.length - this.rows;
+    this.rows -= count;
+    return { values, indices: indices.subarray(start, start + count), hasNulls };
+  }
+}
+
+interface Page {
+  /** Values, nulls and empty lists together. */
+  readonly entries: number;
+  /** Those that are not null. */
+  readonly values: DecodedArray;
+  /** How many of an entry's optional parts are there; empty if all are, in all entries. */
+  readonly definitions: number[];
+  /** The depth of the list that an entry continues, or 0 where it begins a row; empty without lists. */
+  readonly repetitions: number[];
+}
+
+const noPage: Page = { entries: 0, values: [], definitions: [], repetitions: [] };
+
+class NestedPages implements PageDecoder<Page> {
+  readonly #library: ParquetLibrary;
+  readonly #decoder: ColumnDecoder;
+  #dictionary: DecodedArray | undefined;
+
+  constructor(library: ParquetLibrary, decoder: ColumnDecoder) {
+    this.#library = library;
+    this.#decoder = decoder;
+  }
+
+  dictionary(bytes: Uint8Array, header: PageHeader): void {
+    const { data = [] } = this.#library.readPage(
+      readerOf(bytes),
+      header,
+      this.#decoder,
+      undefined,
+      undefined,
+      0,
+    );
+    this.#dictionary = this.#library.convert(data, this.#decoder);
+  }
+
+  page(bytes: Uint8Array, header: PageHeader): Page {
+    const { decompressPage, readDataPage, readDataPageV2, convertWithDictionary } = this.#library;
+    const decoder = this.#decoder;
+    const { data_page_header: first, data_page_header_v2: second, uncompressed_page_size: length } = header;
+    const data = (first ?? second)!;
+    const { dataPage, definitionLevels, repetitionLevels } =
+      first === undefined
+        ? readDataPageV2(bytes, header, decoder)
+        : readDataPage(decompressPage(bytes, length, decoder.codec, decoder.compressors), first, decoder);
+    const values = convertWithDictionary(dataPage, this.#dictionary, data.encoding, decoder);
+    const definitions = values.length < data.num_values ? (definitionLevels ?? []) : [];
+    return { entries: data.num_values, values, definitions, repetitions: repetitionLevels };
   }
 }
 
@@ -107,7 +167,7 @@ class NestedLeaf {
   readonly name: string;
   readonly #library: ParquetLibrary;
   readonly #path: SchemaTree[];
-  readonly #pages: ChunkPages;
+  readonly #pages: ChunkPages<Page>;
   /** The definition level of an entry that has a value. */
   readonly #defined: number;
   #page = noPage;
@@ -115,7 +175,7 @@ class NestedLeaf {
   #value = 0;
   #rowsLeft = 0;
 
-  constructor(library: ParquetLibrary, path: SchemaTree[], pages: ChunkPages) {
+  constructor(library: ParquetLibrary, path: SchemaTree[], pages: ChunkPages<Page>) {
     this.name = path.at(-1)!.path.join(".");
     this.#library = library;
     // The library reads an empty repeated value as null, and an empty repeated group rightly as an empty list.

@@ -1,44 +1,39 @@
 /** The pages of one column chunk of a Parquet file, each read, checked and decoded when it is asked for. */
 import { crc32 } from "node:zlib";
-import type { ColumnDecoder, DecodedArray, PageHeader } from "hyparquet/src/types.js";
+import type { PageHeader } from "hyparquet/src/types.js";
 import type { ByteSpan } from "../../bytes/input-file.js";
 import type { ParquetFile } from "./parquet-file.js";
 
-export interface Page {
-  /** Of values, nulls and empty lists together. */
-  readonly entries: number;
-  /** Those that are not null. */
-  readonly values: DecodedArray;
-  /** How many of an entry's optional parts are there; empty if all are, in all entries. */
-  readonly definitions: number[];
-  /** The depth of the list that an entry continues, or 0 where it begins a row; empty without lists. */
-  readonly repetitions: number[];
+/** Makes values of the bytes of pages, as they are stored. */
+export interface PageDecoder<Page> {
+  dictionary(bytes: Uint8Array, header: PageHeader): void;
+  page(bytes: Uint8Array, header: PageHeader): Page;
 }
 
 /** Enough for a header, unless its statistics quote long values. */
 const headerBytesUsual = 16 * 1024;
 const headerBytesMax = 16 * 1024 * 1024;
 
-export class ChunkPages {
+export class ChunkPages<Page> {
   readonly #file: ParquetFile;
-  readonly #decoder: ColumnDecoder;
+  readonly #decoder: PageDecoder<Page>;
+  readonly #column: string;
   readonly #end: number;
   readonly #readBytes: number;
   /** The position in the file behind `#held`. */
   #position: number;
   #held: Uint8Array = new Uint8Array();
-  #dictionary: DecodedArray | undefined;
-
   #entriesLeft: number;
 
   /** @param span `readBytes` is how much is read from the file at a time, `entries` how many the footer gives the chunk */
   constructor(
     file: ParquetFile,
-    decoder: ColumnDecoder,
-    span: ByteSpan & { readonly readBytes: number; readonly entries: number },
+    decoder: PageDecoder<Page>,
+    span: ByteSpan & { readonly readBytes: number; readonly entries: number; readonly column: string },
   ) {
     this.#file = file;
     this.#decoder = decoder;
+    this.#column = span.column;
     this.#position = span.start;
     this.#end = span.end;
     this.#readBytes = span.readBytes;
@@ -47,14 +42,14 @@ export class ChunkPages {
 
   /** Returns undefined after the last page. */
   async next(): Promise<Page | undefined> {
-    const { readPage, convert } = this.#file.library;
     while (this.#held.length > 0 || this.#position < this.#end) {
       const header = await this.#header();
       this.#checkCounts(header);
       const bytes = await this.#body(header);
-      if (header.type !== "DICTIONARY_PAGE") return this.#decoded(bytes, header);
-      const { data = [] } = readPage(readerOf(bytes), header, this.#decoder, undefined, undefined, 0);
-      this.#dictionary = convert(data, this.#decoder);
+      if (header.type === "DICTIONARY_PAGE") this.#decoder.dictionary(bytes, header);
+      else if (header.data_page_header ?? header.data_page_header_v2)
+        return this.#decoder.page(bytes, header);
+      else throw new Error(`a page is of the type ${header.type}`);
     }
     return undefined;
   }
@@ -77,8 +72,7 @@ export class ChunkPages {
           isUpTo(second.definition_levels_byte_length, header.compressed_page_size))) &&
       isUpTo(dictionary?.num_values ?? 0, 8 * bytes) &&
       isUpTo(bytes, Number.POSITIVE_INFINITY);
-    if (!isPossible)
-      throw new Error(`a page of the column "${this.#decoder.pathInSchema.join(".")}" has impossible counts`);
+    if (!isPossible) throw new Error(`a page of the column "${this.#column}" has impossible counts`);
     this.#entriesLeft -= entries;
   }
 
@@ -102,7 +96,7 @@ export class ChunkPages {
   async #body({ compressed_page_size: length, crc }: PageHeader): Promise<Uint8Array> {
     await this.#hold(length);
     const bytes = this.#held.subarray(0, length);
-    const column = this.#decoder.pathInSchema.join(".");
+    const column = this.#column;
     if (bytes.length !== length) throw new Error(`a page of the column "${column}" is cut`);
     if (crc !== undefined && crc32(bytes) !== crc >>> 0)
       throw new Error(`a page of the column "${column}" has a wrong checksum`);
@@ -125,23 +119,8 @@ export class ChunkPages {
       this.#held = all;
     }
   }
-
-  #decoded(bytes: Uint8Array, header: PageHeader): Page {
-    const { decompressPage, readDataPage, readDataPageV2, convertWithDictionary } = this.#file.library;
-    const decoder = this.#decoder;
-    const { data_page_header: first, data_page_header_v2: second, uncompressed_page_size: length } = header;
-    const data = first ?? second;
-    if (data === undefined) throw new Error(`a page is of the type ${header.type}`);
-    const { dataPage, definitionLevels, repetitionLevels } =
-      first === undefined
-        ? readDataPageV2(bytes, header, decoder)
-        : readDataPage(decompressPage(bytes, length, decoder.codec, decoder.compressors), first, decoder);
-    const values = convertWithDictionary(dataPage, this.#dictionary, data.encoding, decoder);
-    const definitions = values.length < data.num_values ? (definitionLevels ?? []) : [];
-    return { entries: data.num_values, values, definitions, repetitions: repetitionLevels };
-  }
 }
 
-function readerOf({ buffer, byteOffset, byteLength }: Uint8Array): { view: DataView; offset: number } {
+export function readerOf({ buffer, byteOffset, byteLength }: Uint8Array): { view: DataView; offset: number } {
   return { view: new DataView(buffer, byteOffset, byteLength), offset: 0 };
 }

@@ -4,14 +4,17 @@
  */
 
 import type { RecordBatch } from "@fanfold/dataflow";
-import type { InputRange, ParquetSpec } from "@fanfold/job";
+import type { ColumnSpec, InputRange, ParquetSpec } from "@fanfold/job";
+import type { SchemaTree } from "hyparquet";
 import type { InputFile } from "../../bytes/input-file.js";
 import { inputName } from "../../bytes/standard-input.js";
 import type { ColumnNames } from "../columns/column-names.js";
+import type { StoredCells } from "../columns/table-columns.js";
 import type { StoredColumn } from "../columns/table-rows.js";
-import { batchRows, TableRows } from "../columns/table-rows.js";
+import { TableRows } from "../columns/table-rows.js";
 import { corrupt } from "../file-errors.js";
 import type { Warn } from "../reader-warning.js";
+import { bulkConversionOf, isValidByFooter } from "./parquet-bulk.js";
 import {
   checkNotEncrypted,
   openParquet,
@@ -21,13 +24,18 @@ import {
 } from "./parquet-file.js";
 import { calendarOf, pandasRangeOf } from "./parquet-footer.js";
 import { groupColumnsOf } from "./parquet-group.js";
-import { conversionOf, hasDecimals, meaningOf } from "./parquet-values.js";
+import { conversionOf, hasDecimals, isFlat, meaningOf } from "./parquet-values.js";
+
+/** A batch of columns costs about as much as a thousand of its rows. */
+const flatBatchRows = 4096;
 
 export interface ParquetInput {
   readonly file: InputFile;
   readonly head: Buffer;
   /** Name malformed rows in the batch, and go on. */
   readonly keepsGoing: boolean;
+  /** The fields that records need. Default: all. */
+  readonly reads?: readonly string[] | undefined;
   readonly warn?: Warn | undefined;
 }
 
@@ -44,20 +52,23 @@ export async function* parquetBatches(
   const { path, start, end } = file.range;
   const opened = await openParquet(file, input.head);
   const warn: Warn = (kind, reason) => input.warn?.(kind, `${inputName(path)}: ${reason}`);
-  const { table, wanted, rowGroups } = layoutOf(opened, spec, file.range, warn);
+  const { table, wanted, rowGroups } = layoutOf(opened, spec, file.range, warn, input.reads);
   const groups = rowGroups.filter((group) => group.start >= start && group.start < end);
   file.willRead?.(groups.flatMap((group) => group.spansOf(wanted)));
+  let bytesLeft = end - start;
   for (const group of groups) {
     for await (const { data, from, to } of batchesOf(opened, group, wanted, file.range)) {
-      const valuesOf = (index: number): ArrayLike<unknown> | undefined => {
+      const cellsOf = (index: number): StoredCells => {
         const tree = opened.columns[index];
-        return tree === undefined ? rowNumbers(from, to) : data.get(tree.element.name);
+        return tree === undefined ? { values: rowNumbers(from, to) } : data.get(tree.element.name)!;
       };
-      yield { ...table.rows(valuesOf, { from, to }, input.keepsGoing), inputBytes: file.takeBytesRead() };
+      const inputBytes = Math.min(bytesLeft, file.takeBytesRead());
+      bytesLeft -= inputBytes;
+      yield table.rows(cellsOf, { from, to, inputBytes }, input.keepsGoing);
     }
   }
   // Also where no row group begins: all ranges add up to the size of the file.
-  yield { path, records: [], offsetOf: () => 0, inputBytes: file.takeBytesRead() };
+  yield { path, records: [], offsetOf: () => 0, inputBytes: bytesLeft };
 }
 
 async function* batchesOf(
@@ -66,17 +77,25 @@ async function* batchesOf(
   wanted: ReadonlySet<string>,
   range: InputRange,
 ): AsyncGenerator<{
-  readonly data: ReadonlyMap<string, ArrayLike<unknown>>;
+  readonly data: ReadonlyMap<string, StoredCells>;
   readonly from: number;
   readonly to: number;
 }> {
   try {
     const columns = groupColumnsOf(file, group, wanted);
-    for (let from = group.rowStart; from < group.rowEnd; from += batchRows) {
-      const to = Math.min(group.rowEnd, from + batchRows);
-      const data = new Map<string, ArrayLike<unknown>>();
-      for (const column of columns) data.set(column.name, await column.take(to - from));
+    for (let from = group.rowStart; from < group.rowEnd; ) {
+      let to = Math.min(group.rowEnd, from + flatBatchRows);
+      for (const column of columns) {
+        while (column.rows === 0) await column.load();
+        to = Math.min(to, from + column.rows);
+      }
+      const data = new Map<string, StoredCells>();
+      for (const column of columns) {
+        const cells = column.take(to - from);
+        data.set(column.name, cells instanceof Promise ? await cells : cells);
+      }
       yield { data, from, to };
+      from = to;
     }
   } catch (error) {
     throw corrupt(range, error);
@@ -105,12 +124,18 @@ interface Layout {
   readonly rowGroups: readonly RowGroup[];
 }
 
-function layoutOf(file: ParquetFile, spec: ParquetSpec, range: InputRange, warn: Warn): Layout {
+function layoutOf(
+  file: ParquetFile,
+  spec: ParquetSpec,
+  range: InputRange,
+  warn: Warn,
+  reads?: readonly string[],
+): Layout {
   try {
     const hasRows = file.metadata.num_rows > 0n;
     const table = new TableRows(
       spec,
-      { path: range.path, columns: storedColumnsOf(file, warn), hasRows },
+      { path: range.path, columns: storedColumnsOf(file, warn), hasRows, reads },
       warn,
     );
     const wanted = new Set(table.wanted.flatMap((index) => file.columns[index]?.element.name ?? []));
@@ -123,11 +148,30 @@ function layoutOf(file: ParquetFile, spec: ParquetSpec, range: InputRange, warn:
 
 function storedColumnsOf({ columns: trees, metadata }: ParquetFile, warn: Warn): readonly StoredColumn[] {
   const calendar = calendarOf(metadata, (message) => warn("calendar", message));
+  const isPlain = (tree: SchemaTree, field: ColumnSpec | undefined): boolean =>
+    isFlat(tree) &&
+    field?.elements === undefined &&
+    !(calendar.isJulian && ["date", "timestamp"].includes(meaningOf(tree.element)));
   const stored = trees.map((tree) => ({
     name: tree.element.name,
     hasDecimals: hasDecimals(tree),
     isInt64: tree.element.type === "INT64" && meaningOf(tree.element) === "plain",
     conversion: (asText: boolean) => conversionOf(tree, calendar, asText),
+    bulk: (field?: ColumnSpec) =>
+      isPlain(tree, field) ? bulkConversionOf(tree.element, field?.type) : undefined,
+    isValid: (field?: ColumnSpec) =>
+      isPlain(tree, field) &&
+      metadata.row_groups.every(({ columns }) => {
+        const chunk = columns.find(
+          ({ meta_data }) => meta_data?.path_in_schema[0] === tree.element.name,
+        )?.meta_data;
+        const mayBeNull = tree.element.repetition_type !== "REQUIRED" && chunk?.statistics?.null_count !== 0n;
+        return (
+          chunk !== undefined &&
+          !(mayBeNull && field?.isOptional === false) &&
+          isValidByFooter(tree.element, field?.type, chunk)
+        );
+      }),
   }));
   const range = pandasRangeOf(metadata);
   if (range === undefined || stored.some(({ name }) => name === range.name)) return stored;

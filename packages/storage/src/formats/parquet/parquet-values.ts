@@ -90,6 +90,16 @@ function plainElement(tree: SchemaTree): SchemaElement {
   return meaning === "plain" && readNumbers.has(word) ? element : rest;
 }
 
+/** Whether a column has one value in each row. */
+export function isFlat({ element, children }: SchemaTree): boolean {
+  return children.length === 0 && element.repetition_type !== "REPEATED";
+}
+
+/** Returns the digits that a decimal has after its point. */
+export function scaleOf({ logical_type: logical, scale = 0 }: SchemaElement): number {
+  return logical?.type === "DECIMAL" ? logical.scale : scale;
+}
+
 export function isVariant({ element }: SchemaTree): boolean {
   return element.logical_type?.type === "VARIANT";
 }
@@ -173,10 +183,10 @@ function mapConversion(keys: SchemaTree, values: SchemaTree, calendar: Calendar)
 }
 
 function leaf(element: SchemaElement, asText: boolean): Conversion {
-  const { type, scale = 0 } = element;
+  const { type } = element;
   switch (meaningOf(element)) {
     case "decimal": {
-      const digitsAfterPoint = element.logical_type?.type === "DECIMAL" ? element.logical_type.scale : scale;
+      const digitsAfterPoint = scaleOf(element);
       if (!(Math.abs(digitsAfterPoint) <= scaleMax))
         throw new Error(`the column "${element.name}" has an impossible scale`);
       return (raw) => decimalText(wholeNumberOf(raw), digitsAfterPoint);
@@ -243,7 +253,7 @@ function intervalText(bytes: Buffer): string {
   return `P${bytes.readUInt32LE(0)}M${bytes.readUInt32LE(4)}DT${bytes.readUInt32LE(8) / 1000}S`;
 }
 
-function unitOf({ type, converted_type: converted, logical_type: logical }: SchemaElement): Unit {
+export function unitOf({ type, converted_type: converted, logical_type: logical }: SchemaElement): Unit {
   if (type === "INT96") return "NANOS";
   if (logical?.type === "TIME" || logical?.type === "TIMESTAMP") return logical.unit;
   return converted?.endsWith("MICROS") === true ? "MICROS" : "MILLIS";

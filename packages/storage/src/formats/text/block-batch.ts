@@ -32,17 +32,22 @@ export interface BlockFormat {
   fallback(block: LineBlock, context: BlockContext): RecordBatch;
   /** All records of `bytes[start, end)`, by kernels. */
   make(block: RecordBlock, numberer: TextNumberer): MadeRecords;
+  /** The same records in batches of columns, if they are objects. */
+  parts?(block: RecordBlock, numberer: TextNumberer, path: string): Iterable<RecordBatch>;
 }
 
 /** Lends a numberer for as long as a split is read, and makes it only if it is needed. */
 export class ReadSession {
   /** Malformed records are to be named, and the next one to be read: for the fallback to do. */
   readonly keepsGoing: boolean;
+  /** The fields that records need. Default: all. */
+  readonly reads: readonly string[] | undefined;
   /** Asked once: the environment takes longer to answer than a kernel for a thousand records. */
   readonly areKernelsOn: boolean = areKernelsOn();
   #numberer: TextNumberer | undefined;
 
-  constructor(keepsGoing: boolean) {
+  constructor(keepsGoing: boolean, reads?: readonly string[]) {
+    this.reads = reads;
     this.keepsGoing = keepsGoing;
   }
 
@@ -137,6 +142,11 @@ class BlockBatch implements RecordBatch {
   /** Whether somebody has asked for records. */
   get isMade(): boolean {
     return this.#made !== undefined || this.#fallback !== undefined;
+  }
+
+  get inColumns(): RecordBatch["inColumns"] {
+    const { parts } = this.#format;
+    return parts && !this.#isLong ? () => parts(this.block, this.#session.get(), this.path) : undefined;
   }
 
   get records(): readonly unknown[] {

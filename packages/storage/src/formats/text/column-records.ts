@@ -1,35 +1,62 @@
-/** Makes records of the columns that a kernel has read, and of the lines that it has left to the fallback. */
+/** Makes batches of the columns that a kernel has read, and of the lines that it has left to the fallback. */
 
 import {
+  type Column,
   type ColumnReader,
   FallbackLines,
   type FieldLayout,
+  type RecordBatch,
   type RecordBlock,
+  rowsOf,
   type TextNumberer,
 } from "@fanfold/dataflow";
 import { type FieldSpec, isDateType } from "@fanfold/job";
 import { dateValue } from "../columns/date-values.js";
-import type { ColumnsMaker, ColumnValues, RecordShape } from "../columns/record-makers.js";
-import { columnsMaker } from "../columns/record-makers.js";
+import { ColumnsBatch } from "../columns/table-columns.js";
 import type { MadeRecords } from "./block-batch.js";
 
-/** Reads lines by a kernel into records. */
+const lineFeed = 10;
+const missingBigint = -(2n ** 63n);
+const timesMax = 10_000;
+
+/** Reads lines by a kernel. */
 export class ColumnRecords {
   readonly #layout: FieldLayout;
-  readonly #append: ColumnsMaker;
+  /** Records are arrays, and not objects by the names of their fields. */
+  readonly #isTuple: boolean;
+  readonly #reads: readonly string[] | undefined;
   readonly #fallbackLines: FallbackLines = new FallbackLines();
+  /** By field: the times of recent texts. */
+  readonly #times: Map<string, number>[];
   #reader: { readonly of: TextNumberer; readonly reader: ColumnReader } | undefined;
 
-  constructor(layout: FieldLayout, shape: RecordShape) {
+  /** @param reads the fields that records need; the others are only checked */
+  constructor(layout: FieldLayout, shape: "object" | "tuple", reads?: readonly string[]) {
     this.#layout = layout;
-    this.#append = columnsMaker(layout.fields, shape);
+    this.#isTuple = shape === "tuple";
+    this.#reads = reads;
+    this.#times = layout.fields.map(() => new Map());
   }
 
   read(block: RecordBlock, numberer: TextNumberer): MadeRecords {
+    let records: readonly unknown[] = [];
+    const parts: { readonly first: number; readonly batch: RecordBatch }[] = [];
+    for (const batch of this.parts(block, numberer, "")) {
+      parts.push({ first: records.length, batch });
+      const more = batch.columns === undefined ? batch.records : rowsOf(batch.columns, this.#isTuple);
+      if (records.length === 0) records = batch.columns === undefined ? [...more] : more;
+      else for (const record of more) (records as unknown[]).push(record);
+    }
+    const starts = (index: number): number => {
+      const { first, batch } = parts.findLast((part) => part.first <= index)!;
+      return batch.offsetOf(index - first) - block.offset;
+    };
+    return { records, starts };
+  }
+
+  /** The columns of each batch are valid until the next one is asked for. */
+  *parts(block: RecordBlock, numberer: TextNumberer, path: string): Generator<RecordBatch, void, undefined> {
     const reader = this.#readerOf(numberer);
-    const records: unknown[] = [];
-    /** Where in the block the records from the `first` on start. */
-    const parts: { readonly first: number; readonly startOf: (index: number) => number }[] = [];
     const from = numberer.load(block.bytes, block.start, block.end, lineFeed);
     const to = from + block.end - block.start;
     for (let at = from; at < to; ) {
@@ -37,22 +64,16 @@ export class ColumnRecords {
       const columns = this.#columns(reader, scan.records);
       if (columns !== undefined) {
         const starts = reader.starts(scan.records).slice();
-        parts.push({ first: records.length, startOf: (index) => block.start + starts[index]! - from });
-        this.#append(columns, scan.records, records);
+        const offsetOf = (index: number): number => block.offset + block.start + starts[index]! - from;
+        yield new ColumnsBatch({ path, offsetOf, inputBytes: 0 }, { count: scan.records, columns });
         at = scan.end;
         if (!scan.needsFallback) continue;
       }
       const lines = columns === undefined ? scan.records : this.#fallbackLines.next(scan.records);
       const { batch, end } = block.linesAt(block.start + at - from, lines);
-      parts.push({ first: records.length, startOf: (index) => batch.offsetOf(index) - block.offset });
-      for (const record of batch.records) records.push(record);
+      yield batch;
       at = from + end - block.start;
     }
-    const starts = (index: number): number => {
-      const part = parts.findLast(({ first }) => first <= index)!;
-      return part.startOf(index - part.first);
-    };
-    return { records, starts };
   }
 
   #readerOf(numberer: TextNumberer): ColumnReader {
@@ -63,30 +84,55 @@ export class ColumnRecords {
   }
 
   /** Returns undefined if a text is not a date. The fallback then reads these lines again, and reports the record. */
-  #columns(reader: ColumnReader, count: number): ColumnValues[] | undefined {
-    const columns = this.#layout.fields.map((field, index) => {
-      const { type } = field;
-      if (isDateType(type)) return datesOf(reader.texts(index, count), count, field);
-      if (type === "string") return reader.texts(index, count);
-      return type === "bigint" ? reader.bigints(index, count) : reader.numbers(index, count);
-    });
-    return columns.every((column) => column !== undefined) ? columns : undefined;
+  #columns(reader: ColumnReader, count: number): Column[] | undefined {
+    const columns: Column[] = [];
+    for (const [index, field] of this.#layout.fields.entries()) {
+      const { name, type } = field;
+      const isRead = this.#reads?.includes(name) ?? true;
+      if (isDateType(type)) {
+        const values = this.#timesOf(reader.texts(index, count), index);
+        if (values === undefined) return undefined;
+        if (isRead) columns.push({ name, values, holds: "times" });
+      } else if (isRead) columns.push({ name, holds: "scalars", ...scalarsOf(reader, index, count, field) });
+    }
+    return columns;
+  }
+
+  #timesOf(texts: readonly (string | undefined)[], index: number): (number | undefined)[] | undefined {
+    const known = this.#times[index]!;
+    const times: (number | undefined)[] = [];
+    for (const text of texts) {
+      let time = text === undefined ? undefined : known.get(text);
+      if (text !== undefined && time === undefined) {
+        time = dateValue(text, this.#layout.fields[index]!)?.getTime();
+        if (time === undefined) return undefined;
+        if (known.size < timesMax) known.set(text, time);
+      }
+      times.push(time);
+    }
+    return times;
   }
 }
 
-function datesOf(
-  texts: readonly (string | undefined)[],
+/** A kernel gives all types but texts and bigints as doubles, with NaN for a missing one. */
+function scalarsOf(
+  reader: ColumnReader,
+  index: number,
   count: number,
-  field: FieldSpec,
-): ColumnValues | undefined {
-  const dates: (Date | undefined)[] = [];
-  for (let index = 0; index < count; index += 1) {
-    const text = texts[index];
-    const date = text === undefined ? undefined : dateValue(text, field);
-    if (date === undefined && text !== undefined) return undefined;
-    dates.push(date);
+  { type, isOptional }: FieldSpec,
+): Pick<Column, "values" | "indices"> {
+  if (type === "string") return { values: reader.texts(index, count) };
+  if (type === "bigint") {
+    const values = reader.bigints(index, count);
+    return isOptional
+      ? { values: Array.from(values, (value) => (value === missingBigint ? undefined : value)) }
+      : { values };
   }
-  return dates;
+  const numbers = reader.numbers(index, count);
+  const values = type === "boolean" ? [false, true] : type === "int32" ? new Int32Array(numbers) : numbers;
+  if (!isOptional && type !== "boolean") return { values };
+  const indices = new Int32Array(count);
+  for (let row = 0; row < count; row++)
+    indices[row] = Number.isNaN(numbers[row]) ? values.length : type === "boolean" ? numbers[row]! : row;
+  return { values, indices };
 }
-
-const lineFeed = 10;

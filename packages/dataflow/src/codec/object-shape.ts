@@ -1,0 +1,77 @@
+/** The sequences of field names that decoded objects have had, as a tree. */
+import { generated, literalCode } from "@fanfold/job";
+
+/** Objects that are used as maps have ever new names, which must not fill the tree or make look-ups long. */
+const branchesMax = 8;
+const shapesMax = 10_000;
+const nameBytesMax = 200;
+/** A shape is compiled when so many objects have had it. */
+const objectsToCompile = 64;
+
+let shapes = 0;
+
+class Shape {
+  /** The bytes of its last name. */
+  readonly encoded: Uint8Array;
+  readonly #parent: Shape | undefined;
+  readonly #name: string;
+  /** It is in the tree. */
+  readonly #isKept: boolean;
+  readonly #branches: Shape[] = [];
+  #objects = 0;
+  #names: readonly string[] | undefined;
+  #literal: ((values: readonly unknown[]) => object) | undefined;
+
+  constructor(parent: Shape | undefined, name: string, encoded: Uint8Array | undefined) {
+    this.#parent = parent;
+    this.#name = name;
+    this.#isKept = encoded !== undefined;
+    this.encoded = encoded ?? noBytes;
+  }
+
+  /** Returns the shape with one more name, if that is known and at `start`. */
+  nextAt(bytes: Uint8Array, start: number, limit: number): Shape | undefined {
+    const branches = this.#branches;
+    for (let n = 0; n < branches.length; n++) {
+      const { encoded } = branches[n]!;
+      let same = 0;
+      while (same < encoded.length && encoded[same] === bytes[start + same]) same++;
+      if (same === encoded.length && start + same <= limit) return branches[n];
+    }
+    return undefined;
+  }
+
+  add(name: string, encoded: Uint8Array): Shape {
+    if (!this.#isKept || encoded.length > nameBytesMax) return new Shape(this, name, undefined);
+    if (++shapes > shapesMax) {
+      shapes = 0;
+      emptyShape.#branches.length = 0;
+    }
+    const shape = new Shape(this, name, Uint8Array.from(encoded));
+    if (this.#branches.unshift(shape) > (this === emptyShape ? 4 * branchesMax : branchesMax))
+      this.#branches.pop();
+    return shape;
+  }
+
+  make(values: readonly unknown[]): object {
+    if (this.#literal !== undefined) return this.#literal(values);
+    this.#names ??= this.#allNames();
+    const names = this.#names;
+    if (++this.#objects === objectsToCompile)
+      this.#literal = generated(
+        `return (values) => (${literalCode(names.map((name, n) => [name, `values[${n}]`]))});`,
+      );
+    return Object.fromEntries(names.map((name, n) => [name, values[n]]));
+  }
+
+  #allNames(): readonly string[] {
+    const names: string[] = [];
+    for (let shape: Shape = this; shape.#parent !== undefined; shape = shape.#parent) names.push(shape.#name);
+    return names.reverse();
+  }
+}
+
+const noBytes = new Uint8Array(0);
+
+export type { Shape };
+export const emptyShape: Shape = new Shape(undefined, "", noBytes);

@@ -1,0 +1,70 @@
+/** Records as columns. A reader decodes each distinct value once, and a row is made only when a step needs it. */
+import { generated, literalCode } from "@fanfold/job";
+
+export interface Column {
+  readonly name: string;
+  readonly values: ArrayLike<unknown>;
+  /** For each row: the index of its value, or one beyond the end for a missing value. Absent: row `i` has value `i`. */
+  readonly indices?: Int32Array | undefined;
+  /** `scalars` are not objects. `times` are milliseconds, of which each row gets a `Date` of its own. */
+  readonly holds: "scalars" | "times" | "any";
+  /** A missing value is `null`, and not `undefined`. */
+  readonly hasNulls?: boolean;
+}
+
+export interface ColumnBatch {
+  readonly count: number;
+  readonly columns: readonly Column[];
+}
+
+/** Returns a text that is equal for batches that the same code can read. */
+export function layoutOf({ columns }: ColumnBatch): string {
+  return JSON.stringify(
+    columns.map(({ name, indices, holds, hasNulls }) => [name, !indices, holds, hasNulls]),
+  );
+}
+
+/** Returns the code that takes apart the variable `columns`, and for each column the code of its value in row `i`. */
+export function columnsCode({ columns }: ColumnBatch): {
+  readonly head: string;
+  readonly cells: readonly string[];
+} {
+  const variables = columns.map(
+    (_, n) => `const values${n} = columns[${n}].values, indices${n} = columns[${n}].indices;`,
+  );
+  const cells = columns.map(({ indices, holds, hasNulls }, n) => {
+    const stored = `values${n}[${indices === undefined ? "i" : `indices${n}[i]`}]`;
+    const value =
+      holds === "times" ? `((time = ${stored}) === undefined ? undefined : new Date(time))` : stored;
+    return hasNulls === true ? `(${value} ?? null)` : value;
+  });
+  return { head: `${variables.join("\n")} let time;`, cells };
+}
+
+type RowsMaker = (columns: readonly Column[], count: number) => unknown[];
+
+let last: { readonly layout: string; readonly make: RowsMaker | undefined } | undefined;
+
+/** Returns the rows as objects or, with `isTuple`, as arrays. */
+export function rowsOf(batch: ColumnBatch, isTuple = false): unknown[] {
+  const { columns, count } = batch;
+  const layout = `${isTuple}${layoutOf(batch)}`;
+  if (last?.layout !== layout) {
+    const { head, cells } = columnsCode(batch);
+    const row = isTuple ? `[${cells.join()}]` : literalCode(columns.map(({ name }, n) => [name, cells[n]!]));
+    const body = `${head} const rows = []; for (let i = 0; i < count; i++) rows.push(${row}); return rows;`;
+    last = { layout, make: generated<RowsMaker>(`return (columns, count) => { ${body} };`) };
+  }
+  if (last.make !== undefined) return last.make(columns, count);
+  return Array.from({ length: count }, (_, row) =>
+    isTuple
+      ? columns.map((column) => valueAt(column, row))
+      : Object.fromEntries(columns.map((column) => [column.name, valueAt(column, row)])),
+  );
+}
+
+function valueAt({ values, indices, holds, hasNulls }: Column, row: number): unknown {
+  const value = values[indices === undefined ? row : indices[row]!];
+  if (value === undefined) return hasNulls === true ? null : undefined;
+  return holds === "times" ? new Date(value as number) : value;
+}

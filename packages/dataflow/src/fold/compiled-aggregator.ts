@@ -1,0 +1,42 @@
+import { type Aggregator, fieldCode, generated, isComposition, thrownInField } from "@fanfold/job";
+
+type AnyAggregator = Aggregator<unknown, unknown>;
+
+const methods = ["initial", "add", "finish", "save", "merge"] as const;
+
+/** Returns an aggregator of several with its loops over the parts unrolled, so that each call has one callee and can be inlined. */
+export function compiledAggregator(by: AnyAggregator): AnyAggregator {
+  if (!isComposition(by)) return by;
+  const { parts, resultOf } = by;
+  const functions = parts.map((part) => [part.of, ...methods.map((name) => methodOf(part.by, name))]);
+  const each = (code: (n: number) => string, between = ", "): string =>
+    parts.map((_, n) => code(n)).join(between);
+  const addOf = (n: number): string => {
+    const { field, of } = parts[n]!;
+    if (of !== undefined || field === undefined)
+      return `field = undefined; states[${n}] = add${n}(states[${n}], ${of ? `of${n}(value)` : "value"});`;
+    const taken = `value === null || value === undefined ? undefined : ${fieldCode("value", field)}`;
+    return `field = ${JSON.stringify(field)}; states[${n}] = add${n}(states[${n}], ${taken});`;
+  };
+  const merging = `
+    save: (states) => [${each((n) => (parts[n]!.by.save ? `save${n}(states[${n}])` : `states[${n}]`))}],
+    merge(states, saved) { ${each((n) => `states[${n}] = merge${n}(states[${n}], saved[${n}]);`, " ")} return states; },`;
+  const source = `${each((n) => `const [of${n}, ${methods.map((name) => name + n).join()}] = functions[${n}];`, " ")}
+    return {
+      initial: (room) => [${each((n) => `initial${n}(room)`)}],
+      add(states, value) {
+        let field;
+        try { ${each(addOf, "\n")} } catch (thrown) { throw thrownInField(thrown, field); }
+        return states;
+      },
+      finish: (states) => resultOf([${each((n) => `finish${n}(states[${n}])`)}]),
+      ${by.merge === undefined ? "" : merging}
+    };`;
+  return { ...by, ...generated<Partial<AnyAggregator>>(source, { functions, resultOf, thrownInField }) };
+}
+
+/** A bound function is not inlined, so only those are bound that may need it. */
+export function methodOf<N extends (typeof methods)[number]>(by: AnyAggregator, name: N): AnyAggregator[N] {
+  const method = by[name];
+  return /\bthis\b/.test(String(method)) ? ((method as () => unknown).bind(by) as AnyAggregator[N]) : method;
+}

@@ -1,0 +1,60 @@
+/** The key of a row on one side of `joinOn`. */
+import { isMissing } from "@fanfold/job";
+import type { StepOf } from "@fanfold/planner";
+import type { FieldCheck } from "../checks/field-check.js";
+import { checkOfFields } from "./named-fields.js";
+import type { RunningPlace } from "./operator.js";
+import type { Code, RowCode } from "./row-code.js";
+import { type FieldValues, flatRow, getterOf } from "./row-literal.js";
+
+export class JoinKey {
+  readonly #label: string;
+  readonly #fields: readonly string[];
+  readonly #check: FieldCheck;
+  readonly #getters: readonly ((row: FieldValues) => unknown)[];
+
+  constructor(step: StepOf<"joinOn">, side: number, at: RunningPlace) {
+    this.#label = `"${step.name}" (${side === 0 ? "left" : "right"} side)`;
+    this.#fields = side === 0 ? step.left : step.right;
+    this.#check = checkOfFields(at, this.#label, side === 0 ? step.of : step.other, this.#fields);
+    this.#getters = this.#fields.map(getterOf);
+  }
+
+  /** Returns `undefined` if a part of the key is missing. */
+  of(given: unknown): unknown {
+    const row = flatRow(given, this.#label);
+    if (this.#check.isOpen) this.#check.see(row);
+    const key = this.#getters.map((get) => keyPart(get(row)));
+    if (key.length === 1) return key[0];
+    return key.includes(undefined) ? undefined : key;
+  }
+
+  /** Returns the variable of the same. */
+  generate(row: RowCode, code: Code): string {
+    code.flat(row, this.#label, this.#check);
+    const parts = this.#fields.map((field) => code.compute(`${code.bind(keyPart)}(${row.cell(field).code})`));
+    if (parts.length === 1) return parts[0]!;
+    const lacksPart = parts.map((part) => `${part} === undefined`).join(" || ");
+    return code.compute(`${lacksPart} ? undefined : [${parts.join(", ")}]`);
+  }
+}
+
+function keyPart(value: unknown): unknown {
+  return typeof value === "bigint" ? narrowed(value) : isMissing(value) ? undefined : value;
+}
+
+/** A bigint matches the number of the same value, as integers of different widths do in SQL. */
+function narrowed(value: bigint): unknown {
+  const number = Number(value);
+  return Number.isSafeInteger(number) || (Number.isFinite(number) && BigInt(number) === value)
+    ? number
+    : value;
+}
+
+/** These bytes are in no data. */
+const unmatched = Buffer.from("9f3c5ae1740b48d2a6e8c01d57b2f964", "hex");
+
+/** Returns a key that only one side has. There are many of them, so that rows without a key do not all go to one partition. */
+export function unmatchedKey(side: number, row: number): Uint8Array {
+  return Uint8Array.of(...unmatched, side, row & 0xff);
+}

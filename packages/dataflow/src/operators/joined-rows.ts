@@ -1,0 +1,67 @@
+/** Makes the rows of `joinOn` from its two sides, which are objects, or arrays of the fields that the plan lists. */
+import { FanfoldError } from "@fanfold/job";
+import { clashOf, isFilter, type StepOf } from "@fanfold/planner";
+import type { Operator, Place } from "./operator.js";
+import { rowPusher } from "./row-code.js";
+import { ByFields, copied, type FieldSource, type RowMaker, rowMaker } from "./row-literal.js";
+
+type Step = StepOf<"joinOn">;
+type Carried = readonly (readonly string[])[];
+
+/** Stands for a side without a match. */
+export const absent = {};
+
+/** Returns the fields of each side if its rows travel as arrays. */
+export function carriedAt({ id, stage }: Place): Carried | undefined {
+  return stage.joins?.find(({ step }) => step === id)?.fields;
+}
+
+/** Returns the place of each field of the result. A key that both sides have is taken from the side `present`. */
+export function sourcesOf(carried: Carried, present: number): readonly FieldSource[] {
+  return [...new Set(carried.flat())].map((name) => {
+    const from = (carried[present]!.includes(name) ? present : 1 - present) as 0 | 1;
+    return { name, from, field: carried[from]!.indexOf(name) };
+  });
+}
+
+/** Returns a function that hands `next` the result of a left and a right row, one of which may be `undefined`. */
+export function joinedRows(step: Step, next: Operator, at: Place): (left: unknown, right: unknown) => void {
+  const carried = carriedAt(at);
+  if (carried === undefined) {
+    const merge = merger(step, at);
+    return (left, right) => next.push(merge(left, right));
+  }
+  const [withLeft, withoutLeft] = [0, 1].map((present) => rowPusher(sourcesOf(carried, present), next));
+  return (left, right) =>
+    left === undefined ? withoutLeft!(absent, right) : withLeft!(left, right ?? absent);
+}
+
+function merger(step: Step, { pipeline }: Place): RowMaker {
+  if (isFilter(step.kind)) return (left) => left as Record<string, unknown>;
+  const label = `"${step.name}"`;
+  const [leftFields = [], rightFields = []] = [step.of, step.other].map((id) => [
+    ...(pipeline.steps[id]!.schema?.keys() ?? []),
+  ]);
+  const makerOf = (left: readonly string[], right: readonly string[], isLeftAbsent = false): RowMaker => {
+    const clash = clashOf(step, left, right);
+    if (clash !== undefined)
+      throw new FanfoldError("USER_CODE_FAILED", `${label}: ${clash}`, {
+        details: { function: "map", retry: "never" },
+      });
+    const lefts = left.map((name) => copied([name], isLeftAbsent && right.includes(name) ? 1 : 0)[0]!);
+    return rowMaker([
+      ...lefts,
+      ...copied(
+        right.filter((name) => !left.includes(name)),
+        1,
+      ),
+    ]);
+  };
+  const both = new ByFields(label, (left) => new ByFields(label, (right) => makerOf(left, right)));
+  const leftOnly = new ByFields(label, (left) => makerOf(left, rightFields));
+  const rightOnly = new ByFields(label, (right) => makerOf(leftFields, right, true));
+  return (left, right) => {
+    if (right === undefined) return leftOnly.of(left)(left, absent);
+    return left === undefined ? rightOnly.of(right)(absent, right) : both.of(left).of(right)(left, right);
+  };
+}

@@ -1,0 +1,184 @@
+/**
+ * Writes one function for a run of operators. Fields are expressions in it, so a row is made only for a step that needs all of it, and a
+ * user's function gets a literal of the fields that it reads. V8 then inlines the function and allocates nothing.
+ */
+
+import { fieldCode, generated, literalCode } from "@fanfold/job";
+import { type Fields, fieldsReadBy } from "@fanfold/planner";
+import { type ColumnBatch, columnsCode } from "../columns.js";
+import { areKernelsOn } from "../kernel/kernel.js";
+import type { ColumnLoop } from "../program.js";
+import type { Operator } from "./operator.js";
+import { type FieldSource, flatRow, rowMaker, sourceCode } from "./row-literal.js";
+
+/** Later operators get a function of their own: V8 does not optimize very long ones. */
+const operatorsMax = 24;
+
+export interface Cell {
+  readonly code: string;
+  /** It is known not to be an object, so no function can modify it. */
+  readonly isScalar?: boolean;
+}
+
+/** A row in generated code: a variable, the cells of its fields, or a key and a value. */
+export class RowCode {
+  variable: string | undefined;
+  cells: ReadonlyMap<string, Cell> | undefined;
+  pair: readonly [key: string, value: RowCode] | undefined;
+
+  constructor(form: Partial<Pick<RowCode, "variable" | "cells" | "pair">>) {
+    this.variable = form.variable;
+    this.cells = form.cells;
+    this.pair = form.pair && [form.pair[0], form.pair[1].copy()];
+  }
+
+  /** Returns the same row for a block of its own, whose variables end with it. */
+  copy(): RowCode {
+    return new RowCode(this);
+  }
+
+  get isScalar(): boolean {
+    return this.cells !== undefined && [...this.cells.values()].every(({ isScalar }) => isScalar);
+  }
+
+  /** The code of the row. It may make a new object each time. */
+  get code(): string {
+    if (this.cells !== undefined) return literalCode([...this.cells].map(([name, { code }]) => [name, code]));
+    return this.pair === undefined ? this.variable! : `[${this.pair[0]}, ${this.pair[1].code}]`;
+  }
+
+  /** The row must be an object: see `Code.flat`. */
+  cell(field: string): Cell {
+    if (this.cells === undefined) return { code: fieldCode(this.variable!, field) };
+    return this.cells.get(field) ?? { code: "undefined", isScalar: true };
+  }
+}
+
+export class Code {
+  readonly #lines: string[] = [];
+  readonly #values: Record<string, unknown> = {};
+  #names = 0;
+  #operators = 0;
+
+  /** Returns a variable that holds a value of this process. */
+  bind(value: unknown): string {
+    const name = `given${this.#names++}`;
+    this.#values[name] = value;
+    return name;
+  }
+
+  /** Computes an expression here, and returns its variable. */
+  compute(expression: string): string {
+    const name = `value${this.#names++}`;
+    this.line(`let ${name} = ${expression};`);
+    return name;
+  }
+
+  line(text: string): void {
+    this.#lines.push(text);
+  }
+
+  block(head: string, body: () => void, tail = ""): void {
+    this.line(`${head} {`);
+    body();
+    this.line(`} ${tail}`);
+  }
+
+  /** Returns the variable of the whole row. Its fields are read from there from now on, because it may be modified. */
+  whole(row: RowCode): string {
+    row.variable ??= this.compute(row.code);
+    row.cells = undefined;
+    row.pair = undefined;
+    return row.variable;
+  }
+
+  /** Returns an object with at least these fields of the row. */
+  part(row: RowCode, fields: Fields): string {
+    const { cells } = row;
+    if (fields === undefined || cells === undefined) return this.whole(row);
+    return new RowCode({ cells: new Map([...cells].filter(([name]) => fields.has(name))) }).code;
+  }
+
+  /** Returns the call of a user's function with the row. */
+  call(f: (...given: never) => unknown, row: RowCode, ...more: readonly unknown[]): string {
+    const given = [this.part(row, fieldsReadBy(f)), ...more.map((value) => this.bind(value))];
+    return `${this.bind(f)}(${given.join(", ")})`;
+  }
+
+  /** Refuses a row that has no fields, and shows it to a check of its fields. */
+  flat(row: RowCode, step: string, check: { readonly isOpen: boolean }): void {
+    if (row.cells === undefined) this.line(`${this.bind(flatRow)}(${this.whole(row)}, ${this.bind(step)});`);
+    this.check(row, check);
+  }
+
+  check(row: RowCode, check: { readonly isOpen: boolean }): void {
+    if (!check.isOpen) return;
+    const name = this.bind(check);
+    this.line(`if (${name}.isOpen) ${name}.see(${row.code});`);
+  }
+
+  /** Hands the row to an operator. */
+  pass(next: Operator, row: RowCode): void {
+    if (next.generate !== undefined && this.#operators++ < operatorsMax) next.generate(row, this);
+    else if (next.pushPair !== undefined && row.pair !== undefined)
+      this.line(`${this.bind(next.pushPair)}(${row.pair[0]}, ${row.pair[1].code});`);
+    else this.line(`${this.bind(next.push)}(${row.code});`);
+  }
+
+  /** `undefined` where generating code is forbidden. */
+  toFunction<T>(parameters: string): T | undefined {
+    return generated<T>(`return (${parameters}) => {\n${this.#lines.join("\n")}\n};`, this.#values);
+  }
+}
+
+/** Returns a function that is compiled at its first call, so that code which no row reaches costs nothing. */
+function lazily(
+  write: (code: Code) => void,
+  fallback: (a: unknown, b: unknown) => void,
+): (a: unknown, b?: unknown) => void {
+  if (!areKernelsOn()) return fallback;
+  let run = (a: unknown, b: unknown): void => {
+    const code = new Code();
+    write(code);
+    run = code.toFunction<typeof run>("a, b") ?? fallback;
+    run(a, b);
+  };
+  return (a, b) => run(a, b);
+}
+
+/** Returns the operator with generated code in place of its `push`. */
+export function compiled(operator: Operator): Operator {
+  if (operator.generate === undefined) return operator;
+  const push = lazily((code) => code.pass(operator, new RowCode({ variable: "a" })), operator.push);
+  return { ...operator, push };
+}
+
+/** Returns a function that makes a row of its two arguments, and hands it to `next`. */
+export function rowPusher(sources: readonly FieldSource[], next: Operator): (a: unknown, b: unknown) => void {
+  const make = rowMaker(sources);
+  const cells = new Map(sources.map((source) => [source.name, { code: sourceCode(source) }]));
+  return lazily(
+    (code) => code.pass(next, new RowCode({ cells })),
+    (a, b) => next.push(make(a, b)),
+  );
+}
+
+/** Returns the loop that hands the rows of batches with this layout to an operator. */
+export function columnLoop(batch: ColumnBatch, operator: Operator): ColumnLoop | undefined {
+  if (!areKernelsOn()) return undefined;
+  const code = new Code();
+  const { head, cells } = columnsCode(batch);
+  code.line(head);
+  code.block("for (let i = from; i < to; i++)", () => {
+    code.line("position.index = i;");
+    const fields = batch.columns.map(({ name, holds }, n): [string, Cell] => [
+      name,
+      // All steps must get the same `Date`, in case one modifies it.
+      holds === "times"
+        ? { code: `(${code.compute("undefined")} ??= ${cells[n]})` }
+        : { code: cells[n]!, isScalar: holds === "scalars" },
+    ]);
+    code.pass(operator, new RowCode({ cells: new Map(fields) }));
+  });
+  return code.toFunction<ColumnLoop>("columns, from, to, position");
+}

@@ -1,0 +1,163 @@
+/**
+ * Finds the fields of a row that a user's function reads, and those of the row that it returns, in its syntax tree. Where the tree does not
+ * prove the answer, there is none, and the function gets whole rows.
+ */
+import { type Aggregator, partsOf } from "@fanfold/job";
+import type { UserFunction } from "./step-kind.js";
+import { type AnyNode, type FunctionNode, forEachChild, type TopFunctions, treeOf } from "./syntax-tree.js";
+
+/** Names of fields; `undefined` stands for the whole row. */
+export type Fields = ReadonlySet<string> | undefined;
+
+export function unionOf(...all: readonly Fields[]): Fields {
+  return all.includes(undefined) ? undefined : new Set(all.flatMap((fields) => [...fields!]));
+}
+
+/**
+ * Returns the fields that a function reads of its first argument, if it neither modifies it nor passes it on. With `top`, it may pass it to
+ * a function of the bundle that does neither.
+ */
+export function fieldsReadBy(f: UserFunction, top?: TopFunctions): Fields {
+  const text = Function.prototype.toString.call(f);
+  const { tree, reads } = factsOf(text);
+  return reads ?? (tree && top?.has(text) ? readsOf(tree, 0, { top, depth: 0 }) : undefined);
+}
+
+/** Returns the fields of the object literal that a function returns, if it can return nothing else. */
+export function fieldsMadeBy(f: UserFunction): readonly string[] | undefined {
+  const { tree } = factsOf(Function.prototype.toString.call(f));
+  return tree && literalOf(tree);
+}
+
+export function fieldsOfAggregators(
+  aggregators: readonly Aggregator<never, unknown>[],
+  top?: TopFunctions,
+): Fields {
+  return unionOf(
+    ...aggregators.flatMap(partsOf).map(({ field, of, by }) => {
+      if (of !== undefined) return fieldsReadBy(of, top);
+      return field !== undefined ? new Set([field]) : by.kind === "count" ? new Set<string>() : undefined;
+    }),
+  );
+}
+
+interface Facts {
+  readonly tree: FunctionNode | undefined;
+  readonly reads: Fields;
+}
+
+const known = new Map<string, Facts>();
+const knownMax = 1_000;
+
+function factsOf(text: string): Facts {
+  let facts = known.get(text);
+  if (facts !== undefined) return facts;
+  const tree = treeOf(text);
+  facts = { tree, reads: tree && readsOf(tree, 0) };
+  if (known.size >= knownMax) known.clear();
+  known.set(text, facts);
+  return facts;
+}
+
+/** Places where `row.field` is written, or is called with the row as `this`. */
+const notReads: ReadonlySet<string> = new Set([
+  "AssignmentExpression.left",
+  "AssignmentPattern.left",
+  "UpdateExpression.argument",
+  "ForInStatement.left",
+  "ForOfStatement.left",
+  "ArrayPattern.elements",
+  "RestElement.argument",
+  "CallExpression.callee",
+  "TaggedTemplateExpression.tag",
+]);
+
+/** Calls of helpers are followed this deep, which also ends a recursion. */
+const depthMax = 4;
+
+/** A variable that shadows the row counts as the row, which can only add fields or lose the answer. */
+function readsOf(
+  { params, body }: FunctionNode,
+  position: number,
+  calls?: { readonly top: TopFunctions; readonly depth: number },
+): Fields {
+  if (params.slice(0, position).some(({ type }) => type === "RestElement")) return undefined;
+  const own = params[position];
+  const row = own?.type === "Identifier" ? own.name : undefined;
+  const names = own === undefined || row !== undefined ? [] : namesIn(own);
+  const isRow = (node: AnyNode | null | undefined): boolean =>
+    node?.type === "Identifier" && node.name === row;
+  const visitCall = ({ callee, arguments: given }: Extract<AnyNode, { type: "CallExpression" }>): void => {
+    const isFollowed =
+      callee.type === "Identifier" &&
+      calls!.depth < depthMax &&
+      given.every(({ type }) => type !== "SpreadElement");
+    const helper = isFollowed ? calls!.top.named(callee.name) : undefined;
+    for (const [index, each] of given.entries()) {
+      if (!isRow(each)) visit(each, true);
+      else
+        names.push(
+          ...((helper && readsOf(helper, index, { top: calls!.top, depth: calls!.depth + 1 })) ?? [
+            undefined,
+          ]),
+        );
+    }
+  };
+  const visit = (node: AnyNode, isRead: boolean): void => {
+    if (node.type === "Identifier") {
+      if ([row, "arguments", "eval"].includes(node.name)) names.push(undefined);
+    } else if (node.type === "MemberExpression" && isRow(node.object))
+      names.push(isRead ? nameOf(node.property, node.computed) : undefined);
+    else if (node.type === "VariableDeclarator" && isRow(node.init)) {
+      names.push(...namesIn(node.id));
+      visit(node.id, true);
+    } else if (calls !== undefined && node.type === "CallExpression" && node.arguments.some(isRow))
+      visitCall(node);
+    else forEachChild(node, (child, place) => visit(child, isReadAt(node, place, isRead)));
+  };
+  for (const node of [...params.filter((param) => param !== own || row === undefined), body])
+    visit(node, true);
+  const isPlain = (name: string | undefined): name is string =>
+    name !== undefined && !(name in Object.prototype);
+  return names.every(isPlain) ? new Set(names) : undefined;
+}
+
+function isReadAt(parent: AnyNode, place: string, isParentRead: boolean): boolean {
+  if (parent.type === "ChainExpression" || parent.type === "Property") return isParentRead;
+  if (parent.type === "UnaryExpression") return parent.operator !== "delete";
+  return parent.type !== "ObjectPattern" && !notReads.has(`${parent.type}.${place}`);
+}
+
+/** Returns the fields that a pattern takes; `undefined` for each that is not known. */
+function namesIn(pattern: AnyNode): (string | undefined)[] {
+  if (pattern.type !== "ObjectPattern") return [undefined];
+  return pattern.properties.map((each) =>
+    each.type === "Property" ? nameOf(each.key, each.computed) : undefined,
+  );
+}
+
+function nameOf(key: AnyNode, isComputed: boolean): string | undefined {
+  if (key.type === "Literal") return typeof key.value === "string" ? key.value : undefined;
+  return key.type === "Identifier" && !isComputed ? key.name : undefined;
+}
+
+function literalOf({ body, generator }: FunctionNode): readonly string[] | undefined {
+  const last = body.type === "BlockStatement" ? body.body.at(-1) : undefined;
+  const result = last?.type === "ReturnStatement" && returnsIn(body) === 1 ? last.argument : body;
+  if (generator || result?.type !== "ObjectExpression") return undefined;
+  const names = result.properties.map((each) =>
+    each.type === "Property" && each.kind === "init" ? nameOf(each.key, each.computed) : undefined,
+  );
+  return names.every((name): name is string => name !== undefined && name !== "__proto__")
+    ? [...new Set(names)]
+    : undefined;
+}
+
+function returnsIn(node: AnyNode): number {
+  let count = node.type === "ReturnStatement" ? 1 : 0;
+  if (!("params" in node))
+    forEachChild(node, (child) => {
+      count += returnsIn(child);
+    });
+  return count;
+}

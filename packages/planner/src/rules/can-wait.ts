@@ -1,0 +1,25 @@
+import type { StepGraph } from "../step-graph.js";
+import { kindOf } from "../steps/known-steps.js";
+import type { Decisions } from "./rule.js";
+
+/**
+ * Whether the stage that computes the rows of a step can start later at no cost. It cannot if other steps read these rows, or those before
+ * them in the stage: they would be computed once for each.
+ */
+export function canWait(graph: StepGraph, decided: Decisions, last: number): boolean {
+  const { steps, pipeline, needed } = graph;
+  for (let id = last; graph.onlyReaderOf(id) !== undefined && !decided.folded.has(id); ) {
+    const needs = kindOf(steps[id]!).needs(steps[id]!, { id, pipeline, decided });
+    if (needs.type === "shuffle") return true;
+    if (needs.type !== "sameTask")
+      return !needed.some((other) => other !== id && isSameInput(graph, other, id));
+    id = needs.of;
+  }
+  return false;
+}
+
+/** An input with and without `withPath()` is read by one stage. */
+function isSameInput({ steps }: StepGraph, a: number, b: number): boolean {
+  const [one, other] = [steps[a]!, steps[b]!];
+  return one.type === "input" && other.type === "input" && one.source === other.source;
+}

@@ -1,0 +1,41 @@
+import { keepsUnmatched } from "../steps/join-on.js";
+import { canWait } from "./can-wait.js";
+import type { Rule } from "./rule.js";
+import { bytesOf, type Size, sizesOf } from "./sizes.js";
+
+/** A shuffle of less takes no longer than waiting for the keys. */
+const filteredBytesMin = 2 ** 20;
+/** A side that no step has filtered probably has all keys of the other one, unless it is this much smaller. */
+const smallerShare = 1 / 64;
+
+/**
+ * One side of a join reports the hashes of its keys. The other side waits for them, and does not shuffle rows that cannot have a match.
+ * This is a semi-join reduction by a Bloom filter.
+ */
+export const filterJoin: Rule = {
+  name: "filter-join",
+  apply(graph, decided) {
+    const sizes = sizesOf(graph);
+    const filters = new Map<number, number>();
+    for (const id of graph.needed) {
+      const step = graph.steps[id]!;
+      if ((step.type !== "joinOn" && step.type !== "join") || step.round !== undefined) continue;
+      const sides = [step.of, step.other];
+      if (decided.broadcasts.has(id) || sides.some((side) => decided.folded.has(side))) continue;
+      const side = [0, 1].find(
+        (side) =>
+          !keepsUnmatched(step.kind, 1 - side) &&
+          pays(sizes[sides[side]!], sizes[sides[1 - side]!]) &&
+          canWait(graph, decided, sides[1 - side]!),
+      );
+      if (side !== undefined) filters.set(id, side);
+    }
+    return { filters };
+  },
+};
+
+function pays(keys: Size | undefined, filtered: Size | undefined): boolean {
+  if (keys === undefined || filtered === undefined || filtered.most < filteredBytesMin) return false;
+  if (keys.share === 1) return keys.most <= bytesOf(filtered) * smallerShare;
+  return filtered.share === 1 ? bytesOf(keys) <= 4 * filtered.most : bytesOf(keys) <= bytesOf(filtered);
+}

@@ -1,0 +1,113 @@
+import { readerFacts } from "@fanfold/job";
+import { type Fields, fieldsMadeBy, fieldsReadBy, unionOf } from "../function-fields.js";
+import type { Step } from "../pipeline-steps.js";
+import { type Schema, schemaOf } from "../schema.js";
+import type { StepGraph } from "../step-graph.js";
+import { clashOf, isFilter, type JoinOnStep } from "../steps/join-on.js";
+import { functionsOf, kindOf } from "../steps/known-steps.js";
+import type { JoinFields, Rule } from "./rule.js";
+
+/** Each stage lists its fields in the log. */
+const fieldsMax = 200;
+const nameCharsMax = 200;
+
+/**
+ * Inputs are asked for the fields that later steps use, and joins carry only those, as arrays without names. No function is left out, so
+ * errors and counters stay the same.
+ */
+export const pruneFields: Rule = {
+  name: "prune-fields",
+  apply(graph, decided) {
+    const { steps, needed, pipeline, top } = graph;
+    const shapes = shapesOf(graph);
+    const wanted = new Map<number, Fields>(pipeline.outputs.map(({ of }) => [of, undefined]));
+    const want = (id: number, fields: Fields): void =>
+      void wanted.set(id, wanted.has(id) ? unionOf(wanted.get(id), fields) : fields);
+    const reads = new Map<number, readonly string[]>();
+    const joins = new Map<number, JoinFields>();
+    for (const id of needed.toReversed()) {
+      const step = steps[id]!;
+      const kind = kindOf(step);
+      const own = decided.stored.has(id) ? undefined : within(wanted.get(id), shapes[id]?.schema);
+      if (step.type === "joinOn") {
+        const carried = carriedBy(step, own, shapes);
+        if (carried !== undefined) joins.set(id, carried);
+        want(step.of, carried && new Set([...carried[0], ...step.left]));
+        const right = isFilter(step.kind) ? [] : carried?.[1];
+        want(step.other, right && new Set([...right, ...step.right]));
+      } else if (step.type === "input" && step.withPath) want(step.source, undefined);
+      else if (step.type === "input") {
+        const { kind: format } = pipeline.sources[step.source]!.reader;
+        const isFewer = own !== undefined && own.size < (step.schema?.size ?? Number.POSITIVE_INFINITY);
+        if (isFewer && format !== "source" && readerFacts[format].hasColumns && canList([...own]))
+          reads.set(id, [...own].sort());
+      } else
+        for (const input of kind.inputs(step))
+          want(input, kind.uses?.(step, own, { id, pipeline, decided, top }));
+    }
+    return { reads, joins };
+  },
+};
+
+/** A name that the rows lack is a mistake, whose message lists all fields, or a field that some function has added. */
+function within(fields: Fields, schema: Schema | undefined): Fields {
+  return schema === undefined || [...(fields ?? [])].every((field) => schema.has(field)) ? fields : undefined;
+}
+
+function canList(fields: readonly string[]): boolean {
+  return fields.length <= fieldsMax && fields.every(({ length }) => length <= nameCharsMax);
+}
+
+interface Shape {
+  readonly schema: Schema | undefined;
+  /** Every row has just these fields, in this order. */
+  readonly isExact: boolean;
+}
+
+/** These make new rows. */
+const makesRows: readonly Step["type"][] = ["select", "groupBy"];
+/** Their rows may differ in fields or their order. */
+const mixesRows: readonly Step["type"][] = ["union", "lastRows"];
+
+/** Unlike the schemas of the builder, these include what `map` returns. They decide no error. */
+function shapesOf({ steps, needed, pipeline, top }: StepGraph): readonly Shape[] {
+  const shapes: Shape[] = [];
+  for (const id of needed) {
+    const step = steps[id]!;
+    const made = step.type === "map" ? fieldsMadeBy(step.run) : undefined;
+    const inputs = kindOf(step)
+      .inputs(step)
+      .map((input) => shapes[input]!)
+      .slice(0, step.type === "joinOn" && isFilter(step.kind) ? 1 : undefined);
+    const schemas = inputs.map(({ schema }) => schema);
+    const schema = made ? schemaOf(made) : kindOf(step).schema?.(step, schemas, pipeline.sources);
+    const reader = step.type === "input" ? pipeline.sources[step.source]!.reader : undefined;
+    const keepsShape =
+      inputs.every(({ isExact }) => isExact) &&
+      !mixesRows.includes(step.type) &&
+      !step.hasVaryingFields &&
+      (reader === undefined || (reader.kind !== "source" && reader.folders === undefined)) &&
+      functionsOf(step).every((f) => fieldsReadBy(f, top) !== undefined);
+    const isNew = made !== undefined || makesRows.includes(step.type);
+    shapes[id] = { schema, isExact: schema !== undefined && (isNew || keepsShape) };
+  }
+  return shapes;
+}
+
+/** Returns the fields of each side that the rows of a join need; `undefined` if whole rows must travel. */
+function carriedBy(
+  step: JoinOnStep & Pick<Step, "schema">,
+  wanted: Fields,
+  shapes: readonly Shape[],
+): JoinFields | undefined {
+  const sides = isFilter(step.kind) ? [step.of] : [step.of, step.other];
+  if (sides.some((id) => shapes[id]!.schema === undefined || (wanted === undefined && !shapes[id]!.isExact)))
+    return undefined;
+  // Rows without a match lack the fields that the builder does not know.
+  if (step.kind !== "inner" && !isFilter(step.kind) && step.schema === undefined) return undefined;
+  const [left = [], right = []] = sides.map((id) => [...shapes[id]!.schema!.keys()]);
+  if (clashOf(step, left, right) !== undefined) return undefined;
+  const isWanted = (field: string): boolean => wanted?.has(field) ?? true;
+  const carried = [left.filter(isWanted), right.filter(isWanted)] as const;
+  return canList(carried.flat()) ? carried : undefined;
+}

@@ -1,0 +1,118 @@
+/** Converts the stored values of one column of a typed table (Parquet, Arrow) to those of records. */
+import type { Column, ColumnBatch, RecordBatch } from "@fanfold/dataflow";
+import { rowsOf } from "@fanfold/dataflow";
+import type { ColumnSpec } from "@fanfold/job";
+import { fieldValue } from "./declared-values.js";
+import { type Conversion, converted } from "./stored-values.js";
+
+/** The stored values of some rows. */
+export interface StoredCells {
+  readonly values: ArrayLike<unknown>;
+  /** For each row: the index of its value, or one beyond the end for null. Absent: row `i` has value `i`, which may be null. */
+  readonly indices?: Int32Array | undefined;
+  /** Whether an index may stand for null. */
+  readonly hasNulls?: boolean;
+}
+
+/** Does the work of a conversion and of the check of the declared type, on many values. */
+export interface BulkConversion {
+  readonly holds: "scalars" | "times";
+  /** Returns `undefined` if some value needs a closer look. */
+  convert(stored: ArrayLike<unknown>): ArrayLike<unknown> | undefined;
+}
+
+export class TableColumn {
+  readonly name: string;
+  /** In the file; -1 if it has no such column. */
+  readonly index: number;
+  readonly #field: ColumnSpec | undefined;
+  readonly #conversion: Conversion;
+  readonly #bulk: BulkConversion | undefined;
+  /** The page or dictionary that was converted last; no result if rows cannot share its values. */
+  #last:
+    | { readonly stored: unknown; readonly result: Pick<Column, "values" | "holds"> | undefined }
+    | undefined;
+
+  constructor(
+    { name, index, field }: { readonly name: string; readonly index: number; readonly field?: ColumnSpec },
+    conversion: Conversion,
+    bulk: BulkConversion | undefined,
+  ) {
+    this.name = name;
+    this.index = index;
+    this.#field = field;
+    this.#conversion = conversion;
+    this.#bulk = bulk;
+  }
+
+  /** Returns the column of `count` rows. `onError` is called for each row whose value is not as declared. */
+  of(cells: StoredCells, count: number, onError: (row: number, error: unknown) => void): Column {
+    const { name } = this;
+    const { values: stored, indices } = cells;
+    const isComplete =
+      this.#field?.isOptional !== false || !cells.hasNulls || !indices?.includes(stored.length);
+    const shared = indices !== undefined && isComplete ? this.#shared(stored) : undefined;
+    if (shared !== undefined) return { name, ...shared, indices, hasNulls: this.#field === undefined };
+    const values: unknown[] = [];
+    for (let row = 0; row < count; row += 1) {
+      try {
+        values.push(this.#valueOf(stored[indices === undefined ? row : indices[row]!]));
+      } catch (error) {
+        onError(row, error);
+        values.push(undefined);
+      }
+    }
+    return { name, values, holds: "any" };
+  }
+
+  #shared(stored: ArrayLike<unknown>): Pick<Column, "values" | "holds"> | undefined {
+    if (this.#last?.stored !== stored) {
+      const bulk = this.#bulk?.convert(stored);
+      const values = bulk ?? this.#scalarsOf(stored);
+      this.#last = { stored, result: values && { values, holds: bulk ? this.#bulk!.holds : "scalars" } };
+    }
+    return this.#last.result;
+  }
+
+  /** Returns `undefined` if a value is an object, of which each row needs its own, or is bad. The latter matters only if a row has it. */
+  #scalarsOf(stored: ArrayLike<unknown>): readonly unknown[] | undefined {
+    const values: unknown[] = [];
+    try {
+      for (let i = 0; i < stored.length; i += 1) {
+        const value = this.#valueOf(stored[i]);
+        if (typeof value === "object") return undefined;
+        values.push(value);
+      }
+    } catch {
+      return undefined;
+    }
+    return values;
+  }
+
+  /** @throws what is wrong with the value */
+  #valueOf(raw: unknown): unknown {
+    const value = converted(this.#conversion, raw);
+    return this.#field === undefined ? value : fieldValue(value, this.#field);
+  }
+}
+
+/** A batch whose records are made of its columns when they are asked for. */
+export class ColumnsBatch implements RecordBatch {
+  readonly path: string;
+  readonly inputBytes: number;
+  readonly columns: ColumnBatch;
+  readonly offsetOf: RecordBatch["offsetOf"];
+  #records: readonly unknown[] | undefined;
+
+  constructor({ path, inputBytes, offsetOf }: Omit<RecordBatch, "records">, columns: ColumnBatch) {
+    this.path = path;
+    this.inputBytes = inputBytes;
+    this.offsetOf = offsetOf;
+    this.columns = columns;
+  }
+
+  get records(): readonly unknown[] {
+    this.#records ??= rowsOf(this.columns);
+    return this.#records;
+  }
+}

@@ -1,0 +1,134 @@
+/** Decodes the pages of a column without lists to distinct values and an index for each row, so that a dictionary is converted only once. */
+import { textAt } from "@fanfold/dataflow";
+import type { ColumnDecoder, DataPageHeader, DecodedArray, PageHeader } from "hyparquet/src/types.js";
+import type { StoredCells } from "../columns/table-columns.js";
+import { readRuns } from "./hybrid-runs.js";
+import type { ParquetLibrary } from "./parquet-library.js";
+import type { PageDecoder } from "./parquet-pages.js";
+
+/** It is valid until the next page of its column is decoded. */
+export type FlatPage = StoredCells & { readonly indices: Int32Array };
+
+export class FlatPages implements PageDecoder<FlatPage> {
+  readonly #library: ParquetLibrary;
+  /** For values alone, without levels. */
+  readonly #decoder: ColumnDecoder;
+  readonly #isOptional: boolean;
+  readonly #rooms: Int32Array[];
+  #dictionary: DecodedArray = [];
+
+  /** @param rooms two arrays that all chunks of the column use in turn */
+  constructor(library: ParquetLibrary, decoder: ColumnDecoder, rooms: Int32Array[]) {
+    this.#rooms = rooms;
+    this.#library = library;
+    this.#decoder = { ...decoder, schemaPath: decoder.schemaPath.slice(0, 1) };
+    this.#isOptional = decoder.element.repetition_type !== "REQUIRED";
+  }
+
+  dictionary(bytes: Uint8Array, header: PageHeader): void {
+    const plain = this.#unpacked(bytes, header.uncompressed_page_size);
+    this.#dictionary = this.#values(plain, header.dictionary_page_header?.num_values ?? 0, "PLAIN");
+  }
+
+  page(bytes: Uint8Array, header: PageHeader): FlatPage {
+    const { num_values: rows, encoding } = (header.data_page_header ?? header.data_page_header_v2)!;
+    const { levels, data } = this.#partsOf(bytes, header);
+    const isThere = this.#isOptional ? this.#room(0, rows) : undefined;
+    const count = isThere === undefined ? rows : countThere(levels, isThere);
+    const isIndexed = encoding.endsWith("_DICTIONARY");
+    const values = isIndexed ? this.#dictionary : this.#values(data, count, encoding);
+    const indices = isIndexed ? this.#room(1, count) : counting(count);
+    const greatest = isIndexed ? readIndices(data, indices) : count - 1;
+    if (count > 0 && greatest >= values.length) throw new Error("a page refers to a value that it lacks");
+    if (count === rows) return { values, indices, hasNulls: false };
+    spread(indices, isThere!, values.length);
+    return { values, indices: isThere!, hasNulls: true };
+  }
+
+  /** New memory costs more than filling it, so a page takes that of the one before. */
+  #room(use: 0 | 1, length: number): Int32Array {
+    if (this.#rooms[use]!.length < length) this.#rooms[use] = new Int32Array(length);
+    return this.#rooms[use]!.subarray(0, length);
+  }
+
+  /** Version 1 of pages compresses the levels too, and has their length before them. */
+  #partsOf(
+    bytes: Uint8Array,
+    header: PageHeader,
+  ): { readonly levels: Uint8Array; readonly data: Uint8Array } {
+    const { data_page_header_v2: second, uncompressed_page_size: length } = header;
+    if (header.data_page_header !== undefined || second === undefined) {
+      const page = this.#unpacked(bytes, length);
+      const end = this.#isOptional ? 4 + bufferOf(page).readUInt32LE(0) : 0;
+      return { levels: page.subarray(4, end), data: page.subarray(end) };
+    }
+    const end = second.repetition_levels_byte_length + second.definition_levels_byte_length;
+    const data = bytes.subarray(end);
+    return {
+      levels: bytes.subarray(second.repetition_levels_byte_length, end),
+      data: second.is_compressed === false ? data : this.#unpacked(data, length - end),
+    };
+  }
+
+  #unpacked(bytes: Uint8Array, length: number): Uint8Array {
+    return this.#library.decompressPage(bytes, length, this.#decoder.codec, this.#decoder.compressors);
+  }
+
+  #values(data: Uint8Array, count: number, encoding: DataPageHeader["encoding"]): DecodedArray {
+    const decoder = this.#decoder;
+    if (count === 0) return [];
+    if (encoding === "PLAIN" && decoder.type === "BYTE_ARRAY" && decoder.element.converted_type === "UTF8")
+      return textsIn(bufferOf(data), count);
+    const { dataPage } = this.#library.readDataPage(
+      data,
+      { num_values: count, encoding } as DataPageHeader,
+      decoder,
+    );
+    return this.#library.convert(dataPage, decoder);
+  }
+}
+
+function bufferOf({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
+  return Buffer.from(buffer, byteOffset, byteLength);
+}
+
+/** Reads which rows have a value, and returns how many do. */
+function countThere(levels: Uint8Array, isThere: Int32Array): number {
+  if (readRuns(levels, 1, isThere) > 1) throw new Error("a page has an impossible level");
+  let count = 0;
+  for (let row = 0; row < isThere.length; row++) count = (count + isThere[row]!) | 0;
+  return count;
+}
+
+/** Returns the greatest index. */
+function readIndices(data: Uint8Array, into: Int32Array): number {
+  const width = data[0] ?? 0;
+  if (width > 0) return readRuns(data.subarray(1), width, into);
+  into.fill(0);
+  return 0;
+}
+
+/** Puts the index of its value in the place of each row that has one. */
+function spread(indices: Int32Array, isThere: Int32Array, missing: number): void {
+  for (let row = 0, next = 0; row < isThere.length; row++)
+    isThere[row] = isThere[row] === 0 ? missing : indices[next++]!;
+}
+
+let counted = new Int32Array(0);
+
+/** Returns 0, 1, 2 and so on. The result is shared. */
+function counting(count: number): Int32Array {
+  if (counted.length < count) counted = new Int32Array(count).map((_, index) => index);
+  return counted.subarray(0, count);
+}
+
+function textsIn(bytes: Buffer, count: number): string[] {
+  const texts: string[] = [];
+  for (let at = 0; texts.length < count; ) {
+    const end = at + 4 + bytes.readUInt32LE(at);
+    if (end > bytes.length) throw new Error("a text goes beyond its page");
+    texts.push(textAt(bytes, at + 4, end));
+    at = end;
+  }
+  return texts;
+}

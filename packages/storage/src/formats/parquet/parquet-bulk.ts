@@ -1,0 +1,175 @@
+/** Converts all values of a page or a dictionary at once, for the common pairs of stored and declared type. `parquet-values.ts` does all others. */
+import type { ColumnSpec } from "@fanfold/job";
+import type { ColumnMetaData, SchemaElement } from "hyparquet";
+import type { BulkConversion } from "../columns/table-columns.js";
+import { msPerDay } from "../columns/whole-days.js";
+import { meaningOf, scaleOf, unitOf } from "./parquet-values.js";
+
+type Declared = ColumnSpec["type"] | undefined;
+type Stored = ArrayLike<unknown>;
+
+/** The days that a `Date` holds, on either side of 1970. */
+const daysMax = 100_000_000;
+/** Higher powers of ten are not exact as doubles, so a division would round twice. */
+const scaleMax = 22;
+/** Decimals of up to this many digits are safe integers. */
+const precisionMax = 15;
+
+/** @param type `undefined` for a column that is not declared */
+export function bulkConversionOf(element: SchemaElement, type: Declared): BulkConversion | undefined {
+  const scalars = (convert: BulkConversion["convert"]): BulkConversion => ({ holds: "scalars", convert });
+  const times = (convert: BulkConversion["convert"]): BulkConversion => ({ holds: "times", convert });
+  const isNumber = type === undefined || type === "number";
+  switch (meaningOf(element)) {
+    case "text":
+      return type === undefined || type === "string" ? scalars((texts) => texts) : undefined;
+    case "decimal": {
+      const scale = scaleOf(element);
+      const divisor = Number(`1e${scale}`);
+      const fits = type === "number" && scale >= 0 && scale <= scaleMax;
+      return fits ? scalars((stored) => divided(integersOf(stored), divisor)) : undefined;
+    }
+    case "date":
+      if (type === "string") return scalars(dayTexts);
+      return type === undefined || type === "date" || type === "timestamp" ? times(dayTimes) : undefined;
+    case "timestamp": {
+      const perMs = { MILLIS: 1, MICROS: 1000, NANOS: undefined }[unitOf(element)];
+      const fits = perMs !== undefined && (type === undefined || type === "timestamp");
+      return fits ? times((stored) => millisecondsOf(integersOf(stored), perMs)) : undefined;
+    }
+    case "plain":
+      if (element.type === "FLOAT" || element.type === "DOUBLE")
+        return isNumber ? scalars((values) => values) : undefined;
+      if (element.type !== "INT32" && element.type !== "INT64") return undefined;
+      if (isNumber) return scalars(integersOf);
+      return type === "int32" ? scalars((stored) => only32(integersOf(stored))) : undefined;
+    default:
+      return undefined;
+  }
+}
+
+/** Whether the footer shows that every value of a column chunk, other than null, is one of the declared type. */
+export function isValidByFooter(
+  element: SchemaElement,
+  type: Declared,
+  { statistics }: ColumnMetaData,
+): boolean {
+  const meaning = meaningOf(element);
+  if (type === undefined && ["text", "decimal", "plain"].includes(meaning)) return true;
+  if (element.type === "BOOLEAN") return type === "boolean";
+  if (element.type === "INT64" && meaning === "plain" && type === "bigint") return true;
+  const bulk = bulkConversionOf(element, type);
+  if (bulk === undefined) return false;
+  if (meaning === "decimal") return (element.precision ?? Number.POSITIVE_INFINITY) <= precisionMax;
+  if (meaning === "text" || element.type === "FLOAT" || element.type === "DOUBLE") return true;
+  // The other conversions fail only outside some range.
+  const bounds = [statistics?.min_value, statistics?.max_value];
+  if (bounds.every((bound) => bound instanceof Date))
+    return bounds.every((bound) => !Number.isNaN(bound.getTime()));
+  if (bounds.every((bound) => typeof bound === "bigint"))
+    return (
+      bounds.every((bound) => BigInt.asIntN(64, bound) === bound) &&
+      bulk.convert(BigInt64Array.from(bounds)) !== undefined
+    );
+  return (
+    bounds.every((bound) => typeof bound === "number" && (bound | 0) === bound) &&
+    bulk.convert(Int32Array.from(bounds as number[])) !== undefined
+  );
+}
+
+type Integers = Int32Array | Float64Array;
+
+/** Returns `undefined` unless all values are safe integers. */
+function integersOf(stored: Stored): Integers | undefined {
+  if (stored instanceof Int32Array) return stored;
+  if (stored instanceof BigInt64Array) {
+    const halves = new Int32Array(stored.buffer, stored.byteOffset, 2 * stored.length);
+    return lowHalves(halves) ?? wholes(halves);
+  }
+  return Array.isArray(stored) ? ofBigEndian(stored) : undefined;
+}
+
+function only32(integers: Integers | undefined): Int32Array | undefined {
+  return integers instanceof Int32Array ? integers : undefined;
+}
+
+function lowHalves(halves: Int32Array): Int32Array | undefined {
+  const values = new Int32Array(halves.length / 2);
+  for (let i = 0; i < values.length; i++) {
+    const low = halves[2 * i]!;
+    if (halves[2 * i + 1] !== low >> 31) return undefined;
+    values[i] = low;
+  }
+  return values;
+}
+
+function wholes(halves: Int32Array): Float64Array | undefined {
+  const values = new Float64Array(halves.length / 2);
+  for (let i = 0; i < values.length; i++) {
+    const value = halves[2 * i + 1]! * 2 ** 32 + (halves[2 * i]! >>> 0);
+    if (Math.abs(value) > Number.MAX_SAFE_INTEGER) return undefined;
+    values[i] = value;
+  }
+  return values;
+}
+
+/** Decimals may be stored as the bytes of a number in two's complement. */
+function ofBigEndian(stored: readonly unknown[]): Float64Array | undefined {
+  const values = new Float64Array(stored.length);
+  for (let i = 0; i < values.length; i++) {
+    const bytes = stored[i];
+    if (!(bytes instanceof Uint8Array)) return undefined;
+    let value = bytes[0]! >= 0x80 ? -1 : 0;
+    for (let at = 0; at < bytes.length; at++) value = value * 0x100 + bytes[at]!;
+    if (!(Math.abs(value) < 2 ** 52)) return undefined;
+    values[i] = value;
+  }
+  return values;
+}
+
+function divided(integers: Integers | undefined, divisor: number): Float64Array | undefined {
+  if (integers === undefined) return undefined;
+  const values = new Float64Array(integers.length);
+  for (let i = 0; i < values.length; i++) values[i] = integers[i]! / divisor;
+  return values;
+}
+
+/** Far from 1970, a double would round the last microsecond of a day up to the next day. */
+function millisecondsOf(integers: Integers | undefined, perMs: number): Float64Array | undefined {
+  if (integers === undefined) return undefined;
+  const times = new Float64Array(integers.length);
+  for (let i = 0; i < times.length; i++) {
+    if (Math.abs(integers[i]!) >= 2 ** 51) return undefined;
+    times[i] = Math.floor(integers[i]! / perMs);
+  }
+  return times;
+}
+
+function dayTimes(days: Stored): Float64Array | undefined {
+  const times = new Float64Array(days.length);
+  for (let i = 0; i < times.length; i++) {
+    if (!(Math.abs(days[i] as number) <= daysMax)) return undefined;
+    times[i] = (days[i] as number) * msPerDay;
+  }
+  return times;
+}
+
+/** Every row group has its own dictionary of nearly the same days. */
+const textsOfDays = new Map<number, string>();
+const textsOfDaysMax = 100_000;
+
+function dayTexts(days: Stored): string[] | undefined {
+  const texts: string[] = [];
+  for (let i = 0; i < days.length; i++) {
+    const day = days[i] as number;
+    let text = textsOfDays.get(day);
+    if (text === undefined) {
+      if (!(Math.abs(day) <= daysMax)) return undefined;
+      text = new Date(day * msPerDay).toISOString().split("T")[0]!;
+      if (textsOfDays.size >= textsOfDaysMax) textsOfDays.clear();
+      textsOfDays.set(day, text);
+    }
+    texts.push(text);
+  }
+  return texts;
+}

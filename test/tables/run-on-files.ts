@@ -1,0 +1,69 @@
+/** Runs a pipeline on real files in this process, with the planner's rules and its view of the inputs in the test's hands. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import type { AnyPipeline } from "fanfold";
+import { type Compiled, compile, PlanRun, type TaskOutcome } from "../../packages/dataflow/dist/index.js";
+import { attemptSettings, MemorySinks } from "../../packages/dataflow/test/memory-ports.js";
+import { planOf, type Rule } from "../../packages/planner/dist/index.js";
+import { planSplits, taskPorts } from "../../packages/storage/dist/index.js";
+
+export interface FileRunOptions {
+  readonly rules?: readonly Rule[];
+  readonly sourceBytes?: readonly number[];
+  /** The memory for side values, tables and key filters. */
+  readonly valueBytesMax?: number | undefined;
+  readonly skipBadRecords?: number;
+}
+
+/** @param files one for each input */
+export async function runOnFiles(
+  pipeline: AnyPipeline,
+  files: readonly string[],
+  dir: string,
+  options: FileRunOptions = {},
+) {
+  const { valueBytesMax, skipBadRecords } = options;
+  const whole = compile(pipeline, {});
+  const code: Compiled = {
+    ...whole,
+    programOf: (stage, given) =>
+      whole.programOf(stage, given && { ...given, valueBytesMax: valueBytesMax ?? given.valueBytesMax }),
+  };
+  const plan = planOf(code.pipeline!, options, options.rules);
+  const splits = [];
+  for (const [source, { reader }] of code.sources.entries())
+    for (const split of await planSplits({
+      inputs: [files[source]!],
+      reader: reader as never,
+      splitBytes: undefined,
+    }))
+      splits.push({ ...split, source });
+  const root = mkdtempSync(join(dir, "run-"));
+  const outputs: Record<string, unknown[]> = Object.fromEntries(
+    code.pipeline!.outputs.map(({ name }) => [name, []]),
+  );
+  const [warnings, outcomes]: [string[], TaskOutcome[]] = [[], []];
+  const sinks = new MemorySinks();
+  const open = sinks.open.bind(sinks);
+  sinks.open = (writer, stem) => ({
+    ...open(writer, stem),
+    writeValue: (row) => void outputs[stem.slice(stem.lastIndexOf("/") + 1)]?.push(structuredClone(row)),
+  });
+  try {
+    await new PlanRun(
+      { plan, splits, partitions: 2, code },
+      {
+        attempt: (stage, task) => ({
+          ...attemptSettings(`${root}/${stage.id}`, stage.kind, task),
+          skipBadRecords,
+        }),
+        ports: (task) => ({ ...taskPorts(task), sinks }),
+        onWarning: (text) => warnings.push(text),
+        onOutcome: (_stage, _task, outcome) => outcomes.push(outcome),
+      },
+    ).all();
+  } finally {
+    rmSync(root, { recursive: true });
+  }
+  return { outputs, warnings, outcomes, plan };
+}
