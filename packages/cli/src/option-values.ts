@@ -1,5 +1,5 @@
 /** The words of a command line as numbers and names. */
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, type Resources, resourcesOf } from "@fanfold/job";
 import { InvalidArgumentError } from "commander";
 
 const unitBytes: Readonly<Record<string, number>> = {
@@ -64,6 +64,19 @@ export function collectFiles(
 ): Record<string, readonly string[]> {
   const [[name, files] = ["", ""]] = Object.entries(collectParam(text, {}));
   return { ...before, [name]: [...(before[name] ?? []), files] };
+}
+
+/** Collects resources such as `gpu=1,ssd`. `perLabel` is the amount that a label stands for. */
+export function collectResources(text: string, before: Resources | undefined, perLabel: number): Resources {
+  const entries = text.split(",").map((word) => {
+    const [name = "", ...values] = word.trim().split("=");
+    return [name, values.length === 0 ? true : values.join("=")];
+  });
+  try {
+    return { ...before, ...resourcesOf(Object.fromEntries(entries), perLabel) };
+  } catch (error) {
+    throw new InvalidArgumentError((error as Error).message);
+  }
 }
 
 /** Collects the words of an option that may be repeated. */

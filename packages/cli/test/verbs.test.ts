@@ -234,18 +234,18 @@ const plainSettings: Readonly<Record<PlainNames, true>> = {
   quiet: true,
 };
 const daemonSettings = { listen: true, dataDir: true, advertise: true } as const;
+const entrySettings = { peers: true, initialPeers: true, join: true } as const;
 const coordinatorSettings: Readonly<Record<keyof CoordinatorConfig, true>> = {
   ...daemonSettings,
+  ...entrySettings,
   id: true,
-  peers: true,
-  initialPeers: true,
   protectJobs: true,
-  join: true,
 };
 const workerSettings: Readonly<Record<keyof WorkerConfig, true>> = {
   ...daemonSettings,
   name: true,
   slots: true,
+  has: true,
   executorMemory: true,
   drainTimeout: true,
   networkShuffle: true,

@@ -5,7 +5,6 @@ import {
   type ClientResult,
   type ClusterPicture,
   type ClusterSummary,
-  type ClusterWorker,
   type CoordinatorState,
   frameBytesMax,
   type JobLogEntry,
@@ -40,6 +39,7 @@ import { ClusterChecks } from "./cluster-checks.js";
 import { newClusterId } from "./cluster-id.js";
 import { ClusterSnapshot } from "./cluster-snapshot.js";
 import { clusterView, leaderText } from "./cluster-view.js";
+import { clusterWorkers } from "./cluster-workers.js";
 import type { CoordinatorDependencies, CoordinatorOptions } from "./coordinator-options.js";
 import { Engine } from "./engine.js";
 import { Enrolment } from "./enrolment.js";
@@ -339,22 +339,15 @@ export class Coordinator implements CommandLogEvents {
       epoch: this.#engine?.epoch,
       url: this.url,
       peers: this.#replicated?.peers ?? new Map(),
-      workers: this.#describeWorkers(),
+      workers: clusterWorkers(
+        this.#workers,
+        this.#engine?.describeWorkers() ?? [],
+        this.#surroundings.clock.elapsedMs(),
+      ),
       clusterId: this.#log.clusterId,
       formerClusters: this.#log.table.formerClusters,
       statusOf: (id) => this.#network?.statusOf(id),
       problemOf: (id) => this.#network?.problemOf(id),
-    });
-  }
-
-  #describeWorkers(): ClusterWorker[] {
-    const nowMs = this.#surroundings.clock.elapsedMs();
-    const opinions = new Map(this.#engine?.describeWorkers().map((worker) => [worker.workerId, worker]));
-    return this.#workers.workers().map(({ workerId, name, slots }) => {
-      const { state = "active", quarantine = null } = opinions.get(workerId) ?? {};
-      const running = this.#workers.runningOn(workerId);
-      const phi = Math.round(100 * this.#workers.phiOf(workerId, nowMs)) / 100;
-      return { workerId, name, slots, running, state, quarantine, phi, ...this.#workers.skewOf(workerId) };
     });
   }
 

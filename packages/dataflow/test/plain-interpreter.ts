@@ -102,6 +102,7 @@ class PlainRows {
   toMap = () => new PlainValue(new Map(this.#pairs));
   write = () => this;
   persist = () => this;
+  needs = () => this;
   broadcast = () => this;
   limit = (rows: number) => new PlainRows(this.rows.slice(0, rows));
   union = (...others: PlainRows[]) => new PlainRows([this, ...others].flatMap(({ rows }) => rows));

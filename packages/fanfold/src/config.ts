@@ -49,6 +49,8 @@ export interface CoordinatorConfig extends DaemonConfig {
 export interface WorkerConfig extends DaemonConfig {
   readonly name?: string;
   readonly slots?: number | string;
+  /** Resources and labels, such as `["gpu=2", "zone=eu"]`. */
+  readonly has?: readonly string[] | string;
   readonly advertise?: string;
   readonly executorMemory?: number | string;
   readonly drainTimeout?: number | string;

@@ -23,6 +23,9 @@ export interface Reason {
     | "waitsForStage"
     | "preparing"
     | "noFreeSlot"
+    | "unmetNeed"
+    | "resourcesBusy"
+    | "maxSlots"
     | "leftToFaster"
     | "running"
     | "starting"
@@ -160,6 +163,7 @@ function waitingReason(
   const busy = Math.max(reported, Math.min(own, slots));
   const { slowWorkers } = stage;
   const tasks = `${figures.count(waiting)} ${stageLabel(stage)} ${waiting === 1 ? "task waits" : "tasks wait"}`;
+  if (stage.heldUp !== undefined) return { code: stage.heldUp.code, text: `${tasks}: ${stage.heldUp.text}` };
   if (busy < slots && slowWorkers.length > 0) {
     const slow = slowWorkers.map(({ workerId, slowness }) => `${workerId} (${slowness.toFixed(1)}×)`);
     const text = `${tasks} for faster workers; these are slow: ${slow.join(", ")}`;

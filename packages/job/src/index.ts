@@ -249,6 +249,14 @@ export {
 } from "./plan.js";
 export { quantiles } from "./quantiles.js";
 export { max, min, type Ordered, topK } from "./ranking.js";
+export {
+  labelAmount,
+  mergedResources,
+  type ResourceNeeds,
+  type Resources,
+  resourcesOf,
+  resourceText,
+} from "./resources.js";
 export { type InputRange, inputBytesOf, type Split } from "./split.js";
 export type { SchemaIssue, SchemaResult, StandardSchema } from "./standard-schema.js";
 export type { SinkTransaction, TransactionalSink } from "./transactional-sink.js";

@@ -4,6 +4,7 @@
  */
 import { reducersMax } from "./definition.js";
 import { FanfoldError } from "./fanfold-error.js";
+import { type ResourceNeeds, resourcesOf } from "./resources.js";
 
 /** How a job is run, wherever that is. */
 export interface JobOptions {
@@ -36,6 +37,12 @@ export interface JobOptions {
    * Default true.
    */
   readonly earlyFetch?: boolean;
+  /** The job's weight among the jobs of its owner, from 1 to 100: with 3, it gets three times the slots of one with 1. Default 1. */
+  readonly priority?: number;
+  /** The most tasks of the job that run at a time. Default: no limit. */
+  readonly maxSlots?: number;
+  /** The resources and labels that each task needs on a cluster, such as `{ gpu: 1, memory: "8G" }`. */
+  readonly needs?: ResourceNeeds;
   /** The folder or `s3://` path for the results of async steps with `cache`. Default: `.fanfold-cache` beside the output. */
   readonly cacheDir?: string;
 }
@@ -53,11 +60,15 @@ type Unitless<N> = N extends keyof typeof unitless ? (typeof unitless)[N] : N;
  * Job options in a settings file, which have the names of the flags: `--split-size` is `splitSize`. Sizes are bytes or texts such
  * as `"64M"`, times are seconds or texts such as `"10m"`.
  */
-export type JobSettings = { readonly [N in keyof JobOptions as Unitless<N>]?: JobOptions[N] | string };
+export type JobSettings = {
+  readonly [N in keyof JobOptions as Unitless<N>]?:
+    | (N extends "needs" ? readonly string[] : JobOptions[N])
+    | string;
+};
 
 export interface JobOption {
   /** What its flag takes: a whole number, a size, a time, a folder. A switch is on by default, and its flag turns it off. */
-  readonly kind: "n" | "bytes" | "time" | "dir" | "switch";
+  readonly kind: "n" | "bytes" | "time" | "dir" | "resources" | "switch";
   /** Default 1. */
   readonly least?: number;
   readonly most?: number;
@@ -97,6 +108,12 @@ export const jobOptions: Readonly<Record<keyof JobOptions, JobOption>> = {
     help: "how long a cluster keeps the results of a failed job, for fanfold resume (default: 24h for a pipeline, 0 for a job)",
   },
   earlyFetch: { kind: "switch", help: "start reduce tasks only when all maps are done" },
+  priority: { kind: "n", most: 100, help: "weight among your jobs on a cluster, from 1 to 100 (default: 1)" },
+  maxSlots: { kind: "n", help: "the most tasks that run at a time (default: no limit)" },
+  needs: {
+    kind: "resources",
+    help: "resource or label that each task needs on a cluster, such as gpu=1; may be repeated",
+  },
   cacheDir: {
     kind: "dir",
     help: "where async steps cache results, also s3://bucket/path (default: .fanfold-cache beside the output)",
@@ -112,11 +129,14 @@ export function settingName(option: string): string {
 export function checkedJobOptions(given: { readonly [N in keyof JobOptions]?: unknown }): JobOptions {
   const names = (Object.keys(jobOptions) as (keyof JobOptions)[]).filter((name) => given[name] !== undefined);
   for (const name of names) check(name, given[name]);
-  return Object.fromEntries(names.map((name) => [name, given[name]]));
+  return Object.fromEntries(
+    names.map((name) => [name, name === "needs" ? resourcesOf(given[name]) : given[name]]),
+  );
 }
 
 function check(name: keyof JobOptions, value: unknown): void {
   const { kind, least = 1, most = Number.MAX_SAFE_INTEGER } = jobOptions[name];
+  if (kind === "resources") return;
   if (kind === "dir") {
     if (typeof value === "string" && value !== "") return;
     throw new FanfoldError("USAGE", `${name} must be the name of a folder.`);

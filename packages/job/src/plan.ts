@@ -5,8 +5,10 @@
  *
  * Plans are kept in the log: what a stage of a plain job does not have is left out, and means what it has always meant.
  */
+
 import type { AnyJob } from "./definition.js";
 import type { ErrorReport } from "./fanfold-error.js";
+import type { Resources } from "./resources.js";
 import type { Split } from "./split.js";
 
 /** The output of one stage as another one reads it: one of its exchanges. */
@@ -109,6 +111,8 @@ export interface Stage {
   readonly values?: readonly StageRead[];
   /** The end of a round: two workers hold its output, where the job does not say otherwise, so that the loop need not begin again. */
   readonly isKeptTwice?: true;
+  /** The resources that each of its tasks needs, besides those of the job. */
+  readonly needs?: Resources;
   /** How a partition may be cut where it is much larger than others, so that several tasks read it; absent: not at all. */
   readonly cut?: PartitionPiece["by"];
   /** It calls the function of an async step, so its tasks get no backups. */

@@ -7,7 +7,7 @@ describe("the options of a job", () => {
     expect(checkedJobOptions(given)).toEqual({ reducers: 3, backups: false });
   });
 
-  it.each(Object.entries(jobOptions))(
+  it.each(Object.entries(jobOptions).filter(([, { kind }]) => kind !== "resources" && kind !== "dir"))(
     "are held to what they may be: %s",
     (name, { kind, least = 1, most }) => {
       const check = (value: unknown): JobOptions => checkedJobOptions({ [name]: value });
@@ -20,6 +20,27 @@ describe("the options of a job", () => {
       for (const value of bad) expect(() => check(value)).toThrow(`${name} must be `);
     },
   );
+
+  it("take a folder only as text", () => {
+    expect(checkedJobOptions({ cacheDir: "c" })).toEqual({ cacheDir: "c" });
+    for (const cacheDir of ["", 1]) expect(() => checkedJobOptions({ cacheDir })).toThrow("cacheDir must be");
+  });
+
+  it("take needs as amounts and labels", () => {
+    const { needs } = checkedJobOptions({ needs: { gpu: 0.5, memory: "1.5G", zone: "eu", ssd: true } });
+    expect(needs).toEqual({ gpu: 0.5, memory: 1_610_612_736, "zone=eu": 1, ssd: 1 });
+    expect(checkedJobOptions({ needs })).toEqual({ needs });
+    for (const bad of [
+      "gpu",
+      ["gpu"],
+      { gpu: 0 },
+      { gpu: "-1" },
+      { gpu: false },
+      { memory: "much" },
+      { "a b": 1 },
+    ])
+      expect(() => checkedJobOptions({ needs: bad })).toThrow(/needs must be|is not a resource/);
+  });
 
   it("are refused in words that say what would be right", () => {
     expect(() => checkedJobOptions({ memoryBytes: 5 })).toThrow(

@@ -135,6 +135,8 @@ export interface ClusterWorker {
   readonly workerId: string;
   readonly name: string;
   readonly slots: number;
+  /** Its resources and labels, as the command takes them, such as `gpu=1`. */
+  readonly has?: readonly string[];
   readonly running: number;
   /** `quarantined`: its failures look like a fault of its machine, and it gets no tasks for a while. */
   readonly state: WorkerState;
@@ -319,6 +321,7 @@ const clusterSummary = s.record<ClusterSummary>({
       workerId: s.name,
       name: s.name,
       slots: s.whole,
+      has: s.optional(s.list(s.text)),
       running: s.whole,
       state: s.oneOf(["active", "draining", "quarantined"]),
       quarantine: s.orNull(quarantine),

@@ -14,6 +14,12 @@ const stage = s.record<Stage>({
   pieces: s.optional(s.list(s.whole)),
   done: s.whole,
   share: s.amount,
+  heldUp: s.optional(
+    s.record<NonNullable<Stage["heldUp"]>>({
+      code: s.oneOf(["unmetNeed", "resourcesBusy", "maxSlots"]),
+      text: s.text,
+    }),
+  ),
   running: s.whole,
   failed: s.whole,
   lost: s.whole,

@@ -234,6 +234,7 @@ const stage: SchemaOf<Stage> = record<Stage>({
   round: optional(whole),
   within: optional(list(record<NonNullable<Stage["within"]>[number]>({ name: text, step: whole }), readsMax)),
   isKeptTwice: optional(literalTrue),
+  needs: optional(numbersByName),
   makesCalls: optional(literalTrue),
   cut: optional(oneOf(["keys", "rows"])),
 });
@@ -253,7 +254,9 @@ const furtherFolders: SchemaOf<NonNullable<JobSpec["folders"]>> = list(
 const howToRun = Object.fromEntries(
   Object.entries(jobOptions).map(([name, { kind }]) => [
     name,
-    optional<unknown>(kind === "switch" ? flag : kind === "dir" ? path : whole),
+    optional<unknown>(
+      kind === "switch" ? flag : kind === "dir" ? path : kind === "resources" ? numbersByName : whole,
+    ),
   ]),
 ) as { readonly [N in keyof JobOptions]-?: SchemaOf<Required<JobOptions>[N]> };
 
@@ -393,6 +396,7 @@ export const workerInfo: SchemaOf<WorkerInfo> = record<WorkerInfo>({
   slots: whole,
   hostId: name,
   shuffleUrl: path,
+  has: optional(numbersByName),
 });
 
 export const taskAssignment: SchemaOf<TaskAssignment> = record<TaskAssignment>({

@@ -291,7 +291,7 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
     type: s.literal("stopAttempt"),
     epoch: s.whole,
     attempt: s.attemptId,
-    reason: s.oneOf(["jobOver", "superseded", "inputsChanged", "preempted"]),
+    reason: s.oneOf(["jobOver", "superseded", "inputsChanged", "preempted", "yielded"]),
   }),
   s.record<FromCoordinator<"settleAttempt">>({
     type: s.literal("settleAttempt"),

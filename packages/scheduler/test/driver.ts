@@ -111,8 +111,15 @@ export class Driver {
     return this.send({ type: "tick", nowMs: this.nowMs });
   }
 
-  join(workerId: string, slots = 1): FakeWorker {
-    const info = { workerId, name: workerId, slots, hostId: workerId, shuffleUrl: `ws://${workerId}` };
+  join(workerId: string, slots = 1, more: Partial<WorkerInfo> = {}): FakeWorker {
+    const info = {
+      workerId,
+      name: workerId,
+      slots,
+      hostId: workerId,
+      shuffleUrl: `ws://${workerId}`,
+      ...more,
+    };
     const worker: FakeWorker = this.workers.get(workerId) ?? {
       info,
       isConnected: true,

@@ -16,6 +16,7 @@ import { Onlooker } from "./onlooker.js";
 import { Operator } from "./operator.js";
 import { outputDifference } from "./output-difference.js";
 import { ProcessEnded } from "./process-global.js";
+import { runRival } from "./rival.js";
 import { type SequentialRun, sourcesOf } from "./sequential-run.js";
 import { Trace } from "./trace.js";
 import type { UserCode } from "./user-code.js";
@@ -29,6 +30,8 @@ const stepMs = 100;
 /** Node's default. Error stacks are logged, so a test runner with longer ones must not change the course. */
 const stackFrames = 10;
 const pollMs = 100;
+/** Of the seeds with slow hosts and long tasks, the fraction with a second job. */
+const rivalShare = 0.6;
 
 export interface SeedOptions {
   readonly seed: number;
@@ -138,6 +141,8 @@ class Life {
   /** How often the user has let the failed job go on. */
   #resumed = 0;
   #jobId: string | undefined;
+  /** The fault that the second job has shown; `null` while it runs. */
+  #rivalFailure: string | null | undefined;
   #summary: JobSummary | undefined;
   /** How many snapshots of the running cluster were taken and checked. */
   pictures = 0;
@@ -160,7 +165,8 @@ class Life {
       .work(() => this.#nemesis.isOver)
       .catch((error: unknown) => world.fail(error as Error));
     this.#nemesis.begin();
-    const isOver = (): boolean => this.#summary !== undefined;
+    this.#startRival();
+    const isOver = (): boolean => this.#summary !== undefined && this.#rivalFailure !== null;
     await world.run(() => isOver() || this.#nemesis.isOver, Number.POSITIVE_INFINITY);
     this.#nemesis.heal();
     const ended = await world.run(isOver, world.nowMs + hangMs);
@@ -169,8 +175,39 @@ class Life {
     this.pictures = onlooker.pictures;
     return {
       summary: this.#summary,
-      failure: this.#judge() ?? leftovers ?? onlooker.violation ?? this.#repeatedTooMuch(),
+      failure:
+        this.#judge() ?? this.#rivalFailure ?? leftovers ?? onlooker.violation ?? this.#repeatedTooMuch(),
     };
+  }
+
+  #startRival(): void {
+    const { world } = this.#cluster;
+    const { code, spec, expected } = this.#job;
+    const chance = world.chance("rival");
+    // Short tasks end before anybody would preempt them.
+    if (this.#plan.slowEveryMs === undefined || this.#plan.taskLength < 10 || !chance.happens(rivalShare))
+      return;
+    const out = join(dirname(dirname(this.#out)), "rival");
+    const options = {
+      ...spec.options,
+      keepMs: 0,
+      priority: 1 + chance.below(3),
+      maxSlots: 1 + chance.below(6),
+    };
+    this.#rivalFailure = null;
+    this.#nemesis.blows.push([]);
+    runRival(this.#cluster, code, { ...spec, out, options }).then(
+      ({ state, error }) => {
+        const fault =
+          state === "succeeded"
+            ? outputDifference(expected.out, out)
+            : isLegitimate(error)
+              ? undefined
+              : (error?.message ?? state);
+        this.#rivalFailure = fault && `the second job went wrong: ${fault}`;
+      },
+      (error: unknown) => world.fail(error as Error),
+    );
   }
 
   /** Submits the job and asks for it until it is over, like a user who loses the connection now and then. */

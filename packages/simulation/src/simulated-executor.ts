@@ -105,7 +105,7 @@ function meansOf(host: ExecutorHost, { process, chance, exit }: ExecutorLife): E
     return job;
   };
   const timed: typeof runTask = async (options, ports) => {
-    host.onAttempt(process, basename(options.workDir).split("-").slice(-4, -2).join("/"));
+    host.onAttempt(process, basename(options.workDir).split("-").slice(0, -2).join("/"));
     const told: AttemptProgress[] = [];
     const onProgress = (progress: AttemptProgress): void => void told.push(progress);
     const own = { ...ports, calls: host.code.calls };

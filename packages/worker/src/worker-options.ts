@@ -1,6 +1,7 @@
 /** What a worker daemon is told, and what it is given to work with. */
 
 import { join } from "node:path";
+import type { Resources } from "@fanfold/job";
 import type { HostLoad } from "@fanfold/protocol";
 import type { Surroundings } from "@fanfold/transport";
 import type { OutputService } from "./daemon/output-service.js";
@@ -15,6 +16,8 @@ export interface WorkerOptions {
   readonly name: string;
   /** Attempts at a time: executor processes. */
   readonly slots: number;
+  /** Its resources and labels. Without them it takes tasks whatever they need, as in an embedded cluster. */
+  readonly has?: Resources;
   /** As `PoolOptions` has it. */
   readonly slotsAhead?: number;
   /** URLs of the coordinators. */

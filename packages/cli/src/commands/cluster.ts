@@ -38,9 +38,9 @@ function workersText({ workers }: ClusterSummary): string {
   if (workers.length === 0) return "No worker is connected. Start one: fanfold worker";
   const rows = workers.map((worker) => {
     const { workerId, slots, running, phi } = worker;
-    return [workerId, stateText(worker), `${running}/${slots}`, phi.toFixed(1)];
+    return [workerId, stateText(worker), `${running}/${slots}`, phi.toFixed(1), worker.has?.join(" ") ?? ""];
   });
-  return columns(["WORKER", "STATE", "BUSY", "PHI"], rows);
+  return columns(["WORKER", "STATE", "BUSY", "PHI", "HAS"], rows);
 }
 
 function stateText({ state, quarantine }: ClusterSummary["workers"][number]): string {

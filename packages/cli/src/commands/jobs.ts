@@ -141,6 +141,7 @@ function statusText(job: JobSummary): string {
       `  ${terminalSafe(stepName(stage)).padEnd(width)} ${stage.done}/${stage.tasks} done, ${stage.running} running, ${records} records in${setbackText(stage)}`,
     );
   }
+  for (const { heldUp } of stages) if (heldUp !== undefined) lines.push(`  waiting: ${heldUp.text}`);
   if (job.owner !== undefined) lines.push(`  owner: ${job.owner}`);
   if (job.stoppedBy !== undefined) lines.push(`  stopped by: ${job.stoppedBy}`);
   for (const warning of job.warnings ?? []) lines.push(`  warning: ${warning}`);

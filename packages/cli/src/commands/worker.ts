@@ -1,8 +1,8 @@
 /** `fanfold worker`: runs a worker until it is stopped. After a SIGTERM it first finishes its tasks. */
-import { hostname } from "node:os";
+import { hostname, totalmem } from "node:os";
 import { join, resolve } from "node:path";
 import type { NodeLog } from "@fanfold/coordinator";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, type Resources } from "@fanfold/job";
 import { RecentLines, WorkerMonitor } from "@fanfold/monitor";
 import { AddressBook, isWildcardUrl } from "@fanfold/transport";
 import {
@@ -35,6 +35,7 @@ import { hasChosenToken } from "../token-file.js";
 export interface WorkerCommandOptions extends ClusterOptions {
   readonly name?: string;
   readonly slots?: number;
+  readonly has?: Resources;
   readonly dataDir: string;
   readonly listen: { readonly host: string; readonly port: number };
   readonly networkShuffle: boolean;
@@ -116,6 +117,7 @@ async function run(options: WorkerCommandOptions, joined: Joined | undefined): P
       ...(tls?.ca === undefined ? {} : { tlsCa: tls.ca }),
       name: options.name ?? hostNameOf(),
       slots: options.slots ?? availableCores(),
+      has: { memory: Math.min(totalmem(), process.constrainedMemory() || totalmem()), ...options.has },
       dataDir,
       readsLocalSegments: !options.networkShuffle,
       env: scrubbedEnvironment(process.env, options.passEnv),

@@ -1,4 +1,5 @@
 /** Verbs for a cluster as a whole, and the daemons that it is made of. */
+import { labelAmount } from "@fanfold/job";
 import { Option } from "commander";
 import {
   collectUrls,
@@ -18,6 +19,7 @@ import {
   json,
   listenerOptions,
   option,
+  resourceOption,
   s3Endpoint,
   tlsOptions,
   tokenFile,
@@ -42,6 +44,13 @@ const newMember = ["<member>", "id=host:port of a coordinator that was started w
 
 /** How a worker runs its tasks. */
 export const taskOptions: readonly Option[] = [
+  ofWorker(
+    resourceOption(
+      "--has",
+      "resource or label that jobs can ask for, e.g. gpu=2, ssd, zone=eu; may be repeated",
+      labelAmount,
+    ),
+  ),
   ofWorker(option("--slots <n>", "tasks at a time (default: one per core)", parseWhole)),
   ofWorker(
     option("--drain-timeout <time>", "how long a draining worker may take (default: 5m)", parseDuration),

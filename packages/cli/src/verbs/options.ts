@@ -1,10 +1,11 @@
 /** Options that several verbs take. */
-import { jobOptions, outputModes, settingName } from "@fanfold/job";
+import { jobOptions, outputModes, type Resources, settingName } from "@fanfold/job";
 import { Option } from "commander";
 import {
   collectFiles,
   collectNames,
   collectParam,
+  collectResources,
   collectUrls,
   collectWord,
   parseBytes,
@@ -17,6 +18,12 @@ import { settable } from "../settings/settable.js";
 export function option(flags: string, description: string, parse?: (text: string) => unknown): Option {
   const made = new Option(flags, description);
   return parse === undefined ? made : made.argParser((text: string) => parse(text));
+}
+
+export function resourceOption(name: string, description: string, perLabel: number): Option {
+  return new Option(`${name} <resource>`, description).argParser((text, before: Resources | undefined) =>
+    collectResources(text, before, perLabel),
+  );
 }
 
 /** A switch that is off. */
@@ -107,6 +114,7 @@ const parsers: Readonly<Record<string, (text: string, least?: number) => number>
 export const howToRun: readonly Option[] = Object.entries(jobOptions).map(([name, { kind, least, help }]) => {
   const flag = settingName(name).replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
   if (kind === "dir") return settable(option(`--${flag} <dir>`, help), { isPath: true });
+  if (kind === "resources") return settable(resourceOption(`--${flag}`, help, 1));
   const parse = parsers[kind];
   if (parse === undefined) return settable(new Option(`--no-${flag}`, help));
   return settable(option(`--${flag} <${kind}>`, help, (text) => parse(text, least)));

@@ -4,10 +4,12 @@
  *
  * Nothing here computes: `plan` says what follows from what, and the planner records it.
  */
+
 import type { Aggregator, FieldOf } from "../aggregator.js";
 import type { AnyJob, OutputPair, TaskContext } from "../definition.js";
 import type { Reader, Source, Writer } from "../formats/format.js";
 import type { Key } from "../key.js";
+import type { ResourceNeeds } from "../resources.js";
 import type { StandardSchema } from "../standard-schema.js";
 import type { TransactionalSink } from "../transactional-sink.js";
 import type { AsyncOptions, BatchOptions, CallContext } from "./async-steps.js";
@@ -156,6 +158,8 @@ export interface Rows<T> extends Planned {
   sample(share: number, seed?: number): Rows<T>;
   /** Computes the rows once and stores them on the workers' disks for all later steps. They must be plain data. */
   persist(): Rows<T>;
+  /** On a cluster, computes these rows only on workers with such resources free, as in `{ gpu: 1 }`. It holds for their whole stage. */
+  needs(resources: ResourceNeeds): Rows<T>;
   /** The rows as an output of the pipeline, in this format or to this sink; without it an output is written by `jsonLines()`. */
   write(to: Writer | TransactionalSink<T>): Written<T>;
 }
@@ -167,6 +171,7 @@ export interface Keyed<K extends Key, V> extends Rows<readonly [key: K, value: V
     side?: S,
   ): Keyed<K, V>;
   persist(): Keyed<K, V>;
+  needs(resources: ResourceNeeds): Keyed<K, V>;
   /** Changes the values and leaves the keys. */
   mapValues<U, S extends Sides = NoSides>(
     f: (value: V, side: Given<S>, context: StepContext) => U,

@@ -11,6 +11,7 @@ import {
   type Key,
   type Keyed,
   type Rows,
+  resourcesOf,
   type WriterSpec,
   warningsOfPart,
 } from "@fanfold/job";
@@ -126,6 +127,11 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
 
   broadcast(): PlannedRows {
     return this.#then({ type: "hint", of: this.step, hint: "broadcast" });
+  }
+
+  needs(given: unknown): PlannedRows {
+    const resources = resourcesOf(given);
+    return this.#same({ type: "hint", of: this.step, hint: "needs", resources });
   }
 
   persist(): PlannedRows {

@@ -1,6 +1,7 @@
 /** Turns a layout into the stages that the log stores. */
 import {
   type ExchangePlace,
+  mergedResources,
   type Stage,
   type StageInput,
   type StageRead,
@@ -81,6 +82,8 @@ class StageList {
       ...(type === "limit" ? (steps.folds ?? []).map((id) => [id, head] as const) : []),
       ...(steps.broadcasts ?? []).map(({ step }) => [step, step] as const),
     ].map(([id, step]) => ({ name: nameOf(this.#graph.steps[id]!)!, step }));
+    const hints = draft.within.map((id) => this.#graph.steps[id]!).filter((step) => step.type === "hint");
+    const resources = mergedResources(hints.map((step) => step.resources));
     return {
       id: this.stages.length,
       kind: input.type === "splits" ? "map" : "reduce",
@@ -94,6 +97,7 @@ class StageList {
       ...(within.length === 0 ? {} : { within }),
       steps,
       ...(values.length === 0 ? {} : { values }),
+      ...(resources === undefined ? {} : { needs: resources }),
       ...(exchanges.length > 0 && this.#roundHeads.has(head) ? { isKeptTwice: true as const } : {}),
       ...(maySplit && needs?.type === "shuffle" ? { cut: needs.cut! } : {}),
       ...(needs?.type === "shuffle" && needs.makesCalls && !draft.isStored

@@ -1,10 +1,13 @@
+import type { Resources } from "@fanfold/job";
 import type { StepKind } from "../step-kind.js";
 
 /** Passes rows on unchanged. A rule acts on it. */
 export interface HintStep {
   readonly type: "hint";
   readonly of: number;
-  readonly hint: "broadcast" | "persist";
+  readonly hint: "broadcast" | "persist" | "needs";
+  /** Set for `needs`. */
+  readonly resources?: Resources;
 }
 
 export const hint: StepKind<HintStep> = {

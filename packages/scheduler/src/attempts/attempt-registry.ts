@@ -20,6 +20,7 @@ export class AttemptRegistry {
   readonly #outbox: Outbox;
   readonly #epoch: number;
   readonly #clock: { readonly nowMs: number };
+  readonly #runningByOwner: Map<string, number> = new Map();
   /** Slots in use by backups. */
   backupsRunning = 0;
   /** Jobs with tasks that can start now. */
@@ -34,6 +35,11 @@ export class AttemptRegistry {
     this.#clock = clock;
     this.#pool = pool;
     this.#outbox = outbox;
+  }
+
+  /** Returns the slots that all jobs of this job's owner use. */
+  runningOfOwner({ owner }: JobRun): number {
+    return this.#runningByOwner.get(owner) ?? 0;
   }
 
   /** Updates the sets above. Call it when a job's state or the readiness of its stages has changed. */
@@ -123,9 +129,9 @@ export class AttemptRegistry {
     attempt.sinceMs = this.#clock.nowMs;
   }
 
-  /** Takes the slot from an attempt that only prefetches, and lets its task wait again. */
-  preempt(attempt: AttemptRun): void {
-    this.stop(attempt, "preempted");
+  /** Takes the slot from an attempt, and lets its task wait again. That is not a failure. */
+  preempt(attempt: AttemptRun, reason: StopReason = "preempted"): void {
+    this.stop(attempt, reason);
     this.requeue(attempt.job, attempt.stage, attempt.id.task);
   }
 
@@ -210,7 +216,7 @@ export class AttemptRegistry {
       if (isBackup) this.backupsRunning += 1;
       this.#pool.occupy(attempt);
       stage.running += 1;
-      job.running += 1;
+      this.#count(job, 1);
       if (attempt.isPrefetching) this.prefetching.add(attempt);
     }
     this.review(job);
@@ -225,8 +231,16 @@ export class AttemptRegistry {
     this.prefetching.delete(attempt);
     if (attempt.stage.backups.get(attempt.id.task) === attempt) this.backupsRunning -= 1;
     attempt.stage.running -= 1;
-    attempt.job.running -= 1;
+    this.#count(attempt.job, -1);
     // It no longer has a slot, whatever happens to it next.
     attempt.hasReported = true;
+    if (attempt.job.job.spec.options.maxSlots !== undefined) this.review(attempt.job);
+  }
+
+  #count(run: JobRun, change: number): void {
+    run.running += change;
+    const running = this.runningOfOwner(run) + change;
+    if (running === 0) this.#runningByOwner.delete(run.owner);
+    else this.#runningByOwner.set(run.owner, running);
   }
 }

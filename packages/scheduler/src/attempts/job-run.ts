@@ -1,6 +1,6 @@
 /** The leader's volatile state of a job: who runs what now. A new leader rebuilds it. */
 
-import { inputBytesOf, type Split } from "@fanfold/job";
+import { inputBytesOf, mergedResources, type Split } from "@fanfold/job";
 import { textHash } from "@fanfold/placement";
 import type { AttemptId } from "../attempt-id.js";
 import { prefetchShare } from "../limits.js";
@@ -84,9 +84,29 @@ export class JobRun {
     this.stages = this.job.stages.map((stage) => new StageRun(this.job, stage));
   }
 
+  get owner(): string {
+    return this.job.spec.owner ?? "";
+  }
+
+  get weight(): number {
+    return Math.max(1, this.job.spec.options.priority ?? 1);
+  }
+
+  /** Whether it has all the slots that it may have. */
+  get isCapped(): boolean {
+    return this.running >= (this.job.spec.options.maxSlots ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** The first stage that waits without any slot, if a later one has some. */
+  get starvedStage(): StageRun | undefined {
+    const index = this.stages.findIndex((stage) => stage.running === 0 && this.canStart(stage));
+    return this.stages.findLastIndex(({ running }) => running > 0) > index ? this.stages[index] : undefined;
+  }
+
   /** Whether some task can start now. */
   get isRunnable(): boolean {
     if (this.findsInFlight > 0) return false;
+    if (this.isCapped && this.starvedStage === undefined) return false;
     return (
       !this.isRecovering && this.job.state === "running" && this.stages.some((stage) => this.canStart(stage))
     );
@@ -114,11 +134,13 @@ export class JobRun {
    * Returns whether tasks that read this stage's shuffle may start to prefetch: half of the map outputs are there,
    * the other maps run, and none waits for a slot.
    */
-  canPrefetch({ pending, table }: StageRun): boolean {
+  canPrefetch({ pending, table, needs }: StageRun): boolean {
     const { job } = this;
     const { input, after } = table.stage;
     if (pending.size === 0 || input.type !== "shuffle" || job.spec.options.earlyFetch === false) return false;
     if (this.isRecovering || job.state !== "running") return false;
+    // Scarce slots and resources are left to tasks that can make progress.
+    if (needs.length > 0 || job.spec.options.maxSlots !== undefined) return false;
     const source = this.stages[input.from]!;
     const { tasks, done, isDone } = source.table;
     if (isDone || done < tasks * prefetchShare || source.pending.size > 0 || source.lossesInFlight > 0) {
@@ -158,6 +180,10 @@ export class StageRun {
   readonly current: Map<number, AttemptRun> = new Map();
   /** Second attempts of tasks whose first one is slow. Each of these tasks is in `current` too. */
   readonly backups: Map<number, AttemptRun> = new Map();
+  /** The resources that each task takes. */
+  readonly needs: readonly (readonly [name: string, amount: number])[];
+  /** How often each task has given its slot to another job, under this leader. */
+  readonly yields: Map<number, number> = new Map();
   sizes: TaskSizes;
   readonly pace: StagePace = new StagePace();
   /** When its attempts were last checked for stragglers. */
@@ -193,6 +219,7 @@ export class StageRun {
     this.table = table;
     const isPlaceless = !readsFiles(table);
     this.doneHeard = table.done;
+    this.needs = Object.entries(mergedResources([job.spec.options.needs, table.stage.needs]) ?? {});
     this.sizes = new TaskSizes(splitSizes(job, table));
     this.pending = new PendingTasks(taskHashes(job, table), { sizes: this.sizes.bytes, isPlaceless });
     this.attempts = table.columns.attempt.slice();

@@ -7,6 +7,7 @@
 import type { AttemptRegistry } from "../attempts/attempt-registry.js";
 import type { AttemptRun, JobRun, StageRun } from "../attempts/job-run.js";
 import type { StageSurvey } from "../attempts/stage-pace.js";
+import { fits } from "../attempts/task-needs.js";
 import type { PoolWorker, WorkerPool } from "../health/worker-pool.js";
 import { backupCheckMs, backupSlotShare } from "../limits.js";
 
@@ -25,7 +26,7 @@ export class Backups {
       if (run.job.state !== "running" || run.isRecovering || run.job.spec.options.backups === false) continue;
       for (const stage of run.stages) {
         if (!this.#hasRoom) return;
-        this.#backUp(run, stage, nowMs);
+        if (!run.isCapped) this.#backUp(run, stage, nowMs);
       }
     }
   }
@@ -49,7 +50,7 @@ export class Backups {
       const worker = this.#workerFor(attempt, survey) ?? this.#clearedFor(attempt, survey);
       if (worker === undefined) continue;
       this.#registry.start(run, stage, attempt.id.task, worker);
-      if (!this.#hasRoom) return;
+      if (!this.#hasRoom || run.isCapped) return;
     }
   }
 
@@ -65,8 +66,9 @@ export class Backups {
     return undefined;
   }
 
-  #canTake(attempt: AttemptRun, { workerId }: PoolWorker, survey: StageSurvey): boolean {
-    if (workerId === attempt.workerId || survey.isSlow(workerId) || !attempt.job.access.admits(workerId))
+  #canTake(attempt: AttemptRun, worker: PoolWorker, survey: StageSurvey): boolean {
+    const { workerId } = worker;
+    if (workerId === attempt.workerId || survey.isSlow(workerId) || !fits(attempt.job, attempt.stage, worker))
       return false;
     return !attempt.stage.pending.isAvoided(attempt.id.task, workerId);
   }

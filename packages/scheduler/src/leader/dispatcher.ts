@@ -1,12 +1,14 @@
 /**
- * Assigns waiting tasks to free slots. The least loaded worker chooses first. It takes the job with the fewest
- * running attempts, so that jobs share the slots evenly and a small job does not wait behind a large one; then the
- * job's earliest ready stage; then the task that `PendingTasks` offers: close to the worker on the ring, and large
+ * Assigns waiting tasks to free slots. The least loaded worker chooses first. It takes the job that is
+ * furthest below its fair share; then the job's earliest ready stage whose resources it has free;
+ * then the task that `PendingTasks` offers: close to the worker on the ring, and large
  * ones first.
  */
 import type { AttemptRegistry } from "../attempts/attempt-registry.js";
-import type { JobRun, StageRun } from "../attempts/job-run.js";
+import type { AttemptRun, JobRun, StageRun } from "../attempts/job-run.js";
+import { fits, takerOf } from "../attempts/task-needs.js";
 import type { PoolWorker, WorkerPool } from "../health/worker-pool.js";
+import { FairShares } from "./fair-shares.js";
 import type { LeaderState } from "./leader-state.js";
 import type { Prefetcher } from "./prefetcher.js";
 import type { SlowWorkers } from "./slow-workers.js";
@@ -21,8 +23,13 @@ export class Dispatcher {
   readonly #prefetcher: Prefetcher;
   readonly #slow: SlowWorkers;
   readonly #checks: StorageChecks;
+  readonly #shares: FairShares;
+  readonly #leader: Pick<LeaderState, "runs" | "nowMs">;
 
-  constructor({ registry, pool, prefetcher, slowWorkers, storageChecks }: LeaderState) {
+  constructor(leader: LeaderState) {
+    const { registry, pool, prefetcher, slowWorkers, storageChecks } = leader;
+    this.#leader = leader;
+    this.#shares = new FairShares(registry);
     this.#checks = storageChecks;
     this.#registry = registry;
     this.#pool = pool;
@@ -36,7 +43,13 @@ export class Dispatcher {
     // A free slot may be useless: the waiting tasks have failed on its worker, or the worker is slow.
     while (this.#registry.runnable.size > 0 && this.#prefetcher.preempt((worker) => this.#wouldTake(worker)))
       this.#fillSlots();
-    if (this.#pool.isFull && this.#makeRoom()) this.#fillSlots();
+    if (this.#makeRoom()) this.#fillSlots();
+    this.#shares.rebalance(
+      this.#leader.runs,
+      this.#leader.nowMs,
+      (run, victim) => this.#canReplace(run, victim),
+      (run, workerId) => this.#startFor(run, this.#pool.get(workerId)!),
+    );
     this.#prefetcher.start();
   }
 
@@ -49,34 +62,50 @@ export class Dispatcher {
   }
 
   #startOne(worker: PoolWorker): void {
-    for (const run of this.#candidates()) {
-      if (!this.#checks.admits(run, worker.workerId)) continue;
-      for (const stage of run.stages) {
-        if (!run.canStart(stage)) continue;
-        run.sizeUp(stage);
-        const task = this.#slow.isOutdone(run, stage, worker)
-          ? this.#slow.takeShunned(run, stage, worker)
-          : stage.pending.take(run.access.takerOf(worker));
-        if (task === undefined) continue;
-        // Moves the job behind the others with equally few attempts.
-        this.#registry.runnable.delete(run);
-        this.#registry.start(run, stage, task, worker);
-        return;
-      }
+    const { runnable } = this.#registry;
+    const candidates = this.#candidates();
+    if (candidates.some((run) => this.#startFor(run, worker)) || runnable.size <= candidates.length) return;
+    // Jobs that wait for a resource must not hide those behind them.
+    for (const run of candidates) if (runnable.delete(run)) runnable.add(run);
+  }
+
+  /** Returns whether a task of the job has started. */
+  #startFor(run: JobRun, worker: PoolWorker): boolean {
+    if (run.isCapped || !this.#checks.admits(run, worker.workerId)) return false;
+    for (const stage of run.stages) {
+      if (!run.canStart(stage) || !fits(run, stage, worker)) continue;
+      run.sizeUp(stage);
+      const task = this.#slow.isOutdone(run, stage, worker)
+        ? this.#slow.takeShunned(run, stage, worker)
+        : stage.pending.take(takerOf(run, stage, worker, this.#pool));
+      if (task === undefined) continue;
+      // Moves the job behind the others with an equal claim.
+      this.#registry.runnable.delete(run);
+      this.#registry.start(run, stage, task, worker);
+      return true;
     }
+    return false;
   }
 
   /** Returns whether a waiting task would start on that worker if it had a free slot. */
   #wouldTake(worker: PoolWorker): boolean {
-    return this.#candidates().some((run) =>
-      run.stages.some(
-        (stage) =>
-          run.canStart(stage) &&
-          run.access.admits(worker.workerId) &&
-          stage.pending.hasFor(run.access.takerOf(worker)) &&
-          !this.#slow.isOutdone(run, stage, worker),
-      ),
+    return this.#candidates().some((run) => !run.isCapped && this.#hasTaskFor(run, worker));
+  }
+
+  #hasTaskFor(run: JobRun, worker: PoolWorker, freed?: AttemptRun, stages = run.stages): boolean {
+    return stages.some(
+      (stage) =>
+        run.canStart(stage) &&
+        fits(run, stage, worker, freed) &&
+        stage.pending.hasFor(takerOf(run, stage, worker, this.#pool)) &&
+        !this.#slow.isOutdone(run, stage, worker),
     );
+  }
+
+  #canReplace(run: JobRun, victim: AttemptRun, stages = run.stages): boolean {
+    const worker = this.#pool.get(victim.workerId);
+    if (worker === undefined || worker.isDraining || worker.isQuarantined) return false;
+    return this.#checks.admits(run, worker.workerId) && this.#hasTaskFor(run, worker, victim, stages);
   }
 
   #candidates(): readonly JobRun[] {
@@ -86,32 +115,44 @@ export class Dispatcher {
       candidates.push(run);
       if (candidates.length === jobsCompared) break;
     }
-    return candidates.sort((a, b) => a.running - b.running);
+    return this.#shares.ordered(candidates);
   }
 
   /**
-   * Avoids a deadlock: tasks of a late stage may use every slot while they wait for lost outputs, which then cannot
-   * be made again. So if no slot is free and no task of an earlier stage runs that must, the newest attempt that
-   * depends on it is preempted.
+   * Avoids a deadlock: tasks of a late stage may use every slot, or all that the job may have, while they wait for lost
+   * outputs, which then cannot be made again. So if an earlier stage has no slot and can get none, the newest attempt
+   * of a later one is preempted.
    */
   #makeRoom(): boolean {
+    const { isFull } = this.#pool;
     let hasMadeRoom = false;
-    for (const run of this.#registry.runnable) {
-      const starved = run.stages.find((stage) => stage.running === 0 && run.canStart(stage));
-      const victim = starved === undefined ? undefined : newestAfter(run, starved);
+    for (const run of [...this.#registry.runnable]) {
+      const starved = run.starvedStage;
+      if (starved === undefined || !(isFull || run.isCapped || starved.needs.length > 0)) continue;
+      const isOfUse = (attempt: AttemptRun): boolean =>
+        starved.needs.length === 0 || this.#canReplace(run, attempt, [starved]);
+      const victim = newestAfter(run, starved, isOfUse);
       if (victim === undefined) continue;
-      this.#registry.stop(victim, "preempted");
-      this.#registry.requeue(run, victim.stage, victim.id.task);
+      this.#registry.preempt(victim);
       hasMadeRoom = true;
+      // Another job might take the freed resource, again and again.
+      if (starved.needs.length > 0 && this.#pool.get(victim.workerId)!.hasRoom)
+        this.#startFor(run, this.#pool.get(victim.workerId)!);
     }
     return hasMadeRoom;
   }
 }
 
-function newestAfter(run: JobRun, stage: StageRun): ReturnType<StageRun["current"]["get"]> {
+function newestAfter(
+  run: JobRun,
+  stage: StageRun,
+  isOfUse: (attempt: AttemptRun) => boolean,
+): AttemptRun | undefined {
   for (const later of run.stages.toReversed()) {
     if (later.table.stage.id <= stage.table.stage.id) return undefined;
-    const newest = [...later.current.values()].findLast((attempt) => !attempt.hasReported);
+    const newest = [...later.current.values()].findLast(
+      (attempt) => !attempt.hasReported && isOfUse(attempt),
+    );
     if (newest !== undefined) return newest;
   }
   return undefined;

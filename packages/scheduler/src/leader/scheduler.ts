@@ -10,6 +10,7 @@
  */
 
 import type { AttemptRun } from "../attempts/job-run.js";
+import { holdUpOf } from "../attempts/task-needs.js";
 import { describeWorker, type WorkerSummary } from "../health/worker-summary.js";
 import { adoptionGraceMs } from "../limits.js";
 import type { Effect } from "../messages/effect.js";
@@ -87,7 +88,14 @@ export class Scheduler {
   /** Returns `undefined` for an unknown job, also for one that was forgotten. */
   describeJob(jobId: string): JobSummary | undefined {
     const job = this.#leader.table.job(jobId);
-    return job === undefined ? undefined : describeJob(job, this.#leader.runs.get(jobId)?.stages);
+    const run = this.#leader.runs.get(jobId);
+    if (job === undefined || run === undefined) return job && describeJob(job);
+    const summary = describeJob(job, run.stages);
+    const stages = summary.stages.map((shown, id) => {
+      const heldUp = run.stages[id] && holdUpOf(run, run.stages[id], this.#leader.pool);
+      return heldUp === undefined ? shown : { ...shown, heldUp };
+    });
+    return { ...summary, stages };
   }
 
   /** Returns the connected workers and the leader's view of them. */

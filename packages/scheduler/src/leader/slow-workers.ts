@@ -9,6 +9,7 @@
  * attempts, at first from earlier stages.
  */
 import type { JobRun, StageRun } from "../attempts/job-run.js";
+import { fits, suits } from "../attempts/task-needs.js";
 import type { PoolWorker, WorkerPool } from "../health/worker-pool.js";
 import { backupCheckMs } from "../limits.js";
 
@@ -68,13 +69,16 @@ export class SlowWorkers {
    * later stages may wait for this stage.
    */
   *#otherSlots(run: JobRun, stage: StageRun): IterableIterator<{ workerId: string; slots: number }> {
-    for (const { info, running, workerId } of this.#pool.withRoom()) {
-      if (!run.access.admits(workerId)) continue;
+    for (const worker of this.#pool.withRoom()) {
+      const { info, running, workerId } = worker;
+      if (!fits(run, stage, worker)) continue;
       if (slownessOf(run, stage, workerId) === 1) yield { workerId, slots: info.slots - running.size };
     }
     for (const { current } of run.stages.slice(0, stage.table.stage.id + 1)) {
       for (const { hasReported, workerId } of current.values()) {
-        if (!hasReported && slownessOf(run, stage, workerId) === 1) yield { workerId, slots: 1 };
+        if (hasReported || (stage.needs.length > 0 && !suits(run, stage, this.#pool.get(workerId)!)))
+          continue;
+        if (slownessOf(run, stage, workerId) === 1) yield { workerId, slots: 1 };
       }
     }
   }

@@ -82,7 +82,13 @@ export interface WorkerQuarantined {
   readonly quarantine: Quarantine;
 }
 
-export type StopReason = "jobOver" | "superseded" | "inputsChanged" | "preempted";
+export type StopReason =
+  | "jobOver"
+  | "superseded"
+  | "inputsChanged"
+  | "preempted"
+  /** Another job gets the slot, as its fair share. */
+  | "yielded";
 
 export type RequestOutcome =
   /** `isNew: false`: the job existed already (same key), or the request changed nothing. */

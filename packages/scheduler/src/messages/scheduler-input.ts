@@ -1,5 +1,5 @@
 /** What the leader's scheduler is told. Whoever drives it hands inputs over one by one, in the order they came. */
-import type { CallRequest, ErrorReport, Split } from "@fanfold/job";
+import type { CallRequest, ErrorReport, Resources, Split } from "@fanfold/job";
 import type { AttemptId } from "../attempt-id.js";
 import type { Command, JobChange, ManifestSummary } from "../table/command.js";
 import type { JobSpec } from "../table/job-spec.js";
@@ -105,6 +105,8 @@ export interface WorkerInfo {
   readonly hostId: string;
   /** Where other workers fetch its segments. */
   readonly shuffleUrl: string;
+  /** Its resources and labels. Without them it meets every need. */
+  readonly has?: Resources;
 }
 
 /** A worker connected, for the first time or again: all that is believed about its attempts is replaced by `running`. */

@@ -222,9 +222,9 @@ export class WorkerDaemon {
   }
 
   #hello(): WorkerToCoordinator {
-    const { name, slots } = this.#options;
-    const shuffleUrl = this.#listener.url;
-    const worker = { workerId: this.#workerId, name, slots, hostId: this.#hostId, shuffleUrl };
+    const { name, slots, has } = this.#options;
+    const place = { hostId: this.#hostId, shuffleUrl: this.#listener.url };
+    const worker = { workerId: this.#workerId, name, slots, ...place, ...(has && { has }) };
     const running = states.runningAttempts(this.#live, this.#unsettled, (key) => this.#inputs.isWaiting(key));
     this.#announced = running;
     return { type: "workerHello", protocolVersion, worker, running, ...this.#folders.held() };
@@ -257,7 +257,7 @@ export class WorkerDaemon {
         this.#assign(order.assignment, order.segmentsToken);
         return;
       case "stopAttempt":
-        return void this.#stop(order.attempt);
+        return void this.#stop(order.attempt, order.reason === "yielded");
       case "settleAttempt":
         return void this.#settle(order.attempt, order.hasWon);
       case "leaseCalls":
@@ -419,12 +419,12 @@ export class WorkerDaemon {
     this.#tidyUp();
   }
 
-  #stop(attempt: AttemptId): void {
+  #stop(attempt: AttemptId, isUrgent = false): void {
     const key = formatAttemptId(attempt);
     const live = this.#live.get(key);
     if (live !== undefined) live.isStopping = true;
     if (this.#copying.delete(key)) this.#stopped(attempt);
-    else if (!this.#live.has(key) || !this.#pool.stop(attempt)) this.#forget(attempt);
+    else if (!this.#live.has(key) || !this.#pool.stop(attempt, isUrgent)) this.#forget(attempt);
   }
 
   /** Removes the files of an attempt that does not count. */

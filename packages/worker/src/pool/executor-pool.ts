@@ -16,6 +16,8 @@ import { StderrTail } from "./stderr-tail.js";
 export const executorPath = "/v1/executor";
 /** How long an attempt may take to stop before its executor is killed. */
 const stopGraceMs = 1_000;
+/** The same while another job waits for the slot. */
+const urgentStopGraceMs = 250;
 /** If an executor dies this many times in a row before it is ready, the machine has a problem. */
 const startFailuresMax = 5;
 /** An executor that is not ready by then is frozen or lost, and is replaced, because attempts may be waiting. */
@@ -209,7 +211,7 @@ export class ExecutorPool {
   }
 
   /** Stops an attempt that runs or waits. Returns false if it is not here. */
-  stop(attempt: AttemptId): boolean {
+  stop(attempt: AttemptId, isUrgent = false): boolean {
     const queued = this.#queue.findIndex((order) => isSameAttempt(order.assignment.attempt, attempt));
     if (queued >= 0) {
       this.#queue.splice(queued, 1);
@@ -234,7 +236,7 @@ export class ExecutorPool {
         process?.kill();
       }
     };
-    this.#dependencies.clock.after(stopGraceMs, killIfStill, true);
+    this.#dependencies.clock.after(isUrgent ? urgentStopGraceMs : stopGraceMs, killIfStill, true);
     return true;
   }
 

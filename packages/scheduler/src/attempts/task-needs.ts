@@ -1,0 +1,65 @@
+/** Decides whether a worker has the resources that the tasks of a stage need. */
+import { resourceText } from "@fanfold/job";
+import type { PoolWorker, WorkerPool } from "../health/worker-pool.js";
+import type { AttemptRun, JobRun, StageRun } from "./job-run.js";
+import type { Taker } from "./pending-tasks.js";
+
+/** Absorbs the rounding of fractions: ten tasks of 0.1 fit into 1. */
+const tolerance = 1 + 1e-9;
+
+/** Returns whether the worker could run a task of the stage if it ran nothing else. */
+export function suits(run: JobRun, stage: StageRun, worker: PoolWorker): boolean {
+  return run.access.admits(worker.workerId) && stage.needs.every((need) => has(worker, need, 0));
+}
+
+/** Returns whether the resources are free now, or would be without the attempt `freed`. It does not look at slots. */
+export function fits(run: JobRun, stage: StageRun, worker: PoolWorker, freed?: AttemptRun): boolean {
+  if (!suits(run, stage, worker)) return false;
+  return stage.needs.every((need) => {
+    let used = 0;
+    for (const attempt of worker.running.values())
+      if (attempt !== freed) used += attempt.stage.needs.find(([name]) => name === need[0])?.[1] ?? 0;
+    return has(worker, need, used);
+  });
+}
+
+/** Returns the worker as a taker of tasks. A task that has failed on it must not wait for a worker that cannot run it. */
+export function takerOf(run: JobRun, stage: StageRun, worker: PoolWorker, pool: WorkerPool): Taker {
+  if (stage.needs.length === 0) return run.access.takerOf(worker);
+  const hasOtherThan = (avoided: ReadonlySet<string>): boolean =>
+    activeIn(pool).some((other) => !avoided.has(other.workerId) && suits(run, stage, other));
+  return { workerId: worker.workerId, ranges: worker.ranges, hasOtherThan };
+}
+
+/** Says why waiting tasks cannot start although slots may be free. */
+export function holdUpOf(
+  run: JobRun,
+  stage: StageRun,
+  pool: WorkerPool,
+): { readonly code: "unmetNeed" | "resourcesBusy" | "maxSlots"; readonly text: string } | undefined {
+  if (!run.canStart(stage)) return undefined;
+  if (run.isCapped) return { code: "maxSlots", text: `the job uses all ${run.running} of its --max-slots` };
+  if (stage.needs.length === 0) return undefined;
+  const workers = activeIn(pool);
+  const able = workers.filter((worker) => stage.needs.every((need) => has(worker, need, 0)));
+  const textOf = (needs: StageRun["needs"]): string => needs.map((need) => resourceText(...need)).join(",");
+  if (able.length > 0) {
+    const isFree = able.some((worker) => worker.hasRoom && fits(run, stage, worker));
+    return isFree
+      ? undefined
+      : { code: "resourcesBusy", text: `the workers with ${textOf(stage.needs)} are busy` };
+  }
+  const unmet = stage.needs.filter((need) => !workers.some((worker) => has(worker, need, 0)));
+  const missing = textOf(unmet.length === 0 ? stage.needs : unmet);
+  return { code: "unmetNeed", text: `no worker has ${missing}; start one with --has ${missing}` };
+}
+
+function has({ info }: PoolWorker, [name, amount]: readonly [string, number], used: number): boolean {
+  return (
+    info.has === undefined || (Object.hasOwn(info.has, name) && used + amount <= info.has[name]! * tolerance)
+  );
+}
+
+function activeIn(pool: WorkerPool): PoolWorker[] {
+  return [...pool.all()].filter(({ isDraining, isQuarantined }) => !isDraining && !isQuarantined);
+}

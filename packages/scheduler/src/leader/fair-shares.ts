@@ -1,0 +1,116 @@
+/**
+ * Decides which job gets a slot, and which attempts give theirs up. Slots are shared evenly between owners, and between the jobs
+ * of one owner by their priorities (max-min fairness, in two levels).
+ *
+ * Short tasks free their slots by themselves. So a job preempts only when it has been below its share for a moment, and it takes the
+ * youngest attempts, which loses the least work. A move must leave the loser no worse off than the winner, so it is never undone.
+ * The exception is a new job without any slot. A task yields only a few times, so every job gets on.
+ */
+import type { AttemptRegistry } from "../attempts/attempt-registry.js";
+import type { AttemptRun, JobRun } from "../attempts/job-run.js";
+
+/** How long a job is below its share before it preempts. */
+const patienceMs = 250;
+const checkIntervalMs = 100;
+/** After this many preemptions, a task keeps its slot. */
+const yieldsMax = 3;
+/** With more jobs than slots, a job that has waited for less than this may take the only attempt of an older one, if that is as young. */
+const youngMs = 30_000;
+/** How many waiting jobs are looked at in one check. */
+const claimantsMax = 64;
+
+export class FairShares {
+  readonly #registry: AttemptRegistry;
+  /** Since when each job has been below its share. */
+  #shortSinceMs: ReadonlyMap<JobRun, number> = new Map();
+  #checkedMs = Number.NEGATIVE_INFINITY;
+  #waiting = 0;
+
+  constructor(registry: AttemptRegistry) {
+    this.#registry = registry;
+  }
+
+  /** Sorts jobs by their claim to the next slot. The sort is stable, so equal jobs take turns. */
+  ordered(runs: JobRun[]): JobRun[] {
+    const registry = this.#registry;
+    return runs.sort(
+      (a, b) =>
+        registry.runningOfOwner(a) - registry.runningOfOwner(b) ||
+        a.running / a.weight - b.running / b.weight,
+    );
+  }
+
+  /**
+   * Preempts for jobs that are below their share. Call it when free slots are of no use to the waiting tasks.
+   *
+   * @param canReplace whether a task of the job could start in the place of the attempt
+   * @param start starts it, when the attempt has yielded
+   */
+  rebalance(
+    all: ReadonlyMap<string, JobRun>,
+    nowMs: number,
+    canReplace: (run: JobRun, victim: AttemptRun) => boolean,
+    start: (run: JobRun, workerId: string) => void,
+  ): void {
+    const { runnable } = this.#registry;
+    const hasNewClaimant = runnable.size > this.#waiting;
+    this.#waiting = runnable.size;
+    if (!hasNewClaimant && nowMs - this.#checkedMs < checkIntervalMs) return;
+    this.#checkedMs = nowMs;
+    const shortSinceMs = new Map<JobRun, number>();
+    const holders = runnable.size === 0 ? [] : [...all.values()].filter(({ running }) => running > 0);
+    for (const run of this.ordered([...runnable]).slice(0, claimantsMax)) {
+      const sinceMs = this.#shortSinceMs.get(run) ?? nowMs;
+      for (const victim of this.#victimsFor(run, holders, nowMs)) {
+        if (!runnable.has(run) || run.isCapped) break;
+        if (!this.#mayTake(run, victim, nowMs) || !canReplace(run, victim)) continue;
+        shortSinceMs.set(run, sinceMs);
+        if (nowMs - sinceMs < patienceMs) break;
+        const { stage, id, workerId } = victim;
+        stage.yields.set(id.task, (stage.yields.get(id.task) ?? 0) + 1);
+        this.#registry.preempt(victim, "yielded");
+        start(run, workerId);
+      }
+    }
+    this.#shortSinceMs = shortSinceMs;
+  }
+
+  /** Returns the youngest attempts first. */
+  #victimsFor(run: JobRun, holders: readonly JobRun[], nowMs: number): AttemptRun[] {
+    return holders
+      .filter((holder) => this.#isAbove(holder, run) || this.#isNewBeside(run, holder, nowMs))
+      .flatMap(({ stages }) => stages.flatMap((stage) => (stage.running === 0 ? [] : stage.allAttempts())))
+      .sort((a, b) => b.sinceMs - a.sinceMs || a.fraction - b.fraction);
+  }
+
+  #mayTake(
+    run: JobRun,
+    { job, stage, id, hasReported, isAdopted, sinceMs }: AttemptRun,
+    nowMs: number,
+  ): boolean {
+    if (hasReported || (stage.yields.get(id.task) ?? 0) >= yieldsMax) return false;
+    return (
+      this.#isAbove(job, run) ||
+      (this.#isNewBeside(run, job, nowMs) && !isAdopted && nowMs - sinceMs < youngMs)
+    );
+  }
+
+  /** Returns whether `holder` would still have at least the share of `run` after giving it a slot. */
+  #isAbove(holder: JobRun, run: JobRun): boolean {
+    if (holder.owner !== run.owner)
+      return this.#registry.runningOfOwner(holder) >= this.#registry.runningOfOwner(run) + 2;
+    // Every job gets one slot, whatever its weight.
+    return (
+      holder.running >= 2 &&
+      (holder.running - 1) / holder.weight >= (run.running === 0 ? 0 : (run.running + 1) / run.weight)
+    );
+  }
+
+  #isNewBeside(run: JobRun, holder: JobRun, nowMs: number): boolean {
+    const { submittedMs } = run.job;
+    if (run.running > 0 || submittedMs <= holder.job.submittedMs || nowMs - submittedMs >= youngMs)
+      return false;
+    if (holder.owner === run.owner) return run.weight >= holder.weight;
+    return this.#registry.runningOfOwner(holder) > this.#registry.runningOfOwner(run);
+  }
+}
