@@ -145,6 +145,30 @@ export class HostNetwork {
     return host;
   }
 
+  /** Adds a host in a private network behind another one, which translates its address. It can only dial out. Needs nftables. */
+  async addBehindNat(name: string, router: Host): Promise<Host> {
+    const namespace = await Namespace.open([...router.namespace.through, "unshare", "--net"]);
+    const host = new Host(name, "192.168.77.2", namespace);
+    router.namespace.ip(
+      `link add lan type veth peer name eth0 netns ${namespace.child.pid}`,
+      "addr add 192.168.77.1/24 dev lan",
+      "link set lan up",
+    );
+    namespace.ip(
+      "link set lo up",
+      `addr add ${host.address}/24 dev eth0`,
+      "link set eth0 up",
+      "route add default via 192.168.77.1",
+    );
+    router.exec(["sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward"]);
+    router.exec([
+      "nft",
+      'table ip nat { chain out { type nat hook postrouting priority 100; oifname "eth0" masquerade; }; }',
+    ]);
+    this.#hosts.set(name, host);
+    return host;
+  }
+
   /** What the first say to the second is lost. */
   cutOneWay(from: readonly string[], to: readonly string[]): void {
     for (const a of from) {

@@ -11,8 +11,10 @@ import type { WorkerInfo } from "@fanfold/scheduler";
 import { clockSkewText, clockSkewToldMs, type Surroundings } from "@fanfold/transport";
 import { WorkerQuestions } from "./worker-questions.js";
 
+type Step = Exclude<Probe["step"], "reach">;
+
 /** How long each step waits for a worker. Listing many files takes longest. */
-const timeoutsMs: Readonly<Record<Probe["step"], number>> = { write: 10_000, read: 60_000, remove: 2_000 };
+const timeoutsMs: Readonly<Record<Step, number>> = { write: 10_000, read: 60_000, remove: 2_000 };
 /** Each worker connects to this many of the workers after it, so that the cost grows only with their number. */
 const peersMax = 32;
 /** How many workers one problem names. */
@@ -22,6 +24,8 @@ export interface ClusterChecksDependencies {
   readonly surroundings: Surroundings;
   workers(): readonly WorkerInfo[];
   send(workerId: string, order: Probe | QuestionAsked): void;
+  /** Nobody needs to reach such a worker. */
+  isEdge(workerId: string): boolean;
 }
 
 interface Answer extends Probed {
@@ -74,7 +78,10 @@ export class ClusterChecks {
     this.#open.get(`${answer.probe} ${answer.step}`)?.(workerId, answer);
   }
 
-  #step(probe: Omit<Probe, "peers">, workers: readonly WorkerInfo[]): Promise<Answers> {
+  #step(
+    probe: Omit<Probe, "peers"> & { readonly step: Step },
+    workers: readonly WorkerInfo[],
+  ): Promise<Answers> {
     const { clock } = this.#with.surroundings;
     const name = `${probe.probe} ${probe.step}`;
     const answers = new Map<string, Answer>();
@@ -93,6 +100,7 @@ export class ClusterChecks {
       for (const [index, { workerId }] of workers.entries()) {
         const others = probe.step === "read" ? [...workers.slice(index + 1), ...workers.slice(0, index)] : [];
         const peers = others
+          .filter((peer) => !this.#with.isEdge(peer.workerId))
           .slice(0, peersMax)
           .map((peer) => ({ workerId: peer.workerId, url: peer.shuffleUrl }));
         this.#with.send(workerId, { ...probe, peers });

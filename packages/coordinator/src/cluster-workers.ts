@@ -17,6 +17,7 @@ export function clusterWorkers(
       name,
       slots,
       ...(has && { has: Object.entries(has).map((each) => resourceText(...each)) }),
+      ...(service.reach.isEdge(workerId) ? { isEdge: true } : {}),
       running: service.runningOn(workerId),
       state,
       quarantine,

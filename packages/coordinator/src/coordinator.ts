@@ -178,6 +178,7 @@ export class Coordinator implements CommandLogEvents {
     this.#checks = new ClusterChecks({
       surroundings: this.#surroundings,
       workers: () => this.#workers.workers(),
+      isEdge: (workerId) => this.#workers.reach.isEdge(workerId),
       send: (workerId, probe) => this.#workers.send(workerId, { ...probe, epoch: this.#engine?.epoch ?? 0 }),
     });
   }

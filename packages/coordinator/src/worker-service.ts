@@ -16,6 +16,7 @@ import type { Authenticator, Cancel, Clock, Link, LinkHandlers, Peer, Route } fr
 import { ClockSkew } from "./clock-skew.js";
 import type { ClusterSnapshot } from "./cluster-snapshot.js";
 import type { NodeLog } from "./ports.js";
+import { ReachChecks } from "./reach-checks.js";
 import { SegmentTokens } from "./segment-tokens.js";
 
 export const workerPath = "/v1/worker";
@@ -92,12 +93,23 @@ export class WorkerService {
   /** Links on which workers wait for this coordinator to lead. */
   readonly #awaiting = new Set<Link<CoordinatorToWorker>>();
   readonly #tokens: SegmentTokens;
+  readonly reach: ReachChecks;
   #beatMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: WorkerServiceOptions, dependencies: WorkerServiceDependencies) {
     this.#options = options;
     this.#dependencies = dependencies;
     this.#tokens = new SegmentTokens(dependencies.authenticator, dependencies.clock);
+    this.reach = new ReachChecks({
+      clock: dependencies.clock,
+      workers: () => this.workers(),
+      send: (workerId, probe) => this.send(workerId, { ...probe, epoch: dependencies.epoch() ?? 0 }),
+      onChange: (workerId, reach) => {
+        if (reach === "edge")
+          dependencies.log.info({ worker: workerId }, "worker is at the edge: others cannot dial it");
+        dependencies.handle({ type: "reachChanged", workerId, reach });
+      },
+    });
   }
 
   route(): Route {
@@ -183,6 +195,7 @@ export class WorkerService {
         this.#giveCredentials(session, epoch);
       }
     }
+    this.reach.tick();
   }
 
   /** Gives all workers the key and the tokens of a new secret, and the revoked grants. */
@@ -219,6 +232,7 @@ export class WorkerService {
   dismiss(why: string): void {
     const sessions = [...this.#sessions.values()];
     this.#sessions.clear();
+    this.reach.clear();
     for (const session of sessions) {
       session.endGrace?.();
       this.#dependencies.snapshot.workerLost(session.info.workerId, why);
@@ -348,7 +362,8 @@ export class WorkerService {
     this.#giveCredentials(session, epoch);
     this.#dependencies.log.info({ worker: workerId, slots: hello.worker.slots }, "worker joined");
     const { worker, running, heldJobs, heldOutputs } = hello;
-    this.#dependencies.handle({ type: "workerJoined", worker, running, heldJobs, heldOutputs });
+    const reach = this.reach.joined(worker);
+    this.#dependencies.handle({ type: "workerJoined", worker, reach, running, heldJobs, heldOutputs });
     return session;
   }
 
@@ -388,7 +403,8 @@ export class WorkerService {
         this.#dependencies.onAnswered(workerId, message);
         return;
       case "probed":
-        this.#dependencies.onProbed(workerId, message);
+        if (message.step === "reach") this.reach.answered(workerId, message);
+        else this.#dependencies.onProbed(workerId, message);
         return;
       case "outputPublished": {
         const { jobId, step, participant, round, manifest, error } = message;

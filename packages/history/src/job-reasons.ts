@@ -26,6 +26,7 @@ export interface Reason {
     | "unmetNeed"
     | "resourcesBusy"
     | "maxSlots"
+    | "noReachableWorker"
     | "leftToFaster"
     | "running"
     | "starting"

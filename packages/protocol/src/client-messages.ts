@@ -135,6 +135,8 @@ export interface ClusterWorker {
   readonly workerId: string;
   readonly name: string;
   readonly slots: number;
+  /** Other workers cannot dial it, so it sends its map outputs to them. */
+  readonly isEdge?: boolean;
   /** Its resources and labels, as the command takes them, such as `gpu=1`. */
   readonly has?: readonly string[];
   readonly running: number;
@@ -322,6 +324,7 @@ const clusterSummary = s.record<ClusterSummary>({
       name: s.name,
       slots: s.whole,
       has: s.optional(s.list(s.text)),
+      isEdge: s.optional(s.flag),
       running: s.whole,
       state: s.oneOf(["active", "draining", "quarantined"]),
       quarantine: s.orNull(quarantine),

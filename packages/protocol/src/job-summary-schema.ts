@@ -16,7 +16,7 @@ const stage = s.record<Stage>({
   share: s.amount,
   heldUp: s.optional(
     s.record<NonNullable<Stage["heldUp"]>>({
-      code: s.oneOf(["unmetNeed", "resourcesBusy", "maxSlots"]),
+      code: s.oneOf(["unmetNeed", "resourcesBusy", "maxSlots", "noReachableWorker"]),
       text: s.text,
     }),
   ),

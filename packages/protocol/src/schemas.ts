@@ -327,6 +327,7 @@ export const taskResult: SchemaOf<TaskResult> = record<TaskResult>({
       path,
       bytes: whole,
       digest: text,
+      holder: optional(name),
       replica: optional(record<SegmentReplica>({ workerId: name, path })),
       partitions: optional(whole),
       partitionSizes: optional(partitionSizes),
@@ -417,7 +418,9 @@ export const taskAssignment: SchemaOf<TaskAssignment> = record<TaskAssignment>({
   piece: optional(record<PartitionPiece>({ index: whole, of: whole, by: oneOf(["keys", "rows"]) })),
   reads: optional(list(record<AssignedRead>({ stage: whole, tasks: whole, partition: whole }), readsMax)),
   sampleRecordsMax: optional(whole),
-  replica: optional(record<ReplicaTarget>({ workerId: name, shuffleUrl: path })),
+  replica: optional(
+    record<ReplicaTarget>({ workerId: name, shuffleUrl: path, isOnlyCopy: optional(literalTrue) }),
+  ),
   boundaryCount: optional(whole),
   winner: optional(attemptId),
   pipeline: optional(record<NonNullable<TaskAssignment["pipeline"]>>({ stage, tasks: whole, digest })),

@@ -22,13 +22,13 @@ export interface ProbedPeer {
   readonly url: string;
 }
 
-/** In step `write` every worker puts a mark into the folder, in `read` it looks for those of the others, and `remove` cleans up. */
+/** In step `write` every worker puts a mark into the folder, in `read` it looks for those of the others, and `remove` cleans up. `reach` only dials. */
 export interface Probe {
   readonly type: "probe";
   readonly probe: string;
-  readonly step: "write" | "read" | "remove";
+  readonly step: "write" | "read" | "remove" | "reach";
   readonly path: string;
-  /** Workers to connect to, in step `read`. */
+  /** Workers to connect to, in the steps `read` and `reach`. */
   readonly peers: readonly ProbedPeer[];
 }
 
@@ -65,7 +65,7 @@ export interface CheckedWorker {
   readonly clockSkewMs: number | null;
 }
 
-const step = s.oneOf(["write", "read", "remove"]);
+const step = s.oneOf(["write", "read", "remove", "reach"]);
 
 export const probeFields: Parameters<typeof s.record<Probe>>[0] = {
   type: s.literal("probe"),

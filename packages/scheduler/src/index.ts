@@ -20,6 +20,7 @@ export type {
 export type {
   AttemptProgress,
   AttemptReport,
+  Reach,
   RunningAttempt,
   SchedulerInput,
   WorkerInfo,

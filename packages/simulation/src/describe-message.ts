@@ -17,6 +17,7 @@ interface AnyMessage {
   };
   readonly error?: { readonly code: string } | null;
   readonly hasWon?: boolean;
+  readonly reason?: string;
   readonly epoch?: number;
   readonly message?: unknown;
 }
@@ -31,6 +32,7 @@ export function describeMessage(message: unknown): string {
     report,
     error,
     hasWon,
+    reason,
     epoch,
     message: inner,
   } = message as AnyMessage;
@@ -43,6 +45,7 @@ export function describeMessage(message: unknown): string {
   if (report?.result?.segment !== undefined) words.push(String(report.result.segment.digest));
   for (const { sha256 } of report?.result?.outputs ?? []) words.push(sha256.slice(0, 16));
   if (error) words.push(error.code);
+  if (type === "stopAttempt") words.push(String(reason));
   if (hasWon !== undefined) words.push(hasWon ? "won" : "lost");
   if (epoch !== undefined) words.push(`epoch ${epoch}`);
   if (inner instanceof Uint8Array) words.push(`${inner.length} bytes`);

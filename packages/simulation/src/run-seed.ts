@@ -30,6 +30,8 @@ const stepMs = 100;
 /** Node's default. Error stacks are logged, so a test runner with longer ones must not change the course. */
 const stackFrames = 10;
 const pollMs = 100;
+/** Of the seeds with cuts, the fraction in which some or all workers can only dial out. */
+const edgeShare = 0.2;
 /** Of the seeds with slow hosts and long tasks, the fraction with a second job. */
 const rivalShare = 0.6;
 
@@ -157,6 +159,7 @@ class Life {
 
   async run(): Promise<{ summary: JobSummary | undefined; failure: string | undefined }> {
     const { world } = this.#cluster;
+    this.#hideWorkers();
     this.#cluster.start();
     this.#follow().catch((error: unknown) => world.fail(error as Error));
     const onlooker = new Onlooker(this.#cluster);
@@ -208,6 +211,17 @@ class Life {
       },
       (error: unknown) => world.fail(error as Error),
     );
+  }
+
+  #hideWorkers(): void {
+    const { world, workers, network } = this.#cluster;
+    const chance = world.chance("edge");
+    if (this.#plan.cutEveryMs === undefined || !chance.happens(edgeShare)) return;
+    for (const { name } of workers.slice(0, 1 + chance.below(workers.length))) {
+      world.note(`${name} can only dial out`);
+      network.behindNat.add(name);
+      this.#nemesis.blows.push([name]);
+    }
   }
 
   /** Submits the job and asks for it until it is over, like a user who loses the connection now and then. */

@@ -67,6 +67,8 @@ export class SimulatedNetwork {
   onSent: ((host: string, message: unknown) => void) | undefined = undefined;
   readonly paths: HostPaths;
   readonly #listeners = new Map<string, Endpoint>();
+  /** Hosts that can only dial out. */
+  readonly behindNat: Set<string> = new Set();
   readonly #cuts = new Set<string>();
   readonly #silent = new Set<string>();
   #ports = 0;
@@ -155,7 +157,8 @@ export class SimulatedNetwork {
       const timeOut = (): void => {
         this.world.after(dialTimeoutMs, () => refuse("it does not answer"));
       };
-      if (this.isCut(from.host, host) || this.isCut(host, from.host)) {
+      const isHidden = this.behindNat.has(host) && host !== from.host;
+      if (isHidden || this.isCut(from.host, host) || this.isCut(host, from.host)) {
         timeOut();
         return;
       }

@@ -38,7 +38,13 @@ function workersText({ workers }: ClusterSummary): string {
   if (workers.length === 0) return "No worker is connected. Start one: fanfold worker";
   const rows = workers.map((worker) => {
     const { workerId, slots, running, phi } = worker;
-    return [workerId, stateText(worker), `${running}/${slots}`, phi.toFixed(1), worker.has?.join(" ") ?? ""];
+    return [
+      workerId,
+      `${stateText(worker)}${worker.isEdge === true ? ", edge" : ""}`,
+      `${running}/${slots}`,
+      phi.toFixed(1),
+      worker.has?.join(" ") ?? "",
+    ];
   });
   return columns(["WORKER", "STATE", "BUSY", "PHI", "HAS"], rows);
 }

@@ -89,8 +89,12 @@ export class AttemptRegistry {
     this.#outbox.changed(run.job.id);
   }
 
-  /** Chooses the worker for the second copy of a map output; `undefined` if the job keeps one copy. */
+  /** Chooses the worker that gets a copy of a map output; `undefined` if it stays only where it is made. */
   #replicaOf(run: JobRun, stage: StageRun, task: number, worker: PoolWorker): ReplicaTarget | undefined {
+    const isPushed = stage.table.feedsShuffle && worker.reach !== "open";
+    const keeper = isPushed ? this.#pool.keeperFor(taskHash(run.job, stage.table, task), worker) : undefined;
+    if (keeper !== undefined)
+      return { workerId: keeper.workerId, shuffleUrl: keeper.shuffleUrl, isOnlyCopy: true };
     const copies = run.job.spec.options.shuffleReplicas ?? (stage.table.stage.isKeptTwice ? 2 : 1);
     const isKeptTwice = copies > 1 && stage.table.feedsShuffle;
     const info = isKeptTwice

@@ -54,6 +54,8 @@ export class JobRun {
   readonly unfetched: Map<string, Set<string>> = new Map();
   /** Taken over from another leader: nothing starts before its workers have had time to report what they run. */
   isRecovering: boolean;
+  /** While no worker can be dialled: the only one that runs the job, or `null` if none has all that it needs. */
+  soleWorkerId: string | null | undefined = undefined;
   /** The worker that lists the input. */
   listerId: string | undefined = undefined;
   /** Outputs that a returning worker has offered are on their way through the log. No task starts meanwhile. */

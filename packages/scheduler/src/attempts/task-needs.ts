@@ -9,7 +9,12 @@ const tolerance = 1 + 1e-9;
 
 /** Returns whether the worker could run a task of the stage if it ran nothing else. */
 export function suits(run: JobRun, stage: StageRun, worker: PoolWorker): boolean {
+  if (run.soleWorkerId !== undefined && run.soleWorkerId !== worker.workerId) return false;
   return run.access.admits(worker.workerId) && stage.needs.every((need) => has(worker, need, 0));
+}
+
+export function meetsAllNeeds(run: JobRun, worker: PoolWorker): boolean {
+  return run.stages.every(({ needs }) => needs.every((need) => has(worker, need, 0)));
 }
 
 /** Returns whether the resources are free now, or would be without the attempt `freed`. It does not look at slots. */
@@ -25,7 +30,7 @@ export function fits(run: JobRun, stage: StageRun, worker: PoolWorker, freed?: A
 
 /** Returns the worker as a taker of tasks. A task that has failed on it must not wait for a worker that cannot run it. */
 export function takerOf(run: JobRun, stage: StageRun, worker: PoolWorker, pool: WorkerPool): Taker {
-  if (stage.needs.length === 0) return run.access.takerOf(worker);
+  if (stage.needs.length === 0 && run.soleWorkerId === undefined) return run.access.takerOf(worker);
   const hasOtherThan = (avoided: ReadonlySet<string>): boolean =>
     activeIn(pool).some((other) => !avoided.has(other.workerId) && suits(run, stage, other));
   return { workerId: worker.workerId, ranges: worker.ranges, hasOtherThan };
@@ -36,13 +41,23 @@ export function holdUpOf(
   run: JobRun,
   stage: StageRun,
   pool: WorkerPool,
-): { readonly code: "unmetNeed" | "resourcesBusy" | "maxSlots"; readonly text: string } | undefined {
+):
+  | { readonly code: "unmetNeed" | "resourcesBusy" | "maxSlots" | "noReachableWorker"; readonly text: string }
+  | undefined {
   if (!run.canStart(stage)) return undefined;
   if (run.isCapped) return { code: "maxSlots", text: `the job uses all ${run.running} of its --max-slots` };
-  if (stage.needs.length === 0) return undefined;
+  const unreachable =
+    run.soleWorkerId === undefined
+      ? undefined
+      : ({
+          code: "noReachableWorker",
+          text: `no worker can be dialled by the others, so the job must run on one: ${run.soleWorkerId ?? "none has all that it needs"}`,
+        } as const);
+  if (stage.needs.length === 0) return unreachable;
   const workers = activeIn(pool);
   const able = workers.filter((worker) => stage.needs.every((need) => has(worker, need, 0)));
   const textOf = (needs: StageRun["needs"]): string => needs.map((need) => resourceText(...need)).join(",");
+  if (able.length > 0 && unreachable !== undefined) return unreachable;
   if (able.length > 0) {
     const isFree = able.some((worker) => worker.hasRoom && fits(run, stage, worker));
     return isFree

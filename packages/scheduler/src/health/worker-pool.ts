@@ -3,7 +3,7 @@ import { HashRing } from "@fanfold/placement";
 import { formatAttemptId } from "../attempt-id.js";
 import type { AttemptRun, StageRun } from "../attempts/job-run.js";
 import type { HashRange, Taker } from "../attempts/pending-tasks.js";
-import type { WorkerInfo } from "../messages/scheduler-input.js";
+import type { Reach, WorkerInfo } from "../messages/scheduler-input.js";
 
 /**
  * Ring points per slot. A ring without balancing would need more: here, workers with free slots also take tasks of
@@ -20,6 +20,7 @@ const loadSteps = 32;
 export class PoolWorker implements Taker {
   info: WorkerInfo;
   isDraining = false;
+  reach: Reach = "open";
   /** The worker gets no tasks for a while; see `WorkerHealth`. */
   isQuarantined = false;
   /** The worker has been told that it may leave. */
@@ -83,6 +84,37 @@ export class WorkerPool {
   /** Workers that were told to leave. */
   readonly draining: Set<PoolWorker> = new Set();
 
+  /** Workers that others cannot dial. */
+  readonly edges: Set<PoolWorker> = new Set();
+  #reachable: { readonly ring: HashRing; readonly workers: readonly PoolWorker[] } | undefined = undefined;
+
+  setReach(worker: PoolWorker, reach: Reach): void {
+    worker.reach = reach;
+    if (reach === "edge") this.edges.add(worker);
+    else this.edges.delete(worker);
+    this.#reachable = undefined;
+  }
+
+  /** The workers that take new tasks and are not at the edge. It is a new list whenever that may have changed. */
+  get reachable(): readonly PoolWorker[] {
+    const { ring } = this;
+    if (this.#reachable?.ring !== ring) {
+      const workers = ring.members
+        .map(({ id }) => this.#workers.get(id)!)
+        .filter(({ reach }) => reach !== "edge");
+      this.#reachable = { ring, workers };
+    }
+    return this.#reachable.workers;
+  }
+
+  /** Chooses the worker that keeps a map output of one that others may not reach; `undefined` if it keeps it itself. */
+  keeperFor(hash: number, worker: PoolWorker): WorkerInfo | undefined {
+    if (worker.reach === "open") return undefined;
+    const open = this.reachable.filter(({ reach }) => reach === "open");
+    const keepers = open.length === 0 && worker.reach === "edge" ? this.reachable : open;
+    return keepers[hash % keepers.length]?.info;
+  }
+
   get(workerId: string): PoolWorker | undefined {
     return this.#workers.get(workerId);
   }
@@ -115,7 +147,7 @@ export class WorkerPool {
   replicaFor(hash: number, worker: PoolWorker): WorkerInfo | undefined {
     const others = this.ring
       .successors(hash, replicaCandidatesMax)
-      .filter((id) => id !== worker.workerId)
+      .filter((id) => id !== worker.workerId && this.#workers.get(id)?.reach !== "edge")
       .map((id) => this.#workers.get(id)?.info)
       .filter((info) => info !== undefined);
     return others.find((info) => info.hostId !== worker.info.hostId) ?? others[0];
@@ -152,6 +184,7 @@ export class WorkerPool {
 
   remove(worker: PoolWorker): void {
     this.#workers.delete(worker.workerId);
+    this.edges.delete(worker);
     this.draining.delete(worker);
     this.version += 1;
     this.ring = this.ring.withoutMember(worker.workerId);

@@ -128,15 +128,17 @@ export class Dispatcher {
     let hasMadeRoom = false;
     for (const run of [...this.#registry.runnable]) {
       const starved = run.starvedStage;
-      if (starved === undefined || !(isFull || run.isCapped || starved.needs.length > 0)) continue;
+      if (starved === undefined) continue;
+      const isChoosy = starved.needs.length > 0 || run.soleWorkerId !== undefined;
+      if (!isFull && !run.isCapped && !isChoosy) continue;
       const isOfUse = (attempt: AttemptRun): boolean =>
-        starved.needs.length === 0 || this.#canReplace(run, attempt, [starved]);
+        !isChoosy || this.#canReplace(run, attempt, [starved]);
       const victim = newestAfter(run, starved, isOfUse);
       if (victim === undefined) continue;
       this.#registry.preempt(victim);
       hasMadeRoom = true;
       // Another job might take the freed resource, again and again.
-      if (starved.needs.length > 0 && this.#pool.get(victim.workerId)!.hasRoom)
+      if (isChoosy && this.#pool.get(victim.workerId)!.hasRoom)
         this.#startFor(run, this.#pool.get(victim.workerId)!);
     }
     return hasMadeRoom;

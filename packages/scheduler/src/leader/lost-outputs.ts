@@ -42,12 +42,15 @@ export class LostOutputs {
     }
   }
 
-  /** An output was made or has moved; the worker concerned may have left since. */
+  /** An output was made or has moved; the worker concerned may have left since, or be at the edge. */
   outputMade(run: JobRun, { table }: StageRun, task: number): void {
     if (!table.feedsShuffle) return;
     for (const workerId of [run.job.workerOf(table, task), run.job.replicaOf(table, task)]) {
-      if (workerId === undefined || this.#pool.get(workerId) !== undefined) continue;
-      this.#note(run, table.stage.id, workerId, task);
+      if (workerId === undefined) continue;
+      const reach = this.#pool.get(workerId)?.reach;
+      const isFetchable =
+        reach === "edge" ? run.isRecovering || workerId === run.soleWorkerId : reach !== undefined;
+      if (!isFetchable) this.#note(run, table.stage.id, workerId, task);
     }
   }
 

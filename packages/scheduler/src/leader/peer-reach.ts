@@ -77,6 +77,7 @@ export class PeerReach {
   #notePair(reader: string, holder: string, nowMs: number): void {
     const { pool } = this.#dependencies;
     if (reader === holder || pool.get(reader) === undefined || pool.get(holder) === undefined) return;
+    if (pool.get(holder)?.reach !== "open") return;
     const name = `${reader}>${holder}`;
     const pair = this.#pairs.get(name) ?? { reader, holder, reports: 0, latestMs: nowMs };
     pair.reports += 1;

@@ -12,6 +12,7 @@
 import type { AttemptRegistry } from "../attempts/attempt-registry.js";
 import type { AttemptRun, JobRun, StageRun } from "../attempts/job-run.js";
 import { outputsFor } from "../attempts/output-locations.js";
+import { suits } from "../attempts/task-needs.js";
 import type { PoolWorker, WorkerPool } from "../health/worker-pool.js";
 import type { Outbox } from "../messages/outbox.js";
 import type { SlowWorkers } from "./slow-workers.js";
@@ -40,7 +41,7 @@ export class Prefetcher {
       const next = firstOf(prefetchable);
       if (next === undefined) return;
       const { run, stage } = next;
-      if (!run.access.admits(worker.workerId) || this.#slow.isOutdone(run, stage, worker)) continue;
+      if (!suits(run, stage, worker) || this.#slow.isOutdone(run, stage, worker)) continue;
       run.sizeUp(stage);
       const task = stage.pending.take(worker);
       if (task === undefined) return;

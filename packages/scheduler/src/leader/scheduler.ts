@@ -22,6 +22,7 @@ import { Backups } from "./backups.js";
 import { CallLeases } from "./call-leases.js";
 import { Departures } from "./departures.js";
 import { Dispatcher } from "./dispatcher.js";
+import { EdgeWorkers } from "./edge-workers.js";
 import { LeaderState } from "./leader-state.js";
 import { LogEvents } from "./log-events.js";
 import { WorkerEvents } from "./worker-events.js";
@@ -43,6 +44,7 @@ export class Scheduler {
   readonly #dispatcher: Dispatcher;
   readonly #backups: Backups;
   readonly #departures: Departures;
+  readonly #edges: EdgeWorkers;
   readonly #callLeases: CallLeases;
   /** Set at the first tick. Until then, attempts of earlier leaders are left alone. */
   #graceEndsMs: number | undefined = undefined;
@@ -55,6 +57,7 @@ export class Scheduler {
     this.#dispatcher = new Dispatcher(this.#leader);
     this.#backups = new Backups(this.#leader.registry, this.#leader.pool);
     this.#departures = new Departures(this.#leader);
+    this.#edges = new EdgeWorkers(this.#leader.pool, this.#leader.lostOutputs);
     this.#callLeases = new CallLeases(this.#leader);
   }
 
@@ -64,6 +67,7 @@ export class Scheduler {
     this.#take(input);
     if (input.type === "tick" || input.type === "workerJoined") this.#endGraceInTime();
     if (this.#leader.isGraceOver) this.#leader.fleet.flush(this.#leader.nowMs);
+    this.#edges.review(this.#leader.runs.values());
     lostOutputs.flush(this.#leader.nowMs);
     batch.flush(this.#leader.nowMs, outbox);
     if (input.type === "tick") {
@@ -115,6 +119,9 @@ export class Scheduler {
         break;
       case "workerLost":
         this.#workers.lost(input.workerId, input.isDrained);
+        break;
+      case "reachChanged":
+        this.#workers.reachChanged(input);
         break;
       case "workerDraining":
         this.#workers.draining(input.workerId);

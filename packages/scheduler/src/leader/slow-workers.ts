@@ -74,10 +74,10 @@ export class SlowWorkers {
       if (!fits(run, stage, worker)) continue;
       if (slownessOf(run, stage, workerId) === 1) yield { workerId, slots: info.slots - running.size };
     }
+    const isChoosy = stage.needs.length > 0 || run.soleWorkerId !== undefined;
     for (const { current } of run.stages.slice(0, stage.table.stage.id + 1)) {
       for (const { hasReported, workerId } of current.values()) {
-        if (hasReported || (stage.needs.length > 0 && !suits(run, stage, this.#pool.get(workerId)!)))
-          continue;
+        if (hasReported || (isChoosy && !suits(run, stage, this.#pool.get(workerId)!))) continue;
         if (slownessOf(run, stage, workerId) === 1) yield { workerId, slots: 1 };
       }
     }

@@ -23,9 +23,10 @@ export class WorkerEvents {
     this.#leader = leader;
   }
 
-  joined({ worker: info, running, heldJobs, heldOutputs = [] }: WorkerJoined): void {
+  joined({ worker: info, reach = "open", running, heldJobs, heldOutputs = [] }: WorkerJoined): void {
     const known = this.#leader.pool.get(info.workerId);
     const worker = this.#leader.pool.join(info);
+    this.#leader.pool.setReach(worker, reach);
     worker.outputsSent.clear();
     worker.boundariesSent.clear();
     if (known !== undefined) {
@@ -116,6 +117,11 @@ export class WorkerEvents {
     this.#leader.registry.requeue(job, stage, id.task);
     const error = { code: "CONNECTION_LOST", message: `worker ${workerId} is gone` } as const;
     this.#leader.batch.addFailure({ attempt: id, workerId, kind: "lost", error });
+  }
+
+  reachChanged({ workerId, reach }: Input<"reachChanged">): void {
+    const worker = this.#leader.pool.get(workerId);
+    if (worker !== undefined) this.#leader.pool.setReach(worker, reach);
   }
 
   draining(workerId: string): void {

@@ -17,6 +17,7 @@ export type SchedulerInput =
   | WorkerJoined
   /** The worker is given up: silent for too long, or it has drained and announced its exit (`isDrained`). */
   | { readonly type: "workerLost"; readonly workerId: string; readonly isDrained?: true }
+  | { readonly type: "reachChanged"; readonly workerId: string; readonly reach: Reach }
   /** The worker finishes what it runs and takes nothing new. */
   | { readonly type: "workerDraining"; readonly workerId: string }
   /** `progress` names every attempt that the worker runs; those that it should not be running are stopped. */
@@ -94,6 +95,9 @@ export type SchedulerInput =
       readonly outcome: { readonly manifest: ManifestSummary } | { readonly error: ErrorReport };
     };
 
+/** Whether other workers can dial a worker: yes, no, or not known yet. */
+export type Reach = "open" | "edge" | "unknown";
+
 export interface WorkerInfo {
   /** Names one run of one daemon: a daemon that starts again has a new id, since what it held may be gone. */
   readonly workerId: string;
@@ -113,6 +117,8 @@ export interface WorkerInfo {
 export interface WorkerJoined {
   readonly type: "workerJoined";
   readonly worker: WorkerInfo;
+  /** Default `open`. */
+  readonly reach?: Reach;
   readonly running: readonly RunningAttempt[];
   /** Jobs of which it keeps files; those that are over are answered with `discardJob`. */
   readonly heldJobs: readonly string[];

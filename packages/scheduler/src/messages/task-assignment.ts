@@ -57,6 +57,8 @@ export interface AssignedRead {
 
 /** The worker that is to hold a second copy of a task's segment. */
 export interface ReplicaTarget {
+  /** Others cannot fetch from this worker, so the output counts only when it has arrived there. */
+  readonly isOnlyCopy?: true;
   readonly workerId: string;
   readonly shuffleUrl: string;
 }

@@ -90,7 +90,7 @@ function acceptWinner(
   for (const { text, topic } of result.warnings ?? []) job.warn(text, topic);
   const replica = result.segment?.replica;
   const workers = {
-    worker: job.workerIndex(workerId),
+    worker: job.workerIndex(result.segment?.holder ?? workerId),
     replica: replica === undefined || replica.workerId === workerId ? -1 : job.workerIndex(replica.workerId),
   };
   columns.setWinner(attempt, workers, result, stage.feedsShuffle || keepMsOf(job.spec) > 0);

@@ -19,6 +19,8 @@ export interface SegmentSummary {
   readonly bytes: number;
   /** Of the logical content: two runs of a deterministic task have the same. */
   readonly digest: string;
+  /** The worker that has the file at `path`, if it is not the one that made it. */
+  readonly holder?: string;
   /** Another worker that holds the same file, and where: what is read when the first is gone. */
   readonly replica?: SegmentReplica;
   /** Partitions of the shuffle, and roughly how large each (or each group of neighbours) is; for people to read. */

@@ -68,7 +68,10 @@ export interface StageSummary {
   /** Progress from 0 to 1. Running tasks count by the share of their input that they have read. */
   readonly share: number;
   /** Why its waiting tasks cannot start, if that is not the lack of a free slot. */
-  readonly heldUp?: { readonly code: "unmetNeed" | "resourcesBusy" | "maxSlots"; readonly text: string };
+  readonly heldUp?: {
+    readonly code: "unmetNeed" | "resourcesBusy" | "maxSlots" | "noReachableWorker";
+    readonly text: string;
+  };
   /** Attempts running now, as far as this leader knows. */
   readonly running: number;
   /** Attempts that failed (threw, exited, or could not fetch), over the whole life of the stage. */

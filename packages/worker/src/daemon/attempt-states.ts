@@ -67,3 +67,12 @@ export function attemptStates(
   });
   return [...running, ...[...unsettled.keys()].map((attempt) => ({ attempt, state: "ended" as const }))];
 }
+
+/** Returns whether readers fetch a map output of the attempt from this worker. */
+export function keepsSegment({ report }: EndedAttempt): boolean {
+  return (
+    report.type === "finished" &&
+    report.result.segment !== undefined &&
+    report.result.segment.holder === undefined
+  );
+}

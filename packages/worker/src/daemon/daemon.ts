@@ -361,17 +361,17 @@ export class WorkerDaemon {
   async #finished(key: string, live: states.LiveAttempt, result: TaskResult): Promise<void> {
     const { assignment } = live;
     if (result.segment !== undefined) this.#snapshot.holds(key);
-    const copying = this.#replicator.copyOf(assignment, result);
+    const copying = this.#replicator.reportAfterCopy(assignment, result);
     if (copying !== undefined) {
       this.#stalls.end(key);
       this.#copying.add(key);
     }
-    const kept = copying === undefined ? result : await copying;
+    const { attempt, inputsVersion } = assignment;
+    const report = copying && (await copying);
     this.#copying.delete(key);
     // The attempt may have been stopped meanwhile.
     if (this.#live.get(key) !== live) return;
-    const { attempt, inputsVersion } = assignment;
-    this.#report(assignment, { type: "finished", attempt, inputsVersion, result: kept });
+    this.#report(assignment, report ?? { type: "finished", attempt, inputsVersion, result });
   }
 
   #failed(attempt: AttemptId, error: ErrorReport): void {
@@ -457,8 +457,7 @@ export class WorkerDaemon {
     if (!hasWon) this.#forget(attempt);
     const ended = this.#unsettled.get(key);
     this.#unsettled.delete(key);
-    const hasSegment = ended?.report.type === "finished" && ended.report.result.segment !== undefined;
-    if (ended !== undefined && !hasSegment) this.#folders.removeWorkDir(attempt);
+    if (ended !== undefined && !states.keepsSegment(ended)) this.#folders.removeWorkDir(attempt);
     this.#checkDrained();
   }
 

@@ -39,6 +39,13 @@ async function findings({ probe, step, path, peers }: Probe, prober: Prober): Pr
       const unreached = reached.filter((text) => text !== undefined);
       return { view: await viewAt(path), unreached, ...(firstMark === undefined ? {} : { firstMark }) };
     }
+    case "reach": {
+      const errors = await Promise.all(peers.map((peer) => dialError(peer, prober)));
+      // A worker that has only just joined may not know the key for tokens yet.
+      return {
+        unreached: errors.flatMap((error) => (error?.code === "CONNECTION_LOST" ? [error.message] : [])),
+      };
+    }
     case "remove":
       await marks?.remove(prober.workerId);
       return {};
@@ -57,10 +64,15 @@ async function viewAt(path: string): Promise<StorageView> {
   return view.end();
 }
 
-async function whyUnreached(
-  { workerId, url }: Probe["peers"][number],
+async function whyUnreached(peer: Probe["peers"][number], prober: Prober): Promise<string | undefined> {
+  const error = await dialError(peer, prober);
+  return error && `worker ${peer.workerId}: ${error.message}`;
+}
+
+async function dialError(
+  { url }: Probe["peers"][number],
   { surroundings, token }: Prober,
-): Promise<string | undefined> {
+): Promise<FanfoldError | undefined> {
   const options = { url, path: shufflePath, token: token(), frameBytesMax, believedRole: "worker" as const };
   try {
     const link = await surroundings.network.dial(options, fetcherCodec, {
@@ -70,6 +82,6 @@ async function whyUnreached(
     link.close("done");
     return undefined;
   } catch (error) {
-    return `worker ${workerId}: ${FanfoldError.from(error).message}`;
+    return FanfoldError.from(error);
   }
 }

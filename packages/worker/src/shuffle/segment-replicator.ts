@@ -3,6 +3,7 @@
  *
  * A result is reported when the copy is stored, so the log never claims a copy that does not exist. If the copy is
  * refused or makes no progress, the result is reported without it: a late result is worse than a missing copy.
+ * A worker at the edge sends the only copy that counts, so its attempt fails in that case.
  */
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { FanfoldError } from "@fanfold/job";
@@ -15,6 +16,7 @@ import {
 } from "@fanfold/protocol";
 import type {
   AttemptId,
+  AttemptReport,
   ReplicaTarget,
   SegmentReplica,
   TaskAssignment,
@@ -60,14 +62,25 @@ export class SegmentReplicator {
     this.#snapshot = snapshot;
   }
 
-  /** Resolves with the result and its copy; returns `undefined` if the result needs no copy. Never rejects. */
-  copyOf(assignment: TaskAssignment, result: TaskResult): Promise<TaskResult> | undefined {
+  /** Resolves with the attempt's report when the copy is stored or has failed; returns `undefined` if it needs no copy. Never rejects. */
+  reportAfterCopy(assignment: TaskAssignment, result: TaskResult): Promise<AttemptReport> | undefined {
     const { segment } = result;
-    const { replica: target } = assignment;
+    const { replica: target, attempt, inputsVersion } = assignment;
     if (segment === undefined || target === undefined) return undefined;
-    return this.copy({ attempt: assignment.attempt, path: segment.path, target }).then((replica) =>
-      replica === undefined ? result : { ...result, segment: { ...segment, replica } },
-    );
+    return this.copy({ attempt, path: segment.path, target }).then((replica): AttemptReport => {
+      const finished = { type: "finished", attempt, inputsVersion } as const;
+      if (replica === undefined) {
+        const error = {
+          code: "SEGMENT_UNAVAILABLE",
+          message: `the output could not be sent to worker ${target.workerId}`,
+        } as const;
+        return target.isOnlyCopy
+          ? { type: "fetchFailed", attempt, error, missing: [] }
+          : { ...finished, result };
+      }
+      const place = target.isOnlyCopy ? { holder: replica.workerId, path: replica.path } : { replica };
+      return { ...finished, result: { ...result, segment: { ...segment, ...place } } };
+    });
   }
 
   /** Resolves with the location of the copy, or with nothing if it failed. Never rejects. */
@@ -76,7 +89,10 @@ export class SegmentReplicator {
       return await this.#queue.add(() => this.#send(request));
     } catch (error) {
       const { workerId } = request.target;
-      this.#log.warn({ to: workerId }, `no second copy of a segment: ${FanfoldError.from(error).message}`);
+      this.#log.warn(
+        { to: workerId },
+        `no ${request.target.isOnlyCopy ? "" : "second "}copy of a segment: ${FanfoldError.from(error).message}`,
+      );
       return undefined;
     }
   }
