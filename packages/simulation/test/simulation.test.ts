@@ -67,6 +67,24 @@ describe("a simulated cluster", () => {
     });
   });
 
+  it("gives the right output with workers that only dial out, and with two jobs that preempt each other", async () => {
+    await simulating("words", {}, async (simulation) => {
+      for (const [sign, chosen] of [
+        ["is at the edge", [60, 109, 133]],
+        [" yielded", [48, 136, 116, 124]],
+      ] as const) {
+        let isSeen = false;
+        for (const seed of chosen) {
+          if (isSeen) break;
+          const { failure, trace } = await simulation.run(seed, true);
+          expect(failure).toBeUndefined();
+          isSeen = trace.some((line) => line.includes(sign));
+        }
+        expect(isSeen, sign).toBe(true);
+      }
+    });
+  });
+
   it("gives the right output of a pipeline with a join, a loop and large partitions, whatever fails", async () => {
     const marks = join(dir, "marks.txt");
     writeFileSync(marks, "a\ndd\na\n");
