@@ -88,7 +88,7 @@ describe("a map attempt that may skip bad records", () => {
           // Whoever swallows the refusal must not have the record count all the same.
         }
       },
-    }) as unknown as AnyJob;
+    }) as AnyJob;
     const { result, sinks } = await mapWith(job, records.slice(0, 10), { partitions: 0, skipBadRecords: 2 });
     expect(sinks.pairs.get("part")?.map(([key]) => key)).toEqual(
       records.slice(0, 10).filter((line) => line !== "line 3" && line !== "line 5"),
@@ -107,7 +107,7 @@ describe("a map attempt that may skip bad records", () => {
           emit(line, reused);
         }
       },
-    }) as unknown as AnyJob;
+    }) as AnyJob;
     const { sinks } = await mapWith(job, ["x"], { partitions: 0, skipBadRecords: 1 });
     expect(sinks.pairs.get("part")).toEqual([
       ["x", [1]],
@@ -146,7 +146,7 @@ describe("a map attempt that may skip bad records", () => {
     const job = defineJob({
       ...base,
       map: (line: string, emit: Emit<string, number>) => emit(line, 1),
-    }) as unknown as AnyJob;
+    }) as AnyJob;
     const sinks = new MemorySinks();
     const options = { ...mapOptions(job, [], 0), skipBadRecords: 1 };
     const result = await runMapAttempt(options, { source, sinks });
@@ -157,7 +157,7 @@ describe("a map attempt that may skip bad records", () => {
       map: () => {
         throw new FanfoldError("DISK_FULL", "no room");
       },
-    }) as unknown as AnyJob;
+    }) as AnyJob;
     expect((await mapWith(full, records, { skipBadRecords: 1000 })).error.code).toBe("DISK_FULL");
     const setup = {
       ...touchy,
@@ -217,7 +217,7 @@ describe("a reduce attempt that may skip bad keys", () => {
           if (typeof value !== "number") throw new TypeError("no number");
         }
       },
-    }) as unknown as AnyJob;
+    }) as AnyJob;
     const { result, sinks } = await reduced(job);
     expect(sinks.pairs.get("part")).toEqual([
       ["a", 1],
@@ -230,7 +230,7 @@ describe("a reduce attempt that may skip bad keys", () => {
   });
 
   test("skips a key whose values a built-in aggregator cannot take", async () => {
-    const job = defineJob({ ...base, map, reduce: sum() as never }) as unknown as AnyJob;
+    const job = defineJob({ ...base, map, reduce: sum() as never }) as AnyJob;
     const { sinks } = await reduced(job);
     expect(sinks.pairs.get("part")).toEqual([
       ["a", 1],
