@@ -51,6 +51,7 @@ const json: Work = {
   contenders: (options) => [
     fanfold("fanfold, jsonLines", "json", options),
     fanfold("fanfold, declared fields + user map", "json-user", options),
+    fanfold("fanfold, declared fields + template key", "json-template", options),
     fanfold("fanfold, declared fields + keyBy()", "json-kernel", options),
     recordPath("json-kernel", options, "pairs", "record path alone, keyBy()"),
     duckDb("json", options),
@@ -156,6 +157,7 @@ export const works: Readonly<Record<WorkName, Work>> = {
     bytesOfTarget: 380_000_000,
     contenders: (options) => [
       pipeline("fanfold, declared fields + all()", "stations", options, ["readings"]),
+      pipeline("fanfold, the same behind a filter", "stations", options, ["readings"], ["filter=yes"]),
       duckDb("stations", options),
       challengeSolution(),
     ],

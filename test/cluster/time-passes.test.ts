@@ -4,7 +4,7 @@ import { copyFileSync, cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } 
 import { join } from "node:path";
 import { connect } from "node:tls";
 import { TokenSigner } from "@fanfold/transport";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import {
   FanfoldProcess,
   fanfold,
@@ -115,8 +115,8 @@ it("a worker that cannot write to its data folder says so, and is not ready mean
   const dir = tempFolder();
   const { url } = await startCoordinator(join(dir, "c"));
   const worker = await startWorker("w1", url, join(dir, "w1"), ["--slots", "1"]);
-  // Permissions would not stop root.
-  mkdirSync(join(dir, "w1", "write-test"));
+  // Permissions would not stop root. The worker's own file of that name is there for a moment now and then.
+  await vi.waitFor(() => mkdirSync(join(dir, "w1", "write-test")), 60_000);
   await worker.printed(/this worker cannot run tasks: its data folder cannot be written/);
   expect(await readiness(await httpOf(worker))).toEqual([503, expect.stringContaining("cannot be written")]);
   rmSync(join(dir, "w1", "write-test"), { recursive: true });

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type AnyPipeline, count, csv, definePipeline, parquet, sum } from "fanfold";
 import { afterAll, describe, expect, it } from "vitest";
+import { compile, taskPathOf } from "../../packages/dataflow/dist/index.js";
 import { knownRules } from "../../packages/planner/dist/index.js";
 import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
 import { type FileRunOptions, runOnFiles } from "./run-on-files.js";
@@ -145,6 +146,58 @@ describe.skipIf(!hasPython(["duckdb"], "unused columns of Parquet"))(
     });
   },
 );
+
+describe("filters before a kernel", () => {
+  // Keys of 20,000 characters make a kernel leave lines to JavaScript.
+  const rows = range(30_000).map((n) => ({
+    key: n % 997 === 0 ? "k".repeat(20_000) : `k${n % 13}`,
+    amount: n % 101,
+    tag: n % 7 === 0 ? undefined : `t"${n % 3}`,
+    isOn: n % 5 > 0,
+  }));
+  const file = csvOf(
+    "tagged.csv",
+    "key,amount,tag,isOn",
+    rows.map(({ key, amount, tag, isOn }) =>
+      [key, amount, tag && `"${tag.replace('"', '""')}"`, isOn].join(),
+    ),
+  );
+  const pipelineOf = (keeps: (row: (typeof rows)[number], side: { least: number }) => boolean) =>
+    definePipeline({
+      name: "filtered",
+      inputs: { rows: csv({ fields: { key: "string", amount: "int32", tag: "string?", isOn: "boolean" } }) },
+      plan: ({ rows }, { value }) => ({
+        sums: rows
+          .filter((row) => row.isOn)
+          .filter(keeps, { least: value(20) })
+          .groupBy("key", { sum: sum("amount") }),
+      }),
+    }) as AnyPipeline;
+
+  it("give the sums and the counts of a plain loop", async () => {
+    const keeps = (row: (typeof rows)[number], { least }: { least: number }): boolean =>
+      row.tag !== 't"1' && row.amount > least;
+    const sums = new Map<string, number>();
+    const kept = rows.filter((row) => row.isOn && keeps(row, { least: 20 }));
+    for (const { key, amount } of kept) sums.set(key, (sums.get(key) ?? 0) + amount);
+    const { outputs, outcomes, plan } = await runOnFiles(pipelineOf(keeps), [file], dir);
+    expect(taskPathOf(compile(pipelineOf(keeps), {}).programOf(plan.stages[0]!)).map.kind).toBe("fields");
+    expect(
+      new Map((outputs["sums"] as { key: string; sum: number }[]).map(({ key, sum }) => [key, sum])),
+    ).toEqual(sums);
+    expect(outcomes[0]!.metrics).toMatchObject({ recordsIn: rows.length, pairsEmitted: kept.length });
+  });
+
+  it("name the line that one of them fails at", async () => {
+    await expect(
+      runOnFiles(
+        pipelineOf((row) => row.tag!.length > 0),
+        [file],
+        dir,
+      ),
+    ).rejects.toThrow(/TypeError.* line 9 of/);
+  });
+});
 
 describe("generated code", () => {
   it("gives all steps the same Date, and each branch its own", async () => {

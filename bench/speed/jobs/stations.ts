@@ -12,8 +12,10 @@ export default definePipeline({
       multiline: false,
     }),
   },
-  plan({ readings }) {
-    const figures = readings
+  plan({ readings }, { params }) {
+    // All readings pass, so the answer is the same.
+    const kept = "filter" in (params as object) ? readings.filter(({ degrees }) => degrees > -273) : readings;
+    const figures = kept
       .keyBy("station", "degrees")
       .reduce("by station", all([min(), mean(), max()]))
       .map(([station, degrees]) => [station, ...degrees.map((each) => each.toFixed(1))]);

@@ -97,11 +97,21 @@ export type ColumnLoop = (
   position: { index: number },
 ) => void;
 
+/** The filters before a built-in mapper. All batches must have the same layout. */
+export interface Selection {
+  /** The fields that they read. */
+  readonly fields: ReadonlySet<string>;
+  /** Returns the rows before `end` that pass. The row at `end`, if there is one, needs the JavaScript path. */
+  select(batch: ColumnBatch): { readonly rows: Int32Array; readonly end: number };
+}
+
 /** Takes the records of a split. */
 export interface MapChain extends ChainParts {
   readonly map: AnyJob["map"];
   /** `this` of `map` where bad records are skipped, which released jobs may rely on. */
   readonly receiver?: unknown;
+  /** Set if the program's `map` is only for the rows that pass. */
+  readonly selection?: Selection;
   /** Returns the loop for a batch; `undefined` if its rows must be made. */
   loopFor?(batch: ColumnBatch): ColumnLoop | undefined;
 }
@@ -150,7 +160,7 @@ export interface MapProgram extends ProgramParts<MapChain> {
   readonly reader: InputSpec;
   /** The reader may leave out other fields than these. */
   readonly reads?: readonly string[] | undefined;
-  /** Set if one mapper does all the work. Kernels can take the place of a built-in one. */
+  /** Set if one mapper does all the work, but for a `selection`. Kernels can take the place of a built-in one. */
   readonly map: AnyJob["map"] | undefined;
 }
 

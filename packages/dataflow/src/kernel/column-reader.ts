@@ -1,15 +1,20 @@
 /** Reads declared fields for JavaScript: each as a column of what a record is to have. */
+import type { Column } from "../columns.js";
 import { type FieldLayout, FieldScanner, scanRecordsMax } from "./field-scanner.js";
 import type { Kernel } from "./kernel.js";
 import { RecalledTexts } from "./recalled-texts.js";
 
+const missingBigint = -(2n ** 63n);
+
 export class ColumnReader extends FieldScanner {
   readonly #kernel: Kernel;
+  readonly #fields: FieldLayout["fields"];
   readonly #texts: RecalledTexts;
 
   constructor(kernel: Kernel, layout: FieldLayout) {
     super(kernel, layout);
     this.#kernel = kernel;
+    this.#fields = layout.fields;
     this.#texts = new RecalledTexts(kernel, scanRecordsMax);
   }
 
@@ -28,5 +33,38 @@ export class ColumnReader extends FieldScanner {
   /** A column of texts; undefined is a missing one. */
   texts(field: number, records: number): (string | undefined)[] {
     return this.#texts.column(field, this.columnAt(field), records);
+  }
+
+  /** Returns the column of a field that is not a date, good until the next scan. */
+  column(field: number, records: number): Column {
+    const { name, type, isOptional } = this.#fields[field]!;
+    const parts = { name, holds: "scalars" } as const;
+    if (type === "string") return { ...parts, values: this.texts(field, records) };
+    if (type === "bigint") {
+      const values = this.bigints(field, records);
+      return {
+        ...parts,
+        values: isOptional
+          ? Array.from(values, (value) => (value === missingBigint ? undefined : value))
+          : values,
+      };
+    }
+    const numbers = this.numbers(field, records);
+    const values = type === "boolean" ? [false, true] : type === "int32" ? new Int32Array(numbers) : numbers;
+    if (!isOptional && type !== "boolean") return { ...parts, values };
+    const indices = new Int32Array(records);
+    for (let row = 0; row < records; row++)
+      indices[row] = Number.isNaN(numbers[row]) ? values.length : type === "boolean" ? numbers[row]! : row;
+    return { ...parts, values, indices };
+  }
+
+  /** Moves the cells of these rows, which are in ascending order, to the front of a field's column. */
+  keep(field: number, rows: Int32Array, records: number): void {
+    const cells = this.#kernel.words(this.columnAt(field), 2 * records);
+    for (let to = 0; to < rows.length; to++) {
+      const from = 2 * rows[to]!;
+      cells[2 * to] = cells[from]!;
+      cells[2 * to + 1] = cells[from + 1]!;
+    }
   }
 }

@@ -17,6 +17,7 @@ import {
 } from "./operator.js";
 import { columnLoop, compiled } from "./row-code.js";
 import { restoring } from "./row-snapshot.js";
+import { selectionOf } from "./selection.js";
 import { isPureStep, StageValues } from "./stage-values.js";
 
 /** The results of earlier stages that a task reads whole, by step. */
@@ -64,7 +65,8 @@ export class StageChain {
     }
   }
 
-  ofSplit(): MapChain {
+  /** @param filters the steps before a built-in mapper */
+  ofSplit(filters: readonly number[]): MapChain {
     const { steps } = this.#place.pipeline;
     const { context } = this.#task;
     const consumers = this.#work.heads.map((id): Consumer => {
@@ -83,7 +85,12 @@ export class StageChain {
       if (!loops.has(layout)) loops.set(layout, columnLoop(batch, operator));
       return loops.get(layout);
     };
-    return { map: (record) => void push(record), loopFor, isDone: () => this.#isFull() };
+    return {
+      map: (record) => void push(record),
+      loopFor,
+      ...(filters.length > 0 && { selection: selectionOf(filters.map((id) => this.#at(id))) }),
+      isDone: () => this.#isFull(),
+    };
   }
 
   ofShuffle(): ReduceChain {

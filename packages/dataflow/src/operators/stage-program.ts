@@ -6,6 +6,7 @@ import type { SegmentSlice } from "../segment/block-reader.js";
 import { readPairs } from "../segment/read-pairs.js";
 import { operatorOf } from "./known-operators.js";
 import { inTaskOrder, type Place } from "./operator.js";
+import { canSelect } from "./selection.js";
 import { type GivenValues, StageChain } from "./stage-chain.js";
 import { isPureStep, withComputed } from "./stage-values.js";
 
@@ -54,11 +55,12 @@ export function programOfStage(
     given === undefined ? { pairs: new Map(), tables: new Map() } : valuesOf(pipeline, stage, given);
   const head = pipeline.steps[stage.head]!;
   if (head.type === "input" && stage.isStored !== true) {
-    const map = onlyMapperOf(work, place);
+    const filters = filtersOf(work, place);
+    const map = onlyMapperOf(work, place, filters.length);
     const { reader } = pipeline.sources[head.source]!;
     const open = (task: Parameters<Program["open"]>[0]): MapChain => ({
-      ...new StageChain(place, work, values, task).ofSplit(),
-      ...(map && { map }),
+      ...new StageChain(place, work, values, task).ofSplit(map === undefined ? [] : filters),
+      ...(map && filters.length === 0 && { map }),
     });
     return {
       ...parts,
@@ -119,8 +121,25 @@ function valuesOf(
   return { pairs: new Map(pairs), tables: new Map(given) };
 }
 
+/** Generated code does not nest deeper. */
+const filtersMax = 16;
+
+/** Returns the filters that a stage begins with, if they can run on the fields that a kernel finds. */
+function filtersOf({ parents }: StageWork, { pipeline, stage }: Place): readonly number[] {
+  const { reader } = pipeline.sources[stage.head]!;
+  if ((reader.kind !== "csv" && reader.kind !== "jsonLines") || reader.fields === undefined) return [];
+  const ids = [...parents.keys()];
+  const end = ids.findIndex((id) => !canSelect(pipeline.steps[id]!));
+  return ids.slice(0, Math.min(filtersMax, end < 0 ? ids.length : end));
+}
+
 /** Returns the mapper that does all the work of a stage, from the input's records to its only exchange; `undefined` if there is none. */
-function onlyMapperOf({ heads, parents, outputs }: StageWork, place: Place): AnyJob["map"] | undefined {
+function onlyMapperOf(
+  { heads, parents, outputs }: StageWork,
+  place: Place,
+  filters: number,
+): AnyJob["map"] | undefined {
+  const steps = parents.size - filters;
   const { pipeline, stage } = place;
   const [exchange, ...others] = stage.exchanges;
   const isPlain = heads.length === 1 && heads[0] === stage.head && stage.compares === undefined;
@@ -129,12 +148,12 @@ function onlyMapperOf({ heads, parents, outputs }: StageWork, place: Place): Any
     exchange === undefined ||
     exchange.isStored ||
     others.length + outputs.length > 0 ||
-    parents.size > 1
+    steps > 1
   )
     return undefined;
-  const id = parents.size === 1 ? exchange.of : exchange.by;
+  const id = steps === 1 ? exchange.of : exchange.by;
   if (id === undefined) return undefined;
   const served = exchange.by === undefined ? undefined : pipeline.steps[exchange.by]!;
-  if (parents.size === 1 && served !== undefined && operatorOf(served).write !== undefined) return undefined;
+  if (steps === 1 && served !== undefined && operatorOf(served).write !== undefined) return undefined;
   return operatorOf(pipeline.steps[id]!).mapper?.(pipeline.steps[id]!, { ...place, id });
 }

@@ -8,10 +8,12 @@
 import type { Collector, KernelTable } from "../collect/collector.js";
 import { paddingBytes } from "../collect/text-numberer.js";
 import { numericFolds } from "../fold/numeric-table.js";
+import { ColumnReader } from "../kernel/column-reader.js";
 import { type FieldLayout, FieldScanner } from "../kernel/field-scanner.js";
 import type { Kernel } from "../kernel/kernel.js";
 import { type WordClass, WordMarker } from "../kernel/word-class.js";
 import type { BlockLayout, RecordBlock } from "../ports.js";
+import type { Selection } from "../program.js";
 import type { KeyPlan } from "./map-path.js";
 import type { MapPath } from "./record-path.js";
 
@@ -28,6 +30,8 @@ const space = 32;
 export interface BlockProgress {
   readonly end: number;
   readonly records: number;
+  /** Those of them that passed the filters. Default: all. */
+  readonly pairs?: number;
 }
 
 /** Returns the mapper for blocks of `layout`, if the job's path has one. */
@@ -35,11 +39,16 @@ export function blockMapperOf(
   path: MapPath,
   layout: BlockLayout,
   collector: Collector,
+  selection?: Selection,
 ): BlockMapper | undefined {
   if (path.kind === "pairs") {
     const kernel = collector.pairsKernel;
     if (kernel === undefined || layout.kind === "words") return undefined;
-    return new BlockMapper(collector, { kernel, table: undefined }, { layout, plan: path.plan, fold: 0 });
+    return new BlockMapper(
+      collector,
+      { kernel, table: undefined },
+      { layout, plan: path.plan, fold: 0, selection },
+    );
   }
   if (path.kind !== "words" && path.kind !== "fields") return undefined;
   const borrowed = collector.kernelTable();
@@ -47,13 +56,21 @@ export function blockMapperOf(
   if (layout.kind === "words") return new BlockMapper(collector, borrowed, undefined, layout.characters);
   if (path.kind === "words") return undefined;
   const fold = numericFolds.indexOf(path.fold);
-  return new BlockMapper(collector, borrowed, { layout, plan: path.plan, fold });
+  return new BlockMapper(collector, borrowed, { layout, plan: path.plan, fold, selection });
 }
 
 /** The combiner's table, where there is a combiner, and the kernel. */
 type Borrowed = KernelTable | { readonly kernel: Kernel; readonly table: undefined };
 
+interface Lines {
+  readonly layout: FieldLayout;
+  readonly plan: KeyPlan;
+  readonly fold: number;
+  readonly selection: Selection | undefined;
+}
+
 export class BlockMapper {
+  readonly #lines: Lines | undefined;
   readonly #collector: Collector;
   readonly #borrowed: Borrowed;
   readonly #inputAt: number;
@@ -66,20 +83,16 @@ export class BlockMapper {
   readonly #characters: WordClass | undefined;
   readonly #marker: WordMarker | undefined;
 
-  constructor(
-    collector: Collector,
-    borrowed: Borrowed,
-    lines: { readonly layout: FieldLayout; readonly plan: KeyPlan; readonly fold: number } | undefined,
-    characters?: WordClass,
-  ) {
+  constructor(collector: Collector, borrowed: Borrowed, lines: Lines | undefined, characters?: WordClass) {
     this.#collector = collector;
+    this.#lines = lines;
     this.#borrowed = borrowed;
     const { kernel } = borrowed;
     this.#inputAt = kernel.allocate(blockBytesMax + 2 * paddingBytes) + paddingBytes;
     this.#characters = characters;
     if (characters !== undefined) this.#marker = new WordMarker(kernel, blockBytesMax);
     if (lines === undefined) return;
-    this.#scanner = new FieldScanner(kernel, lines.layout);
+    this.#scanner = new (lines.selection === undefined ? FieldScanner : ColumnReader)(kernel, lines.layout);
     this.#layoutText = JSON.stringify(lines.layout);
     const { plan } = lines;
     const scratch = kernel.allocate(keyScratchBytes);
@@ -119,11 +132,11 @@ export class BlockMapper {
     const toAddress = this.#inputAt - block.start;
     const to = toAddress + block.end;
     if (this.#loaded !== block) this.#load(block, start, to);
-    const { end, records } =
+    const { end, ...counts } =
       this.#scanner === undefined
         ? this.#countWords(to)
         : this.#foldLines(this.#scanner, toAddress + start, to);
-    return { end: end - toAddress, records };
+    return { end: end - toAddress, ...counts };
   }
 
   /** Copies the block from `start` on, so that it ends at address `to`. */
@@ -153,20 +166,36 @@ export class BlockMapper {
 
   #foldLines(scanner: FieldScanner, from: number, to: number): BlockProgress {
     let at = from;
-    let records = 0;
+    let [records, pairs] = [0, 0];
     while (at < to) {
       const scan = scanner.scan(at, to);
-      const folded = this.#fold(scan.records);
+      const kept = scanner instanceof ColumnReader ? this.#select(scanner, scan.records) : undefined;
+      const taken = this.#fold(kept?.rows.length ?? scan.records);
+      const folded = kept === undefined ? taken : (kept.rows[taken] ?? kept.end);
       records += folded;
+      pairs += taken;
       if (folded < scan.records) {
         // In the lines after it, the scanner has already replaced escapes.
         this.#loaded = undefined;
-        return { end: scanner.starts(scan.records)[folded]!, records };
+        return { end: scanner.starts(scan.records)[folded]!, records, pairs };
       }
       at = scan.end;
       if (scan.needsFallback) break;
     }
-    return { end: Math.min(at, to), records };
+    return { end: Math.min(at, to), records, pairs };
+  }
+
+  /** Runs the filters, and moves the keys and values of the rows that pass to the front of their columns. */
+  #select(reader: ColumnReader, count: number): ReturnType<Selection["select"]> {
+    const { layout, plan, selection } = this.#lines!;
+    const columns = layout.fields.flatMap(({ name }, index) =>
+      selection!.fields.has(name) ? reader.column(index, count) : [],
+    );
+    const kept = selection!.select({ count, columns });
+    if (kept.rows.length < kept.end)
+      for (const field of new Set([...plan.fields, plan.value]))
+        if (field >= 0) reader.keep(field, kept.rows, count);
+    return kept;
   }
 
   /**

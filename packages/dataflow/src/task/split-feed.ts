@@ -20,7 +20,7 @@ export class SplitFeed implements Feed {
   #blockMapper: BlockMapper | undefined;
   #hasLooked = false;
   readonly #fallbackLines: FallbackLines = new FallbackLines();
-  /** The number of records that a kernel mapped. Each has one pair. */
+  /** The number of records of which a kernel has made a pair. */
   #kernelRecords = 0;
 
   constructor(attempt: Attempt, options: MapAttemptOptions, source: RecordSource) {
@@ -97,7 +97,7 @@ export class SplitFeed implements Feed {
   #canMapBlock(block: RecordBlock): boolean {
     const collector = this.#attempt.exchanges?.only;
     if (this.#blockMapper === undefined && collector !== undefined && !this.#hasLooked) {
-      this.#blockMapper = blockMapperOf(this.#path, block.layout, collector);
+      this.#blockMapper = blockMapperOf(this.#path, block.layout, collector, this.#chain.selection);
     }
     this.#hasLooked = true;
     return this.#blockMapper?.canMap(block) ?? false;
@@ -107,8 +107,8 @@ export class SplitFeed implements Feed {
   async #mapBlock(block: RecordBlock, batch: RecordBatch): Promise<void> {
     let bytesLeft = batch.inputBytes;
     for (let at = block.start; at < block.end; ) {
-      const { end, records } = this.#blockMapper!.mapBlock(block, at);
-      this.#kernelRecords += records;
+      const { end, records, pairs = records } = this.#blockMapper!.mapBlock(block, at);
+      this.#kernelRecords += pairs;
       const bytes = Math.min(bytesLeft, end - at);
       this.#mapper.pass(records, bytes);
       bytesLeft -= bytes;

@@ -33,7 +33,12 @@ export function stepsOfStage(code: Compiled, stage: Stage, options: PathOptions)
     ...own.values.map((id) => builtIn(`get ${givenText(id)} ${valueName(id)}`)),
     ...absorbed.map(described),
     ...reading(steps[own.head]!, own, program, path),
-    ...(mapper === undefined ? [...parents.keys()].map(described) : [mapStep({ map: mapper }, path.map)]),
+    ...(mapper === undefined
+      ? [...parents.keys()].map(described)
+      : [
+          ...[...parents.keys()].filter((id) => steps[id]!.type === "filter").map(described),
+          mapStep({ map: mapper }, path.map),
+        ]),
     ...own.exchanges.flatMap((exchange, index) =>
       writing(steps[exchange.by ?? -1], exchange, program.exchanges[index]!),
     ),

@@ -10,13 +10,12 @@ import {
   rowsOf,
   type TextNumberer,
 } from "@fanfold/dataflow";
-import { type FieldSpec, isDateType } from "@fanfold/job";
+import { isDateType } from "@fanfold/job";
 import { dateValue } from "../columns/date-values.js";
 import { ColumnsBatch } from "../columns/table-columns.js";
 import type { MadeRecords } from "./block-batch.js";
 
 const lineFeed = 10;
-const missingBigint = -(2n ** 63n);
 const timesMax = 10_000;
 
 /** Reads lines by a kernel. */
@@ -93,7 +92,7 @@ export class ColumnRecords {
         const values = this.#timesOf(reader.texts(index, count), index);
         if (values === undefined) return undefined;
         if (isRead) columns.push({ name, values, holds: "times" });
-      } else if (isRead) columns.push({ name, holds: "scalars", ...scalarsOf(reader, index, count, field) });
+      } else if (isRead) columns.push(reader.column(index, count));
     }
     return columns;
   }
@@ -112,27 +111,4 @@ export class ColumnRecords {
     }
     return times;
   }
-}
-
-/** A kernel gives all types but texts and bigints as doubles, with NaN for a missing one. */
-function scalarsOf(
-  reader: ColumnReader,
-  index: number,
-  count: number,
-  { type, isOptional }: FieldSpec,
-): Pick<Column, "values" | "indices"> {
-  if (type === "string") return { values: reader.texts(index, count) };
-  if (type === "bigint") {
-    const values = reader.bigints(index, count);
-    return isOptional
-      ? { values: Array.from(values, (value) => (value === missingBigint ? undefined : value)) }
-      : { values };
-  }
-  const numbers = reader.numbers(index, count);
-  const values = type === "boolean" ? [false, true] : type === "int32" ? new Int32Array(numbers) : numbers;
-  if (!isOptional && type !== "boolean") return { values };
-  const indices = new Int32Array(count);
-  for (let row = 0; row < count; row++)
-    indices[row] = Number.isNaN(numbers[row]) ? values.length : type === "boolean" ? numbers[row]! : row;
-  return { values, indices };
 }
