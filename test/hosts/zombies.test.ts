@@ -104,7 +104,8 @@ describe.skipIf(hostsProblem !== undefined)("a worker that is cut off from its c
       // It has not stopped by itself: what it has made waits to be told of, the output staged beside the other one's.
       const places = job.placesOf(attempt);
       expect(places.filter((path) => path.startsWith(join(victim, "jobs")))).toHaveLength(1);
-      expect(places).toHaveLength(2);
+      // This map writes no output, so it has no staging folder.
+      expect(places).toHaveLength(step === "map" ? 1 : 2);
       fleet.network.heal();
       await fleet.process("a").printed(/worker given up[\s\S]*worker joined/);
       // Refused while the job still goes on: it is not the job's end that clears up.
