@@ -128,6 +128,8 @@ export interface ReduceChain extends ChainParts {
     | undefined;
   /** Takes each value by itself, if keys do not matter. */
   readonly push?: (row: unknown) => void;
+  /** The keys are the engine's own, so errors name the row. */
+  readonly hidesKeys?: true;
   readonly calls?: CallChain;
 }
 

@@ -1,4 +1,5 @@
 /** Errors of user code, as one sentence that names the function, what it threw, and the record or key it was given. */
+import { inspect } from "node:util";
 import { describeThrown, type ErrorDetails, FanfoldError, mayPass, missingModuleAdvice } from "@fanfold/job";
 
 /** Where user code was when it failed. */
@@ -6,7 +7,12 @@ export type UserPlace = {
   readonly function: string;
   /** Names the function in the message, in place of `function`. */
   readonly subject?: string | undefined;
-} & ({ readonly path: string; readonly offset: number } | { readonly key: unknown } | Record<never, never>);
+} & (
+  | { readonly path: string; readonly offset: number }
+  | { readonly key: unknown }
+  | { readonly row: unknown }
+  | Record<never, never>
+);
 
 export interface AttemptName {
   readonly stage: string;
@@ -75,6 +81,8 @@ export function nameAttempt(thrown: unknown, name: AttemptName): unknown {
 
 function whereOf(place: UserPlace): string {
   if ("path" in place) return `, at record ${place.path} byte ${place.offset}`;
+  if ("row" in place)
+    return `, at row ${inspect(place.row, { breakLength: Number.POSITIVE_INFINITY, compact: true }).slice(0, 2 * printedMax)}`;
   return "key" in place ? `, at key ${printKey(place.key)}` : "";
 }
 

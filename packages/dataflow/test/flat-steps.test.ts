@@ -121,3 +121,14 @@ describe("steps on flat rows", () => {
     expect(outputs["r"]).toEqual([1]);
   });
 });
+
+it("names the row, and not the sort's own key, if a function fails after orderBy", async () => {
+  const rows = [{ n: 1 }, { n: -1 }];
+  for (const limit of [5, undefined]) {
+    const failing = run(rows, (input) => {
+      const sorted = input.orderBy("-n");
+      return { all: (limit === undefined ? sorted : sorted.limit(limit)).map(({ n }) => "a".repeat(n)) };
+    });
+    await expect(failing).rejects.toThrow(/RangeError.*, at row \{ n: -1 \}$/);
+  }
+});

@@ -50,7 +50,7 @@ export const orderBy: OperatorKind<StepOf<"orderBy">> = {
       },
     };
   },
-  read: (_step, { push }) => ({ push }),
+  read: (_step, { push }) => ({ push, hidesKeys: true }),
 };
 
 /** Returns parts of a key by which numbers and bigints sort together: the nearest double and, for large values, the rest. */
@@ -80,6 +80,7 @@ export const limit: OperatorKind<StepOf<"limit">> = {
         if (left >= 0) push(row);
       },
       isDone: () => left <= 0,
+      hidesKeys: true,
     };
   },
 };

@@ -142,7 +142,9 @@ export class ShuffleFeed extends PartitionFeed {
       push(row);
       this.attempt.guard.check();
     } catch (thrown) {
-      throw this.blame(thrown);
+      throw this.chain.hidesKeys
+        ? this.attempt.blame(thrown, { function: "reduce", row })
+        : this.blame(thrown);
     }
   }
 
