@@ -125,7 +125,10 @@ it.skipIf(problem !== undefined)(
       }
     }
 
-    router.exec(["nft", "table ip cut { chain through { type filter hook forward priority 0; policy drop; }; }"]);
+    router.exec([
+      "nft",
+      "table ip cut { chain through { type filter hook forward priority 0; policy drop; }; }",
+    ]);
     writeFileSync(join(dir, "go"), "");
     const { exitCode, stderr } = await submitted.finished;
     expect(exitCode, stderr).toBe(0);

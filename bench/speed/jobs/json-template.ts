@@ -11,7 +11,10 @@ export default defineJob({
   combine: sum(),
   reduce(key, sums, emit: Emit<readonly [path: string, status: number], number>) {
     const [path, status] = key.split(" ");
-    emit([path!, Number(status)], [...sums].reduce((total, bytes) => total + bytes));
+    emit(
+      [path!, Number(status)],
+      [...sums].reduce((total, bytes) => total + bytes),
+    );
   },
   output: tsv(),
 });

@@ -8,7 +8,9 @@ const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
 if (!(major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19))) {
   // From 22.2 on, Node has all that the command uses, but programs cannot require() the library.
   const mayWork = major === 22 && minor >= 2;
-  console.error(`${mayWork ? "warning" : "error USAGE"}: fanfold needs Node 20.19 or a later 20, or 22.12 and newer; this is ${process.version}.`);
+  console.error(
+    `${mayWork ? "warning" : "error USAGE"}: fanfold needs Node 20.19 or a later 20, or 22.12 and newer; this is ${process.version}.`,
+  );
   if (!mayWork) process.exit(2);
 }
 const main = join(__dirname, "../dist/bundle/main.cjs");
