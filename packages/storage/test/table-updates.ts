@@ -205,6 +205,25 @@ export function testUpdates({ newOut, entriesOf }: Place, isThorough = true): vo
     await expectTable(out, before);
   });
 
+  test("a run without rows replaces nothing, also in a table without partitions", async () => {
+    const out = newOut();
+    const options = { mode: "replace-partitions" } as const;
+    await publish(await nightlyJob(out, ["mon a"], options, csv()));
+    const empty = await nightlyJob(out, [], options, csv());
+    await publish(empty);
+    await publish({ ...(await nightlyJob(out, [], options, csv())), tasks: [] });
+    const splits = await planSplits({
+      inputs: [`${out}/sales`],
+      reader: csv().reader,
+      splitBytes: undefined,
+    });
+    const found = await recordsOf(
+      csv().reader,
+      splits.flatMap(({ ranges }) => ranges),
+    );
+    expect(found.map(({ record }) => ({ ...(record as object) }))).toEqual([{ day: "mon", item: "a" }]);
+  });
+
   test("a table without partitions is not replaced by one partition", async () => {
     const out = newOut();
     await publish(await nightlyJob(out, before, {}, csv()));

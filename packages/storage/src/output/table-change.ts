@@ -121,24 +121,31 @@ export class TableChange {
       const table = tableOf(file.name);
       this.#layouts.set(table, (this.#layouts.get(table) ?? new Set<string>()).add(layoutOf(file.name)));
       // The skipped records of earlier runs are those of other partitions.
-      if (replaces && table !== skippedOutputName) this.#partitions.add(partitionOf(file.name));
+      if (replaces && table !== skippedOutputName && file.records !== 0)
+        this.#partitions.add(partitionOf(file.name));
       this.#count(file);
     }
-    // An output without partitions is replaced even if it is empty now.
-    for (const name of replaces ? (this.#request.outputNames ?? []) : [])
-      if (!this.#layouts.has(name)) this.#partitions.add(partitionOf(`${name}/`));
   }
 
   async #seeOldFiles(): Promise<void> {
     let hasPartitions = false;
     let flat: string | undefined;
+    let stale: string | undefined;
     for await (const file of this.#oldFiles()) {
       hasPartitions ||= isValueFolder(file.name);
       if (!this.#isReplaced(file)) {
         this.#checkLayout(file.name);
+        const table = tableOf(file.name);
+        const isOwn = this.#layouts.has(table) || this.#request.outputNames?.includes(table) === true;
+        if (isOwn && table !== skippedOutputName && file.records > 0 && !isValueFolder(file.name))
+          stale ??= file.name;
         this.#count(file);
       } else if (file.records > 0 && !isValueFolder(file.name)) flat ??= file.name;
     }
+    if (this.#request.mode === "replace-partitions" && stale !== undefined)
+      this.warnings.push(
+        `this run has no rows for the output of ${stale} in ${this.#site.out}, so its earlier rows stay`,
+      );
     if (this.#request.mode === "replace-partitions" && flat !== undefined && !hasPartitions)
       this.warnings.push(
         `${this.#site.out} has no partitions, so files such as ${flat} were replaced as a whole; to keep earlier rows, write with inFolders(), or use --mode append`,
