@@ -20,7 +20,7 @@ const packages: Readonly<Record<string, readonly [name: string, exports: string,
   "parquet-writer": ["hyparquet-writer", "ByteWriter, ParquetWriter"],
   arrow: [
     "@uwdata/flechette",
-    "Column, CompressionType, Type, binary, bool, columnFromArray, dateDay, field, float64, int32, int64, list, nullType, setCompressionCodec, struct, tableFromColumns, tableFromIPC, tableToIPC, timestamp, utf8",
+    "Column, CompressionType, Type, binary, bool, columnFromArray, dateDay, field, float32, float64, int32, int64, list, nullType, setCompressionCodec, struct, tableFromColumns, tableFromIPC, tableToIPC, timestamp, utf8",
   ],
   "zstd-writer": ["@hpcc-js/wasm-zstd", "Zstd"],
   log: ["pino", "levels, pino", "cli"],
