@@ -64,12 +64,15 @@ it("pays once: after a bug in a later step, with new rows, other partitions and 
   const [folder] = readdirSync(at(".fanfold-cache")).map((name) => at(`.fanfold-cache/${name}`));
   const journal = join(folder!, readdirSync(folder!).sort()[0]!);
   truncateSync(journal, readFileSync(journal).length - 1);
+  truncateSync(join(folder!, "step.json"), 4);
   writeRows(rowsUpTo(70));
   const second = await run("b", "--reducers", "5", "--split-size", "100");
   expect(second, second.stderr).toMatchObject({ exitCode: 0, calls: 11 });
   expect(second.stderr).toContain("11 called, 59 cached, 0 retried");
   expect(second.stderr).not.toContain("has changed");
   expect(rowsIn("b")).toEqual(rowsUpTo(70));
+  const listed = await fanfold(["cache", "--cache-dir", at(".fanfold-cache"), "--json"]);
+  expect(JSON.parse(listed.stdout).steps).toMatchObject([{ step: "ask", version: "1", results: 70 }]);
   const third = await run("c", "--set", `url=${url}/`);
   expect(third.calls).toBe(0);
   expect(third.stderr).toContain('but its cache version is still "1"');

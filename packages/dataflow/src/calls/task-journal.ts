@@ -71,7 +71,10 @@ export class TaskJournal {
   async *stored(): AsyncGenerator<Origin & { readonly entries: readonly Entry[] }> {
     const { range, code } = this.#options;
     const listed = await this.#folder.list();
-    this.#lacksLabel = this.#folder !== this.#temporary && !listed.some(({ name }) => name === labelName);
+    const label = listed.find(({ name }) => name === labelName);
+    this.#lacksLabel =
+      this.#folder !== this.#temporary &&
+      (label === undefined || (await readJson(this.#folder, label)) === undefined);
     this.#used =
       (await this.#usedByWinner()) ?? listed.filter(({ name }) => this.#isRelevant(name)).sort(byName);
     for (const journal of this.#used) {
