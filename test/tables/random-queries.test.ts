@@ -13,7 +13,7 @@ import { describeQuery, randomQuery } from "./random-queries.js";
 import { type Row, randomTables, schemas, type Tables } from "./random-tables.js";
 import { runOnFiles } from "./run-on-files.js";
 
-const seedCount = Number(process.env["FANFOLD_SEEDS"] ?? 200);
+const seedCount = Number(process.env["FANFOLD_SEEDS"] ?? 100);
 const range = (from: number, length: number): number[] => Array.from({ length }, (_, n) => from + n);
 
 const askDuckDb = pythonAnswers<{ schemas: object; tables: Tables; sql: string }, Row[]>(`
@@ -117,7 +117,7 @@ describe.skipIf(!hasPython(["duckdb"], "random pipelines on tables"))("a random 
     },
   );
 
-  it.each(range(0, seedCount / 2))("gives DuckDB's rows, with seed %i", async (seed) => {
+  it.each(range(0, seedCount))("gives DuckDB's rows, with seed %i", async (seed) => {
     const tables = randomTables(Math.floor(seed / 4));
     const { outputs } = await testJob(pipeline as AnyPipeline, {
       records: tables,
@@ -126,7 +126,7 @@ describe.skipIf(!hasPython(["duckdb"], "random pipelines on tables"))("a random 
     await expectAnswer(seed, tables, outputs[`seed${seed}`]!);
   });
 
-  it.each(range(0, seedCount / 100))(
+  it.each(range(0, seedCount / 50))(
     "does so beside others, from several files and partitions, in batch %i",
     async (batch) => {
       const tables = randomTables(batch);
