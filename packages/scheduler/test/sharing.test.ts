@@ -75,6 +75,21 @@ describe("slots", () => {
     expect(driver.table.job("long")?.state).toBe("succeeded");
   });
 
+  it("go to any number of short jobs in turn, while the oldest attempt of a long job runs on", () => {
+    const driver = new Driver();
+    driver.join("w1", 3);
+    submit(driver, "long", "alice", {}, 3);
+    const first = driver.running().map(({ attempt }) => attempt);
+    for (let n = 0; n < 20; n += 1) {
+      submit(driver, `short${n}`, "bob", {}, 1);
+      elapse(driver, 500);
+      expect(slotsOf(driver)).toEqual({ long: 2, [`short${n}`]: 1 });
+      driver.send({ type: "cancel", requestId: `c${n}`, jobId: `short${n}` });
+      elapse(driver, 100);
+    }
+    expect(driver.running().filter(({ attempt }) => first.includes(attempt))).toHaveLength(2);
+  });
+
   it("are limited by maxSlots, also when a reducer holds the only one and its input is lost", () => {
     const driver = new Driver();
     for (const id of ["w1", "w2"]) driver.join(id, 4);

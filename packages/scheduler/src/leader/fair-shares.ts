@@ -4,7 +4,7 @@
  *
  * Short tasks free their slots by themselves. So a job preempts only when it has been below its share for a moment, and it takes the
  * youngest attempts, which loses the least work. A move must leave the loser no worse off than the winner, so it is never undone.
- * The exception is a new job without any slot. A task yields only a few times, so every job gets on.
+ * The exception is a new job without any slot. The oldest attempt of a stage yields only a few times, so every job gets on.
  */
 import type { AttemptRegistry } from "../attempts/attempt-registry.js";
 import type { AttemptRun, JobRun } from "../attempts/job-run.js";
@@ -12,7 +12,7 @@ import type { AttemptRun, JobRun } from "../attempts/job-run.js";
 /** How long a job is below its share before it preempts. */
 const patienceMs = 250;
 const checkIntervalMs = 100;
-/** After this many preemptions, a task keeps its slot. */
+/** After this many preemptions, a task keeps its slot while it has the oldest attempt of its stage. */
 const yieldsMax = 3;
 /** With more jobs than slots, a job that has waited for less than this may take the only attempt of an older one, if that is as young. */
 const youngMs = 30_000;
@@ -83,16 +83,12 @@ export class FairShares {
       .sort((a, b) => b.sinceMs - a.sinceMs || a.fraction - b.fraction);
   }
 
-  #mayTake(
-    run: JobRun,
-    { job, stage, id, hasReported, isAdopted, sinceMs }: AttemptRun,
-    nowMs: number,
-  ): boolean {
-    if (hasReported || (stage.yields.get(id.task) ?? 0) >= yieldsMax) return false;
-    return (
+  #mayTake(run: JobRun, victim: AttemptRun, nowMs: number): boolean {
+    const { job, hasReported, isAdopted, sinceMs } = victim;
+    const isFair =
       this.#isAbove(job, run) ||
-      (this.#isNewBeside(run, job, nowMs) && !isAdopted && nowMs - sinceMs < youngMs)
-    );
+      (this.#isNewBeside(run, job, nowMs) && !isAdopted && nowMs - sinceMs < youngMs);
+    return isFair && !hasReported && !keepsSlot(victim);
   }
 
   /** Returns whether `holder` would still have at least the share of `run` after giving it a slot. */
@@ -113,4 +109,12 @@ export class FairShares {
     if (holder.owner === run.owner) return run.weight >= holder.weight;
     return this.#registry.runningOfOwner(holder) > this.#registry.runningOfOwner(run);
   }
+}
+
+/** Protecting every task that has yielded often would soon give a job with long tasks all slots, for as long as they run. */
+function keepsSlot(attempt: AttemptRun): boolean {
+  const { stage, id, sinceMs } = attempt;
+  if ((stage.yields.get(id.task) ?? 0) < yieldsMax) return false;
+  for (const other of stage.current.values()) if (other !== attempt && other.sinceMs <= sinceMs) return false;
+  return true;
 }
