@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { type AccessChange, JobTable } from "../src/index.js";
+import { type AccessChange, admissionRefusal, JobTable } from "../src/index.js";
 
 const dayMs = 24 * 3_600_000;
 const invitation = { id: "i1", role: "worker", secretHash: "0".repeat(64), expiresMs: dayMs } as const;
@@ -51,4 +51,22 @@ it("remembers a revocation for longer than any certificate lasts", () => {
     return keysIn(table);
   };
   expect([keysAt(367), keysAt(401)]).toEqual([["k1"], []]);
+});
+
+it("gives the name of a revoked client only to an invitation for that name", () => {
+  const open = { ...invitation, role: "client" } as const;
+  const bob = (id: string, invitation: string) =>
+    ({ id, name: "bob", role: "client", invitation, joinedMs: 1 }) as const;
+  const table = tableAfter(
+    { type: "invited", invitation: open },
+    { type: "invited", invitation: { ...open, id: "i2", name: "bob" } },
+    { type: "admitted", grant: bob("k1", "i1") },
+    { type: "revoked", ids: ["k1"] },
+    { type: "admitted", grant: bob("k2", "i1") },
+    { type: "admitted", grant: bob("k3", "i2") },
+  );
+  expect(keysIn(table)).toEqual(["k1", "k3"]);
+  expect(admissionRefusal(table.access, { ...bob("k3", "i1"), name: "eve" })).toBe(
+    "This key belongs to client bob. Run fanfold logout first.",
+  );
 });

@@ -92,17 +92,20 @@ export function admissionRefusal({ invitations, grants }: AccessList, grant: Gra
     return `The invitation is for ${invitation.name}, not for ${name}.`;
   const known = grants.find(({ id }) => id === grant.id);
   if (known !== undefined) {
-    const isSame = known.revokedMs === undefined && known.name === name && known.role === role;
-    return isSame ? undefined : "This key was revoked, or has another name or role. Use an empty --data-dir.";
+    if (known.revokedMs === undefined && known.name === name && known.role === role) return undefined;
+    const state = known.revokedMs === undefined ? `belongs to ${known.role} ${known.name}` : "was revoked";
+    const isPerson = role === "client" || role === "read-only";
+    return `This key ${state}. ${isPerson ? "Run fanfold logout first" : "Use an empty --data-dir"}.`;
   }
   if (invitation.usesLeft === 0) return "The invitation is used up. Ask for a new one.";
   if (grants.length >= accessEntriesMax)
     return `The cluster has admitted ${accessEntriesMax} keys, which is the limit.`;
   if (reservedNames.has(name)) return `The name ${name} is reserved. Choose another with --name.`;
-  const isTaken = grants.some(
-    (each) => each.role === role && each.name === name && each.revokedMs === undefined,
-  );
-  return isTaken && invitation.name === undefined
-    ? `There is a ${role} ${name} already. Choose another name with --name, or ask for an invitation with --name ${name}.`
-    : undefined;
+  if (invitation.name !== undefined) return undefined;
+  const namesakes = grants.filter((each) => each.role === role && each.name === name);
+  const advice = `Choose another name with --name, or ask for an invitation with --name ${name}.`;
+  if (namesakes.some(({ revokedMs }) => revokedMs === undefined))
+    return `There is a ${role} ${name} already. ${advice}`;
+  // Jobs belong to a name, so the next holder of the name could cancel them.
+  return role === "client" && namesakes.length > 0 ? `The client ${name} was revoked. ${advice}` : undefined;
 }
