@@ -78,6 +78,7 @@ describe("what people read", () => {
       "1.0 MB",
     ]);
     expect(countText(1_234_567)).toBe("1,234,567");
+    expect([59_600, 119_600, 3_599_600].map(durationText)).toEqual(["1 min 0 s", "2 min 0 s", "1 h 0 min"]);
     expect([120, 1_234, 12_345, 185_000, 3_700_000].map(durationText)).toEqual([
       "0.12 s",
       "1.2 s",
