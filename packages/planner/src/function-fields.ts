@@ -4,10 +4,16 @@
  */
 import { type Aggregator, partsOf } from "@fanfold/job";
 import type { UserFunction } from "./step-kind.js";
-import { type AnyNode, type FunctionNode, forEachChild, type TopFunctions, treeOf } from "./syntax-tree.js";
+import { type AnyNode, type FunctionNode, forEachChild, treeOf } from "./syntax-tree.js";
 
 /** Names of fields; `undefined` stands for the whole row. */
 export type Fields = ReadonlySet<string> | undefined;
+
+/** The functions at the top level of a job's bundle. The parser's types stay out of this, because the package's types would need them. */
+export interface BundledFunctions {
+  has(text: string): boolean;
+  named(name: string): object | undefined;
+}
 
 export function unionOf(...all: readonly Fields[]): Fields {
   return all.includes(undefined) ? undefined : new Set(all.flatMap((fields) => [...fields!]));
@@ -17,7 +23,7 @@ export function unionOf(...all: readonly Fields[]): Fields {
  * Returns the fields that a function reads of its first argument, if it neither modifies it nor passes it on. With `top`, it may pass it to
  * a function of the bundle that does neither.
  */
-export function fieldsReadBy(f: UserFunction, top?: TopFunctions): Fields {
+export function fieldsReadBy(f: UserFunction, top?: BundledFunctions): Fields {
   const text = Function.prototype.toString.call(f);
   const { tree, reads } = factsOf(text);
   return reads ?? (tree && top?.has(text) ? readsOf(tree, 0, { top, depth: 0 }) : undefined);
@@ -31,7 +37,7 @@ export function fieldsMadeBy(f: UserFunction): readonly string[] | undefined {
 
 export function fieldsOfAggregators(
   aggregators: readonly Aggregator<never, unknown>[],
-  top?: TopFunctions,
+  top?: BundledFunctions,
 ): Fields {
   return unionOf(
     ...aggregators.flatMap(partsOf).map(({ field, of, by }) => {
@@ -79,7 +85,7 @@ const depthMax = 4;
 function readsOf(
   { params, body }: FunctionNode,
   position: number,
-  calls?: { readonly top: TopFunctions; readonly depth: number },
+  calls?: { readonly top: BundledFunctions; readonly depth: number },
 ): Fields {
   if (params.slice(0, position).some(({ type }) => type === "RestElement")) return undefined;
   const own = params[position];
@@ -92,7 +98,7 @@ function readsOf(
       callee.type === "Identifier" &&
       calls!.depth < depthMax &&
       given.every(({ type }) => type !== "SpreadElement");
-    const helper = isFollowed ? calls!.top.named(callee.name) : undefined;
+    const helper = isFollowed ? (calls!.top.named(callee.name) as FunctionNode | undefined) : undefined;
     for (const [index, each] of given.entries()) {
       if (!isRow(each)) visit(each, true);
       else

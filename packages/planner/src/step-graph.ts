@@ -1,5 +1,6 @@
 /** The steps that a pipeline's outputs need, and who reads each. */
 import type { SourceBytes } from "@fanfold/job";
+import type { BundledFunctions } from "./function-fields.js";
 import type { PipelineSteps, Step } from "./pipeline-steps.js";
 import { usedBy } from "./steps/known-steps.js";
 import { TopFunctions } from "./syntax-tree.js";
@@ -15,7 +16,7 @@ export class StepGraph {
   readonly pipeline: PipelineSteps;
   readonly steps: readonly Step[];
   readonly sourceBytes: SourceBytes;
-  readonly top: TopFunctions;
+  readonly top: BundledFunctions;
   /** In ascending order. */
   readonly needed: readonly number[];
   /** By step: its only reader, or `null` if it has several or is an output. */

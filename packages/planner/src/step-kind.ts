@@ -1,10 +1,9 @@
 /** The interface that each kind of step implements. Nothing outside `steps/` and `rules/` tests the type of a step. */
 import type { Exchange, PartitionPiece, StepContext, StepExchange } from "@fanfold/job";
-import type { Fields } from "./function-fields.js";
+import type { BundledFunctions, Fields } from "./function-fields.js";
 import type { PipelineSteps } from "./pipeline-steps.js";
 import type { Decisions } from "./rules/rule.js";
 import type { Schema } from "./schema.js";
-import type { TopFunctions } from "./syntax-tree.js";
 
 /** Numbers of value steps, by the names that a function knows them by. */
 export type SideSteps = Readonly<Record<string, number>>;
@@ -27,7 +26,7 @@ export interface StepKind<S> {
    * Returns the fields that it needs of its input, if later steps use `wanted` of its rows. For pairs, these are fields of the values.
    * Default: whole rows.
    */
-  uses?(step: S, wanted: Fields, place: StepPlace & { readonly top: TopFunctions }): Fields;
+  uses?(step: S, wanted: Fields, place: StepPlace & { readonly top: BundledFunctions }): Fields;
   /** Returns the fields of its rows, if they are known. */
   schema?(
     step: S,
