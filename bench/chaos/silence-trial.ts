@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { CoordinatorClient, isPassing, type JobSummary, submitJob } from "fanfold";
+import { CoordinatorClient, isPassing, type JobSummary, submitJob, whileLeadersChange } from "fanfold";
 import { type Fleet, root, type Silence } from "./fleet.js";
 
 const job = join(root, "bench/chaos/jobs/noted-maps.ts");
@@ -45,7 +45,10 @@ export async function silenceTrial(
   if (leader === undefined) throw new Error("no coordinator leads");
   const { coordinators, token } = fleet.target;
   const urls = coordinators.filter((_, index) => fleet.coordinators[index] !== leader);
-  const others = await Promise.all(urls.map((url) => CoordinatorClient.dial(url, token, {})));
+  // The leader may still count a coordinator that is starting again after the last trial.
+  const others = await Promise.all(
+    urls.map((url) => whileLeadersChange(() => CoordinatorClient.dial(url, token, {}))),
+  );
 
   const beganMs = performance.now();
   const heal = fleet.silence(leader, way);
