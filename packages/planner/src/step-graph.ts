@@ -5,7 +5,7 @@ import type { PipelineSteps, Step } from "./pipeline-steps.js";
 import { usedBy } from "./steps/known-steps.js";
 import { TopFunctions } from "./syntax-tree.js";
 
-/** What the client knows besides the steps. Rules use it to save time. */
+/** Facts that the client has besides the steps. Rules use them to save time. */
 export interface PlanHints {
   readonly sourceBytes?: SourceBytes | undefined;
   /** The source of the module that the steps' functions are from. */

@@ -14,7 +14,7 @@ export async function sourceBytesOf(sources: readonly JobSource[]): Promise<Sour
   return sizes;
 }
 
-/** What is wrong with an input is reported by the worker, which may see other files than the client. */
+/** A bad input is reported by the worker, which may see other files than the client. */
 async function bytesOf(inputs: readonly string[]): Promise<number | null> {
   let entries = 0;
   const isChosen = (): boolean => ++entries <= entriesMax;
