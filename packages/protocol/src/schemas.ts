@@ -389,6 +389,7 @@ export const runningAttempt: SchemaOf<RunningAttempt> = record<RunningAttempt>({
   attempt: attemptId,
   inputsVersion: whole,
   isWaiting: optional(literalTrue),
+  hasEnded: optional(literalTrue),
 });
 
 export const workerInfo: SchemaOf<WorkerInfo> = record<WorkerInfo>({

@@ -140,6 +140,7 @@ export class Driver {
       attempt,
       inputsVersion: this.#inputsVersions.get(formatAttemptId(attempt))!,
       ...(this.#isWaiting(worker, attempt) ? { isWaiting: true as const } : {}),
+      ...(worker.running.has(formatAttemptId(attempt)) ? {} : { hasEnded: true as const }),
     }));
     this.send({ type: "workerJoined", worker: worker.info, running, heldJobs: [...worker.heldJobs] });
     for (const report of [...worker.unsettled.values()])

@@ -29,6 +29,24 @@ describe("a new leader", () => {
     expect(new Set(tasks).size).toBe(tasks.length);
   });
 
+  it("repeats no task whose result the last leader could not log, however many a worker has", () => {
+    const driver = new Driver({ isLogManual: true });
+    const decideAll = (): void => {
+      while (driver.decide());
+    };
+    driver.join("w1", 1);
+    driver.submit(spec(7, 1));
+    decideAll();
+    for (let i = 0; i < 4; i++) driver.finish(driver.running("w1")[0]!);
+    expect(driver.job().stages[0]!.done).toBe(0);
+    driver.changeLeader();
+    driver.join("w1", 1);
+    decideAll();
+    expect(driver.job().stages[0]!.done).toBe(4);
+    expect(driver.effectsOf("stopAttempt")).toEqual([]);
+    expect(driver.effectsOf("assignTask")).toHaveLength(5);
+  });
+
   it("waits no longer for workers that had left, and for a newcomer not at all", () => {
     const driver = new Driver();
     for (const id of ["w1", "w2", "w3"]) driver.join(id, 1);

@@ -25,7 +25,7 @@ export class PoolWorker implements Taker {
   isQuarantined = false;
   /** The worker has been told that it may leave. */
   isReleased = false;
-  /** Running attempts by the text of their id; never more than slots. */
+  /** Running attempts by the text of their id; more than slots only until a new leader has the reports of ended ones. */
   readonly running: Map<string, AttemptRun> = new Map();
   /** The version of each stage's output locations that was sent to it. */
   readonly outputsSent: Map<StageRun, number> = new Map();

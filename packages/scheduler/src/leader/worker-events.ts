@@ -56,14 +56,16 @@ export class WorkerEvents {
     }
   }
 
-  #adoptRunning(worker: PoolWorker, { attempt: id, inputsVersion, isWaiting }: RunningAttempt): void {
+  #adoptRunning(worker: PoolWorker, running: RunningAttempt): void {
+    const { attempt: id, inputsVersion, isWaiting, hasEnded = false } = running;
     if (this.#leader.shownRows.has(id)) return;
     const run = this.#leader.runs.get(id.jobId);
     const known = this.#leader.registry.current(id, run);
     // Locations that were sent to it may have been lost with the connection.
     if (known !== undefined && isWaiting === true) this.#leader.registry.markPrefetching(known);
     if (known !== undefined) return;
-    if (run !== undefined && this.#isOpen(run, id) && worker.hasRoom) {
+    // A slot gets its next task before the last result is logged, so a worker may have more results than slots.
+    if (run !== undefined && this.#isOpen(run, id) && (hasEnded || worker.hasRoom)) {
       const stage = run.stages[id.stage]!;
       if (inputsVersion === run.job.inputsVersionOf(stage.table)) {
         const state = { hasReported: false, isPrefetching: isWaiting === true };

@@ -131,6 +131,8 @@ export interface RunningAttempt {
   readonly inputsVersion: number;
   /** It has not been told of all outputs that it reads. */
   readonly isWaiting?: true;
+  /** It needs no slot any more, and its report follows. */
+  readonly hasEnded?: true;
 }
 
 export interface AttemptProgress {

@@ -34,10 +34,12 @@ export function runningAttempts(
   unsettled: ReadonlyMap<string, EndedAttempt>,
   isWaiting: (attempt: string) => boolean,
 ): readonly RunningAttempt[] {
-  return [...live, ...unsettled].map(([name, { assignment }]) => {
+  // A leader adopts them in this order while there are slots.
+  const byNeed = [...live].sort(([, a], [, b]) => Number(a.isStopping) - Number(b.isStopping));
+  return [...byNeed, ...unsettled].map(([name, { assignment }]): RunningAttempt => {
     const { attempt, inputsVersion } = assignment;
-    const waits = live.has(name) && isWaiting(name);
-    return { attempt, inputsVersion, ...(waits ? { isWaiting: true as const } : {}) };
+    if (!live.has(name)) return { attempt, inputsVersion, hasEnded: true };
+    return { attempt, inputsVersion, ...(isWaiting(name) && { isWaiting: true }) };
   });
 }
 
