@@ -61,7 +61,10 @@ export async function silenceTrial(
     (await Promise.all(others.map((other) => hasEnded(other, run.id)))).includes(true),
   );
   for (const other of others) other.close();
+  const silentMs = performance.now() - beganMs;
   await heal();
+  // TCP resends at doubling intervals, so links resume up to this much later. The next trial would have two faults at once.
+  await sleep(silentMs);
   const { files } = await run.result();
   const output = readFileSync(join(out, files[0]?.name ?? ""), "utf8");
   if (output !== `tasks\t${tasks}\n`)
