@@ -37,7 +37,7 @@ export function positive(flag: string, text: string): number {
 export function whole(flag: string, text: string): number {
   const value = Number(text);
   if (Number.isSafeInteger(value) && value >= 1) return value;
-  return refuse(`${flag} takes a whole number from 1, not ${text}`);
+  return refuse(`${flag} takes a whole number of at least 1, not ${text}`);
 }
 
 function refuse(what: string): never {

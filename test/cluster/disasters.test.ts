@@ -41,7 +41,7 @@ it("restores a backup with the code of its jobs, runs those that were open, and 
 
   const restore = (file: string): ReturnType<typeof fanfold> =>
     fanfold(["cluster", "restore", file, "--data-dir", join(dir, "a")]);
-  expect((await restore(backup)).stderr).toContain("has a log already");
+  expect((await restore(backup)).stderr).toContain("already contains a log");
   rmSync(join(dir, "a"), { recursive: true });
   const bytes = readFileSync(backup);
   const flipped = bytes.map((byte, at) => (at === bytes.length - 100 ? byte ^ 1 : byte));
@@ -53,7 +53,7 @@ it("restores a backup with the code of its jobs, runs those that were open, and 
     });
   }
   expect(existsSync(join(dir, "a"))).toBe(false);
-  expect((await restore(backup)).stdout).toContain(`Jobs that start again: ${open}`);
+  expect((await restore(backup)).stdout).toContain(`Jobs that will restart: ${open}`);
 
   await cluster.start("a");
   await worker.printed(/restored to an earlier state/);

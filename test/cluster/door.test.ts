@@ -90,7 +90,7 @@ describe("a cluster with TLS", () => {
       ["worker", "--name", "w3", "--data-dir", at("w3"), ...common, ...byToken],
       { env },
     );
-    await impostor.printed(/made out to w2, not to w3/);
+    await impostor.printed(/was issued to w2, not to w3/);
     impostor.child.kill("SIGKILL");
 
     writeFileSync(at("in.txt"), "a b a\n".repeat(100));

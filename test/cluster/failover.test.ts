@@ -153,8 +153,8 @@ describe("three coordinators", () => {
     expect(misspelled.stderr).toContain("--id d is not among the peers a");
     const twice = await start(["--id", "a", "--peers", "a=127.0.0.1:7101,a=127.0.0.1:7102"]);
     expect(twice.exitCode).toBe(2);
-    expect(twice.stderr).toContain("a is named twice");
+    expect(twice.stderr).toContain("a is listed twice");
     const elsewhere = await start(["--id", "a", "--listen", "127.0.0.1:1", "--peers", "a=127.0.0.1:7101"]);
-    expect(elsewhere.stderr).toContain("it is to listen on port 1");
+    expect(elsewhere.stderr).toContain("it is set to listen on port 1");
   });
 });

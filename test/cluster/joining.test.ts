@@ -71,7 +71,7 @@ it("runs the commands of the manual, and goes on without the founder and after a
         await start(
           machine,
           args,
-          machine === "a" ? /is listening/ : /worker is up|is a member now/,
+          machine === "a" ? /is listening/ : /worker is up|is now a member/,
           invitation,
         ),
       );
@@ -113,14 +113,14 @@ it("gives an invitation, a worker and a person their role and no more, and revok
   const workers = await invite();
 
   await succeed("alice", enter("login", "alice"), people);
-  expect(await refusal("alice", people)).toContain("There is a client alice already");
+  expect(await refusal("alice", people)).toContain("A client named alice already exists");
   expect(await refusal("admin", people)).toContain("reserved");
   await succeed("bob", enter("login", "bob"), people);
   expect(await refusal("eve", people)).toContain("used up");
   expect(await refusal("eve", expired)).toContain("has expired");
   expect(
     await refusal("eve", workers.replace(/.{43}$/, "A".repeat(43)).replace("worker", "client")),
-  ).toContain("another authority");
+  ).toContain("uses a different certificate authority");
   const raised = await run("thief", enter("join", "evil"), workers.replace("worker", "coordinator"));
   expect(raised.stderr).toContain("it is for a worker");
 

@@ -65,7 +65,7 @@ it.runIf(canMount)("sends small inputs, finds packages by name, and brings resul
   const read: unknown[] = [];
   for await (const row of run.output("loud")) read.push(row);
   expect(read).toEqual(rows);
-  expect((await run.result()).warnings.join()).toContain("this machine does not see it there");
+  expect((await run.result()).warnings.join()).toContain("this machine cannot access it");
 
   expect((await submit("a.csv", "out")).stderr).toMatch(
     /STORAGE_MISMATCH.*do not share .*out with this machine/,

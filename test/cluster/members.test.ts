@@ -93,10 +93,10 @@ it("refuses changes that would lose the majority, and lets a member catch up tha
     expect(exitCode, stderr).toBe(2);
     return stderr;
   };
-  expect(await refused("remove", "b")).toMatch(/would lose its majority: of a, c, it could not count on c/);
+  expect(await refused("remove", "b")).toMatch(/would lose its majority: of a, c, it cannot rely on c/);
   expect(await refused("replace", "b", "b=127.0.0.1:1")).toMatch(/would lose its majority/);
   expect(await refused("remove", "x")).toMatch(/x is not among the coordinators a, b, c/);
-  expect(await refused("add", "b=127.0.0.1:1")).toMatch(/b is a member already/);
+  expect(await refused("add", "b=127.0.0.1:1")).toMatch(/b is already a member/);
   expect(await refused("add", "d=127.0.0.1:1")).toMatch(/d at ws:\/\/127.0.0.1:1 .*Start it first/);
   const token = (await fanfold(["token", "create", "--role", "client"])).stdout.trim();
   const asClient = await fanfold(["cluster", "remove", "c", "--coordinators", cluster.entry], {

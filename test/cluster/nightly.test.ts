@@ -48,5 +48,5 @@ it.skipIf(!hasPython(["duckdb"], "nightly tables"))(
 
 it("a mode is refused together with --force", async () => {
   const { stderr } = await fanfold(["run", job, job, "--out", tempFolder(), "--mode", "append", "--force"]);
-  expect(stderr).toContain("give only one of them");
+  expect(stderr).toContain("use only one of them");
 });

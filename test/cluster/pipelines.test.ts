@@ -142,7 +142,7 @@ it("writes all outputs to standard output, keeps each bad record, and tells of a
   const job = join(jobs, "two-outputs.ts");
   const printed = await fanfold(["run", job, ...inputs, "--reducers", "1", "--out", "-"]);
   expect(printed.stdout).toBe("a\t2\na\t4\nb\t3\n");
-  expect(printed.stderr).toContain('repeat("grow") ended after 2 rounds, and none has said that it is done');
+  expect(printed.stderr).toContain('repeat("grow") ended after 2 rounds, without any round returning done');
   await fanfold(["run", job, ...inputs, "--out", at("out"), "--quiet"]);
   const skipped = readdirSync(join(at("out"), "_skipped"));
   const texts = skipped.map((name) => readFileSync(join(at("out"), "_skipped", name), "utf8"));

@@ -46,7 +46,7 @@ describe("a misspelled address of a peer", () => {
     await a.process.printed(
       /refused a peer: the lists of peers differ: b is .* at a, and ws:\/\/127.0.0.1:1 at c/,
     );
-    await wrong.printed(/peer b at ws:\/\/127.0.0.1:1 cannot be dialled: .*ECONNREFUSED/);
+    await wrong.printed(/peer b at ws:\/\/127.0.0.1:1 cannot connect: .*ECONNREFUSED/);
     const view = await replicas.view();
     expect(view.toleratedFailures).toBe(0);
     expect(view.replicas.find(({ id }) => id === "c")).toMatchObject({ reachable: false });
@@ -89,7 +89,7 @@ describe("the data folder", () => {
     const refused = await restarted(a);
     expect(refused.exitCode).toBe(2);
     expect(refused.stderr).toMatch(
-      /The data folder of replica a is of cluster c\w+, but its peers are of cluster c\w+/,
+      /The data folder of replica a belongs to cluster c\w+, but its peers belong to cluster c\w+/,
     );
     await replicas.leader();
     rmSync(join(dir, "a"), { recursive: true });
@@ -117,11 +117,11 @@ describe("the data folder", () => {
     rmSync(join(dir, "c"), { recursive: true });
     mkdirSync(join(dir, "c"));
     await startCoordinator(join(dir, "c"), port);
-    await worker.printed(/the coordinator is of another cluster now: starting afresh/);
+    await worker.printed(/the coordinator now belongs to a different cluster: starting afresh/);
     const { exitCode, stderr } = await lost.finished;
     expect(exitCode).toBe(4);
     expect(stderr).toMatch(
-      /JOB_UNKNOWN: Job \S+ is of cluster c\w+, and its coordinators are gone: those that answer are of cluster c\w+/,
+      /JOB_UNKNOWN: Job \S+ belongs to cluster c\w+, but the coordinators now belong to cluster c\w+/,
     );
     const args = ["submit", join(jobs, "word-count.ts"), input, "--out", join(dir, "out"), "--quiet"];
     expect((await fanfold([...args, ...cluster])).exitCode).toBe(0);

@@ -100,7 +100,7 @@ describe("runJob", () => {
     const folders = { erors: join(dir, "errors") };
     await expect(runJob(declaring, { inputs: input, out: join(dir, "out"), folders })).rejects.toMatchObject({
       code: "OUTPUT_NAME_INVALID",
-      message: expect.stringMatching(/no output erors .* its outputs: \w/) as unknown,
+      message: expect.stringMatching(/no output erors .* Available outputs: \w/) as unknown,
     });
     await expect(runJob(new URL("http://127.0.0.1/x.ts"), { inputs: input })).rejects.toMatchObject({
       code: "JOB_NOT_FOUND",
@@ -157,7 +157,7 @@ describe("runJob on a cluster that stays", () => {
     const missing = runJob(jobUrl("word-count"), { cluster, inputs: join(dir, "missing.txt") });
     await expect(missing).rejects.toMatchObject({ code: "INPUT_NOT_FOUND" });
     await expect(runJob(jobUrl("word-count"), { cluster, inputs: input, workers: 2 })).rejects.toThrow(
-      "workers is an option of LocalCluster.start",
+      "workers cannot be used with an existing cluster; pass it to LocalCluster.start",
     );
     const run = await runJob(jobUrl("word-count"), { cluster, inputs: input, out: join(dir, "out") });
     expect((await run.result()).out).toBe(join(dir, "out"));

@@ -63,7 +63,7 @@ describe.skipIf(!hasPython(["pyarrow"], "shared schemas"))(
       const { exitCode, stderr } = await run([{ hour: ten, id: 1 }], [{ hour: ten, id: "two" }]);
       expect(exitCode).toBe(0);
       expect(stderr).toMatch(
-        /"flat" have different schemas.*"id" holds values of the types number and string/,
+        /"flat" have different schemas.*"id" holds values of types number and string/,
       );
     });
   },

@@ -59,13 +59,13 @@ it("leaves out the one of three that has a stale input or another output folder,
   await startWorkers("stale", "shared", "shared");
   const staleInput = await count(`${mount}/in`, join(dir, "out"));
   expect(staleInput.stderr).toMatch(
-    /worker stale0-\w+ is left out of this job: it sees another copy of the input, with 2 files of 12 bytes instead of 3/,
+    /worker stale0-\w+ is excluded from this job: it sees a different copy of the input, with 2 files of 12 bytes instead of 3/,
   );
   expect(outputLines(join(dir, "out"))).toEqual(["visit\t3"]);
 
   const otherOutput = await count(join(dir, "shared", "in"), `${mount}/out`);
   expect(otherOutput.stderr).toMatch(
-    /worker stale0-\w+ is left out of this job: it does not share the storage of the output folder/,
+    /worker stale0-\w+ is excluded from this job: it does not share the storage of the output folder/,
   );
   expect(outputLines(join(dir, "shared", "out"))).toEqual(["visit\t3"]);
   expect(existsSync(join(dir, "stale", "out"))).toBe(false);
@@ -92,7 +92,7 @@ it.each([
   const { exitCode, stderr } = await count(`${mount}/in`, join(dir, "out"));
   expect([exitCode === 0, existsSync(join(dir, "out"))]).toEqual([false, false]);
   expect(stderr).toMatch(
-    /STORAGE_MISMATCH.*worker \w+-\w+ has listed them, but worker \w+-\w+ sees another copy/,
+    /STORAGE_MISMATCH.*worker \w+-\w+ has listed them, but worker \w+-\w+ sees a different copy/,
   );
 });
 
@@ -121,7 +121,7 @@ it("checks workers that join while a job runs", async () => {
     url,
   ];
   await new FanfoldProcess(args, { cwd: join(dir, "stale") }).printed(
-    /is left out of this job: it does not share the storage/,
+    /is excluded from this job: it does not share the storage/,
   );
   writeFileSync(join(dir, "go"), "");
   expect((await client.finished).exitCode).toBe(0);

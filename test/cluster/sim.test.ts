@@ -44,28 +44,28 @@ describe("fanfold sim", () => {
     const { exitCode, stdout } = await fanfold(args);
     expect(exitCode).toBe(1);
     expect(stdout).toMatch(/^seed \d+ FAILED: .+\n {2}trace [0-9a-f]{64}\n/);
-    expect(stdout).toMatch(/was run again, and went the same way, bit for bit\n$/);
+    expect(stdout).toMatch(/was repeated, and ran identically, bit for bit\n$/);
     expect(readFileSync(trace, "utf8").split("\n").length).toBeGreaterThan(100);
   });
 
   it("refuses a job that is another each time before any seed, and sizes that no cluster has", async () => {
     const dice = await fanfold(["sim", join(fixtures, "dice.ts"), input]);
     expect(dice.exitCode).toBe(1);
-    expect(dice.stderr).toContain("gives another answer each time, even when nothing fails");
+    expect(dice.stderr).toContain("gives a different result on each run, even when nothing fails");
     expect(dice.stderr).toContain("Its code uses Math.random.");
     const four = await fanfold(["sim", words, input, "--coordinators", "4"]);
     expect(four.exitCode).toBe(2);
     expect(four.stderr).toContain("1, 3 or 5 coordinators");
     const both = await fanfold(["sim", words, input, "--no-faults", "--kill-workers"]);
     expect(both.exitCode).toBe(2);
-    expect(both.stderr).toContain("--no-faults lets nothing fail");
+    expect(both.stderr).toContain("--no-faults cannot be used");
   });
 
   it("refuses code that ends its process when nothing fails, naming the record and the author's line", async () => {
     writeFileSync(input, "one\ndie\n");
     const { exitCode, stderr } = await fanfold(["sim", join(jobs, "poison.ts"), input, "--quiet"]);
     expect(stderr).toMatch(
-      /^error EXECUTOR_EXITED: The job's code ends its process, also when nothing fails: it exited with code 7, at record \S+in\.txt byte 4\./,
+      /^error EXECUTOR_EXITED: The job's code exits its process even when nothing fails: it exited with code 7, at record \S+in\.txt byte 4\./,
     );
     expect(stderr).toMatch(/^ {4}at map \(\S+poison\.ts:10:\d+\)$/m);
     expect(exitCode).toBe(2);

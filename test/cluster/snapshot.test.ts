@@ -227,7 +227,7 @@ describe("fanfold inspect", () => {
     const stray = '"attempts": [{"attempt":"j1-0-0-1-9","state":"running"}]';
     writeFileSync(join(dir, "stray.json"), text.replace(/"attempts": \[\],(?=\s*"segments")/, `${stray},`));
     const { exitCode, stdout } = await fanfold(["inspect", join(dir, "stray.json")]);
-    expect(stdout).toMatch(/VIOLATED attempts: w1-\w+ runs attempt j1-0-0-1-9, of which \S+ knows nothing/);
+    expect(stdout).toMatch(/VIOLATED attempts: w1-\w+ runs attempt j1-0-0-1-9, of which \S+ has no record/);
     expect(exitCode).toBe(1);
   });
 });

@@ -40,5 +40,5 @@ it("says what a source threw, and takes no files for it", async () => {
   const files = ["--input", `numbers=${dir}`, "--input", `wanted=${dir}`];
   const refused = await fanfold(["run", job, ...files, "--out", join(dir, "out")]);
   expect(refused.exitCode).toBe(2);
-  expect(refused.stderr).toContain("The input is the source numbers, which reads no files: leave out");
+  expect(refused.stderr).toContain("The input is the source numbers, which reads no files: remove");
 });

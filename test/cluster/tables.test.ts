@@ -38,7 +38,7 @@ it("go from packed CSV to Parquet in folders, and of those only what is asked fo
   const job = join(jobs, "shops-of-a-day.ts");
   const explained = await fanfold(["explain", job, join(out, "sales")]);
   expect(explained.stdout).toContain("2 files");
-  expect(explained.stdout).toContain("parquet in folders by day, only day 2026-12-21");
+  expect(explained.stdout).toContain("parquet partitioned by day, only day 2026-12-21");
   const run = await runJob(job, { inputs: join(out, "sales"), workers: 1 });
   const pairs = [];
   for await (const pair of run.output()) pairs.push(pair);
@@ -49,7 +49,7 @@ it("go from packed CSV to Parquet in folders, and of those only what is asked fo
   ]);
 
   const refused = await fanfold(["run", job, join(out, "sales"), "--out", "-"]);
-  expect(refused.stderr).toContain("2 Parquet files, which cannot be one");
+  expect(refused.stderr).toContain("2 Parquet files, which cannot be concatenated");
   const unnamed = await fanfold(["run", join(jobs, "sales-in-folders.ts"), ...files, "--out", "-"]);
-  expect(unnamed.stderr).toContain("The names of folders hold values of the rows");
+  expect(unnamed.stderr).toContain("The job writes partition folders");
 });

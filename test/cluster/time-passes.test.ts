@@ -103,7 +103,7 @@ it("a coordinator shows a renewed certificate without a restart, and keeps the o
   await coordinator.printed(/the certificate was reloaded/);
   expect(await shown()).toBe(after);
   coordinator.child.kill("SIGHUP");
-  await coordinator.printed(/SIGHUP: the credentials stay as they are/);
+  await coordinator.printed(/SIGHUP: the credentials are unchanged/);
   // Certificates still identify callers.
   const asked = await fanfold(["jobs", "--coordinators", `wss://127.0.0.1:${port}`, ...tls], {
     env: { FANFOLD_TOKEN: "" },

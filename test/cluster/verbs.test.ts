@@ -50,7 +50,7 @@ describe("verbs on this machine", () => {
     expect(reduced.stdout).toBe('"a"\t2\n"b"\t1\n');
     const bad = await fanfold(["reduce", wordCount], { input: '"a"\t1\nnonsense\n' });
     expect(bad.exitCode).toBe(1);
-    expect(bad.stderr).toContain("Line 2 is no key as JSON");
+    expect(bad.stderr).toContain("Line 2 is not a JSON key and a JSON");
   });
 
   it("show the rows of a pipeline's steps for some records", async () => {
@@ -63,7 +63,7 @@ describe("verbs on this machine", () => {
     const joined = await map("by customer", "--input", `customers=${customers}`);
     expect(joined.stdout).toBe('["1",["apples","Ann"]]\n["1",["nuts","Ann"]]\n');
     expect((await map("named")).stderr).toContain(
-      'no step "named", only: "orders", "customers", "by customer"',
+      'no step "named". Available steps: "orders", "customers", "by customer"',
     );
     expect((await map("by customer")).stderr).toContain("say --input customers=FILES");
     const plain = await fanfold(["map", wordCount, "count"], { input: "" });
@@ -86,7 +86,7 @@ describe("verbs on this machine", () => {
     ]);
     expect(plan.stages[0]?.steps).toContainEqual({ what: "map", runs: "user" });
     const counted = await fanfold(["explain", join(jobs, "job-count.ts"), file]);
-    expect(counted.stdout).toContain("begin to reduce by count() in a flat table");
+    expect(counted.stdout).toContain("pre-aggregate by count() in a flat table");
     const missing = await fanfold(["explain", wordCount, join(dir, "none.txt")]);
     expect([missing.exitCode, missing.stderr]).toEqual([2, expect.stringContaining("INPUT_NOT_FOUND")]);
   });

@@ -166,7 +166,7 @@ async function quarantineIsShown(why: string, failedTasks: number): Promise<void
   const client = await CoordinatorClient.connect({ coordinators: [url], token });
   const listed = await client.request({ type: "listJobs" });
   const jobId = listed.type === "jobs" ? (listed.jobs[0]?.id ?? "") : "";
-  const line = new RegExp(`w1-\\w+ is quarantined: ${why}; it is tried again in \\d+ s \\(20`);
+  const line = new RegExp(`w1-\\w+ is quarantined: ${why}; it gets tasks again in \\d+ s \\(20`);
   expect((await fanfold(["status", jobId, ...cluster()])).stdout).toMatch(line);
   expect((await fanfold(["cluster", ...cluster()])).stdout).toMatch(line);
   const headers = { authorization: `Bearer ${token}` };

@@ -194,7 +194,7 @@ describe.skipIf(!hasAll)("a connection", () => {
     [`${bare}?target_session_attrs=read-write`, "is not read-write"],
     [app.replace("secret", "secret2"), "password authentication failed"],
     [app.replace(":secret", ""), "asks app for a password"],
-    ["host=localhost password='secret", "has no URL such as"],
+    ["host=localhost password='secret", "contains neither a URL such as"],
     ["host=localhost port=1,2 password=secret", "2 ports for 1 hosts"],
     ["service=lost", 'the service "lost" is not defined'],
   ])("by %s fails as in psql, says %s, and shows no password", async (text, message, env) => {

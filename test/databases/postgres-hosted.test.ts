@@ -219,7 +219,7 @@ describe.skipIf(!hasPostgres).each([
     const [sink, job] = [postgresSink({ table: "raced", staging: true }), jobOf()];
     await sink.prepare(job, [{ n: 1 }, { n: 2 }]);
     sql("INSERT INTO raced VALUES (2)");
-    await expect(sink.commit(job)).rejects.toThrow(/duplicate key.*the rows wait in public.fanfold_staging_/);
+    await expect(sink.commit(job)).rejects.toThrow(/duplicate key.*the rows are kept in public.fanfold_staging_/);
     sql("DELETE FROM raced");
     await Promise.allSettled([sink.commit(job), sink.commit(job)]);
     await sink.commit(job);
@@ -251,7 +251,7 @@ describe.skipIf(!hasPostgres).each([
       const warnings = collectWarnings();
       expect(await next()).toBe("2");
       expect(warnings).toEqual(['rolled back the output "rows" that job killed left behind']);
-      await expect(leave("killed")).rejects.toThrow("was given up before");
+      await expect(leave("killed")).rejects.toThrow("was already aborted");
     });
 
     it("is committed if that job has committed another output", async () => {

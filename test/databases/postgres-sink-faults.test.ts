@@ -90,7 +90,7 @@ describe.skipIf(!hasPostgres)("a sink that waits", () => {
     await ended;
     await holder.end();
     if (step === "prepare") await sink.commit(job);
-    else await expect(sink.prepare(job, [{ n: 2 }])).rejects.toThrow("was given up before");
+    else await expect(sink.prepare(job, [{ n: 2 }])).rejects.toThrow("was already aborted");
     expect(await server.query(`SELECT n FROM ${table}`)).toEqual(step === "prepare" ? [{ n: 1 }] : []);
   });
 

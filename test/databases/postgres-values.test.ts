@@ -213,7 +213,7 @@ describe.skipIf(!hasPostgres)("a value that is written", () => {
     ["real[]", [16777217n], "without rounding it"],
     ["oid", -1, "negative"],
     ["text", "😀".slice(0, 1), "surrogate"],
-    ["text", "a\0b", "zero character"],
+    ["text", "a\0b", "NUL character"],
     ["name", "ä".repeat(32), "more than 63 bytes"],
     ['"char"', "yes", "more than 1 bytes"],
     ["int[]", [[], []], "empty array within an array"],

@@ -341,7 +341,7 @@ describe.skipIf(!hasPostgres)("a table as a sink", () => {
     await sink.prepare(transaction, [{ id: 1 }]);
     await server.query("ROLLBACK PREPARED 'fanfold:tampered:rows'");
     await expect(sink.commit(transaction)).rejects.toThrow(
-      "fanfold:tampered:rows is gone, and its rows with it",
+      "fanfold:tampered:rows was rolled back by another session, and its rows are lost",
     );
   });
 });

@@ -137,7 +137,7 @@ export async function expectUnseenRefused(engine: EngineCommand, unseen: "input"
       : ["in", "/proc/self/cwd/results/there", "write the output /proc/self/cwd/results/there"];
   const { exitCode, stderr } = await place.start([input, "--out", out, "--set", `meet=${place.dir}`], engine)
     .finished;
-  expect(stderr).toContain(`The host ${hostname()} cannot ${problem}: it does not see that path. Mount`);
+  expect(stderr).toContain(`The host ${hostname()} cannot ${problem}: the path does not exist there. Mount`);
   expect(exitCode).toBe(2);
   expect(existsSync(join(place.dir, "pid")), "whether map has run").toBe(false);
   expect(readdirSync(join(place.dir, "results"))).toEqual([]);

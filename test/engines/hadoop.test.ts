@@ -152,7 +152,7 @@ http.request = (url, ...rest) => /destination=[^&]*_SUCCESS/.test(url) ? process
     const folder = "/proc/self/cwd/results/lengths";
     const options = ["hdfs:///blank.txt", "--out", "hdfs:///unused", "--folder", `lengths=${folder}`];
     const { exitCode, stderr } = await new JobPlace(words).start(options, command).finished;
-    expect(stderr).toContain(`cannot write the output ${folder}: it does not see`);
+    expect(stderr).toContain(`cannot write the output ${folder}: the path does not exist there`);
     expect(exitCode).toBe(2);
     expect(await cluster.fs("-ls", "/unused")).toBe("");
   });

@@ -76,7 +76,7 @@ it.skipIf(problem !== undefined)(
     const invite = (role: string): Promise<string> => run("a", ["cluster", "invite", "--role", role]);
     const [coordinator, worker] = [await invite("coordinator"), await invite("worker")];
     await Promise.all([
-      ...["b", "c"].map((name) => start(name, ["join", ...entry], coordinator).printed(/is a member now/)),
+      ...["b", "c"].map((name) => start(name, ["join", ...entry], coordinator).printed(/is now a member/)),
       ...["w1", "w2", "laptop"].map((name) =>
         start(name, ["join", ...entry, "--slots", "1"], worker).printed(/worker is up/),
       ),

@@ -43,5 +43,5 @@ export async function clusterOf(client: CoordinatorClient): Promise<ClusterSumma
 }
 
 function unexpected(type: string): FanfoldError {
-  return new FanfoldError("INTERNAL", `A question was answered by ${type}.`);
+  return new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${type}.`);
 }

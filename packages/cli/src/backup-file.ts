@@ -89,9 +89,9 @@ export async function readBackup(
   };
   try {
     const start = (await read(magic.length)).toString("latin1");
-    if (!start.startsWith(magicStart)) throw invalid("is no file of fanfold cluster backup");
+    if (!start.startsWith(magicStart)) throw invalid("is not a backup written by fanfold cluster backup");
     if (start !== magic)
-      throw new FanfoldError("FORMAT_UNSUPPORTED", `${path} was written by a later build of Fanfold.`);
+      throw new FanfoldError("FORMAT_UNSUPPORTED", `${path} was written by a newer version of Fanfold.`);
     const header = JSON.parse((await readPart()).toString()) as BackupHeader;
     const table = await readPart();
     for (let code = await readPart(); code.length > 0; code = await readPart())

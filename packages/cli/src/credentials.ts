@@ -91,7 +91,7 @@ export class Credentials {
   watch(): void {
     process.on("SIGHUP", () => {
       this.#warnedMs.clear();
-      if (!this.#reload()) this.#log.info({}, "SIGHUP: the credentials stay as they are");
+      if (!this.#reload()) this.#log.info({}, "SIGHUP: the credentials are unchanged");
     });
     setInterval(() => this.#reload(), pollMs).unref();
     this.#warnOfExpiry();
@@ -149,7 +149,7 @@ export class Credentials {
     for (const { credential, expiresMs } of this.#expiries) {
       const what = `the ${credential} in ${places[credential]}`;
       const when = new Date(expiresMs).toISOString();
-      if (expiresMs <= Date.now()) this.#daily("error", `${what} has expired at ${when}: replace it`);
+      if (expiresMs <= Date.now()) this.#daily("error", `${what} expired at ${when}: replace it`);
       else if (expiresMs - Date.now() <= expiryWarningMs)
         this.#daily("warn", `${what} expires at ${when}: replace it before then`);
     }

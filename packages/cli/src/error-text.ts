@@ -13,11 +13,11 @@ const framesMax = 6;
 
 /** What to do next, where the message does not know: it may be read on another machine than it was made. */
 const nextSteps: Partial<Readonly<Record<ErrorCode, string>>> = {
-  JOB_NOT_FOUND: "Make one: fanfold init",
+  JOB_NOT_FOUND: "Create one: fanfold init",
   JOB_UNKNOWN: "See: fanfold jobs",
   WORKER_UNKNOWN: "See: fanfold cluster",
   INPUT_NOT_FOUND: "Check the path.",
-  UNAUTHORIZED: "Give another with --token-file or FANFOLD_TOKEN. Check it with: fanfold token inspect FILE",
+  UNAUTHORIZED: "Provide a valid token with --token-file or FANFOLD_TOKEN. Check it with: fanfold token inspect FILE",
   NO_LEADER: "See: fanfold cluster",
   DISK_FULL: "Free some space and try again.",
   OUTPUT_UNWRITABLE: "Choose another folder with --out.",
@@ -45,7 +45,7 @@ function withNextStep(error: FanfoldError, frames: readonly string[] = []): stri
   const head = next === undefined ? `error ${code}: ${message}` : `error ${code}: ${ended(message)} ${next}`;
   const text = [head, ...frames].join("\n");
   if (details["resumable"] !== false) return text;
-  return `${text}\nNothing that was done is kept. To be able to go on after a failure, use a cluster that stays: fanfold cluster up, then fanfold submit`;
+  return `${text}\nFinished work was not kept. To be able to resume after a failure, use a persistent cluster: fanfold cluster up, then fanfold submit`;
 }
 
 /** Whether user code failed because a database or another service did: a debugger would not show why. */

@@ -44,7 +44,7 @@ export async function followRun(
           else display.print(logText(event.entry, run.job));
           break;
         case "linkLost":
-          display.print(`Lost the coordinator (${event.reason}); the job goes on. Reconnecting …`);
+          display.print(`Lost the connection to the coordinator (${event.reason}); the job continues. Reconnecting …`);
           break;
       }
     }

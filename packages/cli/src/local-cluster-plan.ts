@@ -33,7 +33,7 @@ export function decodePlan(path: string, text: string): ClusterPlan {
   }
   const { format = planFormat, coordinators, workers } = (found ?? {}) as Readonly<Record<string, unknown>>;
   if (format !== planFormat) {
-    const message = `${path} was written by another build of Fanfold: it has format ${String(format)}, and this build reads format ${planFormat}. Nothing was changed. End the cluster in the build that wrote it.`;
+    const message = `${path} was written by another build of Fanfold: it has format ${String(format)}, and this build reads format ${planFormat}. Nothing was changed. Stop the cluster with the build that wrote it.`;
     throw new FanfoldError("FORMAT_UNSUPPORTED", message, { details: { path, format: String(format) } });
   }
   if (!areProcesses(coordinators) || !areProcesses(workers))
@@ -57,6 +57,6 @@ function isMaybe(value: unknown, type: "string" | "number"): boolean {
 }
 
 function unreadable(path: string, why: string): FanfoldError {
-  const message = `${path} cannot be read: ${why}. It says which processes the cluster has; where it is lost, end them by hand, remove the file, and start anew.`;
+  const message = `${path} cannot be read: ${why}. It lists the cluster's processes. If it is lost, stop them manually, remove the file, and start the cluster again.`;
   return new FanfoldError("CONFIG_INVALID", message, { details: { path } });
 }

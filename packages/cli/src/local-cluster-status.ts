@@ -32,8 +32,8 @@ export function refusalByAll(answers: readonly Answer[]): FanfoldError | undefin
   if (answers.some(({ code }) => code !== first.code)) return undefined;
   const next =
     first.code === "PROTOCOL_MISMATCH"
-      ? "The processes of another build still run. End them, and start them in this one: fanfold cluster down, then fanfold cluster up"
-      : "They were started with another token than the one in the cluster's folder. End them: fanfold cluster down";
+      ? "Processes of another build are still running. Restart them with this build: fanfold cluster down, then fanfold cluster up"
+      : "They were started with a different token than the one in the cluster's folder. Stop them: fanfold cluster down";
   return new FanfoldError(first.code, `${withoutStop(first.error)}. ${next}`);
 }
 
@@ -79,7 +79,7 @@ export function lastWords(log: string): string {
 /** Returns the error for processes that have ended, with the code of the first that logged one. */
 export function endedError(ended: readonly EndedProcess[]): FanfoldError {
   const lines = ended.map(
-    ({ name, words, log }) => `${name} has ended: ${words || "without a word"} (${log})`,
+    ({ name, words, log }) => `${name} has ended: ${words || "no output"} (${log})`,
   );
   const code = ended.map(({ words }) => codeOf(words)).find((each) => each !== undefined);
   return new FanfoldError(code ?? "NO_COORDINATOR", lines.join("\n"));

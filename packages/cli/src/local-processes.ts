@@ -162,7 +162,7 @@ export class LocalProcesses {
   async #planFor(size: ClusterSize): Promise<ClusterPlan> {
     const known = this.plan();
     if (known !== undefined && known.coordinators.length !== size.coordinators) {
-      const message = `The cluster in ${this.dir} has ${known.coordinators.length} coordinators, not ${size.coordinators}. End and remove it first: fanfold cluster down --purge`;
+      const message = `The cluster in ${this.dir} has ${known.coordinators.length} coordinators, not ${size.coordinators}. Stop and remove it first: fanfold cluster down --purge`;
       throw new FanfoldError("USAGE", message);
     }
     const coordinators = known?.coordinators ?? (await this.#newCoordinators(size.coordinators));
@@ -264,7 +264,7 @@ export class LocalProcesses {
 
   #timedOut(code: "NO_LEADER" | "TIMED_OUT", why: string): FanfoldError {
     const seconds = upTimeoutMs / 1000;
-    const message = `The cluster is not up after ${seconds} s: ${why}. Its processes go on trying: fanfold cluster status shows them and their logs, fanfold cluster down ends them.`;
+    const message = `The cluster is not up after ${seconds} s: ${why}. Its processes keep trying: fanfold cluster status shows them and their logs, fanfold cluster down stops them.`;
     return new FanfoldError(code, message);
   }
 

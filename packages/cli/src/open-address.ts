@@ -23,12 +23,12 @@ export function checkAddress(host: string, locks: DoorLocks): string | undefined
     ...(locks.hasTls ? [] : ["TLS (--tls-cert, --tls-key, --tls-ca; see fanfold certs create)"]),
   ];
   if (missing.length === 0) return undefined;
-  const danger = `${host} can be reached from other machines, and whoever gets in can run code here`;
+  const danger = `${host} can be reached from other machines, and anyone who connects can run code here`;
   if (locks.isInsecure) {
     return `INSECURE: ${danger}. There is no ${locks.hasTls ? "token: anybody can connect" : "encryption: anybody on the network can read and forge everything"}.`;
   }
   throw new FanfoldError(
     "USAGE",
-    `${danger}. It needs ${missing.join(" and ")}. To do without, use --insecure.`,
+    `${danger}. It needs ${missing.join(" and ")}. To run without that protection, use --insecure.`,
   );
 }

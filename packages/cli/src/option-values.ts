@@ -24,7 +24,7 @@ export function parseBytes(text: string): number {
 export function parseWhole(text: string, least = 1): number {
   const value = Number(text);
   if (!/^\d+$/.test(text.trim()) || !Number.isSafeInteger(value) || value < least) {
-    throw new InvalidArgumentError(`It must be a whole number from ${least}.`);
+    throw new InvalidArgumentError(`It must be a whole number of at least ${least}.`);
   }
   return value;
 }
@@ -52,7 +52,7 @@ export function collectParam(text: string, before: Readonly<Record<string, strin
   const at = text.indexOf("=");
   const name = text.slice(0, at).trim();
   if (at < 1 || name === "" || name === "__proto__") {
-    throw new InvalidArgumentError("It must read name=value.");
+    throw new InvalidArgumentError("It must have the form name=value.");
   }
   return { ...before, [name]: text.slice(at + 1) };
 }
@@ -104,7 +104,7 @@ export function collectUrls(text: string): string[] {
   const bad = urls.find((url) => !URL.canParse(url.includes("://") ? url : `ws://${url}`));
   if (bad === undefined) return urls;
   throw new InvalidArgumentError(
-    `${bad} is no address: it reads host:port, such as a.example:7101 or [::1]:7101.`,
+    `${bad} is not a valid address: use host:port, such as a.example:7101 or [::1]:7101.`,
   );
 }
 
@@ -128,7 +128,7 @@ export function parseListen(text: string): Address {
   const match = /^(?:\[([^\]]+)\]:|([^:]+):|:)?(\d{1,5})$/.exec(text.trim());
   const port = Number(match?.[3]);
   if (match === null || port > 65_535)
-    throw new InvalidArgumentError("It must read host:port, such as 127.0.0.1:7101 or [::1]:7101.");
+    throw new InvalidArgumentError("It must have the form host:port, such as 127.0.0.1:7101 or [::1]:7101.");
   return { host: match[1] ?? match[2] ?? "127.0.0.1", port };
 }
 
@@ -137,7 +137,7 @@ const replicaIdPattern = /^[A-Za-z0-9_][A-Za-z0-9._-]{0,99}$/;
 
 export function parseReplicaId(text: string): string {
   if (replicaIdPattern.test(text)) return text;
-  throw new InvalidArgumentError("It must be letters, digits, '.', '_' or '-', at most 100.");
+  throw new InvalidArgumentError("It must be 1 to 100 letters, digits, '.', '_' or '-'.");
 }
 
 /** `a=127.0.0.1:7101,b=127.0.0.1:7102`: every replica's id and address, each once. */
@@ -147,11 +147,11 @@ export function parsePeers(text: string): ReadonlyMap<string, string> {
     const at = part.indexOf("=");
     const [id, address] = [part.slice(0, Math.max(at, 0)), part.slice(at + 1)];
     if (!replicaIdPattern.test(id) || address === "")
-      throw new InvalidArgumentError(`"${part}" does not read id=host:port.`);
+      throw new InvalidArgumentError(`"${part}" does not have the form id=host:port.`);
     const url = urlOf(parseListen(address));
-    if (!URL.canParse(url)) throw new InvalidArgumentError(`${address} is no address.`);
-    if (peers.has(id)) throw new InvalidArgumentError(`${id} is named twice.`);
-    if ([...peers.values()].includes(url)) throw new InvalidArgumentError(`${address} is named twice.`);
+    if (!URL.canParse(url)) throw new InvalidArgumentError(`${address} is not a valid address.`);
+    if (peers.has(id)) throw new InvalidArgumentError(`${id} is listed twice.`);
+    if ([...peers.values()].includes(url)) throw new InvalidArgumentError(`${address} is listed twice.`);
     peers.set(id, url);
   }
   return peers;
@@ -161,7 +161,7 @@ export function parsePeers(text: string): ReadonlyMap<string, string> {
 export function parseShare(text: string): number {
   const match = /^(\d+(?:\.\d+)?)(%?)$/.exec(text.trim());
   const share = match === null ? Number.NaN : Number(match[1]) / (match[2] === "%" ? 100 : 1);
-  if (!(share >= 0 && share < 1)) throw new InvalidArgumentError("It must be a share such as 5% or 0.05.");
+  if (!(share >= 0 && share < 1)) throw new InvalidArgumentError("It must be a percentage or fraction, such as 5% or 0.05.");
   return share;
 }
 
@@ -174,7 +174,7 @@ export interface TaskName {
 export function parseTaskName(text: string): TaskName {
   const match = /^([\p{L}\d](?:.*[^.:/-])?)[.:/-](\d{1,9})$/u.exec(text.trim());
   if (match === null) {
-    const message = `A task is named by stage and number, such as map.3 or reduce.0, or of a pipeline "count.0", not ${JSON.stringify(text)}.`;
+    const message = `A task is identified by stage and number, such as map.3 or reduce.0, or "count.0" in a pipeline, not ${JSON.stringify(text)}.`;
     throw new FanfoldError("USAGE", message);
   }
   return { stage: match[1] ?? "", task: Number(match[2]) };

@@ -17,7 +17,7 @@ function exactJson(value: unknown): string {
     const what = typeof inner === "object" ? (inner?.constructor?.name ?? "object") : String(inner);
     throw new FanfoldError(
       "VALUE_UNSUPPORTED",
-      `Lines of fanfold map and reduce are JSON, which cannot carry ${what.slice(0, 60)}; run the whole job instead.`,
+      `fanfold map and fanfold reduce use JSON, which cannot represent ${what.slice(0, 60)}; run the whole job instead.`,
     );
   });
   if (text === undefined) return exactJson(null);
@@ -39,7 +39,7 @@ export function parsePairLine(line: string, number: number): readonly [key: unkn
     if (tab < 0) throw new Error("there is no tab");
     return [JSON.parse(line.slice(0, tab)) as unknown, JSON.parse(line.slice(tab + 1)) as unknown];
   } catch (cause) {
-    const message = `Line ${number} is no key as JSON, tab, value as JSON: ${(cause as Error).message}.`;
+    const message = `Line ${number} is not a JSON key and a JSON value separated by a tab: ${(cause as Error).message}.`;
     throw new FanfoldError("RECORD_MALFORMED", message, { cause });
   }
 }

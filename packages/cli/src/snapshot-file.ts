@@ -73,7 +73,7 @@ function parse(path: string, text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    throw invalid(path, "it is not JSON, or has been cut short");
+    throw invalid(path, "it is not JSON, or is truncated");
   }
 }
 

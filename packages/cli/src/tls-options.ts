@@ -16,7 +16,7 @@ export interface TlsOptions {
 export function tlsIdentityOf({ tlsCa, tlsCert, tlsKey }: TlsOptions): TlsIdentity | undefined {
   if (tlsCa === undefined && tlsCert === undefined && tlsKey === undefined) return undefined;
   if ((tlsCert === undefined) !== (tlsKey === undefined)) {
-    throw new FanfoldError("USAGE", "--tls-cert and --tls-key go together: a certificate, and its key.");
+    throw new FanfoldError("USAGE", "--tls-cert and --tls-key must be used together.");
   }
   return {
     ...(tlsCa === undefined ? {} : { ca: readPem(tlsCa, "--tls-ca") }),
@@ -34,7 +34,7 @@ function readPem(path: string, option: string): string {
       cause,
     });
   }
-  throw new FanfoldError("USAGE", `${option}: ${path} is no PEM file.`);
+  throw new FanfoldError("USAGE", `${option}: ${path} is not a PEM file.`);
 }
 
 export function surroundingsOf(tls: TlsIdentity | undefined): Surroundings {

@@ -27,7 +27,7 @@ export function readToken(file: string | undefined): string {
 /** A token travels in a header, as one word. */
 function checked(token: string, where: string): string {
   if (token.length >= tokenCharsMin && /^[\x21-\x7e]+$/.test(token)) return token;
-  const message = `${where} does not hold a token: at least ${tokenCharsMin} letters, digits and signs, without spaces.`;
+  const message = `${where} does not contain a valid token: expected at least ${tokenCharsMin} letters, digits or punctuation characters, without spaces.`;
   throw new FanfoldError("USAGE", message);
 }
 

@@ -45,7 +45,7 @@ describe("a cluster that does not come up", () => {
     expect(refusalByAll(answers)).toMatchObject({
       code: "PROTOCOL_MISMATCH",
       message: expect.stringMatching(
-        /protocol 2 here\. The processes of another build still run\. End them, .*cluster down/,
+        /protocol 2 here\. Processes of another build are still running\. Restart .*cluster down/,
       ),
     });
     expect(refusalByAll([...answers, answer("c", {}, "follower")])).toBeUndefined();

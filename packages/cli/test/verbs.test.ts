@@ -110,13 +110,13 @@ describe("a wrong word", () => {
       /^error USAGE: .* See: fanfold cluster up --help\n$/,
     );
     expect(await refusalOf("cluster", "upp")).toBe(
-      "error USAGE: unknown command 'cluster upp'. It has: up, down, status, check, add, remove, replace, backup, restore, recover, init, invite, invitations, revoke. See: fanfold cluster --help\n",
+      "error USAGE: unknown command 'cluster upp'. Available commands: up, down, status, check, add, remove, replace, backup, restore, recover, init, invite, invitations, revoke. See: fanfold cluster --help\n",
     );
     for (const id of ["../x", "", "a b", "a/b"])
       expect(await refusalOf("status", id)).toMatch(
-        /^error USAGE: .*An id has only letters.* See: fanfold status --help\n$/,
+        /^error USAGE: .*An id can contain only letters.* See: fanfold status --help\n$/,
       );
-    expect(await refusalOf("wait", "j1", "../x")).toMatch(/An id has only letters/);
+    expect(await refusalOf("wait", "j1", "../x")).toMatch(/An id can contain only letters/);
   });
 
   it("is not the only error that says what to do next, and exits as its kind does", () => {

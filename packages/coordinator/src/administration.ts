@@ -44,7 +44,7 @@ export async function administer(request: AdminRequest, cluster: Administered): 
       if (cluster.changes === undefined)
         throw new FanfoldError(
           "MEMBERS_REFUSED",
-          "A cluster that lives in one process has no members to change.",
+          "The members of an embedded cluster cannot be changed.",
         );
       await cluster.changes.change(request.change, cluster.bundles);
       return { type: "cluster", cluster: cluster.view() };
@@ -70,7 +70,7 @@ async function changeAccess(
   if (decide === undefined)
     throw new FanfoldError(
       "USAGE",
-      "This cluster has no invitations: it was not made by fanfold cluster init. Use fanfold certs create and fanfold token create.",
+      "This cluster has no invitations: it was not created with fanfold cluster init. Use fanfold certs create and fanfold token create.",
     );
   if (request.type === "revoke") return await decide({ type: "revoked", ids: request.ids });
   const { type: _type, ttlMs, ...invitation } = request;
@@ -84,7 +84,7 @@ async function backupOf(log: CommandLog): Promise<ClientResult> {
   const index = log.describe().decidedIndex;
   const table = await promisify(gzip)(encodePlain(snapshot));
   if (table.length > tableBytesMax) {
-    const message = `The job table has over ${tableBytesMax / 2 ** 20} MiB after compression. Take the backup when the largest jobs have ended.`;
+    const message = `The job table is larger than ${tableBytesMax / 2 ** 20} MiB after compression. Take the backup when the largest jobs have ended.`;
     throw new FanfoldError("LIMIT_EXCEEDED", message);
   }
   return {

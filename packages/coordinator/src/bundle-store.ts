@@ -16,7 +16,7 @@ export class BundleStore {
   /** Stores a bundle. @throws `MESSAGE_INVALID` if the digest does not match; `DISK_FULL`, `LOG_UNWRITABLE` */
   put(digest: string, code: Uint8Array): void {
     if (createHash("sha256").update(code).digest("hex") !== digest) {
-      throw new FanfoldError("MESSAGE_INVALID", "The bundle does not have the digest it was sent with.");
+      throw new FanfoldError("MESSAGE_INVALID", "The bundle does not match its digest.");
     }
     if (this.#dir === undefined) {
       this.#inMemory.set(digest, Uint8Array.from(code));

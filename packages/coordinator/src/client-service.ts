@@ -243,14 +243,14 @@ export class ClientService {
     return {
       onMessage: ({ requestId, protocolVersion: version, request }) => {
         if (version !== protocolVersion) {
-          const message = `This coordinator speaks protocol ${protocolVersion}, the client ${version}.`;
+          const message = `This coordinator uses protocol ${protocolVersion}, but the client uses protocol ${version}.`;
           this.#refuse(link, requestId, { code: "PROTOCOL_MISMATCH", message });
           return;
         }
         if (authorize(requestAccess[request.type], peer) !== undefined) {
           const needed =
-            requestAccess[request.type] === "replicate" ? "the cluster's secret" : "one of role client";
-          const message = `A token of role ${peer.role} may not do this (${request.type}): it takes ${needed}.`;
+            requestAccess[request.type] === "replicate" ? "the cluster's secret" : "a client token";
+          const message = `A token of role ${peer.role} is not allowed to do this (${request.type}): it requires ${needed}.`;
           this.#refuse(link, requestId, { code: "UNAUTHORIZED", message });
           return;
         }
@@ -434,7 +434,7 @@ export class ClientService {
     const isFull =
       link.bufferedBytes + link.pendingBytes(defaultLane) > unsentBytesMax ||
       link.pendingBytes(answersLane) > answersBytesMax;
-    if (isFull) link.close("the client does not read what it asked for");
+    if (isFull) link.close("the client is not reading its replies");
     else link.send(message);
   }
 

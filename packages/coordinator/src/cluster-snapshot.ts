@@ -75,7 +75,7 @@ export class ClusterSnapshot implements PeerLinks {
   take(timeoutMs: number): Promise<ClusterPicture> {
     if (this.#taking.size >= takingMax)
       return Promise.reject(
-        new FanfoldError("LIMIT_EXCEEDED", `${takingMax} snapshots are being taken; try again.`),
+        new FanfoldError("LIMIT_EXCEEDED", `${takingMax} snapshots are already in progress; try again later.`),
       );
     this.#count += 1;
     const snapshot = `${this.#id}/${this.#life}/${this.#count}`;
@@ -161,7 +161,7 @@ export class ClusterSnapshot implements PeerLinks {
   }
 
   peerLeft(link: string, reason: string): void {
-    this.#channels.close(link, false, `${this.#id} lost the link ${link}: ${reason}`);
+    this.#channels.close(link, false, `${this.#id} lost the connection ${link}: ${reason}`);
   }
 
   heardPeer(link: string, message: ReplicaMessage): boolean {

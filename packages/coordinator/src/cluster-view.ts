@@ -59,7 +59,7 @@ function replicaView(id: string, sources: ClusterViewSources): ClusterReplica {
     url,
     role,
     reachable: hearsUs,
-    problem: hearsUs ? null : (problem ?? `does not hear ${log.id}`),
+    problem: hearsUs ? null : (problem ?? `receives no messages from ${log.id}`),
     decidedIndex,
     ...(clockSkewMs === undefined ? {} : { clockSkewMs }),
   };
@@ -67,10 +67,10 @@ function replicaView(id: string, sources: ClusterViewSources): ClusterReplica {
 
 /** Why there is nobody to ask, naming the replicas that are missing. */
 export function leaderText(view: ClusterSummary): string {
-  if (view.leader !== null) return `not the leader here: ${view.leader} leads`;
+  if (view.leader !== null) return `not the leader: the leader is ${view.leader}`;
   const missing = view.replicas.filter(({ reachable }) => !reachable).map(({ id }) => id);
   const quorum = Math.floor(view.replicas.length / 2) + 1;
-  if (view.toleratedFailures >= 0) return "no leader yet: an election is under way";
+  if (view.toleratedFailures >= 0) return "no leader yet: an election is in progress";
   if (missing.length === 0) return "no leader: too many replicas have lost their data, and cannot vote";
   return `no leader: ${missing.join(", ")} cannot be reached, and ${quorum} of ${view.replicas.length} replicas are needed`;
 }

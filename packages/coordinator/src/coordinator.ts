@@ -131,7 +131,7 @@ export class Coordinator implements CommandLogEvents {
         hostNames: coordinator.#hostNames,
         onRefused: (refused) => dependencies.log.warn(refused, refusedPeerText(refused)),
         onLinkCut: (cut) => {
-          dependencies.log.warn(cut, `a link was closed: its peer does not keep to the rules (${cut.why})`);
+          dependencies.log.warn(cut, `a connection was closed because the peer violated the protocol (${cut.why})`);
           watcher?.notice({ type: "linkCut", cut });
         },
       },
@@ -195,7 +195,7 @@ export class Coordinator implements CommandLogEvents {
   }
 
   termBegan(epoch: number): void {
-    this.#snapshot.abortAll(`${this.#log.describe().id} has begun to lead`);
+    this.#snapshot.abortAll(`${this.#log.describe().id} became the leader`);
     const { clock } = this.#surroundings;
     const { log, watcher } = this.#dependencies;
     const targets = { workers: this.#workers, clients: this.#clients, events: this.#events, log, clock };
@@ -214,7 +214,7 @@ export class Coordinator implements CommandLogEvents {
   }
 
   termEnded(): void {
-    this.#snapshot.abortAll(`${this.#log.describe().id} leads no longer`);
+    this.#snapshot.abortAll(`${this.#log.describe().id} is no longer the leader`);
     this.#engine = undefined;
     const view = this.#view();
     // Until it hears of a successor, a deposed leader still believes in its own ballot.
@@ -247,10 +247,10 @@ export class Coordinator implements CommandLogEvents {
 
   async close(): Promise<void> {
     this.#stopTimer?.();
-    this.#snapshot.abortAll("the coordinator is going");
+    this.#snapshot.abortAll("the coordinator is shutting down");
     this.#engine = undefined;
-    this.#workers.dismiss("the coordinator is going");
-    this.#clients.dismiss({ code: "NOT_LEADER", message: "The coordinator is going." });
+    this.#workers.dismiss("the coordinator is shutting down");
+    this.#clients.dismiss({ code: "NOT_LEADER", message: "The coordinator is shutting down." });
     this.#network?.close();
     this.#dependencies.watcher?.close();
     await this.#listener?.close();

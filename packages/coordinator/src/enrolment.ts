@@ -96,10 +96,10 @@ export class Enrolment {
     if (issuer === undefined || log === undefined || !(socket instanceof TLSSocket))
       throw new FanfoldError(
         "USAGE",
-        "This cluster gives no certificates: it was not made by fanfold cluster init.",
+        "This cluster does not issue certificates: it was not created with fanfold cluster init.",
       );
     if (headers.origin !== undefined)
-      throw new FanfoldError("UNAUTHORIZED", "Requests from pages are refused.");
+      throw new FanfoldError("UNAUTHORIZED", "Requests from browser pages are refused.");
     const body = await bodyOf(request);
     if (url === enrolmentPaths.join) return await this.#join(body, socket.remoteAddress ?? "", issuer, log);
     const peer = authenticator.identify({ headers: {}, socket });
@@ -107,7 +107,7 @@ export class Enrolment {
     if (peer?.name === undefined || publicKey === undefined || peer.role === "coordinator")
       throw new FanfoldError(
         "UNAUTHORIZED",
-        "The certificate was revoked, has expired, or is not from an invitation.",
+        "The certificate was revoked, has expired, or was not issued through an invitation.",
       );
     if (url === enrolmentPaths.token) return { token: this.#tokenFor(peer, body) };
     const certificate = await issuer.issue({ name: peer.name, role: peer.role as InvitedRole, publicKey });
@@ -133,7 +133,7 @@ export class Enrolment {
     const invitation = log.table.access.invitations.find((each) => each.id === body.invitation);
     const hash = createHash("sha256").update(body.secret).digest("hex");
     if (invitation === undefined || !isSameToken(hash, invitation.secretHash))
-      throw this.#refusal(address, "The invitation is wrong, or has expired long ago. Ask for a new one.");
+      throw this.#refusal(address, "The invitation is invalid, or expired long ago. Ask for a new one.");
     const { role } = invitation;
     const name = body.isNameChosen ? body.name : (invitation.name ?? body.name);
     const atMs = this.#with.clock.nowMs();
@@ -164,7 +164,7 @@ export class Enrolment {
     if ((this.#refusals.get(address) ?? 0) >= refusalsMax)
       throw new FanfoldError(
         "RATE_EXCEEDED",
-        "Too many invitations from this address were refused. Try again in a minute.",
+        "Too many invalid invitations were sent from this address. Try again in a minute.",
       );
   }
 

@@ -54,7 +54,7 @@ export class EventHistory {
         else this.#note("workerLost", atMs, `worker ${input.workerId} is gone`);
         return;
       case "workerDraining":
-        this.#note("workerDraining", atMs, `worker ${input.workerId} takes nothing new`);
+        this.#note("workerDraining", atMs, `worker ${input.workerId} accepts no new tasks`);
         return;
     }
   }
@@ -67,7 +67,7 @@ export class EventHistory {
   /** Notes that the scheduler has quarantined a worker, or tries it again. */
   quarantined(workerId: string, quarantine: Quarantine | undefined, atMs: number): void {
     if (quarantine === undefined) {
-      this.#note("quarantineEnded", atMs, `worker ${workerId} is tried again`);
+      this.#note("quarantineEnded", atMs, `worker ${workerId} is out of quarantine`);
       return;
     }
     const until = new Date(quarantine.untilMs).toISOString();
@@ -150,7 +150,7 @@ function ofCommand(command: Command, events: readonly TableEvent[], table: JobTa
       }));
     case "outputsFound": {
       if (!events.some((event) => event.type === "outputFound")) return [];
-      const text = `worker ${command.workerId} is back with its outputs, which need not be made again`;
+      const text = `worker ${command.workerId} is back with its outputs, which need not be recomputed`;
       return [{ type: "outputsFound", atMs, jobId: command.jobId, text }];
     }
     case "jobSubmitted": {
@@ -188,7 +188,7 @@ function unfetched(events: readonly TableEvent[], atMs: number): Told[] {
   for (const event of events)
     if (isOutputLost(event)) lost.set(event.jobId, (lost.get(event.jobId) ?? 0) + 1);
   return [...lost].map(([jobId, count]) => {
-    const text = `${outputs(count)} lost: nobody can fetch ${count === 1 ? "it" : "them"}`;
+    const text = `${outputs(count)} lost: no worker can fetch ${count === 1 ? "it" : "them"}`;
     return { type: "outputsLost", atMs, jobId, text };
   });
 }
@@ -199,7 +199,7 @@ function accessTexts(
 ): string[] {
   switch (change.type) {
     case "invited":
-      return [`invitation ${change.invitation.id} for a ${change.invitation.role} was made${byText(by)}`];
+      return [`invitation ${change.invitation.id} for a ${change.invitation.role} was created${byText(by)}`];
     case "admitted":
       return grants
         .filter(({ id, joinedMs }) => id === change.grant.id && joinedMs === atMs)

@@ -47,7 +47,7 @@ export function formatUnsupported(
 
 /** For whoever starts a build on the folder of another. */
 const formatAdvice =
-  "Nothing was changed. Run the build that wrote it; or let its jobs end there, and start this build on all coordinators with an empty --data-dir (after `fanfold cluster up`: fanfold cluster down --purge).";
+  "Nothing was changed. Run the build that wrote it. To switch builds, let its jobs finish, then start this build on all coordinators with an empty --data-dir (after `fanfold cluster up`: fanfold cluster down --purge).";
 
 type RecordType = StoredRecord["type"];
 
@@ -91,7 +91,7 @@ function factsOf(file: string, format: number, stored: Partial<ReplicaFacts>): R
     return !isSound(told[name as keyof ReplicaFacts]);
   });
   if (missing !== undefined)
-    throw unknownRecord(file, `a first record whose "${missing[0]}" is not known here`);
+    throw unknownRecord(file, `a first record whose "${missing[0]}" is unknown to this build`);
   const facts = told as ReplicaFacts;
   if (!tableFormatsRead.includes(facts.tableFormat))
     throw formatUnsupported(file, "the job table", { has: facts.tableFormat, reads: tableFormatsRead });

@@ -27,7 +27,7 @@ export interface Frame {
 /** @throws `LIMIT_EXCEEDED` for a payload that a reader would take for damage. */
 export function encodeFrame(salt: number, sequence: number, payload: Uint8Array): Buffer {
   if (payload.length > framePayloadBytesMax) {
-    const message = `The records of one step take ${payload.length} bytes; the log takes ${framePayloadBytesMax}.`;
+    const message = `The records of one step take ${payload.length} bytes, but the log's limit is ${framePayloadBytesMax}.`;
     throw new FanfoldError("LIMIT_EXCEEDED", message, {
       details: { bytes: payload.length, limit: framePayloadBytesMax },
     });

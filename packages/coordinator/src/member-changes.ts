@@ -56,7 +56,7 @@ export class MemberChanges {
 
   /** Resolves when the change is logged; at once if it has been before. @throws `MEMBERS_REFUSED`, `NOT_LEADER` */
   async change(change: MembersChange, bundles: BundleReplicas): Promise<void> {
-    if (this.#isChanging) throw refusal("another change is under way");
+    if (this.#isChanging) throw refusal("another change is in progress");
     this.#isChanging = true;
     try {
       await this.#recording;
@@ -137,16 +137,16 @@ function membersAfter(before: readonly Member[], { add, remove }: MembersChange)
     (remove === add.id || !has(remove))
   )
     return before;
-  if (add !== undefined && remove !== undefined && !has(remove)) throw refusal(`${remove} is no member`);
+  if (add !== undefined && remove !== undefined && !has(remove)) throw refusal(`${remove} is not a member`);
   if (add !== undefined && add.id !== remove && has(add.id))
     throw refusal(
-      `${add.id} is a member already. To give it a new address: fanfold cluster replace ${add.id} ${add.id}=HOST:PORT`,
+      `${add.id} is already a member. To give it a new address: fanfold cluster replace ${add.id} ${add.id}=HOST:PORT`,
     );
   const stay = before.filter(({ id }) => id !== remove);
   const after = add === undefined ? stay : [...stay, add];
   const twin = stay.find(({ url }) => url === add?.url);
   const hidden = after.find(({ url }) => isWildcardUrl(url));
-  if (twin !== undefined) throw refusal(`${twin.id} has the address ${twin.url} already`);
+  if (twin !== undefined) throw refusal(`${twin.id} already has the address ${twin.url}`);
   if (after.length === 0) throw refusal(`${remove} is the only coordinator`);
   if (after.length > replicasMax) throw refusal(`a cluster has at most ${replicasMax} coordinators`);
   if (hidden !== undefined && add !== undefined)
@@ -170,7 +170,7 @@ function noMajority(after: readonly Member[], ready: readonly string[]): Fanfold
   const ids = after.map(({ id }) => id);
   const missing = ids.filter((id) => !ready.includes(id)).join(", ");
   return refusal(
-    `the cluster would lose its majority: of ${ids.join(", ")}, it could not count on ${missing}. Start or remove the coordinators that are down first`,
+    `the cluster would lose its majority: of ${ids.join(", ")}, it cannot rely on ${missing}. Start or remove the coordinators that are down first`,
   );
 }
 

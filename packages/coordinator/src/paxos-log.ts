@@ -163,7 +163,7 @@ export class PaxosLog implements CommandLog {
   #asked(ask: (done: (answer: Answer<unknown>) => void) => void): Promise<void> {
     return new Promise((resolve, reject) => {
       const refuse = (): void =>
-        reject(new FanfoldError("NOT_LEADER", "This coordinator does not lead, or no longer."));
+        reject(new FanfoldError("NOT_LEADER", "This coordinator is not the leader."));
       if (this.#isLeading) ask((answer) => (answer.type === "decided" ? resolve() : refuse()));
       else refuse();
     });
@@ -219,7 +219,7 @@ export class PaxosLog implements CommandLog {
       return { command, events: this.#table.apply(command) };
     } catch (error) {
       if (!(error instanceof FanfoldError) || error.code !== "FORMAT_UNSUPPORTED") throw error;
-      const message = `Entry ${index} of the replicated log was proposed by another build of Fanfold: ${error.message}. This replica has stopped before it; its storage is kept. Start it again in the build that the others run.`;
+      const message = `Entry ${index} of the replicated log was proposed by another build of Fanfold: ${error.message}. This replica stopped before applying it, and its storage is intact. Restart it with the build that the others run.`;
       this.#stuck = new FanfoldError("FORMAT_UNSUPPORTED", message, { details: { index }, cause: error });
       this.#events?.failed(this.#stuck);
       throw this.#stuck;
@@ -279,7 +279,7 @@ export class PaxosLog implements CommandLog {
   }
 
   #halted(reason: HaltReason): void {
-    const message = `This replica cannot go on (${reason.type} at index ${reason.index}); its storage is kept.`;
+    const message = `This replica cannot continue (${reason.type} at index ${reason.index}); its storage is intact.`;
     this.#events?.failed(new FanfoldError("LOG_CORRUPT", message));
   }
 }

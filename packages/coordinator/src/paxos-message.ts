@@ -21,14 +21,14 @@ export function decodeMessage(bytes: Uint8Array): Message {
   try {
     message = decodePlain(bytes);
   } catch (cause) {
-    throw new FanfoldError("MESSAGE_INVALID", "a message of Paxos is not msgpack", { cause });
+    throw new FanfoldError("MESSAGE_INVALID", "a Paxos message is not valid msgpack", { cause });
   }
   if (isMessage(message)) return message;
   // Asked again for the reason: the trail costs something, and nearly every message is well.
   const trail: Trail = [];
   isMessage(message, trail);
   const where = trail.reverse().join(" > ");
-  throw new FanfoldError("MESSAGE_INVALID", `a message of Paxos is malformed at ${where || "its start"}`);
+  throw new FanfoldError("MESSAGE_INVALID", `a Paxos message is malformed at ${where || "its start"}`);
 }
 
 /** Whether a job table can be restored from it. Snapshots are seldom sent, so they may as well be tried. */

@@ -106,7 +106,7 @@ export class PeerDialler {
         },
       )
       .then(
-        (link) => (choose() ? this.#greet(link) : link.cut("another connection was quicker")),
+        (link) => (choose() ? this.#greet(link) : link.cut("another connection was established first")),
         (error: unknown) => choose() && this.#failed(FanfoldError.from(error)),
       );
   }
@@ -124,7 +124,7 @@ export class PeerDialler {
    */
   noteHearsUs(hearsUs: boolean): void {
     if (hearsUs) this.#heardUsMs = this.#now();
-    else if (this.#now() - this.#heardUsMs > unheardMaxMs) this.link?.cut("it does not hear us");
+    else if (this.#now() - this.#heardUsMs > unheardMaxMs) this.link?.cut("it does not receive our messages");
   }
 
   close(): void {
@@ -132,19 +132,19 @@ export class PeerDialler {
     this.#stopTimer?.();
     for (const dial of this.#dials.splice(0)) dial.abort();
     // At once, because another dialler may take this one's place before the link has closed.
-    if (this.#isWelcome) this.#handlers.onLost("the link was given up");
+    if (this.#isWelcome) this.#handlers.onLost("the connection was abandoned");
     this.#isWelcome = false;
-    this.#dialled?.close("the coordinator is going");
+    this.#dialled?.close("the coordinator is shutting down");
   }
 
   #greet(link: Link<ReplicaMessage>): void {
     this.#dialled = link;
     if (this.#isClosed) {
-      link.close("the coordinator is going");
+      link.close("the coordinator is shutting down");
       return;
     }
     link.send(helloTo(this.#options.id, this.#handlers.own()));
-    const giveUp = (): void => link.cut("it takes connections but does not answer");
+    const giveUp = (): void => link.cut("it accepts connections but does not answer");
     this.#stopTimer = this.#options.surroundings.clock.after(welcomeTimeoutMs, giveUp);
   }
 

@@ -21,7 +21,7 @@ export class PeerHealth {
   #state: PeerState;
 
   constructor(nowMs: number) {
-    this.#state = { type: "trying", sinceMs: nowMs, reason: "it has not been dialled yet" };
+    this.#state = { type: "trying", sinceMs: nowMs, reason: "no connection has been attempted yet" };
   }
 
   get state(): PeerState {
@@ -31,7 +31,7 @@ export class PeerHealth {
   /** What to tell people of the peer; undefined while there is nothing to tell. */
   get problem(): string | undefined {
     const state = this.#state;
-    if (state.type === "unreachable") return `cannot be dialled: ${state.reason}`;
+    if (state.type === "unreachable") return `cannot connect: ${state.reason}`;
     return state.type === "refused" ? `refuses: ${state.reason}` : undefined;
   }
 

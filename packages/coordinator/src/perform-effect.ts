@@ -62,7 +62,7 @@ export function performEffect(
     }
     case "quarantineEnded":
       events.quarantined(effect.workerId, undefined, clock.nowMs());
-      log.info({ worker: effect.workerId }, "worker is tried again");
+      log.info({ worker: effect.workerId }, "worker is out of quarantine");
       return;
     case "jobChanged":
       clients.jobChanged(effect.jobId);

@@ -31,11 +31,11 @@ export function helloTo(to: string, { id, clusterId, peers, version, url }: OwnP
 /** Returns why the greeting is refused, or `undefined`. `details.reason` is for programs. */
 export function refusalOf(hello: ReplicaHello, own: OwnPlace): ErrorReport | undefined {
   if (hello.protocolVersion !== protocolVersion) {
-    const message = `replica ${own.id} speaks protocol ${protocolVersion}, ${hello.id} ${hello.protocolVersion}`;
+    const message = `replica ${own.id} uses protocol ${protocolVersion}, but ${hello.id} uses protocol ${hello.protocolVersion}`;
     return { code: "PROTOCOL_MISMATCH", message };
   }
   if (hello.tableFormat !== tableFormat) {
-    const message = `replica ${own.id} keeps job tables of format ${tableFormat}, ${hello.id} of format ${hello.tableFormat}`;
+    const message = `replica ${own.id} uses job table format ${tableFormat}, but ${hello.id} uses format ${hello.tableFormat}`;
     return { code: "PROTOCOL_MISMATCH", message };
   }
   if (hello.clusterId !== null && own.formerClusters.includes(hello.clusterId))
@@ -48,10 +48,10 @@ export function refusalOf(hello: ReplicaHello, own: OwnPlace): ErrorReport | und
     return mismatch("wrongReplica", `replica ${own.id} is at ${url}, not ${hello.to}`);
   }
   if (isOtherCluster(hello.clusterId, own.clusterId)) {
-    const text = `replica ${own.id} is of cluster ${own.clusterId}, ${hello.id} of cluster ${hello.clusterId}`;
+    const text = `replica ${own.id} belongs to cluster ${own.clusterId}, but ${hello.id} belongs to cluster ${hello.clusterId}`;
     return mismatch("otherCluster", text);
   }
-  if (hello.id === own.id) return mismatch("peersDiffer", `${hello.id} is no other member of the cluster`);
+  if (hello.id === own.id) return mismatch("peersDiffer", `${hello.id} is not a peer in this cluster`);
   const isOneCluster = hello.clusterId !== null && own.clusterId !== null;
   if (isOneCluster && hello.version !== own.version) return undefined;
   const difference = peerDifference(hello, own);
@@ -80,5 +80,5 @@ function peerDifference(hello: ReplicaHello, own: OwnPlace): string | undefined 
   // A replica that is about to be added, or was removed, knows the cluster by name.
   return own.peers.has(hello.id) || hello.clusterId !== null
     ? undefined
-    : `${hello.id} is no other member of the cluster`;
+    : `${hello.id} is not a peer in this cluster`;
 }

@@ -291,14 +291,14 @@ export class ReplicaNetwork {
     return {
       onMessage: (message) => {
         if (message.type === "replicaHello") {
-          if (from !== undefined) this.#handlers.snapshot.peerLeft(name, "it said hello again");
+          if (from !== undefined) this.#handlers.snapshot.peerLeft(name, "it repeated the handshake");
           from = this.#greet(message, link);
           if (from !== undefined) name = this.#handlers.snapshot.peerCame(from);
         } else if (message.type === "replicaFence") {
           if (message.clusterId === this.#options.clusterId())
             this.#handlers.onSuperseded?.(message.successor);
           link.close("done");
-        } else if (from === undefined) link.close("say hello first");
+        } else if (from === undefined) link.close("the handshake must come first");
         else if (!this.#handlers.snapshot.heardPeer(name, message)) this.#take(from, message, link);
       },
       onClose: (reason) => {
@@ -394,7 +394,7 @@ export class ReplicaNetwork {
     this.#strangers.set(peer, theirs);
     const alike = [...this.#strangers.values()].filter((other) => other === theirs).length;
     if (alike < Math.floor(peers.size / 2) + 1) return;
-    const message = `The data folder of replica ${id} is of cluster ${clusterId}, but its peers are of cluster ${theirs}. Nothing was changed: check --data-dir and --peers.`;
+    const message = `The data folder of replica ${id} belongs to cluster ${clusterId}, but its peers belong to cluster ${theirs}. Nothing was changed: check --data-dir and --peers.`;
     this.#handlers.onFatal(
       new FanfoldError("FOLDER_MISMATCH", message, { details: { cluster: clusterId ?? "", peers: theirs } }),
     );

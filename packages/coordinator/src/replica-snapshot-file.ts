@@ -39,9 +39,9 @@ export async function readSnapshot(
   reference: SnapshotReference,
 ): Promise<LogSnapshot> {
   const name = snapshotName(reference);
-  if (!names.includes(name)) throw logDamage(name, 0, "the log names this snapshot, and it is missing");
+  if (!names.includes(name)) throw logDamage(name, 0, "the log refers to this snapshot, but it is missing");
   const bytes = await files.read(name);
-  if (digestOf(bytes) !== reference.digest) throw logDamage(name, 0, "the snapshot does not have its digest");
+  if (digestOf(bytes) !== reference.digest) throw logDamage(name, 0, "the snapshot does not match its digest");
   return decodeStored(bytes) as LogSnapshot;
 }
 

@@ -106,7 +106,7 @@ export class WorkerService {
       send: (workerId, probe) => this.send(workerId, { ...probe, epoch: dependencies.epoch() ?? 0 }),
       onChange: (workerId, reach) => {
         if (reach === "edge")
-          dependencies.log.info({ worker: workerId }, "worker is at the edge: others cannot dial it");
+          dependencies.log.info({ worker: workerId }, "worker accepts no incoming connections: it runs as an edge worker");
         dependencies.handle({ type: "reachChanged", workerId, reach });
       },
     });
@@ -259,7 +259,7 @@ export class WorkerService {
           return;
         }
         if (session === undefined || session.link !== link) {
-          link.close("say hello first");
+          link.close("the handshake must come first");
           return;
         }
         session.heardMs = this.#dependencies.clock.elapsedMs();
@@ -286,12 +286,12 @@ export class WorkerService {
     welcome: (isRolledBack: boolean) => void,
   ): void {
     if (hello.protocolVersion !== protocolVersion) {
-      link.close(`this coordinator speaks protocol ${protocolVersion}, not ${hello.protocolVersion}`);
+      link.close(`this coordinator uses protocol ${protocolVersion}, not ${hello.protocolVersion}`);
       return;
     }
     // A worker's token does not allow it to speak for another worker.
     if (peer.name !== undefined && peer.name !== hello.worker.name) {
-      link.close(`the token is made out to ${peer.name}, not to ${hello.worker.name}`);
+      link.close(`the token was issued to ${peer.name}, not to ${hello.worker.name}`);
       return;
     }
     if ((this.#sessions.get(hello.worker.workerId)?.info.name ?? hello.worker.name) !== hello.worker.name) {
@@ -335,7 +335,7 @@ export class WorkerService {
     known?.endGrace?.();
     const { snapshot } = this.#dependencies;
     if (known?.link !== undefined) {
-      const why = "replaced by a newer link";
+      const why = "replaced by a newer connection";
       snapshot.workerLost(workerId, why);
       const { link: older } = known;
       // Messages that still arrive over the old link must not be taken for messages of the new one.
@@ -466,7 +466,7 @@ export class WorkerService {
     this.#dependencies.snapshot.workerLost(session.info.workerId, reason);
     this.#dependencies.log.warn({ worker: session.info.workerId }, `link lost: ${reason}`);
     session.endGrace = this.#dependencies.clock.after(this.#options.reconnectGraceMs, () =>
-      this.#giveUp(session, "it did not come back"),
+      this.#giveUp(session, "it did not reconnect"),
     );
   }
 

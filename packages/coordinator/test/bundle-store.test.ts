@@ -17,7 +17,7 @@ afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 it("keeps a bundle under its digest, and refuses what has another", () => {
   for (const store of [new BundleStore(dir), new BundleStore(undefined)]) {
-    expect(() => store.put(digest, Buffer.from("else"))).toThrow("does not have the digest");
+    expect(() => store.put(digest, Buffer.from("else"))).toThrow("does not match its digest");
     expect(store.get(digest)).toBeUndefined();
     store.put(digest, code);
     expect(Buffer.from(store.get(digest) ?? []).equals(code)).toBe(true);

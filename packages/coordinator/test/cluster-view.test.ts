@@ -32,9 +32,9 @@ describe("what can still fail", () => {
   });
 
   it("does not count a replica that is heard, but does not hear", () => {
-    const view = viewOf({ b: heard(true), c: heard(false) }, { c: "cannot be dialled: ECONNREFUSED" });
+    const view = viewOf({ b: heard(true), c: heard(false) }, { c: "cannot connect: ECONNREFUSED" });
     expect(view.toleratedFailures).toBe(0);
-    expect(view.replicas[2]).toMatchObject({ reachable: false, problem: "cannot be dialled: ECONNREFUSED" });
+    expect(view.replicas[2]).toMatchObject({ reachable: false, problem: "cannot connect: ECONNREFUSED" });
   });
 
   it("does not count a replica that does not vote", () => {
@@ -48,7 +48,7 @@ describe("what can still fail", () => {
 
   it("says that an election is under way when the leader is away, but a quorum is there", () => {
     const view = viewOf({ b: heard(true) });
-    expect(leaderText({ ...view, leader: null })).toBe("no leader yet: an election is under way");
+    expect(leaderText({ ...view, leader: null })).toBe("no leader yet: an election is in progress");
     expect(leaderText(viewOf({ b: heard(false) }))).toMatch(/^no leader: b, c cannot be reached, and 2 of 3/);
   });
 });

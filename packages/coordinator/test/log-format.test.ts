@@ -148,7 +148,7 @@ describe("a folder that this build cannot read", () => {
     [
       "without a fact that its format has",
       { magic: "FFPAXOS3", facts: { ...factsOf2, tableFormat } },
-      '"writes" is not known here',
+      '"writes" is unknown to this build',
     ],
     [
       "with a kind of record of another build",
@@ -177,7 +177,7 @@ describe("a folder that this build cannot read", () => {
       expect(refused).toMatchObject({ code: "FORMAT_UNSUPPORTED", message: expect.stringContaining(text) });
       expect(refused).toMatchObject({ details: { path: expect.stringMatching(/^replica/) } });
       expect((refused as Error).message).toMatch(
-        /Nothing was changed. Run the build that wrote it; or .* empty --data-dir/,
+        /Nothing was changed\. Run the build that wrote it\. To switch builds, .* empty --data-dir/,
       );
       expect(disk.contents()).toEqual(before);
     },

@@ -55,7 +55,7 @@ describe("two replicas that meet", () => {
       helloTo("b", place("a", { peers: new Map([...peers].slice(0, 2)) })),
       "peersDiffer",
     ],
-    ["the greeter is no member", helloTo("b", place("d", { clusterId: null })), "peersDiffer"],
+    ["the greeter is not a member", helloTo("b", place("d", { clusterId: null })), "peersDiffer"],
     ["the greeter has this replica's own name", helloTo("b", place("b")), "peersDiffer"],
     ["they are of different clusters", helloTo("b", place("a", { clusterId: "c2" })), "otherCluster"],
   ])("do not when %s", (_when, hello, reason) => {
@@ -64,7 +64,7 @@ describe("two replicas that meet", () => {
 
   it.each([
     ["protocol", { protocolVersion: 1 }, /replica b speaks protocol \d+, a 1/],
-    ["format of job tables", { tableFormat: 1 }, /replica b keeps job tables of format \d+, a of format 1/],
+    ["format of job tables", { tableFormat: 1 }, /replica b uses job table format \d+, a of format 1/],
   ])("do not when they are of another %s", (_which, change, text) => {
     expect(refusalOf({ ...helloTo("b", place("a")), ...change }, place("b"))).toMatchObject({
       code: "PROTOCOL_MISMATCH",

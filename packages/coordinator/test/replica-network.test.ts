@@ -216,7 +216,7 @@ describe("coordinators that dial each other", () => {
     a.start(peers, { clusterId: "c2" });
     await a.until(({ fatal }) => fatal.length > 0);
     expect(a.fatal[0]).toMatchObject({ code: "FOLDER_MISMATCH" });
-    expect(a.fatal[0]?.message).toContain("is of cluster c2, but its peers are of cluster c1");
+    expect(a.fatal[0]?.message).toContain("belongs to cluster c2, but its peers belong to cluster c1");
     await talk(b, c);
     expect([b.fatal, c.fatal]).toEqual([[], []]);
   });

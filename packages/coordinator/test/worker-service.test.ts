@@ -176,7 +176,7 @@ describe("a worker's link", () => {
     const bench = new Bench();
     const newer = bench.dial();
     newer.handlers.onMessage(hello);
-    expect(bench.worker.closed[0]).toBe("replaced by a newer link");
+    expect(bench.worker.closed[0]).toBe("replaced by a newer connection");
     const before = bench.inputs.length;
     bench.say(report);
     expect(bench.inputs).toHaveLength(before);
@@ -189,9 +189,9 @@ describe("a worker's link", () => {
   it("says hello first: with this protocol, under its own name, and to the leader", () => {
     const bench = new Bench();
     const refusals: readonly (readonly [WorkerToCoordinator, Peer, RegExp])[] = [
-      [report, insider, /say hello first/],
-      [{ ...hello, protocolVersion: protocolVersion + 1 }, insider, /speaks protocol/],
-      [hello, { ...insider, name: "w2" }, /made out to w2, not to w1/],
+      [report, insider, /the handshake must come first/],
+      [{ ...hello, protocolVersion: protocolVersion + 1 }, insider, /uses protocol/],
+      [hello, { ...insider, name: "w2" }, /was issued to w2, not to w1/],
     ];
     const before = bench.inputs.length;
     for (const [message, peer, why] of refusals) {

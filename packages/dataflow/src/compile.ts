@@ -81,7 +81,7 @@ function compileSteps(stepsOf: () => PipelineSteps, allowsRounds = false): Compi
       compileSteps(() => ({ ...stepsOf(), outputs: [{ name, of, writer: jsonLines().writer }] }), true),
     check(expected) {
       if (expected === digest) return;
-      const message = `plan() of ${pipeline.name} is not deterministic: it gave other steps than when the job was submitted. It must depend only on its parameters, and not on the time, the machine, files or chance.`;
+      const message = `plan() of ${pipeline.name} is not deterministic: it returned different steps than when the job was submitted. It must depend only on its parameters, and not on the time, the machine, files or random numbers.`;
       throw new FanfoldError("PLAN_DIFFERS", message, { details: { retry: "never" } });
     },
     programOf(stage, given) {

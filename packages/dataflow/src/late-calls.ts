@@ -93,7 +93,7 @@ export class LateCalls {
     const { signal, log } = this.#options;
     const onGivenUp = (): void =>
       log.warn(
-        "The functions of this task have returned, but something that they started is still open and could call emit. The result is taken as it is; close connections and stop timers in teardown.",
+        "The functions of this task have returned, but something that they started is still open and could call emit. Later output is not included. Close connections and stop timers in teardown.",
       );
     const ended = pendingWork.ended({ reach: this.#reach, signal, onWaiting, onGivenUp });
     await Promise.race([this.#failure, ended]);

@@ -19,7 +19,7 @@ it("names the disk, its size and what it was wanted for, also when the file's fo
 
 it("tells a used up quota from a full disk", () => {
   expect(diskFullError("/x", refused("EDQUOT"), "output").message).toBe(
-    "the quota on the disk of the output is used up: /",
+    "the quota on the disk of the output is exceeded: /",
   );
   expect(["ENOSPC", "EDQUOT", "EIO"].map((code) => isDiskFull(refused(code)))).toEqual([true, true, false]);
 });

@@ -42,11 +42,11 @@ describe("a promise that nobody awaits", () => {
     const later = async (line: string): Promise<string> => line;
     const asKey = { map: (line: string, emit: Emit<unknown, unknown>) => emit(later(line), 1) };
     expect((await mapWith(jobOf(asKey), records)).error.message).toContain(
-      "class Promise: is it not awaited?",
+      "class Promise: is an await missing?",
     );
     const asValue = { map: (line: string, emit: Emit<unknown, unknown>) => emit(line, later(line)) };
     expect((await mapWith(jobOf(asValue), records)).error.message).toContain(
-      "of Promise: is it not awaited?",
+      "of Promise: is an await missing?",
     );
   });
 

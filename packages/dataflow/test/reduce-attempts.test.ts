@@ -107,7 +107,7 @@ describe("a reduce attempt", () => {
       for (const _ of values);
       for (const _ of values);
     };
-    await expect(reduced(twice as never)).rejects.toThrow(/can be iterated once.*at key "a"/);
+    await expect(reduced(twice as never)).rejects.toThrow(/can be iterated only once.*at key "a"/);
     const kept: Iterator<number>[] = [];
     const late = (_key: string, values: Iterable<number>): void => {
       for (const old of kept) old.next();

@@ -116,7 +116,7 @@ describe.concurrent("mapAsync", () => {
     [{ timeout: 30 }, /timeout must be a time with a unit/],
     [{ rateLimit: 200 }, /rateLimit must be an object with limit, per, cost/],
     [{ rateLimit: { limit: 5, per: "1 week" } }, /rateLimit.per must be a time/],
-    [{ rateLimit: { limit: 5, per: "1s", cost: () => Number.NaN } }, /cost must return a number from 0/],
+    [{ rateLimit: { limit: 5, per: "1s", cost: () => Number.NaN } }, /cost must return a number of at least 0/],
     [{ cache: true }, /cache must be an object with version/],
     [{ size: 5 }, /"size" is not an option/],
   ])("refuses the options %o", async (options, message) => {
@@ -172,7 +172,7 @@ describe.concurrent("mapBatches", () => {
 
   it("refuses another number of results", async () => {
     await expect(run(upTo(3), (numbers) => numbers.mapBatches("x", () => [1], { size: 8 }))).rejects.toThrow(
-      /one result per row, but gave 1 results for 3 rows/,
+      /one result per row, but returned 1 results for 3 rows/,
     );
   });
 });

@@ -126,7 +126,7 @@ export default defineJob({ name: "encoded", input: ${table}, map() {}, output: $
     await plainly(explainJob, file, { inputs: input });
   });
   expect(warnings).toEqual([
-    "FanfoldWarning csv: encoding is for reading: the output is written in UTF-8; for a spreadsheet, say csv({ spreadsheet: true }).",
+    "FanfoldWarning csv: encoding applies only to reading: the output is written in UTF-8; for a spreadsheet, use csv({ spreadsheet: true }).",
   ]);
 });
 

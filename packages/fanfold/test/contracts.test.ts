@@ -98,7 +98,7 @@ describe("sourceContract", () => {
   it("says of a split that holds its records what it is for", async () => {
     const source = defineSource({ name: "heavy", splits: () => [records], read: (all) => all });
     await expect(sourceContract({ source, records })[0]!.run()).rejects.toThrow(
-      "a split says which records to read, and does not hold them",
+      "a split must describe which records to read, not contain them",
     );
   });
 });

@@ -45,7 +45,7 @@ const jobs: readonly (readonly [hint: string, slow: unknown, fast: unknown])[] =
     plain,
   ],
   [
-    "columns of folders are not in the bytes",
+    "partition columns are not stored in the",
     defineJob({ name, input: inFolders(["day"], csv({ fields })), map, reduce }),
     plain,
   ],
@@ -60,7 +60,7 @@ const jobs: readonly (readonly [hint: string, slow: unknown, fast: unknown])[] =
     defineJob({ ...countedField, input: splitFields({ fields: [2] }) }),
   ],
   [
-    "fields of the type bigint",
+    "fields of type bigint",
     defineJob({ name, input: csv({ fields: { page: "bigint", ms: "number" } }), map, reduce }),
     defineJob({ name, input: csv({ fields: { page: "int32", ms: "number" } }), map, reduce }),
   ],

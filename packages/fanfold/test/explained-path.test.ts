@@ -73,7 +73,7 @@ const jobs: readonly (readonly [name: string, job: unknown, content: string, fas
   ],
   ["keys that are bigints", defineJob({ name, input: csv({ fields: big }), map, reduce }), rows, ""],
   [
-    "columns of folders",
+    "partition columns",
     defineJob({ name, input: inFolders(["day"], csv({ fields })), map, reduce }),
     rows,
     "",

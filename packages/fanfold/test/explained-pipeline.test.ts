@@ -44,10 +44,10 @@ it("says which stages work on the bytes of the input, and what keeps them from i
 
 it("says what begins before the shuffle, for each step that reads it", () => {
   const { steps } = told(sales, 0);
-  expect(steps).toContain('begin to reduce "by customer" by sum() in a flat table, while values are numbers');
+  expect(steps).toContain('pre-aggregate "by customer" by sum() in a flat table, while values are numbers');
   expect(steps.filter((what) => what.startsWith("map by"))).toEqual([
     "map by keyBy() on each record",
     "map by keyBy() on each record",
   ]);
-  expect(steps.join()).not.toContain('begin to reduce "all of a customer"');
+  expect(steps.join()).not.toContain('pre-aggregate "all of a customer"');
 });

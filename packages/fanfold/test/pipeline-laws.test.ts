@@ -65,7 +65,7 @@ it("finds a step that depends on what its task has seen before, and the records 
   const failure = checkLaws(numbered, { records: { lines: ["a", "b"], others: ["b", "c"] } });
   await expect(failure).rejects.toThrow(/^Pipeline "numbered" breaks the law "attempts"/);
   await expect(failure).rejects.toThrow(/\n {4}lines: "b"\n {4}others: "b"$/);
-  await expect(failure).rejects.toThrow('the rows of step "both" are still the same');
+  await expect(failure).rejects.toThrow('the rows of step "both" are still identical');
   const unnamed = checkLaws(numbered, { records: { lines: ["a"], other: [] } as never });
   await expect(unnamed).rejects.toMatchObject({ code: "USAGE" });
 });

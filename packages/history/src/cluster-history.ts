@@ -55,7 +55,7 @@ const stateTexts: Readonly<Record<JobState, string>> = {
   pending: "is pending",
   running: "is running",
   paused: "is paused",
-  preparing: "is committing: its output is being put together",
+  preparing: "is committing: its output is being assembled",
   committing: "is committing: its output is being published",
   succeeded: "has succeeded",
   failed: "has failed",
@@ -174,7 +174,7 @@ export class ClusterHistory {
   }
 
   quarantineEnded(workerId: string, atMs: number): void {
-    this.#tell("quarantineEnded", "info", null, atMs, `worker ${workerId} is tried again`);
+    this.#tell("quarantineEnded", "info", null, atMs, `worker ${workerId} is out of quarantine`);
   }
 
   /** Processes an input of the scheduler. */
@@ -312,7 +312,7 @@ export class ClusterHistory {
         return;
       case "taskRequeued": {
         if (event.reason !== "outputLost" && event.reason !== "inputsChanged") return;
-        const why = event.reason === "outputLost" ? "its output was lost" : "what it read has changed";
+        const why = event.reason === "outputLost" ? "its output was lost" : "its input has changed";
         this.#tell(
           "taskRequeued",
           "warn",
@@ -328,7 +328,7 @@ export class ClusterHistory {
           "warn",
           event.jobId,
           atMs,
-          `an output of ${this.#stageText(event)} differs from the one before: its readers start over`,
+          `an output of ${this.#stageText(event)} differs from the previous attempt's: the tasks that read it restart`,
         );
         return;
       case "jobStateChanged":

@@ -73,7 +73,7 @@ export interface ReasonFigures {
 export function jobReasons(sources: ReasonSources): Reason[] {
   const { job, cluster } = sources;
   if (quorumState(cluster) !== "led") {
-    const text = `${quorumText(cluster)} Running tasks go on, and new ones start when there is a leader.`;
+    const text = `${quorumText(cluster)} Running tasks continue, and new ones start when there is a leader.`;
     return [{ code: "noQuorum", text }];
   }
   if (job === undefined) return [];
@@ -120,7 +120,7 @@ function holdUps(job: JobSummary, sources: ReasonSources): Reason[] {
     return [{ code: "listingInputs", text: `a worker has been listing the input for ${since}` }];
   }
   if (job.commit === "preparing") {
-    return [{ code: "preparing", text: "all tasks are done; the output is being put together" }];
+    return [{ code: "preparing", text: "all tasks are done; the output is being assembled" }];
   }
   if (state === "committing") return [{ code: "publishing", text: "the output is being published" }];
   // Of the many stages of a pipeline, the next one says enough.
@@ -211,7 +211,7 @@ export function quarantineText(
   const again = times > 1 ? `, for the ${ordinal(times)} time` : "";
   const left = duration(Math.max(0, untilMs - nowMs));
   const until = new Date(untilMs).toISOString();
-  return [`${workerId} is quarantined${again}: ${text}; it is tried again in ${left} (${until})`];
+  return [`${workerId} is quarantined${again}: ${text}; it gets tasks again in ${left} (${until})`];
 }
 
 function ordinal(n: number): string {
@@ -244,6 +244,6 @@ function warnings(job: JobSummary, { toleratedFailures, replicas }: ReasonCluste
   if (job.times.finishedMs !== null || replicas.length === 1 || toleratedFailures > 0) return [];
   const away = replicas.filter(({ reachable }) => !reachable).map(({ id }) => id);
   return [
-    { code: "fewMayFail", text: `no further coordinator may fail: ${away.join(", ") || "none"} unreachable` },
+    { code: "fewMayFail", text: `one more coordinator failure would lose the majority: ${away.join(", ") || "none"} unreachable` },
   ];
 }

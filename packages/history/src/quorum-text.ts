@@ -41,10 +41,10 @@ export function quorumText(view: QuorumView): string {
   const reached = `${replicas.filter(({ reachable }) => reachable).length} of ${replicas.length} coordinators can be reached`;
   switch (quorumState(view)) {
     case "led":
-      if (replicas.length === 1) return "A single coordinator: while it is away, nothing is decided.";
-      return left > 0 ? `${reached}: ${left} more may fail.` : `${reached}: no further one may fail.`;
+      if (replicas.length === 1) return "There is a single coordinator: jobs make no progress while it is down.";
+      return left > 0 ? `${reached}: ${left} more can fail.` : `${reached}: one more failure would lose the majority.`;
     case "electing":
-      return "No leader yet: an election is under way.";
+      return "No leader yet: an election is in progress.";
     case "connecting":
       return `No leader yet: waiting for ${missingText(replicas)}.`;
     case "outOfReach":

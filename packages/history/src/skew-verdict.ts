@@ -68,7 +68,7 @@ function dataSkew(
   sizes: Quantiles,
 ): SkewVerdict {
   const share = Math.round((100 * slowest.bytesIn) / Math.max(1, sizes.sum));
-  const read = `and read ${timesText(sizeRatio)} the median's bytes, ${share} % of the stage's`;
+  const read = `and read ${timesText(sizeRatio)} the median's bytes, ${share} % of the stage's input`;
   const advice =
     kind === "reduce"
       ? "A few keys have most of the values: add a combiner, or split the hot key."
@@ -90,10 +90,10 @@ function slowMachine(
   const median = own[Math.floor((own.length - 1) / 2)] ?? 0;
   const same = `though its input was no larger than usual (${timesText(sizeRatio)} the median)`;
   if (own.length > 1 && median >= workerRatioMin * durations.p50) {
-    const text = `A slow worker. ${took}, ${same}; the median on ${slowest.workerId} is ${secondsText(median)}. Look at that machine.`;
+    const text = `A slow worker. ${took}, ${same}; the median on ${slowest.workerId} is ${secondsText(median)}. Check that machine.`;
     return { kind: "slowWorker", text };
   }
-  const text = `A slow task. ${took}, ${same}, and other tasks on ${slowest.workerId} ran at normal speed. Look at what your code does with its records.`;
+  const text = `A slow task. ${took}, ${same}, and other tasks on ${slowest.workerId} ran at normal speed. Check what your code does with its records.`;
   return { kind: "slowTask", text };
 }
 

@@ -13,22 +13,22 @@ function view(leader: string | null, toleratedFailures: number, ...replicas: Rep
 
 describe("what a coordinator says of the quorum", () => {
   it("is how many more may fail, while there is a leader", () => {
-    expect(quorumText(view("a", 1, up("a"), up("b"), up("c")))).toMatch(/^3 of 3 .*: 1 more may fail\.$/);
-    expect(quorumText(view("a", 0, up("a"), up("b"), away("c")))).toMatch(/no further one may fail/);
-    expect(quorumText(view("a", 0, up("a")))).toMatch(/^A single coordinator/);
+    expect(quorumText(view("a", 1, up("a"), up("b"), up("c")))).toMatch(/^3 of 3 .*: 1 more can fail\.$/);
+    expect(quorumText(view("a", 0, up("a"), up("b"), away("c")))).toMatch(/one more failure would lose the majority/);
+    expect(quorumText(view("a", 0, up("a")))).toMatch(/^There is a single coordinator/);
   });
 
   it("is that an election is under way, when the leader of three was killed", () => {
     const killed = view(null, 0, away("a"), up("b"), up("c"));
     expect(quorumState(killed)).toBe("electing");
-    expect(quorumText(killed)).toBe("No leader yet: an election is under way.");
+    expect(quorumText(killed)).toBe("No leader yet: an election is in progress.");
   });
 
   it("is whom it waits for, just after a start", () => {
     const started = view(null, -1, up("a"), tried("b"), tried("c"));
     expect(quorumState(started)).toBe("connecting");
     expect(quorumText(started)).toBe("No leader yet: waiting for b, c.");
-    const halfway = { ...up("b"), reachable: false, problem: "does not hear a" };
+    const halfway = { ...up("b"), reachable: false, problem: "receives no messages from a" };
     expect(quorumText(view(null, -1, up("a"), halfway, away("c")))).toBe(
       "No leader yet: waiting for b, c (unreachable).",
     );

@@ -112,7 +112,7 @@ export function defineAggregator<V, S, R = S>(definition: AggregatorDefinition<V
     if (typeof given !== "function" || isAsyncFunction(given))
       throw new FanfoldError(
         "JOB_INVALID",
-        `defineAggregator: ${name} must be a function, and not an async one`,
+        `defineAggregator: ${name} must be a function that is not async`,
       );
   }
   const { initial, add, merge, finish = (state: S): R => state as unknown as R } = definition;

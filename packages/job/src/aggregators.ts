@@ -52,9 +52,9 @@ export function notNumeric(kind: string, value: unknown): FanfoldError {
   const type = keyTypeOf(value) ?? typeof value;
   let advice =
     type === "object"
-      ? `; name a field of it, as in ${kind}("price"${kind === "quantiles" ? ", …" : ""})`
+      ? `; specify a field, as in ${kind}("price"${kind === "quantiles" ? ", …" : ""})`
       : "";
-  if (value instanceof Promise) advice = "; is it not awaited?";
+  if (value instanceof Promise) advice = "; is an await missing?";
   return new FanfoldError(
     "USER_CODE_FAILED",
     `${kind}() takes numbers, but got a value of type ${type}${advice}`,
@@ -145,7 +145,7 @@ export function count(where?: (value: never) => boolean): Aggregator<never, numb
     // Released versions ignore the argument, so it cannot be refused.
     ...(typeof where === "string" && {
       warnings: [
-        `count(${JSON.stringify(where)}) counts all values, also where that field is missing. Give it a condition instead, as in count((row) => row.price != null).`,
+        `count(${JSON.stringify(where)}) counts all values, including those where that field is missing. Pass a condition instead, as in count((row) => row.price != null).`,
       ],
     }),
     add: (state: number) => state + 1,

@@ -60,7 +60,7 @@ export function all(aggregators: object): Aggregator<never, unknown> {
   if (given.length === 0) {
     throw new FanfoldError(
       "JOB_INVALID",
-      "all: give an object or an array of aggregators, such as { n: count() }",
+      "all: pass an object or an array of aggregators, such as { n: count() }",
     );
   }
   for (const [name, by] of given) checkPart(name, by);
@@ -110,7 +110,7 @@ export function checkTaken(kind: AggregatorKind, taken: unknown): void {
     return;
   throw new FanfoldError(
     "JOB_INVALID",
-    `${aggregatorName(kind)}: the argument is the name of a field, or a function that is not async`,
+    `${aggregatorName(kind)}: the argument must be a field name or a synchronous function`,
   );
 }
 

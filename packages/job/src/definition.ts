@@ -202,7 +202,7 @@ export const reducersMax = 99_999;
 /** Refuses anything that is not a well-formed definition; used by `defineJob` and again on a loaded bundle. */
 export function checkJob<J extends AnyJob>(definition: J): J {
   if (typeof definition !== "object" || definition === null) {
-    throw invalid("a job is an object; export default defineJob({ … })");
+    throw invalid("a job must be an object; export default defineJob({ … })");
   }
   const job: Readonly<Record<string, unknown>> = definition as never;
   for (const field of Object.keys(job)) {
@@ -212,7 +212,7 @@ export function checkJob<J extends AnyJob>(definition: J): J {
     throw invalid(`"${field}" is not a field of a job${question}`);
   }
   if (typeof job["name"] !== "string" || !isPortableName(job["name"])) {
-    throw invalid('"name" must be 1 to 100 letters, digits, ".", "_" or "-", not starting with a sign');
+    throw invalid("\"name\" must be 1 to 100 letters, digits, \".\", \"_\" or \"-\", starting with a letter or digit");
   }
   if (!hasObject(job["input"], "reader")) throw invalid('"input" must be a reader such as textLines()');
   if (typeof job["map"] !== "function") throw invalid('"map" must be a function');
@@ -268,7 +268,7 @@ function checkOutputs(job: Readonly<Record<string, unknown>>): void {
   if (typeof job["outputs"] !== "object" || job["outputs"] === null)
     throw invalid('"outputs" must be an object of writers');
   for (const [name, writer] of Object.entries(job["outputs"])) {
-    if (!isOutputName(name)) throw invalid(`"${name}" cannot be the name of an output`);
+    if (!isOutputName(name)) throw invalid(`"${name}" is not a valid output name`);
     if (!hasObject(writer, "writer")) throw invalid(`output "${name}" must be a writer such as jsonLines()`);
   }
 }
@@ -277,7 +277,7 @@ function checkSinks(sinks: unknown): void {
   if (sinks === undefined) return;
   if (typeof sinks !== "object" || sinks === null) throw invalid('"sinks" must be an object of sinks');
   for (const [name, sink] of Object.entries(sinks as Readonly<Record<string, unknown>>)) {
-    if (!isOutputName(name)) throw invalid(`"${name}" cannot be the name of an output`);
+    if (!isOutputName(name)) throw invalid(`"${name}" is not a valid output name`);
     if (!isSink(sink)) throw invalid(`sink "${name}" must have the functions prepare, commit and abort`);
   }
 }

@@ -57,7 +57,7 @@ export function missingModuleAdvice(thrown: unknown): string {
   const name = asking ?? missing;
   if (name === undefined) return "";
   const question = missing === undefined ? "" : `Is ${missing} installed? `;
-  return `\n${question}If ${name} works without a bundle, leave it outside with the option external: --external ${name}`;
+  return `\n${question}If ${name} works unbundled, exclude it from the bundle with the option external: --external ${name}`;
 }
 
 /** The error itself, then its causes and the errors that it gathers, each once. */
@@ -191,6 +191,6 @@ function guarded(text: () => string): string {
     return text();
   } catch {
     // Such as a proxy that refuses everything.
-    return "something that cannot be shown";
+    return "a value that cannot be displayed";
   }
 }

@@ -160,7 +160,7 @@ function mixedKeys(stage: ObservedStage): readonly string[] {
       .sort();
     if (types.length < 2) return "";
     const where = position < 0 ? "" : ` in part ${position + 1}`;
-    return `${step} has keys of the types ${types.join(" and ")}${where}, which ${consequences[use]}: 1, 1n and "1" are three keys. Convert the keys to one type.`;
+    return `${step} has keys of types ${types.join(" and ")}${where}, which ${consequences[use]}: 1, 1n and "1" are three different keys. Convert the keys to one type.`;
   });
   return [...new Set(texts)].filter((text) => text !== "");
 }

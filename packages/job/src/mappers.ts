@@ -126,7 +126,7 @@ export function pick<const F extends readonly [FieldName, ...FieldName[]]>(
   ...fields: F
 ): BuiltInMapper<Emits<"always null", F>> {
   checkFields("pick", fields);
-  if (fields.length === 0) throw new FanfoldError("JOB_INVALID", "pick: name at least one field");
+  if (fields.length === 0) throw new FanfoldError("JOB_INVALID", "pick: specify at least one field");
   const pickFrom = valueGetter(fields);
   const map = (record: object, emit: Emit<null, unknown>): void => emit(null, pickFrom(record));
   return Object.assign(map, { builtIn: { kind: "pick", fields } }) as never;
@@ -179,7 +179,7 @@ export function identity(): Identity {
 function checkFields(mapper: string, fields: readonly unknown[]): void {
   for (const field of fields) {
     if (typeof field === "string" || Number.isSafeInteger(field)) continue;
-    throw new FanfoldError("JOB_INVALID", `${mapper}: a field is a name or a position`);
+    throw new FanfoldError("JOB_INVALID", `${mapper}: a field must be a name or an index`);
   }
 }
 

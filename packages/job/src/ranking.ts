@@ -65,7 +65,7 @@ function beats(value: Key, best: Key, kind: string, sign: number): boolean {
   if (isUnordered(best)) return true;
   if (keyTypeOf(value) !== keyTypeOf(best) && !(isNumeric(value) && isNumeric(best))) {
     const types = [keyTypeOf(value), keyTypeOf(best)].sort().join(" and ");
-    const text = `${kind}() compares values of the types ${types}, which are ordered by type and not by value. Convert them to one type.`;
+    const text = `${kind}() compares values of types ${types}, which are ordered by type and not by value. Convert them to one type.`;
     warnJob(text, `types of ${kind}`);
   }
   return sign * compareKeys(value, best) > 0;
@@ -81,8 +81,8 @@ function checkOrdered(value: unknown, kind: string): void {
   if (type !== undefined) return;
   const advice =
     kind === "topK"
-      ? "say what to order by: topK(k, (value) => …)"
-      : `name a field of theirs, as in ${kind}("price")`;
+      ? "specify what to order by: topK(k, (value) => …)"
+      : `specify a field, as in ${kind}("price")`;
   throw new FanfoldError("USER_CODE_FAILED", `${kind}() cannot order objects; ${advice}`);
 }
 
@@ -99,7 +99,7 @@ export function topK<V>(
 ): Aggregator<V, V[]>;
 export function topK(k: number, by?: Taken): Aggregator<never, unknown[]> {
   if (!Number.isSafeInteger(k) || k < 1) {
-    throw new FanfoldError("JOB_INVALID", `topK(${String(k)}): k must be a whole number from 1`);
+    throw new FanfoldError("JOB_INVALID", `topK(${String(k)}): k must be a whole number of at least 1`);
   }
   checkTaken("topK", by);
   const rankOf = typeof by === "string" ? (value: Readonly<Record<string, unknown>>) => value?.[by] : by;

@@ -98,8 +98,8 @@ describe("several aggregators in one pass", () => {
     const given = all as (aggregators: unknown) => unknown;
     expect(() => given({ min })).toThrow('all: "min" is not an aggregator; call it, as in min()');
     expect(() => given([sum(), 3])).toThrow('all: "1" is not an aggregator');
-    for (const none of [undefined, {}, [], null]) expect(() => given(none)).toThrow("all: give an object");
-    expect(() => (sum as (field: unknown) => unknown)(3)).toThrow("sum: the argument is the name of a field");
+    for (const none of [undefined, {}, [], null]) expect(() => given(none)).toThrow("all: pass an object");
+    expect(() => (sum as (field: unknown) => unknown)(3)).toThrow("sum: the argument must be a field");
     const combine = all({ a: sum() }) as never;
     const job = {
       name: "t",

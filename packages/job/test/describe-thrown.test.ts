@@ -92,6 +92,6 @@ describe("what was thrown is told whole", () => {
         },
       },
     );
-    expect(describeThrown(proxy)).toBe("something that cannot be shown");
+    expect(describeThrown(proxy)).toBe("a value that cannot be displayed");
   });
 });

@@ -116,7 +116,7 @@ describe("a job's parts", () => {
 
   it("refuse words that are not among those of an option, naming the nearest", () => {
     expect(refusalOf(() => plainly(textLines, { encoding: "utf-8-sig" }))).toBe(
-      'textLines: encoding must be the name of an encoding that TextDecoder has, not "utf-8-sig"',
+      'textLines: encoding must be an encoding that TextDecoder supports, not "utf-8-sig"',
     );
     expect(refusalOf(() => plainly(jsonLines, { encoding: "window-1252" }))).toContain(
       'not "window-1252"; did you mean "windows-1252"?',
@@ -144,8 +144,8 @@ describe("a job's parts", () => {
   it("refuse to order objects, which are neither before nor after each other", () => {
     const add = (aggregator: { readonly add: unknown }, state: unknown, value: unknown): unknown =>
       (aggregator.add as (state: unknown, value: unknown) => unknown)(state, value);
-    expect(() => add(max(), undefined, { price: 1 })).toThrow('name a field of theirs, as in max("price")');
-    expect(() => add(plainly(topK, 3), [], { price: 1 })).toThrow("say what to order by");
+    expect(() => add(max(), undefined, { price: 1 })).toThrow('specify a field, as in max("price")');
+    expect(() => add(plainly(topK, 3), [], { price: 1 })).toThrow("specify what to order by");
     expect(add(max(), undefined, 3)).toBe(3);
   });
 });

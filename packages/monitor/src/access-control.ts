@@ -31,7 +31,7 @@ export class AccessControl {
   refuseAddress(headers: IncomingHttpHeaders): Refusal | undefined {
     const host = headers.host ?? "";
     if (!isOwnHost(host, this.#options.hostNames))
-      return refusal(403, "The Host header names somebody else.");
+      return refusal(403, "The Host header does not match this server. Add the name with --host-name.");
     const { origin } = headers;
     if (origin === undefined || this.isKnownOrigin(origin, host)) return undefined;
     return refusal(403, "Requests from pages of other origins are refused.");
@@ -59,7 +59,7 @@ export class AccessControl {
     const status = authorize(access, this.#options.authenticator.identify(request));
     if (status === undefined) return undefined;
     const message =
-      status === 401 ? "The token is missing, wrong or expired." : "The token's role may not do this.";
+      status === 401 ? "The token is missing, wrong or expired." : "The token's role is not allowed to do this.";
     return refusal(status, message);
   }
 }

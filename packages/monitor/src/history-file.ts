@@ -46,7 +46,7 @@ export class HistoryFile {
   read(): void {
     try {
       const stored = decode(readFileSync(this.#path));
-      if (stored === undefined) this.#tell("is damaged or of another build, and is ignored");
+      if (stored === undefined) this.#tell("is damaged or was written by another build, and is ignored");
       else {
         this.#history.restore(stored);
         this.#events.restore(stored.listed ?? [], stored);

@@ -215,7 +215,7 @@ export class HttpSide {
     if (token !== undefined) return token;
     throw new FanfoldError(
       "UNAUTHORIZED",
-      "This coordinator does not have the cluster's secret, and cannot ask workers.",
+      "This coordinator does not have the cluster's secret, and cannot query workers.",
     );
   }
 
@@ -223,7 +223,7 @@ export class HttpSide {
     const jobId = query.text("job");
     query.refuseOthers();
     if (this.#dependencies.streams.size >= streamsMax)
-      throw new FanfoldError("LIMIT_EXCEEDED", `${streamsMax} pages listen already.`);
+      throw new FanfoldError("LIMIT_EXCEEDED", `The limit of ${streamsMax} event streams has been reached.`);
     response.writeHead(200, {
       "content-type": "text/event-stream; charset=utf-8",
       "cache-control": "no-store",

@@ -8,7 +8,7 @@ export class Query {
   /** @throws `USAGE` for a name that comes twice. */
   constructor(search: string) {
     for (const [name, value] of new URLSearchParams(search)) {
-      if (this.#values.has(name)) throw new FanfoldError("USAGE", `The parameter "${name}" comes twice.`);
+      if (this.#values.has(name)) throw new FanfoldError("USAGE", `The parameter "${name}" is given twice.`);
       this.#values.set(name, value);
     }
   }
@@ -30,7 +30,7 @@ export class Query {
   refuseOthers(): void {
     for (const name of this.#values.keys()) {
       if (!this.#read.has(name))
-        throw new FanfoldError("USAGE", `There is no parameter "${name.slice(0, 100)}" here.`);
+        throw new FanfoldError("USAGE", `Unknown parameter "${name.slice(0, 100)}".`);
     }
   }
 }

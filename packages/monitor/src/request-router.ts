@@ -73,7 +73,7 @@ export class RequestRouter {
     const url = request.url ?? "/";
     if (!this.#rates.admits(request.socket.remoteAddress ?? "", performance.now())) {
       response.setHeader("retry-after", "1");
-      throw new FanfoldError("RATE_EXCEEDED", "This address asks too often.");
+      throw new FanfoldError("RATE_EXCEEDED", "Too many requests from this address.");
     }
     const refused = this.access.refuseAddress(request.headers);
     if (refused !== undefined || url.length > urlCharsMax) {
@@ -95,9 +95,9 @@ export class RequestRouter {
       response.setHeader("www-authenticate", "Bearer");
       answerJson(response, unknown.status, { error: { code: unknown.code, message: unknown.message } });
     } else if (found === undefined) {
-      answerJson(response, 404, { error: { code: "USAGE", message: "There is nothing here." } });
+      answerJson(response, 404, { error: { code: "USAGE", message: "Not found." } });
     } else if (found === "method") {
-      answerJson(response, 405, { error: { code: "USAGE", message: "This cannot be asked in that way." } });
+      answerJson(response, 405, { error: { code: "USAGE", message: "This method is not allowed here." } });
     } else {
       named(found.route.name);
       await this.#answer(found, search, request, response);

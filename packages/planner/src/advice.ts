@@ -17,11 +17,11 @@ export function adviceOn(pipeline: PipelineSteps, { stages }: Plan, hints: PlanH
     if (isStored || (step.round?.number ?? 1) > 1) return [];
     if (step.type === "input") return reads === undefined ? adviceOnInput(graph, head) : [];
     if (step.type === "joinOn" && step.kind !== "full" && !filtered.includes(head))
-      return `${name} shuffles all rows of both sides; if one side has few rows, mark it by broadcast()`;
+      return `${name} shuffles all rows of both sides; if one side has few rows, mark it with broadcast()`;
     const by = step.type === "groupBy" ? step.aggregators : step.type === "reduce" ? [step.by] : [];
     return merges.includes(head) || by.every((each) => each.kind === "first" || aggregatesNumbers(each))
       ? []
-      : `${name} shuffles a value for each row, because an aggregator has no merge, as collect() and distinct() do not`;
+      : `${name} shuffles a value for each row, because an aggregator has no merge function, like collect() and distinct()`;
   });
   return [...new Set(advice)];
 }
@@ -53,7 +53,7 @@ function adviceOnInput({ pipeline, steps, needed, top }: StepGraph, input: numbe
       continue;
     if (functionsOf(step).some((f) => fieldsReadBy(f, top) === undefined))
       return [
-        `all fields of "${name}" are read, because a function of ${step.type}() uses the whole row; select() the fields that it needs before it`,
+        `all fields of "${name}" are read, because a function of ${step.type}() uses the whole row; add a select() of the needed fields before it`,
       ];
     if (!makesRows.includes(step.type)) carriers.add(id);
   }

@@ -30,6 +30,6 @@ export function planOf(
   if (stages.length <= stagesMax) return { stages, rules: applied };
   throw new FanfoldError(
     "JOB_INVALID",
-    `Pipeline ${pipeline.name}: its plan has ${stages.length} stages, and ${stagesMax} are allowed. A loop has some for each round: give repeat() fewer rounds.`,
+    `Pipeline ${pipeline.name}: its plan has ${stages.length} stages, but the limit is ${stagesMax}. A loop adds stages for each round: give repeat() fewer rounds.`,
   );
 }

@@ -18,10 +18,10 @@ export function fieldList(given: unknown, least = 1): readonly string[] {
   const fields: readonly unknown[] = Array.isArray(given) ? [...given] : [given];
   if (fields.length < least || !fields.every((field) => typeof field === "string"))
     throw new StepMistake(
-      `it takes names of fields, not ${shown(fields.find((field) => typeof field !== "string") ?? "none")}`,
+      `it takes field names, not ${shown(fields.find((field) => typeof field !== "string") ?? "none")}`,
     );
   const repeated = fields.find((field, index) => fields.indexOf(field) < index);
-  if (repeated !== undefined) throw new StepMistake(`the field ${shown(repeated)} is named twice`);
+  if (repeated !== undefined) throw new StepMistake(`the field ${shown(repeated)} is listed twice`);
   return fields as readonly string[];
 }
 

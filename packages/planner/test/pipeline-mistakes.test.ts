@@ -24,7 +24,7 @@ it.each<[string, RegExp, (...given: Lines) => unknown]>([
   ],
   [
     "a loop of too many rounds",
-    /^Pipeline p: its plan has \d+ stages, and 1000 are allowed\. A loop has some for each round/,
+    /^Pipeline p: its plan has \d+ stages, but the limit is 1000\. A loop adds stages for each round/,
     ({ lines }, { repeat }) => ({
       n: repeat("on", lines.keyBy((line) => line).reduce("n", count()), 2_000, (last) =>
         last.reduce("again", sum()),

@@ -22,7 +22,7 @@ export function checkLimits(value: Scalar, text: string, column: LimitedColumn):
   if (typeof value === "string" && /[\0\ud800-\udfff]/.test(value) && /\p{Surrogate}|\0/u.test(value))
     refuse(
       column,
-      "text with a zero character or half of a surrogate pair; write it to a bytea column as bytes",
+      "text with a NUL character or a lone surrogate; write it to a bytea column as bytes",
     );
   if (value instanceof Uint8Array && column.type !== "bytea")
     column.warn?.(

@@ -98,7 +98,7 @@ function dateFrom(text: string): Date | number {
     Number(fraction.padEnd(3, "0").slice(0, 3)),
   );
   if (!Number.isNaN(date.getTime())) return date;
-  throw new PostgresError(`${text} is beyond what a Date holds: declare the column as "string"`);
+  throw new PostgresError(`${text} is outside the range of a Date: declare the column as "string"`);
 }
 
 /** Elements as `array_out` writes them: `{1,NULL,"a \"b\""}`, nested for each dimension, with bounds in front if they are not 1. */
@@ -222,7 +222,7 @@ function valueParser({ name, type }: ColumnSpec, undeclared: ColumnParser): Colu
       return (text) => {
         const value = Number(text);
         if ((value | 0) === value) return value;
-        throw new PostgresError(`the column ${name} has ${text}, which is more than 32 bits hold`);
+        throw new PostgresError(`the column ${name} has ${text}, which does not fit in 32 bits`);
       };
   }
 }

@@ -66,12 +66,12 @@ function givenKeywords(urlFrom: string | undefined): Keywords {
   const text = process.env[urlFrom ?? defaultVariable] ?? "";
   if (text === "" && urlFrom !== undefined)
     throw new PostgresError(
-      `the environment variable ${urlFrom}, which is to have the server's URL, is not set: a worker passes it to jobs by --pass-env ${urlFrom}`,
+      `the environment variable ${urlFrom}, which should contain the server's URL, is not set: pass it to jobs by starting the worker with --pass-env ${urlFrom}`,
     );
   const keywords = parseConnectionString(text);
   if (keywords === undefined)
     throw new PostgresError(
-      `the variable ${urlFrom ?? defaultVariable} has no URL such as postgres://user:password@host:5432/database, and no settings such as "host=db dbname=shop"`,
+      `the variable ${urlFrom ?? defaultVariable} contains neither a URL such as postgres://user:password@host:5432/database, nor settings such as "host=db dbname=shop"`,
     );
   const { ssl, ...others } = withoutEmpty(keywords);
   return ssl === undefined

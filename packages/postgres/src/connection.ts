@@ -106,7 +106,7 @@ async function clientFor(
     checkAuthentication();
     const found = passwordFor(settings, endpoint);
     if (found !== undefined) return found;
-    throw new PostgresError(`${placeOf(client)} asks ${settings.user} for a password, and there is none`);
+    throw new PostgresError(`${placeOf(client)} asks ${settings.user} for a password, but none was given`);
   };
   const config = {
     ...configOf(settings, endpoint, ssl),
@@ -165,7 +165,7 @@ async function checkKind(client: Client, kind: SessionKind): Promise<void> {
   );
   if (rows[0]!.answer === (kind === "read-only" || kind === "standby")) return;
   // The code of a server that cannot take connections yet: after a failover, one will.
-  throw new PostgresError(`${placeOf(client)} is not ${kind}, as target_session_attrs demands`, "57P03");
+  throw new PostgresError(`${placeOf(client)} is not ${kind}, as target_session_attrs requires`, "57P03");
 }
 
 function placeOf({ host, port }: Client): string {

@@ -79,14 +79,14 @@ export class CopiedRows {
 
   #notCopied(column: TableColumn): PostgresError {
     if (this.#areNamed)
-      return new PostgresError(`it has the field ${column.name}, which "columns" does not name`);
+      return new PostgresError(`it has the field ${column.name}, which "columns" does not list`);
     return inSomeRows(column, this.#table, "left it out");
   }
 }
 
 function columnsFor(row: PostgresRow, table: Table): readonly TableColumn[] {
   if (isTuple(row))
-    throw new PostgresError('a row is an array: name the columns that its elements go to, by "columns"');
+    throw new PostgresError("a row is an array: list the columns for its elements in \"columns\"");
   return table.columns.filter((column) => !isOnlyGiven(column, table) || Object.hasOwn(row, column.name));
 }
 
@@ -109,6 +109,6 @@ function inSomeRows(
   what: string,
 ): PostgresError {
   return new PostgresError(
-    `the column ${name} ${whyOnlyGiven}, and the first row ${what}: give it in all rows or in none, or name the columns by "columns"`,
+    `the column ${name} ${whyOnlyGiven}, and the first row ${what}: give it in all rows or in none, or list the columns in "columns"`,
   );
 }

@@ -84,7 +84,7 @@ export class Ledger {
     );
     if (rows.length > 0)
       throw new PostgresError(
-        `jobs are noted in the table ${this.#table}, whose owner must allow it: ${this.#grant}`,
+        `jobs are recorded in the table ${this.#table}, whose owner must grant access: ${this.#grant}`,
       );
   }
 
@@ -102,7 +102,7 @@ export class Ledger {
       if (code === "23505" || code === "42P07" || code === "42710") return;
       if (code !== insufficientPrivilege) throw error;
       throw new PostgresError(
-        `${message}; jobs are noted in a table of their own, which an owner of the schema can make: ${statement}; ${this.#grant}`,
+        `${message}; jobs are recorded in a separate table, which the schema's owner can create: ${statement}; ${this.#grant}`,
         code,
       );
     }

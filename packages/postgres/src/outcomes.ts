@@ -38,13 +38,13 @@ export async function commitOutput({ client, ledger, staging }: SinkSession, ent
     await client.query("COMMIT");
   } catch (error) {
     const { message } = translated(error, client);
-    throw new PostgresError(`${message}; the rows wait in ${staging.nameOf(entry)}`, codeOf(error));
+    throw new PostgresError(`${message}; the rows are kept in ${staging.nameOf(entry)}`, codeOf(error));
   }
 }
 
 export function goneError({ transaction }: Entry): PostgresError {
   return new PostgresError(
-    `the prepared output ${transaction} is gone, and its rows with it: somebody has rolled it back`,
+    `the prepared output ${transaction} was rolled back by another session, and its rows are lost`,
   );
 }
 

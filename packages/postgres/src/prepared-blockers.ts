@@ -49,7 +49,7 @@ export async function watchingBlockers(
   } catch (error) {
     if (output === undefined) throw error;
     throw new PostgresError(
-      `it needs rows or locks of the output "${output}", which commits only with it: write all rows of a table by one output`,
+      `it needs rows or locks of the output "${output}", which commits only with it: write all rows of a table through one output`,
     );
   } finally {
     ended.abort();

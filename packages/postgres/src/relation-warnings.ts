@@ -27,7 +27,7 @@ export async function unstableRowsWarning(client: Client, relation: Relation): P
   if (splitBy === undefined) return undefined;
   const cause = await unstablePart(client, relation);
   if (cause === undefined) return undefined;
-  return `splitBy "${splitBy}" is ignored and one task reads all rows, because ${cause} may give other results for each part; to read in parallel, store the rows in a table first, or declare your own functions STABLE`;
+  return `splitBy "${splitBy}" is ignored and one task reads all rows, because ${cause} may give different results for each part; to read in parallel, store the rows in a table first, or declare your own functions STABLE`;
 }
 
 async function unstablePart(client: Client, relation: Relation): Promise<string | undefined> {

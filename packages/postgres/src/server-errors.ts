@@ -12,7 +12,7 @@ interface ErrorFields {
 
 /** Where addresses come from. In a cluster, jobs see only those variables that the worker passes on. */
 export const whereFrom: string =
-  "the server is that of DATABASE_URL, or of PGHOST, PGPORT, PGUSER, PGPASSWORD and PGDATABASE, in the environment of the worker, which passes them to jobs by --pass-env NAME";
+  "the server is set by DATABASE_URL, or by PGHOST, PGPORT, PGUSER, PGPASSWORD and PGDATABASE, in the worker's environment; pass them to jobs with --pass-env NAME";
 
 export function notConnected(error: unknown, { host, port }: Client): PostgresError {
   if (error instanceof PostgresError) return error;

@@ -14,7 +14,7 @@ export function checkServer(owner: string, { urlFrom }: ServerOptions): void {
   if (urlFrom === undefined || /^[A-Za-z_]\w*$/.test(urlFrom)) return;
   throw new FanfoldError(
     "JOB_INVALID",
-    `${owner}: urlFrom is the name of an environment variable that has the URL, such as "ORDERS_URL", and not the URL itself`,
+    `${owner}: urlFrom must be the name of an environment variable that contains the URL, such as "ORDERS_URL", and not the URL itself`,
   );
 }
 

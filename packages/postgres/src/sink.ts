@@ -188,6 +188,6 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
 async function isDone({ client, ledger, staging }: SinkSession, entry: Entry): Promise<boolean> {
   if ((await isPrepared(client, entry)) || (await staging.find(entry)) !== undefined) return true;
   const state = await ledger.stateOf(entry);
-  if (state === "aborted") throw new PostgresError(`job ${entry.job} was given up before`);
+  if (state === "aborted") throw new PostgresError(`job ${entry.job} was already aborted`);
   return state !== undefined;
 }

@@ -69,9 +69,9 @@ export function postgres(
   checkServer("postgres", options);
   const { table, query, splits, fields } = options;
   if ((table === undefined) === (query === undefined))
-    throw new FanfoldError("JOB_INVALID", "postgres: give a table or a query, and not both");
+    throw new FanfoldError("JOB_INVALID", "postgres: specify either a table or a query");
   if (splits !== undefined && !(Number.isSafeInteger(splits) && splits >= 1))
-    throw new FanfoldError("JOB_INVALID", `postgres: splits must be a whole number from 1, not ${splits}`);
+    throw new FanfoldError("JOB_INVALID", `postgres: splits must be a whole number of at least 1, not ${splits}`);
   const declared = fields === undefined ? undefined : columnSpecs("postgres", fields);
   const name = table === undefined ? "query" : `${table}`;
   const reading = { ...options, declared };
@@ -150,7 +150,7 @@ async function describe(client: Client, reading: Reading): Promise<readonly Colu
   });
   const twice = fields.find(({ name }, index) => fields.findIndex((each) => each.name === name) < index);
   if (twice !== undefined)
-    throw new PostgresError(`two columns are called ${twice.name}: give one of them another name, by AS`);
+    throw new PostgresError(`two columns are named ${twice.name}: rename one of them with AS`);
   const typeOf = await typeCatalog(
     client,
     fields.map(({ dataTypeID }) => dataTypeID),

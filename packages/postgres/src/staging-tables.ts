@@ -122,7 +122,7 @@ export class StagingTables {
     const rival = others.find(({ isAppend }) => !isAppend || !own.isAppend);
     if (rival !== undefined)
       throw new PostgresError(
-        `the output "${rival.output}" writes the same table, and the result would depend on which commits first: write all rows of a table by one output`,
+        `the output "${rival.output}" writes the same table, and the result would depend on which commits first: write all rows of a table through one output`,
       );
     await this.#client.query("SAVEPOINT rehearsal");
     for (const statement of [...others, own].flatMap(({ statements }) => statements))

@@ -42,7 +42,7 @@ async function checkRights(
   );
   for (const { role } of rows) {
     const grant = `GRANT ${commands.join(", ")} ON ${quotedName(name)} TO ${quotedIdentifier(role)}`;
-    throw new PostgresError(`${role} may not write the table ${name}; its owner can allow it: ${grant}`);
+    throw new PostgresError(`${role} has no permission to write to the table ${name}; its owner can grant it: ${grant}`);
   }
 }
 

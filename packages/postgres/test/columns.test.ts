@@ -85,9 +85,9 @@ describe("options", () => {
   it("take no URL, and do not repeat the one that they were given", () => {
     const urlFrom = "postgres://me:secret@host/db";
     for (const make of [() => postgres({ table: "t", urlFrom }), () => postgresSink({ table: "t", urlFrom })])
-      expect(make).toThrow(/^(?!.*secret).*is the name of an environment variable/);
+      expect(make).toThrow(/^(?!.*secret).*must be the name of an environment variable/);
     expect(() => postgres({ table: "t", query: "SELECT 1" })).toThrow(
-      "give a table or a query, and not both",
+      "specify either a table or a query",
     );
   });
 });

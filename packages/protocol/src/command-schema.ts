@@ -159,7 +159,7 @@ const command = s.variant<Command>("type", Object.values<s.SchemaOf<Command>>(ki
 /** Why this build cannot apply what `encodeCommand` is said to have written, for people; undefined when it can. */
 export function commandProblem(bytes: unknown): string | undefined {
   const plain = plainCommand(bytes);
-  if (plain === undefined) return "it is no command";
+  if (plain === undefined) return "it is not a command";
   return isKnown(plain) ? issueOf(plain) : unknownText(plain);
 }
 

@@ -47,7 +47,7 @@ class Walk {
       if (open.length >= depthMax) return `nested deeper than ${depthMax}`;
       open.push(inner);
     }
-    return this.#at === this.#frame.length ? undefined : "bytes behind the message";
+    return this.#at === this.#frame.length ? undefined : "trailing bytes after the message";
   }
 
   /** Passes over one value's own bytes; gives how many values are inside it, or what is wrong. */

@@ -104,17 +104,17 @@ function checkWorker(
     ).length;
     if (places === 0)
       messages.push(
-        `${leader.node} takes attempt ${attempt} for running at ${workerId}, which has not heard of it or has forgotten it`,
+        `${leader.node} considers attempt ${attempt} to be running at ${workerId}, which has no record of it`,
       );
     if (places > 1)
-      messages.push(`attempt ${attempt} is at ${workerId} and on its way between it and ${leader.node}`);
+      messages.push(`attempt ${attempt} is at ${workerId} and in flight between it and ${leader.node}`);
   }
   const stopped = attemptsOf(orders, "stopAttempt");
   const discarded = new Set(orders.flatMap(({ type, jobId }) => (type === "discardJob" ? [jobId] : [])));
   for (const { attempt, state } of worker.attempts) {
     if (state !== "running" || known.has(attempt) || stopped.has(attempt)) continue;
     if ([...discarded].some((jobId) => attempt.startsWith(`${jobId}-`))) continue;
-    messages.push(`${workerId} runs attempt ${attempt}, of which ${leader.node} knows nothing`);
+    messages.push(`${workerId} runs attempt ${attempt}, of which ${leader.node} has no record`);
   }
   return messages.map((message) => ({ rule: "attempts", message }));
 }
@@ -148,7 +148,7 @@ function checkLinks(view: View): Violation[] {
       if (count.state === "broken" || there.state === "broken") continue;
       for (const what of ["segments", "records", "bytes"] as const) {
         if (count[what] !== there[what]) {
-          const balance = `${count[what]} sent, ${there[what]} received or on their way`;
+          const balance = `${count[what]} sent, ${there[what]} received or in flight`;
           violations.push(
             conservation(`${what} over ${count.link} from ${workerId} to ${there.by}: ${balance}`),
           );
@@ -206,7 +206,7 @@ function checkEpochs(view: View): Violation[] {
     for (const { attempt } of worker.attempts) {
       const of = Number(attempt.slice(attempt.lastIndexOf("-") + 1));
       if (of > Math.max(epoch, worker.epoch))
-        messages.push(`${workerId} has attempt ${attempt} of an epoch that nobody leads in`);
+        messages.push(`${workerId} has attempt ${attempt} of an epoch that has no leader`);
     }
   }
   return messages.map((message) => ({ rule: "epochs", message }));

@@ -114,7 +114,7 @@ it("adds what is on its way to what a fetch has received", () => {
   expect(checkPicture(picture(states, [lost]))).toEqual([
     {
       rule: "conservation",
-      message: "bytes over j1-1-0-1-7#1 from w1 to w2/f: 100 sent, 60 received or on their way",
+      message: "bytes over j1-1-0-1-7#1 from w1 to w2/f: 100 sent, 60 received or in flight",
     },
   ]);
 });

@@ -238,7 +238,7 @@ async function follow(
     const { lastError } = reports;
     if (lastError !== undefined) throw FanfoldError.fromReport(lastError);
     const advice = box.hasReadAny ? "" : `\n${adviceWithoutReports(job)}`;
-    throw new FanfoldError("JOB_FAILED", `${engine.name} has not run the job: ${end.how}${advice}`);
+    throw new FanfoldError("JOB_FAILED", `${engine.name} did not run the job: ${end.how}${advice}`);
   } finally {
     // Running tasks would write into folders that are being removed.
     await run.stop();

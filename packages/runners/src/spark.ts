@@ -20,7 +20,7 @@ export function spark({ args, env = process.env }: SparkOptions): Engine {
   const submit = (): string => {
     const found = findProgram("spark-submit", env["SPARK_HOME"], env);
     if (found !== undefined) return found;
-    throw new FanfoldError("USAGE", "There is no spark-submit: set SPARK_HOME, or have it in the PATH.");
+    throw new FanfoldError("USAGE", "spark-submit was not found: set SPARK_HOME, or add it to the PATH.");
   };
   return {
     name: "Spark",
@@ -35,7 +35,7 @@ export function spark({ args, env = process.env }: SparkOptions): Engine {
       const example = "--runner spark -- --master spark://HOST:7077";
       throw new FanfoldError(
         "USAGE",
-        `Which Spark? Say ${example}, or --master "local[*]" for this machine.`,
+        `No Spark master is set. Add ${example}, or --master "local[*]" for this machine.`,
       );
     },
     start: (folder) => supervise({ commands: [[submit(), ...args, join(folder, sparkProgram), folder]] }),

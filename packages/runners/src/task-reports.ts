@@ -169,7 +169,7 @@ function fingerprintOf({ digest, outputs }: DoneTask["outcome"]): string {
 }
 
 function differs(task: string): ErrorReport {
-  const message = `${task} was run twice and gave something else the second time; let map and reduce depend on their input and the parameters alone`;
+  const message = `${task} was run twice with different results; map and reduce must depend only on their input and the parameters`;
   return { code: "JOB_FAILED", message, details: { reason: "notDeterministic" } };
 }
 

@@ -15,8 +15,8 @@ chmodSync(join(dir, "spark-submit"), 0o755);
 describe("Spark", () => {
   it("is refused before any work without its command, or without a master", () => {
     const args = ["--master", "local[2]"];
-    expect(() => spark({ args, env: { PATH: "/nowhere" } }).check()).toThrow("There is no spark-submit");
-    expect(() => spark({ args: [], env: { PATH: dir } }).check()).toThrow("Which Spark?");
+    expect(() => spark({ args, env: { PATH: "/nowhere" } }).check()).toThrow("spark-submit was not found");
+    expect(() => spark({ args: [], env: { PATH: dir } }).check()).toThrow("No Spark master is set. Add");
     expect(() => spark({ args, env: { PATH: `/nowhere:${dir}` } }).check()).not.toThrow();
     expect(() => spark({ args: ["--conf", "spark.master=yarn"], env: { PATH: dir } }).check()).not.toThrow();
   });

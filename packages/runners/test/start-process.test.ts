@@ -6,5 +6,5 @@ it("stops what a wrapper script has started", async () => {
     ["sh", "-c", "sh -c 'echo up; sleep 20; echo survived'; true"],
     () => void run.stop(),
   );
-  expect(await run.ended).toEqual({ isDone: false, how: "sh was ended by SIGTERM\nup" });
+  expect(await run.ended).toEqual({ isDone: false, how: "sh was killed by SIGTERM\nup" });
 });

@@ -43,7 +43,7 @@ describe("the reports of an engine's tasks", () => {
     const all = reports();
     all.add({ stage: 0, task: 0, attempt: 1, outcome }, 5);
     all.add({ stage: 0, task: 0, attempt: 2, outcome: { ...outcome, digest: "e" } }, 5);
-    expect(all.error?.message).toContain("map.0 was run twice and gave something else");
+    expect(all.error?.message).toContain("map.0 was run twice with different results");
   });
 
   it("end the job at once for an error that cannot pass, and otherwise when Spark gives up", () => {

@@ -338,7 +338,7 @@ describe("snapshots", () => {
     [
       "with a field that only another build knows",
       (snapshot: Draft) => ({ ...snapshot, quotas: [] }),
-      'has "quotas", which is not known here',
+      'has "quotas", which is unknown to this build',
     ],
   ])("are refused when they are %s", (_which, change, text) => {
     const snapshot = change(structuredClone(tableOf(2, 1).toSnapshot()));

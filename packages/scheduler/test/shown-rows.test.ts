@@ -56,7 +56,7 @@ it("a step is shown by a task that is no part of the job", () => {
 it("says why a step cannot be shown", () => {
   const driver = failed();
   // Rounds that were followed by others are deleted, and other steps are not while the job can go on.
-  expect(driver.replies.get(show(driver, 3))).toMatchObject(refusal(/"loop\/x#2" are gone/));
+  expect(driver.replies.get(show(driver, 3))).toMatchObject(refusal(/"loop\/x#2" are no longer available/));
   expect(driver.effectsOf("dropOutputs").map(({ stage }) => stage)).not.toContain(0);
   const asked = show(driver, 1);
   driver.kill(driver.workerOf(driver.running()[0]!.attempt));

@@ -289,7 +289,7 @@ describe("losing outputs", () => {
       details: { reason: "fetchFailed", task: 0 },
     });
     expect(theJob(table).error?.message).toContain(
-      "could not be fetched, though outputs of its stage were made again 4 times",
+      "could not be fetched, though outputs of its stage were recomputed 4 times",
     );
   });
 

@@ -49,8 +49,8 @@ export class Onlooker {
     const [violation] = checkPicture(answer.picture);
     if (violation === undefined) return;
     const { rule, message } = violation;
-    this.#cluster.world.note(`a picture breaks the rule "${rule}": ${message}`);
-    this.violation ??= `a picture of the cluster breaks the rule "${rule}": ${message}`;
+    this.#cluster.world.note(`a snapshot breaks the rule "${rule}": ${message}`);
+    this.violation ??= `a snapshot of the cluster breaks the rule "${rule}": ${message}`;
   }
 }
 

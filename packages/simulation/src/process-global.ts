@@ -22,9 +22,9 @@ export function simulatedProcessGlobal(onExit: (how: string) => void): object {
   const own: Readonly<Record<string, unknown>> = {
     exit,
     reallyExit: exit,
-    abort: () => end("was ended by SIGABRT"),
+    abort: () => end("was killed by SIGABRT"),
     kill: (pid: number, signal: string | number = "SIGTERM") =>
-      pid === process.pid && signal !== 0 ? end(`was ended by ${signal}`) : process.kill(pid, signal),
+      pid === process.pid && signal !== 0 ? end(`was killed by ${signal}`) : process.kill(pid, signal),
   };
   return new Proxy(process, {
     get: (target, name) => {

@@ -173,7 +173,7 @@ class Life {
     await world.run(() => isOver() || this.#nemesis.isOver, Number.POSITIVE_INFINITY);
     this.#nemesis.heal();
     const ended = await world.run(isOver, world.nowMs + hangMs);
-    if (!ended) return { summary: undefined, failure: "the job did not end, long after all was healed" };
+    if (!ended) return { summary: undefined, failure: "the job did not end, long after all faults had stopped" };
     const leftovers = await this.#cleanedUp();
     this.pictures = onlooker.pictures;
     return {
@@ -251,7 +251,7 @@ class Life {
     const submitted = { ...spec, bundle: code.digest, out: this.#out, options };
     const answer = await client.request({ type: "submit", key: "simulated", spec: submitted });
     if (answer.type !== "accepted")
-      throw new FanfoldError("INTERNAL", `A submit was answered by ${answer.type}.`);
+      throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${answer.type}.`);
     this.#jobId ??= answer.jobId;
     if (answer.jobId !== this.#jobId)
       throw new Error(`the acknowledged job ${this.#jobId} was lost, or its key was`);
@@ -275,7 +275,7 @@ class Life {
     if (summary === undefined) return "the job did not end";
     const isThere = existsSync(this.#out);
     if (summary.state !== "succeeded") {
-      if (isThere) return `the job ${summary.state}, and yet its output is there`;
+      if (isThere) return `the job ${summary.state}, but its output exists`;
       return isLegitimate(summary.error)
         ? undefined
         : `the job ${summary.state}: ${summary.error?.message ?? ""}`;

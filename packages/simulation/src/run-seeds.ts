@@ -81,6 +81,6 @@ async function runThread(
 
 /** By means that the simulation does not stand in for, such as those of compiled code. */
 function threadEnded(code: number): FanfoldError {
-  const message = `The job's code has ended a thread of the simulation, with exit code ${code}.`;
+  const message = `The job's code ended a simulation thread with exit code ${code}.`;
   return new FanfoldError("EXECUTOR_EXITED", message);
 }

@@ -144,7 +144,7 @@ async function sequentially(
 function endedError(how: string, error: unknown): FanfoldError {
   const { details, cause = error } = FanfoldError.from(error);
   const where = "function" in details ? recordText(details) : "";
-  const message = `The job's code ends its process, also when nothing fails: it ${how}${where}. On a cluster, a task that does so again and again fails its job.`;
+  const message = `The job's code exits its process even when nothing fails: it ${how}${where}. On a cluster, a task that does so repeatedly fails its job.`;
   return new FanfoldError("EXECUTOR_EXITED", message, { details, cause });
 }
 
@@ -170,9 +170,9 @@ function scratchDir(): string {
 
 /** @throws `USAGE` for a number of hosts that no cluster has. */
 export function checkSizes({ coordinators = 3, workers = 3 }: SimulationOptions): void {
-  if (![1, 3, 5].includes(coordinators)) throw new FanfoldError("USAGE", "There are 1, 3 or 5 coordinators.");
+  if (![1, 3, 5].includes(coordinators)) throw new FanfoldError("USAGE", "A simulation needs 1, 3 or 5 coordinators.");
   if (workers < 1 || workers > workersMax) {
-    throw new FanfoldError("USAGE", `There are 1 to ${workersMax} workers in a simulation.`);
+    throw new FanfoldError("USAGE", `A simulation needs 1 to ${workersMax} workers.`);
   }
 }
 

@@ -45,7 +45,7 @@ export function executorStarter(host: ExecutorHost): PoolDependencies["startExec
     const name = `${daemon.name}/e${started}`;
     const process = new SimulatedProcess({ name, host: daemon.host }, world, network);
     daemon.onEnd(() => process.end());
-    let how = "was ended by SIGKILL";
+    let how = "was killed by SIGKILL";
     process.onEnd(() => daemon.surroundings.clock.after(1, () => handlers.onExit(how)));
     const exit = (own: string): void => {
       how = own;

@@ -104,7 +104,7 @@ function page(rows: readonly string[]): string {
     "",
     "Some mistakes do no harm that could be seen here, since another defence stands behind the one that is taken away: a",
     "worker that obeys a leader of the past (what it reports is still ordered by the log), a report that is taken for another",
-    "attempt of its task (its files are asked for by attempt, and made again), a coordinator that votes before its disk has",
+    "attempt of its task (its files are asked for by attempt, and recomputed), a coordinator that votes before its disk has",
     "the vote (package `paxos` and the tests of its storage look for that), a leader that orders the publication while the",
     "decision is still being logged (12 seeds; what the next leader decides is the same, and publishing can be repeated).",
     "",

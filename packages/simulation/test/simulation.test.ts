@@ -70,7 +70,7 @@ describe("a simulated cluster", () => {
   it("gives the right output with workers that only dial out, and with two jobs that preempt each other", async () => {
     await simulating("words", {}, async (simulation) => {
       for (const [sign, chosen] of [
-        ["is at the edge", [60, 109, 133]],
+        ["accepts no incoming connections", [60, 109, 133]],
         [" yielded", [48, 136, 116, 124]],
       ] as const) {
         let isSeen = false;
@@ -239,7 +239,7 @@ describe("a simulated cluster", () => {
       expect({ state, failure }).toEqual({ state: "failed", failure: undefined });
       expect(error).toMatchObject({
         code: "EXECUTOR_EXITED",
-        message: expect.stringContaining("was ended by SIGABRT"),
+        message: expect.stringContaining("was killed by SIGABRT"),
       });
     });
 

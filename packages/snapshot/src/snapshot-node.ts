@@ -162,7 +162,7 @@ export class SnapshotNode<State, Message> {
     const { snapshot, initiator } = name;
     if (this.#knows(snapshot)) return;
     if (this.#active.size >= this.#limits.activeMax) {
-      this.#end(snapshot, `${this.#id} has ${this.#limits.activeMax} snapshots under way`);
+      this.#end(snapshot, `${this.#id} has ${this.#limits.activeMax} snapshots in progress`);
       return;
     }
     this.#active.set(snapshot, new Recording(name, this.#recordState(), this.#channels.values()));
@@ -212,7 +212,7 @@ export class SnapshotNode<State, Message> {
       if (!recording.isAwaited(channel)) continue;
       recording.add(channel, message);
       if (recording.messages <= this.#limits.messagesMax) continue;
-      const what = `more than ${this.#limits.messagesMax} messages on their way to ${this.#id}`;
+      const what = `more than ${this.#limits.messagesMax} messages in flight to ${this.#id}`;
       this.#end(recording.snapshot, what);
     }
   }
@@ -262,7 +262,7 @@ export class SnapshotNode<State, Message> {
     for (const recording of [...this.#active.values()]) {
       recording.ageTicks += 1;
       if (recording.ageTicks > this.#limits.lifetimeTicks)
-        this.#end(recording.snapshot, `${this.#id} heard of no end`);
+        this.#end(recording.snapshot, `${this.#id} never received the end of the snapshot`);
     }
   }
 

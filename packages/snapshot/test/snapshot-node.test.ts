@@ -72,7 +72,7 @@ it("gives no part when a marker is lost, and aborts after its lifetime", () => {
   expect(node.step({ type: "tick" })).toContainEqual({
     type: "aborted",
     snapshot: "a/1",
-    reason: "me heard of no end",
+    reason: "me never received the end of the snapshot",
   });
 });
 

@@ -41,7 +41,7 @@ export class ExactFolders {
     this.#listings.set(parent, names);
     const other = names.has(name) ? undefined : [...names].find((each) => folded(each) === folded(name));
     if (other === undefined) return;
-    const message = `inFolders: this disk takes ${other} and ${name} for one folder, because it ignores case or the encoding of accents; give the values one spelling, as with toLowerCase() and normalize(), or write to another disk`;
+    const message = `inFolders: this disk treats ${other} and ${name} as the same folder, because it ignores case or the encoding of accents; normalize the values, for example with toLowerCase() and normalize(), or write to another disk`;
     throw new FanfoldError("OUTPUT_UNWRITABLE", message, {
       details: { path: join(parent, name), retry: "never" },
     });

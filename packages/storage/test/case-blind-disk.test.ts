@@ -44,7 +44,7 @@ test.each([
   ["one task", [["Als", "Hven", "aLS"]]],
   ["two tasks", [["Als"], ["Hven", "aLS"]]],
 ])("values that differ only in case are refused, when %s writes them", (name, tasks) => {
-  expect(run(name, tasks).stderr).toContain("this disk takes isle=Als and isle=aLS for one folder");
+  expect(run(name, tasks).stderr).toContain("this disk treats isle=Als and isle=aLS as the same folder");
 });
 
 test("the same value from two tasks is not", () => {

@@ -104,7 +104,7 @@ describe("a file that no longer holds what the job was planned on", () => {
         appendFileSync(`${path}.new`, "more\n");
         renameSync(`${path}.new`, path);
       },
-      "another file has taken its place",
+      "it was replaced by another file",
     ],
     [
       "was written anew, and is longer now",
@@ -117,7 +117,7 @@ describe("a file that no longer holds what the job was planned on", () => {
         overwrite(path, 20_000);
         utimesSync(path, 1, 1);
       },
-      "it was written to without growing",
+      "it was modified without growing",
     ],
   ];
 

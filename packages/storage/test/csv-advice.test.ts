@@ -33,7 +33,7 @@ describe("with the names of its columns, a table", () => {
 test("a short last line is called a footer, and can be left out as the message says", async () => {
   const text = "isle|ferry\nMön|no\nHven|yes\n2 isles\n";
   await expect(rowsOf(text, { fill: false })).rejects.toThrow(
-    'seems to be a footer: leave it out of the file, or say csv({ comment: "2 isles" })',
+    'seems to be a footer: remove it from the file, or use csv({ comment: "2 isles" })',
   );
   expect(await rowsOf(text, { comment: "2 isles" })).toHaveLength(2);
   await expect(rowsOf("isle|ferry\nMön\nHven|yes\n", { fill: false })).rejects.toThrow("csv({ fill: true })");
@@ -41,7 +41,7 @@ test("a short last line is called a footer, and can be left out as the message s
 
 test("comments above a header are called so, with a delimiter in them too", async () => {
   const text = "% from: buoy 7\n% wind, waves\nhour,height\n1,0.5\n2,0.75\n";
-  await expect(rowsOf(text)).rejects.toThrow('say csv({ comment: "%" })');
+  await expect(rowsOf(text)).rejects.toThrow('use csv({ comment: "%" })');
   expect(await rowsOf(text, { comment: "%" })).toEqual([
     { hour: "1", height: "0.5" },
     { hour: "2", height: "0.75" },

@@ -100,7 +100,7 @@ describe("a table is read as it is written", () => {
     const fieldsOf = async (line: string): Promise<unknown> =>
       (await recordsOf(reader, [rangeOf(fileOf(folder, "dump", line))])).map(({ record }) => record);
     expect(await fieldsOf("a\\\tb\tc\\\\\td\\\t\\\t\n")).toEqual([["a\tb", "c\\", "d\t\t"]]);
-    await expect(fieldsOf("1\ttwo\\\nlines\t3\n")).rejects.toThrow("say FIELDS ENCLOSED BY '\"'");
+    await expect(fieldsOf("1\ttwo\\\nlines\t3\n")).rejects.toThrow("export with FIELDS ENCLOSED BY '\"'");
   });
 
   test("without quotes, with others, and without comments, where the job says so", async () => {
@@ -226,25 +226,25 @@ describe("a table that two delimiters cut alike", () => {
   });
 
   test("is told where neither says it", async () => {
-    expect(await toldOf(text)).toContain('say csv({ delimiter: ";" }) or csv({ delimiter: "," })');
+    expect(await toldOf(text)).toContain('use csv({ delimiter: ";" }) or csv({ delimiter: "," })');
     expect(await toldOf(text, { delimiter: ";" })).toBe("");
   });
 });
 
 describe("what a job says of its files", () => {
   test.each<readonly [string, Options, string]>([
-    ["a,b\n1,2\n", { delimiter: ";" }, '"," is between the cells, not ";"'],
-    ["a;b\n1;2\n", { delimiter: ",", header: ["a", "b"] }, 'say csv({ delimiter: ";" })'],
-    ["town;area, km2\nUlm;118,68\nAu;141,06\n", { delimiter: "," }, '";" is between the cells, not ","'],
-    ["name,tags\nA,x;y\nB,z;w\n", { delimiter: ";" }, '"," is between the cells, not ";"'],
-    [`Report\na,b\n${"x,1\n".repeat(12)}`, { delimiter: ";" }, '"," is between the cells, not ";"'],
+    ["a,b\n1,2\n", { delimiter: ";" }, '"," is the delimiter, not ";"'],
+    ["a;b\n1;2\n", { delimiter: ",", header: ["a", "b"] }, 'use csv({ delimiter: ";" })'],
+    ["town;area, km2\nUlm;118,68\nAu;141,06\n", { delimiter: "," }, '";" is the delimiter, not ","'],
+    ["name,tags\nA,x;y\nB,z;w\n", { delimiter: ";" }, '"," is the delimiter, not ";"'],
+    [`Report\na,b\n${"x,1\n".repeat(12)}`, { delimiter: ";" }, '"," is the delimiter, not ";"'],
     [
       "Ulm,Baden\nAu,Bayern\n",
       { fields: { town: "string" } },
       'if these are data, name the columns: csv({ header: ["…"] })',
     ],
-    ["sep=;\na;b\n1;2\n", { delimiter: "," }, 'say csv({ delimiter: ";" })'],
-    ["Notes\nfirst,last\nAda,Byron\n", {}, "say csv({ skip: 1 })"],
+    ["sep=;\na;b\n1;2\n", { delimiter: "," }, 'use csv({ delimiter: ";" })'],
+    ["Notes\nfirst,last\nAda,Byron\n", {}, "use csv({ skip: 1 })"],
     [
       "Name,Price\nTea,2\n",
       { fields: { cost: "number" } },

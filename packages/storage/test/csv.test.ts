@@ -74,9 +74,9 @@ describe("reading CSV", () => {
   test.each([
     ["a,b\n1,2\n1,2,3\n", 8, "3 fields for 2 columns"],
     ['a,b\n1,"2\n3,4\n', 4, "never closed"],
-    ['a,b\n1,"2"x\n', 4, "behind a closing quote"],
-    ["a,b\n1,2\n1\n", 8, "1 field for 2 columns; if the missing ones are empty, say csv({ fill: true })"],
-    ["a,b\n1,2\n# end\n", 8, 'say csv({ comment: "#" })'],
+    ['a,b\n1,"2"x\n', 4, "after a closing quote"],
+    ["a,b\n1,2\n1\n", 8, "1 field for 2 columns; if the missing ones are empty, use csv({ fill: true })"],
+    ["a,b\n1,2\n# end\n", 8, 'use csv({ comment: "#" })'],
     ["a,b\r1,2\n", 0, "lines end in \\r alone"],
   ])("%j is refused as malformed at byte %i", async (text, offset, reason) => {
     for (const blockBytes of [1, 6, 1000]) {

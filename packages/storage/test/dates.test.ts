@@ -68,11 +68,11 @@ describe("reading dates", () => {
       "03/05/2024",
       'csv({ dateFormat: "d/M/yyyy" }) if the day comes first, or csv({ dateFormat: "M/d/yyyy" })',
     ],
-    ["25.03.2024", /say csv\(\{ dateFormat: "d.M.yyyy" \}\)$/],
+    ["25.03.2024", /use csv\(\{ dateFormat: "d.M.yyyy" \}\)$/],
     ["2023-02-29", "there is no such day"],
     ["2024-03-05 10:00", 'declare it as "timestamp"'],
     ["", 'declare it as "date?"'],
-    ["soon", "give its pattern"],
+    ["soon", "specify its pattern"],
   ])("refuses %j at its place, and says what to do", async (cell, advice) => {
     const before = `day,n\n${"2024-03-05,1\n".repeat(3000)}`;
     const rows = read(csv({ fields: { day: "date" } }).reader, `${before}${cell},2\n2024-03-05,3\n`);
@@ -86,7 +86,7 @@ describe("reading dates", () => {
   it("does not swap day and month to make a text fit", async () => {
     const { reader } = jsonLines({ fields: { day: "date" }, dateFormat: "yyyy-dd-MM" });
     await expect(read(reader, '{"day":"2024-03-25"}\n')).rejects.toThrow("no such day");
-    await expect(read(reader, '{"day":1709596800}\n')).rejects.toThrow("does not say its unit");
+    await expect(read(reader, '{"day":1709596800}\n')).rejects.toThrow("is ambiguous");
   });
 
   it.each([

@@ -44,7 +44,7 @@ describe("a table tells its decimal separator", () => {
   });
 
   test("but commas in another column make no thousands of what may be decimals", async () => {
-    const asked = '"8.250" may be 8.250 or 8250: say csv(';
+    const asked = '"8.250" may be 8.250 or 8250: use csv(';
     await expect(numbersIn("id;fee;n\nA;7,90;8.250\nB;12,00;151.125\n")).rejects.toThrow(asked);
     await expect(numbersIn("fee;n\n7,90;8.000\n", {}, "int32")).rejects.toThrow("may be 8.000 or 8000");
     expect(await numbersIn("fee;n\n7,90;8.000\n1,10;8.250\n", {}, "int32")).toEqual([8000, 8250]);
@@ -74,7 +74,7 @@ describe("a point in a column beside one with decimal commas", () => {
     env["FANFOLD_KERNELS"] = kernels;
     const { reader } = csv({ fields: { fee: "number", n: "number" } });
     const ranges = [rangeOf(fileOf(folder, "late.csv", late("-41.375")))];
-    await expect(recordsOf(reader, ranges)).rejects.toThrow('"-41.375" may be -41.375 or -41375: say csv(');
+    await expect(recordsOf(reader, ranges)).rejects.toThrow('"-41.375" may be -41.375 or -41375: use csv(');
     const told = csv({ delimiter: ";", fields: { fee: "number", n: "int32" } }).reader;
     const round = [rangeOf(fileOf(folder, "round.csv", late("7.000")))];
     await expect(recordsOf(told, round)).rejects.toThrow('"7.000" may be');
@@ -117,7 +117,7 @@ describe("a table that does not tell it", () => {
     await expect(plan).rejects.toMatchObject({
       code: "RECORD_MALFORMED",
       message: expect.stringMatching(
-        /line 2 of .*"126\.329" may be 126\.329 or 126329: say csv\(\{ decimal: "\."/,
+        /line 2 of .*"126\.329" may be 126\.329 or 126329: use csv\(\{ decimal: "\."/,
       ),
     });
     expect(await numbersIn(text, { decimal: "," })).toEqual([126329, 331885]);
@@ -137,7 +137,7 @@ describe("a table that does not tell it", () => {
       env["FANFOLD_KERNELS"] = kernels;
       const { reader } = csv({ fields: { n: type } });
       const ranges = [rangeOf(fileOf(folder, "later.csv", `town;n\n${rows}Ulm;126.329\n`))];
-      await expect(recordsOf(reader, ranges)).rejects.toThrow('"126.329" may be 126.329 or 126329: say csv(');
+      await expect(recordsOf(reader, ranges)).rejects.toThrow('"126.329" may be 126.329 or 126329: use csv(');
     }
   });
 

@@ -124,7 +124,7 @@ describe("an output folder that cannot be replaced by a rename", () => {
       excludes: [],
     };
     await expect(planSplits(reading)).rejects.toThrow(
-      "is being published by job job-1: it does not count yet",
+      "is being published by job job-1: it is not committed yet",
     );
     await publish(request);
     expect((await planSplits(reading)).length).toBeGreaterThan(0);

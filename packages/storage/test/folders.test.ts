@@ -54,8 +54,8 @@ describe("a table in folders", () => {
   test.each([
     [new Date("2027-03-04T08:15:00Z"), "2027-03-04T08:15:00.000Z has a time of day"],
     ["yesterday", 'cannot hold the text "yesterday"'],
-    [undefined, "lacks a value"],
-    ["", "lacks a value"],
+    [undefined, "has a missing value"],
+    ["", "has a missing value"],
   ])("refuses %s in a column that is declared as a date", async (day, message) => {
     const format = inFolders(["day"], parquet({ fields: { day: "date", n: "int32" } }));
     await expect(written(format, [{ day, n: 1 }])).rejects.toThrow(message);
@@ -66,7 +66,7 @@ describe("a table in folders", () => {
     const { reader } = inFolders(["date"], csv(), { only: { date: ["21.12.2026"] } });
     const warn = vi.fn();
     await planSplits({ inputs, reader, splitBytes: undefined, warn });
-    expect(warn.mock.calls).toEqual([["inFolders: no file is in the folders that only chooses by date"]]);
+    expect(warn.mock.calls).toEqual([["inFolders: the \"only\" option selects no files by date"]]);
   });
 
   test("warns of a column that no row has", async () => {
@@ -175,7 +175,7 @@ describe("a table in folders", () => {
       "must be csv(), jsonLines(), parquet() or arrow()",
     );
     expect(() => inFolders(["a"], csv(), { only: { b: [1] } as never })).toThrow('only has "b"');
-    expect(() => inFolders(["_a"], csv())).toThrow("may not begin with");
+    expect(() => inFolders(["_a"], csv())).toThrow("whose names must not begin with");
   });
 });
 
@@ -190,7 +190,7 @@ def answer(request):
     duckdb.execute(f"copy t to '{out}' (format parquet, partition_by (a), overwrite true)")
 `;
 
-describe.skipIf(!hasPython(["duckdb"], "tables in folders by DuckDB, and ours there"))("DuckDB", () => {
+describe.skipIf(!hasPython(["duckdb"], "tables partitioned by DuckDB, and ours there"))("DuckDB", () => {
   const answer = pythonAnswers<object, unknown>(program);
   const names = fc.uniqueArray(
     fc.string({

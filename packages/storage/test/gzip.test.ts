@@ -91,22 +91,22 @@ describe("gzip input", () => {
       [
         "note",
         Buffer.concat([first, second, Buffer.from("-- end --\n")]),
-        `has 10 bytes behind its gzip data that are not gzip data, from byte ${whole}; the ${wholeText} bytes of text before are whole`,
+        `has 10 bytes after its gzip data that are not gzip data, from byte ${whole}; the ${wholeText} bytes of text before are whole`,
       ],
       [
         "zeros",
         Buffer.concat([first, Buffer.from("\0\0x")]),
-        `has 1 bytes behind its gzip data that are not gzip data, from byte ${first.length + 2}; the 9 bytes`,
+        `has 1 bytes after its gzip data that are not gzip data, from byte ${first.length + 2}; the 9 bytes`,
       ],
       [
         "cut",
         Buffer.concat([first, second.subarray(0, 12)]),
-        `is cut short: it ends within its gzip data, at byte ${first.length + 12}. Get the whole file, or go on with the 9 bytes`,
+        `is truncated: it ends within its gzip data, at byte ${first.length + 12}. Get the complete file, or continue with the 9 bytes`,
       ],
       [
         "checksum",
         flipped,
-        `does not have the checksum at byte ${whole - 8}. Get the file again; only the first 9 bytes`,
+        `does not match the checksum at byte ${whole - 8}. Get the file again; only the first 9 bytes`,
       ],
       ["block", Buffer.concat([first, noBlock]), `is damaged near byte ${first.length + 10}, and cannot`],
     ];

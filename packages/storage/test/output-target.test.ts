@@ -102,9 +102,9 @@ describe("checking a target before any work", () => {
     symlinkSync("loop", join(folder, "loop"));
     for (const below of ["", "/a", "/a/b"]) {
       expect(refusalOf(join(folder, `dangling${below}`))?.message).toContain(
-        "a link to a place that does not exist",
+        "a symbolic link whose target does not exist",
       );
-      expect(refusalOf(join(folder, `loop${below}`))?.message).toContain("a link that leads back to itself");
+      expect(refusalOf(join(folder, `loop${below}`))?.message).toContain("a symbolic link that points to itself");
     }
   });
 

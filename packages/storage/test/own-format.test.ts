@@ -92,7 +92,7 @@ describe("a format of the user's own", () => {
 
   it.each([
     [{ name: "a b", write: (): string => "" }, "name must be"],
-    [{ name: "a" }, "give read, write, or both"],
+    [{ name: "a" }, "define read, write, or both"],
     [{ name: "a", write: (): string => "", extension: "../x" }, "extension must begin with a dot"],
     [{ name: "a", parse: () => [] }, '"parse" is not a field'],
   ])("is refused where it cannot be: %o", (definition, message) => {

@@ -68,7 +68,7 @@ describe.each(programs)("input packed by %s", (program) => {
       expect(await refusalOf(path), `cut at ${length}`).toMatchObject({
         code: "INPUT_CORRUPT",
         message: expect.stringContaining(
-          `${path} is cut short: it ends within its ${program} data, at byte ${length}.`,
+          `${path} is truncated: it ends within its ${program} data, at byte ${length}.`,
         ),
         details: { path, retry: "never" },
       });
@@ -81,7 +81,7 @@ describe.each(programs)("input packed by %s", (program) => {
       const path = fileOf(folder, "garbage", Buffer.concat([parts, Buffer.from(garbage)]));
       const { message } = await refusalOf(path);
       expect(message).toContain(`not ${program} data, from byte ${parts.length}`);
-      expect(message).toContain("go on with the 10 bytes of text before");
+      expect(message).toContain("continue with the 10 bytes of text before");
     }
   });
 
@@ -120,7 +120,7 @@ describe.each(programs)("input packed by %s", (program) => {
     const path = fileOf(folder, "words.tar.packed", packed(archive));
     expect(await refusalOf(path)).toMatchObject({
       code: "INPUT_UNSUPPORTED",
-      message: expect.stringContaining(`is a tar archive, not text; make text of it first: tar -xf ${path}`),
+      message: expect.stringContaining(`is a tar archive, not text; convert it to text first: tar -xf ${path}`),
     });
     const table = fileOf(folder, "table", packed("town,people\nUlm,12\n"));
     const rows = await recordsOf(csv().reader, [rangeOf(table)]);
@@ -164,7 +164,7 @@ test.each([...programs, "gzip"])(
     onTestFinished(() => void vi.unstubAllEnvs());
     const range = { ...rangeOf(copy), path: `own://bucket/in/${name}.z` };
     const { message } = await recordsOf(reader, [range]).catch((error) => error);
-    expect(message).toMatch(/is cut short.*: download it, then run /);
+    expect(message).toMatch(/is truncated.*: download it, then run /);
     spawnSync("sh", ["-c", message.split("then run ")[1]], { cwd: folder });
     expect(readFileSync(`${folder}/${name}`, "utf8").slice(0, 1000)).toBe(text.slice(0, 1000));
   },

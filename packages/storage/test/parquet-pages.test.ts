@@ -87,7 +87,7 @@ def answer(table):
     await expect(
       recordsOf(parquet().reader, [rangeOf(fileOf(folder, "changed.parquet", bytes))]),
     ).rejects.toThrow(
-      'is damaged, or has something that cannot be read: a page of the column "text" has a wrong checksum',
+      'is damaged, or uses an unsupported feature: a page of the column "text" has a wrong checksum',
     );
   });
 });

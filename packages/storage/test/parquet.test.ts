@@ -98,10 +98,10 @@ describe("a Parquet file of our own", () => {
     sink.writePair("red", [3, day]);
     sink.writePair("blue", { n: 4 });
     expect(() => sink.writePair("x", 1.5)).toThrow(
-      '"n" is of the type int32, and cannot hold the number 1.5',
+      '"n" is of type int32, and cannot hold the number 1.5',
     );
-    expect(() => sink.writePair("x", [1, new Date(1)])).toThrow('"day" is of the type date');
-    expect(() => sink.writePair("x", null)).toThrow('"n" lacks a value');
+    expect(() => sink.writePair("x", [1, new Date(1)])).toThrow('"day" is of type date');
+    expect(() => sink.writePair("x", null)).toThrow('"n" has a missing value');
     await sink.settled?.();
     const { path, records } = sink.close();
     expect(records).toBe(2);
@@ -129,7 +129,7 @@ describe("a Parquet file of our own", () => {
       ["int32?[]?", 'has the time 2026-12-21T00:00:00.000Z, not of the type "int32"'],
     ] as const)
       await expect(rowsOf(parquet({ fields: { days } }), path)).rejects.toThrow(message);
-    await expect(written(format, [{ ids: [null] }])).rejects.toThrow('"ids" lacks an element');
+    await expect(written(format, [{ ids: [null] }])).rejects.toThrow('"ids" has a missing element');
     await expect(written(format, [{ ids: 1n }])).rejects.toThrow('"ids" is a list');
     await expect(rowsOf(format, await written(parquet(), [{ ids: 1 }]))).rejects.toThrow("has 1, not a list");
   });
@@ -151,7 +151,7 @@ describe("a Parquet file of our own", () => {
   test("refuses later rows that differ, and says what to do", async () => {
     const first = Array.from({ length: 70_000 }, (_, n) => ({ n }));
     const cases = [
-      [{ n: "x" }, 'the column "n" is of the type number, and cannot hold the text "x"; declare'],
+      [{ n: "x" }, 'the column "n" is of type number, and cannot hold the text "x"; declare'],
       [{ n: 1, more: 2 }, 'the column "more" is not in the first rows; declare'],
     ] as const;
     for (const [row, message] of cases)

@@ -57,7 +57,7 @@ describe("two folders of one job", () => {
     await commitPublication(other);
     expect(() => readManifest(other.out)).toThrow();
     const reading = { inputs: [other.out], reader: textLines().reader, splitBytes: undefined, excludes: [] };
-    await expect(planSplits(reading)).rejects.toThrow("it does not count yet");
+    await expect(planSplits(reading)).rejects.toThrow("it is not committed yet");
     await commitPublication(own);
     expect(readManifest(other.out)).toMatchObject({ jobId: "job-1", main: own.out });
     expect(readManifest(own.out)).toMatchObject({ folders: [other.out] });

@@ -162,7 +162,7 @@ describe("which files an input means", () => {
   });
 
   test.each([
-    ["dangling", "INPUT_NOT_FOUND", "it is a link to gone, which leads to no file"],
+    ["dangling", "INPUT_NOT_FOUND", "it is a link to gone, which does not exist"],
     ["self", "INPUT_UNREADABLE", "ELOOP"],
     ["pipes", "INPUT_UNSUPPORTED", "pipes/fifo is a named pipe"],
     ["sockets", "INPUT_UNSUPPORTED", "sockets/socket is a socket"],

@@ -146,8 +146,8 @@ describe("rows that are not data", () => {
   test("are told by splitFields() if they are empty", async () => {
     const told = async (text: string): Promise<string> =>
       (await read(splitFields({ fields: [0] }), text)).told;
-    expect(await told(`Stock\t\t\n\t\t\n${rows}`)).toContain("nothing but delimiters");
-    expect(await told(`${rows.repeat(5000)}\t\t\r\n`)).toContain("nothing but delimiters");
+    expect(await told(`Stock\t\t\n\t\t\n${rows}`)).toContain("that contain only delimiters");
+    expect(await told(`${rows.repeat(5000)}\t\t\r\n`)).toContain("that contain only delimiters");
     expect(await told(`${rows}\t\t7\n`)).toBe("");
   });
 });
@@ -158,7 +158,7 @@ describe("words", () => {
     ["U+202F", "9\u202fknots"],
   ])("that %s joins are told, and split as the warning says", async (name, text) => {
     const { told } = await read(words(), text);
-    expect(told).toContain(`(${name}), which join words; to split at them, say words({ pattern: /\\S+/ })`);
+    expect(told).toContain(`(${name}), which join words; to split at them, use words({ pattern: /\\S+/ })`);
     const split = await read(words({ pattern: /\S+/ }), text);
     expect([split.records.slice(-2), split.told]).toEqual([["9", "knots"], ""]);
   });

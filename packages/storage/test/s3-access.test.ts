@@ -133,7 +133,7 @@ s3 =
         return (thrown as Error).message;
       }
     };
-    expect(error("s3://key:secret@bucket/a")).toMatch(/^(?!.*secret).*begins with the bucket/);
+    expect(error("s3://key:secret@bucket/a")).toMatch(/^(?!.*secret).*must begin with the bucket/);
     const variables = { HOME: home, AWS_ENDPOINT_URL: "http://key:secret@127.0.0.1:9000" };
     const refused = await findS3Access(variables, noRole).catch((thrown: Error) => thrown.message);
     expect(refused).toMatch(/^(?!.*secret).*without credentials/);

@@ -120,7 +120,7 @@ describe.skipIf(s3Problem !== undefined)("S3", () => {
       for (const request of [further, own]) await withCrashes(preparePublication, request);
       await withCrashes(commitPublication, further);
       for (const out of [further.out, `${further.out}/ids`, `${further.out}/ids/*`])
-        await expect(linesOf({ ...further, out })).rejects.toThrow("it does not count yet");
+        await expect(linesOf({ ...further, out })).rejects.toThrow("it is not committed yet");
       await withCrashes(commitPublication, own);
       await commitPublication(further);
       expect([await linesOf(own), await linesOf(further)]).toEqual([["a"], ["n", "0", "n", "1"]]);
@@ -403,7 +403,7 @@ describe.skipIf(s3Problem !== undefined)("S3", () => {
       });
       await expect(crashing).rejects.toThrow("crashed");
       await discardDestination(failing.out, failing.jobId);
-      await expect(plan("out/half")).rejects.toThrow("does not count yet");
+      await expect(plan("out/half")).rejects.toThrow("is not committed yet");
       const request = await uploadedJob(failing.out, { force: true });
       await publish(request);
       await expectPublished("out/half", request);
@@ -460,7 +460,7 @@ describe.skipIf(s3Problem !== undefined)("S3", () => {
       expect(read.join() === Object.values(texts).join()).toBe(true);
       await discardDestination(job.out, job.jobId);
       expect(await namesBelow("out/values")).toEqual([]);
-      await expect(downloadValues(download)).rejects.toThrow(/for "\w+" are gone/);
+      await expect(downloadValues(download)).rejects.toThrow(/for "\w+" is missing/);
     });
 
     test("is uploaded in parts, in spite of failures that pass", async () => {

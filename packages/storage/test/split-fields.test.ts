@@ -21,5 +21,5 @@ test.each([
       .split(/\r?\n/)
       .map((line) => [line.split("\t")[0]]),
   );
-  expect(told.includes('csv({ delimiter: "\\t" }) reads them without')).toBe(isWarned);
+  expect(told.includes('csv({ delimiter: "\\t" }) removes the quotes')).toBe(isWarned);
 });

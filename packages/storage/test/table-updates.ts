@@ -199,7 +199,7 @@ export function testUpdates({ newOut, entriesOf }: Place, isThorough = true): vo
     const out = await oldTable();
     const request = await nightlyJob(out, night, { mode: "append" }, inFolders(["item"], csv()));
     await expect(publish(request)).rejects.toThrow(
-      /has \.csv files in folders by day.*writes \.csv files in folders by item/,
+      /has \.csv files partitioned by day.*writes \.csv files partitioned by item/,
     );
     await discardDestination(out, request.jobId);
     await expectTable(out, before);

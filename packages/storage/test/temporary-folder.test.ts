@@ -22,7 +22,7 @@ test("a place that cannot be made is named, with what is in the way", () => {
   for (const [place, message] of [
     [file, `cannot write ${file}: it is a file`],
     [join(file, "deep", "er"), `${file} is a file`],
-    [join(folder, "dangling"), "it is a link to a place that does not exist"],
+    [join(folder, "dangling"), "it is a symbolic link whose target does not exist"],
     // Which never came back from Node's own way to make the folders around it.
     ["/proc/none/of/these", "the folder /proc/none does not exist"],
   ] as const) {

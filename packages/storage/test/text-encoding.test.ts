@@ -23,7 +23,7 @@ const windowsBytes = Buffer.from("\x93Zo\xeb\x94 \x96 9 \x80\x81\nx\n", "latin1"
 test("a file in UTF-8 among others is named, and not read as what they are", async () => {
   const bytes = Buffer.from("Köln, 5 €\n");
   await expect(read(textLines({ encoding: "windows-1252" }).reader, bytes)).rejects.toThrow(
-    'is UTF-8, though the job says encoding: "windows-1252"',
+    'is UTF-8, but the job sets encoding: "windows-1252"',
   );
   await expect(read(wholeFiles({ encoding: "windows-1252" }).reader, bytes)).rejects.toThrow("is UTF-8");
   // As it always has been, this name is taken for the files all the same.
@@ -34,7 +34,7 @@ test("a file in UTF-8 among others is named, and not read as what they are", asy
     expect(await read(files.reader, bytes)).toHaveLength(1);
   }
   const told = expect.stringMatching(
-    /is UTF-8, though the job says encoding: "latin1".*: "ö" is read as "Ã¶"$/,
+    /is UTF-8, but the job sets encoding: "latin1".*: "ö" is read as "Ã¶"$/,
   );
   expect(warning.mock.calls).toEqual([[told], [told]]);
   warning.mockRestore();

@@ -89,7 +89,7 @@ export function dial<In, Out>(
               "UNAUTHORIZED",
               response.statusCode === 401
                 ? `${options.url} refused the ${refusalOf(options, Date.parse(response.headers.date ?? ""))}.`
-                : `${options.url} refused (HTTP 403): the token's role may not do this, or the name is not one it goes by.`,
+                : `${options.url} refused (HTTP 403): the token's role is not allowed to do this, or the server does not accept this host name.`,
             )
           : new FanfoldError(
               "CONNECTION_LOST",
@@ -110,7 +110,7 @@ export function dial<In, Out>(
 
 function refusalOf({ token }: DialOptions, theirMs: number): string {
   return token === ""
-    ? "certificate (HTTP 401): it was revoked, has expired, or is of another cluster"
+    ? "certificate (HTTP 401): it was revoked, has expired, or belongs to another cluster"
     : `token (HTTP 401): ${tokenRefusalText(token, theirMs, Date.now())}`;
 }
 

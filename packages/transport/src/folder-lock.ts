@@ -33,7 +33,7 @@ export async function lockFolder(dir: string): Promise<FolderLock> {
     inFolder = await ownThroughHandle(join(dir, lockDir));
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException;
-    const gap = `${dir} cannot hold a socket (${code ?? message}): nothing keeps a process of another container from using it too`;
+    const gap = `${dir} cannot hold a socket (${code ?? message}): it cannot be locked against processes in other containers`;
     return { gap, release: () => closeServer(inNamespace) };
   }
   if (inFolder === undefined) {
@@ -85,6 +85,6 @@ async function ownThroughHandle(dir: string): Promise<Ownership | undefined> {
 }
 
 function inUse(dir: string, cause?: Error): FanfoldError {
-  const message = `${dir} is in use by another process, of this machine or of another container on the same volume.`;
+  const message = `${dir} is in use by another process, on this machine or in another container with the same volume.`;
   return new FanfoldError("USAGE", message, cause === undefined ? {} : { cause });
 }

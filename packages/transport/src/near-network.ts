@@ -90,6 +90,6 @@ function connect<In, Out>(
     link = pair.left;
     endpoint.closers.add(pair.left.close);
   }, peer);
-  if (link === undefined) throw new FanfoldError("CONNECTION_LOST", `${route.path} takes no links now.`);
+  if (link === undefined) throw new FanfoldError("CONNECTION_LOST", `${route.path} is not accepting connections.`);
   return link;
 }

@@ -17,7 +17,7 @@ export function spokenProtocol(header: unknown): string {
 
 /** What two of different versions have to be told. */
 export function mismatchText(theirs: string, own: number = protocolVersion): string {
-  return `protocol ${theirs} there, protocol ${own} here: the same version of Fanfold has to run everywhere`;
+  return `protocol ${theirs} there, protocol ${own} here: the same version of Fanfold must run everywhere`;
 }
 
 export function protocolMismatch(url: string, theirs: string, own: number): FanfoldError {

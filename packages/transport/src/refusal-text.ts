@@ -17,9 +17,9 @@ export function tokenRefusalText(token: string, theirMs: number, ownMs: number):
   const skew = isSkewed ? `; the clock there is ${clockSkewText(theirMs - ownMs)} this machine's` : "";
   // The header has whole seconds, as tokens do.
   if (theirMs >= claims.expiresMs)
-    return `it has expired at ${new Date(claims.expiresMs).toISOString()}${skew}`;
+    return `it expired at ${new Date(claims.expiresMs).toISOString()}${skew}`;
   if (claims.issuedMs <= theirMs + clockSkewMs)
-    return "it was revoked, or is of another cluster or an earlier secret";
+    return "it was revoked, or was signed by another cluster or with an earlier secret";
   const early = clockSkewText(theirMs - claims.issuedMs);
   return `it is not valid yet: the clock there is ${early} the time at which the token was made. Synchronise the clocks`;
 }

@@ -47,7 +47,7 @@ export function refusedPeerText({ name, address, path, status, speaks, cause }: 
   const who = name === undefined ? address : `${name} at ${address}`;
   if (speaks !== undefined) return `refused ${who}, who asked for ${path}: ${mismatchText(speaks)}`;
   if (cause === "host")
-    return `refused ${who}, who asked for ${path} under a host name that is not known here: add it with --host-name`;
+    return `refused ${who}, who asked for ${path} with an unknown host name: add it with --host-name`;
   if (cause === "role") return `refused ${who}, whose role may not use ${path}`;
   return status === 403
     ? `refused a browser page at ${who} that asked for ${path}`

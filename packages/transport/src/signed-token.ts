@@ -65,7 +65,7 @@ export class TokenSigner {
   /** Creates a token. @throws `USAGE` for a time that is not from 1 s to 366 days */
   create({ role, ttlMs, name, job, grant, nowMs }: TokenRequest): string {
     if (!(ttlMs >= 1_000 && ttlMs <= tokenTtlMaxMs)) {
-      throw new FanfoldError("USAGE", "A token is good for 1 second to 366 days.");
+      throw new FanfoldError("USAGE", "A token must be valid for 1 second to 366 days.");
     }
     const iat = Math.floor(nowMs / 1_000);
     const exp = Math.floor((nowMs + ttlMs) / 1_000);
@@ -117,7 +117,7 @@ export function readToken(token: string): TokenClaims {
     isNameOrNone(sub) &&
     isNameOrNone(grant) &&
     isNameOrNone(job);
-  if (!isSound) throw new FanfoldError("UNAUTHORIZED", "This is no signed token of Fanfold.");
+  if (!isSound) throw new FanfoldError("UNAUTHORIZED", "This is not a signed Fanfold token.");
   return {
     role,
     name: sub,
@@ -161,7 +161,7 @@ export function publicKeyOf(text: string): KeyObject {
 
 function importedKey(text: string): KeyObject {
   const bytes = Buffer.from(text, "base64url");
-  if (bytes.length !== 32) throw new FanfoldError("UNAUTHORIZED", "The key for tokens is not one.");
+  if (bytes.length !== 32) throw new FanfoldError("UNAUTHORIZED", "The token signing key is invalid.");
   return createPublicKey({ key: Buffer.concat([publicPrefix, bytes]), format: "der", type: "spki" });
 }
 

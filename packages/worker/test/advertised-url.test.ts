@@ -25,6 +25,6 @@ describe("the address that others are told", () => {
 
   it.each(["", "https://w1.example", "w1:7200/x", "w 1", "a:b", "1.2.3.4:99999", ":7200", "[fd00::5"])(
     "is not %j",
-    (advertise) => expect(() => checkAdvertised(advertise, 7200)).toThrow(/is no address/),
+    (advertise) => expect(() => checkAdvertised(advertise, 7200)).toThrow(/is not a valid address/),
   );
 });

@@ -146,7 +146,7 @@ describe("a worker", () => {
     expect(stage.orders).toEqual(
       stale.map(() => ({ type: "settleAttempt", epoch: 7, attempt, hasWon: true })),
     );
-    expect(stage.closed[0]).toBe("a leader of epoch 7 has been here since");
+    expect(stage.closed[0]).toBe("a newer leader with epoch 7 has connected");
   });
 
   it("keeps its lease while bytes come from the leader, though no order is whole, and loses it when none come", async () => {
@@ -192,7 +192,7 @@ describe("a worker", () => {
     await stage.until(() => stage.afresh === 1);
     (await stage.greeted(3)).send(welcome(1, "c2"));
     await stage.until(() => stage.welcomes.length === 2);
-    expect(stage.lines).toContain("the coordinator is of another cluster now: starting afresh");
+    expect(stage.lines).toContain("the coordinator now belongs to a different cluster: starting afresh");
   });
 
   it("says once why a coordinator does not take it, however often it asks", async () => {
@@ -200,10 +200,10 @@ describe("a worker", () => {
     await stage.start();
     expect(stage.joined).toBe(0);
     for (let asked = 1; asked <= 4; asked += 1) {
-      (await stage.greeted(asked)).close("not the leader here: b leads");
+      (await stage.greeted(asked)).close("not the leader: b leads");
       await stage.until(() => stage.closed.length === asked);
     }
     await stage.greeted(5);
-    expect(stage.lines).toEqual(["this coordinator does not take workers: not the leader here: b leads"]);
+    expect(stage.lines).toEqual(["this coordinator does not accept workers: not the leader: b leads"]);
   });
 });

@@ -68,7 +68,7 @@ function poolOf(slots: number, slotsAhead = slots) {
         started.push(executor);
         const kill = (): void => {
           executor.wasKilled = true;
-          handlers.onExit("was ended by SIGKILL");
+          handlers.onExit("was killed by SIGKILL");
         };
         return { pid: 1, kill };
       },

@@ -70,7 +70,7 @@ describe("the trace of records", () => {
       code: "EXECUTOR_EXITED",
       message:
         "The executor process exited with code 1 while it ran map task 3 (attempt 2), at record /in byte 5.\n" +
-        "Its last words on standard error:\noh",
+        "Its last output on standard error:\noh",
       details,
     });
     expect(executorEndReport(assignment, { ...died, silentMs: 1_500 })).toMatchObject({

@@ -12,7 +12,7 @@ export async function backUp(options: JobCommandOptions & { readonly out: string
   const header = await ask(options, async (client) => {
     const backup = await client.request({ type: "takeBackup" });
     if (backup.type !== "backup")
-      throw new FanfoldError("INTERNAL", `A backup was answered by ${backup.type}.`);
+      throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${backup.type}.`);
     const taken = { clusterId: client.clusterId, index: backup.index, takenMs: Date.now() };
     await writeBackup(path, taken, partsOf(client, backup.table, backup.bundles));
     return taken;

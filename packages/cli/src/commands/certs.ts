@@ -35,7 +35,7 @@ export async function createCertificates(names: readonly string[], options: Cert
   if (bad !== undefined) {
     throw new FanfoldError(
       "USAGE",
-      `${JSON.stringify(bad)} cannot name a certificate: letters, digits, '.', '_', '-'.`,
+      `${JSON.stringify(bad)} is not a valid certificate name: use letters, digits, '.', '_' and '-'.`,
     );
   }
   mkdirSync(options.dir, { recursive: true, mode: 0o700 });
@@ -56,7 +56,7 @@ export async function createCertificates(names: readonly string[], options: Cert
     for (const { cert, key } of made)
       process.stdout.write(`--tls-ca ${ca} --tls-cert ${cert} --tls-key ${key}\n`);
     process.stderr.write(
-      `Keep ${join(options.dir, "ca-key.pem")} to yourself: whoever has it can sign certificates for any role.\n`,
+      `Keep ${join(options.dir, "ca-key.pem")} secret: anyone who has it can sign certificates for any role.\n`,
     );
   }
 }

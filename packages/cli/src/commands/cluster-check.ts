@@ -13,7 +13,7 @@ export async function checkCluster(given: string, options: JobCommandOptions): P
   const path = resolveLocation(given);
   const result = await ask(options, (client) => client.request({ type: "checkCluster", path }));
   if (result.type !== "checked")
-    throw new FanfoldError("INTERNAL", `A check was answered by ${result.type}.`);
+    throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${result.type}.`);
   const { problems, workers } = result.check;
   if (options.json) printJson({ path, ok: problems.length === 0, problems, workers });
   else {
@@ -23,7 +23,7 @@ export async function checkCluster(given: string, options: JobCommandOptions): P
         : [columns(["WORKER", "FILES", "BYTES", "WRITABLE", "CLOCK"], workers.map(rowOf)), ""];
     const verdict =
       problems.length === 0
-        ? [`ok: all workers see the same at ${path}, agree on the time and reach each other`]
+        ? [`ok: all workers see the same files at ${path}, their clocks agree, and they can reach each other`]
         : problems.map((text) => `problem: ${text}`);
     process.stdout.write(`${terminalSafe([...table, ...verdict].join("\n"))}\n`);
   }
@@ -31,7 +31,7 @@ export async function checkCluster(given: string, options: JobCommandOptions): P
     process.stderr.write(
       `${terminalSafe(`warning: no worker sees a file at ${path}. That is fine for an output; for an input, check the path and the mounts.`)}\n`,
     );
-  if (problems.length > 0) throw new ExitError(1, "The check has found problems.", { isTold: true });
+  if (problems.length > 0) throw new ExitError(1, "The check found problems.", { isTold: true });
 }
 
 function rowOf({ workerId, files, bytes, isWritable, clockSkewMs }: CheckedWorker): string[] {

@@ -58,7 +58,7 @@ function toleranceText(view: ClusterSummary): string {
   const blank = replicas.filter(({ role }) => role === "rejoining").length;
   const up = `${replicas.filter(({ reachable }) => reachable).length} of ${replicas.length} coordinators up${blank > 0 ? `, ${blank} without a vote` : ""}`;
   if (left < 0) return `${up}: no majority, ${-left} more needed`;
-  return `${up}, ${left} more may fail`;
+  return `${up}, ${left} more can fail`;
 }
 
 function latestIndex(view: ClusterSummary): number {

@@ -85,7 +85,7 @@ async function settleIn(
       if (isNewcomer === true) {
         await ask(target, (client) => client.request({ type: "changeMembers", change: { add } }));
         folder.update({ isNewcomer: false });
-        log.info({}, "this coordinator is a member now");
+        log.info({}, "this coordinator is now a member");
       }
       const urls = (await ask(target, clusterOf)).replicas.map(({ url }) => url);
       if (urls.join() !== coordinators.join()) folder.update({ coordinators: urls });
@@ -109,7 +109,7 @@ function checkedAccess(options: CoordinatorCommandOptions): { token: string; war
   });
   const token = readToken(options.tokenFile);
   if (looksSigned(token)) {
-    const message = "A coordinator needs the cluster's secret itself: tokens for one role are made of it.";
+    const message = "A coordinator needs the cluster's secret, not a token for one role.";
     throw new FanfoldError("USAGE", message);
   }
   return { token, warning };
@@ -219,7 +219,7 @@ async function membersToJoin(
   const own = replicas.find((replica) => replica.id === id);
   const hidden = replicas.find(({ url }) => isWildcardUrl(url));
   if (own?.reachable === true)
-    throw new FanfoldError("USAGE", `A coordinator ${id} runs at ${own.url} already. Choose another --id.`);
+    throw new FanfoldError("USAGE", `Coordinator ${id} is already running at ${own.url}. Choose another --id.`);
   if (hidden !== undefined)
     throw new FanfoldError(
       "USAGE",
@@ -245,7 +245,7 @@ function addressElsewhere(host: string, url: string): string | undefined {
   const listed = new URL(url).hostname.replace(/^\[|\]$/g, "");
   const isEverywhere = host === "0.0.0.0" || host === "::";
   if (isEverywhere || isIP(host) === 0 || isIP(listed) === 0 || listed === host) return undefined;
-  return `--peers tells the others to reach this replica at ${url}, but it listens on ${host}: is one of them misspelled?`;
+  return `--peers lists this coordinator at ${url}, but it listens on ${host}. Check both addresses for typos.`;
 }
 
 /** @throws `USAGE` if the list of replicas does not include this one */
@@ -254,7 +254,7 @@ function peersOf(options: CoordinatorCommandOptions): ReadonlyMap<string, string
   const isEncrypted = options.tlsCert !== undefined;
   if (options.peers === undefined) return undefined;
   if (options.join !== undefined)
-    throw new FanfoldError("USAGE", "--peers founds a cluster and --join enters one: give only one of them.");
+    throw new FanfoldError("USAGE", "--peers creates a cluster and --join joins an existing one: use only one of them.");
   const peers = new Map([...options.peers].map(([name, url]) => [name, schemed(url, isEncrypted)]));
   const own = peers.get(id);
   const names = [...peers.keys()].join(", ");
@@ -264,10 +264,10 @@ function peersOf(options: CoordinatorCommandOptions): ReadonlyMap<string, string
   if (!own.endsWith(`:${listen.port}`)) {
     throw new FanfoldError(
       "USAGE",
-      `--peers has ${id} at ${own}, but it is to listen on port ${listen.port}.`,
+      `--peers lists ${id} at ${own}, but it is set to listen on port ${listen.port}.`,
     );
   }
   if (peers.size > replicasMax)
-    throw new FanfoldError("USAGE", `At most ${replicasMax} replicas, not ${peers.size}.`);
+    throw new FanfoldError("USAGE", `A cluster can have at most ${replicasMax} coordinators, not ${peers.size}.`);
   return peers;
 }

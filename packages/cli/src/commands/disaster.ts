@@ -41,13 +41,13 @@ export async function restore(file: string, { dataDir: given, id, json }: Restor
   mkdirSync(dataDir, { recursive: true });
   await whileLocked(dataDir, async () => {
     if (hasLog(dataDir))
-      throw new FanfoldError("USAGE", `${dataDir} has a log already. Restore into an empty --data-dir.`);
+      throw new FanfoldError("USAGE", `${dataDir} already contains a log. Restore into an empty --data-dir.`);
     const bundles = new BundleStore(join(dataDir, "bundles"));
     await readBackup(file, (digest, code) => bundles.put(digest, code));
     const successor = await writeSuccessor(dataDir, { id, url: "" }, { table, index: header.index });
     if (!json)
       say(
-        `Restored the state of ${new Date(header.takenMs).toISOString()}. Jobs that were submitted later are unknown.`,
+        `Restored the state of ${new Date(header.takenMs).toISOString()}. Jobs that were submitted later are not in the backup.`,
       );
     report(successor, { id, dataDir, json });
   });
@@ -65,7 +65,7 @@ export async function recover(options: RecoverOptions): Promise<void> {
     await checkOthers(survivor, options);
     process.stderr.write(`${terminalSafe(lossText(survivor, dataDir))}\n`);
     if (!options.yes && !(await confirmed()))
-      throw new ExitError(2, "Nothing was changed. To recover without this question, add --yes.");
+      throw new ExitError(2, "Nothing was changed. To recover without confirmation, add --yes.");
     const { id, members } = survivor;
     const url = members.find((member) => member.id === id)?.url ?? "";
     report(await writeSuccessor(dataDir, { id, url }, survivor), { id, dataDir, json: options.json });
@@ -94,19 +94,19 @@ async function checkOthers({ id, members, table, index }: Survivor, options: Rec
     if (view.formerClusters?.includes(table.clusterId ?? "") === true)
       throw new FanfoldError(
         "USAGE",
-        `The cluster has been recovered already, as ${view.clusterId}. Start this coordinator with an empty --data-dir and --join.`,
+        `The cluster has already been recovered, as ${view.clusterId}. Start this coordinator with an empty --data-dir and --join.`,
       );
     if (view.clusterId !== table.clusterId) continue;
     if (view.leader !== null)
       throw new FanfoldError(
         "USAGE",
-        `The cluster has a majority, and ${view.leader} leads. Nothing was changed. To drop a lost coordinator, use: fanfold cluster remove ID`,
+        `The cluster has a majority, and ${view.leader} is the leader. Nothing was changed. To remove a lost coordinator, use: fanfold cluster remove ID`,
       );
     const ahead = view.replicas.find(({ decidedIndex }) => (decidedIndex ?? 0) > index);
     if (ahead !== undefined)
       throw new FanfoldError(
         "USAGE",
-        `${ahead.id} knows the log up to entry ${ahead.decidedIndex}, and this folder only up to ${index}. Recover from the folder of ${ahead.id}.`,
+        `${ahead.id} has the log up to entry ${ahead.decidedIndex}, and this folder only up to ${index}. Recover from the folder of ${ahead.id}.`,
       );
   }
 }
@@ -118,11 +118,11 @@ function lossText({ id, members, table, index, lastMs }: Survivor, dataDir: stri
   const codeless = open.filter(({ spec }) => !existsSync(join(dataDir, "bundles", `${spec.bundle}.mjs`)));
   const when = lastMs === undefined ? "" : `, of ${new Date(lastMs).toISOString()}`;
   return [
-    `Coordinator ${id} knows the log up to entry ${index}${when}: ${jobs.length} jobs, ${open.length} of them unfinished.`,
+    `Coordinator ${id} has the log up to entry ${index}${when}: ${jobs.length} jobs, ${open.length} of them unfinished.`,
     `It will become the only member of a new cluster. ${others.length === 0 ? "The other members" : others.join(", ")} will be refused from then on.`,
     "What may be lost:",
-    `  - whatever the others decided without ${id}: jobs that were submitted, cancelled or finished after that entry`,
-    "  - the progress of unfinished jobs, which start again",
+    `  - everything the others decided without ${id}: jobs that were submitted, cancelled or finished after that entry`,
+    "  - the progress of unfinished jobs, which will restart",
     ...codeless.map(
       (job) => `  - job ${job.id} (${job.spec.name}), whose code is not in this folder: submit it again`,
     ),
@@ -132,7 +132,7 @@ function lossText({ id, members, table, index, lastMs }: Survivor, dataDir: stri
 
 /** Returns false if standard input ends without an answer. */
 async function confirmed(): Promise<boolean> {
-  process.stderr.write('Type "recover" to go on: ');
+  process.stderr.write("Type \"recover\" to continue: ");
   const lines = createInterface({ input: process.stdin });
   const { value } = await lines[Symbol.asyncIterator]().next();
   lines.close();
@@ -149,7 +149,7 @@ function report(table: JobTable, { id, dataDir, json }: RestoreOptions): void {
     return;
   }
   say(`${dataDir} now holds cluster ${table.clusterId}, with ${id} as its only coordinator.`);
-  if (restarted.length > 0) say(`Jobs that start again: ${restarted.join(", ")}`);
+  if (restarted.length > 0) say(`Jobs that will restart: ${restarted.join(", ")}`);
   if (paused.length > 0)
     say(
       `Paused jobs: ${paused.join(", ")}. They may have written their output since; check it, then use fanfold resume or cancel.`,

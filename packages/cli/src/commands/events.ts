@@ -31,7 +31,7 @@ export async function events(id: string | undefined, options: EventsOptions): Pr
     async () => {
       for (;;) {
         const lost = await followOnce(id, options, printer);
-        process.stderr.write(`Lost the coordinator (${lost}); reconnecting …\n`);
+        process.stderr.write(`Lost the connection to the coordinator (${lost}); reconnecting …\n`);
       }
     },
   );

@@ -66,10 +66,9 @@ function nextSteps(target: string, written: readonly string[]): string {
   const inDir = (file: string): string => (at === "" ? file : join(at, file));
   const [job, input, out] = ["word-count.ts", "input", "counts"].map((name) => shellWord(inDir(name)));
   return (
-    `Wrote ${written.map(inDir).join(", ")}. Run the job:\n` +
-    `  ${command} run ${job} ${input} --out ${out}\n` +
-    `Its test, and types in your editor${at === "" ? "" : `, in ${at}`}:\n` +
-    `  ${written.includes("package.json") ? "npm install && npm test" : testByHand(ownDependency(ownRoot, target))}\n`
+    `Wrote ${written.map(inDir).join(", ")}. Run the job:\n  ${command} run ${job} ${input} --out ` +
+`${out}\nTo run its test and get types in your editor${at === "" ? "" : `, in ${at}`}:\n  ` +
+`${written.includes("package.json") ? "npm install && npm test" : testByHand(ownDependency(ownRoot, target))}\n`
   );
 }
 

@@ -24,7 +24,7 @@ const ttlMaxMs: number = 366 * 24 * 3_600_000;
 export async function invite(options: InviteOptions): Promise<void> {
   const { role, ttl: ttlMs, name, uses } = options;
   if (name !== undefined && !/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/.test(name))
-    throw new FanfoldError("USAGE", "--name must be letters, digits, '.', '_' or '-', at most 64.");
+    throw new FanfoldError("USAGE", "--name must be 1 to 64 letters, digits, '.', '_' or '-'.");
   if (ttlMs > ttlMaxMs) throw new FanfoldError("USAGE", "--ttl can be at most 366d.");
   const ca = tlsIdentityOf(options)?.ca;
   if (ca === undefined)
@@ -54,7 +54,7 @@ export async function invite(options: InviteOptions): Promise<void> {
   if (options.json) return printJson({ token, id, role, name: name ?? null, expiresMs, command });
   process.stdout.write(`${token}\n`);
   process.stderr.write(
-    `Invitation ${id} for a ${role}, until ${timeText(expiresMs)}. Run this on the new machine, and paste the invitation:\n  ${command}\n`,
+    `Invitation ${id} for a ${role}, valid until ${timeText(expiresMs)}. Run this on the new machine, and paste the invitation:\n  ${command}\n`,
   );
 }
 
@@ -98,7 +98,7 @@ export async function revoke(
   if (roles.length > 1)
     throw new FanfoldError(
       "USAGE",
-      `${what} is the name of a ${roles.join(" and a ")}. Say which with --role.`,
+      `${what} is the name of a ${roles.join(" and a ")}. Choose one with --role.`,
     );
   // An open invitation for that name would admit it again.
   const open = invitations.filter(
@@ -121,7 +121,7 @@ export async function revoke(
   );
   for (const { id } of usable)
     process.stderr.write(
-      `warning: its invitation is still open. To end that too: fanfold cluster revoke ${id}\n`,
+      `warning: its invitation is still valid. To revoke that too: fanfold cluster revoke ${id}\n`,
     );
   if (roles[0] === "coordinator")
     process.stderr.write(
@@ -132,7 +132,7 @@ export async function revoke(
 async function accessAfter(options: JobCommandOptions, request: ClientRequest): Promise<AccessList> {
   const result = await ask(options, (client) => client.request(request));
   if (result.type === "access") return result.access;
-  throw new FanfoldError("INTERNAL", `A request about invitations was answered by ${result.type}.`);
+  throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${result.type}.`);
 }
 
 function stateOf({ revokedMs, usesLeft, expiresMs }: Invitation): string {

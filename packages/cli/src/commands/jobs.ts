@@ -149,7 +149,7 @@ function statusText(job: JobSummary): string {
   if (job.error !== null) lines.push(`  error ${job.error.code}: ${job.error.message}`);
   if (job.keptUntilMs !== undefined) {
     const left = durationText(job.keptUntilMs - Date.now());
-    lines.push(`  what is done is kept for another ${left}: go on with fanfold resume ${job.id}`);
+    lines.push(`  finished work is kept for another ${left}: continue with fanfold resume ${job.id}`);
   }
   if (job.state === "succeeded" && job.out !== null) lines.push(`  output: ${job.out}`);
   return lines.join("\n");
@@ -160,7 +160,7 @@ function setbackText({ failed, lost, remade, backups, backupsWon }: StageSummary
   const counts: [number, string][] = [
     [failed, "failed"],
     [lost, "lost"],
-    [remade, "outputs made again"],
+    [remade, "outputs recomputed"],
     [backups + backupsWon, "backups"],
   ];
   return counts.flatMap(([n, what]) => (n > 0 ? [`, ${countText(n)} ${what}`] : [])).join("");

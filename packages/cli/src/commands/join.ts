@@ -255,7 +255,7 @@ async function readInvitation(file: string | undefined): Promise<InvitationText>
   if (file === undefined)
     throw new FanfoldError(
       "USAGE",
-      "--token-file is required: a file with an invitation, or - for standard input. Make one with: fanfold cluster invite",
+      "--token-file is required: a file with an invitation, or - for standard input. Create one with: fanfold cluster invite",
     );
   if (file === "-") {
     if (process.stdin.isTTY) process.stderr.write("Paste the invitation: ");
@@ -276,7 +276,7 @@ function assertUnused(dataDir: string): void {
   if (hasLog(dataDir))
     throw new FanfoldError(
       "FOLDER_MISMATCH",
-      `${dataDir} has the log of a coordinator already. Use an empty --data-dir.`,
+      `${dataDir} already contains a coordinator's log. Use an empty --data-dir.`,
     );
 }
 
@@ -314,7 +314,7 @@ function coordinatorAddress(text: string, port: number = defaultListen.coordinat
 
 function checkedName(name: string): string {
   if (/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/.test(name)) return name;
-  throw new FanfoldError("USAGE", "--name must be letters, digits, '.', '_' or '-', at most 64.");
+  throw new FanfoldError("USAGE", "--name must be 1 to 64 letters, digits, '.', '_' or '-'.");
 }
 
 function hostName(): string {

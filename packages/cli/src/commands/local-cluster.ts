@@ -33,7 +33,7 @@ export async function clusterUp(options: ClusterUpOptions): Promise<void> {
     const message = `--coordinators must be odd and at most ${coordinatorsMax}, not ${coordinators}: an even number tolerates no more failures than one fewer.`;
     throw new FanfoldError("USAGE", message);
   }
-  if (workers > workersMax) throw new FanfoldError("USAGE", `At most ${workersMax} workers, not ${workers}.`);
+  if (workers > workersMax) throw new FanfoldError("USAGE", `A local cluster can have at most ${workersMax} workers, not ${workers}.`);
   const processes = new LocalProcesses(dirOf(options));
   // With a handler of its own, no signal comes between the start of a process and its being written down.
   const signalled = untilSignalled();
@@ -44,7 +44,7 @@ export async function clusterUp(options: ClusterUpOptions): Promise<void> {
     up,
     signalled.then((signal) => {
       process.stderr.write(
-        `\nInterrupted. What was started keeps running. See: fanfold cluster status${dirFlag(options)}; stop it: fanfold cluster down${dirFlag(options)}\n`,
+        `\nInterrupted. Processes that have already started keep running. See: fanfold cluster status${dirFlag(options)}; stop it: fanfold cluster down${dirFlag(options)}\n`,
       );
       throw new ExitError(signalExitCodes[signal], "interrupted", { isTold: true });
     }),

@@ -36,7 +36,7 @@ async function changeMembers({ add, remove }: MembersChange, options: JobCommand
   };
   const result = await ask(options, (client) => client.request({ type: "changeMembers", change }));
   if (result.type !== "cluster")
-    throw new FanfoldError("INTERNAL", `A change was answered by ${result.type}.`);
+    throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${result.type}.`);
   // Asked again so that the new members are remembered: the given address may be that of the one that has left.
   await ask(options, clusterOf).catch(() => undefined);
   const members = result.cluster.replicas.map(({ id, url }) => ({ id, url }));
@@ -55,7 +55,7 @@ function memberOf(text: string): Member {
   try {
     const [first, ...others] = parsePeers(text);
     if (first === undefined || others.length > 0)
-      throw new InvalidArgumentError("Name one coordinator at a time.");
+      throw new InvalidArgumentError("Specify one coordinator at a time.");
     return { id: first[0], url: first[1] };
   } catch (cause) {
     throw new FanfoldError("USAGE", (cause as Error).message, { cause });

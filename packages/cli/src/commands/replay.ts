@@ -58,7 +58,7 @@ async function debuggerGate(): Promise<() => void> {
   try {
     if (inspector.url() === undefined) inspector.open(0, "127.0.0.1");
   } catch (cause) {
-    throw new FanfoldError("USAGE", `No debugger can attach: ${(cause as Error).message}.`, { cause });
+    throw new FanfoldError("USAGE", `Cannot open the debugger port: ${(cause as Error).message}.`, { cause });
   }
   return () => {
     process.stderr.write(`Attach a debugger, such as chrome://inspect, to ${inspector.url() ?? ""}\n`);

@@ -20,7 +20,7 @@ export interface ReportOptions extends ClusterOptions {
 export async function report(jobId: string, options: ReportOptions): Promise<void> {
   const view = await httpGet<JobView>(options, `/v1/jobs/${encodeURIComponent(jobId)}`);
   if (view.job.times.finishedMs === null) {
-    const message = `Job ${jobId} is ${view.job.state}: a report is of a job that has ended. Follow it with: fanfold status ${jobId} --follow`;
+    const message = `Job ${jobId} is ${view.job.state}: a report is available only after the job has ended. Follow it with: fanfold status ${jobId} --follow`;
     throw new FanfoldError("USAGE", message);
   }
   const answers = await answersOf(options, jobId, view);

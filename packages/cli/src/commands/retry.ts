@@ -10,6 +10,6 @@ export async function retry(id: string, options: JobCommandOptions): Promise<voi
   if (options.json) printJson({ id: run.id, retryOf: id, state: run.job?.state ?? "pending" });
   else {
     process.stdout.write(`${run.id}\n`);
-    process.stderr.write(`Runs again as ${run.id}. Follow it: fanfold status ${run.id} --follow\n`);
+    process.stderr.write(`Resubmitted as ${run.id}. Follow it: fanfold status ${run.id} --follow\n`);
   }
 }

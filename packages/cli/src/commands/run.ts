@@ -135,17 +135,17 @@ function checkRunner({ runner, inline, workers, out }: RunCommandOptions, inputs
   if (readsStandardInput(inputs))
     throw new FanfoldError(
       "USAGE",
-      `--runner ${runner} cannot read standard input: name files that all its machines see.`,
+      `--runner ${runner} cannot read standard input: use files that all its machines can read.`,
     );
   if (out === "-" || out === undefined)
     throw new FanfoldError(
       "USAGE",
-      `--runner ${runner} needs --out with a folder that all its machines see, or an s3:// path.`,
+      `--runner ${runner} needs --out with a folder that all its machines share, or an s3:// path.`,
     );
   if (inline || workers !== undefined)
     throw new FanfoldError(
       "USAGE",
-      `--inline and --workers are of this machine, and --runner ${runner} is not.`,
+      `--inline and --workers cannot be used with --runner ${runner}.`,
     );
 }
 
@@ -261,7 +261,7 @@ class Interruption {
     }
     this.#signal = signal;
     process.stderr.write(
-      "\nStopping: the job is cancelled, and leaves no output unless that is being published already. (Once more to stop at once.)\n",
+      "\nCancelling the job. It leaves no output unless publishing has already begun. (Interrupt again to exit immediately.)\n",
     );
     this.#abort.abort(new FanfoldError("JOB_CANCELLED", "The job was interrupted."));
   }
@@ -284,16 +284,16 @@ export async function writeToStdout(
 function checkJoinable(names: readonly string[]): void {
   const named = names.find((name) => !/-\d{5,}\.[^/]+$/.test(name));
   if (named !== undefined)
-    throw new FanfoldError("USAGE", `The job writes files by name, such as ${named}: give --out a folder.`);
+    throw new FanfoldError("USAGE", `The job writes named files, such as ${named}: give --out a folder.`);
   const inFolder = names.find((name) => /(^|\/)[^/]+=[^/]*\//.test(name));
   if (inFolder !== undefined) {
-    const message = `The names of folders hold values of the rows, as in ${inFolder}: give --out a folder.`;
+    const message = `The job writes partition folders, such as ${inFolder}: give --out a folder.`;
     throw new FanfoldError("USAGE", message);
   }
   for (const format of Object.values(writerFacts).flatMap(({ standalone }) => standalone ?? [])) {
     const tables = names.filter((name) => format.extensions.some((extension) => name.endsWith(extension)));
     if (tables.length < 2) continue;
-    const message = `The job wrote ${tables.length} ${format.name} files, which cannot be one: give --out a folder, or add --reducers 1.`;
+    const message = `The job wrote ${tables.length} ${format.name} files, which cannot be concatenated: give --out a folder, or add --reducers 1.`;
     throw new FanfoldError("USAGE", message);
   }
 }

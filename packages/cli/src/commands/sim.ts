@@ -69,7 +69,7 @@ export async function sim(
 function tellExit(code: number): void {
   process.exitCode = 1;
   process.stderr.write(
-    `error EXECUTOR_EXITED: the job's code has ended the process with exit code ${code}, and a simulation runs in no other\n`,
+    `error EXECUTOR_EXITED: the job's code exited with code ${code}, which ends the simulation because both run in one process\n`,
   );
 }
 
@@ -96,7 +96,7 @@ function faultsOf(options: SimCommandOptions): Faults {
   if (!options.faults && isChosen)
     throw new FanfoldError(
       "USAGE",
-      "--no-faults lets nothing fail: it goes with no option that names a fault.",
+      "--no-faults cannot be used with an option that injects a fault.",
     );
   if (!options.faults) return noFaults;
   return isChosen
@@ -107,7 +107,7 @@ function faultsOf(options: SimCommandOptions): Faults {
 function notDeterministic({ nonDeterminism, impurities }: Simulation): ExitError {
   const uses = [...impurities.keys()].join(", ");
   const why = uses === "" ? "" : ` Its code uses ${uses}.`;
-  const message = `The job gives another answer each time, even when nothing fails: ${nonDeterminism ?? ""}.${why}`;
+  const message = `The job gives a different result on each run, even when nothing fails: ${nonDeterminism ?? ""}.${why}`;
   return new ExitError(1, message);
 }
 
@@ -217,15 +217,15 @@ function report(tally: Tally, replay: Replay | undefined, options: SimCommandOpt
   );
   if (replay !== undefined) {
     const same = replay.isSame
-      ? "the same way, bit for bit"
-      : "ANOTHER way: the simulation is not deterministic";
-    process.stdout.write(`seed ${replay.seed} was run again, and went ${same}\n`);
+      ? "identically, bit for bit"
+      : "DIFFERENTLY: the simulation is not deterministic";
+    process.stdout.write(`seed ${replay.seed} was repeated, and ran ${same}\n`);
   }
 }
 
 function failureText({ seed, failure, traceHash, impurities }: SeedResult): string {
   const uses = [...impurities.keys()].join(", ");
   const hint =
-    uses === "" ? "" : `\n  the job's code uses ${uses}: another attempt of a task may give another result`;
+    uses === "" ? "" : `\n  the job's code uses ${uses}: another attempt of a task may give a different result`;
   return `seed ${seed} FAILED: ${terminalSafe(failure ?? "")}\n  trace ${traceHash}${hint}`;
 }

@@ -18,7 +18,7 @@ const timeoutMsMax = 60_000;
 
 export async function takeSnapshot(options: SnapshotCommandOptions): Promise<void> {
   if (options.timeout > timeoutMsMax)
-    throw new FanfoldError("USAGE", `--timeout is at most ${timeoutMsMax / 1_000}s.`);
+    throw new FanfoldError("USAGE", `--timeout can be at most ${timeoutMsMax / 1_000}s.`);
   const client = await CoordinatorClient.connect(targetOf(options));
   const startedMs = performance.now();
   try {

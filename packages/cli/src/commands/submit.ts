@@ -27,7 +27,7 @@ export async function submit(
   const inputs = givenInputs(files, options);
   const toStdout = options.out === "-";
   if (readsStandardInput(inputs))
-    throw new FanfoldError("USAGE", "- as an input works only with fanfold run. Name a file.");
+    throw new FanfoldError("USAGE", "- as an input works only with fanfold run. Specify a file.");
   if (toStdout && (options.json || options.detach))
     throw new FanfoldError("USAGE", "--out - cannot be used with --json or --detach: give --out a folder.");
   try {

@@ -34,7 +34,7 @@ const namePattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/;
 export async function createSignedToken(options: TokenCreateOptions): Promise<void> {
   const { role, json } = options;
   if (options.name !== undefined && !namePattern.test(options.name)) {
-    throw new FanfoldError("USAGE", "--name must be letters, digits, '.', '_' or '-', at most 100.");
+    throw new FanfoldError("USAGE", "--name must be 1 to 100 letters, digits, '.', '_' or '-'.");
   }
   const login = loginFor(options);
   const token =
@@ -53,7 +53,7 @@ export async function createSignedToken(options: TokenCreateOptions): Promise<vo
 
 function signedToken({ role, ttl, name }: TokenCreateOptions, secret: string): string {
   if (looksSigned(secret)) {
-    throw new FanfoldError("USAGE", "Tokens are made of the cluster's secret, and this is a token itself.");
+    throw new FanfoldError("USAGE", "Creating a token requires the cluster's secret, but a token was given.");
   }
   const request = { role, ttlMs: ttl, nowMs: Date.now() };
   return new TokenSigner(secret).create(name === undefined ? request : { ...request, name });
@@ -64,7 +64,7 @@ async function tokenOfLogin({ role, ttl, name }: TokenCreateOptions, login: Iden
   if (name !== undefined && name !== login.identity?.name)
     throw new FanfoldError(
       "USAGE",
-      `You are logged in as ${login.identity?.name}, and get tokens only in that name.`,
+      `You are logged in as ${login.identity?.name}, and can create tokens only for that name.`,
     );
   const tls = tlsIdentityOf(await loginOptions({})) ?? {};
   const enquiry = { urls: knownCoordinators(login), path: enrolmentPaths.token, body: { role, ttlMs: ttl } };

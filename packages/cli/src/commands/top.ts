@@ -41,7 +41,7 @@ async function live(options: TopOptions): Promise<void> {
       update(`${lookText(await lookOnce(options))}\nq ends`);
     } catch (error) {
       if (!isPassing(error)) throw error;
-      update(`${terminalSafe((error as Error).message)}\nLooking again …`);
+      update(`${terminalSafe((error as Error).message)}\nRetrying …`);
     }
     const isOver = await Promise.race([
       stopped.promise,

@@ -49,7 +49,7 @@ async function inTime(promise: Promise<unknown>, timeoutMs: number | undefined):
 
 function timedOut(ids: readonly string[], jobs: readonly JobSummary[], timeoutMs: number): FanfoldError {
   if (jobs.length === 0) {
-    const text = `Nothing was heard of ${ids.join(", ")} within ${durationText(timeoutMs)}. See: fanfold why ${ids[0]}`;
+    const text = `No status was received for ${ids.join(", ")} within ${durationText(timeoutMs)}. See: fanfold why ${ids[0]}`;
     return new FanfoldError("TIMED_OUT", text);
   }
   const open = jobs.filter((job) => job.times.finishedMs === null).map((job) => `${job.id} is ${job.state}`);

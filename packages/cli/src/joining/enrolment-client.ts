@@ -22,7 +22,7 @@ export async function fetchAuthority(url: string, fingerprint: string): Promise<
     });
     socket.setTimeout(answerTimeoutMs, () => socket.destroy(new Error("it does not answer")));
     socket.once("error", (cause: NodeJS.ErrnoException) => {
-      const why = cause.code?.startsWith("ERR_SSL") === true ? "it does not speak TLS" : cause.message;
+      const why = cause.code?.startsWith("ERR_SSL") === true ? "it does not use TLS" : cause.message;
       reject(new FanfoldError("NO_COORDINATOR", `Cannot reach a coordinator at ${url}: ${why}.`, { cause }));
     });
   });
@@ -32,7 +32,7 @@ export async function fetchAuthority(url: string, fingerprint: string): Promise<
   }
   throw new FanfoldError(
     "INVITATION_REFUSED",
-    `The server at ${url} has another authority than the invitation names, so the invitation was not sent. Check the address.`,
+    `The server at ${url} uses a different certificate authority than the one in the invitation, so the invitation was not sent. Check the address.`,
   );
 }
 
@@ -61,11 +61,11 @@ export async function enquire<T>(enquiry: Enquiry): Promise<T> {
       if (answer.error === undefined) return answer as T;
       if (answer.error.code !== "NOT_LEADER") throw FanfoldError.fromReport(answer.error);
       code = "NO_LEADER";
-      reasons.set(url, "it does not lead");
+      reasons.set(url, "it is not the leader");
       for (const member of answer.members ?? []) urls.add(member);
     }
     const why = [...reasons].map(([url, reason]) => `${url}: ${reason}.`).join(" ");
-    if (performance.now() >= endMs) throw new FanfoldError(code, `No coordinator has answered. ${why}`);
+    if (performance.now() >= endMs) throw new FanfoldError(code, `No coordinator answered. ${why}`);
     await sleep(retryPauseMs);
   }
 }

@@ -83,7 +83,7 @@ export class IdentityFolder {
     if (stored?.format === identityFormat) return stored;
     throw new FanfoldError(
       "FORMAT_UNSUPPORTED",
-      `${this.path("identity.json")} is damaged, or from a later build of Fanfold.`,
+      `${this.path("identity.json")} is damaged, or was written by a newer version of Fanfold.`,
     );
   }
 

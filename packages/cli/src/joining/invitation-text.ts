@@ -22,7 +22,7 @@ export function parseInvitation(text: string): InvitationText {
   const role = invitedRoles.find((each) => each === given);
   if (role !== undefined) return { role, id, secret, authority };
   const message =
-    "This is not a whole invitation. It is the one line that fanfold cluster invite prints, and begins with fanfold1.";
+    "The invitation is incomplete or invalid. Use the whole line that fanfold cluster invite prints, which begins with fanfold1.";
   throw new FanfoldError("INVITATION_REFUSED", message);
 }
 

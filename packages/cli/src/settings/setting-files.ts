@@ -66,7 +66,7 @@ async function loadModule(path: string): Promise<unknown> {
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }
-  throw invalid(path, "has no default export; it ends in: export default defineConfig({ … })");
+  throw invalid(path, "has no default export; it must end with: export default defineConfig({ … })");
 }
 
 /** `{ worker: { slots: 2 } }` as `worker.slots`. */
@@ -76,7 +76,7 @@ export function flatten(
   names: readonly string[],
 ): ReadonlyMap<string, SettingValue> {
   const values = new Map<string, SettingValue>();
-  if (!isObject(content)) throw invalid(path, "is no object of settings");
+  if (!isObject(content)) throw invalid(path, "does not contain a settings object");
   for (const [name, value] of Object.entries(content)) {
     const isSection = names.some((known) => known.startsWith(`${name}.`));
     if (isSection && isObject(value)) {
@@ -94,7 +94,7 @@ export function flatten(
         meant === undefined ? `there are: ${[...names].sort().join(", ")}` : `did you mean "${meant}"?`;
       throw invalid(path, `has "${name}", which is not a setting; ${hint}`);
     }
-    if (!isSettingValue(value)) throw invalid(path, `has a value for "${name}" that is no text or number`);
+    if (!isSettingValue(value)) throw invalid(path, `has a value for "${name}" that is not a string or a number`);
     values.set(name, value);
   }
 }

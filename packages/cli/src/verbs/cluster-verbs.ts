@@ -34,10 +34,10 @@ const ofCoordinator = (made: Option, isPath = false): Option =>
 const ofWorker = (made: Option, isPath = false): Option => settable(made, { section: "worker", isPath });
 
 const coordinatorId = ofCoordinator(
-  option("--id <id>", "this coordinator's name; keep it with its data folder", parseReplicaId).default("a"),
+  option("--id <id>", "name of this coordinator; must stay the same for its data folder", parseReplicaId).default("a"),
 );
 const coordinatorDir = ofCoordinator(
-  option("--data-dir <dir>", "folder for the log and the code of jobs").default("./fanfold-coordinator"),
+  option("--data-dir <dir>", "folder for the log and job code").default("./fanfold-coordinator"),
   true,
 );
 const newMember = ["<member>", "id=host:port of a coordinator that was started with --join"] as const;
@@ -51,14 +51,14 @@ export const taskOptions: readonly Option[] = [
       labelAmount,
     ),
   ),
-  ofWorker(option("--slots <n>", "tasks at a time (default: one per core)", parseWhole)),
+  ofWorker(option("--slots <n>", "number of tasks to run at a time (default: one per core)", parseWhole)),
   ofWorker(
-    option("--drain-timeout <time>", "how long a draining worker may take (default: 5m)", parseDuration),
+    option("--drain-timeout <time>", "time limit for running tasks when the worker drains (default: 5m)", parseDuration),
   ),
   ofWorker(
     option(
       "--executor-memory <bytes>",
-      "memory limit of one task's process; one that exceeds it is killed",
+      "memory limit per task process; a process that exceeds it is killed",
       parseBytes,
     ),
   ),
@@ -75,7 +75,7 @@ export const taskOptions: readonly Option[] = [
 export const clusterVerbs: readonly Verb[] = [
   {
     name: "cluster",
-    summary: "show coordinators and workers; cluster up starts a cluster here",
+    summary: "show coordinators and workers; use cluster up to start a local cluster",
     group,
     options: [...clusterOptions, json],
     examples: ["fanfold cluster --coordinators ws://127.0.0.1:7101,ws://127.0.0.1:7102"],
@@ -88,7 +88,7 @@ export const clusterVerbs: readonly Verb[] = [
     options: [
       option("--coordinators <n>", "number of coordinators: 1, 3 or 5", parseWhole).default(3),
       option("--workers <n>", "number of workers", parseWhole).default(2),
-      option("--slots <n>", "tasks at a time on each worker", parseWhole).default(1),
+      option("--slots <n>", "number of tasks that each worker runs at a time", parseWhole).default(1),
       localDir,
       json,
     ],
@@ -113,7 +113,7 @@ export const clusterVerbs: readonly Verb[] = [
   },
   {
     name: "cluster check",
-    summary: "test that all workers share a path, agree on the time and reach each other",
+    summary: "check that workers share a path, have synchronised clocks and can reach each other",
     group,
     args: [["<path>", "a file, folder or glob that jobs read or write, also s3://bucket/path"]],
     options: [...clusterOptions, json],
@@ -140,7 +140,7 @@ export const clusterVerbs: readonly Verb[] = [
   },
   {
     name: "cluster replace",
-    summary: "replace a coordinator by another, or give it a new address",
+    summary: "replace a coordinator, or change its address",
     group,
     args: [
       ["<id>", "the coordinator's id"],
@@ -152,7 +152,7 @@ export const clusterVerbs: readonly Verb[] = [
   },
   {
     name: "cluster backup",
-    summary: "save the jobs of the running cluster, with their code",
+    summary: "back up the running cluster's jobs and their code",
     group,
     options: [...clusterOptions, needed(option("--out <file>", "file to write")), json],
     examples: ["fanfold cluster backup --out cluster.backup"],
@@ -160,18 +160,18 @@ export const clusterVerbs: readonly Verb[] = [
   },
   {
     name: "cluster restore",
-    summary: "make a coordinator's data folder from a backup",
+    summary: "create a coordinator's data folder from a backup",
     group,
-    args: [["<file>", "a file of fanfold cluster backup"]],
+    args: [["<file>", "a file written by fanfold cluster backup"]],
     options: [coordinatorId, coordinatorDir, json],
     examples: ["fanfold cluster restore cluster.backup --id a --data-dir /var/lib/fanfold"],
     load: async () => (await import("../commands/disaster.js")).restore,
   },
   {
     name: "cluster recover",
-    summary: "after the loss of a majority: make a stopped coordinator the only member",
+    summary: "recover from a lost majority by making a stopped coordinator the only member",
     group,
-    options: [coordinatorDir, flag("--yes", "do not ask first"), ...clusterOptions, json],
+    options: [coordinatorDir, flag("--yes", "do not ask for confirmation"), ...clusterOptions, json],
     examples: ["fanfold cluster recover --data-dir /var/lib/fanfold"],
     load: async () => (await import("../commands/disaster.js")).recover,
   },
@@ -235,14 +235,14 @@ export const clusterVerbs: readonly Verb[] = [
       ofCoordinator(
         option(
           "--peers <list>",
-          "to found a cluster: all coordinators, this one included: a=host:port,b=host:port,c=host:port",
+          "create a cluster of these coordinators, including this one: a=host:port,b=host:port,c=host:port",
           parsePeers,
         ),
       ),
       ofCoordinator(
         option(
           "--initial-peers <list>",
-          "as --peers, but used only with an empty data folder; joins if the members have changed since",
+          "like --peers, but used only with an empty data folder; joins instead if the members have changed",
           parsePeers,
         ),
       ),
@@ -255,14 +255,14 @@ export const clusterVerbs: readonly Verb[] = [
       ofCoordinator(
         option(
           "--join <urls>",
-          "with an empty data folder: coordinators of a running cluster to enter",
+          "coordinators of a running cluster to join; requires an empty data folder",
           collectUrls,
         ),
       ),
       ofCoordinator(
         option(
           "--advertise <address>",
-          "host:port where others reach it, without --peers (default: --listen)",
+          "host:port at which others reach this coordinator, if --peers is not used (default: --listen)",
           parseListen,
         ),
       ),
@@ -298,7 +298,7 @@ export const clusterVerbs: readonly Verb[] = [
       ),
       option(
         "--drain <name>",
-        "instead of starting one: tell the worker of this name or id to finish its tasks and exit",
+        "do not start a worker; tell the worker with this name or id to finish its tasks and exit",
       ),
       ofWorker(option("--advertise <address>", "host or host:port where other workers reach this one")),
       ...listenerOptions,

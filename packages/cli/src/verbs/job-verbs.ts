@@ -43,12 +43,12 @@ export const jobVerbs: readonly Verb[] = [
       needed(
         new Option(
           "--out <dir>",
-          "output folder that all workers see, also s3://bucket/path, or - for standard output",
+          "output folder that all workers share, also s3://bucket/path, or - for standard output",
         ),
       ),
       new Option("--wait", "wait for the job to end (the default)").default(true),
-      flag("-d, --detach", "print the job's id and return at once"),
-      option("--key <key>", "name of this submission: repeating it starts no second job"),
+      flag("-d, --detach", "print the job's id and return immediately"),
+      option("--key <key>", "idempotency key: submitting again with the same key does not start a second job"),
     ],
     examples: ["fanfold submit word-count.ts /data/books --out /data/counts"],
     load: async () => (await import("../commands/submit.js")).submit,
@@ -89,7 +89,7 @@ export const jobVerbs: readonly Verb[] = [
   },
   {
     name: "why",
-    summary: "say why a job is waiting or slow",
+    summary: "explain why a job is waiting or slow",
     group,
     args: [id],
     options: [...clusterOptions, json],
@@ -125,13 +125,13 @@ export const jobVerbs: readonly Verb[] = [
   ...stateVerbs,
   {
     name: "resume",
-    summary: "continue a paused job, or a failed one from the step that failed",
+    summary: "resume a paused job, or a failed job from the step that failed",
     group,
     args: [id, ["[job]", "the job file, if its code has changed"]],
     options: [
       ...clusterOptions,
       json,
-      option("--from <step>", "first step to do again (default: the one that failed)"),
+      option("--from <step>", "first step to run again (default: the one that failed)"),
       flag("--quiet", "print nothing but errors"),
       ...howToGoOn,
       external,
@@ -152,7 +152,7 @@ export const jobVerbs: readonly Verb[] = [
     name: "show",
     summary: "print rows of a pipeline's step, while it runs or after it has failed",
     group,
-    args: [id, ["<step>", "the step's name, or that of an input"]],
+    args: [id, ["<step>", "name of a step or an input"]],
     options: [...clusterOptions, option("--head <n>", "rows to print (default: 20)", parseWhole)],
     examples: ['fanfold show j1abc "top by author" --head 5'],
     load: async () => (await import("../commands/show.js")).show,
@@ -170,7 +170,7 @@ export const jobVerbs: readonly Verb[] = [
     name: "replay",
     summary: "run one task of a job again on this machine, for debugging",
     group,
-    args: [id, ["<task>", 'for example map.3, reduce.0, or of a pipeline "by country.0"']],
+    args: [id, ["<task>", "for example map.3, reduce.0, or \"by country.0\" in a pipeline"]],
     options: [
       ...clusterOptions,
       json,

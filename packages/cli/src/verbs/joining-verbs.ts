@@ -28,17 +28,17 @@ const daemonOptions = [
 export const joiningVerbs: readonly Verb[] = [
   {
     name: "cluster init",
-    summary: "found a cluster with TLS, and run its first coordinator",
+    summary: "create a cluster with TLS, and run its first coordinator",
     group,
     options: [
       option(
         "--advertise <address>",
-        "host:port where other machines reach this one; needed at the first start",
+        "host:port where other machines reach this one; required on the first start",
       ),
       ...daemonOptions,
       option(
         "--cert-ttl <time>",
-        "life of certificates; they are renewed after a third of it",
+        "lifetime of certificates; they are renewed after a third of it",
         parseDuration,
       ).default(90 * dayMs, "90d"),
       new Option("--no-protect-jobs", "let clients cancel, pause and resume each other's jobs"),
@@ -51,10 +51,10 @@ export const joiningVerbs: readonly Verb[] = [
     summary: "print an invitation for a worker, a coordinator or a person",
     group,
     options: [
-      new Option("--role <role>", "what the newcomer may do").choices(roles).default("worker"),
+      new Option("--role <role>", "role that the invitation grants").choices(roles).default("worker"),
       option("--ttl <time>", "how long the invitation can be used", parseDuration).default(dayMs, "24h"),
-      option("--name <name>", "the only name that it admits (default: any that is free)"),
-      option("--uses <n>", "how many newcomers it admits (default: any number)", parseWhole),
+      option("--name <name>", "accept only this name (default: any unused name)"),
+      option("--uses <n>", "how many times the invitation can be used (default: unlimited)", parseWhole),
       ...clusterOptions,
       json,
     ],
@@ -66,7 +66,7 @@ export const joiningVerbs: readonly Verb[] = [
   },
   {
     name: "cluster invitations",
-    summary: "list the invitations, and who was admitted by them",
+    summary: "list invitations and who has used them",
     group,
     options: [...clusterOptions, json],
     examples: ["fanfold cluster invitations"],
@@ -76,9 +76,9 @@ export const joiningVerbs: readonly Verb[] = [
     name: "cluster revoke",
     summary: "revoke an invitation, a machine or a person",
     group,
-    args: [["<name>", "the id of an invitation, or a name that was admitted"]],
+    args: [["<name>", "id of an invitation, or name of a machine or a person"]],
     options: [
-      new Option("--role <role>", "which one, if several have that name").choices(roles),
+      new Option("--role <role>", "role to revoke, if several have that name").choices(roles),
       ...clusterOptions,
       json,
     ],
@@ -89,12 +89,12 @@ export const joiningVerbs: readonly Verb[] = [
     name: "join",
     summary: "join a cluster with an invitation, and run a worker or a coordinator",
     group,
-    args: [["[address]", "host:port of a coordinator; needed at the first start"]],
+    args: [["[address]", "host:port of a coordinator; required on the first start"]],
     options: [
       invitationFile,
       option(
         "--advertise <address>",
-        "host or host:port where others reach this machine (default: its address towards the coordinator)",
+        "host or host:port where others reach this machine (default: the local address used to reach the coordinator)",
       ),
       ...daemonOptions,
       ...taskOptions,
@@ -117,7 +117,7 @@ export const joiningVerbs: readonly Verb[] = [
   },
   {
     name: "logout",
-    summary: "forget the cluster of fanfold login, and delete its credentials",
+    summary: "log out of the cluster and delete the stored credentials",
     group,
     options: [json],
     examples: ["fanfold logout"],

@@ -36,7 +36,7 @@ export const json: Option = flag("--json", "print JSON");
 export const tokenFile: Option = settable(
   option(
     "--token-file <file>",
-    "file with the cluster's token (default: FANFOLD_TOKEN, else this machine's own)",
+    "file with the cluster's token (default: FANFOLD_TOKEN, or this machine's token)",
   ),
   { isPath: true },
 );
@@ -46,7 +46,7 @@ export const tlsOptions: readonly Option[] = [
   settable(option("--tls-ca <file>", "the cluster's certificate authority (PEM)"), {
     isPath: true,
   }),
-  settable(option("--tls-cert <file>", "own certificate (PEM), from fanfold certs create"), {
+  settable(option("--tls-cert <file>", "this process's certificate (PEM), from fanfold certs create"), {
     isPath: true,
   }),
   settable(option("--tls-key <file>", "private key of the certificate (PEM)"), { isPath: true }),
@@ -54,7 +54,7 @@ export const tlsOptions: readonly Option[] = [
 
 export const hostName: Option = new Option(
   "--host-name <name>",
-  "host name that others reach it by; may be repeated",
+  "host name that others use to reach this process; may be repeated",
 )
   .argParser(collectWord)
   .default([], "none");
@@ -70,7 +70,7 @@ export const clusterOptions: readonly Option[] = [
   settable(
     option(
       "--coordinators <urls>",
-      "coordinators, separated by commas (default: those of cluster up or login, else ws://127.0.0.1:7101)",
+      "coordinators, separated by commas (default: from cluster up or login, otherwise ws://127.0.0.1:7101)",
       collectUrls,
     ),
   ),
@@ -137,7 +137,7 @@ export const tempDir: Option = settable(
 
 /** Of processes that read or write data themselves. */
 export const s3Endpoint: Option = settable(
-  option("--s3-endpoint <url>", "service for s3:// paths (default: AWS_ENDPOINT_URL_S3, else AWS)"),
+  option("--s3-endpoint <url>", "endpoint for s3:// paths (default: AWS_ENDPOINT_URL_S3, or AWS)"),
 );
 
 /** How a job is run, wherever it is. */
@@ -148,7 +148,7 @@ export const runOptions: readonly Option[] = [
   set,
   external,
   flag("--force", "replace an existing output folder, once the job has succeeded"),
-  option("--mode <mode>", "update an existing output instead").choices(outputModes),
+  option("--mode <mode>", "update an existing output instead of replacing it").choices(outputModes),
   flag("--json", "print the result as JSON"),
   settable(flag("--quiet", "show no progress")),
 ];
@@ -157,7 +157,7 @@ export const submitArguments = [
   ["<job>", "job file, TypeScript or JavaScript"],
   [
     "[input...]",
-    "files, folders or globs, also s3://bucket/path; up to 8 MiB are sent to workers that do not see them",
+    "files, folders or globs, also s3://bucket/path; up to 8 MiB are sent to workers that cannot access them",
   ],
 ] as const;
 

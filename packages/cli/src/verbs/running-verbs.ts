@@ -24,7 +24,7 @@ const group = "On this machine:";
 export const runningVerbs: readonly Verb[] = [
   {
     name: "init",
-    summary: "create a starter job that runs as it is",
+    summary: "create a starter project from a template",
     group,
     args: [["[dir]", "folder to create it in", "."]],
     options: [json],
@@ -47,7 +47,7 @@ export const runningVerbs: readonly Verb[] = [
       s3Endpoint,
       new Option(
         "--runner <engine>",
-        "run the tasks on another engine; what follows -- is for its own command",
+        "run the tasks on another engine; arguments after -- are passed to that engine",
       ).choices(runners),
       flag(
         "--inline",
@@ -65,7 +65,7 @@ export const runningVerbs: readonly Verb[] = [
   },
   {
     name: "dev",
-    summary: "run a job on a sample of its input, again whenever its code changes",
+    summary: "run a job on a sample of its input, and rerun it whenever its code changes",
     group,
     args: jobArguments,
     options: [
@@ -117,7 +117,7 @@ export const runningVerbs: readonly Verb[] = [
     group,
     args: [
       ["<job>", "the job file"],
-      ["[step]", "of a pipeline: the step whose rows to print (default: what the first one gets)"],
+      ["[step]", "for a pipeline: the step whose rows to print (default: the input of the first step)"],
     ],
     options: [input, set, external],
     examples: ["fanfold map word-count.ts < hello.txt", 'fanfold map sales.ts "by country" < sales.csv'],
@@ -143,22 +143,22 @@ export const runningVerbs: readonly Verb[] = [
     options: [
       input,
       option("--seed <n>", "the first seed; the same seed gives the same run", parseWhole).default(1),
-      option("--seeds <n>", "how many seeds to run, each a cluster of its own", parseWhole).default(100),
+      option("--seeds <n>", "how many seeds to run, each on its own simulated cluster", parseWhole).default(100),
       flag("--kill-workers", "kill and freeze workers"),
-      flag("--kill-leader", "kill, freeze and cut off the leading coordinator"),
+      flag("--kill-leader", "kill, freeze and isolate the leading coordinator"),
       flag("--change-members", "add, remove and replace coordinators"),
-      flag("--partition", "cut the network between hosts"),
+      flag("--partition", "partition the network between hosts"),
       flag("--slow", "slow down hosts, disks and links"),
       option("--drop <share>", "lose messages, e.g. 5%", parseShare),
-      option("--no-faults", "inject no faults; without any of these options, all are injected"),
+      option("--no-faults", "inject no faults (default: all kinds, unless some are selected)"),
       option("--coordinators <n>", "1, 3 or 5", parseWhole).default(3),
       option("--workers <n>", "worker hosts", parseWhole).default(3),
-      option("--slots <n>", "tasks at a time on each worker", parseWhole).default(2),
-      option("--reducers <n>", "partitions of the output (default: the job's, else 3)", parseWhole),
-      option("--split-size <bytes>", "input of one map task (default: a sixth of the input)", parseBytes),
+      option("--slots <n>", "number of tasks that each worker runs at a time", parseWhole).default(2),
+      option("--reducers <n>", "number of output partitions (default: the job's setting, or 3)", parseWhole),
+      option("--split-size <bytes>", "input size per map task (default: a sixth of the input)", parseBytes),
       set,
       external,
-      option("--threads <n>", "seeds at a time (default: one per core)", parseWhole),
+      option("--threads <n>", "number of seeds to run in parallel (default: one per core)", parseWhole),
       flag("--keep-going", "continue after a seed that fails"),
       option("--trace <file>", "write the events of the failing seed, or of the first one"),
       flag("--json", "print the result as JSON"),

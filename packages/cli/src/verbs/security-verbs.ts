@@ -14,7 +14,7 @@ export const securityVerbs: readonly Verb[] = [
     group,
     options: [
       needed(
-        new Option("--role <role>", "what the token allows").choices([
+        new Option("--role <role>", "role that the token grants").choices([
           "client",
           "read-only",
           "worker",
@@ -50,14 +50,14 @@ export const securityVerbs: readonly Verb[] = [
       option("--dir <dir>", "folder for the authority and the certificates").default("certs"),
       new Option(
         "--host <name>",
-        "host name or address they are valid for, besides localhost; may be repeated",
+        "host name or address that the certificates are valid for, besides localhost; may be repeated",
       )
         .argParser(collectWord)
         .default([], "none"),
-      new Option("--role <role>", "what the certificate allows when used instead of a token")
+      new Option("--role <role>", "role that the certificate grants when used instead of a token")
         .choices(["coordinator", "worker", "client", "read-only"])
         .default("coordinator"),
-      option("--ttl <time>", "how long they are valid", parseDuration).default(365 * dayMs, "365d"),
+      option("--ttl <time>", "how long the certificates are valid", parseDuration).default(365 * dayMs, "365d"),
       flag("--secret", "also create the cluster's secret, if there is none"),
       flag("--keep", "keep existing certificates"),
       flag("--force", "replace existing certificates, but never the authority"),

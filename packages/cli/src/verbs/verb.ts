@@ -44,7 +44,7 @@ export function usageErrorText(text: string, path: string): string {
 /** Ids go into messages, and are refused there if they are none: better here, where it can be said what is wrong. */
 function checkedId(id: string): string {
   if (/^[A-Za-z0-9_][A-Za-z0-9._-]{0,99}$/.test(id)) return id;
-  throw new InvalidArgumentError("An id has only letters, digits, '.', '_' and '-'.");
+  throw new InvalidArgumentError("An id can contain only letters, digits, '.', '_' and '-'.");
 }
 
 /** Adds a verb, making its group's command when it has two words. */
@@ -113,7 +113,7 @@ function commandOf(parent: Command, name: string): Command {
     // What stands behind a verb that has verbs of its own was meant to be one of them.
     if (command.commands.length === 0 || !text.includes("too many arguments")) return text;
     const known = command.commands.map((inner) => inner.name()).join(", ");
-    return `unknown command '${path} ${command.args[0]}'. It has: ${known}.`;
+    return `unknown command '${path} ${command.args[0]}'. Available commands: ${known}.`;
   };
   command.configureOutput({ outputError: (text, write) => write(usageErrorText(told(text), path)) });
   parent.addCommand(command);

@@ -133,7 +133,7 @@ export class Caller<Row extends CallRow> {
         if (typeof own === "number" && Number.isFinite(own) && own >= 0) sum += own;
         else
           this.#refuse(
-            `rateLimit.cost must return a number from 0, not ${shown(own)}, at row ${rowText(row)}`,
+            `rateLimit.cost must return a number of at least 0, not ${shown(own)}, at row ${rowText(row)}`,
           );
       } catch (thrown) {
         this.#refuse(`rateLimit.cost threw ${describeThrown(thrown)}, at row ${rowText(row)}`, thrown);
@@ -180,7 +180,7 @@ export class Caller<Row extends CallRow> {
     if (!Array.isArray(results) || results.length !== rows.length) {
       const got = Array.isArray(results) ? `${results.length} results` : shown(results);
       this.#refuse(
-        `the function must return an array with one result per row, but gave ${got} for ${rows.length} rows`,
+        `the function must return an array with one result per row, but returned ${got} for ${rows.length} rows`,
       );
       return;
     }

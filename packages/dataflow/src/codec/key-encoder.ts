@@ -319,7 +319,7 @@ function unsupported(what: string, path: readonly number[]): FanfoldError {
   const place = where === "" ? "" : ` at ${where}`;
   const subject = `a key cannot be ${where === "" ? what : `a tuple with ${what}${place}`}`;
   const advice = what.endsWith(" Promise")
-    ? "is it not awaited?"
+    ? "is an await missing?"
     : what === "undefined"
       ? "if the field is optional, write `?? null` after it, or drop such rows with filter(); if not, check its name"
       : "keys are null, booleans, numbers, bigints, strings, bytes, valid dates, and tuples of those";

@@ -199,7 +199,7 @@ export class ValueEncoder {
   #writeObject(value: object, depth: number): void {
     if (depth >= valueDepthMax) {
       throw this.#unsupported(
-        `something nested deeper than ${valueDepthMax} levels, or that contains itself`,
+        `a value that is nested deeper than ${valueDepthMax} levels or contains itself`,
         depth,
       );
     }
@@ -339,10 +339,10 @@ export class ValueEncoder {
     const steps = this.#path.slice(0, depth);
     const where = steps.length > 20 ? `${steps.slice(0, 20).map(step).join("")}…` : steps.map(step).join("");
     const subject =
-      where === "" ? `a value cannot be ${what}` : `a value cannot hold ${what}, found at ${where}`;
+      where === "" ? `a value cannot be ${what}` : `a value cannot contain ${what}, found at ${where}`;
     const advice = what.endsWith(" Promise")
-      ? "is it not awaited?"
-      : "values are plain structured-clonable data";
+      ? "is an await missing?"
+      : "values must be plain, structured-cloneable data";
     return new FanfoldError("VALUE_UNSUPPORTED", `${subject}: ${advice}`, { details: { what, where } });
   }
 }

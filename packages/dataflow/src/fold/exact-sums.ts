@@ -138,7 +138,7 @@ export class ExactSums {
 
   #push(entry: number, value: number): void {
     const count = this.#head[1]!;
-    if (count * 2 >= this.#rests.length) throw new Error(`no room for more than ${count} rests of sums`);
+    if (count * 2 >= this.#rests.length) throw new Error(`no room for more than ${count} partial sums`);
     this.#rests[count * 2] = entry;
     this.#rests[count * 2 + 1] = value;
     this.#head[1] = count + 1;

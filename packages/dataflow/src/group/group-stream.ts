@@ -112,7 +112,7 @@ export class GroupStream {
     );
     if (order < 0) {
       const torn =
-        "groupBy gives a smaller group key for a larger key, so groups would be torn: it must return a leading part of the key";
+        "groupBy returned a smaller group key for a larger key, which would split groups: it must return a prefix of the key";
       const key = decodeKeyAt(view.bytes, view.keyStart, view.keyEnd);
       throw thrownByUser(new FanfoldError("GROUP_NOT_CONTIGUOUS", torn), { function: "groupBy", key });
     }

@@ -41,7 +41,7 @@ export class GroupValues implements Iterable<unknown> {
 
   [Symbol.iterator](): Iterator<unknown> {
     if (this.#isTaken)
-      throw misuse("the values of a key can be iterated once; keep them in an array to read them again");
+      throw misuse("the values of a key can be iterated only once; store them in an array to read them again");
     this.#isTaken = true;
     return new ValueIterator(this, this.#window ?? noWindow);
   }
@@ -59,7 +59,7 @@ export class GroupValues implements Iterable<unknown> {
    */
   next(): IteratorResult<unknown> {
     if (this.#isOver || this.#groups.group !== this.#group) {
-      throw misuse("the values of a key can only be read while the function that was given them runs");
+      throw misuse("the values of a key can only be read while the function that received them is running");
     }
     if (this.#isTakenToEnd) this.#advance();
     this.#isTakenToEnd = false;

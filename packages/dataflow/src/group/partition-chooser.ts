@@ -101,7 +101,7 @@ export class PartitionChooser {
     const given = typeof partition === "number" ? String(partition) : typeof partition;
     throw new FanfoldError(
       "PARTITION_OUT_OF_RANGE",
-      `partitioner gave ${given}, not a whole number from 0 to ${this.#partitions - 1}`,
+      `partitioner returned ${given}, not a whole number from 0 to ${this.#partitions - 1}`,
       { details: { partitions: this.#partitions, given } },
     );
   }

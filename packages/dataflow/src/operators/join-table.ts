@@ -47,7 +47,7 @@ export function joinTableAt(at: RunningPlace, step: string, keys: KeyCheck): Joi
     return held;
   }
   warnJob(
-    `The broadcast side of ${step} does not fit in an eighth of --memory, so each task keeps it on disk, which is slow. Give more --memory, or remove broadcast() if the side has it.`,
+    `The broadcast side of ${step} does not fit in an eighth of --memory, so each task keeps it on disk, which is slow. Increase --memory, or remove broadcast() if the side has it.`,
   );
   const stored = new FileTable(join(at.task.workDir, `table-${at.id}`), bytesMax);
   at.task.atClose(() => stored.close());

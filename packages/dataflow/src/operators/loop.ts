@@ -11,7 +11,7 @@ export const kept: OperatorKind<StepOf<"kept">> = {
       const { round } = at.pipeline.steps[at.id]!;
       if (isLast && !isDone)
         warnJob(
-          `repeat("${round!.loop.replace(/#\d+/g, "")}") ended after ${round!.number} rounds, and none has said that it is done: the result may not be final`,
+          `repeat("${round!.loop.replace(/#\d+/g, "")}") ended after ${round!.number} rounds, without any round returning done: the result may not be final`,
         );
       return isDone;
     },

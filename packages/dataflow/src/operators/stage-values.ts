@@ -55,7 +55,7 @@ export class StageValues {
     const kind = operatorOf(step);
     if (kind.compute !== undefined) return kind.compute(step, this.#placeOf(id));
     const pairs = this.#pairs.get(id);
-    if (pairs === undefined) throw new FanfoldError("INTERNAL", `the value of step ${id} did not come`);
+    if (pairs === undefined) throw new FanfoldError("INTERNAL", `the value of step ${id} was not received`);
     return kind.value === undefined ? pairs[0]?.[1] : kind.value(pairs);
   }
 }

@@ -138,7 +138,7 @@ export class BlockReader {
     if (header === undefined) throw this.#corrupt("no block starts here, or its header is damaged");
     if (header.partition !== this.#options.partition)
       throw this.#corrupt(`a block of partition ${header.partition}`);
-    if (header.sequence !== this.#sequence) throw this.#corrupt("a block is missing, or doubled");
+    if (header.sequence !== this.#sequence) throw this.#corrupt("a block is missing or duplicated");
     return header;
   }
 

@@ -17,7 +17,7 @@ export function diskFullError(path: string, thrown: unknown, use: DiskUse): Fanf
   const { mount, bytes, hasRoomForFiles } = diskOf(path);
   const isQuota = (thrown as { code?: unknown } | null)?.code === "EDQUOT";
   const message = isQuota
-    ? `the quota on the disk of the ${use} is used up: ${mount}`
+    ? `the quota on the disk of the ${use} is exceeded: ${mount}`
     : `the disk of the ${use} is full: ${mount} has no room for more ${hasRoomForFiles ? "data" : "files"}`;
   return new FanfoldError("DISK_FULL", message, {
     details: { path, disk: mount, diskBytes: bytes, use },

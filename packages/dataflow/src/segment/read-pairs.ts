@@ -42,7 +42,7 @@ export function* recordsIn(slices: readonly SegmentSlice[]): Generator<RecordVie
 
 function tooLarge(name: string, bytesMax: number, advice: string): FanfoldError {
   const mebibytes = Math.floor(bytesMax / 2 ** 20);
-  const message = `"${name}" has more than ${mebibytes} MiB, an eighth of the memory of a task, and every task needs all of it; ${advice}, or give more --memory`;
+  const message = `"${name}" is larger than ${mebibytes} MiB, an eighth of the memory of a task, and every task needs all of it; ${advice}, or increase --memory`;
   return new FanfoldError("VALUE_TOO_LARGE", message, {
     details: { step: name, limit: bytesMax, retry: "never" },
   });

@@ -198,7 +198,7 @@ export class AttemptOutputs {
     if (typeof name !== "string" || !isOutputName(name)) {
       throw new FanfoldError(
         "OUTPUT_NAME_INVALID",
-        `${JSON.stringify(name)} cannot be the name of an output`,
+        `${JSON.stringify(name)} is not a valid output name`,
       );
     }
     const { sinks, named: declared } = this.#outputs;
@@ -207,6 +207,6 @@ export class AttemptOutputs {
     if (declared === undefined) return jsonLines().writer;
     if (Object.hasOwn(declared, name)) return declared[name]!.writer;
     const names = Object.keys(declared).join(", ");
-    throw new FanfoldError("OUTPUT_NAME_INVALID", `the job declares no output "${name}", only: ${names}`);
+    throw new FanfoldError("OUTPUT_NAME_INVALID", `the job declares no output "${name}"; declared outputs: ${names}`);
   }
 }

@@ -99,7 +99,7 @@ export class ReturnedValues {
     if ((this.#suspect === undefined && this.#ignored === undefined) || effects() > 0) return;
     if (this.#suspect !== undefined) throw thrownByUser(new Mistake(this.#suspect), { function: name });
     this.#log.warn(
-      `${name} returned ${this.#ignored} and emitted nothing. Returned values are ignored; what should be in the output must be passed to emit(key, value).`,
+      `${name} returned ${this.#ignored} and emitted nothing. Returned values are ignored; to produce output, call emit(key, value).`,
     );
   }
 

@@ -84,7 +84,7 @@ export class Skips {
   #tooMany(): FanfoldError {
     const { max, stage, task } = this.#options;
     const message =
-      `more than ${max} bad records: ${this.#count} in ${stage} task ${task} alone, the first of them\n` +
+      `more than ${max} bad records: ${this.#count} in ${stage} task ${task} alone; the first ones are\n` +
       this.#first.map((text) => `  ${text}`).join("\n");
     return new FanfoldError("SKIP_LIMIT_EXCEEDED", message, {
       details: { max, count: this.#count, stage, task },

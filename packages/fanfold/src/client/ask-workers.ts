@@ -19,7 +19,7 @@ export class WorkerAsker {
         this.#client ??= await CoordinatorClient.connect(this.#target);
         const result = await this.#client.request({ type: "askWorkers", question, workerId });
         if (result.type === "workersAnswer") return result;
-        throw new FanfoldError("INTERNAL", `askWorkers was answered by ${result.type}.`);
+        throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${result.type}.`);
       } catch (error) {
         this.close();
         throw error;

@@ -217,7 +217,7 @@ export class CoordinatorClient {
   request(request: ClientRequest): Promise<ClientResult> {
     const link = this.#link;
     if (link === undefined || !link.isOpen) {
-      return Promise.reject(new FanfoldError("CONNECTION_LOST", "The link to the coordinator is closed."));
+      return Promise.reject(new FanfoldError("CONNECTION_LOST", "The connection to the coordinator is closed."));
     }
     this.#lastId += 1;
     const requestId = this.#lastId;
@@ -301,7 +301,7 @@ export class CoordinatorClient {
     this.#stopAsking?.();
     // When a coordinator closes a link because of too many messages, the reason starts with the error code.
     const code = reason.startsWith("RATE_EXCEEDED") ? "RATE_EXCEEDED" : "CONNECTION_LOST";
-    const error = new FanfoldError(code, `The link to the coordinator was lost: ${reason}.`);
+    const error = new FanfoldError(code, `The connection to the coordinator was lost: ${reason}.`);
     for (const waiting of this.#waiting.values()) waiting.reject(error);
     this.#waiting.clear();
     if (!this.#isClosed) this.#handlers.onLost(reason);
@@ -424,7 +424,7 @@ async function askCoordinator(
     }
     if (view !== undefined && !book.trusts(url, membersOf(view))) {
       client.close();
-      throw new FanfoldError("CONNECTION_LOST", `${url} belongs to another cluster now.`);
+      throw new FanfoldError("CONNECTION_LOST", `${url} now belongs to a different cluster.`);
     }
     isChosen = view?.isLeader === true && !signal.aborted;
     if (isChosen) books.set(client, book);
@@ -456,8 +456,8 @@ function noLeader(views: readonly ClusterSummary[]): FanfoldError {
   ];
   const message =
     replicas.length - new Set([...missing, ...blank]).size >= quorum
-      ? "No coordinator leads: enough replicas can be reached, and an election is under way. Running tasks go on and wait."
-      : `No coordinator leads: ${causes.join(", ")}, and ${quorum} of ${replicas.length} are needed. Running tasks go on and wait. If their data is lost for good, see: fanfold cluster recover --help`;
+      ? "There is no leader: enough coordinators can be reached, and an election is in progress. Running tasks continue and wait for a leader."
+      : `There is no leader: ${causes.join(", ")}, and ${quorum} of ${replicas.length} coordinators are needed. Running tasks continue and wait for a leader. If their data is permanently lost, see: fanfold cluster recover --help`;
   return new FanfoldError("NO_LEADER", message, {
     details: { missing: missing.map(({ id }) => id).join(", ") },
   });

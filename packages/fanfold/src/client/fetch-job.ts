@@ -18,10 +18,10 @@ export function fetchJob(jobId: string, target: ClientOptions): Promise<Replayed
       const job = await client.request({ type: "getJob", jobId });
       const spec = await client.request({ type: "getSpec", jobId });
       if (job.type !== "job" || spec.type !== "spec")
-        throw new FanfoldError("INTERNAL", "The leader answered another request.");
+        throw new FanfoldError("INTERNAL", "Unexpected reply from the leader.");
       const bundle = await client.request({ type: "getBundle", digest: spec.spec.bundle });
       if (bundle.type !== "bundle")
-        throw new FanfoldError("INTERNAL", "The leader answered another request.");
+        throw new FanfoldError("INTERNAL", "Unexpected reply from the leader.");
       return { summary: job.job, spec: spec.spec, code: bundle.code };
     } finally {
       client.close();

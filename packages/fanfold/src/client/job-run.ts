@@ -227,10 +227,10 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
     const outputs = [...new Set([...all.map(outputOfFile), ...outputNames])];
     const isPipeline = job?.stages.some((stage) => stage.name !== undefined) === true;
     if (isPipeline && wanted === undefined && outputs.length > 1)
-      throw new FanfoldError("USAGE", `Which output? Name one of: ${outputs.join(", ")}.`);
+      throw new FanfoldError("USAGE", `Specify which output to read: ${outputs.join(", ")}.`);
     const name = isPipeline ? (wanted ?? outputs[0]) : wanted;
     if (name !== undefined && !outputs.includes(name))
-      throw new FanfoldError("USAGE", `There is no output ${name}, only: ${outputs.join(", ")}.`);
+      throw new FanfoldError("USAGE", `There is no output ${name}. Available outputs: ${outputs.join(", ")}.`);
     for await (const path of this.#pathsOf(
       all.filter((file) => name === undefined || outputOfFile(file) === name),
     ))
@@ -262,7 +262,7 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
   #checkCluster(found: string | null): void {
     const before = this.#clusterId;
     if (before === null || found === null || found === before) return;
-    const message = `Job ${this.id} is of cluster ${before}, and its coordinators are gone: those that answer are of cluster ${found}. Was a data folder replaced?`;
+    const message = `Job ${this.id} belongs to cluster ${before}, but the coordinators now belong to cluster ${found}. Was a data folder replaced?`;
     throw new FanfoldError("JOB_UNKNOWN", message, { details: { cluster: found, jobCluster: before } });
   }
 
@@ -280,7 +280,7 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
       !existsSync(out)
     )
       this.#warned(
-        `The output is at ${out} on the workers, and this machine does not see it there. To get it here, use a shared folder, an s3:// path, --out - or run.output().`,
+        `The output is at ${out} on the workers, but this machine cannot access it. To get it here, use a shared folder, an s3:// path, --out - or run.output().`,
       );
     if (job.state !== before) this.#push({ type: "stateChanged", state: job.state, job });
     this.#wake();

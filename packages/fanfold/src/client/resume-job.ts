@@ -87,11 +87,11 @@ function assertResumable({ summary }: ReplayedJob, { module, from }: ResumeOptio
   if (state === "failed" || state === "cancelled")
     throw new FanfoldError(
       "USAGE",
-      `Job ${id} is ${state} and has no results to go on from. Run it again from the start: fanfold retry ${id}`,
+      `Job ${id} is ${state} and has no results to resume from. Run it again from the start: fanfold retry ${id}`,
     );
   if (state === "succeeded") throw new FanfoldError("USAGE", `Job ${id} has succeeded.`);
   if (module !== undefined || from !== undefined)
-    throw new FanfoldError("USAGE", `Job ${id} is ${state}: only a failed job can go on with other code.`);
+    throw new FanfoldError("USAGE", `Job ${id} is ${state}: only a failed job can be resumed with different code.`);
 }
 
 type Code = Parameters<CoordinatorClient["storeBundle"]>[0];

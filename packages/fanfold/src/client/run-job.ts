@@ -86,7 +86,7 @@ async function startPlace(jobFile: string, options: RunOptions): Promise<[JobPla
 function refuseClusterOptions(options: RunOptions): void {
   for (const name of ["workers", "tempDir", "inline"] as const) {
     if (options[name] === undefined) continue;
-    throw new FanfoldError("USAGE", `${name} is an option of LocalCluster.start where a cluster is given.`);
+    throw new FanfoldError("USAGE", `${name} cannot be used with an existing cluster; pass it to LocalCluster.start instead.`);
   }
 }
 
@@ -220,7 +220,7 @@ async function submitOnce({ bundle, spec }: Prepared, target: ClientOptions, key
     await client.storeBundle(bundle);
     const result = await client.request({ type: "submit", spec, key });
     if (result.type !== "accepted")
-      throw new FanfoldError("INTERNAL", `A submit was answered by ${result.type}.`);
+      throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${result.type}.`);
     return result.jobId;
   } finally {
     client.close();
@@ -232,5 +232,5 @@ export function pathOf(module: URL | string): string {
   const text = String(module);
   if (!(module instanceof URL) && !text.startsWith("file:")) return text;
   if (text.startsWith("file:")) return fileURLToPath(module);
-  throw new FanfoldError("JOB_NOT_FOUND", `A job is a file on this machine, not ${text}.`);
+  throw new FanfoldError("JOB_NOT_FOUND", `A job must be a file on this machine, not ${text}.`);
 }

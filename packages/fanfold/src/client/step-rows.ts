@@ -35,7 +35,7 @@ async function linesOf(request: Request, target: ClientOptions): Promise<readonl
   try {
     const answer = await client.request(request);
     if (answer.type !== "rows")
-      throw new FanfoldError("INTERNAL", `showRows was answered by ${answer.type}.`);
+      throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${answer.type}.`);
     return Buffer.from(answer.lines).toString("utf8").split("\n").slice(0, -1);
   } finally {
     client.close();
@@ -50,14 +50,14 @@ async function stageOf(
   const client = await CoordinatorClient.connect(target);
   try {
     const answer = await client.request({ type: "getJob", jobId });
-    if (answer.type !== "job") throw new FanfoldError("INTERNAL", `getJob was answered by ${answer.type}.`);
+    if (answer.type !== "job") throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${answer.type}.`);
     const stages = answer.job.stages.filter(({ kind, name }) => kind !== "sample" && name !== undefined);
     const found = stages.find(({ name, within }) => name === step || within?.includes(step));
     if (found !== undefined) return found;
     if (stages.length === 0)
       throw new FanfoldError(
         "USAGE",
-        `Job ${jobId} has no steps to show: it is no pipeline, or its input is not listed.`,
+        `Job ${jobId} has no steps to show: it is not a pipeline, or its input has not been listed yet.`,
       );
     const names = [
       ...new Set(
@@ -67,7 +67,7 @@ async function stageOf(
     const more = names.length > stepsShown ? `, and ${names.length - stepsShown} more` : "";
     throw new FanfoldError(
       "USAGE",
-      `Job ${jobId} has no step "${step}", only: ${names.slice(0, stepsShown).join(", ")}${more}.`,
+      `Job ${jobId} has no step "${step}". Available steps: ${names.slice(0, stepsShown).join(", ")}${more}.`,
     );
   } finally {
     client.close();

@@ -37,7 +37,7 @@ export async function forCluster(
     if (spec.out !== null && isRelative(given.out) && (await isUnshared(spec.out, isUnseen)))
       throw mismatch(
         spec.out,
-        "Name a shared folder or an s3:// path, or take the result back with --out - or run.output()",
+        "Use a shared folder or an s3:// path, or retrieve the result with --out - or run.output()",
       );
     const { cacheDir } = spec.options;
     if (
@@ -100,7 +100,7 @@ function attached(prepared: Prepared, planned: readonly (readonly Split[] | null
   const bytes = splits.reduce((sum, split) => sum + inputBytesOf(split), 0);
   if (bytes > attachedMax.bytes || paths.size > attachedMax.files) {
     const size = `${(bytes / 2 ** 20).toFixed(1)} MiB in ${paths.size} ${paths.size === 1 ? "file" : "files"}`;
-    const message = `The workers do not see ${[...paths][0]}. Up to ${attachedMax.bytes / 2 ** 20} MiB in ${attachedMax.files} files are sent with a job, and this input has ${size}. Put it on S3, or in a folder that the workers share.`;
+    const message = `The workers cannot access ${[...paths][0]}. Up to ${attachedMax.bytes / 2 ** 20} MiB in ${attachedMax.files} files are sent with a job, but this input has ${size}. Put it on S3, or in a folder that the workers share.`;
     throw new FanfoldError("LIMIT_EXCEEDED", message);
   }
   const code = withAttachedFiles(bundle.code, planned);

@@ -27,7 +27,7 @@ export const lawTexts: Readonly<Record<Law, string>> = {
   splits: "the answer must not depend on how the input is cut into splits",
   reducers: "the answer must not depend on the number of reducers",
   recordOrder: "the answer must not depend on the order of the records",
-  attempts: "a task that is run again must give what it gave before",
+  attempts: "a task that runs again must produce the same output",
   combiner: "the answer must be the same with and without the combiner, however often it is applied",
 };
 

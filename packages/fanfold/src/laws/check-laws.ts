@@ -103,7 +103,7 @@ export function givenRecords(job: AnyJob | AnyPipeline, records: unknown): reado
   if (unknown !== undefined)
     throw new FanfoldError(
       "USAGE",
-      `The records of ${job.name} are lists by the names of its inputs: { ${names.join(": […], ")}: […] }.`,
+      `The records of ${job.name} must be an object with one array per input: { ${names.join(": […], ")}: […] }.`,
     );
   return given.flatMap(([name, list]) => list.map((record) => ({ record, source: names.indexOf(name) })));
 }

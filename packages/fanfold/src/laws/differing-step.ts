@@ -21,7 +21,7 @@ export async function differingStep(
     try {
       if (await compare({ ...input, code: code.upTo!(of, "step") }))
         return `the difference begins in step "${name}", or in a function just before it`;
-      line = `the rows of step "${name}" are still the same`;
+      line = `the rows of step "${name}" are still identical`;
     } catch {
       // A step that no output needs may throw. That must not hide the broken law.
     }

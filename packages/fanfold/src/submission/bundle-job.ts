@@ -56,7 +56,7 @@ export async function bundleJob(file: string, options: BundleOptions = {}): Prom
     contentOf(outputFiles, ".js.map"),
   );
   if (code.byteLength > bundleBytesMax) {
-    const message = `${jobFile} bundles to ${code.byteLength} bytes; at most ${bundleBytesMax} can be sent.`;
+    const message = `${jobFile} bundles to ${code.byteLength} bytes; the limit is ${bundleBytesMax}.`;
     const largest = largestPackage(metafile);
     const advice =
       largest === undefined ? "" : ` Its largest part is ${largest}. ${howToLeaveOutside(largest)}`;

@@ -9,7 +9,7 @@ export type GivenInputs = GivenFiles | Readonly<Record<string, GivenFiles>>;
 export function fileList(files: unknown): readonly string[] {
   const list: readonly unknown[] = Array.isArray(files) ? files : [files];
   if (list.every((file) => typeof file === "string" && file !== "")) return list as string[];
-  throw new FanfoldError("USAGE", "Inputs are names of files and folders, or globs.");
+  throw new FanfoldError("USAGE", "Inputs must be paths of files or folders, or globs.");
 }
 
 /** @throws `USAGE` for files that are given to an input that reads none */
@@ -17,6 +17,6 @@ export function refuseFiles(source: string, files: readonly string[]): void {
   if (files.length === 0) return;
   throw new FanfoldError(
     "USAGE",
-    `The input is the source ${source}, which reads no files: leave out ${files[0]}.`,
+    `The input is the source ${source}, which reads no files: remove ${files[0]}.`,
   );
 }

@@ -61,7 +61,7 @@ export async function changeOf(
   if (plainText(readersOf(spec)) !== plainText(readersOf(next.spec)))
     throw new FanfoldError(
       "USAGE",
-      `${spec.name} reads its input in another way than before, so nothing can stay: run it again, with fanfold submit.`,
+      `${spec.name} reads its input differently than before, so no results can be reused: run it again with fanfold submit.`,
     );
   const same = await stagesThatStay(failed, next);
   const isSame = plan.stages.length === spec.plan.stages.length && same.size === plan.stages.length;
@@ -72,7 +72,7 @@ export async function changeOf(
   if (changed !== undefined)
     throw new FanfoldError(
       "PLAN_DIFFERS",
-      `Before "${from}" comes ${stageLabel(changed)}, which has changed as well: go on from there, with --from ${quoted(changed)}.`,
+      `An earlier step than "${from}" has also changed: ${stageLabel(changed)}. Resume from there, with --from ${quoted(changed)}.`,
     );
   const refitted = stagesWithOtherFields(spec.plan, plan);
   const others = plan.stages.filter(({ id }) => !same.has(id) || refitted.includes(id));
@@ -124,7 +124,7 @@ function stagesNamed(name: string, plan: Plan, steps: PipelineSteps | undefined)
   });
   if (found.length > 0) return found;
   const names = [...new Set(plan.stages.map((stage) => stageLabel(stage)))].slice(0, stepsShown);
-  throw new FanfoldError("USAGE", `There is no step "${name}", only: ${names.join(", ")}.`);
+  throw new FanfoldError("USAGE", `There is no step "${name}". Available steps: ${names.join(", ")}.`);
 }
 
 /** All that these stages are made of, in order. */
@@ -147,14 +147,14 @@ function differs(
   const shown = stages.filter(({ kind }) => kind !== "sample");
   const lines = shown.slice(0, stepsShown).map((stage) => {
     const state = isDone(stage)
-      ? "done, and the same as before"
+      ? "done, unchanged"
       : isSame(stage)
-        ? "the same as before"
+        ? "unchanged"
         : "changed";
     return `  ${stageLabel(stage)}: ${state}`;
   });
   if (shown.length > stepsShown) lines.push(`  … and ${shown.length - stepsShown} more`);
   const first = shown.find((stage) => !isDone(stage)) ?? shown[0]!;
-  const message = `The steps of ${name} have changed. Name the first one to do again, as in --from ${quoted(first)}; what comes before it stays.\n${lines.join("\n")}`;
+  const message = `The steps of ${name} have changed. Specify the first step to run again, as in --from ${quoted(first)}; the results of earlier steps are kept.\n${lines.join("\n")}`;
   return new FanfoldError("PLAN_DIFFERS", message);
 }

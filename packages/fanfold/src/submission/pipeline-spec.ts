@@ -37,7 +37,7 @@ function sourcesOf(pipeline: AnyPipeline, given: GivenInputs): readonly JobSourc
     const files = fileList(filesOf.get(name) ?? []);
     if (reader.kind === "source") refuseFiles(reader.name, files);
     else if (files.length === 0)
-      throw new FanfoldError("USAGE", `Which files are the input ${name}? Say --input ${name}=FILES.`);
+      throw new FanfoldError("USAGE", `No files were given for the input ${name}. Use --input ${name}=FILES.`);
     return { inputs: files.map((file) => resolveLocation(file)), reader: loggedReader(reader) };
   });
 }
@@ -58,6 +58,6 @@ function namedFiles({ name, inputs }: AnyPipeline, given: GivenInputs): Readonly
   const example = ofFiles.map((each) => `--input ${each}=${each}.csv`).join(" ");
   throw new FanfoldError(
     "USAGE",
-    `${name} has ${ofFiles.length} inputs: say which files are which, as in ${example}, or in a program by inputs: { ${ofFiles.join(", ")} }.`,
+    `${name} has ${ofFiles.length} inputs: specify the files for each, as in ${example}, or in a program with inputs: { ${ofFiles.join(", ")} }.`,
   );
 }

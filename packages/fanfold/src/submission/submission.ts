@@ -90,7 +90,7 @@ export async function prepareSubmission(
   if (prepared.steps === undefined) return prepared;
   throw new FanfoldError(
     "USAGE",
-    `${bundle.jobFile} is a pipeline, and this works on jobs of defineJob() alone.`,
+    `${bundle.jobFile} is a pipeline, and this works only for jobs made with defineJob().`,
   );
 }
 
@@ -123,7 +123,7 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
   if (Object.keys(options.folders ?? {}).length > 0)
     throw new FanfoldError(
       "USAGE",
-      "The outputs of a pipeline have folders of their own, in the output folder.",
+      "A pipeline writes each output to a subfolder of the output folder; separate folders are not supported.",
     );
   const [pipeline, steps] = [definition as AnyPipeline, code.pipeline!];
   const spec = await withMappedStacks(() =>
@@ -177,11 +177,11 @@ function jobPart(
 ): Omit<JobSpec, "bundle" | "out" | "options" | "params" | "sources"> {
   const { inputs: given = [] } = options;
   if (typeof given === "object" && !Array.isArray(given))
-    throw new FanfoldError("USAGE", "A job has one input: only those of a pipeline have names.");
+    throw new FanfoldError("USAGE", "A job has a single unnamed input; only pipelines have named inputs.");
   const { reader } = job.input;
   const inputs = fileList(given).map((input) => resolveLocation(input));
   if (reader.kind === "source") refuseFiles(reader.name, inputs);
-  else if (inputs.length === 0) throw new FanfoldError("USAGE", "Which input? Name files, folders or globs.");
+  else if (inputs.length === 0) throw new FanfoldError("USAGE", "No input was given. Specify files, folders or globs.");
   return {
     name: job.name,
     plan: compilePlan(job),
@@ -216,8 +216,8 @@ function warningsOf(job: AnyJob): readonly string[] {
 function unusedEncoding(writer: (Writer & Partial<Reader<unknown>>) | undefined): readonly string[] {
   const { kind, encoding = "utf-8" } = (writer?.reader ?? {}) as Partial<TextDecoding> & { kind?: string };
   if (new TextDecoder(encoding).encoding === "utf-8") return [];
-  const advice = kind === "csv" ? "; for a spreadsheet, say csv({ spreadsheet: true })" : "";
-  return [`${kind}: encoding is for reading: the output is written in UTF-8${advice}.`];
+  const advice = kind === "csv" ? "; for a spreadsheet, use csv({ spreadsheet: true })" : "";
+  return [`${kind}: encoding applies only to reading: the output is written in UTF-8${advice}.`];
 }
 
 /** Where named outputs go that do not lie in the output folder. @throws `USAGE` */
@@ -230,7 +230,7 @@ function participantsOf(
     if (!isOutputName(output))
       throw new FanfoldError(
         "OUTPUT_NAME_INVALID",
-        `${JSON.stringify(output)} cannot be the name of an output`,
+        `${JSON.stringify(output)} is not a valid output name`,
       );
     if (sinks.includes(output))
       throw new FanfoldError(
@@ -244,7 +244,7 @@ function participantsOf(
   const outs = [...folders.map(({ out }) => out), resolveLocation(options.out ?? "")];
   const nested = outs.find((out) => outs.some((other) => out !== other && isWithin(out, other)));
   if (new Set(outs).size < outs.length || nested !== undefined)
-    throw new FanfoldError("USAGE", "Output folders must be different, and none inside another.");
+    throw new FanfoldError("USAGE", "Output folders must be different, and must not be nested.");
   return { ...(folders.length === 0 ? {} : { folders }), ...sinkPart(job.sinks) };
 }
 
@@ -266,7 +266,7 @@ function checkDeclared(output: string, { outputs }: AnyJob): void {
   const declared = Object.keys(outputs).join(", ");
   throw new FanfoldError(
     "OUTPUT_NAME_INVALID",
-    `The job has no output ${output} that could have a folder of its own; its outputs: ${declared}.`,
+    `The job has no output ${output} that can be given a separate folder. Available outputs: ${declared}.`,
   );
 }
 
@@ -292,7 +292,7 @@ function modePart({ mode, force, folders = {} }: SubmitOptions): { readonly mode
   if (force === true)
     throw new FanfoldError(
       "USAGE",
-      `--force replaces the whole output, and --mode ${mode} keeps it: give only one of them.`,
+      `--force replaces the whole output, and --mode ${mode} keeps it: use only one of them.`,
     );
   if (Object.keys(folders).length > 0)
     throw new FanfoldError(
@@ -304,5 +304,5 @@ function modePart({ mode, force, folders = {} }: SubmitOptions): { readonly mode
 
 function checkOutput({ out }: SubmitOptions): void {
   if (out === undefined || (typeof out === "string" && out !== "")) return;
-  throw new FanfoldError("USAGE", "The output is a folder: it needs a name.");
+  throw new FanfoldError("USAGE", "The output must be a non-empty folder path.");
 }

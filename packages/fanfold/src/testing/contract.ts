@@ -13,7 +13,7 @@ export interface ContractCase {
 /** @throws `LAW_BROKEN` with both values, where they differ */
 export function expectEqual(what: string, seen: unknown, expected: unknown): void {
   if (isDeepStrictEqual(seen, expected)) return;
-  throw broken(`${what}: got ${describeThrown(seen)}, and not ${describeThrown(expected)}`);
+  throw broken(`${what}: got ${describeThrown(seen)}, expected ${describeThrown(expected)}`);
 }
 
 export function broken(message: string): FanfoldError {

@@ -79,7 +79,7 @@ const cases: readonly FormatCase[] = [
     run: async (tried) => {
       const path = await tried.file();
       writeFileSync(`${path}.gz`, gzipSync(readFileSync(path)));
-      tried.expectRecords(await tried.read(`${path}.gz`), "compressed by gzip");
+      tried.expectRecords(await tried.read(`${path}.gz`), "compressed with gzip");
     },
   },
   {

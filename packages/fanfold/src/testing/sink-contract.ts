@@ -148,10 +148,10 @@ class TriedSink<V> {
   }
 
   async expectNothing(): Promise<void> {
-    expectEqual("what is seen before a commit", await this.#options.visible(), []);
+    expectEqual("the values visible before a commit", await this.#options.visible(), []);
   }
 
   async expectAll(): Promise<void> {
-    expectEqual("what is seen after the commit", await this.#options.visible(), this.#options.values);
+    expectEqual("the values visible after the commit", await this.#options.visible(), this.#options.values);
   }
 }

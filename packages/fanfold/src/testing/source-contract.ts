@@ -99,5 +99,5 @@ function expectSame(seen: readonly unknown[], expected: readonly unknown[]): voi
   });
   if (missing.length > 0)
     expectEqual(`${missing.length} records are missing, the first`, extra[0], missing[0]);
-  if (extra.length > 0) throw broken(`${extra.length} records are there that should not be, or too often`);
+  if (extra.length > 0) throw broken(`${extra.length} records are unexpected or duplicated`);
 }

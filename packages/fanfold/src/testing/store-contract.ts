@@ -17,7 +17,7 @@ export interface StoreContractOptions {
 export function storeContract({ store, bucket, objects }: StoreContractOptions): readonly ContractCase[] {
   const opened = store.open(bucket);
   if (!("beginUpload" in opened)) {
-    if (objects === undefined) throw broken("a store that can only be read needs the option objects");
+    if (objects === undefined) throw broken("a read-only store needs the option objects");
     return readingCases.map(({ name, run }) => ({ name, run: () => run(opened, objects, "") }));
   }
   const read = readingCases.map(({ name, run }) => ({
@@ -83,7 +83,7 @@ const readingCases: readonly ReadingCase[] = [
     name: "what is missing or of another version is refused",
     run: async (store, objects, root) => {
       const missing = `${root}${randomUUID()}.txt`;
-      expectEqual("find() of no object", await store.find(missing), undefined);
+      expectEqual("find() of a missing object", await store.find(missing), undefined);
       await expectRefused(() => store.read(missing, { start: 0, end: 1, version: "1" }), "ObjectMissing");
       const [key] = Object.entries(objects).find(([, text]) => text !== "") ?? [];
       if (key === undefined) throw broken("give an object that is not empty");
@@ -140,7 +140,7 @@ const writingCases: readonly WritingCase[] = [
           [2, 7],
         ],
       );
-      expectEqual("what is seen before the end", await keysOf(store, prefix), []);
+      expectEqual("the objects visible before completion", await keysOf(store, prefix), []);
       expectEqual("whether the upload was completed", await store.completeUpload(upload, parts), true);
       await expectContent(store, key, `${first}the end`);
       expectEqual("the owner of the object", (await store.find(key))?.owner, "job-1");
@@ -180,7 +180,7 @@ const writingCases: readonly WritingCase[] = [
       await store.dropUpload(upload);
       await store.dropUpload(upload);
       expectEqual("whether it was completed", await store.completeUpload(upload, [part]), false);
-      expectEqual("what is seen", await keysOf(store, prefix), []);
+      expectEqual("the visible objects", await keysOf(store, prefix), []);
       await store.completeUpload(other, await partsOf(store, other));
       await expectContent(store, key, "yes");
       await store.remove(key);
@@ -229,7 +229,7 @@ async function expectContent(store: InputStore, key: string, text: string): Prom
     if (end === start) continue;
     const found = Buffer.from(await store.read(key, { start, end, version }));
     if (!found.equals(bytes.subarray(start, end)))
-      throw broken(`${key} has other bytes from ${start} to ${end}, ${found.length} of them`);
+      throw broken(`${key} has different bytes from ${start} to ${end}, ${found.length} of them`);
   }
 }
 

@@ -5,18 +5,18 @@ import { type AnyJob, isIdentity } from "@fanfold/job";
 /** Why a job has no faster path, in words. */
 const reasons: Readonly<Record<Exclude<Obstacle, "undeclaredFields">, string>> = {
   map: "map is called with each record; countEach() and keyBy() work on the bytes of words() and of declared fields",
-  partitioner: "the partitioner is called with each key, so a kernel cannot fold them",
-  groupBy: "groupBy is called with each key, so a kernel cannot fold them",
-  folders: "columns of folders are not in the bytes of the files, so map is called with each record",
+  partitioner: "the partitioner is called with each key, so a kernel cannot aggregate them",
+  groupBy: "groupBy is called with each key, so a kernel cannot aggregate them",
+  folders: "partition columns are not stored in the files, so map is called with each record",
   pattern:
     "map is called with each word; with a pattern that is one repeated class of characters, such as /\\w+/, words are counted in the bytes",
   repeatedField: "splitFields() names a field twice; if it names each one once, a kernel can read them",
-  bigint: "a kernel cannot read fields of the type bigint; it can read int32 and number",
-  dates: "a kernel cannot read fields of the types date and timestamp; it can if they are declared as string",
+  bigint: "a kernel cannot read fields of type bigint; it can read int32 and number",
+  dates: "a kernel cannot read fields of types date and timestamp; it can if they are declared as string",
   cells:
     'a kernel cannot read these cells; it can with " for quotes, an ASCII delimiter and no number or boolean in nulls',
   skipping:
-    "each record and key is tried by itself, so that bad ones can be skipped; without skipBadRecords, kernels work on many at once",
+    "each record and key is processed separately, so that bad ones can be skipped; without skipBadRecords, kernels process them in batches",
 };
 
 export const unsplitHint: string =
@@ -35,7 +35,7 @@ export function hintsOf(job: AnyJob, options: PathOptions): readonly string[] {
   const hints = obstacle === undefined ? [] : [reasonOf(obstacle, programOfJob(job, "map"))];
   if (collect === "pairs" && combine === undefined && typeof reduce === "function" && !isIdentity(reduce))
     hints.push(
-      "every pair is sorted and sent; a combiner, or a built-in reducer such as sum(), makes them fewer",
+      "every pair is sorted and shuffled; a combiner, or a built-in reducer such as sum(), reduces their number",
     );
   return hints;
 }

@@ -54,10 +54,10 @@ export function combineSteps(shuffle: Shuffle, name?: string): readonly Explaine
   const { combine } = shuffle;
   const ahead = partialAggregatorOf(shuffle);
   const table = " in a flat table, while values are numbers";
-  if (ahead?.kind === "count") return [builtIn(`begin to reduce${what} by count() in a flat table`)];
-  if (ahead !== undefined) return [builtIn(`begin to reduce${what} by ${aggregatorText(ahead)}${table}`)];
+  if (ahead?.kind === "count") return [builtIn(`pre-aggregate${what} by count() in a flat table`)];
+  if (ahead !== undefined) return [builtIn(`pre-aggregate${what} by ${aggregatorText(ahead)}${table}`)];
   if (shuffle.merges === true)
-    return [builtIn(`begin to reduce${what} by ${aggregatorText(shuffle.reduce as never)}`)];
+    return [builtIn(`pre-aggregate${what} by ${aggregatorText(shuffle.reduce as never)}`)];
   if (combine === undefined) return [];
   if (typeof combine === "function") return [user("combine")];
   return [builtIn(`combine${what} by ${combine.kind}()${collectOf(shuffle) === "numbers" ? table : ""}`)];

@@ -55,7 +55,7 @@ export async function runMapStep(jobFile: string, options: StepOptions): Promise
     return;
   }
   if (options.step !== undefined || Object.keys(options.inputs ?? {}).length > 0)
-    throw new FanfoldError("USAGE", `${job.name} is not a pipeline: it has no steps and inputs with names.`);
+    throw new FanfoldError("USAGE", `${job.name} is not a pipeline: it has no named steps or inputs.`);
   const { reduce: _reduce, ...mapOnly } = job;
   await runAll(job, compilePlan(mapOnly), options);
 }

@@ -49,7 +49,7 @@ function stepNamed({ steps, sources, name }: PipelineSteps, wanted: string): num
   const more = names.length > stepsShown ? `, and ${names.length - stepsShown} more` : "";
   throw new FanfoldError(
     "USAGE",
-    `${name} has no step "${wanted}", only: ${names.slice(0, stepsShown).join(", ")}${more}.`,
+    `${name} has no step "${wanted}". Available steps: ${names.slice(0, stepsShown).join(", ")}${more}.`,
   );
 }
 
@@ -63,13 +63,13 @@ async function splitsOf(
   if (unknown !== undefined)
     throw new FanfoldError(
       "USAGE",
-      `${name} has no input ${unknown}, only: ${sources.map((source) => source.name).join(", ")}.`,
+      `${name} has no input ${unknown}. Available inputs: ${sources.map((source) => source.name).join(", ")}.`,
     );
   const read = new Set(stages.map((stage) => ("source" in stage.input ? stage.input.source : undefined)));
   const without = sources.filter((source, index) => read.has(index) && inputs[source.name] === undefined);
   if (without.length > 1) {
     const [, ...others] = without.map((source) => `--input ${source.name}=FILES`);
-    const message = `The step needs ${without.length} inputs, and standard input can be one of them: say ${others.join(" ")}.`;
+    const message = `The step needs ${without.length} inputs, and standard input can be only one of them: add ${others.join(" ")}.`;
     throw new FanfoldError("USAGE", message);
   }
   const given = without.length === 0 ? "" : typeof input === "string" ? input : await input();

@@ -69,7 +69,7 @@ function stageOf({ spec, summary }: ReplayedJob, name: string): Stage {
     stages.find(({ id, kind }) => kind === name || String(id) === name);
   if (found !== undefined) return found;
   const names = [...new Set(stages.map((stage) => stageLabel(stage)))].slice(0, stagesShown).join(", ");
-  throw new FanfoldError("USAGE", `Job ${summary.id} has no stage ${name}, only: ${names}.`);
+  throw new FanfoldError("USAGE", `Job ${summary.id} has no stage ${name}. Available stages: ${names}.`);
 }
 
 /** The splits as they were planned: the cuts depend on the job and its input alone, so the same input gives the same. */
@@ -94,8 +94,8 @@ async function splitsOf(
   const what =
     changed === undefined
       ? `it has ${splits.length} splits now, not ${before}`
-      : `${changed.path} was written to`;
-  throw new FanfoldError("INPUT_CHANGED", `The input is not what it was when the job ran: ${what}.`);
+      : `${changed.path} was modified`;
+  throw new FanfoldError("INPUT_CHANGED", `The input has changed since the job ran: ${what}.`);
 }
 
 /** Stages that a message names. */

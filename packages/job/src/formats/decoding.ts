@@ -24,7 +24,7 @@ export const textOptions: OptionNames<TextOptions> = { encoding: ["charset"], in
 export function decodingOf(format: string, options: TextOptions): TextDecoding {
   const { encoding = "utf-8", invalid = "error", lineEnd } = options;
   if (encoding !== "binary" && !isEncoding(encoding)) {
-    const known = "the name of an encoding that TextDecoder has";
+    const known = "an encoding that TextDecoder supports";
     throw formatInvalid(`${format}: encoding must be ${known}, not ${shown(encoding, commonEncodings)}`);
   }
   if (invalid !== "error" && invalid !== "replace") {
@@ -32,7 +32,7 @@ export function decodingOf(format: string, options: TextOptions): TextDecoding {
     throw formatInvalid(`${format}: invalid must be "error" or "replace", not ${known}`);
   }
   if (lineEnd === undefined) return { encoding, invalid };
-  if (lineEnd !== "\n") throw formatInvalid(`${format}: lineEnd must be "\\n", or left out`);
+  if (lineEnd !== "\n") throw formatInvalid(`${format}: lineEnd must be "\\n", or omitted`);
   return { encoding, invalid, lineEnd };
 }
 

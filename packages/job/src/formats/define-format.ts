@@ -55,10 +55,10 @@ export function defineFormat<T>(definition: FormatDefinition<T>): Partial<Reader
     throw formatInvalid('defineFormat: extension must begin with a dot, as in ".xml"');
   for (const each of [read, write]) {
     if (each !== undefined && typeof each !== "function")
-      throw formatInvalid("defineFormat: read and write are functions");
+      throw formatInvalid("defineFormat: read and write must be functions");
   }
   if (read === undefined && write === undefined)
-    throw formatInvalid("defineFormat: give read, write, or both");
+    throw formatInvalid("defineFormat: define read, write, or both");
   return {
     ...(read === undefined ? {} : { reader: { kind: "own", name, read } }),
     ...(write === undefined ? {} : { writer: { kind: "own", name, extension, head, tail, write } }),

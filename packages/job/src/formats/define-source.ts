@@ -53,6 +53,6 @@ export function defineSource<T, S>(definition: SourceDefinition<T, S>): Source<T
   if (typeof name !== "string" || !/^[A-Za-z0-9][\w.-]{0,99}$/.test(name))
     throw formatInvalid('defineSource: name must be letters, digits, ".", "_" or "-"');
   if (typeof splits !== "function" || typeof read !== "function")
-    throw formatInvalid("defineSource: splits and read are functions");
+    throw formatInvalid("defineSource: splits and read must be functions");
   return { reader: { kind: "source", name, splits, read: read as SourceDefinition<T, unknown>["read"] } };
 }

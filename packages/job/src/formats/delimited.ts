@@ -35,10 +35,10 @@ export function splitFields<const N extends readonly number[]>(
   }
   const { fields } = options;
   if (!Array.isArray(fields) || fields.length < 1 || fields.length > declaredFieldsMax) {
-    throw formatInvalid(`splitFields: name 1 to ${declaredFieldsMax} fields by their number`);
+    throw formatInvalid(`splitFields: specify 1 to ${declaredFieldsMax} fields by index`);
   }
   if (!fields.every((index) => Number.isSafeInteger(index) && index >= 0 && index < splitFieldsMax)) {
-    throw formatInvalid(`splitFields: fields are whole numbers from 0 to ${splitFieldsMax - 1}`);
+    throw formatInvalid(`splitFields: fields must be whole numbers from 0 to ${splitFieldsMax - 1}`);
   }
   const { escapes = false } = options;
   if (typeof escapes !== "boolean") throw formatInvalid("splitFields: escapes must be true or false");

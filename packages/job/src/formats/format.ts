@@ -116,7 +116,7 @@ export function loggedReader(reader: InputSpec): InputSpec {
 /** The reader of an input that must be files. @throws `USAGE` for a source */
 export function fileReaderOf(input: InputSpec): ReaderSpec {
   if (input.kind !== "source") return input;
-  throw new FanfoldError("USAGE", `The input is the source ${input.name}, and this works on files alone.`);
+  throw new FanfoldError("USAGE", `The input is the source ${input.name}, and this works only on files.`);
 }
 
 /** What people know a format by. */
@@ -126,7 +126,7 @@ export function formatName(format: InputSpec | WriterSpec): string {
   const { names, only = {} } = format.folders;
   const chosen = Object.entries(only).map(([name, values]) => `${name} ${values.join(" or ")}`);
   const which = chosen.length === 0 ? "" : `, only ${chosen.join(" and ")}`;
-  return `${format.kind} in folders by ${names.join(", ")}${which}`;
+  return `${format.kind} partitioned by ${names.join(", ")}${which}`;
 }
 
 /** What an input's records come from. */

@@ -53,12 +53,12 @@ export function inFolders<const N extends string, F extends Reader<unknown> & Wr
     );
   }
   const unknown = Object.keys(only ?? {}).find((name) => !names.some((known) => known === name));
-  if (unknown !== undefined) throw formatInvalid(`inFolders: only has "${unknown}", which names no folder`);
+  if (unknown !== undefined) throw formatInvalid(`inFolders: the option only has "${unknown}", which is not a partition column`);
   const chosen = Object.entries(only ?? {}).map(
     ([name, values]) => [name, chosenValues(name, values)] as const,
   );
   if (nulls !== undefined && !(Array.isArray(nulls) && nulls.every((text) => typeof text === "string")))
-    throw formatInvalid("inFolders: nulls must be an array of texts");
+    throw formatInvalid("inFolders: nulls must be an array of strings");
   const folders: FolderSpec = {
     names,
     ...(only === undefined ? {} : { only: Object.fromEntries(chosen) }),
@@ -75,7 +75,7 @@ export function inFolders<const N extends string, F extends Reader<unknown> & Wr
 /** A reader is sent as JSON, so other values become the text that storage's `folderName` writes for them. */
 function chosenValues(column: string, values: unknown): readonly FolderValue[] {
   if (!Array.isArray(values))
-    throw formatInvalid("inFolders: only must have an array of values for each column");
+    throw formatInvalid("inFolders: the option only must have an array of values for each column");
   return Array.from(values, (value: unknown, index) => {
     if (value === null || typeof value === "boolean") return value;
     if (typeof value === "string" && !/\p{Surrogate}/u.test(value)) return value;
@@ -85,7 +85,7 @@ function chosenValues(column: string, values: unknown): readonly FolderValue[] {
     if (value instanceof Date && !Number.isNaN(value.getTime()))
       return value.toISOString().replace("T00:00:00.000Z", "");
     throw formatInvalid(
-      `inFolders: only.${column}[${index}] cannot name a folder; give well-formed text, a number, a boolean, a valid Date or null`,
+      `inFolders: only.${column}[${index}] cannot be used in a folder name; use well-formed text, a number, a boolean, a valid Date or null`,
     );
   });
 }
@@ -93,7 +93,7 @@ function chosenValues(column: string, values: unknown): readonly FolderValue[] {
 function checkNames(names: readonly string[]): void {
   const isRight = (name: unknown): boolean => typeof name === "string" && /^[^._/\0][^/\0]*$/.test(name);
   if (!Array.isArray(names) || names.length < 1 || names.length > namesMax || !names.every(isRight)) {
-    throw formatInvalid(`inFolders: name 1 to ${namesMax} columns, which may not begin with "." or "_"`);
+    throw formatInvalid(`inFolders: specify 1 to ${namesMax} columns, whose names must not begin with "." or "_"`);
   }
-  if (new Set(names).size < names.length) throw formatInvalid("inFolders: each column names one folder");
+  if (new Set(names).size < names.length) throw formatInvalid("inFolders: each column can be listed only once");
 }

@@ -41,7 +41,7 @@ export function values<T, P = PlainParams>(given: readonly T[] | ((params: P) =>
       const list = listOf(params);
       if (digestOf(list, start, end) !== digest) {
         const message =
-          "The array of values() differs between processes. It must not depend on the time, the machine or chance; pass such values as parameters.";
+          "The array of values() differs between processes. It must not depend on the time, the machine or random numbers; pass such values as parameters.";
         throw new FanfoldError("INPUT_CHANGED", message, { details: { retry: "never" } });
       }
       // A function may modify its row, and another task of this process may read it again.

@@ -44,7 +44,7 @@ export function isPipeline(definition: unknown): definition is AnyPipeline {
 /** Refuses what is no well-formed pipeline; what `plan` says is checked when it is called. */
 export function checkPipeline<P extends AnyPipeline>(definition: P): P {
   if (typeof definition !== "object" || definition === null)
-    throw invalid("a pipeline is an object; export default definePipeline({ … })");
+    throw invalid("a pipeline must be an object; export default definePipeline({ … })");
   for (const field of Object.keys(definition)) {
     if (Object.hasOwn(fields, field)) continue;
     const meant = nearestName(field, fields);
@@ -54,11 +54,11 @@ export function checkPipeline<P extends AnyPipeline>(definition: P): P {
   }
   const { name, inputs, plan, reducers } = definition as Partial<AnyPipeline>;
   if (typeof name !== "string" || !isPortableName(name))
-    throw invalid('"name" must be 1 to 100 letters, digits, ".", "_" or "-", not starting with a sign');
+    throw invalid("\"name\" must be 1 to 100 letters, digits, \".\", \"_\" or \"-\", starting with a letter or digit");
   if (typeof inputs !== "object" || inputs === null || Object.keys(inputs).length === 0)
     throw invalid('"inputs" must be an object of readers such as textLines()');
   for (const [input, reader] of Object.entries(inputs)) {
-    if (!isPortableName(input)) throw invalid(`${JSON.stringify(input)} cannot be the name of an input`);
+    if (!isPortableName(input)) throw invalid(`${JSON.stringify(input)} is not a valid input name`);
     if (typeof (reader as { readonly reader?: unknown } | undefined)?.reader !== "object")
       throw invalid(`the input ${input} must be a reader such as textLines()`);
   }

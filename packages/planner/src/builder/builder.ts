@@ -54,7 +54,7 @@ function outputsOf(list: StepList, planned: unknown): readonly StepOutput[] {
   if (typeof planned !== "object" || planned === null || planned instanceof Planned)
     throw list.invalid("plan must return its outputs by name, as in { byAuthor }");
   const outputs = Object.entries(planned).map(([name, given]: [string, unknown]) => {
-    if (!isOutputName(name)) throw list.invalid(`${JSON.stringify(name)} cannot be the name of an output`);
+    if (!isOutputName(name)) throw list.invalid(`${JSON.stringify(name)} is not a valid output name`);
     const rows = given instanceof WrittenRows ? given.rows : given;
     if (!(rows instanceof Planned))
       throw list.invalid(`the output ${name} must be rows or a value, not ${shown(given)}`);

@@ -87,6 +87,6 @@ function versionOf(cache: unknown): string {
   const { version } = fieldsOf<{ version: string }>("cache", cache, { version: ["key"] });
   if (typeof version === "string" && version.length <= versionCharsMax) return version;
   throw new StepMistake(
-    `cache.version must be a text of up to ${versionCharsMax} characters, as in cache: { version: "1" }`,
+    `cache.version must be a string of up to ${versionCharsMax} characters, as in cache: { version: "1" }`,
   );
 }

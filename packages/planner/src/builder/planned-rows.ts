@@ -84,7 +84,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
   through(name: unknown, job: unknown): PlannedRows {
     const what = `through("${String(name)}")`;
     if (typeof job !== "object" || job === null || !("map" in job))
-      throw this.list.invalid(`${what} takes a job, as defineJob() gives it`);
+      throw this.list.invalid(`${what} takes a job made with defineJob()`);
     const given = job as AnyJob;
     for (const field of ["setup", "teardown", "outputs", "sinks", "params"] as const) {
       if (given[field] !== undefined)
@@ -165,7 +165,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
 
   limit(rows: unknown, options?: unknown): PlannedRows {
     if (typeof rows !== "number" || !Number.isSafeInteger(rows) || rows < 0)
-      throw this.list.invalid(`limit takes a whole number from 0, not ${shown(rows)}`);
+      throw this.list.invalid(`limit takes a whole number of at least 0, not ${shown(rows)}`);
     return this.#then({
       type: "limit",
       name: this.#name("limit", options, `limit ${rows}`),
@@ -200,7 +200,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
 
   sample(share: unknown, seed: unknown = 0): PlannedRows {
     if (typeof share !== "number" || !(share >= 0 && share <= 1))
-      throw this.list.invalid(`sample takes a share from 0 to 1, not ${shown(share)}`);
+      throw this.list.invalid(`sample takes a fraction from 0 to 1, not ${shown(share)}`);
     if (typeof seed !== "number" || !Number.isFinite(seed))
       throw this.list.invalid(`the seed of sample must be a number, not ${shown(seed)}`);
     return this.#then({ type: "sample", of: this.step, share, seed });

@@ -41,12 +41,12 @@ export class Planned {
   protected sides(side: unknown, what: string): SideSteps {
     if (side === undefined) return {};
     if (typeof side !== "object" || side === null)
-      throw this.list.invalid(`${what}: side inputs are an object of values`);
+      throw this.list.invalid(`${what}: side inputs must be an object of values`);
     return Object.fromEntries(
       Object.entries(side).map(([name, value]: [string, unknown]) => {
         if (value instanceof PlannedValue && value.list === this.list) return [name, value.step];
         const isRows = value instanceof Planned && !(value instanceof PlannedValue);
-        const advice = isRows ? "rows; make a value of them by total() or toMap()" : shown(value);
+        const advice = isRows ? "rows; convert them to a value with total() or toMap()" : shown(value);
         throw this.list.invalid(
           `${what}: the side input ${name} must be a value of this plan, not ${advice}`,
         );
@@ -69,7 +69,7 @@ export class PlannedValue extends Planned implements MethodsOf<Value<unknown>> {
     const run = this.function<RowFunction>(f, "map");
     if (isRandom(run))
       this.list.warnings.add(
-        "The map() of a value uses chance or the time. It runs in every task that needs the value, so tasks can see different values. Pass a seed or the time as a parameter.",
+        "The map() of a value uses random numbers or the time. It runs in every task that needs the value, so tasks can see different values. Pass a seed or the time as a parameter.",
       );
     return new PlannedValue(
       this.list,

@@ -13,9 +13,9 @@ export interface Loop {
 
 export function repeat(list: StepList, { name, start, most, round }: Loop): Planned {
   if (!(start instanceof Planned))
-    throw list.invalid(`repeat("${String(name)}") starts with rows or a value of this plan`);
+    throw list.invalid(`repeat("${String(name)}") must start with rows or a value of this plan`);
   if (!Number.isSafeInteger(most) || most < 1)
-    throw list.invalid(`repeat("${String(name)}") needs a whole number of rounds from 1, not ${shown(most)}`);
+    throw list.invalid(`repeat("${String(name)}") needs a whole number of rounds of at least 1, not ${shown(most)}`);
   const outer = list.scope;
   const loop = list.name(name);
   const [rounds, ends]: [number[], number[]] = [[], []];
@@ -28,7 +28,7 @@ export function repeat(list: StepList, { name, start, most, round }: Loop): Plan
     const { next, done } = nextOf(list, loop, round(last, number));
     if (start instanceof PlannedValue !== next instanceof PlannedValue)
       throw list.invalid(
-        `repeat("${loop}") must give what it starts with: ${start instanceof PlannedValue ? "a value" : "rows"}`,
+        `repeat("${loop}") must return the same kind that it starts with: ${start instanceof PlannedValue ? "a value" : "rows"}`,
       );
     const keep = (own: string, of: number): number =>
       list.add({

@@ -26,7 +26,7 @@ export class StepList {
   add(step: KindOfStep, isSparse = false): number {
     if (this.#isOver)
       throw this.invalid(
-        "a step was added while rows were read; functions of a step get rows, and not the plan",
+        "a step was added while rows were being processed; steps can be added only in plan(), not in a step's function",
       );
     if (this.steps.length >= stepsMax) throw this.invalid(`it has more than ${stepsMax} steps`);
     const kind = kindOf(step);
@@ -53,11 +53,11 @@ export class StepList {
   name(name: unknown): string {
     if (typeof name !== "string" || name.trim() === "" || name.length > nameCharsMax)
       throw this.invalid(
-        `a step's name must be a text of 1 to ${nameCharsMax} characters, not ${shown(name)}`,
+        `a step's name must be a string of 1 to ${nameCharsMax} characters, not ${shown(name)}`,
       );
     const whole = nameIn(this.scope.round, name);
     if (this.#names.has(whole))
-      throw this.invalid(`two steps are called "${whole}"; each needs a name of its own`);
+      throw this.invalid(`two steps are named "${whole}"; step names must be unique`);
     this.#names.add(whole);
     return whole;
   }

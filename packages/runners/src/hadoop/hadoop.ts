@@ -22,7 +22,7 @@ export function hadoop({ args, env = process.env }: HadoopOptions): Engine {
     if (found !== undefined) return found;
     throw new FanfoldError(
       "USAGE",
-      `There is no ${name}, a command of Hadoop 3: set HADOOP_HOME, or have it in the PATH.`,
+      `The Hadoop 3 command ${name} was not found: set HADOOP_HOME, or add it to the PATH.`,
     );
   };
   return {

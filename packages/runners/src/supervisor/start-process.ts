@@ -30,7 +30,7 @@ export function startProcess(
     child.once("error", (error) => resolve({ isDone: false, how: `${program}: ${error.message}` }));
     child.once("close", (code, signal) => {
       const how =
-        signal === null ? `${program} ended with exit code ${code}` : `${program} was ended by ${signal}`;
+        signal === null ? `${program} ended with exit code ${code}` : `${program} was killed by ${signal}`;
       const told = printed.split("\n").filter((line) => line !== "" && !isChatter.test(line));
       resolve({ isDone: code === 0, how: [how, ...told.slice(-linesMax)].join("\n") });
     });

@@ -56,6 +56,6 @@ function problemWith(action: string, path: string, error: unknown): string {
   if (isInStore(path)) return `${problem}: ${message}\nEach machine needs its own access to this store.`;
   if (code === "EACCES")
     return `${problem}: permission denied. Give access to the user that runs tasks there (uid ${process.getuid?.()}).`;
-  const reason = code === "ENOENT" ? "it does not see that path" : message;
+  const reason = code === "ENOENT" ? "the path does not exist there" : message;
   return `${problem}: ${reason}. Mount the folder at the same path on every machine, or use an hdfs:// or s3:// path.`;
 }

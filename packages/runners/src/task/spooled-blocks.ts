@@ -46,6 +46,6 @@ export async function spoolBlocks(
 }
 
 function sliceOf({ task, start, total, written }: Region, path: string): SegmentSlice {
-  if (written !== total) throw new Error(`${written} of ${total} bytes came of task ${task}`);
+  if (written !== total) throw new Error(`${written} of ${total} bytes were received from task ${task}`);
   return { path, start, end: start + total, order: task };
 }

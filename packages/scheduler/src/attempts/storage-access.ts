@@ -16,7 +16,7 @@ export class StorageAccess {
   constructor(storage: JobStorage | undefined) {
     this.storage = storage;
     for (const workerId of storage?.leftOut ?? [])
-      this.refused.set(workerId, "was left out when the job was planned");
+      this.refused.set(workerId, "was excluded when the job was planned");
   }
 
   admits(workerId: string): boolean {

@@ -51,7 +51,7 @@ export function holdUpOf(
       ? undefined
       : ({
           code: "noReachableWorker",
-          text: `no worker can be dialled by the others, so the job must run on one: ${run.soleWorkerId ?? "none has all that it needs"}`,
+          text: `no worker accepts connections from the others, so the job must run on one: ${run.soleWorkerId ?? "no single worker has all the required resources"}`,
         } as const);
   if (stage.needs.length === 0) return unreachable;
   const workers = activeIn(pool);

@@ -195,8 +195,9 @@ function halfCommitted(job: JobRecord, participant: number, error: ErrorReport):
   const names = participantsOf(job.spec).map(({ name }) => name);
   const done = names.filter((_, index) => job.participants[index]!.state === "committed");
   const message =
-    `the output was decided to appear, but ${names[participant]} could not be published in ` +
-    `${publicationTriesMax} tries: ${error.message}; published: ${done.length === 0 ? "nothing" : done.join(", ")}`;
+    `the commit was decided, but ${names[participant]} could not be published in ` +
+`${publicationTriesMax} tries: ${error.message}; published: ` +
+`${done.length === 0 ? "nothing" : done.join(", ")}`;
   return { ...error, message, details: { ...error.details, participant: names[participant] } };
 }
 

@@ -72,7 +72,7 @@ export class ShownRows {
       return;
     }
     const error =
-      "error" in report ? report.error : ({ code: "JOB_CANCELLED", message: "the worker ended it" } as const);
+      "error" in report ? report.error : ({ code: "JOB_CANCELLED", message: "the worker cancelled it" } as const);
     this.#outbox.add({ type: "reply", requestId, outcome: { ok: false, error } });
   }
 
@@ -121,14 +121,14 @@ export class ShownRows {
   /** @throws `USAGE` where what the stage reads is not there, not yet or not any more. */
   #checkInputs(job: JobRecord, stage: StageTable): void {
     const label = stageLabel(stage.stage);
-    if (stage.isSkipped) throw new FanfoldError("USAGE", `${label} was not run: the loop ended before.`);
+    if (stage.isSkipped) throw new FanfoldError("USAGE", `${label} was not run: the loop ended earlier.`);
     for (const read of readsOf(stage.stage)) {
       const source = job.stages[job.placeOf(read).stage]!;
       const name = stageLabel(source.stage);
       if (source.isDropped)
         throw new FanfoldError(
           "USAGE",
-          `The rows of ${label} are gone: those of ${name}, which they are made of, were deleted when nothing needed them any more.`,
+          `The rows of ${label} are no longer available: they are computed from ${name}, whose rows were deleted when they were no longer needed.`,
         );
       if (!source.isDone)
         throw new FanfoldError("USAGE", `${label} has no rows yet: it needs ${name}, which is not done.`);
@@ -138,7 +138,7 @@ export class ShownRows {
           continue;
         throw new FanfoldError(
           "USAGE",
-          `The rows of ${label} cannot be shown: a part of ${name} was lost with worker ${holders[0]}, and is made again when the job goes on.`,
+          `The rows of ${label} cannot be shown: a part of ${name} was lost with worker ${holders[0]}, and will be recomputed when the job is resumed.`,
         );
       }
     }
@@ -147,7 +147,7 @@ export class ShownRows {
 
 function isOver({ id, state, spec }: JobRecord): FanfoldError {
   if (!isPipelinePlan(spec.plan))
-    return new FanfoldError("USAGE", `Job ${id} is not a pipeline: only those have steps to show.`);
+    return new FanfoldError("USAGE", `Job ${id} is not a pipeline: only pipelines have steps to show.`);
   const where = state === "succeeded" && spec.out !== null ? ` Its output is in ${spec.out}.` : "";
   return new FanfoldError("USAGE", `Job ${id} is ${state}, and has no rows to show.${where}`);
 }

@@ -70,8 +70,8 @@ function inputText(view: StorageView, listed: StorageView): string {
   const size = ({ files, bytes }: StorageView): string =>
     `${files} ${files === 1 ? "file" : "files"} of ${bytes} bytes`;
   return size(view) === size(listed)
-    ? "sees another copy of the input, with other names, contents or modification times"
-    : `sees another copy of the input, with ${size(view)} instead of ${size(listed)}`;
+    ? "sees a different copy of the input, with different names, contents or modification times"
+    : `sees a different copy of the input, with ${size(view)} instead of ${size(listed)}`;
 }
 
 function outputText(out: string): string {

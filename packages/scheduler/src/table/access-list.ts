@@ -85,7 +85,7 @@ export function admissionRefusal({ invitations, grants }: AccessList, grant: Gra
   const { name, role, joinedMs } = grant;
   const invitation = invitations.find(({ id }) => id === grant.invitation);
   if (invitation?.role !== role)
-    return "The invitation is wrong, or has expired long ago. Ask for a new one.";
+    return "The invitation is invalid, or expired long ago. Ask for a new one.";
   if (invitation.revokedMs !== undefined) return "The invitation was revoked. Ask for a new one.";
   if (joinedMs >= invitation.expiresMs) return "The invitation has expired. Ask for a new one.";
   if (invitation.name !== undefined && invitation.name !== name)
@@ -105,7 +105,7 @@ export function admissionRefusal({ invitations, grants }: AccessList, grant: Gra
   const namesakes = grants.filter((each) => each.role === role && each.name === name);
   const advice = `Choose another name with --name, or ask for an invitation with --name ${name}.`;
   if (namesakes.some(({ revokedMs }) => revokedMs === undefined))
-    return `There is a ${role} ${name} already. ${advice}`;
+    return `A ${role} named ${name} already exists. ${advice}`;
   // Jobs belong to a name, so the next holder of the name could cancel them.
   return role === "client" && namesakes.length > 0 ? `The client ${name} was revoked. ${advice}` : undefined;
 }

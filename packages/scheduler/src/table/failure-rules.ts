@@ -205,8 +205,8 @@ function unreachable(stage: StageTable, tasks: readonly number[], { error }: Fai
     ...error,
     code: "JOB_FAILED",
     message:
-      `output of ${taskLabel(stage.stage, tasks[0] ?? 0)} could not be fetched, though outputs of its stage were made again ` +
-      `${fetchRoundsMax} times: ${error.message}`,
+      `output of ${taskLabel(stage.stage, tasks[0] ?? 0)} could not be fetched, though outputs of its ` +
+`stage were recomputed ${fetchRoundsMax} times: ${error.message}`,
     details: { ...error.details, stage: kind, stageId: id, task: tasks[0], reason: "fetchFailed" },
   };
 }

@@ -30,7 +30,7 @@ import type { TableEvent } from "./table-event.js";
  */
 export function checkPlan(plan: Plan): void {
   if (plan.stages.length < 1 || plan.stages.length > stagesMax) {
-    const advice = "; a loop has some for each round, so give it fewer rounds";
+    const advice = "; a loop adds stages for each round, so use fewer rounds";
     throw new FanfoldError(
       "JOB_INVALID",
       `a plan has 1 to ${stagesMax} stages, not ${plan.stages.length}${isPipelinePlan(plan) ? advice : ""}`,
@@ -41,7 +41,7 @@ export function checkPlan(plan: Plan): void {
       throw new FanfoldError("JOB_INVALID", `stage ${index} of the plan does not fit the others`);
   });
   if (!plan.stages.some((stage) => stage.output.type === "sink")) {
-    throw new FanfoldError("JOB_INVALID", "no stage of the plan makes output");
+    throw new FanfoldError("JOB_INVALID", "no stage of the plan produces output");
   }
 }
 

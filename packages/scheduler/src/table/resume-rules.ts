@@ -23,7 +23,7 @@ export function publicationRefusal(job: JobRecord, change: JobChange | undefined
     return { code: "OUTPUT_BUSY", message, details: { isAborting: true } };
   }
   if (job.committedMs === null || change === undefined) return undefined;
-  const message = `job ${job.id} failed while it committed its outputs; resume it without other code or options`;
+  const message = `job ${job.id} failed while it committed its outputs; resume it with the same code and options`;
   return { code: "USAGE", message };
 }
 

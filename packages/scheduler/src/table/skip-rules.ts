@@ -39,7 +39,7 @@ export function skipError(skips: Skips, max: number): ErrorReport | undefined {
   if (count <= max) return undefined;
   const first = [...skips.values()].flatMap((skipped) => skipped.first).slice(0, skippedNamedMax);
   const message =
-    `${count} bad records, and the job may skip ${max}; the first of them\n` +
+    `found ${count} bad records, but the job may skip only ${max}; the first ones are\n` +
     first.map((text) => `  ${text}`).join("\n");
   return { code: "SKIP_LIMIT_EXCEEDED", message, details: { max, count } };
 }

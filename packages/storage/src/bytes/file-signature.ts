@@ -27,7 +27,7 @@ const on =
 const toCsv: Command = on("libreoffice --headless --convert-to csv");
 
 const packedBy = (program: string, filter = `${program} -dc`): Signature => ({
-  is: `packed by ${program}`,
+  is: `compressed with ${program}`,
   filter,
 });
 const bzip2: Signature = { ...packedBy("bzip2"), packing: "bzip2" };
@@ -63,7 +63,7 @@ const table: readonly (readonly [Signature, ...Magic[]])[] = [
   [lz4, [0, "\x02\x21\x4c\x18"]],
   [packedBy("lzip"), [0, "LZIP\x01"]],
   [packedBy("compress", "gzip -dc"), [0, "\x1f\x9d"]],
-  [{ is: "packed by Snappy" }, [0, "\xff\x06\0\0sNaPpY"]],
+  [{ is: "compressed with Snappy" }, [0, "\xff\x06\0\0sNaPpY"]],
   [{ is: "a 7z archive", unpack: on("7z x") }, [0, "7z\xbc\xaf\x27\x1c"]],
   [{ is: "a RAR archive", unpack: on("unrar x") }, [0, "Rar!\x1a\x07"]],
   // The name of a zip archive's first entry is at byte 30.
@@ -148,7 +148,7 @@ function adviceFor(path: string, { filter, unpack, reader }: Signature): string 
   if (reader !== undefined) return `read it with ${reader}, as the job's input`;
   if (isStandardInput(path)) {
     return filter === undefined
-      ? "unpack it to files first, and name those"
+      ? "extract it first, and use the extracted files as input"
       : `pipe it through ${filter} first`;
   }
   // Only its name tells what is inside without unpacking it.
@@ -156,7 +156,7 @@ function adviceFor(path: string, { filter, unpack, reader }: Signature): string 
   const command = isPackedTar ? on("tar -xf") : filter === undefined ? unpack : toPlain(filter);
   return command === undefined
     ? "convert it to text first"
-    : `make text of it first: ${commandFor(path, command)}`;
+    : `convert it to text first: ${commandFor(path, command)}`;
 }
 
 /**

@@ -47,7 +47,7 @@ export async function gzipDamage(
   const { path, fileBytes } = file.range;
   const damage = await findDamage(file, goodBytes);
   if (damage === undefined) {
-    const message = `${path} could not be decompressed (${cause?.message}), but was whole when it was read again`;
+    const message = `${path} could not be decompressed (${cause?.message}), but was intact when it was read again`;
     return new FanfoldError("INPUT_CORRUPT", message, { details: { path }, cause });
   }
   const details = { path, offset: damage.at, retry: "never" };
@@ -62,13 +62,13 @@ function messageOf(path: string, fileBytes: number, { kind, at, wholeBytes }: Da
     : commandFor(path, toPlain("gzip -dcq"));
   switch (kind) {
     case "garbage":
-      return `${name} has ${fileBytes - at} bytes behind its gzip data that are not gzip data, from byte ${at}; ${whole} are whole. To drop the rest: ${command}`;
+      return `${name} has ${fileBytes - at} trailing bytes after its gzip data that are not gzip data, from byte ${at}; ${whole} are intact. To drop the rest: ${command}`;
     case "cut":
-      return `${name} is cut short: it ends within its gzip data, at byte ${at}. Get the whole file, or go on with ${whole}: ${command}`;
+      return `${name} is truncated: it ends within its gzip data, at byte ${at}. Get the complete file, or continue with ${whole}: ${command}`;
     case "data":
-      return `${name} is damaged near byte ${at}, and cannot be decompressed from there on. Get the file again, or go on with ${whole}: ${command}`;
+      return `${name} is damaged near byte ${at}, and cannot be decompressed from there on. Get the file again, or continue with ${whole}: ${command}`;
     case "checksum":
-      return `${name} is damaged: its data does not have the checksum at byte ${at}. Get the file again; only the first ${wholeBytes} bytes of text are known to be whole`;
+      return `${name} is damaged: its data does not match the checksum at byte ${at}. Get the file again; only the first ${wholeBytes} bytes of text are known to be intact`;
   }
 }
 

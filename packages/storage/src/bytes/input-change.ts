@@ -28,11 +28,11 @@ export function changeOf(planned: InputRange, found: FileState, edgesCrc: () => 
   const { fileBytes, modifiedMs, inode } = planned;
   const hasSameSize = found.size === fileBytes;
   if (hasSameSize && found.mtimeMs === modifiedMs) return undefined;
-  if (inode !== undefined && found.ino !== inode) return "another file has taken its place";
+  if (inode !== undefined && found.ino !== inode) return "it was replaced by another file";
   if (found.size < fileBytes) return shortened(fileBytes, found.size);
   if (planned.edgesCrc !== undefined && edgesCrc() !== planned.edgesCrc) return "its content was replaced";
   const isWhollyKnown = planned.edgesCrc !== undefined && fileBytes <= 2 * edgeBytes;
-  return hasSameSize && !isWhollyKnown ? "it was written to without growing" : undefined;
+  return hasSameSize && !isWhollyKnown ? "it was modified without growing" : undefined;
 }
 
 export function shortened(fromBytes: number, toBytes: number): string {

@@ -62,7 +62,7 @@ export function encodingDoubt(
   const end = head.length < textHeadBytes ? head.length : head.lastIndexOf(lineFeed) + 1;
   const text = head.subarray(0, end);
   if (isAscii(text) || !isUtf8(text)) return undefined;
-  const message = `${inputName(path)} is UTF-8, though the job says encoding: "${told}"; read such files by themselves, without that option`;
+  const message = `${inputName(path)} is UTF-8, but the job sets encoding: "${told}"; read such files separately, without that option`;
   if (told === "latin1") {
     const letter = /[^\0-\x7f]/u.exec(text.toString())![0];
     return `${message}: ${JSON.stringify(letter)} is read as ${JSON.stringify(encoding.textOf(Buffer.from(letter)))}`;
@@ -79,6 +79,6 @@ function checkHasNoZeros(path: string, head: Buffer): void {
   const least = head.length * utf16ZerosMin;
   if (Math.min(even, odd) > 0 || Math.max(even, odd) < least) return;
   const encoding = even > odd ? "utf-16be" : "utf-16le";
-  const message = `${inputName(path)} seems to be UTF-16 without a byte-order mark; if so, say encoding: "${encoding}"`;
+  const message = `${inputName(path)} seems to be UTF-16 without a byte-order mark; if so, set encoding: "${encoding}"`;
   throw new FanfoldError("INPUT_ENCODING", message, { details: { path, offset: 0 } });
 }

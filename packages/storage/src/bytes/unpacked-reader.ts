@@ -108,13 +108,13 @@ function damaged(
   const name = inputName(path);
   const plain = (command: string): string =>
     isStandardInput(path) ? `pipe it through ${command}` : commandFor(path, toPlain(command));
-  const rest = `go on with the ${unpackedBytes} bytes of text before: ${plain(`${program} -dcq`)}`;
+  const rest = `continue with the ${unpackedBytes} bytes of text before: ${plain(`${program} -dcq`)}`;
   const messages = {
-    cut: `${name} is cut short: it ends within its ${program} data, at byte ${at}. Get the whole file, or ${rest}`,
-    garbage: `${name} has ${fileBytes - at} bytes behind its ${program} data that are not ${program} data, from byte ${at}. To drop them, ${rest}`,
+    cut: `${name} is truncated: it ends within its ${program} data, at byte ${at}. Get the complete file, or ${rest}`,
+    garbage: `${name} has ${fileBytes - at} trailing bytes after its ${program} data that are not ${program} data, from byte ${at}. To drop them, ${rest}`,
     // Checksums come after the text that they cover, so the text before the failure cannot be recommended.
     data: `${name} is damaged: decompression fails near byte ${at}, and the text before may be wrong too. Get the file again`,
-    memory: `${name} was packed with a window of more than 128 MiB, which its readers need as memory. Unpack it first: ${plain(`${program} -dc --long=31`)}`,
+    memory: `${name} was compressed with a window of more than 128 MiB, which needs too much memory to read. Decompress it first: ${plain(`${program} -dc --long=31`)}`,
   };
   const code = kind === "memory" ? "INPUT_UNSUPPORTED" : "INPUT_CORRUPT";
   return new FanfoldError(code, messages[kind], { details: { path, offset: at, retry: "never" } });

@@ -10,6 +10,6 @@ export function unsupported(path: string, reason: string): FanfoldError {
 export function corrupt({ path }: InputRange, error: unknown): FanfoldError {
   if (error instanceof FanfoldError) return error;
   const reason = error instanceof Error ? error.message : String(error);
-  const message = `${inputName(path)} is damaged, or has something that cannot be read: ${reason}`;
+  const message = `${inputName(path)} is damaged, or uses an unsupported feature: ${reason}`;
   return new FanfoldError("INPUT_CORRUPT", message, { details: { path, retry: "never" }, cause: error });
 }

@@ -19,7 +19,7 @@ export type Packing = "gzip" | "zstd" | "bzip2";
 export function packingOf(path: string, head: Buffer): Packing | undefined {
   const packing = isGzip(head) ? "gzip" : signatureOf(head)?.packing;
   if (packing !== undefined || head.length === 0 || !/\.gz$/i.test(path)) return packing;
-  const message = `${path} is named .gz, but does not start as gzip data does; rename it if it is not compressed`;
+  const message = `${path} is named .gz, but has no gzip header; rename it if it is not compressed`;
   throw new FanfoldError("INPUT_CORRUPT", message, { details: { path, offset: 0 } });
 }
 

@@ -358,7 +358,7 @@ export function possibleRoots(pattern: string): string[] {
 
 export function checkFileCount(count: number): void {
   if (count <= inputFilesMax) return;
-  const message = `the input is over ${inputFilesMax} files: read fewer per job (inFolders has the option only)`;
+  const message = `the input has more than ${inputFilesMax} files: read fewer per job (for example with the "only" option of inFolders)`;
   throw new FanfoldError("LIMIT_EXCEEDED", message);
 }
 
@@ -373,18 +373,18 @@ export function nothingMatches(input: string): FanfoldError {
 
 /** The system makes up such files as they are read, as in /proc: they cannot be cut, and would pass for empty ones. */
 function withoutSize(path: string): FanfoldError {
-  const message = `${path} has content but no size, as files of the system do; copy it first, with cp, or give its content to standard input`;
+  const message = `${path} has content but no size, like files in /proc; copy it first, with cp, or pipe it to standard input`;
   return new FanfoldError("INPUT_UNSUPPORTED", message, { details: { path } });
 }
 
 function leftOut(link: string): string {
   const target = quietly(() => readlinkSync(link)) ?? "a file";
-  return `${link} is a link to ${target}, which leads to no file, so it is left out; restore that file, or delete the link`;
+  return `${link} is a link to ${target}, which does not exist, so it is skipped; restore that file, or delete the link`;
 }
 
 function leadsNowhere(path: string): FanfoldError {
   const target = readlinkSync(path);
-  const message = `There is nothing to read at ${path}: it is a link to ${target}, which leads to no file.`;
+  const message = `There is nothing to read at ${path}: it is a link to ${target}, which does not exist.`;
   return new FanfoldError("INPUT_NOT_FOUND", message, { details: { path } });
 }
 

@@ -22,7 +22,7 @@ export function outputNameOf(staging: string, names: readonly string[]): string 
 export function checkNotMoved(path: string, stagingName: string): void {
   const staging = join(dirname(path), stagingName);
   if (!namesIfAny(staging).some((name) => name.startsWith("replaced-")) || existsSync(path)) return;
-  const message = `${path} is being replaced by another job, which has moved it into ${staging}; run this job again when it is back. If that job was killed, move the output back from there, or delete that folder to do without the output`;
+  const message = `${path} is being replaced by another job, which has moved it into ${staging}; run this job again when it is back. If that job was killed, move the output back from there, or delete that folder to discard the output`;
   throw new FanfoldError("INPUT_UNREADABLE", message, { details: { path } });
 }
 

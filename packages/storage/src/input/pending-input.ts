@@ -123,7 +123,7 @@ function checkNotPending(folder: string): void {
 }
 
 export function beingPublished(path: string, publisher: string): FanfoldError {
-  const message = `${path} is being published by ${publisher}: it does not count yet. If that job has failed, run it again with --force`;
+  const message = `${path} is being published by ${publisher}: it is not committed yet. If that job has failed, run it again with --force`;
   return new FanfoldError("INPUT_UNREADABLE", message, { details: { path } });
 }
 

@@ -77,7 +77,7 @@ export async function planSplits(request: SplitRequest): Promise<Split[]> {
   const listed = await listInputFiles(inputs, { excludes, isText, isChosen, warn });
   if (isChosen !== undefined && listed.length === 0)
     warn(
-      `inFolders: no file is in the folders that only chooses by ${Object.keys(folders?.only ?? {}).join(" and ")}`,
+      `inFolders: the "only" option selects no files by ${Object.keys(folders?.only ?? {}).join(" and ")}`,
     );
   const files = listed.filter((file) => keepsEmpty || file.bytes > 0);
   const unread = files[0] && (await unreadFoldersWarning(request.reader, inputs, wholeOf(files[0])));
@@ -126,7 +126,7 @@ function splitBytesFor(
 ): number {
   if (asked !== undefined) {
     if (Number.isSafeInteger(asked) && asked >= 1) return asked;
-    throw new FanfoldError("USAGE", `the split size must be a whole number of bytes from 1, not ${asked}`);
+    throw new FanfoldError("USAGE", `the split size must be a whole number of bytes of at least 1, not ${asked}`);
   }
   const total = files.reduce((bytes, file) => bytes + file.bytes, 0);
   const bytesOfEach = (splits: number): number => Math.ceil(total / splits / mebibyte) * mebibyte;

@@ -29,6 +29,6 @@ export async function splitsOfSource({ name, splits }: SourceSpec, context: Sour
 function encodedSplit(name: string, split: unknown): Uint8Array {
   const data = encodeValue(split);
   if (data.byteLength <= splitDataBytesMax) return data;
-  const message = `a split of the source ${name} has ${data.byteLength} bytes, and the limit is ${splitDataBytesMax}: a split says which records to read, and does not hold them`;
+  const message = `a split of the source ${name} has ${data.byteLength} bytes, and the limit is ${splitDataBytesMax}: a split must describe which records to read, not contain them`;
   throw new FanfoldError("LIMIT_EXCEEDED", message);
 }

@@ -18,7 +18,7 @@ import { osCodeOf } from "../os-error.js";
  */
 export function confined(root: string, path: string): string {
   if (isConfined(root, path)) return path;
-  const message = `${path} leads out of ${root}: it is neither read nor written`;
+  const message = `${path} points outside ${root}, so it is neither read nor written`;
   throw new FanfoldError("PATH_ESCAPES", message, { details: { path } });
 }
 

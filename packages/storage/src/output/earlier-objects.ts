@@ -18,7 +18,7 @@ export async function checkObjects(out: string, options: TargetOptions): Promise
   try {
     // As an input, the name would mean that object. An empty one is how some programs mark a folder.
     if (key !== "" && ((await store.find(key))?.bytes ?? 0) > 0) {
-      const message = `${out} is an object, and output goes to a folder; remove it, or choose another name`;
+      const message = `${out} is an object, but the output must be a folder; remove it, or choose another name`;
       throw new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: out } });
     }
     await checkReplaceableObjects(store, key, { ...options, out });

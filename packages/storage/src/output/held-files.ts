@@ -29,7 +29,7 @@ export async function holdFiles<F extends WinningFile>(
   for (const file of outputs) {
     const isWanted = which === "all" || twinOf(file) !== undefined;
     if (isWanted && isFileList(file)) {
-      const message = "The output is many files with names of their own, so it needs an output folder.";
+      const message = "The output consists of named files, so it needs an output folder.";
       throw new FanfoldError("USAGE", message, { details: { retry: "never" } });
     }
     try {

@@ -119,6 +119,6 @@ async function unlessGone<T>(dir: string, reading: Promise<T>): Promise<T | unde
 
 export function journalError(place: string, error: unknown): FanfoldError {
   const { code, message } = FanfoldError.from(error, "OUTPUT_UNWRITABLE");
-  const text = `The results of an async step cannot be stored in ${place}: ${message}. For a step with cache, --cache-dir names another place.`;
+  const text = `The results of an async step cannot be stored in ${place}: ${message}. For a step with cache, choose another location with --cache-dir.`;
   return new FanfoldError(code, text, { cause: error });
 }

@@ -46,10 +46,10 @@ export function blockedError(folder: string, use: DiskUse = "output"): FanfoldEr
 
 function obstacleAt(path: string): string | undefined {
   try {
-    return statSync(path).isDirectory() ? undefined : "a file, and no folder";
+    return statSync(path).isDirectory() ? undefined : "a file, not a folder";
   } catch (error) {
-    if (osCodeOf(error) === "ELOOP") return "a link that leads back to itself";
-    return isLink(path) ? "a link to a place that does not exist" : undefined;
+    if (osCodeOf(error) === "ELOOP") return "a symbolic link that points to itself";
+    return isLink(path) ? "a symbolic link whose target does not exist" : undefined;
   }
 }
 

@@ -38,7 +38,7 @@ export async function writeText(
   }
   // False may mean that an answer was lost.
   if (await store.completeUpload(upload!, parts)) return;
-  if ((await store.find(key))?.owner !== jobId) throw new Error(`the upload of ${key} was dropped`);
+  if ((await store.find(key))?.owner !== jobId) throw new Error(`the upload of ${key} was aborted`);
 }
 
 async function noteOrDrop(store: ObjectStore, note: string, upload: Upload): Promise<void> {

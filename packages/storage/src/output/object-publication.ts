@@ -120,7 +120,7 @@ export class ObjectPublication {
     if (plan !== undefined && !(await this.#isOwn(manifestName))) await lock.during(() => this.#fill(plan));
     let published = await this.#ownManifest(manifestName);
     if (main !== undefined) published ??= await this.#ownManifest(pendingName);
-    if (published === undefined) throw this.#lost(out, "was replaced while it was published, or taken away");
+    if (published === undefined) throw this.#lost(out, "was replaced while it was published, or removed");
     if (main === undefined)
       await removeManifest(this.#store, below(this.#key, pendingName), jobId).catch(leaveToDiscard);
     this.#afterStep("remove the pending manifest");

@@ -242,7 +242,7 @@ async function* stagedBytes(
   file: WinningFile,
 ): AsyncGenerator<Uint8Array> {
   const found = await store.find(uploadOf(staging.slice(0, -1), file).key);
-  if (found === undefined) throw new Error(`the data that a task has left there for "${file.name}" are gone`);
+  if (found === undefined) throw new Error(`the data that a task staged for "${file.name}" is missing`);
   yield* chunksOf(store, found, isFileList(file) ? mebibyte : partBytesLeast);
 }
 

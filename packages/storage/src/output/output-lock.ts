@@ -99,7 +99,7 @@ export class OutputLock {
       }
       if (seen.polls * pollMs === 2 * renewalMs)
         this.#warn?.(
-          `job ${held.jobId} has the lock of ${this.#site.out}, but is silent; this job takes over if that lasts for a minute`,
+          `job ${held.jobId} holds the lock on ${this.#site.out}, but is not responding; this job takes over if that lasts for a minute`,
         );
       await sleep(pollMs);
     }

@@ -117,8 +117,8 @@ export function targetStats(out: string): Stats | undefined {
     throw outputError(out, error);
   }
   const message =
-    `${out} is a file, and output goes to a folder; ` +
-    `to get a single file, write: fanfold run … --out - > ${out}`;
+    `${out} is a file, but the output must be a folder; to get a single file, write: fanfold run … ` +
+`--out - > ${out}`;
   throw new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: out } });
 }
 

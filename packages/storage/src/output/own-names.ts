@@ -26,6 +26,6 @@ export class OwnNames {
 }
 
 function collision(problem: string): FanfoldError {
-  const message = `wholeFiles(): ${problem}; each row needs a path of its own`;
+  const message = `wholeFiles(): ${problem}; each row needs a unique path`;
   return new FanfoldError("OUTPUT_NAME_INVALID", message, { details: { retry: "never" } });
 }

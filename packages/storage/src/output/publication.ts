@@ -256,6 +256,6 @@ class Publication {
 }
 
 function fail(out: string, force: boolean): never {
-  const message = `the output at ${out} was replaced while it was published${force ? "" : ", or taken away"}`;
+  const message = `the output at ${out} was replaced while it was published${force ? "" : ", or removed"}`;
   throw new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: out } });
 }

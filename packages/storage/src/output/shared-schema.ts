@@ -90,7 +90,7 @@ function sharedSchema(output: string, texts: readonly string[], warn: Warn): Sch
   const { columns } = union;
   for (const { name } of columns.filter(({ type }) => lacksType(type)))
     warn?.(
-      `the column "${name}" of the output "${output}" has no value, and so no type; pandas and DuckDB may refuse to read it with other files: declare it by ${writer.kind}({ fields })`,
+      `the column "${name}" of the output "${output}" has no value, and so no type; pandas and DuckDB may refuse to read it with other files: declare it with ${writer.kind}({ fields })`,
     );
   return { writer, columns };
 }
@@ -193,7 +193,7 @@ export async function compareSchemaNotes(store: ObjectStore, prefix: string, war
       warn?.(
         differing(
           output,
-          `some lack the column "${odd.name}" or its type; declare the columns by ${shared!.writer.kind}({ fields })`,
+          `some lack the column "${odd.name}" or its type; declare the columns with ${shared!.writer.kind}({ fields })`,
         ),
       );
   }

@@ -103,7 +103,7 @@ export class TableChange {
     if (this.#base === undefined) return;
     for await (const file of filesOf(this.#site.files.parts(manifestName))) {
       // Another worker has committed. Going on would replace the job's own files.
-      if (file.jobId === this.#request.jobId) throw new Error("the table has been updated already");
+      if (file.jobId === this.#request.jobId) throw new Error("the table has already been updated");
       yield file;
     }
   }
@@ -144,7 +144,7 @@ export class TableChange {
     }
     if (this.#request.mode === "replace-partitions" && stale !== undefined)
       this.warnings.push(
-        `this run has no rows for the output of ${stale} in ${this.#site.out}, so its earlier rows stay`,
+        `this run has no rows for the output of ${stale} in ${this.#site.out}, so its earlier rows are kept`,
       );
     if (this.#request.mode === "replace-partitions" && flat !== undefined && !hasPartitions)
       this.warnings.push(
@@ -156,7 +156,7 @@ export class TableChange {
     const layouts = this.#layouts.get(tableOf(name));
     if (layouts === undefined || layouts.has(layoutOf(name))) return;
     const { out } = this.#site;
-    const message = `The table in ${out} has ${layoutOf(name)}, such as ${name}, but this job writes ${[...layouts][0]}. Nobody could read both as one table: write the same format and folders, or choose another output.`;
+    const message = `The table in ${out} has ${layoutOf(name)}, such as ${name}, but this job writes ${[...layouts][0]}. They could not be read as one table: write the same format and folders, or choose another output.`;
     throw new FanfoldError("OUTPUT_EXISTS", message, { details: { path: out } });
   }
 
@@ -203,7 +203,7 @@ function tableOf(name: string): string {
 
 function layoutOf(name: string): string {
   const columns = [...folderValues(name).keys()];
-  return `${posix.extname(name)} files ${columns.length === 0 ? "without folders" : `in folders by ${columns.join(", ")}`}`;
+  return `${posix.extname(name)} files ${columns.length === 0 ? "without folders" : `partitioned by ${columns.join(", ")}`}`;
 }
 
 /** Names the folder of a file by its values, because earlier releases spelled times and some characters differently. */

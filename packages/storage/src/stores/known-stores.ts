@@ -30,7 +30,7 @@ export async function outputStoreOf(
 ): Promise<{ readonly store: ObjectStore; readonly key: string }> {
   const { store, key } = await storeOf(location);
   if (isWritable(store)) return { store, key };
-  throw new FanfoldError("USAGE", `${location} cannot be written: its store has no uploads.`);
+  throw new FanfoldError("USAGE", `${location} cannot be written: its store is read-only.`);
 }
 
 function isWritable(store: InputStore | ObjectStore): store is ObjectStore {
@@ -43,7 +43,7 @@ async function ownStore(scheme: string): Promise<StoreDefinition> {
   own.set(modules, loading);
   const found = (await loading).find((definition) => definition.scheme === scheme);
   if (found !== undefined) return found;
-  const message = `No store here has ${scheme}:// paths: ${storesVariable} must name its module wherever data is read or written.`;
+  const message = `No store is registered for ${scheme}:// paths: set ${storesVariable} to its module on every machine that reads or writes the data.`;
   throw new FanfoldError("USAGE", message);
 }
 
@@ -52,7 +52,7 @@ async function loaded(path: string): Promise<StoreDefinition> {
     const module = (await import(pathToFileURL(resolve(path)).href)) as { readonly default: StoreDefinition };
     return defineStore(module.default ?? {});
   } catch (cause) {
-    const message = `${storesVariable}: ${path} is not the module of a store: ${(cause as Error).message}`;
+    const message = `${storesVariable}: ${path} is not a store module: ${(cause as Error).message}`;
     throw new FanfoldError("USAGE", message, { cause });
   }
 }

@@ -38,7 +38,7 @@ export function objectPlaceOf(location: string): ObjectPlace {
   if (/[@:]/.test(bucket))
     throw new FanfoldError(
       "USAGE",
-      `An ${scheme}:// path begins with the bucket alone. Credentials belong in the worker's environment, and the endpoint of S3 in --s3-endpoint.`,
+      `An ${scheme}:// path must begin with the bucket name only. Credentials belong in the worker's environment, and the endpoint of S3 in --s3-endpoint.`,
     );
   if (!/^[A-Za-z0-9][\w.-]+$/.test(bucket))
     throw new FanfoldError("USAGE", `${location} does not name a bucket; write ${scheme}://bucket/path.`);
@@ -65,7 +65,7 @@ export function resolveLocation(location: string): string {
   const [scheme = ""] = location.split(":");
   if (["s3", "hdfs", "webhdfs"].includes(scheme) || env[storesVariable])
     return objectLocation(objectPlaceOf(location));
-  const message = `Fanfold reads and writes files and s3://, hdfs:// and webhdfs:// paths, not ${scheme}://. ${storesVariable} names modules of other stores.`;
+  const message = `Fanfold reads and writes files and s3://, hdfs:// and webhdfs:// paths, not ${scheme}://. To add other stores, list their modules in ${storesVariable}.`;
   throw new FanfoldError("USAGE", message);
 }
 

@@ -149,7 +149,7 @@ async function roleOfAws(region: string): Promise<Credentials | undefined> {
       ...(expiration === undefined ? {} : { expiresMs: expiration.getTime() }),
     };
   } catch (error) {
-    const message = `AWS gives this machine no credentials for S3 (${(error as Error).message}).`;
+    const message = `The AWS SDK found no credentials for S3 on this machine (${(error as Error).message}).`;
     throw new FanfoldError("USAGE", message, { cause: error });
   }
 }

@@ -45,7 +45,7 @@ function open({ protocol, hostname, port }: URL, request: Request, agent: HttpAg
     agent,
   });
   return sent.setTimeout(silenceMaxMs, () =>
-    sent.destroy(new Error(`no byte came in ${silenceMaxMs / 1000} seconds`)),
+    sent.destroy(new Error(`no data was received for ${silenceMaxMs / 1000} seconds`)),
   );
 }
 

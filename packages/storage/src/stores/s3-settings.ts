@@ -83,7 +83,7 @@ function headersIn(text: string): Readonly<Record<string, string>> {
       const [, name, value] = /^\s*([\w-]+)=([ -~]+)$/.exec(pair) ?? [];
       if (name !== undefined) return [name.toLowerCase(), value!.trim()];
       const message =
-        "FANFOLD_S3_HEADERS must be name=value pairs with commas between them, such as x-amz-request-payer=requester.";
+        "FANFOLD_S3_HEADERS must be comma-separated name=value pairs, such as x-amz-request-payer=requester.";
       throw new FanfoldError("USAGE", message);
     }),
   );

@@ -118,7 +118,7 @@ export class S3Store implements ObjectStore {
     });
     const id = textOf(body.toString(), "UploadId");
     if (id !== undefined) return { key, id };
-    throw new FanfoldError("INTERNAL", "S3 began an upload without naming it.");
+    throw new FanfoldError("INTERNAL", "S3 started an upload without returning its id.");
   }
 
   async uploadPart({ key, id }: Upload, number: number, bytes: Buffer): Promise<UploadedPart> {

@@ -12,7 +12,7 @@ export function objectInputError(location: string, error: unknown): FanfoldError
 
 /** Like `objectInputError`, for an object that is known to have existed. */
 export function listedObjectError(location: string, error: unknown): FanfoldError {
-  if (isReplaced(error)) return inputChanged(location, "another object has taken its place");
+  if (isReplaced(error)) return inputChanged(location, "it was replaced by another object");
   return isMissing(error) ? inputChanged(location, "it was removed") : objectInputError(location, error);
 }
 
@@ -41,7 +41,7 @@ function reasonOf(error: unknown): string {
   if (!(error instanceof S3Error)) return (error as Error).message;
   const { status, code, endpoint, message } = error;
   if (isUntrusted(code))
-    return `the certificate of ${endpoint} is not trusted (${message}); AWS_CA_BUNDLE names the authorities to trust`;
+    return `the certificate of ${endpoint} is not trusted (${message}); set AWS_CA_BUNDLE to the certificate authorities to trust`;
   if (status === 0) return `S3 cannot be reached at ${endpoint} (${message}); is --s3-endpoint right?`;
   const known = reasons[code];
   // The service names the missing right, such as one for a KMS key.
@@ -61,5 +61,5 @@ const reasons: Readonly<Record<string, string>> = {
   SignatureDoesNotMatch: "the workers' secret key is wrong",
   ExpiredToken: "the workers' credentials have expired",
   RequestTimeTooSkewed: "the clock of this machine is wrong",
-  SlowDown: "the service has asked to slow down for too long; try again later, or with fewer workers",
+  SlowDown: "the service has throttled requests for too long; try again later, or with fewer workers",
 };

@@ -31,12 +31,12 @@ export function advertisedUrl(
 export function checkAdvertised(advertise: string, port: number | undefined): void {
   if (isIPv6(advertise) && advertise.endsWith(`:${port}`)) {
     const host = advertise.slice(0, advertise.lastIndexOf(":"));
-    const choices = `${host} alone, or [${host}]:${port}; if the address itself ends so, [${advertise}]`;
-    throw new FanfoldError("USAGE", `${advertise} may end in a port or not. Advertise ${choices}.`);
+    const choices = `${host} alone, or [${host}]:${port}; if the ending is part of the address, [${advertise}]`;
+    throw new FanfoldError("USAGE", `It is unclear whether ${advertise} ends in a port. Advertise ${choices}.`);
   }
   const isAddress = /^(\[[^\]]+\]|[^:/?#@\s]+)(:\d+)?$/.test(advertise) && URL.canParse(`ws://${advertise}`);
   if (isIPv6(advertise) || isAddress) return;
-  const message = `${advertise} is no address to advertise: a host, or host:port, such as w1.example:7200.`;
+  const message = `${advertise} is not a valid address to advertise: use a host or host:port, such as w1.example:7200.`;
   throw new FanfoldError("USAGE", message);
 }
 

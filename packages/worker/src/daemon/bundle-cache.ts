@@ -43,7 +43,7 @@ export class BundleCache {
   /** Takes a bundle in; one that does not have the digest it was asked for by is refused. */
   store(digest: string, code: Uint8Array): void {
     if (createHash("sha256").update(code).digest("hex") !== digest) {
-      this.refuse(digest, "came damaged");
+      this.refuse(digest, "was damaged in transit");
       return;
     }
     const path = this.#pathOf(digest);

@@ -134,7 +134,7 @@ export class CoordinatorLink {
     this.#search.stop();
     this.#wake?.();
     this.#visit?.giveUp.abort();
-    this.#link?.close("the worker is going");
+    this.#link?.close("the worker is shutting down");
   }
 
   async #dialUntilClosed(): Promise<void> {
@@ -181,7 +181,7 @@ export class CoordinatorLink {
           },
         )
         .then(
-          (link) => (isCurrent() && !this.#isClosed ? this.#greet(link) : link.close("the worker is going")),
+          (link) => (isCurrent() && !this.#isClosed ? this.#greet(link) : link.close("the worker is shutting down")),
           (error: unknown) => (isCurrent() ? this.#failed(visit, FanfoldError.from(error)) : undefined),
         );
     });
@@ -230,7 +230,7 @@ export class CoordinatorLink {
     const best = Math.max(this.#isWelcome ? this.#epoch : 0, this.#visit?.epoch ?? 0, this.#next?.epoch ?? 0);
     if (epoch <= best || (this.#isWelcome && !isRelated)) return;
     this.#next = { url, epoch };
-    this.#leave(`the coordinator at ${url} leads now`);
+    this.#leave(`the coordinator at ${url} is now the leader`);
     this.#wake?.();
   }
 
@@ -276,7 +276,7 @@ export class CoordinatorLink {
       const isSuccessor = isRolledBack || isRelated;
       const what = isSuccessor
         ? "the cluster was restored to an earlier state"
-        : "the coordinator is of another cluster now";
+        : "the coordinator now belongs to a different cluster";
       this.#log.warn({ before, clusterId }, `${what}: starting afresh`);
       this.#epoch = 0;
       this.#forgetting = this.#handlers.onOtherCluster(isSuccessor);
@@ -304,8 +304,8 @@ export class CoordinatorLink {
    */
   #isOfPresentTerm(epoch: number): boolean {
     if (epoch >= this.#epoch) return true;
-    this.#log.warn({ epoch, present: this.#epoch }, "refused an order of a leader that has been replaced");
-    this.#link?.close(`a leader of epoch ${this.#epoch} has been here since`);
+    this.#log.warn({ epoch, present: this.#epoch }, "ignored a command from a leader that has been replaced");
+    this.#link?.close(`a newer leader with epoch ${this.#epoch} has connected`);
     return false;
   }
 
@@ -318,7 +318,7 @@ export class CoordinatorLink {
 
   #tellLost(url: string, reason: string, wasWelcome: boolean): void {
     if (wasWelcome) this.#log.warn({ url }, `lost the coordinator: ${reason}`);
-    else this.#tellOnce("info", url, `this coordinator does not take workers: ${reason}`);
+    else this.#tellOnce("info", url, `this coordinator does not accept workers: ${reason}`);
   }
 
   /** Logs why a coordinator does not lead, once until the reason changes or there is a leader again. */

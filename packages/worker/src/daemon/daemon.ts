@@ -145,7 +145,7 @@ export class WorkerDaemon {
         onOrder: (order) => this.#obey(order),
         onSignal: (signal) => this.#snapshot.signal(signal),
         onLost: (reason) => this.#snapshot.coordinatorLost(reason),
-        onLeaseLost: () => this.#stopAll("the lease ran out"),
+        onLeaseLost: () => this.#stopAll("the lease expired"),
       },
       this.#log,
     );
@@ -188,7 +188,7 @@ export class WorkerDaemon {
    */
   drain(timeoutMs: number = drainTimeoutMsDefault): Promise<void> {
     const drained = this.#drain.begin(this.#surroundings.clock, timeoutMs, () =>
-      this.#log.warn({ attempts: this.#live.size }, "the time to drain is over"),
+      this.#log.warn({ attempts: this.#live.size }, "the drain timeout expired"),
     );
     this.#link.send({ type: "draining" });
     this.#checkDrained();
@@ -486,7 +486,7 @@ export class WorkerDaemon {
     const outs = new Map([...this.#live.values()].map(({ assignment: a }) => [a.attempt.jobId, a.out]));
     this.#unsettled.clear();
     this.#lines.forget();
-    this.#stopAll("their cluster is no more");
+    this.#stopAll("their cluster no longer exists");
     const jobIds = [...new Set([...this.#folders.heldJobs(), ...outs.keys()])];
     return Promise.all(jobIds.map((id) => this.discardJob(id, isSuccessor ? null : (outs.get(id) ?? null))));
   }

@@ -68,7 +68,7 @@ export class JobWork {
         track(`checkStorage ${order.jobId}`, outputs.checkStorage(order));
         return;
       case "leaveOut": {
-        const message = `worker ${prober.workerId} is left out of this job: it ${order.reason}`;
+        const message = `worker ${prober.workerId} is excluded from this job: it ${order.reason}`;
         log.warn({ job: order.jobId }, message);
         lines.addJobWarning(order.jobId, "planning", message);
         return;

@@ -74,6 +74,6 @@ class SplitList {
 }
 
 function listTooLong(fitting: number): FanfoldError {
-  const message = `the list of the input's files is over ${listBytesMax / 2 ** 20} MiB after ${fitting} splits: read fewer files per job (inFolders has the option only), or set a larger split size`;
+  const message = `the list of the input's files is over ${listBytesMax / 2 ** 20} MiB after ${fitting} splits: read fewer files per job (for example with the "only" option of inFolders), or set a larger split size`;
   return new FanfoldError("LIMIT_EXCEEDED", message);
 }

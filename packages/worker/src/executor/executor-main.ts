@@ -135,7 +135,7 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
     {
       onMessage: (message) => executor?.take(message),
       onClose: (reason) => {
-        console.error(`The link to the worker was closed: ${reason}`);
+        console.error(`The connection to the worker was closed: ${reason}`);
         process.exit(1);
       },
     },

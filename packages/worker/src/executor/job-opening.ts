@@ -54,7 +54,7 @@ export class JobOpenings {
         params: Buffer.from(code.params as Uint8Array).toString("base64"),
         splitBytes,
       };
-      const what = `the beginning of ${code.jobName}`;
+      const what = `the start of ${code.jobName}`;
       const options = { ...this.#options, what, stopped: stopped.signal };
       const answer = await inUserProcess<OpeningAnswer>(opening, options);
       if (answer.error !== undefined) throw FanfoldError.fromReport(answer.error);

@@ -43,7 +43,7 @@ export async function loadDefinition(bundlePath: string, jobFile: string): Promi
   locatedBundles.set(bundlePath, located);
   const definition = defaultExportOf(module);
   if (definition === undefined) {
-    const message = `${jobFile} has no default export. A job file ends in: export default defineJob({ … }).`;
+    const message = `${jobFile} has no default export. A job file must end with: export default defineJob({ … }).`;
     throw new FanfoldError("JOB_NO_DEFAULT_EXPORT", message);
   }
   return isPipeline(definition) ? checkPipeline(definition) : checkJob(definition as AnyJob);
@@ -53,7 +53,7 @@ export async function loadDefinition(bundlePath: string, jobFile: string): Promi
 export async function loadJob(bundlePath: string, jobFile: string): Promise<AnyJob> {
   const definition = await loadDefinition(bundlePath, jobFile);
   if (!isPipeline(definition)) return definition;
-  throw new FanfoldError("USAGE", `${jobFile} is a pipeline, and this works on jobs of defineJob() alone.`);
+  throw new FanfoldError("USAGE", `${jobFile} is a pipeline, and this works only for jobs made with defineJob().`);
 }
 
 /** The module's `default` export. Compilers that write CommonJS make it a field of what the module exports. */
@@ -79,7 +79,7 @@ export async function resolveParams({ params }: Pick<AnyJob, "params">, given: u
   const result = await params["~standard"].validate(given);
   if (result.issues === undefined) return result.value;
   const lines = result.issues.map((issue) => `  ${pathText(issue)}${issue.message}`);
-  throw new FanfoldError("PARAMS_INVALID", `The parameters do not fit the job:\n${lines.join("\n")}`);
+  throw new FanfoldError("PARAMS_INVALID", `The parameters do not match the job's schema:\n${lines.join("\n")}`);
 }
 
 function pathText(issue: SchemaIssue): string {

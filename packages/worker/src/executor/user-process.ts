@@ -43,7 +43,7 @@ export function inUserProcess<A extends UserAnswer>(
 ): Promise<A | UserAnswer> {
   return new Promise((resolve) => {
     if (stopped.aborted) {
-      resolve({ error: { code: "JOB_CANCELLED", message: `${what} was not begun` } });
+      resolve({ error: { code: "JOB_CANCELLED", message: `${what} was not started` } });
       return;
     }
     const child: ChildProcess = spawn(process.execPath, [executorMain], {
@@ -60,7 +60,7 @@ export function inUserProcess<A extends UserAnswer>(
     });
     stopped.addEventListener("abort", () => child.kill("SIGKILL"), { once: true });
     const failed = (how: string): UserAnswer => {
-      const last = printed === "" ? "" : `\nIts last words on standard error:\n${printed}`;
+      const last = printed === "" ? "" : `\nIts last output on standard error:\n${printed}`;
       return { error: { code: "EXECUTOR_EXITED", message: `${what}: its process ${how}.${last}` } };
     };
     child.on("message", (message) => {
@@ -85,7 +85,7 @@ export function inUserProcess<A extends UserAnswer>(
       lines.end();
       if (answer !== undefined) resolve(answer);
       else if (hasTimedOut) resolve(failed(`took over ${userProcessMs / 60_000} minutes`));
-      else resolve(failed(signal === null ? `exited with code ${code}` : `was ended by ${signal}`));
+      else resolve(failed(signal === null ? `exited with code ${code}` : `was killed by ${signal}`));
     });
     child.stdin?.write(`${JSON.stringify(order)}\n`);
   });

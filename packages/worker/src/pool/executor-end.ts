@@ -32,11 +32,11 @@ export function executorEndReport({ kind, attempt }: TaskAssignment, end: Execut
   if (silentMs !== undefined) {
     const seconds = Math.round(silentMs / 100) / 10;
     const message =
-      `${what} (attempt ${attempt.attempt}) showed no progress for ${seconds} s${where}; ` +
-      "its executor was killed. Code that works longer on one record can log a line now and then";
+      `${what} (attempt ${attempt.attempt}) showed no progress for ${seconds} s${where}; its executor ` +
+"was killed. Code that needs longer for one record can log a line periodically to show progress";
     return { code: "TASK_STALLED", message, ...more };
   }
-  const tail = printed === "" ? "" : `\nIts last words on standard error:\n${printed}`;
+  const tail = printed === "" ? "" : `\nIts last output on standard error:\n${printed}`;
   const message = `The executor process ${how} while it ran ${what} (attempt ${attempt.attempt})${where}.${tail}`;
   return { code: "EXECUTOR_EXITED", message, ...more };
 }

@@ -137,7 +137,7 @@ class ExecutorProcess {
         : setInterval(() => {
             const bytes = rssOf(child.pid ?? 0);
             if (bytes <= bytesMax + ownBytes) return;
-            wasTooLarge = `was ended since it took ${Math.round(bytes / 2 ** 20)} MB of memory, more than its limit of ${heapLimitOf(bytesMax)} MB`;
+            wasTooLarge = `was killed because it used ${Math.round(bytes / 2 ** 20)} MB of memory, more than its limit of ${heapLimitOf(bytesMax)} MB`;
             this.kill();
           }, memoryCheckMs);
     watch?.unref();
@@ -188,6 +188,6 @@ class ExecutorProcess {
 
 /** Whoever is killed cannot say by whom. */
 function endedBy(signal: NodeJS.Signals): string {
-  const why = signal === "SIGKILL" ? " (as the system does when memory runs out)" : "";
-  return `was ended by ${signal}${why}`;
+  const why = signal === "SIGKILL" ? " (possibly by the system's out-of-memory killer)" : "";
+  return `was killed by ${signal}${why}`;
 }

@@ -118,7 +118,7 @@ export class IncomingReplica {
   take(data: Uint8Array): ShuffleReply | undefined {
     if (this.#file === undefined) return undefined;
     this.#missing -= data.length;
-    if (this.#missing < 0) throw new FanfoldError("SEGMENT_CORRUPT", "A copy came longer than announced.");
+    if (this.#missing < 0) throw new FanfoldError("SEGMENT_CORRUPT", "A replica was longer than announced.");
     for (let written = 0; written < data.length; ) written += writeSync(this.#file, data, written);
     return this.stored();
   }

@@ -144,7 +144,7 @@ export class SegmentReplicator {
           .then((opened) => {
             link = opened;
             silence.watch({
-              onSilent: () => settle(() => reject(new FanfoldError("CONNECTION_LOST", "it takes nothing"))),
+              onSilent: () => settle(() => reject(new FanfoldError("CONNECTION_LOST", "it accepts no data"))),
             });
             for (const reply of queued) take(reply, opened);
           })
@@ -170,7 +170,7 @@ async function sendFile(
   for (let position = 0; position < bytes && link.isOpen; ) {
     const data = Buffer.allocUnsafe(Math.min(chunkBytesMax, bytes - position));
     const read = readSync(file, data, 0, data.length, position);
-    if (read === 0) throw new FanfoldError("SEGMENT_CORRUPT", "The segment has been cut short.");
+    if (read === 0) throw new FanfoldError("SEGMENT_CORRUPT", "The segment is truncated.");
     const part = { type: "part", data: data.subarray(0, read) } as const;
     if (link.isOpen) copy.sent(part);
     link.send(part);

@@ -196,7 +196,7 @@ async function fetchFrom(
   target: Omit<ReceptionTarget, "file">,
 ): Promise<ErrorReport | undefined> {
   if (holder?.shuffleUrl === undefined) {
-    return { code: "SEGMENT_UNAVAILABLE", message: "the worker that holds it is away" };
+    return { code: "SEGMENT_UNAVAILABLE", message: "the worker that holds it is disconnected" };
   }
   const file = openSync(target.path, "w");
   try {
@@ -349,7 +349,7 @@ class SegmentReceiver {
     this.#position += data.length;
     this.#expected -= data.length;
     if (this.#expected < 0)
-      throw new FanfoldError("SEGMENT_CORRUPT", "A segment came longer than announced.");
+      throw new FanfoldError("SEGMENT_CORRUPT", "A segment was longer than announced.");
     if (this.#expected === 0) this.#complete(this.#position);
   }
 

@@ -53,7 +53,7 @@ export function createShuffleRoute(
             accepted.heard(request);
             if (request.type === "snapshotSignal") return;
             if (!isWithin(job, request)) {
-              link.close(`UNAUTHORIZED: the token is for segments of job ${job ?? ""} alone`);
+              link.close(`UNAUTHORIZED: the token is valid only for segments of job ${job ?? ""}`);
               return;
             }
             if (request.type === "store") {
@@ -162,7 +162,7 @@ async function sendSegment(
     for (let position = range.start; position < range.end && link.isOpen; ) {
       const data = Buffer.allocUnsafe(Math.min(chunkBytesMax, range.end - position));
       const read = readSync(file, data, 0, data.length, position);
-      if (read === 0) throw new FanfoldError("SEGMENT_CORRUPT", `${path} has been cut short.`);
+      if (read === 0) throw new FanfoldError("SEGMENT_CORRUPT", `${path} is truncated.`);
       link.send({ type: "chunk", data: data.subarray(0, read) });
       position += read;
       await link.drained(unsentBytesMax);

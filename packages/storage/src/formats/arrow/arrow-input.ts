@@ -84,7 +84,7 @@ async function openFile(file: InputFile): Promise<ArrowInput> {
   const tailAt = Math.max(0, fileBytes - fileTailBytes);
   const footerBytes = footerBytesOf(await bytesAt(file, tailAt, fileTailBytes));
   if (footerBytes === undefined || footerBytes > tailAt)
-    throw new Error("it has no footer, so it may be cut off");
+    throw new Error("it has no footer, so it may be truncated");
   const { schema, dictionaries, batches } = footerOf(await bytesAt(file, tailAt - footerBytes, footerBytes));
   const endOf = (block: Block): number => block.start + block.headBytes + block.bodyBytes;
   if ([...dictionaries, ...batches].some((block) => endOf(block) > tailAt))
@@ -131,7 +131,7 @@ async function* streamMessages(
   const rest = Buffer.allocUnsafe(64 * 1024);
   while ((await bytes.read(rest, 0, rest.length)) > 0) {
     if (!isFile)
-      throw new Error("it goes on behind the end of its stream; give joined streams as separate files");
+      throw new Error("it has data after the end of its stream; pass concatenated streams as separate files");
   }
 }
 
@@ -144,7 +144,7 @@ async function nextMessage(bytes: ByteReader, path: string): Promise<Message | "
   const known = await extended(start.subarray(0, 4), prefix - 4, bytes);
   const { metadata } = prefixOf(known);
   if (metadata === 0) return "end marker";
-  if (metadata > metadataBytesMax) throw new Error("a message has an impossible length");
+  if (metadata > metadataBytesMax) throw new Error("a message has an invalid length");
   const head = await extended(known, metadata, bytes);
   const header = headerOf(head);
   if (head.length + header.bodyBytes > messageBytesMax)
@@ -170,5 +170,5 @@ async function fill(bytes: ByteReader, target: Buffer): Promise<number> {
 }
 
 function cutOff(): Error {
-  return new Error("it is cut off");
+  return new Error("it is truncated");
 }

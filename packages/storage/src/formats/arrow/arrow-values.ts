@@ -73,7 +73,7 @@ function conversionOf(encoded: DataType, Type: TypeIds, asText: boolean): Conver
     case Type.Int:
       return type.bitWidth === 64 ? numberIfHeld : undefined;
     case Type.Decimal:
-      if (Math.abs(type.scale) > scaleMax) throw new Error("a decimal has an impossible scale");
+      if (Math.abs(type.scale) > scaleMax) throw new Error("a decimal has an invalid scale");
       return (raw) => decimalText(BigInt(raw as number | bigint), type.scale);
     case Type.Date:
       return asText

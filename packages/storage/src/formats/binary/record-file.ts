@@ -108,7 +108,7 @@ export function* readRecords(
 
 function* pairsOf(reader: RecordFileReader): Generator<readonly [unknown, unknown], void, undefined> {
   if (!reader.take(magic.length).equals(magic))
-    throw reader.corrupt("it does not start as a records file does");
+    throw reader.corrupt("it does not have the header of a records file");
   let records = 0;
   while (true) {
     const first = reader.take(4).readUInt32LE();

@@ -66,7 +66,7 @@ export function cellValue(
   if (value !== undefined) return value;
   if (field.type === "number" && !isHeldByDouble(plainNumber(content, options.decimal))) {
     throw problem(
-      `${shown(text, field)}, which a number cannot hold: declare it as "bigint" or "string", or say csv({ longNumbers: "round" })`,
+      `${shown(text, field)}, which a number cannot hold: declare it as "bigint" or "string", or use csv({ longNumbers: "round" })`,
     );
   }
   throw problem(`${shown(text, field)}, not ${typeNamed(field)}${advice(content, field, options)}`);
@@ -140,7 +140,7 @@ function missingAdvice(text: string, { type, isOptional }: FieldSpec): string | 
   if (text === "") return `; if values may be missing, declare it as "${type}?"`;
   if (nullText.test(text)) {
     const optional = isOptional ? "" : ` and declare it as "${type}?"`;
-    return `; if that stands for a missing value, say csv({ nulls: [${JSON.stringify(text)}] })${optional}`;
+    return `; if that stands for a missing value, use csv({ nulls: [${JSON.stringify(text)}] })${optional}`;
   }
   return undefined;
 }
@@ -153,16 +153,16 @@ function advice(text: string, field: FieldSpec, { decimal, isDecimalFound }: Cel
   const currency = type === "boolean" ? undefined : currencyIn(text);
   if (currency !== undefined) {
     const point = /,\d\d?(?!\d)/.test(text) ? "," : (decimal ?? ".");
-    return `; if it is an amount of money, say csv({ currency: ${JSON.stringify(currency)}, decimal: "${point}" }), or declare it as "string"`;
+    return `; if it is an amount of money, use csv({ currency: ${JSON.stringify(currency)}, decimal: "${point}" }), or declare it as "string"`;
   }
   const isOpen = decimal === undefined || isDecimalFound === true;
   const isNumber = type !== "boolean" && isOpen && /^[+-]?\d[\d.,'\u2019 \u00a0\u2009\u202f]*$/.test(text);
   return isNumber
-    ? '; say which sign is before the decimals: csv({ decimal: "," }) or csv({ decimal: "." })'
+    ? "; specify the decimal separator: csv({ decimal: \",\" }) or csv({ decimal: \".\" })"
     : "";
 }
 
 export function typeNamed({ type }: Pick<FieldSpec, "type">): string {
-  if (type === "int32") return "a whole number of 32 bits";
+  if (type === "int32") return "a 32-bit integer";
   return type === "bigint" ? "a whole number" : `a ${type}`;
 }

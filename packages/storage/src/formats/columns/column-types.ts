@@ -63,7 +63,7 @@ export function commonType(a: ColumnType, b: ColumnType, name: string): ColumnTy
   if ([a, b].every(({ kind }) => kind === "number" || kind === "float32")) return { kind: "number" };
   // A column of 64-bit integers is read as both. A fraction among them is refused when it is stored.
   if ([a, b].every(({ kind }) => kind === "number" || kind === "bigint")) return { kind: "bigint" };
-  throw unfit(name, `holds values of the types ${a.kind} and ${b.kind}`);
+  throw unfit(name, `holds values of types ${a.kind} and ${b.kind}`);
 }
 
 /** Whether the type, or a part of it, is not known for lack of values. */
@@ -92,7 +92,7 @@ export function namingFormat(error: unknown, format: string): unknown {
   if (!(error instanceof UnfitValue)) return error;
   const advice = error.hasAdvice
     ? ""
-    : `; declare its type by ${format}({ fields }), and write values of that type`;
+    : `; declare its type with ${format}({ fields }), and write values of that type`;
   return new FanfoldError("VALUE_UNSUPPORTED", `${format}(): ${error.message}${advice}`);
 }
 
@@ -115,7 +115,7 @@ export function checkDeclared(value: unknown, column: ColumnSpec, format: string
 
 export function checkPresent(value: unknown, { name, isOptional }: Omit<ColumnSpec, "type">): void {
   if (!isOptional && (value === null || value === undefined))
-    throw unfit(name, 'lacks a value, without a "?" in its type');
+    throw unfit(name, "has a missing value, but its type has no \"?\"");
 }
 
 /** The value as the file holds it. @throws `UnfitValue` where it is of another type. */
@@ -127,16 +127,16 @@ export function storedValue(value: unknown, type: ColumnType, name: string): unk
   } else if (type.kind === "object") {
     if (isFields(value)) return storedFields(value, type.fields, name);
   } else if (type.kind === "nothing") {
-    throw unfit(name, "was missing in all first rows, and has a value later");
+    throw unfit(name, "was missing in all of the first rows, but has a value later");
   } else {
     const stored = scalars[type.kind](value);
     if (stored !== undefined) return stored;
   }
   if (type.kind === "date" && isDate(value)) {
-    const problem = `is of the type date, and ${value.toISOString()} has a time of day; write midnight in UTC, or declare it as "timestamp"`;
+    const problem = `is of type date, and ${value.toISOString()} has a time of day; write midnight in UTC, or declare it as "timestamp"`;
     throw new UnfitValue(name, problem, true);
   }
-  throw unfit(name, `is of the type ${type.kind}, and cannot hold ${described(value)}`);
+  throw unfit(name, `is of type ${type.kind}, and cannot hold ${described(value)}`);
 }
 
 function storedFields(value: object, fields: ReadonlyMap<string, ColumnType>, name: string): object {

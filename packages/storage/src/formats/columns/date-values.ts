@@ -25,10 +25,10 @@ export function dateAdvice(text: string, field: FieldSpec, format: string): stri
   if (time !== undefined) return 'it is not midnight in UTC: declare it as "timestamp"';
   const options = patternsFitting(text).map((found) => `${format}({ dateFormat: "${found}" })`);
   const problem =
-    pattern === undefined ? "it is not in ISO 8601, such as 2026-12-21" : `it does not fit ${pattern}`;
+    pattern === undefined ? "it is not in ISO 8601, such as 2026-12-21" : `it does not match ${pattern}`;
   if (options.length === 0)
-    return pattern === undefined ? `${problem}; give its pattern as ${format}({ dateFormat })` : problem;
-  return `${problem}; say ${options.join(" if the day comes first, or ")}${options.length > 1 ? " if the month does" : ""}`;
+    return pattern === undefined ? `${problem}; specify its pattern with ${format}({ dateFormat })` : problem;
+  return `${problem}; use ${options.join(" if the day comes first, or ")}${options.length > 1 ? " if the month does" : ""}`;
 }
 
 /** Common spellings. Within each group, the day comes first, then the month does. */

@@ -126,7 +126,7 @@ function checkInstance(value: object): void {
   if (prototype === null || isPlainPrototype(prototype) || Array.isArray(value)) return;
   if (typeof (value as { readonly then?: unknown }).then === "function") {
     const message =
-      "a promise cannot be written: it is the result of an async function that nothing has awaited";
+      "a promise cannot be written: await the result of the async function first";
     throw new FanfoldError("VALUE_UNSUPPORTED", message);
   }
   if (value instanceof Map || value instanceof Set || ArrayBuffer.isView(value)) return;

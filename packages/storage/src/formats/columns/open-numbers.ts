@@ -16,5 +16,5 @@ export function isThousands(text: string, { type }: FieldSpec): boolean {
 /** What to do about a number such as `1.234`. */
 export function openNumber(text: string): string {
   const [decimal, whole] = [text.trim(), text.trim().replace(".", "")];
-  return `${JSON.stringify(text)} may be ${decimal} or ${whole}: say csv({ decimal: "." }) if the point is before decimals, or csv({ decimal: "," }) if it sets thousands apart`;
+  return `${JSON.stringify(text)} may be ${decimal} or ${whole}: use csv({ decimal: "." }) if the point is the decimal separator, or csv({ decimal: "," }) if it separates thousands`;
 }

@@ -16,7 +16,7 @@ export function valueCells(columns: readonly string[], value: unknown, areColumn
   if (!isFields(value)) return fitted(columns, partsOf(value));
   const unknown = areColumnsFound ? Object.keys(value).find((name) => !columns.includes(name)) : undefined;
   if (unknown !== undefined) {
-    const message = `the field "${unknown}" has no column: the first value set the columns ${columns.join(", ")}; name them by csv({ columns })`;
+    const message = `the field "${unknown}" has no column: the first value set the columns ${columns.join(", ")}; name them with csv({ columns })`;
     throw new FanfoldError("VALUE_UNSUPPORTED", message);
   }
   return columns.map((column) => (Object.hasOwn(value, column) ? value[column] : undefined));

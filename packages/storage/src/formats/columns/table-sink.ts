@@ -194,7 +194,7 @@ export class TableSink implements RecordSink {
 }
 
 function warnOfNulls(spec: TableSpec, name: string): void {
-  const message = `the column "${name}" has no value in a file, and so no type; pandas and DuckDB may refuse to read it with other files: declare it by ${spec.kind}({ fields })`;
+  const message = `the column "${name}" has no value in a file, and so no type; pandas and DuckDB may refuse to read it with other files: declare it with ${spec.kind}({ fields })`;
   if (!spec.notesSchema) warnOnce(spec, `nulls ${name}`, message);
 }
 
@@ -212,7 +212,7 @@ function keptValue(value: unknown, column: Column): unknown {
   if (elements !== undefined && value !== null && value !== undefined) {
     if (!isList(value)) throw unfit(name, "is a list, and takes only arrays");
     if (!elements.areOptional && (value.includes(null) || value.includes(undefined)))
-      throw unfit(name, 'lacks an element, without a "?" before the "[]" in its type');
+      throw unfit(name, "has a missing element, but its type has no \"?\" before the \"[]\"");
   }
   if (type !== undefined) return storedValue(value, type, name);
   if (typeof value !== "object" || value === null) {

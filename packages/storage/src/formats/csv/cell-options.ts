@@ -61,5 +61,5 @@ function decimalOptionsOf(
 
 function readWithPoint(text: string): string {
   const [decimal, whole] = [text.trim(), text.trim().replace(".", "")];
-  return `${JSON.stringify(text)} is read as ${decimal}; if it is ${whole}, say csv({ decimal: "," }), and else csv({ decimal: "." })`;
+  return `${JSON.stringify(text)} is read as ${decimal}; if it is ${whole}, use csv({ decimal: "," }), otherwise csv({ decimal: "." })`;
 }

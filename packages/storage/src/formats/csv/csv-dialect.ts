@@ -102,7 +102,7 @@ function hiddenTable(
     const index = shortTableAt(rows);
     if (index === undefined) continue;
     const above = countOf("\n", sample.text.slice(0, starts[index]));
-    return `it is read as one column, but a table seems to begin in line ${above + 1}; if so, say csv({ skip: ${above} })`;
+    return `it is read as one column, but a table seems to begin in line ${above + 1}; if so, use csv({ skip: ${above} })`;
   }
   return undefined;
 }
@@ -242,12 +242,12 @@ function hasHeader(sample: CsvSample, style: CsvStyle): boolean {
 
 function otherSeparator(found: string, told: string): string {
   const [right, wrong] = [JSON.stringify(found), JSON.stringify(told)];
-  return `${right} is between the cells, not ${wrong}: say csv({ delimiter: ${right} }), or leave the delimiter out`;
+  return `${right} is the delimiter, not ${wrong}: use csv({ delimiter: ${right} }), or omit the delimiter`;
 }
 
 function openDelimiter(taken: string, rival: string): string {
   const [one, other] = [JSON.stringify(taken), JSON.stringify(rival)];
-  return `${one} is taken for what is between the cells, but ${other} cuts all rows as well; say csv({ delimiter: ${one} }) or csv({ delimiter: ${other} })`;
+  return `${one} is used as the delimiter, but ${other} also splits all rows evenly; use csv({ delimiter: ${one} }) or csv({ delimiter: ${other} })`;
 }
 
 function withColumns(
@@ -265,7 +265,7 @@ function withColumns(
   const dialect = { style, fills, ...table };
   if (unused !== undefined && spec.skip === undefined) {
     const shown = JSON.stringify(unused);
-    const doubt = `it is read as one column, though rows have ${shown} in them; if that is between the cells, say csv({ delimiter: ${shown} }), with skip for a title; ${oneColumn(text)}`;
+    const doubt = `it is read as one column, although rows contain ${shown}; if that is the delimiter, use csv({ delimiter: ${shown} }), with skip for a title; ${oneColumn(text)}`;
     return { ...dialect, doubt };
   }
   return rival === undefined ? dialect : { ...dialect, doubt: openDelimiter(style.delimiter, rival) };
@@ -318,10 +318,10 @@ function withHeader(
     if (comment !== undefined)
       throw problem(
         0,
-        `lines that begin with ${comment} seem to be comments; say csv({ comment: "${comment}" })`,
+        `lines that begin with ${comment} seem to be comments; use csv({ comment: "${comment}" })`,
       );
     const first = rows[0]!.length > 1 ? "if it is the first line, csv({ skip: 0 })" : oneColumn(text);
-    const reason = `is line ${headerLine} the header? Then say csv({ skip: ${headerLine - 1} }); ${first}`;
+    const reason = `is line ${headerLine} the header? Then use csv({ skip: ${headerLine - 1} }); ${first}`;
     throw problem(0, reason);
   }
   const header = rows[index] ?? [];
@@ -348,7 +348,7 @@ function withHeader(
 }
 
 function otherHeader(taken: number, rival: number): string {
-  return `line ${taken} is read as the header, but it may be line ${rival}; say csv({ skip: ${taken - 1} }) or csv({ skip: ${rival - 1} })`;
+  return `line ${taken} is read as the header, but it may be line ${rival}; use csv({ skip: ${taken - 1} }) or csv({ skip: ${rival - 1} })`;
 }
 
 const headerAdvice =
@@ -383,7 +383,7 @@ const separatorNames: Readonly<Record<string, string>> = { "\t": "tabs", " ": "b
 export function descriptionOf({ style, columns, fills, headerLine, doubt }: CsvDialect): string {
   const { delimiter, quote, hasBackslashes, comment, hasBlanks } = style;
   const parts = [
-    `${separatorNames[delimiter] ?? JSON.stringify(delimiter)} between cells${hasBlanks ? ", with a blank" : ""}`,
+    `${separatorNames[delimiter] ?? JSON.stringify(delimiter)} between cells${hasBlanks ? ", followed by a space" : ""}`,
     headerLine === 0 ? "no header" : `header in line ${headerLine}`,
     ...(quote === '"' ? [] : [quote === null ? "no quotes" : `${quote} as quote`]),
     ...(hasBackslashes ? ["backslashes before quotes"] : []),

@@ -224,7 +224,7 @@ export class CsvRecords {
         // Not a bad record that may be skipped: all rows behind it would be misread.
         throw problem(
           start,
-          "the header comes again with its columns in another order: give the joined files one by one",
+          "the header is repeated with its columns in a different order: pass the concatenated files separately",
         );
       }
       const isDoubtful = checksBytes && row.some((cell) => cell.includes("\uFFFD"));
@@ -343,15 +343,15 @@ function wrongWidth(
   const width = columns.names.length;
   const found = `${row.length} ${row.length === 1 ? "field" : "fields"} for ${width} ${width === 1 ? "column" : "columns"}`;
   if (row.length > width && row.slice(0, -1).some((cell) => cell.endsWith("\\")))
-    return `${found}; if a backslash makes the delimiter behind it data, say csv({ unquotedEscapes: true })`;
+    return `${found}; if a backslash escapes the delimiter after it, use csv({ unquotedEscapes: true })`;
   if (row.length > width) return width === 1 ? `${found}; ${oneColumn(row.join())}` : found;
   const comment = commentMark.exec(row[0]!)?.[0];
-  if (comment !== undefined) return `${found}; to skip such lines, say csv({ comment: "${comment}" })`;
+  if (comment !== undefined) return `${found}; to skip such lines, use csv({ comment: "${comment}" })`;
   // "(2 rows)", "Total: 17": one cell alone may also be the beginning of a row.
   if (isLast && row.length === 1 && /[\s(]/.test(row[0]!))
-    return `${found}; the last line seems to be a footer: leave it out of the file, or say csv({ comment: ${JSON.stringify(row[0])} })`;
-  const broken = isMultiline ? "" : "; if a field has a line break, leave out multiline: false";
-  return `${found}; if the missing ones are empty, say csv({ fill: true })${broken}`;
+    return `${found}; the last line seems to be a footer: remove it from the file, or use csv({ comment: ${JSON.stringify(row[0])} })`;
+  const broken = isMultiline ? "" : "; if a field has a line break, remove multiline: false";
+  return `${found}; if the missing ones are empty, use csv({ fill: true })${broken}`;
 }
 
 function missingColumn(fields: readonly FieldSpec[], columns: ColumnNames): string {
@@ -384,7 +384,7 @@ class TableHead {
 
 function checkSpec({ delimiter, header }: CsvReaderSpec): void {
   if (delimiter !== undefined && (delimiter.length !== 1 || '"\r\n'.includes(delimiter))) {
-    const message = `a CSV delimiter is one character other than a quote or a line end, not ${JSON.stringify(delimiter)}`;
+    const message = `a CSV delimiter must be one character other than a quote or a line end, not ${JSON.stringify(delimiter)}`;
     throw new FanfoldError("JOB_INVALID", message);
   }
   if (typeof header === "boolean") return;

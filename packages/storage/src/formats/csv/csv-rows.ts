@@ -204,8 +204,8 @@ export class CsvScanner {
     if (next !== incomplete) return next;
     this.#problemEnd = end + 1;
     const isEscaped = this.#escapes === undefined && text.charCodeAt(end - 1) === backslash;
-    const advice = isEscaped ? '; if \\" is a quote in a cell, say csv({ escape: "\\\\" })' : "";
-    throw problem(rowStart, `text behind a closing quote${advice}`);
+    const advice = isEscaped ? "; if \\\" is a quote in a cell, use csv({ escape: \"\\\\\" })" : "";
+    throw problem(rowStart, `text after a closing quote${advice}`);
   }
 
   /** The quote that closes the field whose content begins at `start`, and whether there are escapes before it. */

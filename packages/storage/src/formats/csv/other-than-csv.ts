@@ -13,7 +13,7 @@ const dumpAdvice =
 export function otherThanCsv(text: string): string | undefined {
   if (webPage.test(text)) return "it is a web page, not CSV; open it in a spreadsheet and save it as CSV";
   if (pointer.test(text))
-    return "it is a pointer of Git LFS, not the file itself; to get that, run: git lfs pull";
+    return "it is a Git LFS pointer, not the file itself; to get that, run: git lfs pull";
   return sqlDump.test(text) ? dumpAdvice : undefined;
 }
 
@@ -48,6 +48,6 @@ export function lookalikeOf(text: string): string | undefined {
   const start = text.slice(0, 1024);
   const name = lookalikes.find(([pattern]) => pattern.test(start))?.[1];
   return (
-    name && `it is read as CSV, but seems to be ${name}; convert it, or say csv({ skip: 0 }) if it is CSV`
+    name && `it is read as CSV, but seems to be ${name}; convert it, or use csv({ skip: 0 }) if it is CSV`
   );
 }

@@ -47,7 +47,7 @@ export class RepeatedHeader {
     if (this.#isSkipped || this.#spec.skip !== undefined) return this.#isSkipped;
     const { columns, headerLine } = this.#dialect;
     const advice =
-      columns.names.length > 1 ? `say csv({ skip: ${Math.max(0, headerLine - 1)} })` : "leave it out in map";
+      columns.names.length > 1 ? `use csv({ skip: ${Math.max(0, headerLine - 1)} })` : "skip it in map";
     const found = `a row repeats the header ${quotedStart(this.#text)} and is read as a record`;
     warn("header", `${found}; if it is the header of an appended file, ${advice}`);
     return false;

@@ -93,5 +93,5 @@ export function unitsRow({ text }: CsvSample, { columns, style }: CsvDialect): s
     return unit.test(cell) && !/\d/.test(cell) && below.length > 1 && below.every(isNumeric);
   });
   if (column < 0) return undefined;
-  return `the first record has ${JSON.stringify(first[column])} above the numbers of "${columns.names[column]}"; if it is a row of units, leave it out in map`;
+  return `the first record has ${JSON.stringify(first[column])} above the numbers of "${columns.names[column]}"; if it is a row of units, skip it in map`;
 }

@@ -120,7 +120,7 @@ export class FolderColumns {
   }
 
   #warnOfNull({ name }: Column): void {
-    const message = `the folder ${name}=NULL is read as the text "NULL", but DuckDB names the folder of nulls so; give inFolders the option nulls: ["NULL"] if it means null, or nulls: [] if it is text`;
+    const message = `the folder ${name}=NULL is read as the text "NULL", but DuckDB uses that name for null values; give inFolders the option nulls: ["NULL"] if it means null, or nulls: [] if it is text`;
     warnOnce(this.#reader, `null ${name}`, message);
   }
 }
@@ -142,7 +142,7 @@ function valueOfText(
   // No option of csv() applies to a folder.
   const ofFolder = (reason: string): FanfoldError =>
     problem(
-      reason.replace("say csv({ nulls", "say inFolders(…, { nulls").replace(/[;,] [^;,]*csv\(\{.*/, ""),
+      reason.replace("use csv({ nulls", "use inFolders(…, { nulls").replace(/[;,] [^;,]*csv\(\{.*/, ""),
     );
   if (type !== "date" && type !== "timestamp") return cellValue(text, { ...column, type }, {}, ofFolder);
   const date = folderDate(text);

@@ -37,10 +37,10 @@ function valueText(column: string, value: unknown, isTimestamp: boolean): string
     return isTimestamp ? time : time.replace(/ 00:00:00$/, "");
   }
   const kind =
-    typeof value === "string" ? "a text with a lone surrogate" : `a value of the type ${typeof value}`;
+    typeof value === "string" ? "a string with a lone surrogate" : `a value of the type ${typeof value}`;
   throw new FanfoldError(
     "VALUE_UNSUPPORTED",
-    `inFolders: no folder can be named by ${kind}, in the column "${column}"`,
+    `inFolders: a folder name cannot be made from ${kind}, in the column "${column}"`,
   );
 }
 

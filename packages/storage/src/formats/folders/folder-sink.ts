@@ -69,7 +69,7 @@ export class FolderSink implements RecordSink {
 
   writeValue(value: unknown): void {
     if (!isFields(value)) {
-      const message = `inFolders takes rows with the fields ${this.#names.join(", ")}, and got a value that is no object`;
+      const message = `inFolders takes rows with the fields ${this.#names.join(", ")}, and got a value that is not an object`;
       throw new FanfoldError("VALUE_UNSUPPORTED", message);
     }
     // An empty text is read back as null.
@@ -111,7 +111,7 @@ export class FolderSink implements RecordSink {
     const { kind, notesSchema } = this.#writer as TableSpec;
     if (columnTypes === undefined)
       warnJob(
-        `inFolders: a column has values of different types, so the files have different schemas, and other programs may refuse them; declare the columns by ${kind}({ fields })`,
+        `inFolders: a column has values of different types, so the files have different schemas, and other programs may refuse them; declare the columns with ${kind}({ fields })`,
       );
     else if (notesSchema) noteSchema(this.#summary.path, this.#writer as TableSpec, columnTypes);
   }
@@ -148,7 +148,7 @@ export class FolderSink implements RecordSink {
         if (!this.#latest.startsWith(`${path}/`)) this.#folders.make(path);
       } catch (error) {
         if (osCodeOf(error) === "ENAMETOOLONG" && parts.includes(part)) {
-          const message = `inFolders: "${part.slice(0, 60)}…" is too long for the name of a folder; shorten the values, or name the folders by another column`;
+          const message = `inFolders: "${part.slice(0, 60)}…" is too long for the name of a folder; shorten the values, or partition by another column`;
           throw new FanfoldError("VALUE_UNSUPPORTED", message);
         }
         throw outputError(path, error);

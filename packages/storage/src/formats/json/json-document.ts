@@ -31,7 +31,7 @@ export async function isDocument(
     const text = encoding === undefined ? head.toString() : encoding.textOf(head);
     const found = isJsonDocument(text, head.length < count) ?? (count >= firstLineBytesMax || undefined);
     if (found === true && encoding !== undefined && encoding.bytesPerCharacter === undefined) {
-      const message = `${path} is JSON that goes over lines, in ${encoding.name}; convert it to UTF-8 first`;
+      const message = `${path} is multi-line JSON, in ${encoding.name}; convert it to UTF-8 first`;
       throw new FanfoldError("INPUT_ENCODING", message, { details: { path, retry: "never" } });
     }
     if (found !== undefined) return found;
@@ -156,6 +156,6 @@ function closed(scan: DocumentScan, byte: number): number {
 }
 
 function cutOff(path: string): FanfoldError {
-  const message = `${path} ends within a JSON value: it was cut off, or a bracket is missing`;
+  const message = `${path} ends within a JSON value: it is truncated, or a bracket is missing`;
   return new FanfoldError("RECORD_MALFORMED", message, { details: { path, retry: "never" } });
 }

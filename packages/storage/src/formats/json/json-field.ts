@@ -34,7 +34,7 @@ export function jsonField(
   }
   if (typeof value === "bigint") {
     throw problem(
-      `the field "${field.name}" is ${value}, which a number cannot hold: declare it as "bigint", or say jsonLines({ longNumbers: "round" })`,
+      `the field "${field.name}" is ${value}, which a number cannot hold: declare it as "bigint", or use jsonLines({ longNumbers: "round" })`,
     );
   }
   throw problem(`the field "${field.name}" is ${describe(value)}, not ${typeNamed(field)}`);
@@ -45,7 +45,7 @@ function jsonDate(value: unknown, field: FieldSpec, problem: (reason: string) =>
   if (typeof value !== "string") {
     const advice =
       typeof value === "number"
-        ? ': a number does not say its unit; declare it as "number", and make a Date of it'
+        ? ": the unit of a number is ambiguous; declare it as \"number\", and convert it to a Date"
         : "";
     throw problem(`the field "${field.name}" is ${describe(value)}, ${wanted}${advice}`);
   }

@@ -25,7 +25,7 @@ export function jsonFieldParser(
     fallback: (block, context) =>
       jsonLineBatch(block, context, (value, problem) => {
         if (typeof value !== "object" || value === null || Array.isArray(value)) {
-          throw problem("it is no object, but fields are declared");
+          throw problem("it is not an object, but fields are declared");
         }
         const record = value as Record<string, unknown>;
         for (const { name, type } of rounds ? fields : [])

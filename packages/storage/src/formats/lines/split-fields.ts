@@ -49,10 +49,10 @@ function lookForEscapes(
   if (delimiter !== "\t" || !/-\d{5,}\.tsv$/.test(path)) return;
   const at = bytes.subarray(0, length).indexOf(backslash);
   if (at < 0 || !/\\[tnr\\]/.test(bytes.toString("latin1", at, length))) return;
-  const advice = "say splitFields({ …, escapes: true }) to get the values that were written";
+  const advice = "use splitFields({ …, escapes: true }) to get the values that were written";
   warn?.(
     "escapes",
-    `${path} seems to be an output of tsv(), and its escapes such as \\\\ and \\t are read as they stand; ${advice}`,
+    `${path} seems to be an output of tsv(), and its escapes such as \\\\ and \\t are read literally; ${advice}`,
   );
 }
 
@@ -69,7 +69,7 @@ function lookForQuotes(
     .trimEnd()
     .split(delimiter);
   if (fields.length < 2 || !fields.every((field) => /^".*"$/.test(field))) return;
-  const advice = `csv({ delimiter: ${JSON.stringify(delimiter)} }) reads them without`;
+  const advice = `csv({ delimiter: ${JSON.stringify(delimiter)} }) removes the quotes`;
   context.warn?.("quotes", `${context.path} has its fields in quotes, which stay part of them; ${advice}`);
 }
 
@@ -89,7 +89,7 @@ function lookForOtherRows(
   };
   if (!hasEmptyRow(0) && !(length > edgeBytes && hasEmptyRow(length - edgeBytes))) return;
   const advice = "for a spreadsheet's table use csv(), which skips empty rows and a title above the header";
-  warn?.("empty", `${path} has lines of nothing but delimiters, which are read as records; ${advice}`);
+  warn?.("empty", `${path} has lines that contain only delimiters, which are read as records; ${advice}`);
 }
 
 /** Searched at either end of a block: enough for a title, or for an empty row. */
@@ -157,7 +157,7 @@ function endsInEscape(text: string): boolean {
 }
 
 function brokenLine(path: string, offset: number): FanfoldError {
-  const message = `the line at ${path} byte ${offset} ends in a backslash, as MySQL writes a line break in a field; there, say FIELDS ENCLOSED BY '"', and here csv({ escape: "\\\\" })`;
+  const message = `the line at ${path} byte ${offset} ends in a backslash, as MySQL writes a line break in a field; export with FIELDS ENCLOSED BY '"', and read with csv({ escape: "\\\\" })`;
   return new FanfoldError("RECORD_MALFORMED", message, { details: { path, offset } });
 }
 
@@ -167,7 +167,7 @@ function lackOf(line: string, found: number, missing: number): string {
   const other = found > 1 ? undefined : otherDelimiters.find((each) => line.split(each).length > missing);
   if (other === undefined) return lack;
   const shown = JSON.stringify(other);
-  return `${lack}; if ${shown} is between fields, say splitFields({ …, delimiter: ${shown} })`;
+  return `${lack}; if ${shown} is the delimiter, use splitFields({ …, delimiter: ${shown} })`;
 }
 
 const otherDelimiters: readonly string[] = ["\t", ";", ",", "|", " "];

@@ -18,7 +18,7 @@ const spaces: readonly WordDoubt[] = Object.entries({
 }).map(([space, name]) => ({
   bytes: Buffer.from(space),
   isSampled: space !== "\u00a0",
-  message: `has ${name}, which join words; to split at them, say words({ pattern: /\\S+/ })`,
+  message: `has ${name}, which join words; to split at them, use words({ pattern: /\\S+/ })`,
 }));
 
 const accents: WordDoubt = {
@@ -26,7 +26,7 @@ const accents: WordDoubt = {
   bytes: Buffer.of(0xcc),
   isSampled: false,
   message:
-    "has accents as separate characters, at which the pattern cuts words; add \\p{M} to it, as in words({ pattern: /[\\p{L}\\p{M}]+/u })",
+    "has accents as separate characters, at which the pattern splits words; add \\p{M} to it, as in words({ pattern: /[\\p{L}\\p{M}]+/u })",
 };
 
 /** Returns a check for the blocks of one split. `pattern` is the job's own, with the flag `g`. */

@@ -43,7 +43,7 @@ async function* ownRecordBatches(
   input: OwnInput,
 ): AsyncGenerator<RecordBatch, void, undefined> {
   const { path } = input.file.range;
-  if (read === undefined) throw new FanfoldError("INTERNAL", `the format ${name} came without its functions`);
+  if (read === undefined) throw new FanfoldError("INTERNAL", `the format ${name} is missing its functions`);
   const bytes = fileBytesOf(input);
   const batchOf = (records: readonly unknown[]): RecordBatch => {
     const offset = bytes.position;

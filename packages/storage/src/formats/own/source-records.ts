@@ -47,7 +47,7 @@ export class SourceRecords implements RecordSource {
 }
 
 export function withoutFunctions(name: string): FanfoldError {
-  return new FanfoldError("INTERNAL", `the source ${name} came without its functions`);
+  return new FanfoldError("INTERNAL", `the source ${name} is missing its functions`);
 }
 
 /** What a function of a source has thrown. */

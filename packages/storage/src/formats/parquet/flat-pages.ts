@@ -94,7 +94,7 @@ function bufferOf({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
 
 /** Reads which rows have a value, and returns how many do. */
 function countThere(levels: Uint8Array, isThere: Int32Array): number {
-  if (readRuns(levels, 1, isThere) > 1) throw new Error("a page has an impossible level");
+  if (readRuns(levels, 1, isThere) > 1) throw new Error("a page has an invalid level");
   let count = 0;
   for (let row = 0; row < isThere.length; row++) count = (count + isThere[row]!) | 0;
   return count;
@@ -126,7 +126,7 @@ function textsIn(bytes: Buffer, count: number): string[] {
   const texts: string[] = [];
   for (let at = 0; texts.length < count; ) {
     const end = at + 4 + bytes.readUInt32LE(at);
-    if (end > bytes.length) throw new Error("a text goes beyond its page");
+    if (end > bytes.length) throw new Error("a string extends beyond its page");
     texts.push(textAt(bytes, at + 4, end));
     at = end;
   }

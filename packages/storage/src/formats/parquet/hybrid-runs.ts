@@ -7,7 +7,7 @@ const quickCountMax = 2 ** 26;
 
 /** Fills `into` with values of `width` bits, and returns the greatest. @throws `Error` if the bytes end before that */
 export function readRuns(bytes: Uint8Array, width: number, into: Int32Array): number {
-  if (width > 31) throw new Error("a page has an impossible width");
+  if (width > 31) throw new Error("a page has an invalid width");
   const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   let greatest = 0;
   for (let at = 0, done = 0; done < into.length; ) {

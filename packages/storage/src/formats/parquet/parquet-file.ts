@@ -82,7 +82,7 @@ function otherThanParquet(head: Buffer): string {
   const start = head.toString("latin1", 0, magic.length);
   if (start === "PARE") return `is ${encrypted}`;
   const other = start.startsWith("\x1f\x8b")
-    ? { is: "packed by gzip", filter: "gzip -dc" }
+    ? { is: "compressed with gzip", filter: "gzip -dc" }
     : signatureOf(head);
   if (other?.filter !== undefined) return `is ${other.is}; decompress it first (${other.filter})`;
   if (other?.reader !== undefined) return `is ${other.is}, not a Parquet file; read it with ${other.reader}`;
@@ -167,7 +167,7 @@ export function rowGroupsOf({ metadata, buffer }: ParquetFile): RowGroup[] {
       num_rows !== 0n &&
       !(num_rows > 0n && isInFile && chunks.every(({ num_values }) => num_values >= num_rows))
     )
-      throw new Error("a row group does not have the place or the rows that the footer says");
+      throw new Error("a row group's position or row count does not match the footer");
     let byPath: ReadonlyMap<string, ColumnMetaData> | undefined;
     const rowStart = rows;
     rows += Number(num_rows);

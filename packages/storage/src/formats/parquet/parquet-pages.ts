@@ -49,7 +49,7 @@ export class ChunkPages<Page> {
       if (header.type === "DICTIONARY_PAGE") this.#decoder.dictionary(bytes, header);
       else if (header.data_page_header ?? header.data_page_header_v2)
         return this.#decoder.page(bytes, header);
-      else throw new Error(`a page is of the type ${header.type}`);
+      else throw new Error(`a page is of type ${header.type}`);
     }
     return undefined;
   }
@@ -72,7 +72,7 @@ export class ChunkPages<Page> {
           isUpTo(second.definition_levels_byte_length, header.compressed_page_size))) &&
       isUpTo(dictionary?.num_values ?? 0, 8 * bytes) &&
       isUpTo(bytes, Number.POSITIVE_INFINITY);
-    if (!isPossible) throw new Error(`a page of the column "${this.#column}" has impossible counts`);
+    if (!isPossible) throw new Error(`a page of the column "${this.#column}" has invalid counts`);
     this.#entriesLeft -= entries;
   }
 
@@ -84,7 +84,7 @@ export class ChunkPages<Page> {
       try {
         const header = this.#file.library.parquetHeader(reader);
         if (reader.offset >= this.#held.length && this.#position < this.#end)
-          throw new RangeError("a header is cut");
+          throw new RangeError("a header is truncated");
         this.#held = this.#held.subarray(reader.offset);
         return header;
       } catch (error) {
@@ -97,7 +97,7 @@ export class ChunkPages<Page> {
     await this.#hold(length);
     const bytes = this.#held.subarray(0, length);
     const column = this.#column;
-    if (bytes.length !== length) throw new Error(`a page of the column "${column}" is cut`);
+    if (bytes.length !== length) throw new Error(`a page of the column "${column}" is truncated`);
     if (crc !== undefined && crc32(bytes) !== crc >>> 0)
       throw new Error(`a page of the column "${column}" has a wrong checksum`);
     this.#held = this.#held.subarray(length);

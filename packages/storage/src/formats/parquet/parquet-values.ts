@@ -188,7 +188,7 @@ function leaf(element: SchemaElement, asText: boolean): Conversion {
     case "decimal": {
       const digitsAfterPoint = scaleOf(element);
       if (!(Math.abs(digitsAfterPoint) <= scaleMax))
-        throw new Error(`the column "${element.name}" has an impossible scale`);
+        throw new Error(`the column "${element.name}" has an invalid scale`);
       return (raw) => decimalText(wholeNumberOf(raw), digitsAfterPoint);
     }
     case "date":

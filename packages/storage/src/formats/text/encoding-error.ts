@@ -36,7 +36,7 @@ function firstInvalidLine(bytes: Buffer): { readonly start: number; readonly lin
 
 function adviceFor(near: string, line: Buffer, column: number, rules: TextRules): string {
   if (near.includes("\0")) return "there are zero bytes near it, so the file seems not to be text";
-  const replace = `${withOption(rules, 'invalid: "replace"')} puts U+FFFD for such bytes`;
+  const replace = `${withOption(rules, 'invalid: "replace"')} replaces such bytes with U+FFFD`;
   const others = near.match(/[^\0-\x7f]/g) ?? [];
   const wrong = others.filter((character) => character === "\uFFFD").length;
   // A few bytes that are wrong do not make another encoding likely.

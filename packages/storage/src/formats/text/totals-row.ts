@@ -17,5 +17,5 @@ export function totalsRow({ bytes, length }: LineBlock, comment: string | null):
     .reverse();
   if (!totalLabel.test(last) || totalLabel.test(above)) return undefined;
   if (comment !== null && last.startsWith(comment)) return undefined;
-  return `the row ${JSON.stringify(last)} is read as a record; if it holds the totals of the others, leave it out in map`;
+  return `the row ${JSON.stringify(last)} is read as a record; if it holds the totals of the others, skip it in map`;
 }
