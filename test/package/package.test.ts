@@ -57,6 +57,18 @@ describe("the installed package", () => {
     expect(type("npm test", words)).toMatch(/^# pass 2$/m);
   });
 
+  it("starts projects from the other templates, whose types and tests pass", () => {
+    const home = join(dir, "home");
+    for (const template of ["tables", "api-calls"]) type(`npx fanfold init ${template} --template ${template}`, home);
+    // The other project finds Fanfold in the folder above.
+    type("npm install --prefer-offline", join(home, "tables"));
+    const project = { extends: "./tables/tsconfig.json", include: ["tables", "api-calls"] };
+    writeFileSync(join(home, "templates.json"), JSON.stringify(project));
+    type("npx tsc -p templates.json", home);
+    const tests = "tables/sales.test.ts api-calls/label-reviews.test.ts";
+    expect(type(`tables/node_modules/.bin/tsx --test ${tests}`, home)).toMatch(/^# pass 3$/m);
+  });
+
   it("has the licence texts of what its programs, library and page bundle", () => {
     const text = readFileSync(join(dir, "home/node_modules/fanfold/dist/THIRD-PARTY-NOTICES.txt"), "utf8");
     const notices = new Map(text.split(/^={80}\n/m).map((notice) => [notice.split(" ")[0], notice]));

@@ -1,6 +1,7 @@
 /** The `package.json` of a new project: how it gets the very Fanfold that made it. */
 import { readFileSync } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve } from "node:path";
+import { type ProjectTemplate, runArguments } from "./project-templates.js";
 
 /** What programs and tests in TypeScript need under Node 20, and `tsc`. */
 const developmentTools: Readonly<Record<string, string>> = {
@@ -10,13 +11,13 @@ const developmentTools: Readonly<Record<string, string>> = {
 };
 
 /** The text of a `package.json` for a folder of that name. */
-export function projectPackage(folder: string, fanfold: string): string {
+export function projectPackage(folder: string, fanfold: string, template: ProjectTemplate): string {
   const content = {
     name: packageName(folder),
     private: true,
     type: "module",
     scripts: {
-      start: "fanfold run word-count.ts input --out counts --force",
+      start: `fanfold ${runArguments(template).join(" ")} --force`,
       test: "tsx --test *.test.ts",
       types: "tsc --noEmit",
     },

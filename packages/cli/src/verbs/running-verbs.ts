@@ -2,6 +2,7 @@
 import { Option } from "commander";
 import { runners } from "../engine-run.js";
 import { parseBytes, parseDuration, parseShare, parseWhole } from "../option-values.js";
+import { projectTemplates } from "../project-templates.js";
 import {
   cacheDir,
   external,
@@ -27,8 +28,10 @@ export const runningVerbs: readonly Verb[] = [
     summary: "create a starter project from a template",
     group,
     args: [["[dir]", "folder to create it in", "."]],
-    options: [json],
-    examples: ["fanfold init my-job"],
+    options: [
+      option("--template <name>", "a job that counts words, or a pipeline that joins tables or calls an API for each row")
+.choices(Object.keys(projectTemplates)).default("word-count"), json],
+    examples: ["fanfold init my-job", "fanfold init sales --template tables", "fanfold init reviews --template api-calls"],
     load: async () => (await import("../commands/init.js")).init,
   },
   {

@@ -14,5 +14,5 @@ test("counts words in any case", async () => {
   ]);
 });
 
-// Cut, repeated, reordered and combined as on a cluster.
+// Splits, repeats, reorders and combines the records, as a cluster may.
 test("gives the same answer however it is run", () => checkLaws(job, { records }));
