@@ -22,7 +22,7 @@ export interface PlantedBug {
   /** In words. */
   readonly mistake: string;
   readonly edits: readonly Edit[];
-  /** Too many seeds for a test, should the course of things change: hunted for the page alone. */
+  /** Takes too many seeds for a test; searched for only when the seeds are regenerated. */
   readonly isRare?: boolean;
   /** The options that find it best. Default: all faults. */
   readonly options?: Partial<SimulationOptions>;
