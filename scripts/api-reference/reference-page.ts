@@ -21,8 +21,8 @@ export function referencePage(packages: string): string {
   });
   return `# Reference of the job API
 
-\`pnpm docs:api\` makes this page from the docstrings; your editor shows them with full types and examples. [job-api.md](job-api.md) and
-[pipelines.md](pipelines.md) show how the names fit together, and [errors.md](errors.md) explains the codes.
+\`pnpm docs:api\` generates this page from the docstrings. Your editor shows the same text with full types and examples. [job-api.md](job-api.md) and
+[pipelines.md](pipelines.md) show how to use these functions together, and [errors.md](errors.md) explains the error codes.
 
 ${[...sections, section("Options and results", listed.filter(isInterface), targets)].join("\n\n")}
 `;

@@ -91,7 +91,7 @@ describe("a process that has ended", () => {
     expect(endedError(ended)).toMatchObject({
       code: "FORMAT_UNSUPPORTED",
       message:
-        "a has ended: without a word (/logs/a.log)\nb has ended: error FORMAT_UNSUPPORTED: format 9. (/logs/b.log)",
+        "a has ended: no output (/logs/a.log)\nb has ended: error FORMAT_UNSUPPORTED: format 9. (/logs/b.log)",
     });
     expect(endedError(ended.slice(0, 1)).code).toBe("NO_COORDINATOR");
     expect(codeOf("error NO_SUCH_CODE: what")).toBeUndefined();

@@ -1,4 +1,4 @@
-/** What user functions may ask of the attempt that runs them. */
+/** The context of the running attempt, which is passed to the job's functions. */
 import { FanfoldError, type MapContext, type TaskContext } from "@fanfold/job";
 import type { AttemptOptions } from "./attempt-options.js";
 import type { LateCalls } from "./late-calls.js";

@@ -7,16 +7,16 @@ export interface FanfoldConfig extends JobSettings {
   readonly coordinators?: readonly string[] | string;
   /** File with the cluster's token, relative to the settings file. */
   readonly tokenFile?: string;
-  /** Authority that the cluster's certificates are signed by, and this side's own certificate and key: PEM files. */
+  /** The PEM file of the cluster's certificate authority. `tlsCert` and `tlsKey` are this process's certificate and key. */
   readonly tlsCa?: string;
   readonly tlsCert?: string;
   readonly tlsKey?: string;
-  /** Packages that stay outside of a job's bundle, and are loaded from `node_modules`. */
+  /** Packages that are loaded from `node_modules` instead of being bundled with the job. */
   readonly external?: readonly string[] | string;
   /** Executor processes of `run`. */
   readonly workers?: number;
   readonly tempDir?: string;
-  /** Service for `s3://` paths, where it is not AWS. */
+  /** The endpoint for `s3://` paths, for services other than AWS. */
   readonly s3Endpoint?: string;
   readonly quiet?: boolean;
   /** Let other machines connect without a token or TLS. */
@@ -36,13 +36,13 @@ export interface DaemonConfig {
 export interface CoordinatorConfig extends DaemonConfig {
   readonly id?: string;
   readonly peers?: readonly string[] | string;
-  /** As `peers`, but used only with an empty data folder. */
+  /** Like `peers`, but used only with an empty data folder. */
   readonly initialPeers?: readonly string[] | string;
   /** Lets clients cancel, pause and resume only their own jobs. */
   readonly protectJobs?: boolean | string;
-  /** Coordinators of a running cluster to enter, with an empty data folder. */
+  /** The coordinators of a running cluster to join. Requires an empty data folder. */
   readonly join?: readonly string[] | string;
-  /** Where others reach it, as `host:port`, if `peers` does not say. */
+  /** The `host:port` at which others reach this coordinator, if `peers` is not set. */
   readonly advertise?: string;
 }
 
@@ -57,7 +57,7 @@ export interface WorkerConfig extends DaemonConfig {
   readonly networkShuffle?: boolean | string;
 }
 
-/** Gives a settings file its types. */
+/** Adds type checking to a settings file, and returns the settings unchanged. */
 export function defineConfig(config: FanfoldConfig): FanfoldConfig {
   return config;
 }

@@ -73,9 +73,9 @@ export type FieldOf<T, V = unknown> = keyof { [N in keyof T as T[N] extends V | 
 /** Aggregators skip these values, as SQL skips NULL. */
 export type Missing = null | undefined;
 
-/** The functions of an aggregator of your own. The state `S` must be plain data. */
+/** The functions of a custom aggregator. The state `S` must be plain data. */
 export interface AggregatorDefinition<V, S, R> {
-  /** Returns a new state, for no values. */
+  /** Returns a new, empty state. */
   readonly initial: () => S;
   /** Returns the state after one more value. It may change `state` and return it. */
   readonly add: (state: S, value: V) => S;
@@ -93,7 +93,7 @@ const options: OptionNames<AggregatorDefinition<never, never, unknown>> = {
 };
 
 /**
- * Makes an aggregator from your own functions. It works wherever a built-in one does.
+ * Creates an aggregator from your own functions. It works wherever a built-in one does.
  *
  * @throws `JOB_INVALID` if a function is missing or `async`.
  * @example

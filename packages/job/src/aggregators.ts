@@ -89,8 +89,9 @@ function totalling(
 }
 
 /**
- * The exact sum of numbers, rounded once to the nearest double, so it is the same in any order. The sum of bigints is a bigint. Missing
- * values are skipped, and the sum of no values is 0. With a field or a function, it adds up that part of each value. Can be a combiner.
+ * Computes the exact sum of numbers and rounds it once to the nearest double, so the result does not depend on their
+ * order. The sum of bigints is a bigint. Missing values are skipped, and the sum of no values is 0. With a field or a
+ * function, it adds up that part of each value. Can be a combiner.
  */
 export function sum<V extends number | bigint | Missing = number>(): SumOf<V>;
 export function sum<V>(
@@ -111,7 +112,10 @@ export function sum(of?: Taken): Aggregator<never, unknown> {
   return ofField(of, { ...by, combinable: true });
 }
 
-/** The exact sum of numbers or bigints, divided by their count. Missing values are skipped, and the mean of no values is `NaN`. */
+/**
+ * Computes the mean of numbers or bigints, from their exact sum. Missing values are skipped, and the mean of no values is
+ * `NaN`.
+ */
 export function mean(): Aggregator<number | bigint | Missing, number>;
 export function mean<V>(
   of: NoInfer<FieldOf<V, number | bigint>> | ((value: V) => number | bigint | Missing),
@@ -153,7 +157,7 @@ export function count(where?: (value: never) => boolean): Aggregator<never, numb
   };
 }
 
-/** The first value in input order, or a field of it, even if it is missing. Can be a combiner without a field. */
+/** Returns the first value in input order, or a field of it, even if it is missing. Without a field, it can be a combiner. */
 export function first<V>(): Combiner<V>;
 export function first<V, R>(of: (value: V) => R): Aggregator<V, R>;
 export function first<F extends string, T extends WithField<F, unknown>>(field: F): Aggregator<T, T[F]>;

@@ -24,7 +24,7 @@ export interface JobLog {
   error(message: string, fields?: Readonly<Record<string, unknown>>): void;
 }
 
-/** What user functions may ask of the attempt that runs them. */
+/** The context of the running attempt, which is passed to the job's functions. */
 export interface TaskContext<P, N extends string = string> {
   /** Parameters of the run; validated when the job has a `params` schema, else strings by name. */
   readonly params: P;
@@ -33,11 +33,11 @@ export interface TaskContext<P, N extends string = string> {
     add(name: string, n?: number): void;
   };
   readonly log: JobLog;
-  /** Aborted when the attempt is to stop: its job was cancelled, or another attempt won. */
+  /** Aborted when the attempt must stop because its job was cancelled, or another attempt won. */
   readonly signal: JobSignal;
   readonly job: { readonly id: string; readonly name: string };
   readonly task: { readonly stage: "map" | "reduce"; readonly index: number; readonly attempt: number };
-  /** A named output of the job: files `<name>-00000…` beside the main ones, published together with them. */
+  /** Returns a named output of the job. Its files, `<name>-00000…`, are published together with the main output. */
   output(name: N): { write(value: unknown): void };
 }
 
@@ -69,8 +69,9 @@ export type ReduceFunction<G, V, K2, V2, P, N extends string> = (
 /**
  * A MapReduce job.
  *
- * `I` record, `K`/`V` what `map` emits, `G` the key that `reduce` sees (`K` unless `groupBy` says otherwise),
- * `K2`/`V2` what `reduce` emits, `P` parameters, `N` names of the named outputs.
+ * `I` is the type of a record, `K` and `V` are the key and value that `map` emits, and `G` is the key that `reduce`
+ * receives (`K`, unless `groupBy` is set). `K2` and `V2` are the key and value that `reduce` emits, `P` is the type of the
+ * parameters, and `N` the names of the named outputs.
  */
 export interface JobDefinition<I, K extends Key, V, G, K2, V2, P, N extends string> {
   /** Letters, digits, `.`, `_` and `-`, at most 100. */
@@ -80,31 +81,31 @@ export interface JobDefinition<I, K extends Key, V, G, K2, V2, P, N extends stri
   readonly params?: StandardSchema<unknown, P>;
   /** Called for every record. A returned promise is awaited before the next record. */
   readonly map: MapFunction<I, K, V, P, N>;
-  /** Folds part of a key's values into one of the same type before they travel. Must be associative. */
+  /** Combines some of a key's values into one value of the same type, before the shuffle. Must be associative. */
   readonly combine?: Combiner<V> | CombineFunction<K, V>;
-  /** Called once a key, keys in order. Without it, the job is map-only: what `map` emits is the output. */
+  /** Called once per key, in key order. Without it, the job is map-only, and the pairs that `map` emits are the output. */
   readonly reduce?: Aggregator<V, V2> | ReduceFunction<G, V, K2, V2, P, N>;
   /**
-   * The part of the key that makes a `reduce` group, when that is not all of it (secondary sort): a prefix of a tuple key. Values then come in
-   * order of the whole key, and partitions are chosen by the group.
+   * For a secondary sort: returns the prefix of a tuple key that defines a `reduce` group. Values then arrive in the order
+   * of the whole key, and the partition is chosen by the group.
    */
   readonly groupBy?: (key: K) => G & Key;
-  /** Which partition a key belongs to. Default: stable hash of its encoded bytes. */
+  /** Chooses the partition of a key. Default: a stable hash of the encoded key. */
   readonly partitioner?: Partitioner<K>;
-  /** How many partitions; default twice the cluster's slots. `--reducers` overrides it. */
+  /** The number of partitions. Default: twice the cluster's slots. `--reducers` overrides it. */
   readonly reducers?: number;
   /** Default `jsonLines()`. */
   readonly output?: Writer;
-  /** Writers of the named outputs. Without it any name may be used, and is written by `jsonLines()`. */
+  /** Writers of the named outputs. If it is omitted, any name may be used, and the output is written with `jsonLines()`. */
   readonly outputs?: Readonly<Record<N, Writer>>;
   /**
-   * Places outside of the output folder that named outputs go to, by the output's name: a database, a queue, a service.
-   * They take part in the publication: all of the job's output appears, or none does.
+   * Destinations for named outputs other than files, such as a database or a queue, by output name. They take part in the
+   * atomic commit: either all of the job's output appears, or none does.
    */
   readonly sinks?: Readonly<Record<string, TransactionalSink>>;
-  /** Called once an attempt, before its first record or key. */
+  /** Called once per attempt, before its first record or key. */
   readonly setup?: (context: TaskContext<P, N>) => void | Promise<void>;
-  /** Called once an attempt that did not fail, after its last record or key; may still write to named outputs. */
+  /** Called after the last record or key of each attempt that did not fail. It may still write to named outputs. */
   readonly teardown?: (context: TaskContext<P, N>) => void | Promise<void>;
 }
 

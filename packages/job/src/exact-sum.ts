@@ -18,7 +18,7 @@ const bits = new BigInt64Array(1);
 const double = new Float64Array(bits.buffer);
 
 /**
- * Adds up numbers exactly, and rounds once: what `sum()` does, for functions of your own.
+ * Adds up numbers exactly and rounds only once, as `sum()` does. Use it in your own functions.
  *
  * @example
  * const total = new ExactSum();

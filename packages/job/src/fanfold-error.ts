@@ -107,8 +107,8 @@ export class FanfoldError extends Error {
   }
 
   /**
-   * The stack of the error behind this one, such as what user code threw; it is kept when the error is sent to another
-   * process.
+   * The stack trace of the underlying error, such as one that user code threw. It is kept when the error is sent to
+   * another process.
    */
   get causeStack(): string | undefined {
     const { cause } = this;

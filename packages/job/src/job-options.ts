@@ -6,40 +6,40 @@ import { reducersMax } from "./definition.js";
 import { FanfoldError } from "./fanfold-error.js";
 import { type ResourceNeeds, resourcesOf } from "./resources.js";
 
-/** How a job is run, wherever that is. */
+/** Options that apply to a job both locally and on a cluster. */
 export interface JobOptions {
-  /** Partitions of the shuffle; overrides the job's own `reducers`. */
+  /** The number of shuffle partitions. Overrides the job's own `reducers`. */
   readonly reducers?: number;
-  /** Target size of a split in bytes. Default: by the size of the input. */
+  /** Target size of a split in bytes. The default depends on the size of the input. */
   readonly splitBytes?: number;
   /** Memory for the buffers of one executor, in bytes; default 256 MiB. */
   readonly memoryBytes?: number;
-  /** Tries of one task; default 4 for code that throws, 10 for executors that die. */
+  /** The maximum number of attempts per task. Default: 4 if the code throws, 10 if the executor dies. */
   readonly maxAttempts?: number;
-  /** An attempt that shows no progress for this long is ended, and counts as failed; default 10 minutes. */
+  /** An attempt that shows no progress for this long is stopped, and counts as failed. Default 10 minutes. */
   readonly stallTimeoutMs?: number;
   /**
    * How many bad records the whole job may skip and save. A record is bad if it cannot be read or makes the job's code
    * throw. Default 0.
    */
   readonly skipBadRecords?: number;
-  /** Workers that keep each map output: 1, or 2 so that nothing is run again when one dies, at twice the traffic. Default 1. */
+  /**
+   * The number of copies of each map output: 1 or 2. With 2, no map output is recomputed when a worker dies, but the
+   * traffic doubles. Default 1.
+   */
   readonly shuffleReplicas?: number;
-  /** `false`: slow tasks get no second attempt. Default true. */
+  /** Whether slow tasks get a backup attempt (speculative execution). Default true. */
   readonly backups?: boolean;
   /**
    * How long a cluster keeps a failed job's results so that it can be resumed, in milliseconds. Default 24 hours for a
    * pipeline, 0 for a job.
    */
   readonly keepMs?: number;
-  /**
-   * `false`: reduce tasks wait until all maps are done. Otherwise they use free slots to fetch map outputs sooner.
-   * Default true.
-   */
+  /** Whether reduce tasks use free slots to fetch map outputs before all maps are done. Default true. */
   readonly earlyFetch?: boolean;
   /** The job's weight among the jobs of its owner, from 1 to 100: with 3, it gets three times the slots of one with 1. Default 1. */
   readonly priority?: number;
-  /** The most tasks of the job that run at a time. Default: no limit. */
+  /** The maximum number of the job's tasks that run at a time. Default: no limit. */
   readonly maxSlots?: number;
   /** The resources and labels that each task needs on a cluster, such as `{ gpu: 1, memory: "8G" }`. */
   readonly needs?: ResourceNeeds;

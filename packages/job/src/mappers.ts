@@ -97,7 +97,8 @@ export type Picked<I, F extends readonly FieldName[]> = F[number] extends keyof 
   : never;
 
 /**
- * Emits each record as the key, with the value 1; with field names, that field, or the tuple of those fields.
+ * Emits each record as a key with the value 1. With a field name, the key is that field; with several, it is the tuple of
+ * those fields.
  *
  * @example
  * defineJob({ name: "words", input: words(), map: countEach(), combine: sum(), reduce: sum() })
@@ -133,8 +134,8 @@ export function pick<const F extends readonly [FieldName, ...FieldName[]]>(
 }
 
 /**
- * Emits each record by one of its fields or, given an array, by the tuple of several; the value is the record, or what
- * `pick(…)` picks of it.
+ * Emits each record with one of its fields as the key. With an array of fields, the key is their tuple. The value is the
+ * whole record, or the fields that `pick(…)` selects.
  *
  * @example
  * keyBy(["path", "status"], pick("bytes"))
@@ -168,7 +169,10 @@ export type ReducerSpec = { readonly kind: "identity" };
 /** Of no parameters in its type, so that the types of a job pass it by. */
 export type Identity = () => void;
 
-/** The reducer that emits every pair as it came: for jobs that only sort or gather. Strings and bytes reach the writer undecoded. */
+/**
+ * A reducer that emits every pair unchanged, for jobs that only sort or repartition. Strings and bytes reach the writer
+ * undecoded.
+ */
 export function identity(): Identity {
   const reduce = (key: unknown, values: Iterable<unknown>, emit: Emit<unknown, unknown>): void => {
     for (const value of values) emit(key, value);

@@ -15,8 +15,8 @@ export interface RangePartitioner<in K> extends Warned {
 }
 
 /**
- * Total order over all output files. Before the maps run, a sample of the input goes through `map`, and the
- * boundaries are set so that partitions are of about equal size.
+ * Partitions by key range, so that the output is sorted across all files. Before the map tasks start, a sample of the
+ * input is passed through `map` to choose ranges of about equal size.
  *
  * @param options.sampleRecordsMax how many records to sample in all, default 20,000.
  */

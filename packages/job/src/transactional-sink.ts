@@ -1,11 +1,11 @@
 /** A participant of a job's publication that its author has written. */
 
-/** Which publication a step belongs to: the same in every repetition, and in no other job. */
+/** Identifies the commit that a step belongs to. It is the same when a step is repeated, and unique to the job. */
 export interface SinkTransaction {
   /** The job's id. A job that is resumed after its sinks were aborted gets a suffix: `-2`, `-3` and so on. */
   readonly jobId: string;
   readonly jobName: string;
-  /** The named output that the sink takes. */
+  /** The name of the output that is written to the sink. */
   readonly output: string;
   /** Parameters of the run. */
   readonly params: unknown;
@@ -14,19 +14,20 @@ export interface SinkTransaction {
 }
 
 /**
- * A place of your own that an output goes to, as part of the job's atomic commit. Each step runs in a process of its own and
- * **may run again at any time**, even beside an earlier run that is believed dead: look by `jobId` for what is done.
+ * A custom destination for an output, which takes part in the job's atomic commit. Each step runs in a separate process
+ * and **may run again at any time**, even concurrently with an earlier run that is presumed dead. Make each step
+ * idempotent: use `jobId` to find out what has already been done.
  */
 export interface TransactionalSink<V = unknown> {
-  /** Throws before the first task if `prepare` is bound to fail, as for a table that does not exist. */
+  /** Called before the first task. It should throw if `prepare` is certain to fail, for example because a table does not exist. */
   check?(transaction: SinkTransaction): void | Promise<void>;
   /**
-   * Stores all values durably where nobody sees them, so that `commit` cannot fail. Throwing fails the job, after three tries if the
-   * error may pass, as a lost connection does. What is committed must not be prepared again.
+   * Stores all values durably but invisibly, so that `commit` cannot fail. If it throws, the job fails; after a transient
+   * error, such as a lost connection, it is tried up to three times. A committed output must not be prepared again.
    */
   prepare(transaction: SinkTransaction, values: Iterable<V>): void | Promise<void>;
-  /** Makes them visible. Called once the decision is logged, until it succeeds, at most eight times. */
+  /** Makes the prepared values visible. Called after the commit decision is logged, and tried up to eight times. */
   commit(transaction: SinkTransaction): void | Promise<void>;
-  /** Removes what was prepared, if anything was. */
+  /** Removes the prepared values, if there are any. */
   abort(transaction: SinkTransaction): void | Promise<void>;
 }

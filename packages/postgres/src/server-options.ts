@@ -18,9 +18,9 @@ export function checkServer(owner: string, { urlFrom }: ServerOptions): void {
   );
 }
 
-/** What PostgreSQL, or the way to it, has refused. */
+/** An error from a PostgreSQL server, or from the connection to it. */
 export class PostgresError extends Error {
-  /** SQLSTATE, or the code of the system. */
+  /** The SQLSTATE, or a system error code such as `ECONNREFUSED`. */
   readonly code: string | undefined;
 
   constructor(message: string, code?: string) {

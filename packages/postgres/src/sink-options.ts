@@ -2,20 +2,23 @@ import type { OptionNames } from "@fanfold/job";
 import type { ServerOptions } from "./server-options.js";
 
 export interface PostgresSinkOptions extends ServerOptions {
-  /** Name of the table, with its schema if need be: `shop.totals`. Capital letters count. */
+  /** Name of the table, optionally with its schema: `shop.totals`. It is case-sensitive. */
   readonly table: string;
-  /** Columns that the elements of a row go to, where rows are arrays. Objects name them. */
+  /** For rows that are arrays: the column for each element. Rows that are objects use their field names. */
   readonly columns?: readonly string[];
-  /** Makes the table if there is none, with these columns: `{ word: "text PRIMARY KEY", count: "bigint" }`. */
+  /** Creates the table if it does not exist, with these columns: `{ word: "text PRIMARY KEY", count: "bigint" }`. */
   readonly create?: Readonly<Record<string, string>>;
-  /** The rows take the place of all that the table has, at the moment of the commit. Default: they are added. */
+  /** Replaces all rows of the table when the job commits. By default, rows are appended. */
   readonly replace?: boolean;
   /**
    * A row whose key is in the table updates the columns that it has; other rows are added. Names the key's columns, which need a unique
    * index, or is `true` for the primary key.
    */
   readonly upsert?: boolean | string | readonly string[];
-  /** Whether rows wait for the commit in a staging table, or else in a prepared transaction. Default: chosen by the server and the table. */
+  /**
+   * Whether rows wait for the commit in a staging table, or else in a prepared transaction. Default: chosen according to
+   * the server's settings and the table.
+   */
   readonly staging?: boolean;
   /** Columns of `json` or `jsonb` whose values are JSON text already. In others, a string is written as a JSON string. */
   readonly jsonText?: readonly string[];

@@ -34,8 +34,8 @@ import { checkTarget, usesStaging } from "./target-checks.js";
 import { emptying, openTarget, type TargetTable } from "./target-table.js";
 
 /**
- * A table as the place of an output: its rows become visible when the job succeeds, exactly once, whatever fails. They are added, or
- * replace the table's rows, or update those with the same key.
+ * Writes an output to a table. The rows become visible exactly once, when the job succeeds, even after failures. They can
+ * be appended, replace all rows of the table, or be upserted by key.
  *
  * @throws `JOB_INVALID` for options that make no sense
  */

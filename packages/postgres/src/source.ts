@@ -28,16 +28,19 @@ import { conditionOf, type PostgresSplit, planPostgresSplits, relationText } fro
 import { typeCatalog } from "./type-catalog.js";
 
 export interface PostgresOptions extends ServerOptions {
-  /** Name of a table or view, with its schema if need be: `shop.orders`. Capital letters count. */
+  /** Name of a table or view, optionally with its schema: `shop.orders`. It is case-sensitive. */
   readonly table?: string;
-  /** A SELECT in place of a table. Parameters of the run are settings: `current_setting('fanfold.day')`. */
+  /**
+   * A SELECT statement to read instead of a table. The run's parameters are available as settings:
+   * `current_setting('fanfold.day')`.
+   */
   readonly query?: string;
   /**
-   * The column whose ranges are read in parallel. Default: the primary key of a table; a query is read by one task. `"ctid"` reads a
-   * table by its pages, which is quickest, but right only while nobody updates it.
+   * The column whose ranges are read in parallel. Default: the primary key of a table; a query is read by one task.
+   * `"ctid"` reads a table by its pages, which is fastest, but correct only if the table is not updated meanwhile.
    */
   readonly splitBy?: string;
-  /** How many parts. Default: by size, 4 to 32 MiB each. */
+  /** The number of splits. By default, each has 4 to 32 MiB, depending on the table's size. */
   readonly splits?: number;
 }
 
@@ -51,10 +54,10 @@ const optionNames: OptionNames<PostgresOptions & { readonly fields: ColumnDeclar
 };
 
 /**
- * Rows of a table or query as objects, read in parallel by all workers. With `fields`, the declared columns alone, of the declared
- * types; otherwise all columns, and `T` is what the caller says that they are.
+ * Reads the rows of a table or query as objects, in parallel on all workers. With `fields`, it reads only those columns,
+ * as the declared types. Otherwise it reads all columns, and the type `T` is not checked.
  *
- * The server is the one that the workers' environment names: `DATABASE_URL`, or `PGHOST`, `PGUSER`, `PGPASSWORD` and so on.
+ * The server is set in the workers' environment: `DATABASE_URL`, or `PGHOST`, `PGUSER`, `PGPASSWORD` and so on.
  *
  * @throws `JOB_INVALID` for options that make no sense
  */

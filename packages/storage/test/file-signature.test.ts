@@ -25,8 +25,8 @@ async function refusalOf(path: string): Promise<string> {
 
 describe("an input that is not text", () => {
   test.each([
-    ["xz", "packed by xz", (path: string) => `xz -dc ${path}.packed > ${path}`],
-    ["lz4", "packed by lz4", (path: string) => `lz4 -dc ${path}.packed > ${path}`],
+    ["xz", "compressed with xz", (path: string) => `xz -dc ${path}.packed > ${path}`],
+    ["lz4", "compressed with lz4", (path: string) => `lz4 -dc ${path}.packed > ${path}`],
     ["zip", "a zip archive", (path: string) => `unzip ${path}.packed`],
     ["sqlite", "an SQLite database", (path: string) => `sqlite3 -csv -header ${path}.packed`],
   ] as const)("is refused by its first bytes before any work: %s", async (name, is, command) => {
@@ -62,7 +62,7 @@ describe("an input that is not text", () => {
     const splits = await planSplits({ inputs: [path], reader: wholeFiles().reader, splitBytes: undefined });
     await expect(recordsOf(wholeFiles().reader, splits[0]!.ranges)).rejects.toMatchObject({
       code: "INPUT_ENCODING",
-      message: expect.stringContaining("packed by xz"),
+      message: expect.stringContaining("compressed with xz"),
     });
   });
 

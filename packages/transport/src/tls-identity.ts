@@ -12,7 +12,7 @@ export interface TlsIdentity {
   readonly isSameHost?: boolean;
 }
 
-/** Encrypts connections. Give the result as `surroundings` to `submitJob`, with certificates and key as PEM text. */
+/** Enables TLS. Certificates and the key are PEM strings. Pass the result to `submitJob` as `surroundings`. */
 export function securedBy(tls: TlsIdentity, surroundings: Surroundings = systemSurroundings): Surroundings {
   const { network } = surroundings;
   const secured: Network = {

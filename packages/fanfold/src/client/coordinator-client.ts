@@ -31,7 +31,7 @@ export interface ClientOptions {
   /** The URLs of some or all coordinators. The leader is found as long as one of these answers. */
   readonly coordinators: readonly string[];
   readonly token: string;
-  /** Default: those of this machine. */
+  /** The network, clock and random numbers to use. For TLS, pass `securedBy({ ca })`. Default: those of this machine. */
   readonly surroundings?: Surroundings;
 }
 

@@ -37,7 +37,10 @@ export interface JobResult {
   readonly counters: Readonly<Record<string, number>>;
   /** Bad records that were skipped; they are in `_skipped` of the output. */
   readonly skippedRecords: number;
-  /** Doubts about the result, each with its cause and fix. If `events()` was not called, they are also printed as process warnings. */
+  /**
+   * Warnings that the result may be wrong, each with its cause and fix. If `events()` was not called, they are also
+   * printed as process warnings.
+   */
   readonly warnings: readonly string[];
   readonly stages: JobSummary["stages"];
   readonly times: JobSummary["times"];
@@ -188,7 +191,10 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
     }
   }
 
-  /** Ends the job; nothing of its output appears. Resolves when that is decided. A job that is over stays as it is. */
+  /**
+   * Cancels the job, so that it leaves no output. Resolves when the cancellation is decided. Has no effect on a job that
+   * has ended.
+   */
   async cancel(): Promise<void> {
     const deadline = performance.now() + reconnectTimeoutMs;
     while (!this.#isOver) {
@@ -203,7 +209,7 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
   }
 
   /**
-   * The job's main output as typed pairs, in the order of the output files; waits for the job to succeed. For a
+   * Waits for the job to succeed, and yields its main output as typed pairs, in the order of the output files. For a
    * pipeline, yields the rows or the value of the named output; the name is optional if there is only one.
    *
    * @throws as `result()`; `USAGE` for a job that was submitted without keeping records.
@@ -252,7 +258,10 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
     }
   }
 
-  /** Releases the records that `output()` reads. That happens by itself when the process exits, and on a cluster after a day. */
+  /**
+   * Releases the records that `output()` reads. That also happens automatically when the process exits, and on a cluster
+   * after a day.
+   */
   close(): void {
     this.#options.onClose?.();
     if (this.#job?.outputs.some(isHeldFile)) void new HeldOutput(this.#options, this.id).drop();

@@ -12,14 +12,14 @@ import type { Bundle } from "../submission/bundle-job.js";
 import type { ClientOptions } from "./coordinator-client.js";
 
 export interface LocalClusterOptions {
-  /** Executor processes; default one per core that this process may use. */
+  /** The number of executor processes. Default: one per core that this process may use. */
   readonly workers?: number;
   /** How many executors start immediately; the others start on demand. Default: all. */
   readonly workersAhead?: number;
-  /** Where spills and segments go; default the system's folder for temporary files. */
+  /** The folder for spills and map outputs. Default: the system's temporary folder. */
   readonly tempDir?: string;
   readonly log?: NodeLog;
-  /** One executor, in this process: for a debugger. */
+  /** Runs a single executor inside this process, for debugging. */
   readonly isInline?: boolean;
 }
 
@@ -46,8 +46,8 @@ function removeAtExit(cluster: LocalCluster): void {
 }
 
 /**
- * A cluster in this process. One job starts its own; for many small ones, start it once and pass it as `cluster` to
- * `runJob`, which takes a fraction of the time per job. `close` it when done: until then, the process does not end.
+ * A cluster that is embedded in this process. By default, `runJob` starts one for each job. To run many small jobs faster,
+ * start one yourself and pass it to `runJob` as `cluster`. Call `close` when you are done, or the process will not exit.
  */
 export class LocalCluster {
   readonly url: string;
@@ -150,7 +150,7 @@ export class LocalCluster {
     for (const [jobId, out] of this.#outOfJobs) if (!isInStore(out)) discardStaging(out, jobId);
   }
 
-  /** Ends all processes. Typed results stay until `removeFiles`. */
+  /** Stops all of the cluster's processes. Typed results remain readable until `removeFiles` is called. */
   async close(): Promise<void> {
     await this.#worker.close();
     await this.#coordinator.close();

@@ -25,7 +25,7 @@ export interface ResumeOptions
     Omit<JobOptions, "reducers" | "splitBytes"> {
   /** The job's module, when its code was changed. */
   readonly module?: URL | string;
-  /** Name of the first step to do again; default the one that failed. Steps that need its results are done again too. */
+  /** The name of the first step to run again. Default: the step that failed. Steps that depend on it also run again. */
   readonly from?: string;
 }
 

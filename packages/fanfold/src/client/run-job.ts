@@ -15,28 +15,32 @@ import { LocalCluster, type LocalClusterOptions } from "./local-cluster.js";
 import { forCluster } from "./unshared-files.js";
 
 export interface RunOptions extends SubmitOptions {
-  /** Run on this cluster, which stays: for many small jobs. `workers`, `tempDir` and `inline` are then the cluster's own. */
+  /**
+   * Runs the job on this existing cluster, which is faster for many small jobs. `workers`, `tempDir` and `inline` must
+   * then be set on the cluster.
+   */
   readonly cluster?: LocalCluster;
-  /** Executor processes; default one a core. */
+  /** The number of executor processes. Default: one per core. */
   readonly workers?: number;
   /** Aborting cancels the job. */
   readonly signal?: AbortSignal;
   /** Keep the output as typed records for `run.output()`; default true. */
   readonly collectRecords?: boolean;
-  /** Where spills, segments and records go while the job runs; default the system's folder for temporary files. */
+  /** The folder for spills, map outputs and records while the job runs. Default: the system's temporary folder. */
   readonly tempDir?: string;
   /** Runs tasks one at a time in this process, for debugging. If user code exits, so does this process. */
   readonly inline?: boolean;
 }
 
 /**
- * Runs a job on a cluster of this machine that lives as long as the job. Resolves when the job is submitted; follow
- * it by `run.events()`, await it by `run.result()`, read it by `run.output()`.
+ * Runs a job on this machine, on a cluster that exists only for that job. Resolves as soon as the job is submitted. Use
+ * `run.result()` to wait for it, `run.events()` to follow its progress, and `run.output()` to read its output.
  *
- * A job is named by its module, so that no closure is shipped by accident; its types come from
- * `runJob<typeof job>(new URL("./job.ts", import.meta.url), …)`.
+ * You pass the job's module instead of the job itself, so that it cannot depend on a closure by accident. To get its
+ * types, write `runJob<typeof job>(new URL("./job.ts", import.meta.url), …)`.
  *
- * @throws what is found before any work: `JOB_NOT_FOUND`, `JOB_BUNDLE_FAILED`, `JOB_INVALID`, `PARAMS_INVALID`, `USAGE` …
+ * @throws errors that are found before the job starts: `JOB_NOT_FOUND`, `JOB_BUNDLE_FAILED`, `JOB_INVALID`,
+ * `PARAMS_INVALID`, `USAGE` …
  */
 export async function runJob<J extends AnyJob | AnyPipeline = AnyJob>(
   module: URL | string,
@@ -174,15 +178,15 @@ export interface RemoteOptions extends SubmitOptions {
   readonly token: string;
   /** For a cluster with TLS: `securedBy({ ca })`. */
   readonly surroundings?: ClientOptions["surroundings"];
-  /** Chosen by the caller: submitting again with the same key gives the same job. */
+  /** An idempotency key: submitting again with the same key returns the same job. */
   readonly key?: string;
   /** Keep the output as typed records on the workers, for `run.output()`. Default: true without `out`, false with it. */
   readonly collectRecords?: boolean;
 }
 
 /**
- * Submits a job to a running cluster. Its output, and inputs over 8 MiB, must be at paths that the workers see. Resolves when the
- * coordinator has accepted it; the job goes on whether or not this process does.
+ * Submits a job to a running cluster. Its output, and inputs over 8 MiB, must be at paths that the workers can access.
+ * Resolves when the coordinator has accepted the job. The job keeps running if this process exits.
  *
  * @throws as `runJob`; `NO_COORDINATOR`, `UNAUTHORIZED`.
  */

@@ -7,11 +7,12 @@ import { type ClientOptions, CoordinatorClient, whileLeadersChange } from "./coo
 const stepsShown = 20;
 
 /**
- * Gives the first rows of a step, as lines of JSON, while the job runs or after it has failed. A worker does a part of the step again
- * for it.
+ * Returns the first rows of a step as lines of JSON, while the job runs or after it has failed. A worker recomputes part
+ * of the step to get them.
  *
  * @param step its name, or that of an input
- * @throws `USAGE` for a step without rows: one that has not begun, or what it was made of is deleted; `JOB_UNKNOWN`; what the step's code throws.
+ * @throws `USAGE` for a step without rows: one that has not begun, or what it was made of is deleted; `JOB_UNKNOWN`; any
+ * error from the step's code.
  */
 export async function* stepRows(
   jobId: string,

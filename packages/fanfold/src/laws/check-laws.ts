@@ -31,17 +31,17 @@ export type RecordsOf<P extends AnyPipeline> = {
 };
 
 export interface LawOptions<J> extends HowToCheck {
-  /** A small input: records as `map` takes them. Some dozens, with some keys in common, show most mistakes. */
+  /** A small input, as records for `map`. A few dozen records with some repeated keys reveal most mistakes. */
   readonly records: readonly RecordOf<J>[];
 }
 
 export interface PipelineLawOptions<P extends AnyPipeline> extends HowToCheck {
-  /** A small input, by names: `{ orders: […], customers: […] }`. */
+  /** A small sample of each input, by name: `{ orders: […], customers: […] }`. */
   readonly records: RecordsOf<P>;
 }
 
 interface HowToCheck {
-  /** As `runJob` takes them. */
+  /** The job's parameters, as for `runJob`. */
   readonly params?: Readonly<Record<string, unknown>>;
   /** Laws that the job is not meant to keep, such as `recordOrder` for one that collects values as they come. */
   readonly except?: readonly Law[];
@@ -55,10 +55,11 @@ const shrinkRunsMax = 200;
 const shownRecordsMax = 10;
 
 /**
- * Runs the job or pipeline on the records in some twenty ways that must not change its answer, in this process.
+ * Runs the job or pipeline on the records in about twenty different ways, in this process, and checks that the result is
+ * always the same.
  *
- * @throws `LAW_BROKEN` naming the law, the first key that differs with both its values, and the smallest input found
- * that shows it; what the job's own code throws; `PARAMS_INVALID`.
+ * @throws `LAW_BROKEN` naming the law, the first key that differs with both its values, and the smallest input found that
+ * shows it; any error from the job's code; `PARAMS_INVALID`.
  * @example
  * const job = defineJob({ name: "words", input: words(), map: countEach(), combine: sum(), reduce: sum() });
  * await checkLaws(job, { records: ["a", "b", "a"] });

@@ -21,8 +21,9 @@ export interface Bundle {
 
 export interface BundleOptions {
   /**
-   * Packages that are not bundled but loaded from `node_modules`, as seen from the file that imports them; `*` stands for
-   * any text, as in `@aws-sdk/*`. A worker needs them at the same path, or in a compatible version in its working directory.
+   * Packages that are not bundled but loaded from `node_modules`, resolved from the file that imports them. `*` matches
+   * any text, as in `@aws-sdk/*`. A worker needs them at the same path, or in a compatible version in its working
+   * directory.
    */
   readonly external?: string | readonly string[];
 }

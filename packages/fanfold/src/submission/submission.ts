@@ -35,22 +35,22 @@ import { pipelinePart } from "./pipeline-spec.js";
 
 export interface SubmitOptions extends BundleOptions, JobOptions {
   /**
-   * Files, folders and globs; relative ones from the working directory. By name for a pipeline with several inputs. Not for an input
-   * that is a source.
+   * Files, folders and globs. Relative paths are resolved against the working directory. For a pipeline with several
+   * inputs, pass an object with the paths of each. An input that is a source needs none.
    */
   readonly inputs?: GivenInputs;
-  /** Output folder, made with its parents; must be empty if it exists. Without it nothing is published, and `run.output()` has the result. */
+  /**
+   * The output folder. It is created with its parents, and must be empty if it exists. Without it nothing is published,
+   * and `run.output()` has the result.
+   */
   readonly out?: string;
   /** Replace an earlier output in that folder, at the moment of publication. Files added to it are kept. */
   readonly force?: boolean;
   /** Update the output in that folder: `"append"` adds files, and `"replace-partitions"` replaces only the folders that the job writes. */
   readonly mode?: OutputMode;
-  /**
-   * Named outputs that go to folders of their own, by the output's name. They appear together with `out`, or not at
-   * all.
-   */
+  /** Separate folders for named outputs, by output name. They are committed atomically with `out`. */
   readonly folders?: Readonly<Record<string, string>>;
-  /** Parameters of the job, as its schema takes them; any plain values. */
+  /** The job's parameters, as plain values. If the job has a `params` schema, they must match it. */
   readonly params?: Readonly<Record<string, unknown>>;
 }
 

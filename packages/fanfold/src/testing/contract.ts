@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { describeThrown, FanfoldError } from "@fanfold/job";
 
-/** One thing that a contract asks for. */
+/** One test case of a contract. */
 export interface ContractCase {
   /** A sentence that says what must hold. */
   readonly name: string;

@@ -8,18 +8,19 @@ import { createRecordSource, createSinkFactory, makeTemporaryFolder, planSplits 
 import { broken, type ContractCase, expectEqual } from "./contract.js";
 
 export interface FormatContractOptions<T> {
-  /** Such as `csv()`, or what `defineFormat()` returns. */
+  /** The format to test, such as `csv()` or the result of `defineFormat()`. */
   readonly format: Reader<T> & Partial<Writer>;
-  /** At least two records that a file has. */
+  /** At least two records that a file of this format can contain. */
   readonly records: readonly T[];
-  /** What a job writes to have those records; default: the records themselves. */
+  /** The values that a job must write to produce those records. Default: the records themselves. */
   readonly values?: readonly unknown[];
   /** A file with the records. Required if the format cannot write. */
   readonly file?: string | Uint8Array;
 }
 
 /**
- * Cases that every format must pass, for any test runner. Those of writing are left out where the format has no writer.
+ * Returns the test cases that every format must pass, for use with any test runner. The cases for writing are omitted if
+ * the format has no writer.
  *
  * @example
  * for (const { name, run } of formatContract({ format: jsonLines(), records: [{ a: 1 }, { a: 2 }] })) {

@@ -5,18 +5,22 @@ import { broken, type ContractCase, expectEqual } from "./contract.js";
 
 export interface SinkContractOptions<V> {
   readonly sink: TransactionalSink<V>;
-  /** At least two values that it takes. */
+  /** At least two values that the sink accepts. */
   readonly values: readonly V[];
-  /** What everybody sees at the sink's place, in the order of `values`. It is empty when a case begins. */
+  /**
+   * Returns the values that other readers see at the sink's destination, in the order of `values`. It must be empty when a
+   * case begins.
+   */
   readonly visible: () => Promise<readonly V[]> | readonly V[];
-  /** Empties the sink's place; called before each case. */
+  /** Empties the sink's destination. It is called before each case. */
   readonly clear: () => Promise<void> | void;
   /** Parameters of the run. */
   readonly params?: unknown;
 }
 
 /**
- * Cases that every sink must pass, for any test runner: each step may run again, at any time, after whatever came before.
+ * Returns the test cases that every sink must pass, for use with any test runner. They check that each step is idempotent,
+ * whichever steps ran before it.
  */
 export function sinkContract<V>(options: SinkContractOptions<V>): readonly ContractCase[] {
   return cases.map(({ name, run }) => ({

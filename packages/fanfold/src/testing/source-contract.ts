@@ -7,14 +7,15 @@ import { broken, type ContractCase, expectEqual } from "./contract.js";
 export interface SourceContractOptions<T> {
   /** Made by `defineSource()`, or by a function such as `postgres()`. */
   readonly source: Source<T>;
-  /** All records that it has, in any order. */
+  /** All records of the source, in any order. */
   readonly records: readonly T[];
   /** Parameters of the run. */
   readonly params?: unknown;
 }
 
 /**
- * Cases that every source must pass, for any test runner. The source must not change while they run.
+ * Returns the test cases that every source must pass, for use with any test runner. The source must not change while they
+ * run.
  *
  * @example
  * const letters = defineSource({ name: "letters", splits: () => ["ab", "c"], read: (split) => split });

@@ -7,12 +7,13 @@ export interface StoreContractOptions {
   readonly store: StoreDefinition;
   /** A bucket that nobody else writes to. */
   readonly bucket: string;
-  /** All objects of the bucket, by key. Needed of a store that can only be read; others make their own. */
+  /** All objects of the bucket, by key. Required for a read-only store; for other stores, the cases write their own objects. */
   readonly objects?: Readonly<Record<string, string>>;
 }
 
 /**
- * Cases that every object store must pass, for any test runner. Those of writing are left out where the store has no uploads.
+ * Returns the test cases that every object store must pass, for use with any test runner. The cases for writing are
+ * omitted if the store is read-only.
  */
 export function storeContract({ store, bucket, objects }: StoreContractOptions): readonly ContractCase[] {
   const opened = store.open(bucket);

@@ -7,16 +7,16 @@ import type { Arrangement } from "../laws/arrangement.js";
 import { givenRecords, type RecordOf, type RecordsOf } from "../laws/check-laws.js";
 
 export interface TestOptions<J> {
-  /** The input: records as `map` takes them. */
+  /** The input records for `map`. */
   readonly records: readonly RecordOf<J>[];
-  /** As `runJob` takes them. */
+  /** The job's parameters, as for `runJob`. */
   readonly params?: Readonly<Record<string, unknown>>;
 }
 
 export interface PipelineTestOptions<P extends AnyPipeline> {
-  /** The records of each input, by names: `{ orders: […], customers: […] }`. */
+  /** The records of each input, by name: `{ orders: […], customers: […] }`. */
   readonly records: RecordsOf<P>;
-  /** As `runJob` takes them. */
+  /** The job's parameters, as for `runJob`. */
   readonly params?: Readonly<Record<string, unknown>>;
 }
 
@@ -48,9 +48,10 @@ const inOrder: Arrangement = {
 };
 
 /**
- * Runs a job or pipeline on some records by the engine's own tasks, in milliseconds, without files or a cluster.
+ * Runs a job or pipeline on the given records, without files or a cluster. It uses the same task code as a real run, and
+ * takes milliseconds.
  *
- * @throws what the job's code throws; `PARAMS_INVALID`.
+ * @throws any error from the job's code; `PARAMS_INVALID`.
  * @example
  * const job = defineJob({ name: "word-count", input: words(), map: countEach(), reduce: count() });
  * const { output } = await testJob(job, { records: ["to", "be", "to"] });

@@ -25,13 +25,13 @@ import { type BundleOptions, bundleJob } from "../submission/bundle-job.js";
 
 export interface StepOptions extends BundleOptions {
   readonly params: Readonly<Record<string, unknown>>;
-  /** Absolute path, or what gives it when it is needed. */
+  /** An absolute path, or a function that returns one when it is needed. */
   readonly input: string | (() => Promise<string>);
-  /** Of a pipeline: files of its inputs, by name; the one without files reads `input`. */
+  /** For a pipeline: the files of its inputs, by name. The input that has no files reads `input`. */
   readonly inputs?: Readonly<Record<string, readonly string[]>>;
-  /** Of a pipeline: the step whose rows are wanted. */
+  /** For a pipeline: the step whose rows to return. */
   readonly step?: string;
-  /** Empty, for the step alone. */
+  /** An empty folder that only this step uses. */
   readonly dir: string;
   readonly log: JobLog;
   /** Where the pairs go; the main output's stem ends in `part`. */

@@ -13,24 +13,28 @@ import {
 
 /** Most files need none of these: their dialect is detected from their first rows. */
 export interface CsvOptions extends TextOptions, DateOptions {
-  /**
-   * One character. Reading: by default `,`, `;`, tab or `|`, whichever each file has between its cells. Writing: default `,`.
-   */
+  /** One character. Reading: by default `,`, `;`, tab or `|`, detected for each file. Writing: default `,`. */
   readonly delimiter?: string;
-  /** Reading: `true` (default) takes the names from each file's header; an array gives them and reads every row as data. */
+  /**
+   * Reading: `true` (default) takes the names from each file's header; an array supplies the names, and every row is read
+   * as data.
+   */
   readonly header?: true | readonly string[];
   /**
-   * Reading: how many lines are above the header, or above the first row where `header` gives the names. By default, a
+   * Reading: how many lines are above the header, or above the first row if `header` supplies the names. By default, a
    * title above the header is found and skipped.
    */
   readonly skip?: number;
   /** Reading: the prefix of comment lines, such as `#`. By default, there are none. */
   readonly comment?: string;
-  /** Around cells that hold delimiters, quotes or line breaks: one character, default `"`. `false`: quotes are data. */
+  /**
+   * The character that encloses cells with delimiters, quotes or line breaks. Default `"`. With `false`, quotes are
+   * ordinary data.
+   */
   readonly quote?: string | false;
   /**
-   * How a quote in a quoted cell is written: `"` for `""`, `\` for `\"`, as MySQL and Spark do. Reading: by default as
-   * each file has it. Writing: default `"`.
+   * How a quote in a quoted cell is written: `"` for `""`, `\` for `\"`, as MySQL and Spark do. Reading: detected for each
+   * file by default. Writing: default `"`.
    */
   readonly escape?: '"' | "\\";
   /**
@@ -42,9 +46,12 @@ export interface CsvOptions extends TextOptions, DateOptions {
   readonly strict?: boolean;
   /** Reading: whether `\,` in a cell without quotes is a comma, and `\\` a backslash. Default `false`. */
   readonly unquotedEscapes?: boolean;
-  /** Reading: whether a row of nothing but delimiters is skipped (the default) or is a record. */
+  /** Reading: whether a row that contains only delimiters is skipped (the default) or read as a record. */
   readonly emptyRows?: "skip" | "keep";
-  /** Reading: `"keep"` makes a record of every row that repeats the column names, also of the first where `header` gives them. */
+  /**
+   * Reading: with `"keep"`, a row that repeats the column names is read as a record. This includes the first row if
+   * `header` supplies the names.
+   */
   readonly repeatedHeaders?: "skip" | "keep";
   /**
    * Reading declared numbers: the sign or code around amounts, such as `$` or `EUR`, or `""` for none. `(7.25)`, `7.25-` and `−7.25` are
@@ -54,12 +61,12 @@ export interface CsvOptions extends TextOptions, DateOptions {
   /** Reading a field declared as `"number"`: whether a whole number that a double cannot hold is refused (`"exact"`, the default) or rounded. */
   readonly longNumbers?: "exact" | "round";
   /**
-   * The decimal separator of numbers, in declared fields and in what is written. Reading: by default as the first rows of each file
-   * show. Where it is known, numbers may also have thousands separators, in groups of three digits: blanks, apostrophes, and the
-   * other one of `.` and `,`.
+   * The decimal separator of numbers, for declared fields and for writing. Reading: detected from the first rows of each
+   * file by default. If it is known, numbers may also have thousands separators between groups of three digits: spaces,
+   * apostrophes, and the other one of `.` and `,`.
    */
   readonly decimal?: "." | ",";
-  /** Reading declared fields: texts that stand for a missing value, such as `NA` or `NULL`, as an empty cell does. */
+  /** Reading declared fields: strings that stand for a missing value, such as `NA` or `NULL`, as an empty cell does. */
   readonly nulls?: readonly string[];
   /**
    * Reading: whether quoted fields may hold line breaks, default `true`. If `false`, large files are split without
@@ -69,8 +76,9 @@ export interface CsvOptions extends TextOptions, DateOptions {
   /** Writing: the columns of the header row, default `key,value`. Object values give their fields by name. */
   readonly columns?: readonly string[];
   /**
-   * Writing: whether the file is for a spreadsheet, default `false`. If so, texts that it would take for a formula, a number or
-   * a date (`=1+2`, `007`, `1E5`) are written as formulas that give the text. Other programs do not undo that.
+   * Writing: whether the file is for a spreadsheet, default `false`. If so, strings that a spreadsheet would interpret as
+   * a formula, a number or a date (`=1+2`, `007`, `1E5`) are written as formulas that evaluate to the string. Other
+   * programs read those formulas literally.
    */
   readonly spreadsheet?: boolean;
 }

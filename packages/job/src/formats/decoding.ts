@@ -10,11 +10,11 @@ export interface TextOptions {
    */
   readonly encoding?: TextEncoding;
   /**
-   * What to do with bytes that the encoding does not have: fail the task (`error`, the default, since replacing could make
-   * two different keys equal) or put U+FFFD (`replace`).
+   * How to handle bytes that are invalid in the encoding. `error` fails the task, and `replace` substitutes U+FFFD. The
+   * default is `error`, because replacing could make two different keys equal.
    */
   readonly invalid?: "error" | "replace";
-  /** `"\n"`: a `\r` alone never ends a line. By default it does in files that have no `\n` in their first 64 KiB. */
+  /** With `"\n"`, a lone `\r` never ends a line. By default, it ends lines in files that have no `\n` in their first 64 KiB. */
   readonly lineEnd?: "\n";
 }
 

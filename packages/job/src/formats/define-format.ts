@@ -5,11 +5,11 @@ import { type FileBytes, formatInvalid, type Reader, type Writer } from "./forma
 export interface FormatDefinition<T> {
   /** Letters, digits, `.`, `_` and `-`; shown by `explain`. */
   readonly name: string;
-  /** Gives the records of a file, in order. Each file is read by one task. */
+  /** Returns the records of a file, in order. Each file is read by one task. */
   readonly read?: (file: FileBytes) => Iterable<T> | AsyncIterable<T>;
   /** Returns the text or bytes to write for a pair. For a named output, `key` is `undefined`. */
   readonly write?: (value: unknown, key: unknown) => string | Uint8Array;
-  /** What each output file begins and ends with. */
+  /** Text to write at the start of each output file. `tail` is written at the end. */
   readonly head?: string;
   readonly tail?: string;
   /** The extension of output files, including the dot. Default: `.` and the name. */
@@ -26,7 +26,7 @@ const fields: OptionNames<FormatDefinition<unknown>> = {
 };
 
 /**
- * A format of your own, as a reader, a writer, or both.
+ * Defines a custom file format, for reading, writing or both.
  *
  * @throws `JOB_INVALID` naming what is wrong.
  * @example

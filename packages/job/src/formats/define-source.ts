@@ -2,11 +2,11 @@
 import type { OptionNames } from "../option-names.js";
 import { formatInvalid, type Source } from "./format.js";
 
-/** What the functions of a source may know of the run. */
+/** The information about the run that a source's functions receive. */
 export interface SourceContext {
   /** Parameters of the run, as `map` gets them. */
   readonly params: unknown;
-  /** How many bytes a split should have, where the caller says so (`--split-size`). */
+  /** The target size of a split in bytes, if the user has set one (`--split-size`). */
   readonly splitBytes?: number | undefined;
 }
 
@@ -14,13 +14,13 @@ export interface SourceDefinition<T, S> {
   /** Letters, digits, `.`, `_` and `-`; shown in errors and by `explain`. */
   readonly name: string;
   /**
-   * Cuts the input into splits, one for each map task. Called once for each job, on a worker. A split is any small plain value
-   * (at most 16 KiB). It is kept in the cluster's log and shown to people, so it must not hold secrets.
+   * Divides the input into splits, one for each map task. Called once for each job, on a worker. A split is any small
+   * plain value (at most 16 KiB). It is kept in the cluster's log and shown to users, so it must not hold secrets.
    */
   readonly splits: (context: SourceContext) => Iterable<S> | Promise<Iterable<S>>;
   /**
-   * Gives the records of a split. A task that fails or is lost runs again, on any worker: the same split must then give the same
-   * records in the same order. Returning early from the iteration must release whatever `read` holds.
+   * Returns the records of a split. A task that fails or is lost runs again, on any worker: the same split must then give
+   * the same records in the same order. Returning early from the iteration must release whatever `read` holds.
    */
   readonly read: (split: S, context: SourceContext) => Iterable<T> | AsyncIterable<T>;
 }

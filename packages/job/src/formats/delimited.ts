@@ -7,7 +7,7 @@ import { declaredFieldsMax } from "./schema.js";
 export interface SplitFieldsOptions<N extends readonly number[]> extends TextOptions {
   /** One ASCII character other than a line end, default tab. */
   readonly delimiter?: string;
-  /** Which fields of a line make the record, counted from 0, in the order wanted. */
+  /** The zero-based indexes of the fields to read, in the order in which the record should have them. */
   readonly fields: N;
   /**
    * Whether `\t`, `\n`, `\r` and `\\` in a field stand for one character each, as `tsv()` writes them, and so does a backslash with a

@@ -3,16 +3,16 @@ import { formatInvalid, type Reader, type Writer } from "./format.js";
 
 /** The record of `fixedRecords()`. */
 export interface FixedRecord {
-  /** Its first `keyBytes` bytes. */
+  /** The first `keyBytes` bytes of the record. */
   readonly key: Uint8Array;
-  /** The rest of it. */
+  /** The remaining bytes. */
   readonly value: Uint8Array;
 }
 
 export interface FixedRecordsOptions {
   /** Size of a record, 1 to 1 MiB. */
   readonly bytes: number;
-  /** How many of them, at its start, are the key; default none. */
+  /** The size of the key at the start of each record, in bytes. Default 0. */
   readonly keyBytes?: number;
 }
 

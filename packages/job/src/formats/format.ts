@@ -95,13 +95,13 @@ export interface OwnWriterSpec {
   readonly write: (value: unknown, key: unknown) => string | Uint8Array;
 }
 
-/** One input file, from its start to its end, and without its compression. */
+/** The content of one whole input file, decompressed. */
 export interface FileBytes {
   /** Absolute path. */
   readonly path: string;
   /** Yields the file's bytes in chunks, which you may keep. It can be read only once. */
   chunks(): AsyncIterable<Uint8Array>;
-  /** All of it, as UTF-8: for small files. */
+  /** Returns the whole file, decoded as UTF-8. Use it only for small files. */
   text(): Promise<string>;
 }
 

@@ -8,11 +8,11 @@ import { readerFacts } from "./format-facts.js";
 export type FolderValue = string | number | boolean | null;
 
 export interface InFoldersOptions<N extends string> {
-  /** Reading: the folders to read, by column. The files in others are not opened. */
+  /** Reading: the folders to read, by column. Files in other folders are not opened. */
   readonly only?: Readonly<Partial<Record<N, readonly (FolderValue | bigint | Date)[]>>>;
   /**
-   * Reading: values of folders that stand for null, besides Hive's name for it. By default `NULL` does, as DuckDB writes it, in columns
-   * that are declared as another type than text.
+   * Reading: partition values that mean null, in addition to Hive's default partition name. By default, `NULL` (which
+   * DuckDB writes) means null in columns that are not declared as text.
    */
   readonly nulls?: readonly string[];
 }

@@ -9,7 +9,7 @@ export interface ParquetSpec {
 }
 
 export interface ParquetOptions<F extends ColumnDeclaration> {
-  /** Reading: the columns to read, and nothing else of the file. Writing: the columns of the file. */
+  /** Reading: the columns to read; other columns are skipped. Writing: the columns of the file. */
   readonly fields: F;
 }
 

@@ -49,9 +49,9 @@ export function wholeFiles(options: TextOptions & { readonly as?: string } = {})
 
 export interface WordsOptions extends TextOptions {
   /**
-   * What a word is: all matches of this expression in a line. Default: whatever is between blanks (space, tab, line
-   * end, vertical tab, form feed). An expression that is one class of characters and `+`, such as `/[a-z']+/i`, `/\S+/`
-   * or `/\p{L}+/u`, is as good as the default; any other costs what it costs in ordinary code.
+   * Each match of this expression in a line is a word. By default, words are separated by whitespace (space, tab, line
+   * end, vertical tab, form feed). An expression that is one character class followed by `+`, such as `/[a-z']+/i`,
+   * `/\S+/` or `/\p{L}+/u`, is as fast as the default. Others run at the speed of an ordinary regular expression.
    */
   readonly pattern?: RegExp;
 }

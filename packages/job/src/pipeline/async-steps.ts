@@ -20,19 +20,22 @@ export interface CallContext<R = undefined, S = Readonly<Record<never, never>>> 
 
 /** How `mapAsync` calls its function. */
 export interface AsyncOptions<T, R = undefined, S = Readonly<Record<never, never>>> {
-  /** The most calls in progress at once in the whole job. Default: one per slot. */
+  /** The maximum number of concurrent calls in the whole job. Default: one per slot. */
   readonly concurrency?: number;
-  /** The most calls per time in the whole job; they are evenly spaced. With `cost`, the limit is on the sum of the rows' costs. */
+  /**
+   * The maximum number of calls per period, in the whole job. Calls are evenly spaced. With `cost`, the limit is on the
+   * sum of the rows' costs.
+   */
   readonly rateLimit?: { readonly limit: number; readonly per: Duration; readonly cost?: (row: T) => number };
-  /** How often a failed call is repeated, with exponential backoff. Default: 3 times, and only after transient errors. */
+  /** How many times a failed call is retried, with exponential backoff. Default: 3 times, and only after transient errors. */
   readonly retries?: number;
   /** Decides which errors are retried. */
   readonly retryIf?: (error: unknown) => boolean;
   /** A call that takes longer is aborted, and fails with a transient error. */
   readonly timeout?: Duration;
-  /** Makes `context.resource`, such as a model or a client, once per process. It is disposed of when the job ends. */
+  /** Creates `context.resource`, such as a model or a client, once per process. It is disposed of when the job ends. */
   readonly open?: (context: { readonly log: JobLog }) => R | PromiseLike<R>;
-  /** Keeps the results for later jobs. Change `version` when the function should give other results. */
+  /** Keeps the results for later jobs. Change `version` when the function's results should change. */
   readonly cache?: { readonly version: string };
   /** Values of earlier steps, for `context.side`. */
   readonly side?: S;
@@ -41,6 +44,6 @@ export interface AsyncOptions<T, R = undefined, S = Readonly<Record<never, never
 /** How `mapBatches` calls its function. */
 export interface BatchOptions<T, R = undefined, S = Readonly<Record<never, never>>>
   extends AsyncOptions<T, R, S> {
-  /** The most rows in one call. */
+  /** The maximum number of rows per call. */
   readonly size: number;
 }

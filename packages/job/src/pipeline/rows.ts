@@ -58,8 +58,8 @@ type KeysOf<T, F extends readonly KeyField<T>[]> = {
 };
 
 /**
- * Records on their way. Steps without a name run together with their neighbours; a step with a name gathers rows from all
- * tasks, and is named in progress, errors and `explain`.
+ * The rows at some point of a pipeline. Steps without a name run in the same tasks as their neighbours. A named step
+ * gathers rows from all tasks, and its name appears in progress reports, errors and `explain`.
  */
 export interface Rows<T> extends Planned {
   readonly [planned]: "rows";
@@ -67,14 +67,15 @@ export interface Rows<T> extends Planned {
     f: (row: T, side: Given<S>, context: StepContext) => U,
     side?: S,
   ): Rows<U>;
-  /** Any number of rows for each. */
+  /** Maps each row to any number of rows. */
   flatMap<U, S extends Sides = NoSides>(
     f: (row: T, side: Given<S>, context: StepContext) => Iterable<U>,
     side?: S,
   ): Rows<U>;
   /**
-   * Maps rows by a function that waits or is expensive, such as a call of an API. Limits hold for the whole job. Results are journaled, so
-   * a failure does not repeat finished calls, and equal rows share one call. Rows and results must be plain data; their order is kept.
+   * Maps rows with a function that waits or is expensive, such as an API call. Limits apply to the whole job. Results are
+   * journaled, so a failure does not repeat finished calls, and equal rows share one call. Rows and results must be plain
+   * data; their order is kept.
    */
   mapAsync<U, R = undefined, S extends Sides = NoSides>(
     name: string,
@@ -97,8 +98,9 @@ export interface Rows<T> extends Planned {
     side?: S,
   ): Rows<T>;
   /**
-   * Gives each row a key: a field, a tuple of fields, or what a function makes of the row. The value is the row, one of its fields, or
-   * what a second function makes. Fields are as good as functions, and faster right after an input with declared fields.
+   * Gives each row a key: a field, a tuple of fields, or the result of a function. The value is the row, one of its
+   * fields, or the result of a second function. Field names are faster than functions directly after an input with
+   * declared fields.
    */
   keyBy<const F extends KeyField<T>>(field: F): Keyed<T[F] & Key, T>;
   keyBy<const F extends KeyField<T>, const W extends keyof T & string>(
@@ -112,11 +114,11 @@ export interface Rows<T> extends Planned {
   ): Keyed<KeysOf<T, F>, T[W]>;
   keyBy<const K extends Key>(key: (row: T) => K): Keyed<K, T>;
   keyBy<const K extends Key, V>(key: (row: T) => K, value: (row: T) => V): Keyed<K, V>;
-  /** One aggregate over all rows. */
+  /** Aggregates all rows into one value. */
   total<R>(name: string, by: Aggregator<T, R>): Value<R>;
-  /** Total order over all output files. Equal keys come in any order, the same one each time. */
+  /** Sorts the rows across all output files. Rows with equal keys come in an arbitrary but repeatable order. */
   sortBy<const K extends Key>(name: string, key: (row: T) => K, order?: "ascending" | "descending"): Rows<T>;
-  /** A job as a step: its `map` is called with the rows, and what it would have written are rows again. */
+  /** Runs a job as a step. Its `map` is called with each row, and its output becomes the new rows. */
   through<J extends AnyJob>(name: string, job: J): Rows<OutputPair<J>>;
   /** Keeps these fields of each row. */
   select<const F extends FieldOf<T>>(...fields: readonly F[]): Rows<Flat<Pick<T, F>>>;
@@ -135,7 +137,7 @@ export interface Rows<T> extends Planned {
     kind?: H,
     options?: StepOptions,
   ): Rows<JoinedRow<T, U, H>>;
-  /** Marks the rows as few. A `joinOn` then sends them to every task, and does not shuffle its other side. */
+  /** Marks the rows as a small table. A `joinOn` then sends them to every task, and does not shuffle its other side. */
   broadcast(): Rows<T>;
   /** Gives one flat row per distinct combination of the fields, with the result of each aggregator. Missing values form one group. */
   groupBy<const F extends FieldOf<T, Key>, R = Record<never, never>>(
@@ -160,7 +162,7 @@ export interface Rows<T> extends Planned {
   persist(): Rows<T>;
   /** On a cluster, computes these rows only on workers with such resources free, as in `{ gpu: 1 }`. It holds for their whole stage. */
   needs(resources: ResourceNeeds): Rows<T>;
-  /** The rows as an output of the pipeline, in this format or to this sink; without it an output is written by `jsonLines()`. */
+  /** Sets the format or sink for these rows as an output of the pipeline. The default is `jsonLines()`. */
   write(to: Writer | TransactionalSink<T>): Written<T>;
 }
 
@@ -172,35 +174,35 @@ export interface Keyed<K extends Key, V> extends Rows<readonly [key: K, value: V
   ): Keyed<K, V>;
   persist(): Keyed<K, V>;
   needs(resources: ResourceNeeds): Keyed<K, V>;
-  /** Changes the values and leaves the keys. */
+  /** Maps the values, and keeps the keys. */
   mapValues<U, S extends Sides = NoSides>(
     f: (value: V, side: Given<S>, context: StepContext) => U,
     side?: S,
   ): Keyed<K, U>;
-  /** One aggregate per key. */
+  /** Aggregates the values of each key. */
   reduce<R>(name: string, by: Aggregator<V, R>): Keyed<K, R>;
   /**
-   * Calls `f` once per key with all of its values, which can be read once. `order` sorts them on their way, so that none of them
-   * need to be kept for it.
+   * Calls `f` once per key with all of its values, which can be read once. `order` sorts them in the shuffle, so they do
+   * not have to fit in memory.
    */
   groups<U, S extends Sides = NoSides>(
     name: string,
     f: (key: K, values: Iterable<V>, side: Given<S>, context: StepContext) => Iterable<U>,
     options?: { readonly order?: (value: V) => Key; readonly side?: S },
   ): Rows<U>;
-  /** Each value of a key with each of the other side's values of that key. */
+  /** Joins by key: pairs each value with each of the other side's values for the same key. */
   join<W, H extends JoinKind = "inner">(
     name: string,
     other: Keyed<K, W>,
     kind?: H,
   ): Keyed<K, Joined<V, W, H>>;
-  /** All pairs as one value, for small tables. Of several values of a key the last one is kept. */
+  /** Collects all pairs into one map, for small lookup tables. If a key has several values, the last one is kept. */
   toMap(name: string): Value<ReadonlyMap<K, V>>;
 }
 
 /** The records of an input. */
 export interface Input<T> extends Rows<T> {
-  /** Each record with the absolute path of its file. */
+  /** Pairs each record with the absolute path of its file. */
   withPath(): Rows<readonly [path: string, record: T]>;
 }
 
@@ -217,11 +219,11 @@ export type Readers = Readonly<Record<string, Reader<unknown> | Source<unknown>>
 /** What `plan` returns, by the names of the outputs. */
 export type Outputs = Readonly<Record<string, Planned | Written<unknown>>>;
 
-/** What `plan` may use besides the inputs. */
+/** The second argument of `plan`. */
 export interface PlanTools<P> {
   /** Parameters of the run: validated when the pipeline has a `params` schema, else strings by name. */
   readonly params: P;
-  /** A value that is known when the plan is made. */
+  /** Wraps a constant as a value of the plan. */
   value<T>(value: T): Value<T>;
   /**
    * Repeats steps up to `roundsMax` times. `round` builds one round from the previous round's rows or value and its own number, from 1.
@@ -239,7 +241,7 @@ export interface PlanTools<P> {
 export interface PipelineDefinition<I extends Readers, O extends Outputs, P> {
   /** Letters, digits, `.`, `_` and `-`, at most 100. */
   readonly name: string;
-  /** Readers of the inputs, by name, or sources. */
+  /** The reader or source of each input, by name. */
   readonly inputs: I;
   /** A Standard Schema (zod, valibot, arktype …) for the run's parameters. */
   readonly params?: StandardSchema<unknown, P>;

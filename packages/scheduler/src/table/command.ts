@@ -183,8 +183,9 @@ export interface PublishedFile {
   readonly records: number;
   readonly sha256: string;
   /**
-   * Set where an output has over 10,000 files in folders named by values: this entry stands for so many. Its name is then a glob, its bytes
-   * and records are totals, and `sha256` is that of their checksums in hex. `_SUCCESS` lists each file.
+   * The number of files that this entry stands for. Set only if a partitioned output has more than 10,000 files. Its name
+   * is then a glob, its bytes and records are totals, and `sha256` is that of their checksums in hex. `_SUCCESS` lists
+   * each file.
    */
   readonly count?: number;
 }

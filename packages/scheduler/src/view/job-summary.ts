@@ -12,9 +12,9 @@ export type CommitStep = "preparing" | "decided";
 export interface JobSummary {
   readonly id: string;
   readonly name: string;
-  /** Who has submitted it; absent in an embedded cluster, and for jobs of earlier builds. */
+  /** The user who submitted the job; absent in an embedded cluster, and for jobs of earlier builds. */
   readonly owner?: string;
-  /** Who has paused or cancelled it. */
+  /** The user who paused or cancelled the job. */
   readonly stoppedBy?: string;
   readonly state: ShownJobState;
   /** `null` in any state but `committing`. */
@@ -22,17 +22,17 @@ export interface JobSummary {
   readonly out: string | null;
   /** Empty until the input is listed. */
   readonly stages: readonly StageSummary[];
-  /** Sums over winning attempts. */
+  /** The job's counters. Only the winning attempt of each task counts. */
   readonly counters: Readonly<Record<string, number>>;
   /** Bad records that winning attempts have skipped. */
   readonly skippedRecords: number;
-  /** Doubts about the result, each once; absent if there are none. */
+  /** Warnings that the result may be wrong, without duplicates; absent if there are none. */
   readonly warnings?: readonly string[];
   /** Published files; empty before the job has succeeded. */
   readonly outputs: readonly PublishedFile[];
   readonly manifest: ManifestSummary | null;
   readonly error: ErrorReport | null;
-  /** Until when a failed job can be resumed, in milliseconds since 1970. */
+  /** The time until which a failed job can be resumed, in milliseconds since the Unix epoch. */
   readonly keptUntilMs?: number;
   readonly times: JobTimes;
 }
@@ -56,18 +56,18 @@ export interface StageSummary {
   readonly kind: "sample" | "map" | "reduce";
   /** In a pipeline, the name of the stage's first step. */
   readonly name?: string;
-  /** The names of other steps whose rows it makes. */
+  /** The names of the other steps that run in this stage. */
   readonly within?: readonly string[];
-  /** The loop that it belongs to ended before its round. */
+  /** Set if the stage's loop ended before this round. */
   readonly isSkipped?: true;
   readonly tasks: number;
-  /** How many tasks read each partition, where some partitions were cut. */
+  /** How many tasks read each partition, if some partitions were split. */
   readonly pieces?: readonly number[];
-  /** Tasks with a winner whose output is there. */
+  /** The number of finished tasks whose output is available. */
   readonly done: number;
   /** Progress from 0 to 1. Running tasks count by the share of their input that they have read. */
   readonly share: number;
-  /** Why its waiting tasks cannot start, if that is not the lack of a free slot. */
+  /** Why its waiting tasks cannot start, if the reason is not a lack of free slots. */
   readonly heldUp?: {
     readonly code: "unmetNeed" | "resourcesBusy" | "maxSlots" | "noReachableWorker";
     readonly text: string;
@@ -76,16 +76,16 @@ export interface StageSummary {
   readonly running: number;
   /** Attempts that failed (threw, exited, or could not fetch), over the whole life of the stage. */
   readonly failed: number;
-  /** Attempts lost with their worker; they count against nothing. */
+  /** Attempts lost with their worker; they do not count against the attempt limit. */
   readonly lost: number;
-  /** Outputs that were lost, and have been made again by running their tasks once more. */
+  /** Outputs that were lost and have been recomputed. */
   readonly remade: number;
-  /** Second attempts at slow tasks: those under way now, and those that have overtaken the first. */
+  /** Backup attempts of slow tasks that are running, or that finished before the original attempt. */
   readonly backups: number;
   readonly backupsWon: number;
-  /** Workers that take much longer for its tasks than others, the slowest first: the last tasks are left to others. */
+  /** Workers that are much slower at this stage's tasks than others, slowest first. They do not get its last tasks. */
   readonly slowWorkers: readonly SlowWorker[];
-  /** Finished (winning attempts) and live progress together. */
+  /** Includes both finished tasks and the progress of running ones. */
   readonly recordsIn: number;
   readonly bytesIn: number;
   readonly recordsOut: number;
@@ -95,11 +95,11 @@ export interface StageSummary {
   readonly bytesInPerSecond: number;
   /** For an async step: its counts so far. */
   readonly calls?: CallCounts;
-  /** Its `map` is async and has mostly waited, for one record at a time. */
+  /** Set if the stage's `map` is async and spends most of its time waiting, for one record at a time. */
   readonly mostlyWaits?: true;
   /** All metrics of winning attempts, by name. */
   readonly metrics: Readonly<Record<string, number>>;
-  /** Since when its tasks may run, and when the last one finished. */
+  /** When the stage's tasks became ready to run. `finishedMs` is when the last one finished. */
   readonly startedMs: number | null;
   readonly finishedMs: number | null;
 }

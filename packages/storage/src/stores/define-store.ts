@@ -3,7 +3,7 @@ import { FanfoldError } from "@fanfold/job";
 import type { InputStore, ObjectStore } from "./object-store.js";
 
 export interface StoreDefinition {
-  /** What its paths begin with: `gs` for `gs://bucket/path`. */
+  /** The URL scheme of the store's paths: `gs` for `gs://bucket/path`. */
   readonly scheme: string;
   /** Opens the bucket that a path names. Only an `ObjectStore` can take the output of jobs. */
   open(bucket: string): InputStore | ObjectStore;

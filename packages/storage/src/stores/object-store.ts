@@ -1,6 +1,6 @@
 /**
- * What Fanfold asks of an object store. An object appears whole or not at all, has a name and no folder, and is never
- * renamed: so inputs are checked by their version, and outputs wait as uploads that nobody sees.
+ * An object in a store. Objects appear atomically, have a key instead of a folder, and cannot be renamed. So Fanfold
+ * detects changed inputs by their version, and stages outputs as incomplete uploads, which readers cannot see.
  */
 
 export interface StoredObject {
@@ -18,19 +18,25 @@ export interface Upload {
 }
 
 export interface UploadedPart {
-  /** From 1. */
+  /** The part's number, starting at 1. */
   readonly number: number;
   readonly version: string;
   readonly bytes: number;
 }
 
-/** One bucket that can be read. Requests that fail for a moment are repeated within; what is thrown is final. */
+/** A bucket that can be read. The store must retry transient failures itself; any error that it throws is treated as final. */
 export interface InputStore {
-  /** Objects whose keys begin with `prefix`, each once, in any order, a page at a time. A store with folders may skip those that `isWanted` refuses; their keys end in a slash. */
+  /**
+   * Yields the objects whose keys begin with `prefix`, one page at a time. Each must appear once, in any order. A store
+   * with folders may skip a folder for which `isWanted` returns false; a folder's key ends in a slash.
+   */
   list(prefix: string, isWanted?: (folder: string) => boolean): AsyncIterable<readonly StoredObject[]>;
-  /** The object, and the owner that its upload was begun for; undefined where there is none. */
+  /** Returns the object and the owner that was given to `beginUpload`, or `undefined` if the object does not exist. */
   find(key: string): Promise<(StoredObject & { readonly owner?: string }) | undefined>;
-  /** `bytes[start, end)` of the object. @throws `ObjectMissing`; `ObjectReplaced` if it does not have `version` any more. */
+  /**
+   * Returns the object's bytes from `start` up to but not including `end`. @throws `ObjectMissing`; `ObjectReplaced` if it
+   * does not have `version` any more.
+   */
   read(
     key: string,
     range: { readonly start: number; readonly end: number; readonly version: string },
@@ -39,21 +45,31 @@ export interface InputStore {
 
 /** One bucket that can also be written to. */
 export interface ObjectStore extends InputStore {
-  /** A store that retries awaits `beforeRetry` each time, and passes on its error: the change may be outdated by then. */
+  /**
+   * Writes an object. Before each retry, the store must await `beforeRetry` and rethrow its error, because the write may
+   * be outdated by then.
+   */
   write(key: string, bytes: Uint8Array, beforeRetry?: () => Promise<void>): Promise<void>;
   /**
-   * Writes a small object only if the present one has `version`, or without a version only if there is none; otherwise does nothing.
-   * Without this method, two jobs that begin to publish to one path at the same moment may not notice each other.
+   * Writes a small object only if the current object has `version` or, when `version` is undefined, only if the object
+   * does not exist. Otherwise it does nothing. Without this method, two jobs that begin to publish to one path at the same
+   * moment may not notice each other.
    */
   writeIf?(key: string, bytes: Uint8Array, version: string | undefined): Promise<void>;
-  /** Does nothing where there is none. `beforeRetry` is as for `write`. */
+  /** Removes an object, and does nothing if it does not exist. `beforeRetry` works as in `write`. */
   remove(key: string, beforeRetry?: () => Promise<void>): Promise<void>;
   beginUpload(key: string, owner: string): Promise<Upload>;
-  /** All parts but the last have the same size, of at least 5 MiB. A part comes again, with the same bytes, if an answer is lost. */
+  /** All parts but the last have the same size, of at least 5 MiB. If a response is lost, the same part is uploaded again. */
   uploadPart(upload: Upload, number: number, bytes: Uint8Array): Promise<UploadedPart>;
-  /** The parts that have arrived, by number; undefined or none for an upload that was completed or dropped. */
+  /**
+   * Returns the uploaded parts, ordered by number. For an upload that was completed or dropped, returns `undefined` or an
+   * empty array.
+   */
   partsOf(upload: Upload): Promise<readonly UploadedPart[] | undefined>;
-  /** Makes the object appear, in place of any with its key. May come again: false if the upload is not there any more, as it was completed or dropped. */
+  /**
+   * Makes the object visible, replacing any object with the same key. It may be called again, and returns false if the
+   * upload has already been completed or dropped.
+   */
   completeUpload(upload: Upload, parts: readonly UploadedPart[]): Promise<boolean>;
   dropUpload(upload: Upload): Promise<void>;
 }
