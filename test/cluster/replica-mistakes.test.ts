@@ -117,7 +117,7 @@ describe("the data folder", () => {
     rmSync(join(dir, "c"), { recursive: true });
     mkdirSync(join(dir, "c"));
     await startCoordinator(join(dir, "c"), port);
-    await worker.printed(/the coordinator now belongs to a different cluster: starting afresh/);
+    await worker.printed(/the coordinator now belongs to a different cluster: resetting this worker/);
     const { exitCode, stderr } = await lost.finished;
     expect(exitCode).toBe(4);
     expect(stderr).toMatch(

@@ -1,4 +1,4 @@
-/** The context of the running attempt, which is passed to the job's functions. */
+/** What user functions may ask of the attempt that runs them. */
 import { FanfoldError, type MapContext, type TaskContext } from "@fanfold/job";
 import type { AttemptOptions } from "./attempt-options.js";
 import type { LateCalls } from "./late-calls.js";

@@ -45,7 +45,7 @@ const jobs: readonly (readonly [hint: string, slow: unknown, fast: unknown])[] =
     plain,
   ],
   [
-    "partition columns are not stored in the",
+    "partition columns are not stored in the files",
     defineJob({ name, input: inFolders(["day"], csv({ fields })), map, reduce }),
     plain,
   ],

@@ -69,7 +69,7 @@ export class Ledger {
     return rows[0]?.name;
   }
 
-  /** Creates the table if it does not exist, and forgets jobs of long ago. */
+  /** Makes the table if there is none, and forgets jobs of long ago. */
   async open(): Promise<void> {
     if ((await this.schema()) === undefined) await this.#create();
     await this.#checkRights();

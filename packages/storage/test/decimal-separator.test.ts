@@ -96,7 +96,7 @@ describe("a point in a column beside one with decimal commas", () => {
   ])("is a decimal point, with a warning, if %s", async (_, text, options) => {
     const warning = vi.spyOn(console, "warn").mockImplementation(() => undefined);
     expect((await numbersIn(text, options)).at(-1)).toBe(41.375);
-    expect(warning.mock.calls.join()).toContain('"41.375" is read as 41.375; if it is 41375, say');
+    expect(warning.mock.calls.join()).toContain('"41.375" is read as 41.375; if it is 41375, use');
   });
 });
 
@@ -149,7 +149,7 @@ describe("a table that does not tell it", () => {
     expect(warning).toHaveBeenCalledTimes(4);
     expect(warning.mock.lastCall![0]).toContain('"1.234" is read as 1.234');
     expect(warning.mock.calls[0]![0]).toMatch(
-      /^csv: .*numbers\.csv: "126\.329" is read as 126\.329; if it is 126329, say/,
+      /^csv: .*numbers\.csv: "126\.329" is read as 126\.329; if it is 126329, use/,
     );
   });
 });

@@ -190,7 +190,7 @@ def answer(request):
     duckdb.execute(f"copy t to '{out}' (format parquet, partition_by (a), overwrite true)")
 `;
 
-describe.skipIf(!hasPython(["duckdb"], "tables partitioned by DuckDB, and ours there"))("DuckDB", () => {
+describe.skipIf(!hasPython(["duckdb"], "tables in folders by DuckDB, and ours there"))("DuckDB", () => {
   const answer = pythonAnswers<object, unknown>(program);
   const names = fc.uniqueArray(
     fc.string({

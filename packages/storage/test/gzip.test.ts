@@ -91,12 +91,12 @@ describe("gzip input", () => {
       [
         "note",
         Buffer.concat([first, second, Buffer.from("-- end --\n")]),
-        `has 10 bytes after its gzip data that are not gzip data, from byte ${whole}; the ${wholeText} bytes of text before are whole`,
+        `has 10 trailing bytes after its gzip data that are not gzip data, from byte ${whole}; the ${wholeText} bytes of text before are whole`,
       ],
       [
         "zeros",
         Buffer.concat([first, Buffer.from("\0\0x")]),
-        `has 1 bytes after its gzip data that are not gzip data, from byte ${first.length + 2}; the 9 bytes`,
+        `has 1 trailing bytes after its gzip data that are not gzip data, from byte ${first.length + 2}; the 9 bytes`,
       ],
       [
         "cut",

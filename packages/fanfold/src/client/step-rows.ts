@@ -10,9 +10,9 @@ const stepsShown = 20;
  * Returns the first rows of a step as lines of JSON, while the job runs or after it has failed. A worker recomputes part
  * of the step to get them.
  *
- * @param step its name, or that of an input
- * @throws `USAGE` for a step without rows: one that has not begun, or what it was made of is deleted; `JOB_UNKNOWN`; any
- * error from the step's code.
+ * @param step the name of a step or an input
+ * @throws `USAGE` if the step has not started, or its input was already deleted; `JOB_UNKNOWN`; any error from
+ * the step's code.
  */
 export async function* stepRows(
   jobId: string,

@@ -21,7 +21,7 @@ export interface PipelineTestOptions<P extends AnyPipeline> {
 }
 
 export interface TestedPipeline<P extends AnyPipeline> {
-  /** Rows by the names of the outputs. */
+  /** The rows of each output, by name. */
   readonly outputs: { readonly [N in keyof ReturnType<P["plan"]>]: readonly OutputOf<P, N>[] };
   readonly counters: Readonly<Record<string, number>>;
   /** The warnings that a run would show; absent if there are none. */

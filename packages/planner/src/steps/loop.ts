@@ -33,7 +33,7 @@ export const kept: StepKind<KeptStep> = {
   inputs: ({ of, done }) => (done === undefined ? [of] : [of, done]),
   needs: () => ({ type: "shuffle", sides: [], tasks: "one" }),
   describe: () => "run as one task",
-  describeCall: () => "work out the value",
+  describeCall: () => "compute the value",
 };
 
 export const lastValue: StepKind<LastValueStep> = {

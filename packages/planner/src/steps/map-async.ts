@@ -51,12 +51,12 @@ export const mapAsync: StepKind<MapAsyncStep> = {
   describeCall: ({ policy: { size, concurrency, intervalMs, cost } }) => {
     const perSecond = intervalMs === undefined ? undefined : Number((1000 / intervalMs).toPrecision(6));
     return [
-      size === undefined ? "call for each other row" : `call for batches of ${size}`,
+      size === undefined ? "call for each remaining row" : `call for batches of ${size}`,
       concurrency === undefined ? "one at a time per slot" : `${concurrency} at a time`,
       ...(perSecond === undefined ? [] : [`${perSecond} ${cost ? "units" : "calls"} per second`]),
     ].join(", ");
   },
-  describeWrite: ({ name }) => `spread the rows for "${name}"`,
+  describeWrite: ({ name }) => `distribute the rows for "${name}"`,
 };
 
 export const results: StepKind<ResultsStep> = {

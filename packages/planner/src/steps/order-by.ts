@@ -32,5 +32,5 @@ export const orderBy: StepKind<OrderByStep> = {
   args: ({ fields, descending }) => [fields, descending],
   schema: (_step, [schema]) => schema,
   describe: () => "merge in order",
-  describeWrite: ({ name }) => `cut into ranges for "${name}", sort`,
+  describeWrite: ({ name }) => `partition by range for "${name}", sort`,
 };

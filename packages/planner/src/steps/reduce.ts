@@ -10,7 +10,7 @@ interface Aggregation<T extends string> {
   readonly by: Aggregator<unknown, unknown>;
 }
 
-/** Aggregates the values of each key. */
+/** One aggregate per key. */
 export type ReduceStep = Aggregation<"reduce">;
 /** One aggregate of all rows, as a value. */
 export type TotalStep = Aggregation<"total">;

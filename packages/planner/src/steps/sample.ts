@@ -15,5 +15,5 @@ export const sample: StepKind<SampleStep> = {
   needs: ({ of }) => ({ type: "sameTask", of, keepsTasks: true }),
   args: ({ share, seed }) => [share, seed],
   schema: (_step, [schema]) => schema,
-  describe: ({ share }) => `sample a share of ${share}`,
+  describe: ({ share }) => `sample a fraction of ${share}`,
 };

@@ -28,5 +28,5 @@ export const sortBy: StepKind<SortByStep> = {
   functions: ({ key }) => [key],
   schema: (_step, [schema]) => schema,
   describe: () => "merge in order",
-  describeWrite: ({ name }) => `cut into ranges for "${name}", sort`,
+  describeWrite: ({ name }) => `partition by range for "${name}", sort`,
 };

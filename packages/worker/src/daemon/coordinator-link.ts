@@ -277,12 +277,12 @@ export class CoordinatorLink {
       const what = isSuccessor
         ? "the cluster was restored to an earlier state"
         : "the coordinator now belongs to a different cluster";
-      this.#log.warn({ before, clusterId }, `${what}: starting afresh`);
+      this.#log.warn({ before, clusterId }, `${what}: resetting this worker`);
       this.#epoch = 0;
       this.#forgetting = this.#handlers.onOtherCluster(isSuccessor);
       // The content of the hello has changed meanwhile.
       this.#next = { url, epoch };
-      this.#leave("starting afresh");
+      this.#leave("resetting this worker");
       return;
     }
     if (!this.#isOfPresentTerm(epoch)) return;
