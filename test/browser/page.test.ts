@@ -94,7 +94,9 @@ describe.skipIf(chromiumPath === undefined)("the page", { timeout: 180_000 }, ()
     await page.getByRole("link", { name: "Shuffle" }).click();
     await page.getByRole("table", { name: "Bytes by worker and partition" }).waitFor();
     await page.getByRole("link", { name: "Consensus" }).click();
-    await page.getByText("2 of 3 coordinators can be reached: one more failure would lose the majority.").waitFor();
+    await page
+      .getByText("2 of 3 coordinators can be reached: one more failure would lose the majority.")
+      .waitFor();
     await page.getByRole("cell", { name: "unreachable" }).waitFor();
     await expectAccessible(page);
     await page.getByRole("button", { name: "Dark" }).click();

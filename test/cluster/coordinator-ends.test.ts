@@ -34,7 +34,10 @@ it("that finds its folder or its port taken, or is given a token that is no secr
   writeFileSync(signed, made.stdout);
   const ends: readonly (readonly [string[], RegExp])[] = [
     [[...elsewhere, "--data-dir", join(dir, "c")], /^error USAGE: .*c is in use by another process/],
-    [[...listen, "--data-dir", join(dir, "d")], /^error USAGE: Cannot listen on .*: the address is already in use/],
+    [
+      [...listen, "--data-dir", join(dir, "d")],
+      /^error USAGE: Cannot listen on .*: the address is already in use/,
+    ],
     [
       [...elsewhere, "--data-dir", join(dir, "d"), "--token-file", signed],
       /^error USAGE: A coordinator needs the cluster's secret, not a token/,

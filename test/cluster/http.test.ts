@@ -148,7 +148,9 @@ describe("a coordinator's HTTP side", () => {
       http(asked),
       "/v1/consensus",
     );
-    expect(consensus.tolerance).toContain("2 of 3 coordinators can be reached: one more failure would lose the majority");
+    expect(consensus.tolerance).toContain(
+      "2 of 3 coordinators can be reached: one more failure would lose the majority",
+    );
     expect(consensus.reigns.length).toBeGreaterThanOrEqual(2);
     expect(consensus.replicas).toHaveLength(2);
 

@@ -62,9 +62,7 @@ describe.skipIf(!hasPython(["pyarrow"], "shared schemas"))(
     it("get a warning if no schema fits all", async () => {
       const { exitCode, stderr } = await run([{ hour: ten, id: 1 }], [{ hour: ten, id: "two" }]);
       expect(exitCode).toBe(0);
-      expect(stderr).toMatch(
-        /"flat" have different schemas.*"id" holds values of types number and string/,
-      );
+      expect(stderr).toMatch(/"flat" have different schemas.*"id" holds values of types number and string/);
     });
   },
 );

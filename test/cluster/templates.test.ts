@@ -24,7 +24,10 @@ async function project(template: string) {
   return {
     dir: join(cwd, "my project"),
     async run(...more: string[]) {
-      const { exitCode, stdout, stderr } = await fanfold([...args, "--workers", "1", "--json", "--quiet", ...more], { cwd });
+      const { exitCode, stdout, stderr } = await fanfold(
+        [...args, "--workers", "1", "--json", "--quiet", ...more],
+        { cwd },
+      );
       expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: "" });
       expect(JSON.parse(stdout).warnings).toEqual([]);
     },
@@ -45,9 +48,12 @@ it.skipIf(!hasPython(["duckdb"], "the template for tables"))("tables gives DuckD
 
 it("api-calls labels its reviews with the mock, or with a given service, which it calls once per row", async () => {
   const { run, printed } = await project("api-calls");
-  const labels = () => [...printed().matchAll(/^(\d+),(\w+),/gm)].map(([, id, label]) => `${id} ${label}`).join();
+  const labels = () =>
+    [...printed().matchAll(/^(\d+),(\w+),/gm)].map(([, id, label]) => `${id} ${label}`).join();
   await run();
-  expect(labels()).toBe("1 positive,2 negative,3 neutral,4 positive,5 negative,6 positive,7 negative,8 neutral");
+  expect(labels()).toBe(
+    "1 positive,2 negative,3 neutral,4 positive,5 negative,6 positive,7 negative,8 neutral",
+  );
 
   let calls = 0;
   const server = createServer(async (request, response) => {
@@ -67,7 +73,10 @@ it("writes nothing for an unknown template, or over a file of the user", async (
   const cwd = tempFolder();
   writeFileSync(join(cwd, "sales.ts"), "mine");
   const unknown = await fanfold(["init", "--template", "../tables"], { cwd });
-  expect(unknown).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("word-count, tables, api-calls") });
+  expect(unknown).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining("word-count, tables, api-calls"),
+  });
   const taken = await fanfold(["init", "--template", "tables"], { cwd });
   expect(taken).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("already has sales.ts") });
   expect(readdirSync(cwd)).toEqual(["sales.ts"]);

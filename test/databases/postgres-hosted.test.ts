@@ -219,7 +219,9 @@ describe.skipIf(!hasPostgres).each([
     const [sink, job] = [postgresSink({ table: "raced", staging: true }), jobOf()];
     await sink.prepare(job, [{ n: 1 }, { n: 2 }]);
     sql("INSERT INTO raced VALUES (2)");
-    await expect(sink.commit(job)).rejects.toThrow(/duplicate key.*the rows are kept in public.fanfold_staging_/);
+    await expect(sink.commit(job)).rejects.toThrow(
+      /duplicate key.*the rows are kept in public.fanfold_staging_/,
+    );
     sql("DELETE FROM raced");
     await Promise.allSettled([sink.commit(job), sink.commit(job)]);
     await sink.commit(job);

@@ -59,7 +59,8 @@ describe("the installed package", () => {
 
   it("starts projects from the other templates, whose types and tests pass", () => {
     const home = join(dir, "home");
-    for (const template of ["tables", "api-calls"]) type(`npx fanfold init ${template} --template ${template}`, home);
+    for (const template of ["tables", "api-calls"])
+      type(`npx fanfold init ${template} --template ${template}`, home);
     // The other project finds Fanfold in the folder above.
     type("npm install --prefer-offline", join(home, "tables"));
     const project = { extends: "./tables/tsconfig.json", include: ["tables", "api-calls"] };

@@ -12,7 +12,10 @@ export async function createLog(name: string, isJson: boolean, lines: RecentLine
   const level = process.env["FANFOLD_LOG"] || "info";
   const known = [...Object.values(levels.labels), "silent"];
   if (!known.includes(level)) {
-    throw new FanfoldError("CONFIG_INVALID", `FANFOLD_LOG is "${level}"; it must be one of ${known.join(", ")}.`);
+    throw new FanfoldError(
+      "CONFIG_INVALID",
+      `FANFOLD_LOG is "${level}"; it must be one of ${known.join(", ")}.`,
+    );
   }
   const shown = isJson || !process.stderr.isTTY ? (line: string): string => line : await forPeople();
   const write = (line: string): void => {

@@ -17,7 +17,8 @@ const nextSteps: Partial<Readonly<Record<ErrorCode, string>>> = {
   JOB_UNKNOWN: "See: fanfold jobs",
   WORKER_UNKNOWN: "See: fanfold cluster",
   INPUT_NOT_FOUND: "Check the path.",
-  UNAUTHORIZED: "Provide a valid token with --token-file or FANFOLD_TOKEN. Check it with: fanfold token inspect FILE",
+  UNAUTHORIZED:
+    "Provide a valid token with --token-file or FANFOLD_TOKEN. Check it with: fanfold token inspect FILE",
   NO_LEADER: "See: fanfold cluster",
   DISK_FULL: "Free some space and try again.",
   OUTPUT_UNWRITABLE: "Choose another folder with --out.",

@@ -44,7 +44,9 @@ export async function followRun(
           else display.print(logText(event.entry, run.job));
           break;
         case "linkLost":
-          display.print(`Lost the connection to the coordinator (${event.reason}); the job continues. Reconnecting …`);
+          display.print(
+            `Lost the connection to the coordinator (${event.reason}); the job continues. Reconnecting …`,
+          );
           break;
       }
     }

@@ -12,7 +12,10 @@ export interface InputOptions {
 export function givenInputs(files: readonly string[], { input }: InputOptions): GivenInputs {
   const isNamed = Object.keys(input).length > 0;
   if (isNamed && files.length > 0)
-    throw new FanfoldError("USAGE", `Cannot tell which input ${files[0]} belongs to. Use --input NAME=${files[0]}.`);
+    throw new FanfoldError(
+      "USAGE",
+      `Cannot tell which input ${files[0]} belongs to. Use --input NAME=${files[0]}.`,
+    );
   return isNamed ? input : files;
 }
 

@@ -78,9 +78,7 @@ export function lastWords(log: string): string {
 
 /** Returns the error for processes that have ended, with the code of the first that logged one. */
 export function endedError(ended: readonly EndedProcess[]): FanfoldError {
-  const lines = ended.map(
-    ({ name, words, log }) => `${name} has ended: ${words || "no output"} (${log})`,
-  );
+  const lines = ended.map(({ name, words, log }) => `${name} has ended: ${words || "no output"} (${log})`);
   const code = ended.map(({ words }) => codeOf(words)).find((each) => each !== undefined);
   return new FanfoldError(code ?? "NO_COORDINATOR", lines.join("\n"));
 }

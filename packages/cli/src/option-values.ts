@@ -161,7 +161,8 @@ export function parsePeers(text: string): ReadonlyMap<string, string> {
 export function parseShare(text: string): number {
   const match = /^(\d+(?:\.\d+)?)(%?)$/.exec(text.trim());
   const share = match === null ? Number.NaN : Number(match[1]) / (match[2] === "%" ? 100 : 1);
-  if (!(share >= 0 && share < 1)) throw new InvalidArgumentError("It must be a percentage or fraction, such as 5% or 0.05.");
+  if (!(share >= 0 && share < 1))
+    throw new InvalidArgumentError("It must be a percentage or fraction, such as 5% or 0.05.");
   return share;
 }
 

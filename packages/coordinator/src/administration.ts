@@ -42,10 +42,7 @@ export async function administer(request: AdminRequest, cluster: Administered): 
   switch (request.type) {
     case "changeMembers":
       if (cluster.changes === undefined)
-        throw new FanfoldError(
-          "MEMBERS_REFUSED",
-          "The members of an embedded cluster cannot be changed.",
-        );
+        throw new FanfoldError("MEMBERS_REFUSED", "The members of an embedded cluster cannot be changed.");
       await cluster.changes.change(request.change, cluster.bundles);
       return { type: "cluster", cluster: cluster.view() };
     case "invite":

@@ -64,7 +64,9 @@ export class ClusterChecks {
     const problems = [
       ...coordinatorProblems(cluster),
       ...(ids.length === 0 ? ["no worker is connected"] : []),
-      ...(silent.length === 0 ? [] : [`no answer in time from ${names(silent)}: the storage may be unresponsive there`]),
+      ...(silent.length === 0
+        ? []
+        : [`no answer in time from ${names(silent)}: the storage may be unresponsive there`]),
       ...storageProblems(path, written, read),
       ...[...written].flatMap(([workerId, { skewMs }]) => skewProblems(`worker ${workerId}`, skewMs)),
       ...[...read].flatMap(([workerId, { unreached = [] }]) =>

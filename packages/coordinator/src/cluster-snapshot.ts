@@ -75,7 +75,10 @@ export class ClusterSnapshot implements PeerLinks {
   take(timeoutMs: number): Promise<ClusterPicture> {
     if (this.#taking.size >= takingMax)
       return Promise.reject(
-        new FanfoldError("LIMIT_EXCEEDED", `${takingMax} snapshots are already in progress; try again later.`),
+        new FanfoldError(
+          "LIMIT_EXCEEDED",
+          `${takingMax} snapshots are already in progress; try again later.`,
+        ),
       );
     this.#count += 1;
     const snapshot = `${this.#id}/${this.#life}/${this.#count}`;

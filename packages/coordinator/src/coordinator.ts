@@ -131,7 +131,10 @@ export class Coordinator implements CommandLogEvents {
         hostNames: coordinator.#hostNames,
         onRefused: (refused) => dependencies.log.warn(refused, refusedPeerText(refused)),
         onLinkCut: (cut) => {
-          dependencies.log.warn(cut, `a connection was closed because the peer violated the protocol (${cut.why})`);
+          dependencies.log.warn(
+            cut,
+            `a connection was closed because the peer violated the protocol (${cut.why})`,
+          );
           watcher?.notice({ type: "linkCut", cut });
         },
       },

@@ -41,7 +41,8 @@ export async function readSnapshot(
   const name = snapshotName(reference);
   if (!names.includes(name)) throw logDamage(name, 0, "the log refers to this snapshot, but it is missing");
   const bytes = await files.read(name);
-  if (digestOf(bytes) !== reference.digest) throw logDamage(name, 0, "the snapshot does not match its digest");
+  if (digestOf(bytes) !== reference.digest)
+    throw logDamage(name, 0, "the snapshot does not match its digest");
   return decodeStored(bytes) as LogSnapshot;
 }
 

@@ -51,7 +51,8 @@ function migratedMembers(place: ReplicaPlace, { remembered, snapshot }: DurableS
   const { id, peers = new Map([[id, place.url ?? ""]]) } = place;
   const known = [...new Set([id, ...remembered.keys(), ...(snapshot?.members ?? [])])].sort();
   const kept = known.filter((each) => peers.has(each)).length;
-  if (known.length === 1 && peers.size > 1) throw contradiction(place, "it has run as a single coordinator", growAdvice);
+  if (known.length === 1 && peers.size > 1)
+    throw contradiction(place, "it has run as a single coordinator", growAdvice);
   if (2 * kept > known.length) return listOf(peers);
   const list = known.map((each) => `${each}=HOST:PORT`).join(",");
   const advice = `Start it once with all of them, and it will record their addresses: --peers ${list}`;

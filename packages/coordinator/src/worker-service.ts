@@ -106,7 +106,10 @@ export class WorkerService {
       send: (workerId, probe) => this.send(workerId, { ...probe, epoch: dependencies.epoch() ?? 0 }),
       onChange: (workerId, reach) => {
         if (reach === "edge")
-          dependencies.log.info({ worker: workerId }, "worker accepts no incoming connections: it runs as an edge worker");
+          dependencies.log.info(
+            { worker: workerId },
+            "worker accepts no incoming connections: it runs as an edge worker",
+          );
         dependencies.handle({ type: "reachChanged", workerId, reach });
       },
     });

@@ -88,7 +88,10 @@ export class Counters {
       throw new FanfoldError("USER_CODE_FAILED", 'a counter cannot be named "__proto__"');
     }
     if (!Number.isFinite(n)) {
-      throw new FanfoldError("USER_CODE_FAILED", `counter "${name}" can only be incremented by a finite number`);
+      throw new FanfoldError(
+        "USER_CODE_FAILED",
+        `counter "${name}" can only be incremented by a finite number`,
+      );
     }
     const value = this.#values.get(name);
     if (value === undefined && this.#values.size >= countersMax) {

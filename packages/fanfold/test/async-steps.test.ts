@@ -116,7 +116,10 @@ describe.concurrent("mapAsync", () => {
     [{ timeout: 30 }, /timeout must be a time with a unit/],
     [{ rateLimit: 200 }, /rateLimit must be an object with limit, per, cost/],
     [{ rateLimit: { limit: 5, per: "1 week" } }, /rateLimit.per must be a time/],
-    [{ rateLimit: { limit: 5, per: "1s", cost: () => Number.NaN } }, /cost must return a number of at least 0/],
+    [
+      { rateLimit: { limit: 5, per: "1s", cost: () => Number.NaN } },
+      /cost must return a number of at least 0/,
+    ],
     [{ cache: true }, /cache must be an object with version/],
     [{ size: 5 }, /"size" is not an option/],
   ])("refuses the options %o", async (options, message) => {

@@ -244,6 +244,9 @@ function warnings(job: JobSummary, { toleratedFailures, replicas }: ReasonCluste
   if (job.times.finishedMs !== null || replicas.length === 1 || toleratedFailures > 0) return [];
   const away = replicas.filter(({ reachable }) => !reachable).map(({ id }) => id);
   return [
-    { code: "fewMayFail", text: `one more coordinator failure would lose the majority: ${away.join(", ") || "none"} unreachable` },
+    {
+      code: "fewMayFail",
+      text: `one more coordinator failure would lose the majority: ${away.join(", ") || "none"} unreachable`,
+    },
   ];
 }

@@ -41,8 +41,11 @@ export function quorumText(view: QuorumView): string {
   const reached = `${replicas.filter(({ reachable }) => reachable).length} of ${replicas.length} coordinators can be reached`;
   switch (quorumState(view)) {
     case "led":
-      if (replicas.length === 1) return "There is a single coordinator: jobs make no progress while it is down.";
-      return left > 0 ? `${reached}: ${left} more can fail.` : `${reached}: one more failure would lose the majority.`;
+      if (replicas.length === 1)
+        return "There is a single coordinator: jobs make no progress while it is down.";
+      return left > 0
+        ? `${reached}: ${left} more can fail.`
+        : `${reached}: one more failure would lose the majority.`;
     case "electing":
       return "No leader yet: an election is in progress.";
     case "connecting":

@@ -14,7 +14,9 @@ function view(leader: string | null, toleratedFailures: number, ...replicas: Rep
 describe("what a coordinator says of the quorum", () => {
   it("is how many more may fail, while there is a leader", () => {
     expect(quorumText(view("a", 1, up("a"), up("b"), up("c")))).toMatch(/^3 of 3 .*: 1 more can fail\.$/);
-    expect(quorumText(view("a", 0, up("a"), up("b"), away("c")))).toMatch(/one more failure would lose the majority/);
+    expect(quorumText(view("a", 0, up("a"), up("b"), away("c")))).toMatch(
+      /one more failure would lose the majority/,
+    );
     expect(quorumText(view("a", 0, up("a")))).toMatch(/^There is a single coordinator/);
   });
 

@@ -110,10 +110,7 @@ export function defineAggregator<V, S, R = S>(definition: AggregatorDefinition<V
     const given: unknown = definition?.[name];
     if (given === undefined && (name === "merge" || name === "finish")) continue;
     if (typeof given !== "function" || isAsyncFunction(given))
-      throw new FanfoldError(
-        "JOB_INVALID",
-        `defineAggregator: ${name} must be a function that is not async`,
-      );
+      throw new FanfoldError("JOB_INVALID", `defineAggregator: ${name} must be a function that is not async`);
   }
   const { initial, add, merge, finish = (state: S): R => state as unknown as R } = definition;
   return {

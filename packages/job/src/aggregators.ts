@@ -51,9 +51,7 @@ class Total {
 export function notNumeric(kind: string, value: unknown): FanfoldError {
   const type = keyTypeOf(value) ?? typeof value;
   let advice =
-    type === "object"
-      ? `; specify a field, as in ${kind}("price"${kind === "quantiles" ? ", …" : ""})`
-      : "";
+    type === "object" ? `; specify a field, as in ${kind}("price"${kind === "quantiles" ? ", …" : ""})` : "";
   if (value instanceof Promise) advice = "; is an await missing?";
   return new FanfoldError(
     "USER_CODE_FAILED",

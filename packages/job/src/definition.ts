@@ -213,7 +213,9 @@ export function checkJob<J extends AnyJob>(definition: J): J {
     throw invalid(`"${field}" is not a field of a job${question}`);
   }
   if (typeof job["name"] !== "string" || !isPortableName(job["name"])) {
-    throw invalid("\"name\" must be 1 to 100 letters, digits, \".\", \"_\" or \"-\", starting with a letter or digit");
+    throw invalid(
+      '"name" must be 1 to 100 letters, digits, ".", "_" or "-", starting with a letter or digit',
+    );
   }
   if (!hasObject(job["input"], "reader")) throw invalid('"input" must be a reader such as textLines()');
   if (typeof job["map"] !== "function") throw invalid('"map" must be a function');

@@ -87,14 +87,27 @@ export const jobOptions: Readonly<Record<keyof JobOptions, JobOption>> = {
     alias: "partitions",
     help: "number of output partitions (part files)",
   },
-  splitBytes: { kind: "bytes", help: "input size per map task, e.g. 16M (default: depends on the input size)" },
+  splitBytes: {
+    kind: "bytes",
+    help: "input size per map task, e.g. 16M (default: depends on the input size)",
+  },
   memoryBytes: { kind: "bytes", least: memoryBytesMin, help: "buffer memory per task (default: 256M)" },
-  maxAttempts: { kind: "n", most: 1_000, alias: "attempts", help: "number of failed attempts of one task after which the job fails" },
+  maxAttempts: {
+    kind: "n",
+    most: 1_000,
+    alias: "attempts",
+    help: "number of failed attempts of one task after which the job fails",
+  },
   stallTimeoutMs: {
     kind: "time",
     help: "restart a task that makes no progress for this long (default: 10m)",
   },
-  skipBadRecords: { kind: "n", least: 0, most: 1_000_000, help: "number of bad records that may be skipped and saved (default: 0)" },
+  skipBadRecords: {
+    kind: "n",
+    least: 0,
+    most: 1_000_000,
+    help: "number of bad records that may be skipped and saved (default: 0)",
+  },
   shuffleReplicas: {
     kind: "n",
     most: 2,

@@ -59,7 +59,9 @@ export class AccessControl {
     const status = authorize(access, this.#options.authenticator.identify(request));
     if (status === undefined) return undefined;
     const message =
-      status === 401 ? "The token is missing, wrong or expired." : "The token's role is not allowed to do this.";
+      status === 401
+        ? "The token is missing, wrong or expired."
+        : "The token's role is not allowed to do this.";
     return refusal(status, message);
   }
 }

@@ -72,7 +72,9 @@ describe("the file of the history", () => {
     for (const broken of [bytes, bytes.subarray(0, 9), Buffer.alloc(0), encode(later)]) {
       writeFileSync(path, broken);
       expect(read(path).terms).toEqual([]);
-      expect(warnings.splice(0)).toEqual([expect.stringContaining("is damaged or was written by another build")]);
+      expect(warnings.splice(0)).toEqual([
+        expect.stringContaining("is damaged or was written by another build"),
+      ]);
     }
     withTerm(path, "b").file.close();
     expect(read(path).terms).toMatchObject([{ leader: "b" }]);

@@ -20,10 +20,7 @@ type Limit = (value: Scalar, text: string, column: LimitedColumn) => void;
 /** `text` is what will be sent for `value`. @throws `PostgresError` */
 export function checkLimits(value: Scalar, text: string, column: LimitedColumn): void {
   if (typeof value === "string" && /[\0\ud800-\udfff]/.test(value) && /\p{Surrogate}|\0/u.test(value))
-    refuse(
-      column,
-      "text with a NUL character or a lone surrogate; write it to a bytea column as bytes",
-    );
+    refuse(column, "text with a NUL character or a lone surrogate; write it to a bytea column as bytes");
   if (value instanceof Uint8Array && column.type !== "bytea")
     column.warn?.(
       "bytes",

@@ -86,7 +86,7 @@ export class CopiedRows {
 
 function columnsFor(row: PostgresRow, table: Table): readonly TableColumn[] {
   if (isTuple(row))
-    throw new PostgresError("a row is an array: list the columns for its elements in \"columns\"");
+    throw new PostgresError('a row is an array: list the columns for its elements in "columns"');
   return table.columns.filter((column) => !isOnlyGiven(column, table) || Object.hasOwn(row, column.name));
 }
 

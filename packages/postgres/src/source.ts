@@ -74,7 +74,10 @@ export function postgres(
   if ((table === undefined) === (query === undefined))
     throw new FanfoldError("JOB_INVALID", "postgres: specify either a table or a query");
   if (splits !== undefined && !(Number.isSafeInteger(splits) && splits >= 1))
-    throw new FanfoldError("JOB_INVALID", `postgres: splits must be a whole number of at least 1, not ${splits}`);
+    throw new FanfoldError(
+      "JOB_INVALID",
+      `postgres: splits must be a whole number of at least 1, not ${splits}`,
+    );
   const declared = fields === undefined ? undefined : columnSpecs("postgres", fields);
   const name = table === undefined ? "query" : `${table}`;
   const reading = { ...options, declared };

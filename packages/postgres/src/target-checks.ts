@@ -42,7 +42,9 @@ async function checkRights(
   );
   for (const { role } of rows) {
     const grant = `GRANT ${commands.join(", ")} ON ${quotedName(name)} TO ${quotedIdentifier(role)}`;
-    throw new PostgresError(`${role} has no permission to write to the table ${name}; its owner can grant it: ${grant}`);
+    throw new PostgresError(
+      `${role} has no permission to write to the table ${name}; its owner can grant it: ${grant}`,
+    );
   }
 }
 

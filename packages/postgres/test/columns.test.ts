@@ -86,9 +86,7 @@ describe("options", () => {
     const urlFrom = "postgres://me:secret@host/db";
     for (const make of [() => postgres({ table: "t", urlFrom }), () => postgresSink({ table: "t", urlFrom })])
       expect(make).toThrow(/^(?!.*secret).*must be the name of an environment variable/);
-    expect(() => postgres({ table: "t", query: "SELECT 1" })).toThrow(
-      "specify either a table or a query",
-    );
+    expect(() => postgres({ table: "t", query: "SELECT 1" })).toThrow("specify either a table or a query");
   });
 });
 

@@ -173,7 +173,8 @@ class Life {
     await world.run(() => isOver() || this.#nemesis.isOver, Number.POSITIVE_INFINITY);
     this.#nemesis.heal();
     const ended = await world.run(isOver, world.nowMs + hangMs);
-    if (!ended) return { summary: undefined, failure: "the job did not end, long after all faults had stopped" };
+    if (!ended)
+      return { summary: undefined, failure: "the job did not end, long after all faults had stopped" };
     const leftovers = await this.#cleanedUp();
     this.pictures = onlooker.pictures;
     return {

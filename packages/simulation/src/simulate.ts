@@ -170,7 +170,8 @@ function scratchDir(): string {
 
 /** @throws `USAGE` for a number of hosts that no cluster has. */
 export function checkSizes({ coordinators = 3, workers = 3 }: SimulationOptions): void {
-  if (![1, 3, 5].includes(coordinators)) throw new FanfoldError("USAGE", "A simulation needs 1, 3 or 5 coordinators.");
+  if (![1, 3, 5].includes(coordinators))
+    throw new FanfoldError("USAGE", "A simulation needs 1, 3 or 5 coordinators.");
   if (workers < 1 || workers > workersMax) {
     throw new FanfoldError("USAGE", `A simulation needs 1 to ${workersMax} workers.`);
   }

@@ -69,7 +69,10 @@ function source(seeds: readonly string[]): string {
 
 it("the page lists every planted bug, and says which ones the tests must find", () => {
   const page = readFileSync(new URL("../docs/planted-bugs.md", import.meta.url), "utf8");
-  const rows = [...page.matchAll(/^\| `(.+?)` \|.*\| (yes|no) \|$/gm)].map(([, name, isTested]) => [name, isTested]);
+  const rows = [...page.matchAll(/^\| `(.+?)` \|.*\| (yes|no) \|$/gm)].map(([, name, isTested]) => [
+    name,
+    isTested,
+  ]);
   expect(rows).toEqual(plantedBugs.map(({ name, isRare }) => [name, isRare === true ? "no" : "yes"]));
 });
 

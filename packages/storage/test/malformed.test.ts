@@ -85,8 +85,6 @@ describe("a source that goes on after malformed records", () => {
   );
 
   test("still refuses a file that is not as the options say: that is not a record", async () => {
-    await expect(read(csv({ delimiter: ";" }).reader, "a,b\n1,2\n")).rejects.toThrow(
-      '"," is the delimiter',
-    );
+    await expect(read(csv({ delimiter: ";" }).reader, "a,b\n1,2\n")).rejects.toThrow('"," is the delimiter');
   });
 });

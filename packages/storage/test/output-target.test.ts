@@ -104,7 +104,9 @@ describe("checking a target before any work", () => {
       expect(refusalOf(join(folder, `dangling${below}`))?.message).toContain(
         "a symbolic link whose target does not exist",
       );
-      expect(refusalOf(join(folder, `loop${below}`))?.message).toContain("a symbolic link that points to itself");
+      expect(refusalOf(join(folder, `loop${below}`))?.message).toContain(
+        "a symbolic link that points to itself",
+      );
     }
   });
 

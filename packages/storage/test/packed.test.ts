@@ -120,7 +120,9 @@ describe.each(programs)("input packed by %s", (program) => {
     const path = fileOf(folder, "words.tar.packed", packed(archive));
     expect(await refusalOf(path)).toMatchObject({
       code: "INPUT_UNSUPPORTED",
-      message: expect.stringContaining(`is a tar archive, not text; convert it to text first: tar -xf ${path}`),
+      message: expect.stringContaining(
+        `is a tar archive, not text; convert it to text first: tar -xf ${path}`,
+      ),
     });
     const table = fileOf(folder, "table", packed("town,people\nUlm,12\n"));
     const rows = await recordsOf(csv().reader, [rangeOf(table)]);

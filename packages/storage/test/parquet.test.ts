@@ -97,9 +97,7 @@ describe("a Parquet file of our own", () => {
     const day = new Date("2026-12-21");
     sink.writePair("red", [3, day]);
     sink.writePair("blue", { n: 4 });
-    expect(() => sink.writePair("x", 1.5)).toThrow(
-      '"n" is of type int32, and cannot hold the number 1.5',
-    );
+    expect(() => sink.writePair("x", 1.5)).toThrow('"n" is of type int32, and cannot hold the number 1.5');
     expect(() => sink.writePair("x", [1, new Date(1)])).toThrow('"day" is of type date');
     expect(() => sink.writePair("x", null)).toThrow('"n" has a missing value');
     await sink.settled?.();

@@ -319,7 +319,9 @@ function bind(server: Server, host: string, port: number): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once("error", (cause) => {
       const isTaken = "code" in cause && cause.code === "EADDRINUSE";
-      const why = isTaken ? "the address is already in use. Choose another address, or stop the process that uses it" : cause.message;
+      const why = isTaken
+        ? "the address is already in use. Choose another address, or stop the process that uses it"
+        : cause.message;
       reject(new FanfoldError("USAGE", `Cannot listen on ${host}:${port}: ${why}.`, { cause }));
     });
     // Without a name, Node listens on IPv6 and IPv4 if there are both, and only on IPv4 if the system has no IPv6.

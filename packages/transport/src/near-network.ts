@@ -90,6 +90,7 @@ function connect<In, Out>(
     link = pair.left;
     endpoint.closers.add(pair.left.close);
   }, peer);
-  if (link === undefined) throw new FanfoldError("CONNECTION_LOST", `${route.path} is not accepting connections.`);
+  if (link === undefined)
+    throw new FanfoldError("CONNECTION_LOST", `${route.path} is not accepting connections.`);
   return link;
 }

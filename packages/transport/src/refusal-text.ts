@@ -16,8 +16,7 @@ export function tokenRefusalText(token: string, theirMs: number, ownMs: number):
   const isSkewed = Math.abs(theirMs - ownMs) >= clockSkewToldMs;
   const skew = isSkewed ? `; the clock there is ${clockSkewText(theirMs - ownMs)} this machine's` : "";
   // The header has whole seconds, as tokens do.
-  if (theirMs >= claims.expiresMs)
-    return `it expired at ${new Date(claims.expiresMs).toISOString()}${skew}`;
+  if (theirMs >= claims.expiresMs) return `it expired at ${new Date(claims.expiresMs).toISOString()}${skew}`;
   if (claims.issuedMs <= theirMs + clockSkewMs)
     return "it was revoked, or was signed by another cluster or with an earlier secret";
   const early = clockSkewText(theirMs - claims.issuedMs);

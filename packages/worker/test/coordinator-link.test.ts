@@ -192,7 +192,9 @@ describe("a worker", () => {
     await stage.until(() => stage.afresh === 1);
     (await stage.greeted(3)).send(welcome(1, "c2"));
     await stage.until(() => stage.welcomes.length === 2);
-    expect(stage.lines).toContain("the coordinator now belongs to a different cluster: resetting this worker");
+    expect(stage.lines).toContain(
+      "the coordinator now belongs to a different cluster: resetting this worker",
+    );
   });
 
   it("says once why a coordinator does not take it, however often it asks", async () => {

@@ -25,7 +25,10 @@ export interface CacheOptions {
 export async function cache(options: CacheOptions): Promise<void> {
   const { step, olderThan, oldVersions, prune } = options;
   if (prune && step === undefined && olderThan === undefined && !oldVersions)
-    throw new FanfoldError("USAGE", "Specify what to prune: --step NAME, --older-than TIME or --old-versions.");
+    throw new FanfoldError(
+      "USAGE",
+      "Specify what to prune: --step NAME, --older-than TIME or --old-versions.",
+    );
   const dir = resolveLocation(options.cacheDir ?? cacheDirName);
   const chosen = (await cachedSteps(dir)).filter(
     (each, index, all) =>

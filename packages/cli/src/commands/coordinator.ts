@@ -219,7 +219,10 @@ async function membersToJoin(
   const own = replicas.find((replica) => replica.id === id);
   const hidden = replicas.find(({ url }) => isWildcardUrl(url));
   if (own?.reachable === true)
-    throw new FanfoldError("USAGE", `Coordinator ${id} is already running at ${own.url}. Choose another --id.`);
+    throw new FanfoldError(
+      "USAGE",
+      `Coordinator ${id} is already running at ${own.url}. Choose another --id.`,
+    );
   if (hidden !== undefined)
     throw new FanfoldError(
       "USAGE",
@@ -254,7 +257,10 @@ function peersOf(options: CoordinatorCommandOptions): ReadonlyMap<string, string
   const isEncrypted = options.tlsCert !== undefined;
   if (options.peers === undefined) return undefined;
   if (options.join !== undefined)
-    throw new FanfoldError("USAGE", "--peers creates a cluster and --join joins an existing one: use only one of them.");
+    throw new FanfoldError(
+      "USAGE",
+      "--peers creates a cluster and --join joins an existing one: use only one of them.",
+    );
   const peers = new Map([...options.peers].map(([name, url]) => [name, schemed(url, isEncrypted)]));
   const own = peers.get(id);
   const names = [...peers.keys()].join(", ");
@@ -268,6 +274,9 @@ function peersOf(options: CoordinatorCommandOptions): ReadonlyMap<string, string
     );
   }
   if (peers.size > replicasMax)
-    throw new FanfoldError("USAGE", `A cluster can have at most ${replicasMax} coordinators, not ${peers.size}.`);
+    throw new FanfoldError(
+      "USAGE",
+      `A cluster can have at most ${replicasMax} coordinators, not ${peers.size}.`,
+    );
   return peers;
 }

@@ -132,7 +132,7 @@ function lossText({ id, members, table, index, lastMs }: Survivor, dataDir: stri
 
 /** Returns false if standard input ends without an answer. */
 async function confirmed(): Promise<boolean> {
-  process.stderr.write("Type \"recover\" to continue: ");
+  process.stderr.write('Type "recover" to continue: ');
   const lines = createInterface({ input: process.stdin });
   const { value } = await lines[Symbol.asyncIterator]().next();
   lines.close();

@@ -6,7 +6,12 @@ import { shellWord } from "@fanfold/storage";
 import { FanfoldError } from "fanfold";
 import { printJson } from "../json-answer.js";
 import { ownDependency, projectPackage } from "../project-package.js";
-import { type ProjectTemplate, projectTemplates, runArguments, type TemplateName } from "../project-templates.js";
+import {
+  type ProjectTemplate,
+  projectTemplates,
+  runArguments,
+  type TemplateName,
+} from "../project-templates.js";
 
 const templates = fileURLToPath(new URL("../../templates/", import.meta.url));
 /** The root of the installed package, or of a checkout. */

@@ -33,7 +33,11 @@ export async function clusterUp(options: ClusterUpOptions): Promise<void> {
     const message = `--coordinators must be odd and at most ${coordinatorsMax}, not ${coordinators}: an even number tolerates no more failures than one fewer.`;
     throw new FanfoldError("USAGE", message);
   }
-  if (workers > workersMax) throw new FanfoldError("USAGE", `A local cluster can have at most ${workersMax} workers, not ${workers}.`);
+  if (workers > workersMax)
+    throw new FanfoldError(
+      "USAGE",
+      `A local cluster can have at most ${workersMax} workers, not ${workers}.`,
+    );
   const processes = new LocalProcesses(dirOf(options));
   // With a handler of its own, no signal comes between the start of a process and its being written down.
   const signalled = untilSignalled();

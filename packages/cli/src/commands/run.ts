@@ -143,10 +143,7 @@ function checkRunner({ runner, inline, workers, out }: RunCommandOptions, inputs
       `--runner ${runner} needs --out with a folder that all its machines share, or an s3:// path.`,
     );
   if (inline || workers !== undefined)
-    throw new FanfoldError(
-      "USAGE",
-      `--inline and --workers cannot be used with --runner ${runner}.`,
-    );
+    throw new FanfoldError("USAGE", `--inline and --workers cannot be used with --runner ${runner}.`);
 }
 
 function makeScratch({ tempDir }: RunCommandOptions): string {

@@ -94,10 +94,7 @@ function faultsOf(options: SimCommandOptions): Faults {
   const { killWorkers, killLeader, changeMembers, partition, slow, drop } = options;
   const isChosen = killWorkers || killLeader || changeMembers || partition || slow || drop !== undefined;
   if (!options.faults && isChosen)
-    throw new FanfoldError(
-      "USAGE",
-      "--no-faults cannot be used with an option that injects a fault.",
-    );
+    throw new FanfoldError("USAGE", "--no-faults cannot be used with an option that injects a fault.");
   if (!options.faults) return noFaults;
   return isChosen
     ? { killWorkers, killLeader, changeMembers, partition, slow, lossRate: drop ?? 0 }
@@ -226,6 +223,8 @@ function report(tally: Tally, replay: Replay | undefined, options: SimCommandOpt
 function failureText({ seed, failure, traceHash, impurities }: SeedResult): string {
   const uses = [...impurities.keys()].join(", ");
   const hint =
-    uses === "" ? "" : `\n  the job's code uses ${uses}: another attempt of a task may give a different result`;
+    uses === ""
+      ? ""
+      : `\n  the job's code uses ${uses}: another attempt of a task may give a different result`;
   return `seed ${seed} FAILED: ${terminalSafe(failure ?? "")}\n  trace ${traceHash}${hint}`;
 }

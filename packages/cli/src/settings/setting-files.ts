@@ -94,7 +94,8 @@ export function flatten(
         meant === undefined ? `there are: ${[...names].sort().join(", ")}` : `did you mean "${meant}"?`;
       throw invalid(path, `has "${name}", which is not a setting; ${hint}`);
     }
-    if (!isSettingValue(value)) throw invalid(path, `has a value for "${name}" that is not a string or a number`);
+    if (!isSettingValue(value))
+      throw invalid(path, `has a value for "${name}" that is not a string or a number`);
     values.set(name, value);
   }
 }

@@ -34,7 +34,11 @@ const ofCoordinator = (made: Option, isPath = false): Option =>
 const ofWorker = (made: Option, isPath = false): Option => settable(made, { section: "worker", isPath });
 
 const coordinatorId = ofCoordinator(
-  option("--id <id>", "name of this coordinator; must stay the same for its data folder", parseReplicaId).default("a"),
+  option(
+    "--id <id>",
+    "name of this coordinator; must stay the same for its data folder",
+    parseReplicaId,
+  ).default("a"),
 );
 const coordinatorDir = ofCoordinator(
   option("--data-dir <dir>", "folder for the log and job code").default("./fanfold-coordinator"),
@@ -53,7 +57,11 @@ export const taskOptions: readonly Option[] = [
   ),
   ofWorker(option("--slots <n>", "number of tasks to run at a time (default: one per core)", parseWhole)),
   ofWorker(
-    option("--drain-timeout <time>", "time limit for running tasks when the worker drains (default: 5m)", parseDuration),
+    option(
+      "--drain-timeout <time>",
+      "time limit for running tasks when the worker drains (default: 5m)",
+      parseDuration,
+    ),
   ),
   ofWorker(
     option(

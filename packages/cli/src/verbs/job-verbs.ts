@@ -48,7 +48,10 @@ export const jobVerbs: readonly Verb[] = [
       ),
       new Option("--wait", "wait for the job to end (the default)").default(true),
       flag("-d, --detach", "print the job's id and return immediately"),
-      option("--key <key>", "idempotency key: submitting again with the same key does not start a second job"),
+      option(
+        "--key <key>",
+        "idempotency key: submitting again with the same key does not start a second job",
+      ),
     ],
     examples: ["fanfold submit word-count.ts /data/books --out /data/counts"],
     load: async () => (await import("../commands/submit.js")).submit,
@@ -170,7 +173,7 @@ export const jobVerbs: readonly Verb[] = [
     name: "replay",
     summary: "run one task of a job again on this machine, for debugging",
     group,
-    args: [id, ["<task>", "for example map.3, reduce.0, or \"by country.0\" in a pipeline"]],
+    args: [id, ["<task>", 'for example map.3, reduce.0, or "by country.0" in a pipeline']],
     options: [
       ...clusterOptions,
       json,

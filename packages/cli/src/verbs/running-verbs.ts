@@ -29,9 +29,19 @@ export const runningVerbs: readonly Verb[] = [
     group,
     args: [["[dir]", "folder to create it in", "."]],
     options: [
-      option("--template <name>", "a job that counts words, or a pipeline that joins tables or calls an API for each row")
-.choices(Object.keys(projectTemplates)).default("word-count"), json],
-    examples: ["fanfold init my-job", "fanfold init sales --template tables", "fanfold init reviews --template api-calls"],
+      option(
+        "--template <name>",
+        "a job that counts words, or a pipeline that joins tables or calls an API for each row",
+      )
+        .choices(Object.keys(projectTemplates))
+        .default("word-count"),
+      json,
+    ],
+    examples: [
+      "fanfold init my-job",
+      "fanfold init sales --template tables",
+      "fanfold init reviews --template api-calls",
+    ],
     load: async () => (await import("../commands/init.js")).init,
   },
   {
@@ -146,7 +156,9 @@ export const runningVerbs: readonly Verb[] = [
     options: [
       input,
       option("--seed <n>", "the first seed; the same seed gives the same run", parseWhole).default(1),
-      option("--seeds <n>", "how many seeds to run, each on its own simulated cluster", parseWhole).default(100),
+      option("--seeds <n>", "how many seeds to run, each on its own simulated cluster", parseWhole).default(
+        100,
+      ),
       flag("--kill-workers", "kill and freeze workers"),
       flag("--kill-leader", "kill, freeze and isolate the leading coordinator"),
       flag("--change-members", "add, remove and replace coordinators"),

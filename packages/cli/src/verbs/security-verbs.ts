@@ -57,7 +57,10 @@ export const securityVerbs: readonly Verb[] = [
       new Option("--role <role>", "role that the certificate grants when used instead of a token")
         .choices(["coordinator", "worker", "client", "read-only"])
         .default("coordinator"),
-      option("--ttl <time>", "how long the certificates are valid", parseDuration).default(365 * dayMs, "365d"),
+      option("--ttl <time>", "how long the certificates are valid", parseDuration).default(
+        365 * dayMs,
+        "365d",
+      ),
       flag("--secret", "also create the cluster's secret, if there is none"),
       flag("--keep", "keep existing certificates"),
       flag("--force", "replace existing certificates, but never the authority"),

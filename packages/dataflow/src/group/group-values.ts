@@ -41,7 +41,9 @@ export class GroupValues implements Iterable<unknown> {
 
   [Symbol.iterator](): Iterator<unknown> {
     if (this.#isTaken)
-      throw misuse("the values of a key can be iterated only once; store them in an array to read them again");
+      throw misuse(
+        "the values of a key can be iterated only once; store them in an array to read them again",
+      );
     this.#isTaken = true;
     return new ValueIterator(this, this.#window ?? noWindow);
   }

@@ -196,10 +196,7 @@ export class AttemptOutputs {
 
   #writerOf(name: unknown): InternalWriterSpec {
     if (typeof name !== "string" || !isOutputName(name)) {
-      throw new FanfoldError(
-        "OUTPUT_NAME_INVALID",
-        `${JSON.stringify(name)} is not a valid output name`,
-      );
+      throw new FanfoldError("OUTPUT_NAME_INVALID", `${JSON.stringify(name)} is not a valid output name`);
     }
     const { sinks, named: declared } = this.#outputs;
     // What a sink takes has to come to it as it was written, types and all.
@@ -207,6 +204,9 @@ export class AttemptOutputs {
     if (declared === undefined) return jsonLines().writer;
     if (Object.hasOwn(declared, name)) return declared[name]!.writer;
     const names = Object.keys(declared).join(", ");
-    throw new FanfoldError("OUTPUT_NAME_INVALID", `the job declares no output "${name}"; declared outputs: ${names}`);
+    throw new FanfoldError(
+      "OUTPUT_NAME_INVALID",
+      `the job declares no output "${name}"; declared outputs: ${names}`,
+    );
   }
 }

@@ -217,7 +217,9 @@ export class CoordinatorClient {
   request(request: ClientRequest): Promise<ClientResult> {
     const link = this.#link;
     if (link === undefined || !link.isOpen) {
-      return Promise.reject(new FanfoldError("CONNECTION_LOST", "The connection to the coordinator is closed."));
+      return Promise.reject(
+        new FanfoldError("CONNECTION_LOST", "The connection to the coordinator is closed."),
+      );
     }
     this.#lastId += 1;
     const requestId = this.#lastId;

@@ -20,8 +20,7 @@ export function fetchJob(jobId: string, target: ClientOptions): Promise<Replayed
       if (job.type !== "job" || spec.type !== "spec")
         throw new FanfoldError("INTERNAL", "Unexpected reply from the leader.");
       const bundle = await client.request({ type: "getBundle", digest: spec.spec.bundle });
-      if (bundle.type !== "bundle")
-        throw new FanfoldError("INTERNAL", "Unexpected reply from the leader.");
+      if (bundle.type !== "bundle") throw new FanfoldError("INTERNAL", "Unexpected reply from the leader.");
       return { summary: job.job, spec: spec.spec, code: bundle.code };
     } finally {
       client.close();

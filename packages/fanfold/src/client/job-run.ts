@@ -236,7 +236,10 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
       throw new FanfoldError("USAGE", `Specify which output to read: ${outputs.join(", ")}.`);
     const name = isPipeline ? (wanted ?? outputs[0]) : wanted;
     if (name !== undefined && !outputs.includes(name))
-      throw new FanfoldError("USAGE", `There is no output ${name}. Available outputs: ${outputs.join(", ")}.`);
+      throw new FanfoldError(
+        "USAGE",
+        `There is no output ${name}. Available outputs: ${outputs.join(", ")}.`,
+      );
     for await (const path of this.#pathsOf(
       all.filter((file) => name === undefined || outputOfFile(file) === name),
     ))

@@ -91,7 +91,10 @@ function assertResumable({ summary }: ReplayedJob, { module, from }: ResumeOptio
     );
   if (state === "succeeded") throw new FanfoldError("USAGE", `Job ${id} has succeeded.`);
   if (module !== undefined || from !== undefined)
-    throw new FanfoldError("USAGE", `Job ${id} is ${state}: only a failed job can be resumed with different code.`);
+    throw new FanfoldError(
+      "USAGE",
+      `Job ${id} is ${state}: only a failed job can be resumed with different code.`,
+    );
 }
 
 type Code = Parameters<CoordinatorClient["storeBundle"]>[0];

@@ -27,10 +27,12 @@ export async function retryJob(jobId: string, target: ClientOptions): Promise<Jo
 
 async function submitAgain(client: CoordinatorClient, jobId: string, key: string): Promise<string> {
   const known = await client.request({ type: "getJob", jobId });
-  if (known.type !== "job") throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${known.type}.`);
+  if (known.type !== "job")
+    throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${known.type}.`);
   assertRetriable(known.job);
   const result = await client.request({ type: "getSpec", jobId });
-  if (result.type !== "spec") throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${result.type}.`);
+  if (result.type !== "spec")
+    throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${result.type}.`);
   const submitted = await client.request({ type: "submit", spec: result.spec, key });
   if (submitted.type === "accepted") return submitted.jobId;
   throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${submitted.type}.`);

@@ -90,7 +90,10 @@ async function startPlace(jobFile: string, options: RunOptions): Promise<[JobPla
 function refuseClusterOptions(options: RunOptions): void {
   for (const name of ["workers", "tempDir", "inline"] as const) {
     if (options[name] === undefined) continue;
-    throw new FanfoldError("USAGE", `${name} cannot be used with an existing cluster; pass it to LocalCluster.start instead.`);
+    throw new FanfoldError(
+      "USAGE",
+      `${name} cannot be used with an existing cluster; pass it to LocalCluster.start instead.`,
+    );
   }
 }
 

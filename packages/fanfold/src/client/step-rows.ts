@@ -51,7 +51,8 @@ async function stageOf(
   const client = await CoordinatorClient.connect(target);
   try {
     const answer = await client.request({ type: "getJob", jobId });
-    if (answer.type !== "job") throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${answer.type}.`);
+    if (answer.type !== "job")
+      throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${answer.type}.`);
     const stages = answer.job.stages.filter(({ kind, name }) => kind !== "sample" && name !== undefined);
     const found = stages.find(({ name, within }) => name === step || within?.includes(step));
     if (found !== undefined) return found;

@@ -146,11 +146,7 @@ function differs(
 ): FanfoldError {
   const shown = stages.filter(({ kind }) => kind !== "sample");
   const lines = shown.slice(0, stepsShown).map((stage) => {
-    const state = isDone(stage)
-      ? "done, unchanged"
-      : isSame(stage)
-        ? "unchanged"
-        : "changed";
+    const state = isDone(stage) ? "done, unchanged" : isSame(stage) ? "unchanged" : "changed";
     return `  ${stageLabel(stage)}: ${state}`;
   });
   if (shown.length > stepsShown) lines.push(`  … and ${shown.length - stepsShown} more`);

@@ -37,7 +37,10 @@ function sourcesOf(pipeline: AnyPipeline, given: GivenInputs): readonly JobSourc
     const files = fileList(filesOf.get(name) ?? []);
     if (reader.kind === "source") refuseFiles(reader.name, files);
     else if (files.length === 0)
-      throw new FanfoldError("USAGE", `No files were given for the input ${name}. Use --input ${name}=FILES.`);
+      throw new FanfoldError(
+        "USAGE",
+        `No files were given for the input ${name}. Use --input ${name}=FILES.`,
+      );
     return { inputs: files.map((file) => resolveLocation(file)), reader: loggedReader(reader) };
   });
 }

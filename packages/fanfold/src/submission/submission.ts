@@ -181,7 +181,8 @@ function jobPart(
   const { reader } = job.input;
   const inputs = fileList(given).map((input) => resolveLocation(input));
   if (reader.kind === "source") refuseFiles(reader.name, inputs);
-  else if (inputs.length === 0) throw new FanfoldError("USAGE", "No input was given. Specify files, folders or globs.");
+  else if (inputs.length === 0)
+    throw new FanfoldError("USAGE", "No input was given. Specify files, folders or globs.");
   return {
     name: job.name,
     plan: compilePlan(job),
@@ -228,10 +229,7 @@ function participantsOf(
   const sinks = Object.keys(job.sinks ?? {});
   const folders = Object.entries(options.folders ?? {}).map(([output, folder]) => {
     if (!isOutputName(output))
-      throw new FanfoldError(
-        "OUTPUT_NAME_INVALID",
-        `${JSON.stringify(output)} is not a valid output name`,
-      );
+      throw new FanfoldError("OUTPUT_NAME_INVALID", `${JSON.stringify(output)} is not a valid output name`);
     if (sinks.includes(output))
       throw new FanfoldError(
         "USAGE",

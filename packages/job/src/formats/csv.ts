@@ -198,7 +198,7 @@ function checkValues(options: CsvOptions): void {
       "quote must be one character other than the delimiter and line ends, or false",
     ],
     [Number.isSafeInteger(skip) && skip >= 0, "skip must be a number of lines"],
-    [/^[^\r\n]+$/.test(comment), "comment must be the prefix of comment lines, such as \"#\""],
+    [/^[^\r\n]+$/.test(comment), 'comment must be the prefix of comment lines, such as "#"'],
     [escaping === '"' || escaping === "\\", 'escape must be "\\"" or "\\\\"'],
     [decimal === "." || decimal === ",", 'decimal must be "." or ","'],
     [
@@ -219,7 +219,7 @@ function checkValues(options: CsvOptions): void {
     [
       options.currency === undefined ||
         (typeof options.currency === "string" && options.decimal !== undefined),
-      "currency must be a string such as \"$\", and needs decimal: \".\" or decimal: \",\"",
+      'currency must be a string such as "$", and needs decimal: "." or decimal: ","',
     ],
   ];
   const broken = rules.find(([isRight]) => !isRight);

@@ -53,7 +53,8 @@ export function inFolders<const N extends string, F extends Reader<unknown> & Wr
     );
   }
   const unknown = Object.keys(only ?? {}).find((name) => !names.some((known) => known === name));
-  if (unknown !== undefined) throw formatInvalid(`inFolders: the option only has "${unknown}", which is not a partition column`);
+  if (unknown !== undefined)
+    throw formatInvalid(`inFolders: the option only has "${unknown}", which is not a partition column`);
   const chosen = Object.entries(only ?? {}).map(
     ([name, values]) => [name, chosenValues(name, values)] as const,
   );
@@ -93,7 +94,10 @@ function chosenValues(column: string, values: unknown): readonly FolderValue[] {
 function checkNames(names: readonly string[]): void {
   const isRight = (name: unknown): boolean => typeof name === "string" && /^[^._/\0][^/\0]*$/.test(name);
   if (!Array.isArray(names) || names.length < 1 || names.length > namesMax || !names.every(isRight)) {
-    throw formatInvalid(`inFolders: specify 1 to ${namesMax} columns, whose names must not begin with "." or "_"`);
+    throw formatInvalid(
+      `inFolders: specify 1 to ${namesMax} columns, whose names must not begin with "." or "_"`,
+    );
   }
-  if (new Set(names).size < names.length) throw formatInvalid("inFolders: each column can be listed only once");
+  if (new Set(names).size < names.length)
+    throw formatInvalid("inFolders: each column can be listed only once");
 }

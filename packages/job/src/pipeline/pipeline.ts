@@ -54,7 +54,9 @@ export function checkPipeline<P extends AnyPipeline>(definition: P): P {
   }
   const { name, inputs, plan, reducers } = definition as Partial<AnyPipeline>;
   if (typeof name !== "string" || !isPortableName(name))
-    throw invalid("\"name\" must be 1 to 100 letters, digits, \".\", \"_\" or \"-\", starting with a letter or digit");
+    throw invalid(
+      '"name" must be 1 to 100 letters, digits, ".", "_" or "-", starting with a letter or digit',
+    );
   if (typeof inputs !== "object" || inputs === null || Object.keys(inputs).length === 0)
     throw invalid('"inputs" must be an object of readers such as textLines()');
   for (const [input, reader] of Object.entries(inputs)) {

@@ -15,7 +15,9 @@ export function repeat(list: StepList, { name, start, most, round }: Loop): Plan
   if (!(start instanceof Planned))
     throw list.invalid(`repeat("${String(name)}") must start with rows or a value of this plan`);
   if (!Number.isSafeInteger(most) || most < 1)
-    throw list.invalid(`repeat("${String(name)}") needs a whole number of rounds of at least 1, not ${shown(most)}`);
+    throw list.invalid(
+      `repeat("${String(name)}") needs a whole number of rounds of at least 1, not ${shown(most)}`,
+    );
   const outer = list.scope;
   const loop = list.name(name);
   const [rounds, ends]: [number[], number[]] = [[], []];

@@ -196,8 +196,8 @@ function halfCommitted(job: JobRecord, participant: number, error: ErrorReport):
   const done = names.filter((_, index) => job.participants[index]!.state === "committed");
   const message =
     `the commit was decided, but ${names[participant]} could not be published in ` +
-`${publicationTriesMax} tries: ${error.message}; published: ` +
-`${done.length === 0 ? "nothing" : done.join(", ")}`;
+    `${publicationTriesMax} tries: ${error.message}; published: ` +
+    `${done.length === 0 ? "nothing" : done.join(", ")}`;
   return { ...error, message, details: { ...error.details, participant: names[participant] } };
 }
 

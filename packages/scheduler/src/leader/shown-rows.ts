@@ -72,7 +72,9 @@ export class ShownRows {
       return;
     }
     const error =
-      "error" in report ? report.error : ({ code: "JOB_CANCELLED", message: "the worker cancelled it" } as const);
+      "error" in report
+        ? report.error
+        : ({ code: "JOB_CANCELLED", message: "the worker cancelled it" } as const);
     this.#outbox.add({ type: "reply", requestId, outcome: { ok: false, error } });
   }
 

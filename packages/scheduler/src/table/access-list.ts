@@ -84,8 +84,7 @@ export function changeAccess(before: AccessList, change: AccessChange, atMs: num
 export function admissionRefusal({ invitations, grants }: AccessList, grant: Grant): string | undefined {
   const { name, role, joinedMs } = grant;
   const invitation = invitations.find(({ id }) => id === grant.invitation);
-  if (invitation?.role !== role)
-    return "The invitation is invalid, or expired long ago. Ask for a new one.";
+  if (invitation?.role !== role) return "The invitation is invalid, or expired long ago. Ask for a new one.";
   if (invitation.revokedMs !== undefined) return "The invitation was revoked. Ask for a new one.";
   if (joinedMs >= invitation.expiresMs) return "The invitation has expired. Ask for a new one.";
   if (invitation.name !== undefined && invitation.name !== name)

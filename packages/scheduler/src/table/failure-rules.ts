@@ -206,7 +206,7 @@ function unreachable(stage: StageTable, tasks: readonly number[], { error }: Fai
     code: "JOB_FAILED",
     message:
       `output of ${taskLabel(stage.stage, tasks[0] ?? 0)} could not be fetched, though outputs of its ` +
-`stage were recomputed ${fetchRoundsMax} times: ${error.message}`,
+      `stage were recomputed ${fetchRoundsMax} times: ${error.message}`,
     details: { ...error.details, stage: kind, stageId: id, task: tasks[0], reason: "fetchFailed" },
   };
 }

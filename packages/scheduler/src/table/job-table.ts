@@ -289,7 +289,10 @@ export class JobTable {
       return FanfoldError.from(error, "JOB_INVALID").toReport();
     }
     if (this.#jobs.size - this.#finished.size >= unfinishedJobsMax) {
-      return { code: "LIMIT_EXCEEDED", message: `the limit of ${unfinishedJobsMax} unfinished jobs has been reached` };
+      return {
+        code: "LIMIT_EXCEEDED",
+        message: `the limit of ${unfinishedJobsMax} unfinished jobs has been reached`,
+      };
     }
     const wanted = new Set(foldersOf(spec));
     if (wanted.size === 0) return undefined;

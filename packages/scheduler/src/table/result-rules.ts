@@ -128,8 +128,8 @@ function notDeterministic(stage: StageTable, task: number): Parameters<JobRecord
     code: "JOB_FAILED",
     message:
       `${taskLabel(stage.stage, task)} is not deterministic: its output was lost and recomputed, and ` +
-"differs from the first, which finished reduce tasks had already read; the result must depend " +
-"only on the input and params",
+      "differs from the first, which finished reduce tasks had already read; the result must depend " +
+      "only on the input and params",
     details: { stage: id, task, kind, reason: "notDeterministic" },
   };
 }

@@ -136,6 +136,7 @@ function checkFields(
     (field) => !Object.hasOwn(fields, field) && !Object.hasOwn(options, field),
   );
   if (missing === undefined && unknown === undefined) return;
-  const how = missing === undefined ? `has "${unknown}", which is unknown to this build` : `lacks "${missing}"`;
+  const how =
+    missing === undefined ? `has "${unknown}", which is unknown to this build` : `lacks "${missing}"`;
   throw new FanfoldError("FORMAT_UNSUPPORTED", `${what} ${how}`);
 }

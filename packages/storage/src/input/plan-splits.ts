@@ -126,7 +126,10 @@ function splitBytesFor(
 ): number {
   if (asked !== undefined) {
     if (Number.isSafeInteger(asked) && asked >= 1) return asked;
-    throw new FanfoldError("USAGE", `the split size must be a whole number of bytes of at least 1, not ${asked}`);
+    throw new FanfoldError(
+      "USAGE",
+      `the split size must be a whole number of bytes of at least 1, not ${asked}`,
+    );
   }
   const total = files.reduce((bytes, file) => bytes + file.bytes, 0);
   const bytesOfEach = (splits: number): number => Math.ceil(total / splits / mebibyte) * mebibyte;

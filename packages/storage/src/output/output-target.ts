@@ -118,7 +118,7 @@ export function targetStats(out: string): Stats | undefined {
   }
   const message =
     `${out} is a file, but the output must be a folder; to get a single file, write: fanfold run … ` +
-`--out - > ${out}`;
+    `--out - > ${out}`;
   throw new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: out } });
 }
 

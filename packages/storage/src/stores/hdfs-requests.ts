@@ -107,7 +107,9 @@ async function send(url: string, method: string, body?: Uint8Array): Promise<Ans
       // HttpFS refuses data of another type.
       const headers = body === undefined ? {} : { "Content-Type": "application/octet-stream" };
       const sent = requestHttp(url, { method, headers, timeout: silenceMaxMs }, resolve);
-      sent.on("timeout", () => sent.destroy(new Error(`no data was received for ${silenceMaxMs / 1000} seconds`)));
+      sent.on("timeout", () =>
+        sent.destroy(new Error(`no data was received for ${silenceMaxMs / 1000} seconds`)),
+      );
       sent.on("error", reject).end(body);
     });
     const { statusCode: status = 0, headers } = response;

@@ -32,7 +32,10 @@ export function checkAdvertised(advertise: string, port: number | undefined): vo
   if (isIPv6(advertise) && advertise.endsWith(`:${port}`)) {
     const host = advertise.slice(0, advertise.lastIndexOf(":"));
     const choices = `${host} alone, or [${host}]:${port}; if the ending is part of the address, [${advertise}]`;
-    throw new FanfoldError("USAGE", `It is unclear whether ${advertise} ends in a port. Advertise ${choices}.`);
+    throw new FanfoldError(
+      "USAGE",
+      `It is unclear whether ${advertise} ends in a port. Advertise ${choices}.`,
+    );
   }
   const isAddress = /^(\[[^\]]+\]|[^:/?#@\s]+)(:\d+)?$/.test(advertise) && URL.canParse(`ws://${advertise}`);
   if (isIPv6(advertise) || isAddress) return;

@@ -181,7 +181,8 @@ export class CoordinatorLink {
           },
         )
         .then(
-          (link) => (isCurrent() && !this.#isClosed ? this.#greet(link) : link.close("the worker is shutting down")),
+          (link) =>
+            isCurrent() && !this.#isClosed ? this.#greet(link) : link.close("the worker is shutting down"),
           (error: unknown) => (isCurrent() ? this.#failed(visit, FanfoldError.from(error)) : undefined),
         );
     });

@@ -53,7 +53,10 @@ export async function loadDefinition(bundlePath: string, jobFile: string): Promi
 export async function loadJob(bundlePath: string, jobFile: string): Promise<AnyJob> {
   const definition = await loadDefinition(bundlePath, jobFile);
   if (!isPipeline(definition)) return definition;
-  throw new FanfoldError("USAGE", `${jobFile} is a pipeline, and this works only for jobs made with defineJob().`);
+  throw new FanfoldError(
+    "USAGE",
+    `${jobFile} is a pipeline, and this works only for jobs made with defineJob().`,
+  );
 }
 
 /** The module's `default` export. Compilers that write CommonJS make it a field of what the module exports. */
@@ -79,7 +82,10 @@ export async function resolveParams({ params }: Pick<AnyJob, "params">, given: u
   const result = await params["~standard"].validate(given);
   if (result.issues === undefined) return result.value;
   const lines = result.issues.map((issue) => `  ${pathText(issue)}${issue.message}`);
-  throw new FanfoldError("PARAMS_INVALID", `The parameters do not match the job's schema:\n${lines.join("\n")}`);
+  throw new FanfoldError(
+    "PARAMS_INVALID",
+    `The parameters do not match the job's schema:\n${lines.join("\n")}`,
+  );
 }
 
 function pathText(issue: SchemaIssue): string {

@@ -33,7 +33,7 @@ export function executorEndReport({ kind, attempt }: TaskAssignment, end: Execut
     const seconds = Math.round(silentMs / 100) / 10;
     const message =
       `${what} (attempt ${attempt.attempt}) showed no progress for ${seconds} s${where}; its executor ` +
-"was killed. Code that needs longer for one record can log a line periodically to show progress";
+      "was killed. Code that needs longer for one record can log a line periodically to show progress";
     return { code: "TASK_STALLED", message, ...more };
   }
   const tail = printed === "" ? "" : `\nIts last output on standard error:\n${printed}`;

@@ -348,8 +348,7 @@ class SegmentReceiver {
     for (let written = 0; written < data.length; ) written += writeSync(this.#target.file, data, written);
     this.#position += data.length;
     this.#expected -= data.length;
-    if (this.#expected < 0)
-      throw new FanfoldError("SEGMENT_CORRUPT", "A segment was longer than announced.");
+    if (this.#expected < 0) throw new FanfoldError("SEGMENT_CORRUPT", "A segment was longer than announced.");
     if (this.#expected === 0) this.#complete(this.#position);
   }
 

@@ -112,7 +112,8 @@ async function* tablesOf(
   };
   for await (const message of input.messages()) {
     const { type, dictionary } = message;
-    if (type === "schema") throw new Error("it has a second schema; pass concatenated streams as separate files");
+    if (type === "schema")
+      throw new Error("it has a second schema; pass concatenated streams as separate files");
     if (message.isZstd) await loadZstdReader();
     if (dictionary?.isDelta === false)
       dictionaries = dictionaries.filter((other) => other.dictionary?.id !== dictionary.id);

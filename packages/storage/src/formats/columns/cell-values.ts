@@ -157,9 +157,7 @@ function advice(text: string, field: FieldSpec, { decimal, isDecimalFound }: Cel
   }
   const isOpen = decimal === undefined || isDecimalFound === true;
   const isNumber = type !== "boolean" && isOpen && /^[+-]?\d[\d.,'\u2019 \u00a0\u2009\u202f]*$/.test(text);
-  return isNumber
-    ? "; specify the decimal separator: csv({ decimal: \",\" }) or csv({ decimal: \".\" })"
-    : "";
+  return isNumber ? '; specify the decimal separator: csv({ decimal: "," }) or csv({ decimal: "." })' : "";
 }
 
 export function typeNamed({ type }: Pick<FieldSpec, "type">): string {

@@ -115,7 +115,7 @@ export function checkDeclared(value: unknown, column: ColumnSpec, format: string
 
 export function checkPresent(value: unknown, { name, isOptional }: Omit<ColumnSpec, "type">): void {
   if (!isOptional && (value === null || value === undefined))
-    throw unfit(name, "has a missing value, but its type has no \"?\"");
+    throw unfit(name, 'has a missing value, but its type has no "?"');
 }
 
 /** The value as the file holds it. @throws `UnfitValue` where it is of another type. */

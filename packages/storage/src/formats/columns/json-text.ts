@@ -125,8 +125,7 @@ function checkInstance(value: object): void {
   const prototype: object | null = Object.getPrototypeOf(value);
   if (prototype === null || isPlainPrototype(prototype) || Array.isArray(value)) return;
   if (typeof (value as { readonly then?: unknown }).then === "function") {
-    const message =
-      "a promise cannot be written: await the result of the async function first";
+    const message = "a promise cannot be written: await the result of the async function first";
     throw new FanfoldError("VALUE_UNSUPPORTED", message);
   }
   if (value instanceof Map || value instanceof Set || ArrayBuffer.isView(value)) return;

@@ -212,7 +212,7 @@ function keptValue(value: unknown, column: Column): unknown {
   if (elements !== undefined && value !== null && value !== undefined) {
     if (!isList(value)) throw unfit(name, "is a list, and takes only arrays");
     if (!elements.areOptional && (value.includes(null) || value.includes(undefined)))
-      throw unfit(name, "has a missing element, but its type has no \"?\" before the \"[]\"");
+      throw unfit(name, 'has a missing element, but its type has no "?" before the "[]"');
   }
   if (type !== undefined) return storedValue(value, type, name);
   if (typeof value !== "object" || value === null) {

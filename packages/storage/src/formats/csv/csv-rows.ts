@@ -204,7 +204,7 @@ export class CsvScanner {
     if (next !== incomplete) return next;
     this.#problemEnd = end + 1;
     const isEscaped = this.#escapes === undefined && text.charCodeAt(end - 1) === backslash;
-    const advice = isEscaped ? "; if \\\" is a quote in a cell, use csv({ escape: \"\\\\\" })" : "";
+    const advice = isEscaped ? '; if \\" is a quote in a cell, use csv({ escape: "\\\\" })' : "";
     throw problem(rowStart, `text after a closing quote${advice}`);
   }
 

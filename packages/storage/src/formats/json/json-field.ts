@@ -45,7 +45,7 @@ function jsonDate(value: unknown, field: FieldSpec, problem: (reason: string) =>
   if (typeof value !== "string") {
     const advice =
       typeof value === "number"
-        ? ": the unit of a number is ambiguous; declare it as \"number\", and convert it to a Date"
+        ? ': the unit of a number is ambiguous; declare it as "number", and convert it to a Date'
         : "";
     throw problem(`the field "${field.name}" is ${describe(value)}, ${wanted}${advice}`);
   }

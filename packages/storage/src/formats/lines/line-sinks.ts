@@ -163,9 +163,7 @@ function isBroken(bytes: Buffer, start: number, end: number): boolean {
 
 function notALine(text: string): FanfoldError {
   const hasLineEnd = text.includes("\n") || text.endsWith("\r");
-  const why = hasLineEnd
-    ? "it contains a line break"
-    : "it has a lone surrogate, which UTF-8 cannot hold";
+  const why = hasLineEnd ? "it contains a line break" : "it has a lone surrogate, which UTF-8 cannot hold";
   const message = `textLines() cannot write ${quotedStart(text)} as a line: ${why}; use jsonLines()`;
   return new FanfoldError("VALUE_UNSUPPORTED", message);
 }
