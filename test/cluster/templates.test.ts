@@ -41,7 +41,7 @@ it.skipIf(!hasPython(["duckdb"], "the template for tables"))("tables gives DuckD
   const expected = await query(`
     SELECT country, count(*), count(DISTINCT customer), sum(quantity * price) AS revenue
     FROM '${dir}/data/orders.csv' JOIN '${dir}/data/customers.csv' c ON customer = c.id
-    WHERE status = 'paid' GROUP BY country ORDER BY revenue DESC, country`);
+    WHERE status = 'paid' GROUP BY country ORDER BY revenue DESC, country LIMIT 10`);
   expect(expected).toHaveLength(4);
   expect(printed()).toBe(`country,orders,customers,revenue\n${expected.join("\n")}\n`);
 });
@@ -49,7 +49,12 @@ it.skipIf(!hasPython(["duckdb"], "the template for tables"))("tables gives DuckD
 it("api-calls labels its reviews with the mock, or with a given service, which it calls once per row", async () => {
   const { run, printed } = await project("api-calls");
   const labels = () =>
-    [...printed().matchAll(/^(\d+),(\w+),/gm)].map(([, id, label]) => `${id} ${label}`).join();
+    printed()
+      .trimEnd()
+      .split("\n")
+      .map((line) => JSON.parse(line))
+      .map(({ id, label }) => `${id} ${label}`)
+      .join();
   await run();
   expect(labels()).toBe(
     "1 positive,2 negative,3 neutral,4 positive,5 negative,6 positive,7 negative,8 neutral",

@@ -204,7 +204,7 @@ describe("words with a form", () => {
     expect(pairLine(["a", 1], { x: null })).toBe('["a",1]\t{"x":null}\n');
     expect(parsePairLine('["a",1]\t{"x":null}', 1)).toEqual([["a", 1], { x: null }]);
     for (const odd of [1n, new Map(), Number.NaN, -0, new Date(0)]) {
-      expect(() => pairLine("k", odd)).toThrow(/VALUE_UNSUPPORTED|cannot carry/);
+      expect(() => pairLine("k", odd)).toThrow(/cannot represent/);
     }
     expect(() => parsePairLine("{}", 7)).toThrow(/Line 7/);
   });

@@ -139,5 +139,6 @@ it.each([true, false])("prints the stack before the advice on resuming (resumabl
     details: { resumable, jobId: "j1", replay: "fanfold replay j1 map.0" },
     stack: `Error: oops\n${frame}`,
   });
-  expect(errorText(error).split("\n").slice(1)).toEqual([frame, expect.stringContaining("is kept")]);
+  const advice = resumable ? "Finished work is kept" : "Finished work was not kept";
+  expect(errorText(error).split("\n").slice(1)).toEqual([frame, expect.stringContaining(advice)]);
 });

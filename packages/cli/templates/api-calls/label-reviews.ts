@@ -1,4 +1,4 @@
-import { csv, definePipeline } from "fanfold";
+import { csv, definePipeline, jsonLines } from "fanfold";
 import { startMockApi } from "./mock-api.ts";
 
 export default definePipeline({
@@ -27,6 +27,6 @@ export default definePipeline({
         cache: { version: `1 ${url ?? "mock"}` },
       },
     );
-    return { reviews: labelled.write(csv()) };
+    return { reviews: labelled.write(jsonLines()) };
   },
 });

@@ -15,7 +15,8 @@ export default definePipeline({
       .withFields({ amount: ({ quantity, price }) => quantity * price })
       .joinOn(customers, { customer: "id" })
       .groupBy("country", { orders: count(), customers: countDistinct("customer"), revenue: sum("amount") })
-      .orderBy(["-revenue", "country"]);
+      .orderBy(["-revenue", "country"])
+      .limit(10);
     // Each output is a subfolder of --out.
     return { countries: countries.write(csv()) };
   },
