@@ -50,5 +50,5 @@ it("that finds its folder or its port taken, or is given a token that is no secr
   }
   first.process.child.kill("SIGTERM");
   const { exitCode, stderr } = await first.process.finished;
-  expect([exitCode, lastLine(stderr)]).toEqual([0, expect.stringContaining("coordinator is ending")]);
+  expect([exitCode, lastLine(stderr)]).toEqual([0, expect.stringContaining("coordinator is shutting down")]);
 });

@@ -90,7 +90,7 @@ it("recovers from one of three, asks first, finishes the running job on the same
   for (const answer of ["", "yes\n"])
     expect(await recover(answer)).toMatchObject({
       exitCode: 2,
-      stderr: expect.stringMatching(/What may be lost[\s\S]*Nothing was changed/),
+      stderr: expect.stringMatching(/The following may be lost[\s\S]*Nothing was changed/),
     });
   expect(await recover("recover\n")).toMatchObject({
     exitCode: 0,

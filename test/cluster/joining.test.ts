@@ -116,7 +116,7 @@ it("gives an invitation, a worker and a person their role and no more, and revok
   expect(await refusal("alice", people)).toContain("A client named alice already exists");
   expect(await refusal("admin", people)).toContain("reserved");
   await succeed("bob", enter("login", "bob"), people);
-  expect(await refusal("eve", people)).toContain("used up");
+  expect(await refusal("eve", people)).toContain("reached its limit of uses");
   expect(await refusal("eve", expired)).toContain("has expired");
   expect(
     await refusal("eve", workers.replace(/.{43}$/, "A".repeat(43)).replace("worker", "client")),

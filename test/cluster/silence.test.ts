@@ -24,7 +24,7 @@ it("a worker that was given up brings its outputs back, and only its running tas
   const worker = await startWorker("w1", coordinator.url, join(dir, "w1"), ["--slots", "1"]);
   const job = await NotedRounds.start(join(dir, "job"), ["--coordinators", coordinator.url]);
   worker.child.kill("SIGSTOP");
-  await coordinator.process.printed(/worker given up/);
+  await coordinator.process.printed(/worker considered lost/);
   worker.child.kill("SIGCONT");
   await coordinator.process.printed(/worker joined[\s\S]*worker joined/);
   expect((await job.finish()).filter((round) => round !== 10)).toEqual([]);

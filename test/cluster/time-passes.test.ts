@@ -63,7 +63,9 @@ it("a worker warns of its token's end, is not ready after it, and comes back wit
   coordinator.child.kill("SIGKILL");
   await coordinator.finished;
   await startCoordinator(join(dir, "c"), Number(new URL(url).port));
-  await worker.printed(/not valid yet: the clock there is \d+ s behind the time at which the token was made/);
+  await worker.printed(
+    /not valid yet: the clock there is \d+ s behind the time at which the token was created/,
+  );
   expect(await readiness(origin)).toEqual([503, "refused by the coordinators"]);
   writeFileSync(file, tokenFor("worker", 30 * dayMs));
   while ((await readiness(origin))[0] !== 200) await new Promise((resolve) => setTimeout(resolve, 50));

@@ -288,7 +288,7 @@ describe("a worker that is frozen for longer than its lease, and comes back", ()
     const executor = await submitted.executorOf(zombie);
     for (const pid of [zombie.child.pid, executor]) process.kill(pid ?? 0, "SIGSTOP");
     await startWorker("w2", url, join(dir, "w2"), ["--slots", "1"]);
-    await coordinator.printed(/worker given up/);
+    await coordinator.printed(/worker considered lost/);
     expect((await submitted.finished).exitCode).toBe(0);
     const before = outputLines(out).sort();
     expect(before).toEqual(["w0\t20", "w1\t20", "w2\t20"]);

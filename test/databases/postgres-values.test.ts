@@ -195,7 +195,7 @@ describe.skipIf(!hasPostgres)("a value that is written", () => {
       "2026-03-08 12:00:00.123457+00",
       "keeps 6 digits of a second",
     ],
-    ["varchar(2)", "ab  ", "ab", "cuts off the spaces"],
+    ["varchar(2)", "ab  ", "ab", "drops the spaces"],
     ["text", new Uint8Array([104, 105]), "\\x6869", "gets bytes as hexadecimal text"],
     ["bytea", "a\\\\b", "\\x615c62", "backslashes"],
     ["bytea", 12, "\\x3132", "stores the characters"],

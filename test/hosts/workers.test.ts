@@ -52,7 +52,7 @@ describe.skipIf(hostsProblem !== undefined)("a worker on a host of its own", () 
         return performance.now() - startedMs;
       };
       const [coordinatorMs, workerMs] = await Promise.all([
-        noticed("a", /worker given up: it has been silent for too long/),
+        noticed("a", /worker considered lost: it has been silent for too long/),
         noticed("w1", /lost the coordinator: silent for too long/),
       ]);
       console.log(
@@ -63,7 +63,7 @@ describe.skipIf(hostsProblem !== undefined)("a worker on a host of its own", () 
       expect(exitCode, stderr).toBe(0);
       expect(partsOf(out)).toEqual(parts);
       fleet.network.heal();
-      await fleet.process("a").printed(/worker given up[\s\S]*worker joined/);
+      await fleet.process("a").printed(/worker considered lost[\s\S]*worker joined/);
     },
   );
 });

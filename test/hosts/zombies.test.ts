@@ -99,7 +99,7 @@ describe.skipIf(hostsProblem !== undefined)("a worker that is cut off from its c
       fleet.network.cut([victim], ["a"]);
       // It goes on and ends, unheard; the job is held where all is done again, and nothing is published.
       job.hold("commit");
-      await fleet.process("a").printed(/worker given up: it has been silent for too long/);
+      await fleet.process("a").printed(/worker considered lost: it has been silent for too long/);
       expect(await job.begun("commit")).not.toBe(pid);
       // It has not stopped by itself: what it has made waits to be told of, the output staged beside the other one's.
       const places = job.placesOf(attempt);
@@ -107,7 +107,7 @@ describe.skipIf(hostsProblem !== undefined)("a worker that is cut off from its c
       // This map writes no output, so it has no staging folder.
       expect(places).toHaveLength(step === "map" ? 1 : 2);
       fleet.network.heal();
-      await fleet.process("a").printed(/worker given up[\s\S]*worker joined/);
+      await fleet.process("a").printed(/worker considered lost[\s\S]*worker joined/);
       // Refused while the job still goes on: it is not the job's end that clears up.
       while (job.placesOf(attempt).length > 0) await fleet.view();
       expect(existsSync(job.at("out"))).toBe(false);

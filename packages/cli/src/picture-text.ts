@@ -15,7 +15,7 @@ export function pictureText({ takenAt, picture }: SnapshotFile, violations: read
 
 function partLines({ node, state }: PicturePart): string[] {
   if (state.kind === "coordinator") {
-    const leads = state.epoch > 0 ? `leads in epoch ${state.epoch}` : state.role;
+    const leads = state.epoch > 0 ? `leader in epoch ${state.epoch}` : state.role;
     const jobs = state.jobs.map(({ jobId, state: job, stages }) => {
       return `  job ${jobId} ${job}: ${stages.map(({ done, tasks }) => `${done}/${tasks}`).join(", ")} tasks done`;
     });

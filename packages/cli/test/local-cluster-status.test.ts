@@ -74,8 +74,8 @@ describe("a process that has ended", () => {
     ],
     [
       "the message of its last line",
-      '{"msg":"one"}\n{"level":30,"msg":"coordinator is ending"}\n',
-      "coordinator is ending",
+      '{"msg":"one"}\n{"level":30,"msg":"coordinator is shutting down"}\n',
+      "coordinator is shutting down",
     ],
     ["its last line as it is", "Killed\n", "Killed"],
     ["nothing, where it wrote nothing", "", ""],

@@ -171,7 +171,7 @@ export class Enrolment {
   #refusal(address: string, why: string): FanfoldError {
     if (this.#refusals.size < addressesMax)
       this.#refusals.set(address, (this.#refusals.get(address) ?? 0) + 1);
-    this.#with.nodeLog.warn({ address }, `refused a newcomer: ${why}`);
+    this.#with.nodeLog.warn({ address }, `refused a request to join: ${why}`);
     return new FanfoldError("INVITATION_REFUSED", why);
   }
 }

@@ -174,7 +174,7 @@ export class PeerDialler {
       this.#handlers.onLost(reason);
     } else if (this.#health.state.type !== "refused")
       this.#tell(this.#health.failed(reason, this.#now()), "CONNECTION_LOST");
-    this.#log.debug({ peer: this.#options.id }, `link to the peer lost: ${reason}`);
+    this.#log.debug({ peer: this.#options.id }, `connection to the peer lost: ${reason}`);
     this.#again();
   }
 

@@ -362,7 +362,7 @@ export class ReplicaNetwork {
     }
     this.#malformed.set(peer, { toldMs: nowMs, untold: 0 });
     const fields = { peer, code: "MESSAGE_INVALID", untold: before?.untold ?? 0 };
-    this.#log.error(fields, `closed the link of peer ${peer}: ${problem}`);
+    this.#log.error(fields, `closed the connection to peer ${peer}: ${problem}`);
   }
 
   #greet(hello: ReplicaHello, link: Link<ReplicaMessage>): string | undefined {

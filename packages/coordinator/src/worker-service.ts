@@ -482,7 +482,7 @@ export class WorkerService {
     session.link = undefined;
     this.#dependencies.snapshot.workerLost(workerId, why);
     link?.close(why);
-    this.#dependencies.log.warn({ worker: workerId }, `worker given up: ${why}`);
+    this.#dependencies.log.warn({ worker: workerId }, `worker considered lost: ${why}`);
     this.#dependencies.handle({ type: "workerLost", workerId });
   }
 }

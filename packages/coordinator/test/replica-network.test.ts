@@ -204,7 +204,7 @@ describe("coordinators that dial each other", () => {
     expect(a.lines).toHaveLength(1);
     const refusals = b.lines.filter((line) => !line.includes("peer a"));
     expect(refusals).toEqual([
-      "refused a at 127.0.0.1, who asked for /v1/replica with a wrong token or none",
+      "refused a at 127.0.0.1, who asked for /v1/replica with a missing or invalid token",
     ]);
   });
 
@@ -228,11 +228,11 @@ describe("coordinators that dial each other", () => {
     b.isChoosy = true;
     await talk(a, b);
     await b.until(({ lines }) => lines.length > 0);
-    expect(b.lines[0]).toBe("error: closed the link of peer a: not a message of paxos");
+    expect(b.lines[0]).toBe("error: closed the connection to peer a: not a message of paxos");
     // The peer dials again and says the same again.
     b.received.length = 0;
     await talk(a, b);
-    expect(b.lines.filter((line) => line.includes("closed the link"))).toHaveLength(1);
+    expect(b.lines.filter((line) => line.includes("closed the connection"))).toHaveLength(1);
     b.isChoosy = false;
     b.received.length = 0;
     await talk(a, b);

@@ -109,7 +109,7 @@ function lateCall(call: string, options: AttemptOptions): LateCall {
   const cause = new Error(`${call} was called too late`);
   const line = userLine(cause.stack ?? "");
   const where = line === undefined ? "" : ` (${line})`;
-  const message = `${call} was called after ${functions} had returned${where}: is a promise not awaited?`;
+  const message = `${call} was called after ${functions} had returned${where}: is an await missing?`;
   const { stage, taskIndex: task, attempt } = options;
   const details = { function: main, retry: "never", stage, task, attempt };
   return new LateCall(options.jobId, message, { details, cause });

@@ -34,7 +34,7 @@ describe("a promise that nobody awaits", () => {
     const { error } = await mapWith(jobOf({ map }), records);
     expect(error).toBeInstanceOf(LateCall);
     expect(error.message).toContain(message);
-    expect(error.message).toMatch(/had returned \(late-calls\.test\.ts:\d+\): is a promise not awaited\?$/);
+    expect(error.message).toMatch(/had returned \(late-calls\.test\.ts:\d+\): is an await missing\?$/);
     expect(error.details).toMatchObject({ retry: "never", task: 4 });
   });
 

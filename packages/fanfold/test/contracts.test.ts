@@ -146,7 +146,7 @@ describe("sinkContract", () => {
       override abort(): void {}
     }
     expect(await check(new Keeping())).toEqual([
-      "an abort drops what was prepared, and may come when nothing was",
+      "an abort discards prepared values, and works when nothing was prepared",
     ]);
   });
 
@@ -157,13 +157,13 @@ describe("sinkContract", () => {
         this.committed.add(jobId);
       }
     }
-    expect(await check(new Twice())).toContain("every step may be repeated");
+    expect(await check(new Twice())).toContain("every step is idempotent");
     class Forgetful extends Rows {
       override prepare({ jobId }: SinkTransaction, values: Iterable<string>): void {
         this.prepared.set(jobId, [...values]);
       }
     }
-    expect(await check(new Forgetful())).toEqual(["what has been committed is not prepared again"]);
+    expect(await check(new Forgetful())).toEqual(["committed values are not prepared again"]);
     class Hasty extends Rows {
       override prepare(transaction: SinkTransaction, values: Iterable<string>): void {
         for (const value of values) this.visible.push(value);
@@ -171,7 +171,7 @@ describe("sinkContract", () => {
       }
     }
     expect(await check(new Hasty())).toContain(
-      "what is prepared is seen by nobody before the commit, and by all after it",
+      "prepared values are invisible before the commit, and visible after it",
     );
   });
 });
@@ -267,7 +267,7 @@ describe("formatContract", () => {
         for await (const chunk of chunks()) yield* Buffer.from(chunk).toString().split("\n").slice(0, -1);
       },
     });
-    expect(await check(hasty)).toEqual(["a file has its records, however much of it is read at once"]);
+    expect(await check(hasty)).toEqual(["a file yields the same records for every block size"]);
     const lossy = defineFormat({
       ...lines,
       read: async function* ({ text }) {
@@ -291,7 +291,7 @@ describe("formatContract", () => {
       },
     });
     expect(await check(mixing)).toContain(
-      "files that are written at the same time do not disturb each other",
+      "files that are written at the same time do not interfere with each other",
     );
   });
 });

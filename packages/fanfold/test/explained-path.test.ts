@@ -135,7 +135,7 @@ describe("the path that is explained", () => {
 async function pathOf(job: AnyJob, content: string, skipBadRecords: number): Promise<string> {
   const told = (["map", "reduce"] as const).filter((kind) =>
     stepsOf(kind, job, { skipBadRecords }).some(({ what }) =>
-      /^map by .* on (the bytes|whole blocks)|^pass pairs on as bytes/.test(what),
+      /^map by .* on (the bytes|whole blocks)|^pass pairs through as bytes/.test(what),
     ),
   );
   const { mapped, written } = await watch(job, content, skipBadRecords);

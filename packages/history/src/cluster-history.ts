@@ -245,7 +245,7 @@ export class ClusterHistory {
   #termBegan(epoch: number, { leader, atMs }: Extract<Command, { type: "reignBegan" }>): void {
     this.#terms.push({ epoch, leader, atMs });
     if (this.#terms.length > termsMax) this.#terms.shift();
-    this.#tell("reignBegan", "info", null, atMs, `${leader} leads, epoch ${epoch}`);
+    this.#tell("reignBegan", "info", null, atMs, `${leader} is the leader, epoch ${epoch}`);
   }
 
   #finished(

@@ -52,7 +52,7 @@ export function quantiles(...given: readonly unknown[]): Aggregator<never, reado
   )
     throw new FanfoldError(
       "JOB_INVALID",
-      'quantiles: the last argument is a list of ranks from 0 to 1, as in quantiles("price", [0.5, 0.9])',
+      'quantiles: the last argument must be a list of ranks from 0 to 1, as in quantiles("price", [0.5, 0.9])',
     );
   return ofField(given.length > 1 ? (given[0] as Taken) : undefined, {
     kind: "quantiles",

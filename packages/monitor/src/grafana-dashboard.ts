@@ -117,7 +117,7 @@ export function metricsTable(): string {
         const labelled = labels.length === 0 ? name : `${name}{${labels.join(",")}}`;
         return `| \`${metricPrefix}${labelled}\` | ${type} | ${help} |`;
       });
-    return [`| at ${source} | type | what it is |`, "|---|---|---|", ...rows].join("\n");
+    return [`| at ${source} | type | description |`, "|---|---|---|", ...rows].join("\n");
   });
   return tables.join("\n\n");
 }

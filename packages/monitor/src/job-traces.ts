@@ -128,7 +128,7 @@ export class JobTraces {
     for (const open of this.#open.values()) {
       if (open === undefined) continue;
       for (const [id, { span }] of open.stages) if (!open.endedStages.has(id)) span.end(new Date(nowMs));
-      open.span.setAttribute("fanfold.job.state", "left to another leader");
+      open.span.setAttribute("fanfold.job.state", "continued by another leader");
       open.span.end(new Date(nowMs));
     }
     this.#open.clear();

@@ -48,7 +48,7 @@ function sourceOf(group: Metric["group"], name: string): MetricSource {
 }
 
 export const metrics: readonly Metric[] = [
-  metric("Jobs", "gauge", "jobs", "short", "Jobs in the table, by state.", ["state"]),
+  metric("Jobs", "gauge", "jobs", "short", "Jobs in the job table, by state.", ["state"]),
   metric(
     "Jobs",
     "counter",

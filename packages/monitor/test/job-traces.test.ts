@@ -145,7 +145,7 @@ describe("a job's trace", () => {
     expect(names(spans())).toEqual(["attempt 0/0/1", "stage 0 map", "job words"]);
     expect(spans().at(-1)?.attributes).toMatchObject({
       "fanfold.job.id": "j1",
-      "fanfold.job.state": "left to another leader",
+      "fanfold.job.state": "continued by another leader",
     });
     const next = begun();
     next.traces.attemptEnded(attempt(1, "won"));

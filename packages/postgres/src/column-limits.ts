@@ -115,7 +115,7 @@ function checkDate(value: Scalar, text: string, column: LimitedColumn): void {
   if (/[1-9]/.test(/\d\d?:\d\d[\d:.]*/.exec(text)?.[0] ?? ""))
     column.warn?.(
       "time",
-      `is of type date, and drops the time of day of "${text}"; write the day alone, or use timestamptz`,
+      `is of type date, and drops the time of day of "${text}"; write only the date, or use timestamptz`,
     );
 }
 
@@ -131,7 +131,7 @@ function checkTime(value: Scalar, text: string, column: LimitedColumn): void {
   if (type.includes("without") && !/^\s*(?:Z|UTC|GMT)?(?:[+-]00?(?::?00)?)?\s*$/i.test(zone))
     warn?.(
       "zone",
-      `has no time zone, and ignores that of "${text}"; write a Date, which is stored in UTC, or use a type with a time zone`,
+      `has no time zone, and ignores the time zone in "${text}"; write a Date, which is stored in UTC, or use a type with a time zone`,
     );
 }
 
@@ -154,7 +154,7 @@ function checkLength(_value: Scalar, text: string, { modifier = -1, warn }: Limi
   if (modifier >= 0 && text.length > length && text.endsWith(" ") && [...text].length > length)
     warn?.(
       "cut",
-      `keeps ${length} characters, and cuts off the spaces after them; trim the text, or use the type text`,
+      `keeps ${length} characters, and drops the spaces after them; trim the text, or use the type text`,
     );
 }
 

@@ -99,7 +99,7 @@ async function clientFor(
       );
     if (!isAllowed(method, settings["require_auth"]))
       throw new PostgresError(
-        `${placeOf(client)} authenticates by "${method}", which require_auth does not allow`,
+        `${placeOf(client)} authenticates with "${method}", which require_auth does not allow`,
       );
   };
   const password = (): string => {

@@ -22,12 +22,12 @@ export function notConnected(error: unknown, { host, port }: Client): PostgresEr
     return new PostgresError(`there is no PostgreSQL server at ${place} (${code})`, code);
   if (code === "ERR_TLS_CERT_ALTNAME_INVALID")
     return new PostgresError(
-      `the certificate of ${place} is for another name (${message}): connect by that name, or use sslmode=verify-ca`,
+      `the certificate of ${place} is for a different host name (${message}): connect with that name, or use sslmode=verify-ca`,
       code,
     );
   if (/^(?:SELF_SIGNED_|DEPTH_ZERO_|UNABLE_TO_(?:GET|VERIFY)_)/.test(code ?? ""))
     return new PostgresError(
-      `the certificate of ${place} is not from a trusted authority (${message}): name the authority's certificate file in sslrootcert or PGSSLROOTCERT`,
+      `the certificate of ${place} is not from a trusted authority (${message}): set the authority's certificate file in sslrootcert or PGSSLROOTCERT`,
       code,
     );
   return new PostgresError(`${place} refused the connection: ${withDetails(error).message}`, code);

@@ -22,7 +22,7 @@ KEY_BYTES = 24
 def read_exactly(stream, count):
     data = stream.read(count)
     if len(data) != count:
-        raise EOFError("a block is cut")
+        raise EOFError("a block is truncated")
     return data
 
 

@@ -248,7 +248,7 @@ async function follow(
 
 function adviceWithoutReports({ out }: EngineJob): string {
   const access = isOnS3(out) ? "have credentials for" : "see";
-  return `No task has reported. Does each machine ${access} ${out}, and have Node 20.19 or 22.12 and newer in its PATH or at FANFOLD_NODE?`;
+  return `No task has reported its result. Does each machine ${access} ${out}, and have Node 20.19 or 22.12 and newer in its PATH or at FANFOLD_NODE?`;
 }
 
 async function published(

@@ -144,7 +144,7 @@ describe.each(Object.entries(engines))("a job on %s", (_, engine) => {
     const inputs = inputOf("unseen", { "a.txt": "one\n" });
     const run = runOnEngine(words, silent, { inputs, out: join(dir, "unseen-out") });
     await expect(run).rejects.toThrow(
-      /An engine did not run the job: it gave up\nNo task has reported\. Does each machine see .*unseen-out/,
+      /An engine did not run the job: it gave up\nNo task has reported its result\. Does each machine see .*unseen-out/,
     );
   });
 

@@ -145,7 +145,7 @@ describe("a table of one column, whose texts have commas in them", () => {
       String,
       (error: Error) => error.message,
     );
-    const told = /if the table has one column, csv\(\{ delimiter: (".+?") \}\)/.exec(message)?.[1];
+    const told = /if the table has one column, use csv\(\{ delimiter: (".+?") \}\)/.exec(message)?.[1];
     expect(message).not.toContain("1 columns");
     const rows = await rowsOf(text, { ...options, delimiter: JSON.parse(told!) as string });
     const lines = text.trimEnd().split("\n");

@@ -170,7 +170,7 @@ describe("a table in folders", () => {
     await expect(written(inFolders(["a"], csv()), ["text"])).rejects.toThrow("takes rows with the fields a");
     await expect(written(inFolders(["a"], csv()), [{ a: {} }])).rejects.toThrow('in the column "a"');
     const path = fileOf(folder, "alone.csv", "x\n1\n");
-    await expect(rowsIn(inFolders(["a"], csv()), path)).rejects.toThrow("none is named a=…");
+    await expect(rowsIn(inFolders(["a"], csv()), path)).rejects.toThrow("no folder is named a=…");
     expect(() => inFolders(["a"], textLines() as never)).toThrow(
       "must be csv(), jsonLines(), parquet() or arrow()",
     );

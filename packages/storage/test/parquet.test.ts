@@ -124,7 +124,7 @@ describe("a Parquet file of our own", () => {
     for (const [days, message] of [
       ["date[]?", 'has null in a list: declare it as "date?[]"'],
       ["date?[]", 'is null: declare it as "date?[]?"'],
-      ["int32?[]?", 'has the time 2026-12-21T00:00:00.000Z, not of the type "int32"'],
+      ["int32?[]?", 'has the time 2026-12-21T00:00:00.000Z, not of type "int32"'],
     ] as const)
       await expect(rowsOf(parquet({ fields: { days } }), path)).rejects.toThrow(message);
     await expect(written(format, [{ ids: [null] }])).rejects.toThrow('"ids" has a missing element');
@@ -194,7 +194,7 @@ describe("a file that is not as declared", () => {
     );
     const { reader } = parquet({ fields: { a: "int32", b: "string?" } });
     await expect(recordsOf(reader, [rangeOf(path)])).rejects.toThrow(
-      `row 2 of ${path}: the column "a" has 1.5, not of the type "int32"`,
+      `row 2 of ${path}: the column "a" has 1.5, not of type "int32"`,
     );
     const source = createRecordSource(reader, { keepsGoing: true });
     for await (const { records, malformed = [], offsetOf } of source.batches({ ranges: [rangeOf(path)] })) {
@@ -386,7 +386,7 @@ describe.skipIf(!isJudged)("other programs", () => {
       `COPY (SELECT unnest([timestamp '2027-02-03', '2027-02-03 08:15']) AS day) TO '${path}' (FORMAT parquet)`,
     );
     await expect(rowsOf(parquet({ fields: { day: "date" } }), path)).rejects.toThrow(
-      /^row 2 .* has the time 2027-02-03T08:15:00.000Z, not of the type "date"/,
+      /^row 2 .* has the time 2027-02-03T08:15:00.000Z, not of type "date"/,
     );
   });
 

@@ -54,7 +54,7 @@ describe.each(["on", "off"])("with kernels %s, the header of an appended file", 
     const first = "isle,sea,n\nAls,Baltic,3\nVen,Sound,4\n";
     for (const format of [csv(), csv({ fields: { isle: "string" } }), csv({ fields: { n: "int32" } })]) {
       expect((await read(format, `${first}"isle","sea","n"\n"Fur","Fjord",5\n`)).records).toHaveLength(3);
-      await expect(read(format, `${first}sea,isle,n\nFjord,Fur,5\n`)).rejects.toThrow("in another order");
+      await expect(read(format, `${first}sea,isle,n\nFjord,Fur,5\n`)).rejects.toThrow("in a different order");
     }
   });
 

@@ -20,7 +20,7 @@ export function tokenRefusalText(token: string, theirMs: number, ownMs: number):
   if (claims.issuedMs <= theirMs + clockSkewMs)
     return "it was revoked, or was signed by another cluster or with an earlier secret";
   const early = clockSkewText(theirMs - claims.issuedMs);
-  return `it is not valid yet: the clock there is ${early} the time at which the token was made. Synchronise the clocks`;
+  return `it is not valid yet: the clock there is ${early} the time at which the token was created. Synchronise the clocks`;
 }
 
 function claimsOf(token: string): TokenClaims | undefined {

@@ -51,7 +51,7 @@ export function refusedPeerText({ name, address, path, status, speaks, cause }: 
   if (cause === "role") return `refused ${who}, whose role may not use ${path}`;
   return status === 403
     ? `refused a browser page at ${who} that asked for ${path}`
-    : `refused ${who}, who asked for ${path} with a wrong token or none`;
+    : `refused ${who}, who asked for ${path} with a missing or invalid token`;
 }
 
 /** Returns what is known of a caller before it has shown a token. */

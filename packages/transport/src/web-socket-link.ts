@@ -156,7 +156,7 @@ export class WebSocketLink<In, Out> implements Link<Out> {
     let message: In;
     try {
       if (!isBinary || !Buffer.isBuffer(data))
-        throw new FanfoldError("MESSAGE_INVALID", "A frame is binary.");
+        throw new FanfoldError("MESSAGE_INVALID", "Frames must be binary.");
       const whole = isPartFrame(data) ? this.#takePart(data) : data;
       if (whole === undefined) return;
       message = this.#codec.decode(whole);

@@ -177,7 +177,7 @@ async function run(options: CoordinatorCommandOptions, joined: Joined | undefine
   const signal = await Promise.race([signalled, failed, removed]);
   if (signal === "removed")
     log.warn({}, "this coordinator was removed from its cluster: its data folder can be deleted");
-  log.info({ signal }, "coordinator is ending");
+  log.info({ signal }, "coordinator is shutting down");
   await started.close();
 }
 

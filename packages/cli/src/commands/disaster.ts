@@ -120,7 +120,7 @@ function lossText({ id, members, table, index, lastMs }: Survivor, dataDir: stri
   return [
     `Coordinator ${id} has the log up to entry ${index}${when}: ${jobs.length} jobs, ${open.length} of them unfinished.`,
     `It will become the only member of a new cluster. ${others.length === 0 ? "The other members" : others.join(", ")} will be refused from then on.`,
-    "What may be lost:",
+    "The following may be lost:",
     `  - everything the others decided without ${id}: jobs that were submitted, cancelled or finished after that entry`,
     "  - the progress of unfinished jobs, which will restart",
     ...codeless.map(

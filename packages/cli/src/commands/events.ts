@@ -78,7 +78,7 @@ async function connect(options: EventsOptions, printer: EventPrinter): Promise<E
       const { seenIndex } = printer;
       const request = { type: "listEvents" as const, afterIndex: seenIndex, follow };
       const result = await client.request(jobId === undefined ? request : { ...request, jobId });
-      if (result.type !== "events") throw new FanfoldError("INTERNAL", `answered by ${result.type}`);
+      if (result.type !== "events") throw new FanfoldError("INTERNAL", `unexpected reply: ${result.type}`);
       printer.print(result.events);
     },
   };

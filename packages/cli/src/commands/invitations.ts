@@ -108,7 +108,7 @@ export async function revoke(
   if (chosen.length === 0)
     throw new FanfoldError(
       "USAGE",
-      `${what} is neither an invitation nor a name that was admitted. See: fanfold cluster invitations`,
+      `${what} is neither an invitation nor the name of a machine or person that has joined. See: fanfold cluster invitations`,
     );
   await accessAfter(options, { type: "revoke", ids: chosen.map(({ id }) => id) });
   if (options.json) printJson({ revoked: what, role: chosen[0]?.role });

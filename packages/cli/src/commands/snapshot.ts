@@ -23,7 +23,8 @@ export async function takeSnapshot(options: SnapshotCommandOptions): Promise<voi
   const startedMs = performance.now();
   try {
     const result = await client.request({ type: "takeSnapshot", timeoutMs: options.timeout });
-    if (result.type !== "snapshot") throw new FanfoldError("INTERNAL", "The answer was not a snapshot.");
+    if (result.type !== "snapshot")
+      throw new FanfoldError("INTERNAL", "Unexpected reply from the coordinator: expected a snapshot.");
     const { takenMs, picture } = result;
     const takenAt = new Date(takenMs).toISOString();
     writeSnapshotFile(options.out, { takenAt, picture });

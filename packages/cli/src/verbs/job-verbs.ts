@@ -114,7 +114,7 @@ export const jobVerbs: readonly Verb[] = [
   },
   {
     name: "logs",
-    summary: "print what a job's code logged",
+    summary: "print the log output of a job's code",
     group,
     args: [id],
     options: [

@@ -113,11 +113,11 @@ export const runningVerbs: readonly Verb[] = [
       option("--step <name>", "only this step"),
       option(
         "--older-than <time>",
-        "only versions without a new result for this long, e.g. 30d",
+        "only versions that have had no new result for this long, e.g. 30d",
         parseDuration,
       ),
       flag("--old-versions", "all but the most recently written version of each step"),
-      flag("--prune", "remove them"),
+      flag("--prune", "remove the selected results instead of listing them"),
       s3Endpoint,
       json,
     ],

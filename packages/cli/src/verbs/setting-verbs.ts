@@ -2,7 +2,7 @@
 import { flag, json } from "./options.js";
 import type { Verb } from "./verb.js";
 
-const group = "This command:";
+const group = "Settings and completion:";
 
 export const settingVerbs: readonly Verb[] = [
   {

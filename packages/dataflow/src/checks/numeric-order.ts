@@ -10,7 +10,7 @@ export function withNumericOrder<K>(key: (row: unknown) => K, step: string): (ro
     if (typeof value === "number" && value > largest) largest = value;
     else if (typeof value === "bigint" && (least === undefined || value < least)) least = value;
     if (least === undefined || least >= largest) return value;
-    const message = `sortBy("${step}") would put the number ${largest} before the bigint ${least}, because all numbers sort before all bigints; declare the field as "bigint", or convert the key by BigInt()`;
+    const message = `sortBy("${step}") would put the number ${largest} before the bigint ${least}, because all numbers sort before all bigints; declare the field as "bigint", or convert the key with BigInt()`;
     throw new FanfoldError("KEY_UNSUPPORTED", message);
   };
 }

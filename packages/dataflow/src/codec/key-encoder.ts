@@ -322,6 +322,6 @@ function unsupported(what: string, path: readonly number[]): FanfoldError {
     ? "is an await missing?"
     : what === "undefined"
       ? "if the field is optional, write `?? null` after it, or drop such rows with filter(); if not, check its name"
-      : "keys are null, booleans, numbers, bigints, strings, bytes, valid dates, and tuples of those";
+      : "keys must be null, booleans, numbers, bigints, strings, bytes, valid dates, and tuples of those";
   return new FanfoldError("KEY_UNSUPPORTED", `${subject}: ${advice}`, { details: { what, where } });
 }

@@ -24,7 +24,7 @@ interface Comparison {
 
 /** How the difference of two arrangements reads. */
 export const lawTexts: Readonly<Record<Law, string>> = {
-  splits: "the answer must not depend on how the input is cut into splits",
+  splits: "the answer must not depend on how the input is divided into splits",
   reducers: "the answer must not depend on the number of reducers",
   recordOrder: "the answer must not depend on the order of the records",
   attempts: "a task that runs again must produce the same output",

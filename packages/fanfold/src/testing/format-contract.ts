@@ -55,7 +55,7 @@ interface FormatCase {
 
 const cases: readonly FormatCase[] = [
   {
-    name: "a file has its records, however much of it is read at once",
+    name: "a file yields the same records for every block size",
     run: async (tried) => {
       const path = await tried.file();
       for (const blockBytes of [undefined, 1, 7, 64])
@@ -84,7 +84,7 @@ const cases: readonly FormatCase[] = [
     },
   },
   {
-    name: "a task that stops early leaves the next one all records",
+    name: "a task that stops early does not affect the records of the next task",
     run: async (tried) => {
       const path = await tried.file();
       await tried.readFirst(path);
@@ -101,7 +101,7 @@ const cases: readonly FormatCase[] = [
     },
   },
   {
-    name: "files that are written at the same time do not disturb each other",
+    name: "files that are written at the same time do not interfere with each other",
     needs: "writer",
     run: async (tried) => {
       const { values } = tried;

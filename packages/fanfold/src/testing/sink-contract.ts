@@ -39,7 +39,7 @@ interface SinkCase {
 
 const cases: readonly SinkCase[] = [
   {
-    name: "what is prepared is seen by nobody before the commit, and by all after it",
+    name: "prepared values are invisible before the commit, and visible after it",
     run: async (tried) => {
       await tried.check();
       await tried.prepare();
@@ -49,7 +49,7 @@ const cases: readonly SinkCase[] = [
     },
   },
   {
-    name: "every step may be repeated",
+    name: "every step is idempotent",
     run: async (tried) => {
       await tried.prepare();
       await tried.prepare();
@@ -59,7 +59,7 @@ const cases: readonly SinkCase[] = [
     },
   },
   {
-    name: "what has been committed is not prepared again",
+    name: "committed values are not prepared again",
     run: async (tried) => {
       await tried.prepare();
       await tried.commit();
@@ -71,7 +71,7 @@ const cases: readonly SinkCase[] = [
     },
   },
   {
-    name: "an abort drops what was prepared, and may come when nothing was",
+    name: "an abort discards prepared values, and works when nothing was prepared",
     run: async (tried) => {
       await tried.abort();
       const second = tried.another();
@@ -84,7 +84,7 @@ const cases: readonly SinkCase[] = [
     },
   },
   {
-    name: "a prepare that broke off may begin again",
+    name: "an interrupted prepare can be restarted",
     run: async (tried) => {
       if (!(await tried.breakOff())) throw broken("prepare did not fail when its values did");
       await tried.expectNothing();
@@ -94,7 +94,7 @@ const cases: readonly SinkCase[] = [
     },
   },
   {
-    name: "two jobs do not disturb each other",
+    name: "two jobs do not interfere with each other",
     run: async (tried) => {
       const other = tried.another();
       await other.prepare();

@@ -81,7 +81,7 @@ const readingCases: readonly ReadingCase[] = [
     },
   },
   {
-    name: "what is missing or of another version is refused",
+    name: "reading a missing object or an outdated version fails",
     run: async (store, objects, root) => {
       const missing = `${root}${randomUUID()}.txt`;
       expectEqual("find() of a missing object", await store.find(missing), undefined);
@@ -122,7 +122,7 @@ const writingCases: readonly WritingCase[] = [
     },
   },
   {
-    name: "an upload is seen by nobody before it is complete, and then as a whole",
+    name: "an upload is invisible until it is complete, and then appears atomically",
     run: async (store, prefix) => {
       const key = `${prefix}large.txt`;
       const upload = await store.beginUpload(key, "job-1");
@@ -172,7 +172,7 @@ const writingCases: readonly WritingCase[] = [
     },
   },
   {
-    name: "an upload that is dropped leaves nothing, and others as they are",
+    name: "an aborted upload leaves nothing behind, and does not affect other uploads",
     run: async (store, prefix) => {
       const key = `${prefix}dropped.txt`;
       const [upload, other] = [await store.beginUpload(key, "job-1"), await store.beginUpload(key, "job-2")];

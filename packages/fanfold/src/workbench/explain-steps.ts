@@ -43,7 +43,8 @@ export function mapStep({ map }: Pick<AnyJob, "map">, path: RecordPath["map"]): 
 }
 
 export function reduceStep({ reduce }: Shuffle, path: RecordPath): ExplainedStep {
-  if (isIdentity(reduce)) return builtIn(`pass pairs on${path.reduce === "undecoded" ? " as bytes" : ""}`);
+  if (isIdentity(reduce))
+    return builtIn(`pass pairs through${path.reduce === "undecoded" ? " as bytes" : ""}`);
   if (typeof reduce !== "object") return user("reduce");
   return builtIn(`reduce by ${aggregatorText(reduce)}${path.reduce === "numbers" ? " in a flat table" : ""}`);
 }

@@ -54,7 +54,7 @@ export function inFolders<const N extends string, F extends Reader<unknown> & Wr
   }
   const unknown = Object.keys(only ?? {}).find((name) => !names.some((known) => known === name));
   if (unknown !== undefined)
-    throw formatInvalid(`inFolders: the option only has "${unknown}", which is not a partition column`);
+    throw formatInvalid(`inFolders: the "only" option has "${unknown}", which is not a partition column`);
   const chosen = Object.entries(only ?? {}).map(
     ([name, values]) => [name, chosenValues(name, values)] as const,
   );
@@ -76,7 +76,7 @@ export function inFolders<const N extends string, F extends Reader<unknown> & Wr
 /** A reader is sent as JSON, so other values become the text that storage's `folderName` writes for them. */
 function chosenValues(column: string, values: unknown): readonly FolderValue[] {
   if (!Array.isArray(values))
-    throw formatInvalid("inFolders: the option only must have an array of values for each column");
+    throw formatInvalid('inFolders: the "only" option must have an array of values for each column');
   return Array.from(values, (value: unknown, index) => {
     if (value === null || typeof value === "boolean") return value;
     if (typeof value === "string" && !/\p{Surrogate}/u.test(value)) return value;

@@ -27,7 +27,7 @@ export class FileHeaders {
     this.#first ??= { path, columns };
     const first = this.#first;
     if (!haveOthers(first.columns, columns) || !haveOthers(columns, first.columns)) return;
-    const reason = `${path} begins with ${columns}, but ${first.path} with ${first.columns}; if these are data, name the columns: csv({ header: ["…"] }); if they are headers, csv({ skip: 0 })`;
+    const reason = `${path} begins with ${columns}, but ${first.path} with ${first.columns}; if these are data, name the columns: csv({ header: ["…"] }); if they are headers, use csv({ skip: 0 })`;
     this.#hasWarned = true;
     this.#warn(`${this.#reader.kind}: ${reason}`);
   }

@@ -454,7 +454,7 @@ function checkNames(folder: string): void {
     .toString("latin1")
     .replaceAll(/[^ -~]/g, (each) => `\\x${each.charCodeAt(0).toString(16)}`);
   const path = join(folder, escaped);
-  const message = `the name of a file is not UTF-8: ${path}; rename it, or name the other files as inputs`;
+  const message = `the name of a file is not UTF-8: ${path}; rename it, or list the other files as inputs`;
   throw new FanfoldError("INPUT_UNSUPPORTED", message, { details: { path } });
 }
 

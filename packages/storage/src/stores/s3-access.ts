@@ -132,7 +132,7 @@ function keysIn(
 function noCredentials(): FanfoldError {
   const message =
     "There are no credentials for S3 here. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, where the workers run. " +
-    "For roles of AWS (machines, containers, SSO, role_arn, credential_process), install their library beside fanfold: npm install @aws-sdk/credential-providers";
+    "For AWS roles (machines, containers, SSO, role_arn, credential_process), install the AWS credential providers next to fanfold: npm install @aws-sdk/credential-providers";
   return new FanfoldError("USAGE", message);
 }
 

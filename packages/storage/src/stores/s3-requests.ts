@@ -101,7 +101,7 @@ function mayHaveExpired({ code }: S3Error, { sessionToken }: S3Access): boolean 
 function refusalOf({ status, body }: S3Answer, endpoint: string): S3Error {
   const text = body.toString();
   if (status < 300 && textOf(text, "Error") === undefined)
-    return new S3Error("the answer ends before its result", { status, code: cutAnswer, endpoint });
+    return new S3Error("the response is truncated", { status, code: cutAnswer, endpoint });
   const code = textOf(text, "Code") ?? codesByStatus[status] ?? `HTTP ${status}`;
   return new S3Error(textOf(text, "Message") ?? code, { status, code, endpoint });
 }

@@ -280,7 +280,7 @@ export class WorkerDaemon {
         this.#discard(order.jobId, order.out);
         return;
       case "bundle":
-        if (order.code === undefined) this.#bundles.refuse(order.digest, "is not stored at the coordinator");
+        if (order.code === undefined) this.#bundles.refuse(order.digest, "is not stored on the coordinator");
         else this.#bundles.store(order.digest, order.code);
         return;
       default:

@@ -100,7 +100,7 @@ export function strayError(
   thrown: unknown,
   { task, attempt }: Pick<AttemptId, "task" | "attempt">,
 ): FanfoldError {
-  const message = `user code failed where nothing awaited it (a promise not returned, or a timer): ${describeThrown(thrown)} (task ${task}, attempt ${attempt})`;
+  const message = `user code failed outside of an awaited call (a promise not returned, or a timer): ${describeThrown(thrown)} (task ${task}, attempt ${attempt})`;
   return new FanfoldError("USER_CODE_FAILED", message, {
     details: mayPass(thrown) ? {} : { retry: "once" },
     cause: thrown,

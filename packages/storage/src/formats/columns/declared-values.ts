@@ -28,7 +28,7 @@ function typedValue(value: unknown, type: ColumnValueType): unknown {
   const isTooLong = type === "number" && typeof value === "bigint";
   const advice = isTooLong
     ? ', which a number cannot hold: declare it as "bigint"'
-    : `, not of the type "${type}"`;
+    : `, not of type "${type}"`;
   throw new Error(`has ${shown(value)}${advice}`);
 }
 

@@ -199,7 +199,7 @@ function warnOfNulls(spec: TableSpec, name: string): void {
 }
 
 function warnOfMix(spec: TableSpec, name: string): void {
-  const message = `the column "${name}" has numbers and bigints and is written as 64-bit integers, but a file with only numbers in it gets doubles; declare it as "bigint" by ${spec.kind}({ fields })`;
+  const message = `the column "${name}" has numbers and bigints and is written as 64-bit integers, but a file with only numbers in it gets doubles; declare it as "bigint" with ${spec.kind}({ fields })`;
   if (!spec.notesSchema) warnOnce(spec, `mix ${name}`, message);
 }
 

@@ -320,7 +320,7 @@ function withHeader(
         0,
         `lines that begin with ${comment} seem to be comments; use csv({ comment: "${comment}" })`,
       );
-    const first = rows[0]!.length > 1 ? "if it is the first line, csv({ skip: 0 })" : oneColumn(text);
+    const first = rows[0]!.length > 1 ? "if it is the first line, use csv({ skip: 0 })" : oneColumn(text);
     const reason = `is line ${headerLine} the header? Then use csv({ skip: ${headerLine - 1} }); ${first}`;
     throw problem(0, reason);
   }
@@ -352,7 +352,7 @@ function otherHeader(taken: number, rival: number): string {
 }
 
 const headerAdvice =
-  'if it is, name the columns: csv({ header: ["…"] }); if it is the header, csv({ skip: 0 })';
+  'if it is, name the columns: csv({ header: ["…"] }); if it is the header, use csv({ skip: 0 })';
 
 /** Whether many rows of a text are short: few are where the last columns are empty, so all that there is of it is looked at. */
 function leavesCellsOut(text: string, style: CsvStyle, width: number): boolean {
@@ -374,7 +374,7 @@ function namedCells(header: readonly string[]): number {
 
 /** How to read a column of texts that have a delimiter in them: with one that they do not have. */
 export function oneColumn(text: string): string {
-  return `if the table has one column, csv({ delimiter: ${JSON.stringify(separatorBesides(text))} })`;
+  return `if the table has one column, use csv({ delimiter: ${JSON.stringify(separatorBesides(text))} })`;
 }
 
 const separatorNames: Readonly<Record<string, string>> = { "\t": "tabs", " ": "blanks" };

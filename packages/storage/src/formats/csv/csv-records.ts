@@ -293,7 +293,7 @@ export class CsvRecords {
     const shown = quotedStart(row.join(dialect.style.delimiter));
     warn(
       "short",
-      `the row ${shown} is read with empty cells at its end: it has ${reason}; to refuse such rows, csv({ fill: false })`,
+      `the row ${shown} is read with empty cells at its end: it has ${reason}; to reject such rows, use csv({ fill: false })`,
     );
     return made;
   }

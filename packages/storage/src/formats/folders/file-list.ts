@@ -73,7 +73,7 @@ export async function* listEntries<F extends SinkSummary>(
       yield lines.map((line) => ({ ...list, ...(JSON.parse(line) as SinkSummary) }));
     }
     if (hash.digest("hex") !== list.sha256)
-      throw new Error("this list of a finished attempt's files has changed");
+      throw new Error("the file list of a finished attempt has changed");
   } catch (error) {
     throw outputError(list.path, error);
   }

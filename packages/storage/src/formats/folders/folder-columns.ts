@@ -110,7 +110,7 @@ export class FolderColumns {
           new FanfoldError("RECORD_MALFORMED", `the folder of ${inputName(path)}: ${reason}`, {
             details: { path, retry: "never" },
           });
-        if (text === undefined) throw problem(`none is named ${column.name}=…`);
+        if (text === undefined) throw problem(`no folder is named ${column.name}=…`);
         const isNull = text === null || folderNulls(this.#reader, column.name).includes(text);
         if (!isNull && text === duckdbNull && this.#reader.folders?.nulls === undefined)
           this.#warnOfNull(column);

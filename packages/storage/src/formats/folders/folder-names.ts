@@ -37,7 +37,7 @@ function valueText(column: string, value: unknown, isTimestamp: boolean): string
     return isTimestamp ? time : time.replace(/ 00:00:00$/, "");
   }
   const kind =
-    typeof value === "string" ? "a string with a lone surrogate" : `a value of the type ${typeof value}`;
+    typeof value === "string" ? "a string with a lone surrogate" : `a value of type ${typeof value}`;
   throw new FanfoldError(
     "VALUE_UNSUPPORTED",
     `inFolders: a folder name cannot be made from ${kind}, in the column "${column}"`,

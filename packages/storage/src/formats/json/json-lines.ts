@@ -132,6 +132,6 @@ function reasonOf(line: string): string {
 const [shownBefore, shownBehind] = [40, 20];
 
 function malformed(path: string, offset: number, reason: string): FanfoldError {
-  const message = `not as declared: the line at ${path} byte ${offset}: ${reason}`;
+  const message = `schema mismatch: the line at ${path} byte ${offset}: ${reason}`;
   return new FanfoldError("RECORD_MALFORMED", message, { details: { path, offset } });
 }

@@ -70,7 +70,10 @@ function lookForQuotes(
     .split(delimiter);
   if (fields.length < 2 || !fields.every((field) => /^".*"$/.test(field))) return;
   const advice = `csv({ delimiter: ${JSON.stringify(delimiter)} }) removes the quotes`;
-  context.warn?.("quotes", `${context.path} has its fields in quotes, which stay part of them; ${advice}`);
+  context.warn?.(
+    "quotes",
+    `${context.path} has its fields in quotes, which are kept in the values; ${advice}`,
+  );
 }
 
 /** Warns of totals, and of the empty rows that spreadsheets write below a title and below a table. */
