@@ -341,7 +341,7 @@ describe("a cluster that one command started", () => {
       "jobSucceeded",
     ]);
     const all = (await fanfold(["events"], { env })).stdout;
-    expect(all).toMatch(/leaderChanged {2}[abc] leads/);
+    expect(all).toMatch(/leaderChanged {2}[abc] is the leader/);
     expect(all).toMatch(/workerJoined/);
 
     const parts = outputLines(join(dir, "out"));

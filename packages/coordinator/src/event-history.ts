@@ -133,7 +133,7 @@ function ofCommand(command: Command, events: readonly TableEvent[], table: JobTa
   const { atMs } = command;
   switch (command.type) {
     case "reignBegan":
-      return [{ type: "leaderChanged", atMs, jobId: null, text: `${command.leader} leads` }];
+      return [{ type: "leaderChanged", atMs, jobId: null, text: `${command.leader} is the leader` }];
     case "membersChanged": {
       const members = command.members.map(({ id, url }) => `${id} (${url})`).join(", ");
       const isChange = command.joining === undefined && table.roster?.version !== 1;
