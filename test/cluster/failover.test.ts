@@ -91,7 +91,7 @@ describe("three coordinators", () => {
     });
     expect(refused.stderr).toContain("NO_LEADER");
     expect(refused.stderr).toContain(
-      `a (${first.url}), b (${second.url}) cannot be reached, and 2 of 3 are needed`,
+      `a (${first.url}), b (${second.url}) cannot be reached, and 2 of 3 coordinators are needed`,
     );
     while ((await replicas.view()).toleratedFailures !== -1);
     await first.start();

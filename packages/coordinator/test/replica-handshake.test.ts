@@ -63,8 +63,8 @@ describe("two replicas that meet", () => {
   });
 
   it.each([
-    ["protocol", { protocolVersion: 1 }, /replica b speaks protocol \d+, a 1/],
-    ["format of job tables", { tableFormat: 1 }, /replica b uses job table format \d+, a of format 1/],
+    ["protocol", { protocolVersion: 1 }, /replica b uses protocol \d+, but a uses protocol 1/],
+    ["format of job tables", { tableFormat: 1 }, /replica b uses job table format \d+, but a uses format 1/],
   ])("do not when they are of another %s", (_which, change, text) => {
     expect(refusalOf({ ...helloTo("b", place("a")), ...change }, place("b"))).toMatchObject({
       code: "PROTOCOL_MISMATCH",

@@ -110,7 +110,7 @@ export function checkTaken(kind: AggregatorKind, taken: unknown): void {
     return;
   throw new FanfoldError(
     "JOB_INVALID",
-    `${aggregatorName(kind)}: the argument must be a field name or a synchronous function`,
+    `${aggregatorName(kind)}: the argument must be a field name, or a function that is not async`,
   );
 }
 

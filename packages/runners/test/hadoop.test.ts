@@ -28,7 +28,9 @@ describe("Hadoop", () => {
   it("is refused before any work without its commands", () => {
     const bin = join(dir, "bin");
     mkdirSync(bin);
-    expect(() => hadoop({ args: [], env: { PATH: "/nowhere" } }).check()).toThrow("There is no mapred");
+    expect(() => hadoop({ args: [], env: { PATH: "/nowhere" } }).check()).toThrow(
+      "command mapred was not found",
+    );
     for (const name of ["mapred", "hadoop"]) {
       writeFileSync(join(bin, name), "#!/bin/sh\n");
       chmodSync(join(bin, name), 0o755);

@@ -68,7 +68,7 @@ test.each<readonly [string, FieldType | `${FieldType}?`, CsvOptions, unknown]>([
 test.each<readonly [string, FieldType | `${FieldType}?`, CsvOptions, string]>([
   ["yes", "boolean", {}, '"yes", not a boolean'],
   ["x", "boolean", {}, '"x", not a boolean'],
-  ["inf", "int32", {}, '"inf", not a whole number'],
+  ["inf", "int32", {}, '"inf", not a 32-bit integer'],
   ["NA", "number?", {}, '"NA", not a number; if that stands for a missing value, use csv({ nulls: ["NA"] })'],
   ["NULL", "int32", {}, 'use csv({ nulls: ["NULL"] }) and declare it as "int32?"'],
   ["NA", "string", { nulls: ["NA"] }, '"NA", which stands for a missing value: declare it as "string?"'],

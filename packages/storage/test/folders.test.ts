@@ -174,7 +174,7 @@ describe("a table in folders", () => {
     expect(() => inFolders(["a"], textLines() as never)).toThrow(
       "must be csv(), jsonLines(), parquet() or arrow()",
     );
-    expect(() => inFolders(["a"], csv(), { only: { b: [1] } as never })).toThrow('only has "b"');
+    expect(() => inFolders(["a"], csv(), { only: { b: [1] } as never })).toThrow('the "only" option has "b"');
     expect(() => inFolders(["_a"], csv())).toThrow("whose names must not begin with");
   });
 });

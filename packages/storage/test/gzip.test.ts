@@ -91,7 +91,7 @@ describe("gzip input", () => {
       [
         "note",
         Buffer.concat([first, second, Buffer.from("-- end --\n")]),
-        `has 10 trailing bytes after its gzip data that are not gzip data, from byte ${whole}; the ${wholeText} bytes of text before are whole`,
+        `has 10 trailing bytes after its gzip data that are not gzip data, from byte ${whole}; the ${wholeText} bytes of text before are intact`,
       ],
       [
         "zeros",

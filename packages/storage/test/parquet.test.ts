@@ -154,7 +154,7 @@ describe("a Parquet file of our own", () => {
     ] as const;
     for (const [row, message] of cases)
       await expect(written(parquet(), [...first, row])).rejects.toThrow(message);
-    await expect(written(parquet(), [{ n: 1 }, { n: "x" }])).rejects.toThrow("the types number and string");
+    await expect(written(parquet(), [{ n: 1 }, { n: "x" }])).rejects.toThrow("of types number and string");
     await expect(written(parquet(), [{ n: () => 1 }])).rejects.toThrow('"n" cannot hold a function');
     await expect(written(parquet(), [{ n: {} }])).rejects.toThrow('"n" has only objects without fields');
     expect(await written(parquet(), [])).toBe("no file");

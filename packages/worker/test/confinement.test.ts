@@ -79,7 +79,7 @@ describe("a token of one job", () => {
   test("fetches what that job's maps have left, and nothing of another", async () => {
     expect(await answerTo(token, fetchOf("job-1"))).toMatchObject({ type: "missing" });
     for (const others of [fetchOf("job-2"), fetchOf("job-1", "job-2")])
-      expect(await answerTo(token, others)).toMatch(/UNAUTHORIZED: .* of job job-1 alone/);
+      expect(await answerTo(token, others)).toMatch(/UNAUTHORIZED: .* only for segments of job job-1/);
   });
 
   test("leaves no copies, which a worker's own does", async () => {

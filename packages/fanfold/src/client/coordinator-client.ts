@@ -459,7 +459,7 @@ function noLeader(views: readonly ClusterSummary[]): FanfoldError {
   const message =
     replicas.length - new Set([...missing, ...blank]).size >= quorum
       ? "There is no leader: enough coordinators can be reached, and an election is in progress. Running tasks continue and wait for a leader."
-      : `There is no leader: ${causes.join(", ")}, and ${quorum} of ${replicas.length} coordinators are needed. Running tasks continue and wait for a leader. If their data is permanently lost, see: fanfold cluster recover --help`;
+      : `There is no leader: ${causes.join(", ")}, and ${quorum} of ${replicas.length} coordinators are needed. Running tasks continue and wait for a leader. If the coordinators' data is permanently lost, see: fanfold cluster recover --help`;
   return new FanfoldError("NO_LEADER", message, {
     details: { missing: missing.map(({ id }) => id).join(", ") },
   });
