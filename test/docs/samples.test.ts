@@ -10,6 +10,7 @@ import { describedElsewhere } from "../../scripts/api-reference/called-names.js"
 import { publicNames } from "../../scripts/api-reference/public-names.js";
 import { referencePage } from "../../scripts/api-reference/reference-page.js";
 import { docstringSamples } from "./docstring-samples.js";
+import { blocksOf, guideText } from "./guide-reader.js";
 import { tableCode } from "./table-code.js";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
@@ -51,6 +52,11 @@ const samples: readonly Sample[] = [
     (text): Sample => ({ page: docstrings, kind: text.includes("export default") ? "job" : "check", text }),
   ),
 ];
+
+/** These are only compiled here: guides.test.ts runs them. */
+const guidePrograms = readdirSync(join(root, "docs/guides"))
+  .flatMap((name) => blocksOf(guideText(name)))
+  .filter(({ language }) => language === "ts");
 
 /** Samples that begin with a source, which needs no files. */
 const sources: ReadonlySet<string> = new Set(["years"]);
@@ -122,6 +128,8 @@ beforeAll(() => {
   for (const [index, sample] of samples.entries()) writeFileSync(fileOf(index, sample), sample.text);
   const tables = readFileSync(join(root, "docs/coming-from.md"), "utf8");
   writeFileSync(join(dir, "tables.ts"), tableCode(tables, Object.keys(fanfold)));
+  for (const [index, { text }] of guidePrograms.entries())
+    writeFileSync(join(dir, `guide-${index}.ts`), text);
   const wordCount = samples.find((sample) => sample.kind === "job");
   writeFileSync(join(dir, "word-count.ts"), wordCount?.text ?? "");
 });
@@ -160,10 +168,11 @@ describe("the documentation's samples", () => {
     expect(samples.filter((sample) => sample.kind === "job").length).toBeGreaterThanOrEqual(5);
     expect(samples.filter((sample) => sample.kind === "program")).toHaveLength(3);
     expect(samples.filter(({ kind, page }) => kind === "check" && page !== docstrings)).toHaveLength(8);
+    expect(guidePrograms.length).toBeGreaterThanOrEqual(7);
     expect(docstringChecks.length).toBeGreaterThanOrEqual(6);
   });
 
-  it("compile, those of tables too", () => {
+  it("compile, those of tables and guides too", () => {
     expect(readFileSync(join(dir, "tables.ts"), "utf8").match(/^export const/gm)?.length).toBeGreaterThan(25);
     const tsc = join(root, "node_modules", ".bin", "tsc");
     const { status, stdout } = spawnSync(tsc, ["-p", dir], { encoding: "utf8" });

@@ -1,0 +1,114 @@
+/** Follows each guide word for word, and compares its results with those of DuckDB or of plain JavaScript. */
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
+import { outputLines } from "../cluster/fanfold-process.js";
+import { freePorts } from "../cluster/replicas.js";
+import { GuideReader } from "./guide-reader.js";
+
+const hasDuckDb = hasPython(["duckdb"], "the SQL of the guides");
+const askDuckDb = pythonAnswers<{ dir: string; sql: string }, (string | number)[][]>(`
+import duckdb, os
+def answer(request):
+    os.chdir(request["dir"])
+    result = duckdb.connect().sql(request["sql"])
+    return [result.columns] + [[cell if isinstance(cell, (int, float)) else str(cell) for cell in row] for row in result.fetchall()]
+`);
+
+/** Runs the guide's own SQL, and returns the result as lines of CSV. */
+async function sqlAnswerOf({ dir, blocks }: GuideReader): Promise<string[]> {
+  const sql = blocks.find(({ language }) => language === "sql")?.text ?? "";
+  return (await askDuckDb({ dir, sql })).map((row) => row.join());
+}
+
+const linesOf = (text: string): string[] => text.trimEnd().split("\n");
+
+function totalsOf(pairs: readonly (readonly [string, number])[]): [string, number][] {
+  const totals = new Map<string, number>();
+  for (const [key, value] of pairs) totals.set(key, (totals.get(key) ?? 0) + value);
+  return [...totals].sort();
+}
+
+it("has a test for each guide", () => {
+  expect(readdirSync(new URL("../../docs/guides", import.meta.url)).sort()).toEqual([
+    "call-an-api.md",
+    "faster-pipelines.md",
+    "join-and-aggregate.md",
+    "nightly-job.md",
+    "set-up-a-cluster.md",
+  ]);
+});
+
+it("joins and aggregates tables as the guide's SQL does", async () => {
+  const guide = new GuideReader("join-and-aggregate.md");
+  await guide.follow();
+  if (hasDuckDb) expect(outputLines(join(guide.dir, "report/countries"))).toEqual(await sqlAnswerOf(guide));
+});
+
+it("calls an API once for each row, and keeps the row that it rejects", async () => {
+  const [port = 0] = await freePorts(1);
+  const guide = new GuideReader("call-an-api.md", { replace: { 8080: port }, ready: [/is listening/] });
+  expect(await guide.follow()).toContain("HTTP 400: the text is empty");
+  const expected = ["id,label"];
+  for (const line of linesOf(guide.read("reviews.csv")).slice(1)) {
+    const [, id, text] = /^(\d+),"?(.*?)"?$/.exec(line)!;
+    const response = await fetch(`http://127.0.0.1:${port}`, {
+      method: "POST",
+      body: JSON.stringify({ text }),
+    });
+    if (response.ok) expected.push(`${id},${JSON.parse(await response.text()).label}`);
+  }
+  expect(outputLines(join(guide.dir, "results/labels"))).toEqual(expected);
+});
+
+it("adds and corrects days of a table, which a failed night leaves as it was", async () => {
+  const guide = new GuideReader("nightly-job.md");
+  const shown = linesOf(await guide.follow("5. Schedule it"));
+  await guide.follow();
+  const files = readdirSync(join(guide.dir, "orders"), { recursive: true, encoding: "utf8" });
+  const orders = files
+    .filter((file) => file.endsWith(".csv"))
+    .flatMap((file) =>
+      linesOf(guide.read(`orders/${file}`))
+        .slice(1)
+        .map((line) => line.split(","))
+        .map(([shop, amount]) => [`${/=([\d-]+)/.exec(file)?.[1]},${shop}`, Number(amount)] as const),
+    );
+  expect(shown.slice(1)).toEqual(totalsOf(orders).map((pair) => pair.join()));
+  if (hasDuckDb) expect(await sqlAnswerOf(guide)).toEqual(shown);
+});
+
+it("sets up a cluster that runs a job after its first coordinator has stopped", async () => {
+  const [a = 0, b = 0, c = 0] = await freePorts(3);
+  const guide = new GuideReader("set-up-a-cluster.md", {
+    replace: { 7101: a, 7102: b, 7103: c },
+    ready: [/is listening/, /worker is up/, /is a member/, /is a member/],
+  });
+  const listed = await guide.follow("5. Stop a coordinator");
+  for (const name of [a, b, c, "w1"]) expect(listed).toContain(String(name));
+  await guide.interrupt(0);
+  await guide.follow("6. Clean up");
+  for (const index of [1, 2, 3]) await guide.interrupt(index);
+  await guide.follow();
+  const words = guide.read("input.txt").trim().split(/\s+/);
+  const counts = totalsOf(words.map((word) => [word, 1]));
+  expect(outputLines(join(guide.dir, "counts")).sort()).toEqual(counts.map((pair) => pair.join("\t")));
+});
+
+it("makes a pipeline shuffle three rows per task instead of all, with the same answer", async () => {
+  // Enough rows for a broadcast to be worthwhile.
+  const rows = process.env["FANFOLD_INSTALLED"] === undefined ? 10_000 : 1_000_000;
+  const guide = new GuideReader("faster-pipelines.md", { replace: { 1000000: rows } });
+  await guide.follow();
+  const recordsOf = (file: string) => linesOf(guide.read(file)).map((line) => JSON.parse(line));
+  const countries = new Map(recordsOf("shops.jsonl").map(({ id, country }) => [id, country]));
+  const paid = recordsOf("sales.jsonl").filter(({ paid }) => paid);
+  const totals = totalsOf(paid.map(({ shop, cents }) => [countries.get(shop), cents]));
+  expect(recordsOf("slow.txt")).toEqual(totals.map(([country, cents]) => ({ country, cents })));
+
+  const readerOfSales = (file: string) =>
+    JSON.parse(guide.read(file)).stages.find(({ recordsIn }: { recordsIn: number }) => recordsIn === rows);
+  expect(readerOfSales("slow.json").recordsOut).toBe(rows);
+  expect(readerOfSales("fast.json").recordsOut).toBe(3 * readerOfSales("fast.json").tasks);
+});
