@@ -12,7 +12,7 @@ import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { expect, onTestFinished } from "vitest";
+import { expect, onTestFailed, onTestFinished } from "vitest";
 import { command } from "../cluster/fanfold-process.js";
 
 export interface Block {
@@ -69,6 +69,10 @@ export class GuideReader {
     mkdirSync(this.dir);
     mkdirSync(join(this.#home, "bin"));
     symlinkSync(command, join(this.#home, "bin", "fanfold"));
+    // A timeout alone does not show which command never became ready.
+    onTestFailed(() => {
+      for (const { printed } of this.#leftRunning) console.error(printed.all);
+    });
     onTestFinished(async () => {
       for (const terminal of this.#terminals) await end(terminal, "SIGKILL");
       rmSync(this.#home, { recursive: true, force: true });

@@ -83,7 +83,7 @@ it("sets up a cluster that runs a job after its first coordinator has stopped", 
   const [a = 0, b = 0, c = 0] = await freePorts(3);
   const guide = new GuideReader("set-up-a-cluster.md", {
     replace: { 7101: a, 7102: b, 7103: c },
-    ready: [/is listening/, /worker is up/, /is a member/, /is a member/],
+    ready: [/is listening/, /worker is up/, /is now a member/, /is now a member/],
   });
   const listed = await guide.follow("5. Stop a coordinator");
   for (const name of [a, b, c, "w1"]) expect(listed).toContain(String(name));
