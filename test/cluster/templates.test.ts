@@ -20,6 +20,7 @@ async function project(template: string) {
   expect(init).toMatchObject({ exitCode: 0, stderr: "" });
   const shell = (line: string) => execFileSync("sh", ["-c", line], { cwd, encoding: "utf8" });
   const [, run = "", cat = ""] = /fanfold (run .*)\n {2}(cat .*)/.exec(init.stdout) ?? [];
+  expect(run).toContain(" --out ");
   const args = shell(`printf '%s\\n' ${run}`).trimEnd().split("\n");
   return {
     dir: join(cwd, "my project"),

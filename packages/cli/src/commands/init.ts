@@ -78,7 +78,7 @@ function nextSteps(target: string, written: readonly string[], template: Project
     : testByHand(ownDependency(ownRoot, target), template);
   return (
     `Wrote ${written.map(inDir).join(", ")}. Run the job, and read its result:\n` +
-    `  ${command} ${runArguments(template, inDir).map(shellWord).join(" ")}\n` +
+    `  ${command} ${runArguments(template, (file) => shellWord(inDir(file))).join(" ")}\n` +
     `  cat ${shellWord(inDir(template.results))}/part-*\n` +
     `To run its test and get types in your editor${at === "" ? "" : `, in ${at}`}:\n` +
     `  ${test}\n`
