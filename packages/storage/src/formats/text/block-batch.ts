@@ -80,15 +80,21 @@ function canBeRead(block: LineBlock, context: BlockContext): boolean {
   return isAscii(bytes) || isUtf8(bytes);
 }
 
-/** Whether whoever has read the batch had no need of its records. */
-export function wasMapped(batch: RecordBatch): boolean {
-  return batch instanceof BlockBatch && !batch.isMade;
+/** Blocks that kernels map leave no records behind, so larger ones save calls. With the usual size, this is the most that kernels take. */
+const mappedBlocksFactor = 4;
+
+/** Returns the best size of the next block, by the way in which this batch was read. */
+export function nextBlockBytes(batch: RecordBatch, usualBytes: number): number {
+  if (!(batch instanceof BlockBatch) || batch.isMade) return usualBytes;
+  const larger = usualBytes * mappedBlocksFactor;
+  return batch.wasInColumns ? Math.min(larger, Math.max(usualBytes, numberedBytesMax)) : larger;
 }
 
 class BlockBatch implements RecordBatch {
   readonly path: string;
   readonly inputBytes: number;
   readonly block: RecordBlock;
+  wasInColumns = false;
   readonly #format: BlockFormat;
   readonly #lines: LineBlock;
   readonly #context: BlockContext;
@@ -146,7 +152,11 @@ class BlockBatch implements RecordBatch {
 
   get inColumns(): RecordBatch["inColumns"] {
     const { parts } = this.#format;
-    return parts && !this.#isLong ? () => parts(this.block, this.#session.get(), this.path) : undefined;
+    if (parts === undefined || this.#isLong) return undefined;
+    return () => {
+      this.wasInColumns = true;
+      return parts(this.block, this.#session.get(), this.path);
+    };
   }
 
   get records(): readonly unknown[] {

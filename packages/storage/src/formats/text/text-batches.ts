@@ -7,7 +7,7 @@ import { blockBytesDefault, LineBlocks, recordTooLarge } from "../../bytes/line-
 import { textFormOf, textHeadBytes } from "../../bytes/text-form.js";
 import type { FormatReader, ReadContext } from "../format.js";
 import type { OpenInput } from "../open-input.js";
-import { type ReadSession, wasMapped } from "./block-batch.js";
+import { nextBlockBytes, type ReadSession } from "./block-batch.js";
 import { goingOn } from "./malformed.js";
 import type { TextInput } from "./text-input.js";
 import {
@@ -72,9 +72,6 @@ export function wholeLinesIn(
   return length === 0 ? 0 : sourceOf(length);
 }
 
-/** Blocks that kernels map leave no records behind: larger ones save calls. With the usual size, what the kernels take at most. */
-const mappedBlocksFactor = 4;
-
 async function* textBatches<Spec extends ReaderSpec>(
   parsing: TextParsing<Spec>,
   spec: Spec,
@@ -111,7 +108,7 @@ async function* textBatches<Spec extends ReaderSpec>(
       for (const batch of batchesOf(block, (lines) => utf8Batch(lines, form, parse))) {
         const hasAny = batch.block !== undefined || batch.records.length > 0 || batch.malformed !== undefined;
         if (hasAny || batch.inputBytes > 0) yield batch;
-        blocks.resize(wasMapped(batch) ? blockBytes * mappedBlocksFactor : blockBytes);
+        blocks.resize(nextBlockBytes(batch, blockBytes));
       }
     }
   } finally {
