@@ -48,7 +48,7 @@ async function beginTable(
 }
 
 /** So much is looked at between two turns of the event loop. More would fall out of the cache between read and scan. */
-const scannedAtOnce = 512 * 1024;
+const scannedAtOnce = 64 * 1024;
 
 /**
  * Where a file of CSV can be cut whose fields may hold line breaks: for each position the first row from there on, as far as that is

@@ -81,7 +81,21 @@ export class RowStarts {
     const { hasBackslashes, hasBlanks } = this.#style;
     let now = this.#state;
     let isAtStart = this.#isAtStart;
+    // A search in a string costs a third of one in a buffer.
+    const text = hasBackslashes || hasBlanks || quote < 0 ? undefined : bytes.toString("latin1");
+    const mark = this.#style.quote!;
     for (let at = 0; at < bytes.length; at += 1) {
+      if (text !== undefined && now <= state.quoted && bytes[at] !== quote) {
+        // Only quotes matter, and line ends from the next wanted position on.
+        const wanted =
+          now === state.cell ? (this.#wanted[this.#next] ?? 0) - this.#position - 1 : bytes.length;
+        if (at < wanted) {
+          const found = text.indexOf(mark, at);
+          at = Math.min(found < 0 ? bytes.length : found, wanted);
+          isAtStart = bytes[at - 1] === lineFeed || bytes[at - 1] === delimiter;
+          if (at === bytes.length) break;
+        }
+      }
       const byte = bytes[at];
       if (now === state.quoted) {
         if (byte === quote) now = state.closed;
