@@ -7,7 +7,7 @@ import { textAt } from "../codec/native-text.js";
 import type { Kernel } from "./kernel.js";
 
 /** Few enough for a processor's cache to hold the usual ones; as the kernel lays them out. */
-const slotCount = 4096;
+const slotCount = 16_384;
 const slotBytes = 64;
 const restBytes = 192;
 /** Of a text's slot: that it is new there. One without a slot has all bits. */
