@@ -1,7 +1,9 @@
-/** For the build: loads modules of Node that most jobs never call when they are first used. Each takes a millisecond or two to load. */
+/** For the build: loads modules that most jobs never call when they are first used. Each takes a few milliseconds to load. */
 import type { Plugin } from "esbuild";
 
 const rarelyUsed = /^(?:node:)?(?:https|tls|worker_threads|fs\/promises|timers\/promises|readline|v8)$/;
+/** These are bundled, in their CommonJS form. */
+const rarelyUsedPackages = /^(?:acorn|tinyglobby)$/;
 
 export const lazyBuiltins: Plugin = {
   name: "lazy-builtins",
@@ -9,8 +11,12 @@ export const lazyBuiltins: Plugin = {
     building.onResolve({ filter: rarelyUsed }, ({ path, namespace }) =>
       namespace === "lazy" ? { path, external: true } : { path, namespace: "lazy" },
     );
+    building.onResolve({ filter: rarelyUsedPackages }, ({ path, namespace, resolveDir }) =>
+      namespace === "lazy" ? undefined : { path, namespace: "lazy", pluginData: resolveDir },
+    );
     // The proxy is the prototype: esbuild copies the own properties of what is imported, but keeps its prototype.
-    building.onLoad({ filter: /./, namespace: "lazy" }, ({ path }) => ({
+    building.onLoad({ filter: /./, namespace: "lazy" }, ({ path, pluginData }) => ({
+      resolveDir: pluginData as string,
       contents: `let loaded;
         const get = (_, name) => (name === "__esModule" ? undefined : (loaded ??= require("${path}"))[name]);
         module.exports = Object.create(new Proxy({}, { get }));`,

@@ -3,7 +3,7 @@
  * route requires a token.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import { createServer as createSecureServer, Server as SecureServer } from "node:https";
+import { createServer as createSecureServer, type Server as SecureServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
 import { FanfoldError } from "@fanfold/job";
@@ -174,7 +174,7 @@ export async function listen(options: ListenOptions, routes: readonly Route[]): 
     host,
     port,
     url: `${scheme}://${host.includes(":") ? `[${host}]` : host}:${port}`,
-    ...(server instanceof SecureServer ? { renew: (tls: TlsIdentity) => renew(server, open, tls) } : {}),
+    ...(options.tls && { renew: (tls: TlsIdentity) => renew(server as SecureServer, open, tls) }),
     close: () => closeServer(server, sockets).finally(stopWatching),
   };
 }

@@ -60,7 +60,7 @@ export async function openParquet(file: InputFile, head: Buffer): Promise<Parque
       columns: root.children,
       plainSchema,
       rooms: new Map(),
-      compressors: await compressors(library),
+      compressors: await compressors(library, metadata),
     };
   } catch (error) {
     throw corrupt(file.range, error);
@@ -124,14 +124,23 @@ function slicesOf(file: InputFile): AsyncBuffer["slice"] {
   };
 }
 
-let snappy: ((bytes: Uint8Array, length: number) => Uint8Array) | undefined;
+type Unpack = (bytes: Uint8Array, length: number) => Uint8Array;
 
-async function compressors({ decompressPage }: ParquetLibrary): Promise<Compressors> {
-  const { decompressLz4, decompressLz4Raw, decompressZstd } = await import("hyparquet-compressors");
+let snappy: Unpack | undefined;
+
+/** Loads only the codecs that the file uses: zstd alone takes as long as reading a million rows. */
+async function compressors({ decompressPage }: ParquetLibrary, metadata: FileMetaData): Promise<Compressors> {
+  const used = new Set(
+    metadata.row_groups.flatMap(({ columns }) => columns.map((each) => each.meta_data?.codec)),
+  );
   const hasWasm = hasRoomForWasm();
-  if (hasWasm) snappy ??= (await import("hysnappy")).snappyUncompressor();
+  if (hasWasm && used.has("SNAPPY")) snappy ??= (await import("hysnappy")).snappyUncompressor();
+  const needsMore = used.has("LZ4") || used.has("LZ4_RAW") || (used.has("ZSTD") && !hasWasm);
+  const more = needsMore ? await import("hyparquet-compressors") : undefined;
+  const zstd: Unpack =
+    used.has("ZSTD") && hasWasm ? await unpackZstd() : (bytes) => more!.decompressZstd(bytes);
   // A page of nulls has no values, which writers pack as a byte or not at all.
-  const unlessEmpty = (unpack: typeof decompressLz4): typeof decompressLz4 => {
+  const unlessEmpty = (unpack: Unpack): Unpack => {
     return (bytes, length) => (length === 0 ? new Uint8Array() : unpack(bytes, length));
   };
   return {
@@ -143,9 +152,9 @@ async function compressors({ decompressPage }: ParquetLibrary): Promise<Compress
     ),
     GZIP: unlessEmpty((bytes) => gunzipSync(bytes)),
     BROTLI: unlessEmpty((bytes) => brotliDecompressSync(bytes)),
-    ZSTD: unlessEmpty(hasWasm ? await unpackZstd() : (bytes) => decompressZstd(bytes)),
-    LZ4: unlessEmpty(decompressLz4),
-    LZ4_RAW: unlessEmpty(decompressLz4Raw),
+    ZSTD: unlessEmpty(zstd),
+    LZ4: unlessEmpty((bytes, length) => more!.decompressLz4(bytes, length)),
+    LZ4_RAW: unlessEmpty((bytes, length) => more!.decompressLz4Raw(bytes, length)),
   };
 }
 
