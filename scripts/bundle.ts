@@ -78,6 +78,12 @@ await Promise.all([
     plugins: [thirdParty.pagePlugin],
   }),
 ]);
+// After the executor, whose build empties this folder.
+await build({
+  ...common,
+  entryPoints: ["packages/worker/dist/executor/profiler-thread.js"],
+  outfile: join(root, "packages/worker/dist/bundle/profiler.cjs"),
+});
 // The kernels are compiled with parts of its standard library.
 thirdParty.add(fileURLToPath(import.meta.resolve("assemblyscript")));
 writeFileSync(join(root, "dist/THIRD-PARTY-NOTICES.txt"), thirdParty.text());

@@ -143,6 +143,7 @@ const outsideSimulation: ReadonlySet<string> = new Set([
   "packages/worker/src/executor/executor-main.ts",
   "packages/worker/src/pool/executor-process.ts",
   "packages/worker/src/executor/executor.ts",
+  "packages/worker/src/executor/profiler-thread.ts",
 ]);
 const around: readonly (readonly [RegExp, string])[] = [
   [/\bDate\.now\b|\bnew Date\(\)|\bperformance\.now\b/, "the time"],

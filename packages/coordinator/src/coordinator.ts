@@ -479,6 +479,7 @@ export class Coordinator implements CommandLogEvents {
       describeWorkers: () => this.#engine?.describeWorkers() ?? [],
       request: (verb, jobId, caller) => this.#clients.request(verb, jobId, caller),
       drainWorker: (nameOrId, caller) => this.#clients.drainWorker(nameOrId, caller),
+      askWorker: (question, workerId) => this.#checks.questions.ask(question, workerId),
     };
   }
 

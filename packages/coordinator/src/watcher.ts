@@ -4,7 +4,7 @@
  * cluster has none, so a short job does not pay for it.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { ClusterSummary, HostLoad, JobLogEntry } from "@fanfold/protocol";
+import type { ClusterSummary, HostLoad, JobLogEntry, WorkerQuestion, WorkersAnswer } from "@fanfold/protocol";
 import type { JobSummary, JobTable, RequestOutcome, SchedulerInput, WorkerSummary } from "@fanfold/scheduler";
 import type { Authenticator, LinkCut } from "@fanfold/transport";
 import type { OutwardEffect } from "./engine.js";
@@ -66,4 +66,6 @@ export interface CoordinatorInside {
   request(verb: JobVerb, jobId: string, caller: Caller): Promise<RequestOutcome>;
   /** Tells the workers with this name or id to finish their tasks and leave. @throws `NOT_LEADER`, `WORKER_UNKNOWN` */
   drainWorker(nameOrId: string, caller: Caller): readonly string[];
+  /** Resolves with the worker's answer, or when it has been silent for too long. */
+  askWorker(question: WorkerQuestion, workerId: string): Promise<WorkersAnswer>;
 }

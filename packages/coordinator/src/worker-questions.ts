@@ -1,5 +1,12 @@
 /** Passes a client's question on to the workers, and returns the first yes. */
-import type { QuestionAnswered, QuestionAsked, WorkerQuestion, WorkersAnswer } from "@fanfold/protocol";
+import {
+  profileMsMax,
+  profileSlackMs,
+  type QuestionAnswered,
+  type QuestionAsked,
+  type WorkerQuestion,
+  type WorkersAnswer,
+} from "@fanfold/protocol";
 import type { WorkerInfo } from "@fanfold/scheduler";
 import type { Surroundings } from "@fanfold/transport";
 
@@ -8,7 +15,14 @@ const timeoutsMs: Readonly<Record<WorkerQuestion["type"], number>> = {
   seesPath: 3_000,
   readHeld: 30_000,
   dropHeld: 1_000,
+  // The worker's own limit ends first, so that its explanation arrives.
+  profile: profileSlackMs + 5_000,
 };
+
+function timeoutOf(question: WorkerQuestion): number {
+  const workMs = question.type === "profile" ? Math.min(question.durationMs, profileMsMax) : 0;
+  return workMs + timeoutsMs[question.type];
+}
 
 interface Dependencies {
   readonly surroundings: Surroundings;
@@ -39,9 +53,8 @@ export class WorkerQuestions {
         const refusals = asked.length - silent.size - (found === undefined ? 0 : 1);
         resolve({ type: "workersAnswer", found, refusals, silent: silent.size });
       };
-      const cancel = this.#with.surroundings.clock.after(
-        asked.length === 0 ? 0 : timeoutsMs[question.type],
-        () => end(),
+      const cancel = this.#with.surroundings.clock.after(asked.length === 0 ? 0 : timeoutOf(question), () =>
+        end(),
       );
       this.#open.set(id, (workerId, { bytes }) => {
         if (!silent.delete(workerId)) return;

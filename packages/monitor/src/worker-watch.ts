@@ -55,6 +55,7 @@ export class WorkerWatch {
         workerId,
         name: info.name,
         hostId: info.hostId,
+        url: info.shuffleUrl,
         slots: info.slots,
         running,
         state,

@@ -5,6 +5,7 @@
 import type { Plan } from "@fanfold/job";
 import type { JobSpec, JobSummary, Quarantine, WorkerState } from "@fanfold/scheduler";
 import type { ClusterSummary } from "./client-messages.js";
+import type { CpuProfile } from "./cpu-profile.js";
 import type { JobLogEntry } from "./job-log-schema.js";
 import type { ReplicaRole } from "./replica-role.js";
 
@@ -62,6 +63,22 @@ export interface JobSpecView {
   readonly options: JobSpec["options"];
 }
 
+/** `GET /v1/jobs/:id/params`: the values as text, shortened, and without those that look like secrets. */
+export interface ParamsView {
+  readonly params: readonly { readonly name: string; readonly value: string }[];
+  /** False if parameters are left out, because they are too many or too large. */
+  readonly isComplete: boolean;
+}
+
+/** `POST /v1/jobs/:id/profile` */
+export interface ProfileView {
+  readonly jobId: string;
+  readonly workerId: string;
+  /** The name of the task that was running when the profile began. */
+  readonly task: string;
+  readonly profile: CpuProfile;
+}
+
 /** `GET /v1/jobs/:id/logs`: the latest lines that fit, by time. A line's name is its `workerId` and `sequence`. */
 export interface LogsView {
   readonly jobId: string;
@@ -97,12 +114,18 @@ export interface HostLoad {
   /** Average over the last minute of processes that ran or wanted to. */
   readonly load1: number;
   readonly cores: number;
+  /** The file system of the data folder; absent if it reports no size. */
+  readonly disk?: { readonly bytes: number; readonly freeBytes: number };
+  /** The versions that the worker runs. */
+  readonly versions?: { readonly fanfold: string; readonly node: string };
 }
 
 export interface WorkerView {
   readonly workerId: string;
   readonly name: string;
   readonly hostId: string;
+  /** The address at which other workers reach it. */
+  readonly url: string;
   readonly slots: number;
   readonly running: number;
   /** What the scheduler thinks of it: `quarantined` gets no tasks for a while. */

@@ -43,6 +43,18 @@ export {
 } from "./codec.js";
 export { commandProblem, isCommand } from "./command-schema.js";
 export {
+  type CpuProfile,
+  isWellFormedProfile,
+  type ProfileAnswer,
+  type ProfileFrame,
+  profileAnswerCodec,
+  profileBytesMax,
+  profileMsDefault,
+  profileMsMax,
+  profileMsMin,
+  profileSlackMs,
+} from "./cpu-profile.js";
+export {
   type DaemonToExecutor,
   daemonCodec,
   type ExecutorToDaemon,
@@ -62,6 +74,8 @@ export type {
   JobView,
   LogsView,
   MeView,
+  ParamsView,
+  ProfileView,
   ReplicaView,
   WorkersView,
   WorkerView,

@@ -170,6 +170,8 @@ const hostLoad = s.record<HostLoad>({
   hostAvailableBytes: s.whole,
   load1: s.amount,
   cores: s.whole,
+  disk: s.optional(s.record<NonNullable<HostLoad["disk"]>>({ bytes: s.whole, freeBytes: s.whole })),
+  versions: s.optional(s.record<NonNullable<HostLoad["versions"]>>({ fanfold: s.path, node: s.path })),
 });
 const publicationStep: s.SchemaOf<PublicationStep> = s.oneOf(["prepare", "commit", "abort"]);
 

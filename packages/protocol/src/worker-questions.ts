@@ -1,4 +1,5 @@
 /** Questions of a client that the leader passes on to the workers, for clients that share no storage with them. */
+import type { AttemptId } from "@fanfold/scheduler";
 import * as s from "./schemas.js";
 
 export type WorkerQuestion =
@@ -6,7 +7,14 @@ export type WorkerQuestion =
   | { readonly type: "seesPath"; readonly path: string }
   /** The worker that holds this output file answers with some of its bytes. */
   | { readonly type: "readHeld"; readonly jobId: string; readonly sha256: string; readonly offset: number }
-  | { readonly type: "dropHeld"; readonly jobId: string };
+  | { readonly type: "dropHeld"; readonly jobId: string }
+  /** The worker that runs the attempt answers with a `ProfileAnswer`. `followsJob`: the job's next tasks are sampled too. */
+  | {
+      readonly type: "profile";
+      readonly attempt: AttemptId;
+      readonly durationMs: number;
+      readonly followsJob: boolean;
+    };
 
 /** From the leader to a worker. */
 export interface QuestionAsked {
@@ -43,6 +51,12 @@ export const workerQuestion: s.SchemaOf<WorkerQuestion> = s.variant<WorkerQuesti
     offset: s.whole,
   }),
   s.record<Question<"dropHeld">>({ type: s.literal("dropHeld"), jobId: s.name }),
+  s.record<Question<"profile">>({
+    type: s.literal("profile"),
+    attempt: s.attemptId,
+    durationMs: s.whole,
+    followsJob: s.flag,
+  }),
 ]);
 
 export const questionAnswered: s.SchemaOf<QuestionAnswered> = s.record<QuestionAnswered>({

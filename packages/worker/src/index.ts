@@ -1,3 +1,4 @@
+export { decodeValue as decodeParams } from "@fanfold/dataflow";
 export { WorkerDaemon } from "./daemon/daemon.js";
 export { DiskWatch } from "./daemon/disk-watch.js";
 export { listInputs } from "./daemon/list-inputs.js";
@@ -10,7 +11,7 @@ export { type OutsidePackage, packagesMark, versionAt } from "./executor/worker-
 export { scrubbedEnvironment } from "./executor-environment.js";
 export { loadInlineExecutor } from "./pool/executor-code.js";
 export type { PoolDependencies } from "./pool/executor-pool.js";
-export { executorsEnded } from "./pool/executor-process.js";
+export { executorsEnded, startProfilableExecutor } from "./pool/executor-process.js";
 export { readHostLoad, rssOf } from "./pool/host-load.js";
 export { availableCores } from "./pool/machine-share.js";
 export type { NodeLog } from "./ports.js";

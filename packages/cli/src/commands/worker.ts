@@ -11,6 +11,7 @@ import {
   readHostLoad,
   rssOf,
   scrubbedEnvironment,
+  startProfilableExecutor,
   WorkerDaemon,
 } from "@fanfold/worker";
 import { CoordinatorClient } from "fanfold";
@@ -28,6 +29,7 @@ import { printJson } from "../json-answer.js";
 import { memberMemoryIn } from "../member-memory.js";
 import { checkAddress } from "../open-address.js";
 import { urlOf } from "../option-values.js";
+import { version } from "../program.js";
 import { type ClusterOptions, targetOf } from "../target.js";
 import { tlsIdentityOf } from "../tls-options.js";
 import { hasChosenToken } from "../token-file.js";
@@ -101,6 +103,7 @@ async function run(options: WorkerCommandOptions, joined: Joined | undefined): P
   credentials.watch();
   const surroundings = { ...credentials.surroundings, members: memberMemoryIn(join(dataDir, "members")) };
   const disk = new DiskWatch(dataDir, log);
+  const versions = { fanfold: version, node: process.versions.node };
   const signalled = untilSignalled();
   let onDrainOrdered = (): void => undefined;
   const drainOrdered = new Promise<string>((resolve) => {
@@ -127,7 +130,8 @@ async function run(options: WorkerCommandOptions, joined: Joined | undefined): P
     },
     {
       log,
-      hostLoad: readHostLoad,
+      hostLoad: (pids) => ({ ...readHostLoad(pids), ...disk.space, versions }),
+      startExecutor: startProfilableExecutor,
       watcher: new WorkerMonitor({
         rssOf,
         lines,

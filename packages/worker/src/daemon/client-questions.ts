@@ -3,6 +3,7 @@ import { access, open, readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { QuestionAnswered, QuestionAsked, WorkerQuestion } from "@fanfold/protocol";
 import type { JobFolders } from "../job-folders.js";
+import { type ProfileMeans, profileTask } from "./task-profile.js";
 
 const chunkBytes: number = 1024 * 1024;
 const heldMs: number = 24 * 3_600_000;
@@ -11,11 +12,16 @@ export const heldCheckMs = 3_600_000;
 export async function answerQuestion(
   { id, question }: QuestionAsked,
   folders: JobFolders,
+  means: ProfileMeans,
 ): Promise<QuestionAnswered> {
-  return { type: "answered", id, bytes: await bytesFor(question, folders).catch(() => undefined) };
+  const answer = question.type === "profile" ? profileTask(question, means) : bytesFor(question, folders);
+  return { type: "answered", id, bytes: await answer.catch(() => undefined) };
 }
 
-async function bytesFor(question: WorkerQuestion, folders: JobFolders): Promise<Uint8Array | undefined> {
+async function bytesFor(
+  question: Exclude<WorkerQuestion, { type: "profile" }>,
+  folders: JobFolders,
+): Promise<Uint8Array | undefined> {
   switch (question.type) {
     case "seesPath":
       await access(question.path);

@@ -110,6 +110,7 @@ export class WorkerDaemon {
       {
         ...{ outputs, folders: this.#folders, bundles: this.#bundles, lines: this.#lines, log: this.#log },
         prober: { workerId: this.#workerId, surroundings, token: this.#listener.token },
+        executors: () => this.#pool.busy,
         track: (what, work) => this.#snapshot.trackWork(what, work),
       },
     );

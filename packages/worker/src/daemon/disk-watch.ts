@@ -1,6 +1,7 @@
 /** Tests now and then whether the worker can write to its data folder, and logs when that changes. */
 import { rm, statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import type { HostLoad } from "@fanfold/protocol";
 import type { Cancel, Clock } from "@fanfold/transport";
 import type { NodeLog } from "../ports.js";
 
@@ -15,6 +16,8 @@ export class DiskWatch {
   #stopTimer: Cancel | undefined;
   /** Why the folder is of no use; `undefined` while it is. */
   problem: string | undefined;
+  /** The size of the file system at the last test, as a heartbeat carries it. */
+  space: Pick<HostLoad, "disk"> = {};
 
   constructor(dir: string, log: NodeLog) {
     this.#dir = dir;
@@ -42,6 +45,13 @@ export class DiskWatch {
   }
 
   async #problem(): Promise<string | undefined> {
+    const stats = await statfs(this.#dir).catch(() => undefined);
+    // Some file systems do not report a size.
+    const disk =
+      stats === undefined || stats.blocks === 0
+        ? undefined
+        : { bytes: bytesOf(stats.blocks, stats.bsize), freeBytes: bytesOf(stats.bavail, stats.bsize) };
+    this.space = disk === undefined ? {} : { disk };
     const path = join(this.#dir, "write-test");
     try {
       await writeFile(path, "test").finally(() => rm(path, { force: true }).catch(() => undefined));
@@ -49,12 +59,13 @@ export class DiskWatch {
       const { code } = error as NodeJS.ErrnoException;
       return code === "ENOSPC" ? fullText : `its data folder cannot be written (${code})`;
     }
-    const disk = await statfs(this.#dir).catch(() => undefined);
-    // Some file systems do not report a size.
-    return disk !== undefined && disk.blocks > 0 && disk.bavail * disk.bsize < freeBytesMin
-      ? fullText
-      : undefined;
+    return disk !== undefined && disk.freeBytes < freeBytesMin ? fullText : undefined;
   }
+}
+
+/** Network file systems report exabytes, which the schema of a heartbeat would refuse. */
+function bytesOf(blocks: number, blockBytes: number): number {
+  return Math.min(blocks * blockBytes, Number.MAX_SAFE_INTEGER);
 }
 
 const fullText = "the disk of its data folder is full";

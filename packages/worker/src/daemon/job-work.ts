@@ -5,6 +5,7 @@ import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import { JobOpenings } from "../executor/job-opening.js";
 import { SinkSteps, type SinkStepsOptions } from "../executor/sink-step.js";
 import type { JobFolders } from "../job-folders.js";
+import type { BusyExecutor } from "../pool/executor-pool.js";
 import type { NodeLog } from "../ports.js";
 import type { BundleCache } from "./bundle-cache.js";
 import { answerQuestion, heldCheckMs, removeOldHeld } from "./client-questions.js";
@@ -25,6 +26,7 @@ interface JobWorkDependencies {
   readonly lines: JobLogBuffer;
   readonly prober: Prober;
   readonly log: NodeLog;
+  executors(): readonly BusyExecutor[];
   /** Sends the answer when the work is done. */
   track(what: string, work: Promise<WorkerToCoordinator>): void;
 }
@@ -59,7 +61,7 @@ export class JobWork {
   }
 
   obey(order: WorkOrder): void {
-    const { outputs, lines, prober, log, track } = this.#dependencies;
+    const { outputs, folders, lines, prober, log, executors, track } = this.#dependencies;
     switch (order.type) {
       case "listInputs":
         track(`listInputs ${order.jobId}`, this.#listOnce(order));
@@ -77,7 +79,10 @@ export class JobWork {
         track(`publishOutput ${order.jobId}`, this.#publish(order));
         return;
       case "question":
-        track(`question ${order.id}`, answerQuestion(order, this.#dependencies.folders));
+        track(
+          `question ${order.id}`,
+          answerQuestion(order, folders, { clock: prober.surroundings.clock, executors }),
+        );
         return;
       case "probe":
         track(`probe ${order.probe}`, answerProbe(order, prober));

@@ -19,6 +19,7 @@ import type { PrintedBytes } from "../printed-lines.js";
 import { Executor, ownMeans, reportOf } from "./executor.js";
 import { HeapCollector } from "./heap-collector.js";
 import { type OpeningOrder, performOpening } from "./job-opening.js";
+import type { ProfilerData } from "./profiler-thread.js";
 import { performSinkStep, type SinkStepOrder } from "./sink-step.js";
 import type { UserAnswer } from "./user-process.js";
 
@@ -109,6 +110,16 @@ function watchParent(): void {
   new Worker(source, { eval: true, workerData, resourceLimits: { maxOldGenerationSizeMb: 8 } }).unref();
 }
 
+/** Call it before user code runs, which may never return. The thread starts beside this one, and then sleeps. */
+function startProfiler(fd: number): void {
+  const workerData: ProfilerData = { fd, ownRoot: new URL("../../../../", import.meta.url).href };
+  // With streams of its own, the thread adds no listeners to those of the process.
+  const options = { workerData, execArgv: [], stdout: true, stderr: true };
+  const thread = new Worker(new URL("./profiler.cjs", import.meta.url), options);
+  // Its pipe closes with it, so the daemon notices, and the task goes on.
+  thread.on("error", () => undefined).unref();
+}
+
 let executor: Executor | undefined;
 
 process.on("unhandledRejection", (thrown) => blame(thrown));
@@ -154,6 +165,7 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
   });
   executor = new Executor(link, replaced, { printedBytes, ...ownMeans, network, tidy: () => heap.tidy() });
   link.send({ type: "ready", executorId: handshake.executorId });
+  if (handshake.profilerFd !== undefined) startProfiler(handshake.profilerFd);
   optimiseLater();
   // It starts after the first task was requested, because starting a thread takes a while.
   if (handshake.isGuarded !== true) setImmediate(watchParent);

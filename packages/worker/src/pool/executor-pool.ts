@@ -11,6 +11,7 @@ import { type Cancel, type Clock, createToken, type Link, type Route } from "@fa
 import type { PrintedBytes } from "../printed-lines.js";
 import type { ExecutorProcessHandlers, ExecutorProcessOptions } from "./executor-process.js";
 import { JobReleases } from "./job-releases.js";
+import type { ProfilerPipe } from "./profiler-pipe.js";
 import { StderrTail } from "./stderr-tail.js";
 
 export const executorPath = "/v1/executor";
@@ -45,6 +46,8 @@ export interface PoolOptions {
 /** An executor's process, or its stand-in within this process. */
 export interface ExecutorHandle {
   readonly pid: number | undefined;
+  /** Only the executors of `fanfold worker` have one. */
+  readonly profiler?: ProfilerPipe | undefined;
   /** Kills it. `onExit` is called when it has ended. */
   kill(): void;
   /**
@@ -52,6 +55,11 @@ export interface ExecutorHandle {
    * process have it.
    */
   whenPrinted?(bytes: PrintedBytes, then: () => void): void;
+}
+
+export interface BusyExecutor {
+  readonly attempt: AttemptId;
+  readonly process: ExecutorHandle;
 }
 
 export interface PoolDependencies {
@@ -156,6 +164,12 @@ export class ExecutorPool {
 
   get runningCount(): number {
     return this.#queue.length + this.#slots.filter((slot) => slot.running !== undefined).length;
+  }
+
+  get busy(): BusyExecutor[] {
+    return this.#slots.flatMap(({ running, process }) =>
+      running === undefined || process === undefined ? [] : { attempt: running.attempt, process },
+    );
   }
 
   /** The process ids of the executors, for people and tests. */

@@ -6,10 +6,12 @@
  */
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
+import type { Duplex } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { type PrintedBytes, PrintedLines } from "../printed-lines.js";
 import { ExecutorGuard } from "./executor-guard.js";
 import { rssOf } from "./host-load.js";
+import { ProfilerPipe } from "./profiler-pipe.js";
 
 /** What an executor reads from its standard input, as one line of JSON. */
 export interface ExecutorHandshake {
@@ -21,12 +23,14 @@ export interface ExecutorHandshake {
   readonly tlsCa?: string;
   /** It is ended with its worker, also when that is killed, and need not look for it. */
   readonly isGuarded?: boolean;
+  /** The file descriptor of the pipe for its profiler; without one it starts no profiler. */
+  readonly profilerFd?: number;
   /** Its folder for temporary files, of user code too. */
   readonly tempDir?: string | undefined;
 }
 
 export interface ExecutorProcessOptions {
-  readonly handshake: Omit<ExecutorHandshake, "isGuarded">;
+  readonly handshake: Omit<ExecutorHandshake, "isGuarded" | "profilerFd">;
   /** Working directory of user code. */
   readonly cwd: string;
   readonly env: NodeJS.ProcessEnv;
@@ -66,6 +70,16 @@ export function startExecutorProcess(
   handlers: ExecutorProcessHandlers,
 ): ExecutorProcess {
   return new ExecutorProcess(launch(options), options, handlers);
+}
+
+const profilerFd = 3;
+
+/** Starts an executor with a sleeping profiler thread. An embedded cluster has no use for one, since nobody can ask it. */
+export function startProfilableExecutor(
+  options: ExecutorProcessOptions,
+  handlers: ExecutorProcessHandlers,
+): ExecutorProcess {
+  return new ExecutorProcess(launch(options, true), options, handlers);
 }
 
 type Launch = Omit<ExecutorProcessOptions, "handshake">;
@@ -108,16 +122,20 @@ function heapLimitOf(bytesMax: number): number {
   return Math.max(16, Math.floor(bytesMax / 2 ** 20));
 }
 
-function launch({ nodeFlags, bytesMax, cwd, env }: Launch): ChildProcessWithoutNullStreams {
+function launch(
+  { nodeFlags, bytesMax, cwd, env }: Launch,
+  hasProfiler = false,
+): ChildProcessWithoutNullStreams {
   const flags = bytesMax === undefined ? [] : [`--max-old-space-size=${heapLimitOf(bytesMax)}`];
   return spawn(process.execPath, [...nodeFlags, ...flags, executorMain], {
     cwd,
     env,
-    stdio: ["pipe", "pipe", "pipe"],
+    stdio: hasProfiler ? ["pipe", "pipe", "pipe", "pipe"] : ["pipe", "pipe", "pipe"],
   });
 }
 
 class ExecutorProcess {
+  readonly profiler: ProfilerPipe | undefined;
   readonly #child: ChildProcess;
   readonly #printed: PrintedLines;
   #hasEnded = false;
@@ -164,7 +182,13 @@ class ExecutorProcess {
     child.stdin.on("error", () => {
       // The executor died before it read its handshake; `close` tells.
     });
-    const greeting: ExecutorHandshake = { ...handshake, isGuarded: guard.isPossible };
+    const pipe = child.stdio[profilerFd] as Duplex | undefined;
+    this.profiler = pipe && new ProfilerPipe(pipe);
+    const greeting: ExecutorHandshake = {
+      ...handshake,
+      isGuarded: guard.isPossible,
+      ...(pipe && { profilerFd }),
+    };
     child.stdin.write(`${JSON.stringify(greeting)}\n`);
     child.stdout.on("data", (chunk: Buffer) => this.#printed.add("stdout", chunk));
     child.stderr.on("data", (chunk: Buffer) => this.#printed.add("stderr", chunk));

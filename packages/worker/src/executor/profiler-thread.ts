@@ -1,0 +1,65 @@
+/**
+ * Takes CPU profiles of an executor's main thread. It is a thread of its own because the main thread reads no messages
+ * while user code is in a loop, and the only signal that interrupts such a loop opens a debugging port.
+ *
+ * It sleeps on a pipe to the daemon. A line with a number starts a profile of that many milliseconds, and any other
+ * line ends it early. The answer is one line of JSON: `{ profile }` or `{ error }`.
+ */
+import { Socket } from "node:net";
+import { workerData } from "node:worker_threads";
+import { compactProfile } from "./compact-profile.js";
+import { frameResolver } from "./profile-frames.js";
+
+export interface ProfilerData {
+  /** The file descriptor of the pipe. */
+  readonly fd: number;
+  /** The URL of the folder that Fanfold is installed in. */
+  readonly ownRoot: string;
+}
+
+/** A longer profile has fewer samples per second, so that its size does not grow. */
+const samplesMax = 5_000;
+const intervalUsMin = 1_000;
+
+const { fd, ownRoot } = workerData as ProfilerData;
+const pipe = new Socket({ fd });
+let endEarly: (() => void) | undefined;
+let rest = "";
+
+pipe.on("error", () => pipe.destroy());
+pipe.on("data", (chunk: Buffer) => {
+  const lines = `${rest}${chunk.toString("latin1")}`.split("\n");
+  rest = lines.pop() ?? "";
+  for (const line of lines) {
+    if (/^\d+$/.test(line)) void answer(Number(line));
+    else endEarly?.();
+  }
+});
+
+async function answer(durationMs: number): Promise<void> {
+  const result = await record(durationMs).catch((error: unknown) => ({ error: String(error) }));
+  pipe.write(`${JSON.stringify(result)}\n`);
+}
+
+async function record(durationMs: number): Promise<object> {
+  const ended = new Promise<void>((resolve) => {
+    endEarly = resolve;
+  });
+  const { Session } = await import("node:inspector/promises");
+  const session = new Session();
+  session.connectToMainThread();
+  let timer: NodeJS.Timeout | undefined;
+  try {
+    await session.post("Profiler.enable");
+    const interval = Math.max(intervalUsMin, Math.ceil((durationMs * 1_000) / samplesMax));
+    await session.post("Profiler.setSamplingInterval", { interval });
+    await session.post("Profiler.start");
+    timer = setTimeout(() => endEarly?.(), durationMs);
+    await ended;
+    const { profile } = await session.post("Profiler.stop");
+    return { profile: compactProfile(profile, await frameResolver(ownRoot)) };
+  } finally {
+    clearTimeout(timer);
+    session.disconnect();
+  }
+}
