@@ -2,7 +2,7 @@ export { type AttemptRows, type AttemptsView, attemptsView } from "./attempts-vi
 export { ClusterHistory } from "./cluster-history.js";
 export type { GoneWorker, LostTasks } from "./gone-workers.js";
 export { compareEventIds, type HistoryEvent, isEventId } from "./history-event.js";
-export { type AttemptEnd, JobHistory } from "./job-history.js";
+export { type AttemptEnd, JobHistory, type RunningTask } from "./job-history.js";
 export { jobReasons, quarantineText, type Reason, type ReasonSources } from "./job-reasons.js";
 export {
   clippedName,
@@ -15,6 +15,15 @@ export {
   taskName,
 } from "./job-steps.js";
 export { attemptsPerJobMax, goneWorkersMax } from "./limits.js";
+export {
+  type CallNode,
+  callTree,
+  cpuProfileFile,
+  type FunctionSamples,
+  hotFunctions,
+  sampledMs,
+  sourcePlace,
+} from "./profile-views.js";
 export { type Histogram, histogramOf, quantilesOf } from "./quantiles.js";
 export { type QuorumView, quorumState, quorumText } from "./quorum-text.js";
 export type { ShuffleMatrixView } from "./shuffle-matrix.js";

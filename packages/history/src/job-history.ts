@@ -13,6 +13,11 @@ export interface AttemptEnd {
   readonly metrics?: Readonly<Record<string, number>>;
 }
 
+export interface RunningTask {
+  readonly attempt: AttemptId;
+  readonly workerId: string;
+}
+
 export class JobHistory {
   readonly jobId: string;
   attempts: AttemptColumns = new AttemptColumns();
@@ -92,6 +97,24 @@ export class JobHistory {
   adopted(id: AttemptId, workerId: string, seenMs: number): void {
     this.started(id, workerId, seenMs);
     this.#adopted.add(formatAttemptId(id));
+  }
+
+  /** Returns the attempts that have not reported yet: those of earlier stages first, since later ones may only prefetch, then the oldest. */
+  running(): RunningTask[] {
+    const { stage, task, attempt, epoch, worker, startMs, endMs } = this.attempts;
+    return [...this.#running.values()]
+      .filter((row) => Number.isNaN(endMs[row]))
+      .sort((a, b) => stage[a]! - stage[b]! || startMs[a]! - startMs[b]!)
+      .map((row) => ({
+        attempt: {
+          jobId: this.jobId,
+          stage: stage[row]!,
+          task: task[row]!,
+          attempt: attempt[row]!,
+          epoch: epoch[row]!,
+        },
+        workerId: this.workers[worker[row]!]!,
+      }));
   }
 
   isRunning(id: AttemptId): boolean {

@@ -25,6 +25,8 @@ export interface ForwardTarget {
   /** A certificate of this role is believed under any name: workers are reached by addresses that come and go. */
   readonly believedRole?: string;
   readonly ownId: string;
+  /** For a request that takes longer than usual to answer. */
+  readonly timeoutMs?: number | undefined;
   /** For https://: whom to believe. The caller's own right is in its token, so nothing is shown. */
   readonly tls?: TlsIdentity | undefined;
 }
@@ -54,7 +56,7 @@ export function forward(
         return isBelieved ? undefined : checkServerIdentity(host, certificate);
       },
     });
-    const timer = setTimeout(() => onward.destroy(), answerTimeoutMs);
+    const timer = setTimeout(() => onward.destroy(), target.timeoutMs ?? answerTimeoutMs);
     // A reader that has gone must not keep the leader writing.
     response.once("close", () => onward.destroy());
     onward.once("error", () => {

@@ -11,6 +11,7 @@ import { type AccessControlOptions, originOf } from "./access-control.js";
 import type { EventStreams } from "./event-streams.js";
 import { streamsMax } from "./event-streams.js";
 import { forward, forwardedHeader } from "./forwarding.js";
+import { type ProfileSources, profileAnswerMsMax, profileJob } from "./job-profile.js";
 import { answerJson } from "./json-answer.js";
 import { PageFiles } from "./page-files.js";
 import { Query } from "./query.js";
@@ -29,7 +30,7 @@ export interface HttpSideOptions extends AccessControlOptions {
   readonly tls?: (() => TlsIdentity | undefined) | undefined;
 }
 
-export interface HttpSideDependencies extends ViewSources {
+export interface HttpSideDependencies extends ViewSources, ProfileSources {
   readonly streams: EventStreams;
   /** The URL of the leader, if another replica leads. */
   leaderUrl(): string | undefined;
@@ -98,8 +99,9 @@ export class HttpSide {
     const isMine = !found.route.isLeaders || request.headers[forwardedHeader] !== undefined;
     if (!isMine && leaderUrl !== undefined) {
       const token = this.#tokenInPlaceOfCertificate(request);
-      if (await forward({ origin: originOf(leaderUrl), token, ownId, tls: tls?.() }, request, response))
-        return;
+      const timeoutMs = found.route.name === "profile" ? profileAnswerMsMax : undefined;
+      const target = { origin: originOf(leaderUrl), token, ownId, tls: tls?.(), timeoutMs };
+      if (await forward(target, request, response)) return;
     }
     response.setHeader("fanfold-replica", ownId);
     const query = new Query(search);
@@ -134,6 +136,10 @@ export class HttpSide {
             this.#callerOf(request),
           ),
         );
+        return;
+      case "profile":
+        await this.#dependencies.confirm();
+        answerJson(response, 200, await profileJob(found.params["job"] ?? "", query, this.#dependencies));
         return;
       case "drain":
         query.refuseOthers();

@@ -13,6 +13,7 @@ const statuses: Partial<Record<ErrorCode, number>> = {
   CONNECTION_LOST: 502,
   NOT_LEADER: 503,
   NO_LEADER: 503,
+  TIMED_OUT: 504,
 };
 
 export function answerJson(response: ServerResponse, status: number, value: unknown): void {

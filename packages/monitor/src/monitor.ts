@@ -139,6 +139,7 @@ export class Monitor implements CoordinatorWatcher {
         replicaUrl: (id) => inside.peers.get(id),
         control: (verb, jobId, caller) => this.#control(verb, jobId, caller),
         drainWorker: (nameOrId, caller) => inside.drainWorker(nameOrId, caller),
+        askWorker: (question, workerId) => inside.askWorker(question, workerId),
         answered: (route, status) => this.#counts.answered(route, status),
       },
     );

@@ -22,6 +22,8 @@ export type RouteName =
   | "shuffle"
   | "jobEvents"
   | "logs"
+  | "params"
+  | "profile"
   | "cancel"
   | "pause"
   | "resume"
@@ -66,6 +68,9 @@ export const httpRoutes: readonly HttpRoute[] = [
   { name: "shuffle", method: "GET", path: "/v1/jobs/:job/shuffle", access: "read", isLeaders: true },
   { name: "jobEvents", method: "GET", path: "/v1/jobs/:job/events", access: "read", isLeaders: true },
   { name: "logs", method: "GET", path: "/v1/jobs/:job/logs", access: "read", isLeaders: true },
+  // Parameters and the names of functions belong to a job's code, which a read-only token may not see.
+  { name: "params", method: "GET", path: "/v1/jobs/:job/params", access: "control", isLeaders: true },
+  { name: "profile", method: "POST", path: "/v1/jobs/:job/profile", access: "control", isLeaders: true },
   { name: "cancel", method: "POST", path: "/v1/jobs/:job/cancel", access: "control", isLeaders: true },
   { name: "pause", method: "POST", path: "/v1/jobs/:job/pause", access: "control", isLeaders: true },
   { name: "resume", method: "POST", path: "/v1/jobs/:job/resume", access: "control", isLeaders: true },

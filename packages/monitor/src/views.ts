@@ -22,6 +22,7 @@ import type {
 } from "@fanfold/protocol";
 import { failedAttemptsMax, type JobRecord, type JobSummary } from "@fanfold/scheduler";
 import { withType } from "./event-types.js";
+import { paramsView } from "./job-params.js";
 import type { Query } from "./query.js";
 import type { FoundRoute } from "./routes.js";
 
@@ -75,6 +76,10 @@ export async function viewOf(found: FoundRoute, query: Query, sources: ViewSourc
     case "job":
       query.refuseOthers();
       return jobView(sources, jobId);
+    case "params":
+      query.refuseOthers();
+      jobOf(sources, jobId);
+      return paramsView(sources.record(jobId)?.spec.params);
     case "stage":
       query.refuseOthers();
       return stageViewOf(sources, jobId, params["stage"] ?? "");
