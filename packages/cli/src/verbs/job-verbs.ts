@@ -170,6 +170,20 @@ export const jobVerbs: readonly Verb[] = [
     load: async () => (await import("../commands/report.js")).report,
   },
   {
+    name: "profile",
+    summary: "take a CPU profile of a running task",
+    group,
+    args: [id, ["[task]", "for example map.3 (default: the job's longest-running task, and those after it)"]],
+    options: [
+      ...clusterOptions,
+      json,
+      option("--duration <time>", "how long to sample, at most 60s (default: 5s)", parseDuration),
+      option("--out <file>", "also save the profile as a .cpuprofile file"),
+    ],
+    examples: ["fanfold profile j1abc", "fanfold profile j1abc map.3 --duration 10s --out slow.cpuprofile"],
+    load: async () => (await import("../commands/profile.js")).profile,
+  },
+  {
     name: "replay",
     summary: "run one task of a job again on this machine, for debugging",
     group,
