@@ -68,7 +68,7 @@ describe.skipIf(chromiumPath === undefined)("the page", { timeout: 180_000 }, ()
     // It appears by itself.
     await page.getByRole("link", { name: /limping/ }).click();
     await page.getByRole("heading", { name: /limping running/ }).waitFor();
-    await page.getByRole("heading", { name: "What it waits for" }).waitFor();
+    await page.getByRole("heading", { name: "Status" }).waitFor();
     await page.getByText(/map tasks wait: no free slot: 2 of 2 busy/).waitFor();
     await page.getByRole("link", { name: "Task stream" }).click();
     await page.getByText(/^[2-9]\d* attempts/).waitFor();
@@ -86,9 +86,9 @@ describe.skipIf(chromiumPath === undefined)("the page", { timeout: 180_000 }, ()
     await page.getByRole("link", { name: "Summary" }).click();
     await page.getByRole("cell", { name: "part-00000.tsv" }).waitFor();
     await expectAccessible(page);
-    await page.getByRole("link", { name: /1 · reduce/ }).click();
+    await page.getByRole("link", { name: "reduce", exact: true }).click();
     await page.getByRole("heading", { name: "Stage 1: reduce" }).waitFor();
-    const byWorker = page.getByRole("table", { name: "What each worker did of the stage" });
+    const byWorker = page.getByRole("table", { name: "Attempts by worker" });
     await byWorker.getByRole("cell", { name: /^w1-/ }).waitFor();
     await expectAccessible(page);
     await page.getByRole("link", { name: "Shuffle" }).click();
@@ -201,9 +201,12 @@ describe.skipIf(chromiumPath === undefined)("the page", { timeout: 180_000 }, ()
     expect(page.url()).toMatch(/^https:/);
     await page.getByLabel("The cluster's token").fill(readOnly);
     await page.getByRole("button", { name: "Open" }).click();
-    await page.getByText("Your token is read-only: you can look, but not change jobs.").waitFor();
+    await page.getByText("Your token is read-only, so you cannot change jobs.").waitFor();
     await page.getByText("Live from a").waitFor();
     expect(await page.getByRole("button", { name: /Cancel|Pause/ }).count()).toBe(0);
+    await page.getByText("A read-only token cannot see parameters.").waitFor();
+    await page.getByRole("link", { name: "Profile" }).click();
+    await page.getByText("A read-only token cannot take profiles.").waitFor();
     await page.evaluate("sessionStorage.clear()");
     await page.reload();
     await page.getByLabel("The cluster's token").fill(readFileSync(join(certs, "secret"), "utf8").trim());
@@ -219,6 +222,56 @@ describe.skipIf(chromiumPath === undefined)("the page", { timeout: 180_000 }, ()
     await page.getByRole("button", { name: /Cancel this job/ }).click();
     await page.getByRole("heading", { name: /cancelled/ }).waitFor();
     await context.close();
+  });
+
+  it("shows a loop in its round, the job's parameters, and the flame graph of a task that never yields", async () => {
+    const dir = tempFolder();
+    const replicas = await Replicas.start(dir, 1);
+    await startWorker("w1", replicas.urls, join(dir, "w1"), ["--slots", "1"]);
+    const [input, gate] = [join(dir, "input.txt"), join(dir, "gate")];
+    writeFileSync(input, "a\n");
+    const markup = "<img src=x onerror=alert(1)>";
+    const params = [`gate=${gate}`, `note=${markup}`, "apiKey=s3cr3t"].flatMap((each) => ["--set", each]);
+    const args = ["--out", join(dir, "out"), "--reducers", "1", "--coordinators", replicas.urls, ...params];
+    const submit = new FanfoldProcess(["submit", join(jobs, "spinning-loop.ts"), input, ...args]);
+    const { page, complaints } = await openPage(pageOf(replicas.urls));
+    await page.getByRole("link", { name: /spinning-loop/ }).click();
+    const loop = page.getByRole("region", { name: "Loop grow" });
+    await loop.getByText("round 4 of 25", { exact: true }).waitFor();
+    await page.getByText("Rounds of grow").click();
+    const rounds = page.getByRole("table", { name: "Rounds of grow" }).locator("td[data-name=Round]");
+    expect(await rounds.allTextContents()).toEqual(["4", "3", "2", "1"]);
+    const steps = page.getByRole("table", { name: "Steps" }).getByRole("link");
+    expect(await steps.allTextContents()).toEqual(["lines", "grow/<b>add", "grow/largest", "grow/done"]);
+    const parameters = page.getByRole("region", { name: "Parameters" });
+    await parameters.getByText(markup).waitFor();
+    expect(await parameters.textContent()).toContain("apiKey(hidden)");
+    await page.getByText(/owner admin/).waitFor();
+    await expectAccessible(page);
+
+    await page.getByRole("link", { name: "Profile" }).click();
+    await page.getByLabel("Duration").selectOption("1 s");
+    await page.getByRole("button", { name: "Take profile" }).click();
+    await page.getByRole("button", { name: /^spinUntilOpen spin\.ts:\d+$/ }).click();
+    await expectAccessible(page);
+    const download = page.waitForEvent("download");
+    await page.getByRole("button", { name: "Download .cpuprofile" }).click();
+    expect(readFileSync(await (await download).path(), "utf8")).toContain('"functionName":"spinUntilOpen"');
+
+    writeFileSync(gate, "");
+    await page.getByRole("link", { name: "Summary" }).click();
+    await loop.getByText("ended after round 5 of 25").waitFor();
+    expect((await submit.finished).exitCode).toBe(0);
+    await page.getByRole("link", { name: "Workers" }).click();
+    const worker = page.getByRole("row", { name: /^w1-/ });
+    await worker.getByText(`Node ${process.versions.node}`).waitFor();
+    await worker.getByText(/^127\.0\.0\.1:\d+$/).waitFor();
+    await worker
+      .locator('[data-name="Disk free"]')
+      .getByText(/^of [\d.]+ .B$/)
+      .waitFor();
+    expect(complaints).toEqual([]);
+    await page.close();
   });
 
   it("draws a hundred thousand attempts", async () => {

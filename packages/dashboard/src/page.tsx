@@ -14,6 +14,7 @@ import { Job } from "./views/job.js";
 import { Jobs } from "./views/jobs.js";
 import { Logs } from "./views/logs.js";
 import { Overview } from "./views/overview.js";
+import { Profile } from "./views/profile.js";
 import { Shuffle } from "./views/shuffle.js";
 import { SignIn } from "./views/sign-in.js";
 import { Stage } from "./views/stage.js";
@@ -76,6 +77,8 @@ function jobViewAt(jobId: string, part: string | undefined, stage: string | unde
       );
     case "shuffle":
       return <Shuffle key={jobId} jobId={jobId} />;
+    case "profile":
+      return <Profile key={jobId} jobId={jobId} />;
     case "logs":
       return <Logs key={jobId} jobId={jobId} />;
     case "events":
@@ -88,9 +91,9 @@ function jobViewAt(jobId: string, part: string | undefined, stage: string | unde
 function Missing(): JSX.Element {
   return (
     <>
-      <h1>There is nothing here</h1>
+      <h1>Page not found</h1>
       <p>
-        <a href="#/">To the overview</a>
+        <a href="#/">Go to the overview</a>
       </p>
     </>
   );

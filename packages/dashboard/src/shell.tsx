@@ -66,7 +66,7 @@ function Connection({ now }: { readonly now: Standing }): JSX.Element {
     connecting: "Connecting…",
     live: `Live from ${answeredBy.value}`,
     noLeader: leader === null ? "No leader: data may be out of date" : "Looking for the leader…",
-    lost: "No coordinator answers; retrying…",
+    lost: "No coordinator is reachable; retrying…",
     saved: "Saved",
   };
   const tone = now === "live" ? "good" : now === "lost" ? "bad" : "warn";

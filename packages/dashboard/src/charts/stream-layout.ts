@@ -1,10 +1,10 @@
 /** Puts attempts into lanes, a lane a slot of a worker, and finds them again by time. Pure. */
 import { durationText } from "../figures.js";
 import type { AttemptStore } from "../live/attempt-store.js";
+import type { FoldedPlan } from "../parts/plan-steps.js";
 
-/** What colour an attempt has. Those behind are drawn over those in front. */
-export const tones = ["map", "reduce", "sample", "running", "spare", "warn", "bad"] as const;
-export type Tone = (typeof tones)[number];
+/** The colours of attempts that did not succeed. They follow those of the steps, and later ones are drawn over earlier ones. */
+export const stateTones = ["spare", "warn", "bad"] as const;
 
 export interface Lane {
   readonly worker: string;
@@ -15,8 +15,11 @@ export interface Lane {
 
 export interface StreamLayout {
   readonly lanes: readonly Lane[];
-  /** By row of the store: index in `tones`. */
-  readonly tone: Uint8Array;
+  /** By row of the store: its step, or the number of steps plus an index in `stateTones`. */
+  readonly tone: Uint16Array;
+  /** By row: its step, whatever its state. */
+  readonly step: Uint16Array;
+  readonly stepNames: readonly string[];
   /** By row; where a start is not known, a moment before the end. */
   readonly start: Float64Array;
   /** By row; Infinity while it runs. */
@@ -30,11 +33,12 @@ const byName = new Intl.Collator("en", { numeric: true });
 
 export function layOutStream(
   store: AttemptStore,
-  kindOf: (stage: number) => string,
+  { steps, stepOf }: Pick<FoldedPlan, "steps" | "stepOf">,
   nowMs: number,
 ): StreamLayout {
   const { length, columns } = store;
-  const tone = new Uint8Array(length);
+  const tone = new Uint16Array(length);
+  const step = new Uint16Array(length);
   const start = new Float64Array(length);
   const end = new Float64Array(length);
   const byLane = new Map<number, number[]>();
@@ -45,7 +49,9 @@ export function layOutStream(
     const started = columns.startMs[row]!;
     end[row] = Number.isNaN(ended) ? Number.POSITIVE_INFINITY : ended;
     start[row] = Number.isNaN(started) ? ended : started;
-    tone[row] = tones.indexOf(toneOf(store.stateOf(row), kindOf(columns.stage[row]!)));
+    step[row] = stepOf[columns.stage[row]!]?.id ?? 0;
+    const state = toneOf(store.stateOf(row));
+    tone[row] = state === undefined ? step[row]! : steps.length + stateTones.indexOf(state);
     fromMs = Math.min(fromMs, start[row]!);
     toMs = Math.max(toMs, Number.isNaN(ended) ? nowMs : ended);
     const lane = columns.worker[row]! * 65_536 + columns.slot[row]!;
@@ -59,15 +65,14 @@ export function layOutStream(
     rows: Int32Array.from(rows).sort((a, b) => start[a]! - start[b]!),
   }));
   lanes.sort((a, b) => byName.compare(a.worker, b.worker) || a.slot - b.slot);
-  return { lanes, tone, start, end, fromMs, toMs };
+  return { lanes, tone, step, stepNames: steps.map(({ name }) => name), start, end, fromMs, toMs };
 }
 
-function toneOf(state: string, kind: string): Tone {
+function toneOf(state: string): (typeof stateTones)[number] | undefined {
   switch (state) {
     case "won":
-      return kind === "reduce" || kind === "sample" ? kind : "map";
     case "running":
-      return "running";
+      return undefined;
     case "failed":
     case "exited":
       return "bad";

@@ -4,12 +4,25 @@
  * screen and not by the job.
  */
 
-import { firstEnding, type Lane, markText, niceStep, type StreamLayout, tones } from "./stream-layout.js";
+import { type StepColor, stepColor } from "./step-colors.js";
+import {
+  firstEnding,
+  type Lane,
+  markText,
+  niceStep,
+  type StreamLayout,
+  stateTones,
+} from "./stream-layout.js";
 
-export const laneHeight = 18;
+export const laneHeight = 22;
 export const axisHeight = 24;
 export const gutter = 132;
-const barHeight = 13;
+const barHeight = 17;
+/** A narrower bar has no room for the name of its step. */
+const labelWidthMin = 36;
+const stripePeriod = 8;
+/** The opacity of the other steps while one is highlighted. */
+const dimmedAlpha = 0.15;
 
 export interface StreamView {
   /** Time at the left edge and milliseconds a pixel. */
@@ -22,7 +35,8 @@ export interface StreamView {
 }
 
 export interface StreamPalette {
-  readonly tones: readonly string[];
+  /** By `StreamLayout.tone`. */
+  readonly tones: readonly StepColor[];
   readonly text: string;
   readonly muted: string;
   readonly line: string;
@@ -31,11 +45,14 @@ export interface StreamPalette {
   readonly font: string;
 }
 
-export function paletteOf(element: Element): StreamPalette {
+export function paletteOf(element: Element, steps: number): StreamPalette {
   const style = getComputedStyle(element);
   const color = (name: string): string => style.getPropertyValue(name).trim();
   return {
-    tones: tones.map((tone) => color(`--tone-${tone}`)),
+    tones: [
+      ...Array.from({ length: steps }, (_, step) => stepColor(step)),
+      ...stateTones.map((tone) => ({ fill: color(`--tone-${tone}`), text: color("--on-tone") })),
+    ],
     text: color("--text"),
     muted: color("--muted"),
     line: color("--line"),
@@ -45,12 +62,19 @@ export function paletteOf(element: Element): StreamPalette {
   };
 }
 
+interface Marked {
+  readonly row: number | undefined;
+  /** The step that is highlighted. */
+  readonly step: number | undefined;
+  readonly nowMs: number;
+}
+
 export function paintStream(
   canvas: CanvasRenderingContext2D,
   layout: StreamLayout,
   view: StreamView,
   palette: StreamPalette,
-  marked: { readonly row: number | undefined; readonly nowMs: number },
+  marked: Marked,
 ): void {
   canvas.fillStyle = palette.back;
   canvas.fillRect(0, 0, view.width, view.height);
@@ -64,7 +88,7 @@ export function paintStream(
   canvas.clip();
   for (let lane = first; lane < last; lane++) {
     const y = axisHeight + lane * laneHeight - view.top + (laneHeight - barHeight) / 2;
-    paintLane(canvas, layout, layout.lanes[lane]!, view, palette, y, marked.nowMs);
+    paintLane(canvas, layout, layout.lanes[lane]!, view, palette, { ...marked, y });
   }
   canvas.restore();
   if (marked.row !== undefined) paintMark(canvas, layout, view, palette, marked.row, marked.nowMs);
@@ -73,21 +97,32 @@ export function paintStream(
 
 function paintLane(
   canvas: CanvasRenderingContext2D,
-  { start, end, tone }: StreamLayout,
+  { start, end, tone, step, stepNames }: StreamLayout,
   lane: Lane,
   view: StreamView,
   palette: StreamPalette,
-  y: number,
-  nowMs: number,
+  { y, nowMs, step: highlighted }: Marked & { readonly y: number },
 ): void {
   const rightMs = view.fromMs + (view.width - gutter) * view.msPerPixel;
   let from = -1;
   let to = -1;
   let color = -1;
+  let last = -1;
   const flush = (): void => {
-    if (color < 0) return;
-    canvas.fillStyle = palette.tones[color] ?? "";
-    canvas.fillRect(from, y, Math.max(1, to - from), barHeight);
+    const { fill, text } = palette.tones[color] ?? {};
+    if (fill === undefined || text === undefined) return;
+    const left = Math.max(gutter, from);
+    const width = Math.max(1, Math.min(to, view.width) - left);
+    canvas.globalAlpha = (highlighted ?? step[last]) === step[last] ? 1 : dimmedAlpha;
+    canvas.fillStyle = fill;
+    canvas.fillRect(left, y, width, barHeight);
+    if (end[last] === Number.POSITIVE_INFINITY) paintStripes(canvas, left, y, width);
+    const name = stepNames[step[last]!] ?? "";
+    if (width >= labelWidthMin && canvas.measureText(name).width + 8 <= width) {
+      canvas.fillStyle = text;
+      canvas.fillText(name, left + 4, y + barHeight / 2 + 0.5);
+    }
+    canvas.globalAlpha = 1;
   };
   for (let i = firstEnding(lane, end, view.fromMs); i < lane.rows.length; i++) {
     const row = lane.rows[i]!;
@@ -97,17 +132,34 @@ function paintLane(
     const x1 = gutter + (Math.min(end[row]!, nowMs) - view.fromMs) / view.msPerPixel;
     // A hairline between neighbours, where there is room for it.
     const right = x1 - x0 > 3 ? x1 - 0.75 : x1;
-    if (tone[row] === color && x0 - to < 0.5) to = Math.max(to, right);
+    if (tone[row] === color && x0 - to < 0.5 && end[row] !== Number.POSITIVE_INFINITY)
+      to = Math.max(to, right);
     else if (x1 - x0 < 1 && x0 - from < 1 && color >= 0) {
       // Less than a pixel, in a pixel that is taken: what went wrong is shown rather than what went well.
       color = Math.max(color, tone[row]!);
       to = Math.max(to, right);
     } else {
       flush();
-      [from, to, color] = [x0, right, tone[row]!];
+      [from, to, color, last] = [x0, right, tone[row]!, row];
     }
   }
   flush();
+}
+
+function paintStripes(canvas: CanvasRenderingContext2D, left: number, y: number, width: number): void {
+  canvas.save();
+  canvas.beginPath();
+  canvas.rect(left, y, width, barHeight);
+  canvas.clip();
+  canvas.beginPath();
+  for (let x = left - barHeight; x < left + width; x += stripePeriod) {
+    canvas.moveTo(x, y + barHeight + 1);
+    canvas.lineTo(x + barHeight, y - 1);
+  }
+  canvas.strokeStyle = "rgb(255 255 255 / 0.35)";
+  canvas.lineWidth = stripePeriod / 3;
+  canvas.stroke();
+  canvas.restore();
 }
 
 function paintBands(
@@ -134,7 +186,7 @@ function paintAxis(
   palette: StreamPalette,
 ): void {
   const span = (view.width - gutter) * view.msPerPixel;
-  const step = niceStep(span, (view.width - gutter) / 110);
+  const step = niceStep(span, (view.width - gutter) / 90);
   const begin = Math.ceil((view.fromMs - layout.fromMs) / step) * step;
   canvas.font = `11px ${palette.font}`;
   canvas.textBaseline = "middle";

@@ -7,13 +7,16 @@ import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { attempts, attemptsChanged } from "../live/news.js";
 import { counted } from "../parts/job-figures.js";
+import type { FoldedPlan } from "../parts/plan-steps.js";
 import { theme } from "../theme.js";
 import { fitted, moved, zoomed } from "./stream-camera.js";
 import { layOutStream, rowAt, type StreamLayout } from "./stream-layout.js";
 import { axisHeight, gutter, laneHeight, paintStream, paletteOf, type StreamView } from "./stream-painter.js";
 
 interface TaskStreamProps {
-  readonly kindOf: (stage: number) => string;
+  readonly folded: FoldedPlan;
+  /** The step whose attempts stand out. */
+  readonly highlighted: number | undefined;
   readonly isRunning: boolean;
   /** When the job ended, for those attempts that nobody saw ending. */
   readonly endMs: number | undefined;
@@ -21,10 +24,11 @@ interface TaskStreamProps {
 }
 
 const heightMax = 560;
+const growthMs = 1_000;
 const keyStep = 80;
 const zoomStep = 0.7;
 
-export function TaskStream({ kindOf, isRunning, endMs, onPick }: TaskStreamProps): JSX.Element {
+export function TaskStream({ folded, highlighted, isRunning, endMs, onPick }: TaskStreamProps): JSX.Element {
   const frame = useRef<HTMLDivElement>(null);
   const stage = useRef<StreamStage | undefined>(undefined);
   const drawn = useSignal("");
@@ -39,8 +43,8 @@ export function TaskStream({ kindOf, isRunning, endMs, onPick }: TaskStreamProps
   const changed = attemptsChanged.value;
   const themeNow = theme.value;
   useEffect(() => {
-    stage.current?.show(layOutStream(attempts, kindOf, endMs ?? Date.now()), isRunning);
-  }, [changed, themeNow, isRunning]);
+    stage.current?.show(layOutStream(attempts, folded, endMs ?? Date.now()), isRunning, highlighted);
+  }, [changed, themeNow, isRunning, folded, highlighted]);
   const zoom = (factor: number): void => stage.current?.zoom(factor);
   return (
     <div class="stream">
@@ -54,7 +58,7 @@ export function TaskStream({ kindOf, isRunning, endMs, onPick }: TaskStreamProps
         <button type="button" onClick={() => stage.current?.fit()}>
           Fit
         </button>
-        <span class="note">Drag to move, Ctrl + wheel to zoom; keys: arrows, + and −, 0 to fit.</span>
+        <span class="note">Drag to pan, Ctrl + wheel to zoom. Keys: arrows, +, − and 0.</span>
         <output class="drawn">{drawn.value}</output>
       </div>
       {/* biome-ignore lint/a11y/useSemanticElements: no element is a canvas that is moved by keys */}
@@ -83,12 +87,14 @@ class StreamStage {
   readonly #onPick: (row: number | undefined) => void;
   readonly #onDrawn: (text: string) => void;
   readonly #watcher: ResizeObserver;
+  readonly #growth: ReturnType<typeof setInterval>;
   #layout: StreamLayout | undefined;
   #view: StreamView = { fromMs: 0, msPerPixel: 1, top: 0, width: 0, height: 0 };
   /** Until the user moves, all of the stream is kept in sight. */
   #isFitted = true;
   #isRunning = false;
   #picked: number | undefined;
+  #highlighted: number | undefined;
   #request = 0;
   #frames = 0;
   #dragX: number | undefined;
@@ -105,6 +111,8 @@ class StreamStage {
     this.#onDrawn = onDrawn;
     this.#watcher = new ResizeObserver(() => this.#resize());
     this.#watcher.observe(frame);
+    // A running attempt grows without any news of it.
+    this.#growth = setInterval(() => this.#isRunning && this.#draw(), growthMs);
     frame.addEventListener("scroll", () => {
       this.#view.top = frame.scrollTop;
       this.#draw();
@@ -117,11 +125,13 @@ class StreamStage {
 
   close(): void {
     this.#watcher.disconnect();
+    clearInterval(this.#growth);
     cancelAnimationFrame(this.#request);
   }
 
-  show(layout: StreamLayout, isRunning: boolean): void {
+  show(layout: StreamLayout, isRunning: boolean, highlighted: number | undefined): void {
     this.#layout = layout;
+    this.#highlighted = highlighted;
     this.#isRunning = isRunning;
     const spacer = this.#frame.querySelector<HTMLElement>(".spacer")!;
     const height = axisHeight + layout.lanes.length * laneHeight;
@@ -225,7 +235,8 @@ class StreamStage {
     if (this.#isFitted) this.#view = fitted(this.#view, layout.fromMs, Math.max(layout.toMs, nowMs));
     const ratio = globalThis.devicePixelRatio || 1;
     context.setTransform(ratio, 0, 0, ratio, 0, 0);
-    paintStream(context, layout, this.#view, paletteOf(this.#frame), {
+    paintStream(context, layout, this.#view, paletteOf(this.#frame, layout.stepNames.length), {
+      step: this.#highlighted,
       row: this.#picked,
       nowMs,
     });

@@ -28,7 +28,7 @@ export function fetchData<T>(path: string): Promise<T> {
   if (report === undefined) return getJson<T>(path);
   const known = report.answers[path];
   if (known !== undefined) return Promise.resolve(known as T);
-  return Promise.reject(new RequestError(404, "USAGE", "This is not in the saved report."));
+  return Promise.reject(new RequestError(404, "USAGE", "The saved report does not include this view."));
 }
 
 /** How often what changes all the time is asked for again. */

@@ -104,8 +104,8 @@ export async function getJson<T>(path: string): Promise<T> {
   return (await response.json()) as T;
 }
 
-export async function post<T>(path: string): Promise<T> {
-  const response = await ask(path, { method: "POST", signal: AbortSignal.timeout(answerTimeoutMs) });
+export async function post<T>(path: string, timeoutMs: number = answerTimeoutMs): Promise<T> {
+  const response = await ask(path, { method: "POST", signal: AbortSignal.timeout(timeoutMs) });
   return (await response.json()) as T;
 }
 

@@ -16,7 +16,7 @@ const tones: Readonly<Record<string, string>> = {
   stopped: "idle",
   cancelled: "idle",
   leader: "good",
-  follower: "busy",
+  follower: "idle",
   rejoining: "warn",
   halted: "bad",
   unknown: "idle",

@@ -73,7 +73,7 @@ export function DataTable<Row>(props: DataTableProps<Row>): JSX.Element {
       {rows.length === 0 && <p class="empty">{empty}</p>}
       {shown.length < rows.length && (
         <button type="button" class="more" onClick={() => pages.value++}>
-          {rows.length - shown.length} more
+          Show more ({countText(rows.length - shown.length)} left)
         </button>
       )}
     </div>

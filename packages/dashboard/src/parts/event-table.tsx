@@ -18,7 +18,7 @@ const columns: readonly Column<HistoryEvent>[] = [
     show: ({ kind }) => <span class="nowrap">{wordsOf(kind)}</span>,
     sort: ({ kind }) => kind,
   },
-  { name: "What happened", show: ({ text }) => <span class="prose">{text}</span> },
+  { name: "Message", show: ({ text }) => <span class="prose">{text}</span> },
 ];
 
 const jobColumn: Column<HistoryEvent> = {

@@ -42,7 +42,7 @@ const columns: readonly Column<JobSummary>[] = [
   },
   { name: "Read", show: (job) => bytesText(readBytes(job)), sort: readBytes, isNumber: true },
   {
-    name: "Took",
+    name: "Duration",
     show: (job) => durationText(elapsedMs(job, Date.now())),
     sort: (job) => elapsedMs(job, Date.now()),
     isNumber: true,

@@ -56,7 +56,7 @@ export function Consensus(): JSX.Element {
         {leading !== undefined && <Lag view={leading} />}
         <Disks replicas={data.replicas} />
       </div>
-      <Section title="Elections" note="Each election has a ballot number of its own.">
+      <Section title="Elections" note="Each election has its own ballot number.">
         <BallotTable replicas={data.replicas} />
       </Section>
       <JsonTwin path="/v1/consensus" />
@@ -102,7 +102,7 @@ function replicaColumns(data: ConsensusView, latest: number): readonly Column<Cl
       isNumber: true,
     },
     {
-      name: "Behind by",
+      name: "Lag",
       show: ({ decidedIndex }) => (decidedIndex === null ? "–" : countText(latest - decidedIndex)),
       isNumber: true,
     },

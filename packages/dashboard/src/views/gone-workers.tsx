@@ -17,15 +17,15 @@ const columns: readonly Column<GoneWorker>[] = [
   },
   { name: "State", show: ({ isDrained }) => <Badge state={isDrained ? "left" : "lost"} /> },
   {
-    name: "Since",
+    name: "Time",
     show: ({ goneMs }) => <time class="nowrap">{timeText(goneMs)}</time>,
     sort: ({ goneMs }) => goneMs,
   },
   {
-    name: "What became of its tasks",
+    name: "Tasks",
     show: ({ losses }) =>
       losses.length === 0
-        ? "It had none that anybody still needed."
+        ? "No task was affected."
         : losses.map((loss) => <Loss key={loss.jobId} loss={loss} />),
   },
 ];
@@ -43,9 +43,9 @@ function Loss({ loss }: { readonly loss: LostTasks }): JSX.Element {
 export function GoneTable(): JSX.Element | null {
   if (goneWorkers.value.length === 0) return null;
   return (
-    <Section title="Gone">
+    <Section title="Former workers">
       <DataTable
-        caption="Workers that are gone"
+        caption="Former workers"
         columns={columns}
         rows={goneWorkers.value}
         keyOf={({ workerId }) => workerId}

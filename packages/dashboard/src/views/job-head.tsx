@@ -2,6 +2,7 @@
 import type { JobView, MeView } from "@fanfold/protocol";
 import type { JobSummary } from "@fanfold/scheduler";
 import type { ComponentChildren, JSX } from "preact";
+import { useMemo } from "preact/hooks";
 import { durationText } from "../figures.js";
 import { report, useData } from "../live/data.js";
 import { jobs } from "../live/news.js";
@@ -10,18 +11,20 @@ import { ActionButton } from "../parts/action-button.js";
 import { Badge } from "../parts/badge.js";
 import { elapsedMs, isOver } from "../parts/job-figures.js";
 import { JobTabs } from "../parts/job-links.js";
+import { type FoldedPlan, foldPlan } from "../parts/plan-steps.js";
 import { Waiting } from "../parts/section.js";
 import { hrefOf } from "../place.js";
 
 interface JobFrameProps {
   readonly jobId: string;
-  readonly children: (view: JobView) => ComponentChildren;
+  readonly children: (view: JobView, folded: FoldedPlan) => ComponentChildren;
 }
 
 /** A part of a job's page; the live summary stands in for the one that was fetched. */
 export function JobFrame({ jobId, children }: JobFrameProps): JSX.Element {
   const live = jobs.value.get(jobId);
   const { data, error } = useData<JobView>(`/v1/jobs/${jobId}`, `${live?.state} ${live?.stages.length}`);
+  const folded = useMemo(() => foldPlan(data?.plan ?? []), [data]);
   if (data === undefined) {
     return (
       <>
@@ -29,7 +32,7 @@ export function JobFrame({ jobId, children }: JobFrameProps): JSX.Element {
         <Waiting error={error} />
         {error !== undefined && (
           <p>
-            <a href="#/jobs">All jobs</a> <span class="note">The latest 100 ended jobs are kept.</span>
+            <a href="#/jobs">All jobs</a> <span class="note">Finished jobs are kept for up to 30 days.</span>
           </p>
         )}
       </>
@@ -40,23 +43,26 @@ export function JobFrame({ jobId, children }: JobFrameProps): JSX.Element {
     <>
       <JobHead job={view.job} />
       <JobTabs jobId={jobId} />
-      {children(view)}
+      {children(view, folded)}
     </>
   );
 }
 
 function JobHead({ job }: { readonly job: JobSummary }): JSX.Element {
+  const elapsed = durationText(elapsedMs(job, Date.now()));
   return (
     <div class="job-head">
       <h1>
         {job.name} <Badge state={job.state} />
       </h1>
       <p class="note">
-        <code>{job.id}</code> · {isOver(job) ? "took" : "for"} {durationText(elapsedMs(job, Date.now()))}
+        <code>{job.id}</code>
+        {job.owner !== undefined && ` · owner ${job.owner}`} ·{" "}
+        {isOver(job) ? `took ${elapsed}` : `submitted ${elapsed} ago`}
         {job.out !== null && (
           <>
             {" "}
-            · to <code>{job.out}</code>
+            · output <code>{job.out}</code>
           </>
         )}
       </p>
@@ -70,7 +76,7 @@ function Controls({ job }: { readonly job: JobSummary }): JSX.Element | null {
   const { data: me } = useData<MeView>("/v1/me");
   if (me === undefined) return null;
   if (!me.mayControl)
-    return <p class="note">Your token is {me.role ?? "unknown"}: you can look, but not change jobs.</p>;
+    return <p class="note">Your token is {me.role ?? "unknown"}, so you cannot change jobs.</p>;
   return <div class="toolbar">{isOver(job) ? <Retry job={job} /> : <Running job={job} />}</div>;
 }
 
@@ -87,7 +93,7 @@ function Retry({ job }: { readonly job: JobSummary }): JSX.Element {
       <ActionButton name="Retry" act={retry} />
       <span class="note">
         {job.keptUntilMs !== undefined &&
-          `Resume continues from the step that failed, until ${new Date(job.keptUntilMs).toLocaleString()}; with changed code: fanfold resume ${job.id} JOB. `}
+          `Resume continues from the step that failed, and is possible until ${new Date(job.keptUntilMs).toLocaleString()}. To resume with changed code, run: fanfold resume ${job.id} JOB. `}
         Retry runs the same code on the same input, as a new job.
       </span>
     </>
@@ -105,7 +111,7 @@ function Running({ job }: { readonly job: JobSummary }): JSX.Element {
       )}
       <ActionButton
         name="Cancel…"
-        confirm="Cancel this job: no output is written"
+        confirm="Cancel this job and discard its output"
         act={ask("cancel")}
         isDisabled={job.commit === "decided"}
       />

@@ -1,41 +1,38 @@
-/** A job's summary: errors first, then the plan, the figures, and what came out. */
-import { type HistoryEvent, inputTotals, jobReasons, replayCommand, stepName } from "@fanfold/history";
+/** A job's summary: errors and warnings first, then its figures, plan, submission and output. */
+import { type HistoryEvent, inputTotals, jobReasons, replayCommand } from "@fanfold/history";
 import type { JobView } from "@fanfold/protocol";
 import type { JobSummary } from "@fanfold/scheduler";
 import type { JSX } from "preact";
-import { useMemo } from "preact/hooks";
-import { foldLoops, StageGraph } from "../charts/stage-graph.js";
-import { bytesText, countText, durationText, memoryText, timeText } from "../figures.js";
+import { bytesText, countText, durationText } from "../figures.js";
 import { useData } from "../live/data.js";
-import { attempts, attemptsChanged, cluster, events, workers } from "../live/news.js";
+import { cluster, events, workers } from "../live/news.js";
 import { type Column, DataTable, figureColumn } from "../parts/data-table.js";
 import { EventTable } from "../parts/event-table.js";
 import { counted, elapsedMs, isOver, taskTotals, userLine } from "../parts/job-figures.js";
 import { JsonTwin } from "../parts/json-twin.js";
-import { Empty, Section } from "../parts/section.js";
-import { stageSkews } from "../parts/stage-skews.js";
+import { Section } from "../parts/section.js";
 import { Tile, Tiles } from "../parts/tile.js";
-import { hrefOf } from "../place.js";
+import { Parameters, Submission } from "./job-details.js";
 import { JobFrame } from "./job-head.js";
-
-type Stage = JobSummary["stages"][number];
+import { Plan } from "./job-plan.js";
 
 export function Job({ jobId }: { readonly jobId: string }): JSX.Element {
   return (
     <JobFrame jobId={jobId}>
-      {(view) => (
+      {(view, folded) => (
         <>
           <Trouble view={view} />
           <Warnings job={view.job} />
-          <Waits job={view.job} />
           <Figures view={view} />
-          <Section title="Plan" note="Click a stage for its durations and skew.">
-            <Plan view={view} />
-            <StageTable job={view.job} />
-          </Section>
+          <Plan job={view.job} folded={folded}>
+            <Waits job={view.job} />
+          </Plan>
           <div class="columns">
-            <Counters job={view.job} />
-            <Specification view={view} />
+            <Submission view={view} />
+            <div class="stack">
+              <Parameters job={view.job} />
+              <Counters job={view.job} />
+            </div>
           </div>
           <Outputs job={view.job} />
           <JsonTwin path={`/v1/jobs/${jobId}`} />
@@ -43,11 +40,6 @@ export function Job({ jobId }: { readonly jobId: string }): JSX.Element {
       )}
     </JobFrame>
   );
-}
-
-function Plan({ view: { job, plan } }: { readonly view: JobView }): JSX.Element {
-  const skews = useMemo(() => stageSkews(attempts), [attemptsChanged.value]);
-  return <StageGraph jobId={job.id} plan={foldLoops(plan, job.stages)} stages={job.stages} skews={skews} />;
 }
 
 function Warnings({ job: { warnings } }: { readonly job: JobSummary }): JSX.Element | null {
@@ -80,7 +72,7 @@ function Waits({ job }: { readonly job: JobSummary }): JSX.Element | null {
   }).filter(({ code }) => code !== "ended");
   if (reasons.length === 0) return null;
   return (
-    <Section title={isOver(job) ? "What slowed it down" : "What it waits for"}>
+    <Section title={isOver(job) ? "Skew and delays" : "Status"}>
       <ul class="reasons">
         {reasons.map(({ code, text }) => (
           <li key={text} class={reasonTones[code] ?? "idle"}>
@@ -108,8 +100,8 @@ const reasonTones: Readonly<Record<string, string>> = {
 const failuresMax = 5;
 /** By the scheduler's judgement of all failures of the task. */
 const adviceTexts: Readonly<Record<string, string | undefined>> = {
-  dataOrCode: "So the cause is in the data or the code, not in a machine.",
-  machine: "So that machine may be the cause.",
+  dataOrCode: "The cause is in the data or the code, not in a machine.",
+  machine: "That machine may be the cause.",
 };
 
 /** What went wrong comes first, with the user's own file and line. */
@@ -127,7 +119,7 @@ function Trouble({ view: { job } }: { readonly view: JobView }): JSX.Element | n
     return (
       <Section
         title="Failed attempts"
-        note={isOver(job) ? undefined : "These tasks are tried again; the job goes on."}
+        note={isOver(job) ? undefined : "These tasks are retried, and the job continues."}
       >
         <EventTable events={failures.slice(-failuresMax)} hasJobs={false} />
       </Section>
@@ -196,74 +188,20 @@ function Figures({ view: { job } }: { readonly view: JobView }): JSX.Element {
       />
       <Tile name="Written" value={bytesText(bytes)} note={`${countText(records)} records`} />
       <Tile
-        name="Time"
+        name="Duration"
         value={durationText(took)}
         note={
           busyMs === 0
             ? ""
-            : `${durationText(busyMs)} in tasks, ${(busyMs / Math.max(1, took)).toFixed(1)} at a time`
+            : `${durationText(busyMs)} in tasks, ${(busyMs / Math.max(1, took)).toFixed(1)} in parallel`
         }
       />
-      {job.stages.map(
-        ({ id, name = "", calls, running, recordsInPerSecond }) =>
-          calls &&
-          calls.called + calls.cached + running > 0 && (
-            <Tile
-              key={id}
-              name={name}
-              value={`${countText(calls.called)} called`}
-              note={`${countText(calls.cached)} cached, ${countText(calls.retried)} retried${running > 0 ? `, ${countText(recordsInPerSecond)}/s` : ""}`}
-            />
-          ),
-      )}
       <Tile
-        name="Attempts failed"
+        name="Failed attempts"
         value={countText(failed)}
         note={`${countText(lost)} lost with a worker${job.skippedRecords > 0 ? `, ${countText(job.skippedRecords)} records skipped` : ""}`}
       />
     </Tiles>
-  );
-}
-
-function StageTable({ job }: { readonly job: JobSummary }): JSX.Element {
-  const columns: readonly Column<Stage>[] = [
-    {
-      name: "Stage",
-      show: (stage) => (
-        <a href={hrefOf(["jobs", job.id, "stages", stage.id])}>{`${stage.id} ${stepName(stage)}`}</a>
-      ),
-      sort: ({ id }) => id,
-    },
-    { name: "Done", show: ({ done, tasks }) => `${countText(done)} / ${countText(tasks)}`, isNumber: true },
-    figureColumn("Running", ({ running }) => running),
-    figureColumn("Failed", ({ failed }) => failed),
-    figureColumn("Lost", ({ lost }) => lost),
-    {
-      name: "Backups won",
-      show: ({ backupsWon, backups }) => `${countText(backupsWon)} / ${countText(backups)}`,
-      isNumber: true,
-    },
-    figureColumn("Records in", ({ recordsIn }) => recordsIn),
-    figureColumn("Bytes in", ({ bytesIn }) => bytesIn, bytesText),
-    figureColumn("Records out", ({ recordsOut }) => recordsOut),
-    figureColumn("Bytes out", ({ bytesOut }) => bytesOut, bytesText),
-    {
-      name: "Took",
-      show: ({ startedMs, finishedMs }) =>
-        startedMs === null
-          ? "–"
-          : durationText((finishedMs ?? job.times.finishedMs ?? Date.now()) - startedMs),
-      isNumber: true,
-    },
-  ];
-  return (
-    <DataTable
-      caption="Stages"
-      columns={columns}
-      rows={job.stages.filter(({ isSkipped }) => isSkipped !== true)}
-      keyOf={({ id }) => id}
-      empty="The input is being listed."
-    />
   );
 }
 
@@ -272,69 +210,12 @@ const counterColumns: readonly Column<[name: string, value: number]>[] = [
   figureColumn("Value", ([, value]) => value),
 ];
 
-function Counters({ job }: { readonly job: JobSummary }): JSX.Element {
+function Counters({ job }: { readonly job: JobSummary }): JSX.Element | null {
   const entries = Object.entries(job.counters);
+  if (entries.length === 0) return null;
   return (
     <Section title="Counters">
-      {entries.length === 0 ? (
-        <Empty>The job has no counters.</Empty>
-      ) : (
-        <DataTable
-          caption="The job's own counters"
-          columns={counterColumns}
-          rows={entries}
-          keyOf={([name]) => name}
-        />
-      )}
-    </Section>
-  );
-}
-
-function Specification({ view }: { readonly view: JobView }): JSX.Element {
-  const { spec, job, splits, partitions } = view;
-  const more = spec.inputsTotal - spec.inputs.length;
-  const { memoryBytes, force, mode } = spec.options;
-  return (
-    <Section title="Submission">
-      <dl class="facts">
-        <dt>Code</dt>
-        <dd>
-          <code title={spec.bundle}>{spec.bundle.slice(0, 16)}…</code>
-        </dd>
-        <dt>Input</dt>
-        <dd>
-          {spec.inputs.slice(0, 5).map((input) => (
-            <code key={input}>{input}</code>
-          ))}
-          {spec.inputs.length > 5 || more > 0
-            ? ` and ${countText(more + Math.max(0, spec.inputs.length - 5))} more`
-            : ""}{" "}
-          <span class="note">{spec.reader}</span>
-        </dd>
-        <dt>Split into</dt>
-        <dd>
-          {splits === null ? "" : `${countText(splits)} splits, `}
-          {partitions === null ? "–" : `${countText(partitions)} partitions`}
-        </dd>
-        <dt>Limits</dt>
-        <dd>
-          {memoryText(memoryBytes)} per attempt, {spec.tries} {spec.tries === 1 ? "try" : "tries"}
-          {force ? ", replaces its output" : mode && `, ${mode}`}
-        </dd>
-        <dt>Submitted</dt>
-        <dd>
-          {timeText(job.times.submittedMs)}
-          {job.owner !== undefined && ` by ${job.owner}`}
-          {job.stoppedBy !== undefined &&
-            `; ${job.state === "cancelled" ? "cancelled" : "paused"} by ${job.stoppedBy}`}
-        </dd>
-        {job.times.finishedMs !== null && (
-          <>
-            <dt>Ended</dt>
-            <dd>{timeText(job.times.finishedMs)}</dd>
-          </>
-        )}
-      </dl>
+      <DataTable caption="Counters" columns={counterColumns} rows={entries} keyOf={([name]) => name} />
     </Section>
   );
 }
@@ -355,7 +236,7 @@ function Outputs({ job }: { readonly job: JobSummary }): JSX.Element {
         rows={job.outputs}
         keyOf={({ name }) => name}
         pageRows={20}
-        empty={noOutputTexts[job.state] ?? "The output appears all at once, when the job has succeeded."}
+        empty={noOutputTexts[job.state] ?? "The output is published when the job succeeds."}
       />
     </Section>
   );

@@ -77,7 +77,7 @@ function LogBody({ jobId, plan }: LogBodyProps): JSX.Element {
       </search>
       {fitting.length === 0 ? (
         <Empty>
-          {all.length === 0 ? "The job's code logged nothing since the cluster started." : "No line matches."}
+          {all.length === 0 ? "The job has logged nothing since the cluster started." : "No line matches."}
         </Empty>
       ) : (
         <ol class="log" aria-label="Log lines, oldest first">

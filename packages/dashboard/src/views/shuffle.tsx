@@ -5,7 +5,11 @@ import { bytesText, percentText } from "../figures.js";
 import { useData } from "../live/data.js";
 import { JsonTwin } from "../parts/json-twin.js";
 import { Empty, Section, Waiting } from "../parts/section.js";
+import { place, replaceQuery } from "../place.js";
 import { JobFrame } from "./job-head.js";
+
+/** With more shuffles, as in a loop, one is chosen from a list. */
+const listedMax = 3;
 
 export function Shuffle({ jobId }: { readonly jobId: string }): JSX.Element {
   const path = `/v1/jobs/${jobId}/shuffle`;
@@ -37,9 +41,26 @@ function Matrices({
   const { data, error } = useData<{ shuffles: readonly ShuffleMatrixView[] }>(path, version);
   if (data === undefined) return <Waiting error={error} />;
   if (data.shuffles.length === 0) return <Empty>No map output yet, or the job has no shuffle.</Empty>;
+  const chosen = data.shuffles.find(({ stage }) => String(stage) === place.value.query.get("stage"));
+  const shown = data.shuffles.length <= listedMax ? data.shuffles : [chosen ?? data.shuffles[0]!];
   return (
     <>
-      {data.shuffles.map((matrix) => (
+      {data.shuffles.length > listedMax && (
+        <div class="toolbar">
+          <select
+            aria-label="Stage"
+            value={shown[0]?.stage}
+            onChange={(event) => replaceQuery({ stage: event.currentTarget.value })}
+          >
+            {data.shuffles.map(({ stage, bytes }) => (
+              <option key={stage} value={stage}>
+                {`${stage}: ${stepName(stages[stage] ?? { kind: "" })} (${bytesText(bytes.flat().reduce((a, b) => a + b, 0))})`}
+              </option>
+            ))}
+          </select>
+        </div>
+      )}
+      {shown.map((matrix) => (
         <Matrix key={matrix.stage} matrix={matrix} from={stages[matrix.stage]} />
       ))}
     </>

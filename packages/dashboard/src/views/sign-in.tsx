@@ -38,10 +38,11 @@ export function SignIn(): JSX.Element {
           </p>
         )}
         <p class="note">
-          Of a cluster started by <code>fanfold cluster up</code>, it is in{" "}
-          <code>~/.local/state/fanfold/cluster/token</code>; of a coordinator started by itself, in{" "}
-          <code>~/.config/fanfold/token</code> or where its <code>--token-file</code> is. The page keeps it
-          for this tab only.
+          After <code>fanfold cluster up</code>, the token is in{" "}
+          <code>~/.local/state/fanfold/cluster/token</code>. After <code>fanfold login</code>, create one with{" "}
+          <code>fanfold token create --role client</code>. Otherwise it is in the coordinator's{" "}
+          <code>--token-file</code>, by default <code>~/.config/fanfold/token</code>. The page stores it for
+          this tab only.
         </p>
       </form>
     </main>

@@ -31,14 +31,14 @@ export function StageWorkers({ stage }: { readonly stage: number }): JSX.Element
   return (
     <Section
       title="By worker"
-      note="Times and sizes are those of successful attempts. Others were stopped, lost or not needed."
+      note="Times and sizes are those of successful attempts. Other attempts were stopped, lost or not needed."
     >
       <DataTable
-        caption="What each worker did of the stage"
+        caption="Attempts by worker"
         columns={columns}
         rows={rows}
         keyOf={({ workerId }) => workerId}
-        empty="No attempt is known."
+        empty="No attempts are recorded."
       />
     </Section>
   );

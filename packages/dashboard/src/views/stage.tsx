@@ -45,8 +45,8 @@ function StageBody({ view, id }: { readonly view: JobView; readonly id: number }
         <p class={`verdict ${verdictTones[data.verdict.kind] ?? "idle"}`}>{data.verdict.text}</p>
         {data.missing > 0 && (
           <p class="note">
-            {countText(data.missing)} finished tasks are missing from these figures: this coordinator no
-            longer remembers them.
+            {countText(data.missing)} finished tasks are missing from these figures: they are no longer in the
+            history.
           </p>
         )}
         <p class="states">
@@ -70,7 +70,7 @@ function StageBody({ view, id }: { readonly view: JobView; readonly id: number }
         />
       </Section>
       <StageWorkers stage={id} />
-      <Section title="Totals" note="Of successful attempts.">
+      <Section title="Totals" note="Summed over successful attempts.">
         <dl class="facts">
           {otherMetrics(summary.metrics).map(([name, value]) => (
             <Metric key={name} name={name} value={value} />
@@ -121,7 +121,7 @@ function slowColumns(
       isNumber: true,
     },
     { name: "Worker", show: ({ workerId }) => workerId, sort: ({ workerId }) => workerId },
-    figureColumn("Took", ({ durationMs }) => durationMs, durationText),
+    figureColumn("Duration", ({ durationMs }) => durationMs, durationText),
     {
       name: "× median time",
       show: ({ durationMs }) => times(durationMs, durationsMs.quantiles.p50),

@@ -1,7 +1,7 @@
 /** The task stream of a job, and its attempts as a table. */
-import { type NamedStage, stepName, taskName } from "@fanfold/history";
+import { type NamedStage, taskName } from "@fanfold/history";
 import type { JobView } from "@fanfold/protocol";
-import { useSignal } from "@preact/signals";
+import { type Signal, useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { TaskStream } from "../charts/task-stream.js";
 import { bytesText, countText, durationText } from "../figures.js";
@@ -10,50 +10,76 @@ import { Badge } from "../parts/badge.js";
 import { type Column, DataTable, figureColumn } from "../parts/data-table.js";
 import { isOver } from "../parts/job-figures.js";
 import { JsonTwin } from "../parts/json-twin.js";
+import type { FoldedPlan, Step } from "../parts/plan-steps.js";
 import { Empty, Section } from "../parts/section.js";
+import { Swatch } from "../parts/swatch.js";
 import { hrefOf } from "../place.js";
 import { JobFrame } from "./job-head.js";
 
-const legend = [
-  ["map", "map"],
-  ["reduce", "reduce"],
-  ["sample", "sample"],
+const stateLegend = [
   ["running", "running"],
   ["bad", "failed"],
-  ["warn", "lost, or could not fetch"],
-  ["spare", "stopped, or not needed"],
+  ["warn", "lost or fetch failed"],
+  ["spare", "stopped or not needed"],
 ] as const;
 
 /** Rows of the table; a hundred thousand of them would help nobody. */
 const tableRowsMax = 2_000;
 
 export function Stream({ jobId }: { readonly jobId: string }): JSX.Element {
-  return <JobFrame jobId={jobId}>{(view) => <StreamBody view={view} />}</JobFrame>;
+  return <JobFrame jobId={jobId}>{(view, folded) => <StreamBody view={view} folded={folded} />}</JobFrame>;
 }
 
-function StreamBody({ view }: { readonly view: JobView }): JSX.Element {
+function Legend(props: {
+  readonly steps: readonly Step[];
+  readonly highlighted: Signal<number | undefined>;
+}): JSX.Element {
+  const { steps, highlighted } = props;
+  return (
+    <div class="stream-legend">
+      <span class="legend-line steps">
+        {steps.map((step) => (
+          <button
+            key={step.id}
+            type="button"
+            aria-pressed={highlighted.value === step.id}
+            onClick={() => {
+              highlighted.value = highlighted.value === step.id ? undefined : step.id;
+            }}
+          >
+            <Swatch step={step} />
+            {step.fullName}
+          </button>
+        ))}
+      </span>
+      <span class="legend-line">
+        {stateLegend.map(([tone, name]) => (
+          <span key={tone}>
+            <i class={`swatch tone-${tone}`} aria-hidden="true" />
+            {name}
+          </span>
+        ))}
+      </span>
+    </div>
+  );
+}
+
+function StreamBody({ view, folded }: { readonly view: JobView; readonly folded: FoldedPlan }): JSX.Element {
   const { job, plan } = view;
   const picked = useSignal<number | undefined>(undefined);
-  const kindOf = (stage: number): string => plan[stage]?.kind ?? "map";
-  const tones = legend.filter(([tone]) => tone !== "sample" || plan.some(({ kind }) => kind === tone));
+  const highlighted = useSignal<number | undefined>(undefined);
   const has = attemptsChanged.value >= 0 && attempts.length > 0;
   return (
     <>
       <Section
         title="Task stream"
-        note={
-          <span class="legend-line">
-            {tones.map(([tone, name]) => (
-              <span key={tone}>
-                <i style={{ background: `var(--tone-${tone})` }} aria-hidden="true" /> {name}
-              </span>
-            ))}
-          </span>
-        }
+        note="Each bar is an attempt of a task. Click a bar for details, or a step to highlight it."
       >
+        <Legend steps={folded.steps} highlighted={highlighted} />
         {has ? (
           <TaskStream
-            kindOf={kindOf}
+            folded={folded}
+            highlighted={highlighted.value}
             isRunning={!isOver(job)}
             endMs={job.times.finishedMs ?? undefined}
             onPick={(row) => {
@@ -64,12 +90,14 @@ function StreamBody({ view }: { readonly view: JobView }): JSX.Element {
           <Empty>No task has started yet.</Empty>
         )}
         {attempts.unrecorded > 0 && (
-          <p class="note">{countText(attempts.unrecorded)} more attempts are no longer remembered.</p>
+          <p class="note">
+            {countText(attempts.unrecorded)} more attempts are not shown, because the history is full.
+          </p>
         )}
         <Picked row={picked.value} jobId={job.id} plan={plan} />
       </Section>
       <Section title="Attempts" note="Slowest first.">
-        <AttemptTable plan={plan} />
+        <AttemptTable folded={folded} />
       </Section>
       <JsonTwin path={`/v1/jobs/${job.id}/attempts?since=0&limit=200`} />
     </>
@@ -91,10 +119,16 @@ function Picked({
   const logs = hrefOf(["jobs", jobId, "logs"], { task: name });
   return (
     <p class="picked" role="status">
-      <Badge state={attempts.stateOf(row)} /> {name} attempt {attempt[row]} on {attempts.workerOf(row)} took{" "}
+      <Badge state={attempts.stateOf(row)} /> {name} attempt {attempt[row]} on {attempts.workerOf(row)},{" "}
       {durationText(durationOf(row))}: {countText(recordsIn[row] ?? 0)} records,{" "}
       {bytesText(bytesIn[row] ?? 0)} in, {bytesText(bytesOut[row] ?? 0)} out,{" "}
-      {bytesText(spilledBytes[row] ?? 0)} spilled. <a href={logs}>Its log</a>
+      {bytesText(spilledBytes[row] ?? 0)} spilled. <a href={logs}>Logs</a>
+      {attempts.stateOf(row) === "running" && (
+        <>
+          {" · "}
+          <a href={hrefOf(["jobs", jobId, "profile"], { task: name })}>Profile</a>
+        </>
+      )}
     </p>
   );
 }
@@ -123,16 +157,30 @@ const columns: readonly Column<number>[] = [
     sort: (row) => attempts.stateOf(row),
   },
   { name: "Worker", show: (row) => attempts.workerOf(row), sort: (row) => attempts.workerOf(row) },
-  figureColumn("Took", durationOf, durationText),
+  figureColumn("Duration", durationOf, durationText),
   storedColumn("Records in", "recordsIn"),
   storedColumn("Bytes in", "bytesIn", bytesText),
   storedColumn("Spilled", "spilledBytes", bytesText),
 ];
 
-function AttemptTable({ plan }: { readonly plan: readonly NamedStage[] }): JSX.Element {
-  const names = plan.map(stepName);
+function AttemptTable({ folded: { stepOf, roundOf } }: { readonly folded: FoldedPlan }): JSX.Element {
   const stageOf = (row: number): number => attempts.columns.stage[row] ?? 0;
-  const stage: Column<number> = { name: "Stage", show: (row) => names[stageOf(row)], sort: stageOf };
+  const stage: Column<number> = {
+    name: "Step",
+    show: (row) => {
+      const [step, round] = [stepOf[stageOf(row)], roundOf[stageOf(row)]];
+      return (
+        step && (
+          <span class="step-name">
+            <Swatch step={step} />
+            {step.fullName}
+            {round !== 0 && <span class="note">, round {round}</span>}
+          </span>
+        )
+      );
+    },
+    sort: stageOf,
+  };
   const rows = Array.from({ length: attemptsChanged.value < 0 ? 0 : attempts.length }, (_, row) => row);
   // By how long each took as of now, looked up once.
   const tookMs = Float64Array.from(rows, durationOf);

@@ -21,10 +21,13 @@ const phiSuspect = 8;
 const columns: readonly Column<WorkerView>[] = [
   {
     name: "Worker",
-    show: ({ workerId }) => (
-      <a class="nowrap" href={hrefOf(["workers", workerId])} title="Its log">
-        {workerId}
-      </a>
+    show: ({ workerId, url }) => (
+      <>
+        <a class="nowrap" href={hrefOf(["workers", workerId])} title="Show its log">
+          {workerId}
+        </a>
+        <code class="task-count">{url.replace(/^wss?:\/\//, "")}</code>
+      </>
     ),
     sort: ({ workerId }) => workerId,
   },
@@ -47,37 +50,63 @@ const columns: readonly Column<WorkerView>[] = [
     name: "Slots busy",
     show: ({ running, slots, name }) => (
       <>
-        <Progress done={Math.min(running, slots)} running={0} total={slots} label={`Busy slots of ${name}`} />
+        <Progress done={0} running={Math.min(running, slots)} total={slots} label={`Busy slots of ${name}`} />
         <span class="task-count">{`${running} / ${slots}`}</span>
       </>
     ),
     sort: ({ running }) => running,
   },
   {
-    ...figureColumn("Memory", ({ load }) => load?.rssBytes ?? 0),
-    show: ({ load }) => (load === null ? "–" : bytesText(load.rssBytes)),
+    name: "Version",
+    show: ({ load }) =>
+      load?.versions && <TwoLines first={load.versions.fanfold} second={`Node ${load.versions.node}`} />,
+    sort: ({ load }) => load?.versions?.fanfold ?? "",
+    isNumber: true,
   },
   {
-    ...figureColumn("Free on host", ({ load }) => load?.hostAvailableBytes ?? 0),
-    show: ({ load }) => (load === null ? "–" : bytesText(load.hostAvailableBytes)),
+    ...figureColumn("Memory", ({ load }) => load?.rssBytes ?? 0),
+    show: ({ load }) =>
+      load && (
+        <TwoLines first={bytesText(load.rssBytes)} second={`${bytesText(load.hostAvailableBytes)} free`} />
+      ),
+  },
+  {
+    ...figureColumn("Disk free", ({ load }) => load?.disk?.freeBytes ?? 0),
+    show: ({ load }) => load?.disk && <Disk {...load.disk} />,
   },
   {
     ...figureColumn("Load / cores", ({ load }) => load?.load1 ?? 0),
     show: ({ load }) => (load === null ? "–" : `${load.load1.toFixed(1)} / ${load.cores}`),
   },
   {
-    name: "Phi",
-    show: ({ phi }) => <span class={phi >= phiSuspect ? "bad" : undefined}>{phi.toFixed(1)}</span>,
-    sort: ({ phi }) => phi,
-    isNumber: true,
+    ...figureColumn("Heartbeat", ({ silenceMs }) => silenceMs),
+    show: ({ silenceMs, phi }) => (
+      <span class={phi >= phiSuspect ? "bad" : undefined}>
+        <TwoLines first={`${durationText(silenceMs)} ago`} second={`phi ${phi.toFixed(1)}`} />
+      </span>
+    ),
   },
-  figureColumn(
-    "Last heard",
-    ({ silenceMs }) => silenceMs,
-    (ms) => `${durationText(ms)} ago`,
-  ),
-  figureColumn("Since", ({ joinedMs }) => joinedMs, timeText),
+  figureColumn("Joined", ({ joinedMs }) => joinedMs, timeText),
 ];
+
+function TwoLines({ first, second }: { readonly first: string; readonly second: string }): JSX.Element {
+  return (
+    <>
+      {first} <span class="task-count">{second}</span>
+    </>
+  );
+}
+
+/** With a smaller share free, the disk is shown as nearly full. */
+const freeShareLow = 0.05;
+
+function Disk({ bytes, freeBytes }: { readonly bytes: number; readonly freeBytes: number }): JSX.Element {
+  return (
+    <span class={freeBytes < freeShareLow * bytes ? "bad" : undefined}>
+      <TwoLines first={bytesText(freeBytes)} second={`of ${bytesText(bytes)}`} />
+    </span>
+  );
+}
 
 /** For those who may. */
 const drainColumn: Column<WorkerView> = {
@@ -120,7 +149,8 @@ export function Workers(): JSX.Element {
       <p class="note">
         A draining worker finishes its tasks, takes no new ones, and then leaves. A quarantined worker gets no
         tasks for a while, because tasks that failed on it succeeded elsewhere, or because other workers
-        cannot reach it. Phi says how likely a silent worker is to be dead: it is given up at {phiSuspect}.
+        cannot reach it. Phi rises while heartbeats are missing; at {phiSuspect}, the worker counts as lost.
+        The disk is that of its data folder.
       </p>
       <GoneTable />
       <JsonTwin path="/v1/workers" />

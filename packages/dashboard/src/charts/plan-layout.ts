@@ -1,0 +1,95 @@
+/** Places the steps of a plan. A loop is laid out by itself, and is then one node among the steps outside it. Pure. */
+import type { FoldedPlan, Loop, Step } from "../parts/plan-steps.js";
+import { type GraphLayout, layOutGraph, type Point, type Size } from "./graph-layout.js";
+
+export const stepBox: Size = { width: 148, height: 88 };
+/** The room between a loop's frame and its steps: for the title above, and for the arrow to the next round around and below. */
+export const framePadding = { top: 36, side: 26, bottom: 36 } as const;
+
+export interface Arrow {
+  readonly points: readonly Point[];
+  /** It carries only a side value or a broadcast table. */
+  readonly isSide: boolean;
+}
+
+export interface PlanLayout extends Size {
+  readonly boxes: ReadonlyMap<Step, Point>;
+  readonly frames: ReadonlyMap<Loop, Point & Size>;
+  readonly arrows: readonly Arrow[];
+}
+
+interface PlanEdge {
+  readonly from: number;
+  readonly to: number;
+  readonly isSide: boolean;
+}
+
+export function layOutPlan({ steps, loops }: FoldedPlan): PlanLayout {
+  const inners = new Map(
+    loops.map((loop) => {
+      const nodeOf = (step: Step): number => loop.steps.indexOf(step);
+      return [
+        loop,
+        layOutGraph(
+          loop.steps.map(() => stepBox),
+          edgesOf(loop.steps, nodeOf),
+        ),
+      ];
+    }),
+  );
+  const nodes = [...new Set(steps.map((step) => step.loop ?? step))];
+  const sizes = nodes.map((node) => ("rounds" in node ? framed(inners.get(node)!) : stepBox));
+  const outer = layOutGraph(
+    sizes,
+    edgesOf(steps, (step) => nodes.indexOf(step.loop ?? step)),
+  );
+  const boxes = new Map<Step, Point>();
+  const frames = new Map<Loop, Point & Size>();
+  const arrows = arrowsOf(outer, { x: 0, y: 0 });
+  for (const [i, node] of nodes.entries()) {
+    const corner = outer.corners[i]!;
+    if (!("rounds" in node)) {
+      boxes.set(node, corner);
+      continue;
+    }
+    const [inner, size] = [inners.get(node)!, sizes[i]!];
+    const origin = { x: corner.x + (size.width - inner.width) / 2, y: corner.y + framePadding.top };
+    frames.set(node, { ...corner, ...size });
+    for (const [at, step] of node.steps.entries()) boxes.set(step, shifted(inner.corners[at]!, origin));
+    arrows.push(...arrowsOf(inner, origin));
+  }
+  return { width: outer.width, height: outer.height, boxes, frames, arrows };
+}
+
+/** The title of a loop with one step is wider than the step. */
+const frameWidthMin = 280;
+
+function framed({ width, height }: Size): Size {
+  const { top, side, bottom } = framePadding;
+  return { width: Math.max(frameWidthMin, width + 2 * side), height: height + top + bottom };
+}
+
+/** Returns one edge for each pair of nodes. `nodeOf` gives -1 for a step outside the graph. */
+function edgesOf(steps: readonly Step[], nodeOf: (step: Step) => number): PlanEdge[] {
+  const edges = new Map<string, PlanEdge>();
+  for (const step of steps) {
+    for (const [source, isSide] of step.sources) {
+      const [from, to] = [nodeOf(source), nodeOf(step)];
+      const key = `${from} ${to}`;
+      if (from >= 0 && from !== to)
+        edges.set(key, { from, to, isSide: isSide && (edges.get(key)?.isSide ?? true) });
+    }
+  }
+  return [...edges.values()];
+}
+
+function arrowsOf({ routes }: GraphLayout<PlanEdge>, origin: Point): Arrow[] {
+  return routes.map(({ edge, points }) => ({
+    isSide: edge.isSide,
+    points: points.map((point) => shifted(point, origin)),
+  }));
+}
+
+function shifted(point: Point, by: Point): Point {
+  return { x: point.x + by.x, y: point.y + by.y };
+}
