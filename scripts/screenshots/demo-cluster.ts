@@ -1,11 +1,14 @@
-/** Three coordinators and three workers on this machine, with jobs to look at: one done, one failed, one running. */
-import { type ChildProcess, spawn } from "node:child_process";
-import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
+/** Runs three coordinators and three workers on this machine, for screenshots. */
+import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { once } from "node:events";
 import { createServer } from "node:net";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import type { JobSummary } from "fanfold";
 
-const root: string = fileURLToPath(new URL("../../../", import.meta.url));
+export const root: string = fileURLToPath(new URL("../../../", import.meta.url));
 const command: string = join(root, "packages/cli/bin/fanfold.js");
 export const token = "only-for-screenshots-0000";
 const slots = 3;
@@ -19,9 +22,9 @@ export class DemoCluster {
     this.#dir = dir;
   }
 
-  /** Of each coordinator, as a browser opens it. */
-  get pages(): readonly string[] {
-    return this.#urls.map((url) => url.replace("ws", "http"));
+  /** The address of the first coordinator's page. */
+  get origin(): string {
+    return (this.#urls[0] ?? "").replace("ws", "http");
   }
 
   async start(): Promise<void> {
@@ -65,53 +68,36 @@ export class DemoCluster {
     }
   }
 
-  /** Resolves when the job has ended, well or not. */
-  submit(job: string, input: string, out: string, more: readonly string[] = []): Promise<number | null> {
-    // A user's job lies where the user wants it.
-    const file = join(this.#dir, job);
-    copyFileSync(join(root, "scripts/screenshots/jobs", job), file);
-    const args = [
-      "submit",
-      file,
-      input,
-      "--out",
-      join(this.#dir, out),
-      "--coordinators",
-      this.#urls.join(),
-      ...more,
-    ];
-    const child = spawn(process.execPath, [command, ...args], { env: environment, stdio: "ignore" });
-    this.#children.push(child);
-    return new Promise((resolve) => child.once("exit", resolve));
+  /** Resolves with the job's id as soon as it is accepted. */
+  async submit(args: readonly string[]): Promise<string> {
+    return (JSON.parse(await this.#run(["submit", ...args, "--detach", "--json"])) as { id: string }).id;
   }
 
-  /** Made-up visits, most of them of one page. */
-  writeVisits(name: string, count: number): string {
-    const lines = Array.from({ length: count }, (_, i) => {
-      const page = i % 3 === 0 ? "/" : `/articles/${(i * 7_919) % 40}`;
-      return `${page} ${20 + ((i * 31) % 400)} ${i % 97 === 0 ? 500 : 200}`;
-    });
-    return this.#write(name, lines);
+  async cancel(jobId: string): Promise<void> {
+    await this.#run(["cancel", jobId]);
   }
 
-  /** Made-up orders; one line is cut. */
-  writeOrders(name: string, count: number): string {
-    const lines = Array.from({ length: count }, (_, i) =>
-      JSON.stringify({ customer: `c${i % 90}`, total: (i * 37) % 1_000 }),
-    );
-    lines[Math.floor(count / 2)] = '{"customer": "c17", "tot';
-    return this.#write(name, lines);
+  /** Resolves with the id when the job meets the condition. @throws if it ends without doing so */
+  async until(jobId: string, holds: (job: JobSummary) => boolean): Promise<string> {
+    for (; ; await sleep(200)) {
+      const response = await fetch(`${this.origin}/v1/jobs/${jobId}`, {
+        headers: { authorization: `Bearer ${token}` },
+      });
+      const { job } = (await response.json()) as { job: JobSummary };
+      if (holds(job)) return jobId;
+      if (job.times.finishedMs !== null)
+        throw new Error(`${job.name} has ${job.state}: ${job.error?.message}`);
+    }
   }
 
-  close(): void {
-    for (const child of this.#children) child.kill("SIGKILL");
+  async close(): Promise<void> {
+    const running = this.#children.filter((child) => child.kill("SIGKILL"));
+    await Promise.all(running.map((child) => once(child, "exit")));
   }
 
-  #write(name: string, lines: readonly string[]): string {
-    mkdirSync(this.#dir, { recursive: true });
-    const path = join(this.#dir, name);
-    writeFileSync(path, `${lines.join("\n")}\n`);
-    return path;
+  async #run(args: readonly string[]): Promise<string> {
+    const all = [command, ...args, "--coordinators", this.#urls.join()];
+    return (await promisify(execFile)(process.execPath, all, { env: environment })).stdout;
   }
 
   /** Resolves when the process has said that it is ready. */

@@ -1,153 +1,138 @@
 /**
- * `pnpm screenshots [DIR]`: starts a cluster with jobs on it and takes a picture of every view, light and dark, wide and
- * as narrow as a telephone, and of those that are there before any job; with the Chromium of this machine (`CHROMIUM`, else `chromium` on the path). Into `.fanfold/screenshots` unless told
- * otherwise; `--docs` also renews the few small ones of the README.
+ * `pnpm screenshots [DIR] [--tpch DATA] [--only SCENES] [--docs]` starts a cluster, runs jobs on it, and saves every view
+ * at 1440 and 390 pixels, light and dark, in `DIR` (default `.fanfold/screenshots`). It uses `CHROMIUM`, or `chromium`
+ * on the path. `--tpch` names TPC-H tables as Parquet files, `--only` takes names of scenes separated by commas, and
+ * `--docs` also replaces the images in `docs/images`.
  */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { parseArgs } from "node:util";
+import type { JobSummary } from "fanfold";
 import { type Browser, chromium, type Page } from "playwright-core";
-import { DemoCluster, token } from "./demo-cluster.js";
+import { DemoCluster, root, token } from "./demo-cluster.js";
+import { DemoJobs } from "./demo-jobs.js";
 
-const root: string = fileURLToPath(new URL("../../../", import.meta.url));
-const args = process.argv.slice(2);
-const forDocs = args.includes("--docs");
-const outDir: string = args.find((arg) => !arg.startsWith("-")) ?? join(root, ".fanfold/screenshots");
-/** Views that the documentation shows, and under which names. */
-const docsViews: ReadonlySet<string> = new Set(["job-stream", "failed"]);
+const { values: options, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { docs: { type: "boolean" }, tpch: { type: "string" }, only: { type: "string" } },
+});
+const outDir: string = positionals[0] ?? join(root, ".fanfold/screenshots");
+/** The views that the documentation shows, and the height at which each is cut. */
+const docsHeights: Readonly<Record<string, number>> = {
+  q9: 860,
+  "q9-stream": 620,
+  "loop-running": 640,
+  profile: 720,
+  failed: 640,
+};
+const widths = [1440, 390] as const;
+const height = 860;
 
-interface JobEntry {
-  readonly id: string;
-  readonly name: string;
-  readonly state: string;
-  readonly stages: readonly { readonly done: number }[];
-}
-
-function chromiumPath(): string {
-  const given = process.env["CHROMIUM"];
-  return given ?? execFileSync("which", ["chromium"], { encoding: "utf8" }).trim();
-}
-
-async function jobsOf(page: string): Promise<readonly JobEntry[]> {
-  const response = await fetch(`${page}/v1/jobs`, { headers: { authorization: `Bearer ${token}` } });
-  return ((await response.json()) as { jobs: readonly JobEntry[] }).jobs;
-}
-
-async function until(
-  page: string,
-  holds: (jobs: readonly JobEntry[]) => boolean,
-): Promise<readonly JobEntry[]> {
-  for (;;) {
-    const jobs = await jobsOf(page);
-    if (holds(jobs)) return jobs;
-    await new Promise((resolve) => setTimeout(resolve, 200));
-  }
-}
-
-function viewsOf(jobs: readonly JobEntry[]): [string, string][] {
-  const idOf = (state: string): string =>
-    jobs.find((job) => job.state === state && job.name !== "page-shares")?.id ?? "";
-  const [done, failed, running] = [idOf("succeeded"), idOf("failed"), idOf("running")];
-  return [
-    ["overview", "#/"],
-    ["jobs", "#/jobs"],
-    ["job", `#/jobs/${done}`],
-    ["job-stream", `#/jobs/${done}/stream`],
-    ["job-shuffle", `#/jobs/${done}/shuffle`],
-    ["job-logs", `#/jobs/${done}/logs`],
-    ["job-events", `#/jobs/${done}/events`],
-    ["stage-map", `#/jobs/${done}/stages/0`],
-    ["stage-reduce", `#/jobs/${done}/stages/1`],
-    ["failed", `#/jobs/${failed}`],
-    ["pipeline", `#/jobs/${jobs.find(({ name }) => name === "page-shares")?.id ?? ""}`],
-    ["running", `#/jobs/${running}`],
-    ["running-stream", `#/jobs/${running}/stream`],
-    ["workers", "#/workers"],
-    ["consensus", "#/consensus"],
-    ["coordinator-log", "#/consensus/a"],
-    ["events", "#/events"],
-  ];
-}
-
-/** What there is to see of a cluster that has had no job. */
-const emptyViews = [
-  ["overview", "#/"],
-  ["jobs", "#/jobs"],
-  ["workers", "#/workers"],
-  ["events", "#/events"],
-  ["unknown-job", "#/jobs/j404"],
-] as const;
-const wide = { width: 1440, height: 860 };
-const narrow = { width: 390, height: 860 };
-
-async function openPage(browser: Browser, origin: string, colorScheme: "light" | "dark"): Promise<Page> {
-  const page = await browser.newPage({ viewport: wide, colorScheme });
+async function openPage(browser: Browser, origin: string): Promise<Page> {
+  const page = await browser.newPage({ viewport: { width: widths[0], height }, colorScheme: "light" });
+  page.on("pageerror", (error) => console.error(`error in the page: ${error.stack}`));
   page.on("console", (message) => {
-    if (message.type() === "error") console.error(`the page says: ${message.text()}`);
+    if (message.type() === "error") console.error(`error in the page: ${message.text()}`);
   });
   await page.goto(origin);
-  await page.screenshot({ path: join(outDir, `sign-in-${colorScheme}.png`) });
+  await page.screenshot({ path: join(outDir, "sign-in.png") });
   await page.getByLabel("The cluster's token").fill(token);
   await page.getByRole("button", { name: "Open" }).click();
   await page.getByRole("heading", { name: "Overview" }).waitFor();
   return page;
 }
 
-async function shoot(page: Page, name: string, hash: string, scheme: string): Promise<void> {
+/** Saves a view in both widths and themes. */
+async function shoot(page: Page, name: string, hash: string): Promise<void> {
   await page.goto(new URL(hash, page.url()).href);
   await page.locator("h1").first().waitFor();
-  await page.locator('[aria-busy="true"]').waitFor({ state: "detached" });
-  // Charts are drawn in the frames after their data is there.
-  await page.evaluate(() => new Promise((resolve) => setTimeout(resolve, 700)));
-  await page.screenshot({ path: join(outDir, `${name}-${scheme}.png`), fullPage: true });
-  if (forDocs && scheme === "light" && docsViews.has(name)) {
-    mkdirSync(join(root, "docs/images"), { recursive: true });
-    await page.screenshot({ path: join(root, "docs/images", `page-${name}.png`) });
+  await page.locator("[aria-busy=true]").first().waitFor({ state: "detached" });
+  for (const theme of ["light", "dark"]) {
+    for (const width of widths) {
+      await page.setViewportSize({ width, height });
+      // Charts are drawn in the frames after their data or size has changed.
+      await page.waitForTimeout(400);
+      if (await page.evaluate("document.documentElement.scrollWidth > innerWidth"))
+        console.error(`${name} is wider than ${width} pixels`);
+      await page.screenshot({ path: join(outDir, `${name}-${width}-${theme}.png`), fullPage: true });
+      const docsHeight =
+        options.docs && theme === "light" && width === widths[0] ? docsHeights[name] : undefined;
+      if (docsHeight === undefined) continue;
+      await page.setViewportSize({ width, height: docsHeight });
+      await page.screenshot({ path: join(root, "docs/images", `page-${name}.png`) });
+    }
+    await page.getByRole("button", { name: / theme$/ }).click();
   }
+  await page.setViewportSize({ width: widths[0], height });
+}
+
+const hasEnded = ({ times }: JobSummary): boolean => times.finishedMs !== null;
+
+function scenesOf(page: Page, cluster: DemoCluster, dir: string): Record<string, () => Promise<void>> {
+  const jobs = new DemoJobs(cluster, dir);
+  const shootJob = async (name: string, id: string, parts: readonly string[]): Promise<void> => {
+    await shoot(page, name, `#/jobs/${id}`);
+    for (const part of parts) await shoot(page, `${name}-${part.replace("/", "-")}`, `#/jobs/${id}/${part}`);
+  };
+  return {
+    empty: () => shoot(page, "empty", "#/"),
+    q9: async () => shootJob("q9", await cluster.until(await jobs.tpch(options.tpch), hasEnded), ["stream"]),
+    loop: async () => {
+      const hold = join(dir, "hold");
+      writeFileSync(hold, "");
+      const id = await cluster.until(await jobs.loop(hold), ({ stages }) =>
+        stages.some(({ name, done }) => name?.endsWith("#4") && done > 2),
+      );
+      await shootJob("loop-running", id, ["stream"]);
+      rmSync(hold);
+      await shootJob("loop", await cluster.until(id, hasEnded), ["stream", "shuffle"]);
+    },
+    profile: async () => {
+      const id = await jobs.busy();
+      await page.goto(new URL(`#/jobs/${id}/profile`, page.url()).href);
+      await cluster.until(id, ({ stages }) => (stages[0]?.running ?? 0) > 0);
+      await page.getByRole("button", { name: "Take profile" }).click();
+      await page.getByRole("heading", { name: "Flame graph" }).waitFor();
+      await shoot(page, "profile", `#/jobs/${id}/profile`);
+      await cluster.cancel(id);
+    },
+    failed: async () => shootJob("failed", await cluster.until(await jobs.failing(), hasEnded), []),
+    job: async () =>
+      shootJob("job", await cluster.until(await jobs.skewed(), hasEnded), [
+        "stream",
+        "stages/1",
+        "shuffle",
+        "logs",
+      ]),
+    async: async () => {
+      const id = await cluster.until(await jobs.asyncStep(), ({ stages }) =>
+        stages.some(({ calls }) => (calls?.called ?? 0) > 150),
+      );
+      await shootJob("async", id, ["stream"]);
+    },
+    cluster: async () => {
+      await shoot(page, "overview", "#/");
+      for (const view of ["jobs", "workers", "consensus", "events"]) await shoot(page, view, `#/${view}`);
+    },
+  };
 }
 
 const dir = mkdtempSync(join(tmpdir(), "fanfold-demo-"));
 const cluster = new DemoCluster(dir);
 mkdirSync(outDir, { recursive: true });
+const executablePath =
+  process.env["CHROMIUM"] ?? execFileSync("which", ["chromium"], { encoding: "utf8" }).trim();
+const browser = await chromium.launch({ executablePath, args: ["--no-sandbox", "--disable-gpu"] });
 try {
   await cluster.start();
-  const [origin = ""] = cluster.pages;
-  const browser = await chromium.launch({ executablePath: chromiumPath(), args: ["--no-sandbox"] });
-  const early = await openPage(browser, origin, "light");
-  for (const [name, hash] of emptyViews) await shoot(early, `empty-${name}`, hash, "light");
-  await early.close();
-  await cluster.submit("visits.ts", cluster.writeVisits("visits.txt", 60_000), "visits", [
-    "--split-size",
-    "24K",
-    "--reducers",
-    "12",
-  ]);
-  await cluster.submit("parse-orders.ts", cluster.writeOrders("orders.txt", 20_000), "orders");
-  await cluster.submit("page-shares.ts", cluster.writeVisits("few.txt", 5_000), "shares", [
-    "--reducers",
-    "3",
-  ]);
-  void cluster.submit("visits.ts", cluster.writeVisits("more.txt", 900_000), "more", [
-    "--split-size",
-    "64K",
-    "--reducers",
-    "12",
-  ]);
-  const jobs = await until(origin, (all) =>
-    all.some(({ state, stages }) => state === "running" && (stages[0]?.done ?? 0) > 30),
-  );
-  for (const scheme of ["light", "dark"] as const) {
-    const page = await openPage(browser, origin, scheme);
-    for (const [name, hash] of viewsOf(jobs)) await shoot(page, name, hash, scheme);
-    await page.setViewportSize(narrow);
-    for (const [name, hash] of viewsOf(jobs)) await shoot(page, `narrow-${name}`, hash, scheme);
-    await page.close();
-  }
-  await browser.close();
-  console.log(`pictures are in ${outDir}`);
+  const page = await openPage(browser, cluster.origin);
+  for (const [name, scene] of Object.entries(scenesOf(page, cluster, dir)))
+    if (options.only?.split(",").includes(name) ?? true) await scene();
+  console.log(`The screenshots are in ${outDir}`);
 } finally {
-  cluster.close();
-  rmSync(dir, { recursive: true, force: true });
+  await browser.close();
+  await cluster.close();
+  rmSync(dir, { recursive: true, force: true, maxRetries: 3 });
 }
