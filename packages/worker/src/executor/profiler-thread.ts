@@ -54,6 +54,10 @@ async function record(durationMs: number): Promise<object> {
     const interval = Math.max(intervalUsMin, Math.ceil((durationMs * 1_000) / samplesMax));
     await session.post("Profiler.setSamplingInterval", { interval });
     await session.post("Profiler.start");
+    // V8 cannot name a loop that it optimised while it ran, before the profile began, and charges its time to the
+    // caller. Starting coverage discards all optimised code, so V8 compiles it again while the profiler listens.
+    await session.post("Profiler.startPreciseCoverage");
+    await session.post("Profiler.stopPreciseCoverage");
     timer = setTimeout(() => endEarly?.(), durationMs);
     await ended;
     const { profile } = await session.post("Profiler.stop");
