@@ -238,7 +238,7 @@ describe.skipIf(chromiumPath === undefined)("the page", { timeout: 180_000 }, ()
     await page.getByRole("link", { name: /spinning-loop/ }).click();
     const loop = page.getByRole("region", { name: "Loop grow" });
     await loop.getByText("round 4 of 25", { exact: true }).waitFor();
-    await page.getByText("Rounds of grow").click();
+    await page.getByText("Rounds of grow (round 4 of 25)").click();
     const rounds = page.getByRole("table", { name: "Rounds of grow" }).locator("td[data-name=Round]");
     expect(await rounds.allTextContents()).toEqual(["4", "3", "2", "1"]);
     const steps = page.getByRole("table", { name: "Steps" }).getByRole("link");

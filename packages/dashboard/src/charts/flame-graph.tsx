@@ -61,7 +61,7 @@ export function FlameGraph({ root }: { readonly root: CallNode }): JSX.Element {
                 pointed.value = node;
               }}
             >
-              {nameOf(node)} <span>{sourcePlace(node.frame).split("/").at(-1)}</span>
+              <span>{nameOf(node)}</span> <small>{sourcePlace(node.frame).split("/").at(-1)}</small>
             </button>
           ))}
         </div>

@@ -26,7 +26,7 @@ export interface GraphLayout<E extends Edge> extends Size {
   readonly routes: readonly { readonly edge: E; readonly points: readonly Point[] }[];
 }
 
-const columnGap = 36;
+const columnGap = 32;
 const rowGap = 14;
 /** The distance between arrowheads at one node. */
 const portGap = 12;

@@ -49,18 +49,16 @@ export function PlanGraph({ job, folded, skews }: PlanGraphProps): JSX.Element {
             ))}
             <Arrows arrows={arrows} frames={[...frames.values()]} size={{ width, height }} />
             {folded.steps.map((step) => {
-              const id = stageInRound(
-                step,
-                (step.loop && progress.get(step.loop)?.round) ?? 0,
-                folded,
-                job.stages,
-              );
+              const round = (step.loop && progress.get(step.loop)?.round) ?? 0;
+              const id = stageInRound(step, round, folded, job.stages);
+              const isLater = folded.roundOf[id]! > Math.max(1, round) && job.stages[id]?.isSkipped !== true;
               return (
                 <StepBox
                   key={step.id}
                   job={job}
                   step={step}
                   stageId={id}
+                  dueRound={isLater ? folded.roundOf[id] : undefined}
                   skew={skews.get(id)}
                   at={boxes.get(step)!}
                 />
@@ -146,10 +144,12 @@ function StepBox(props: {
   readonly job: JobSummary;
   readonly step: Step;
   readonly stageId: number;
+  /** Set if the step first runs in a later round than the current one. */
+  readonly dueRound: number | undefined;
   readonly skew: number | undefined;
   readonly at: Point;
 }): JSX.Element {
-  const { job, step, stageId, skew, at } = props;
+  const { job, step, stageId, dueRound, skew, at } = props;
   const stage = job.stages[stageId];
   const within = stage?.within === undefined ? "" : `\nAlso runs: ${stage.within.join(", ")}`;
   return (
@@ -159,7 +159,8 @@ function StepBox(props: {
       style={{ ...placed({ ...at, ...stepBox }), "--step": stepColor(step.id).fill }}
       title={`${step.fullName}${within}`}
     >
-      <b>{step.name}</b> <span>{tasksText(stage)}</span> <Detail stage={stage} skew={skew} />
+      <b>{step.name}</b> <span>{tasksText(stage)}</span>{" "}
+      {dueRound === undefined ? <Detail stage={stage} skew={skew} /> : <span>in round {dueRound}</span>}
       <span class="meter">
         <span style={{ width: `${100 * (stage?.share ?? 0)}%` }} />
       </span>
@@ -183,8 +184,8 @@ function Detail({
   if (!hasBegun(stage)) return null;
   if (stage.failed > 0) return <span class="bad">{countText(stage.failed)} failed</span>;
   if (stage.calls !== undefined) return <span>{shortCount(stage.calls.called)} called</span>;
-  if (skew !== undefined) return <span class="skew">skew: {skew.toFixed(1)} × median</span>;
-  return <span>{shortCount(stage.recordsIn)} records in</span>;
+  if (skew !== undefined) return <span class="skew">skew {skew.toFixed(1)} ×</span>;
+  return <span>{stage.recordsIn === 1 ? "1 record" : `${shortCount(stage.recordsIn)} records`}</span>;
 }
 
 function toneOf(stage: StageSummary | undefined): string {

@@ -58,7 +58,14 @@ export function foldPlan(plan: readonly Stage[]): FoldedPlan {
       loopName === undefined ? undefined : (loops.get(loopName) ?? { name: loopName, rounds: 0, steps: [] });
     const fullName = loop === undefined ? name : `${loop.name}/${name}`;
     const key = `${loop !== undefined} ${fullName}`;
-    const step: Step = steps.get(key) ?? { id: steps.size, name, fullName, loop, stages: [], sources: new Map() };
+    const step: Step = steps.get(key) ?? {
+      id: steps.size,
+      name,
+      fullName,
+      loop,
+      stages: [],
+      sources: new Map(),
+    };
     if (!steps.has(key)) loop?.steps.push(step);
     steps.set(key, step);
     step.stages.push(id);

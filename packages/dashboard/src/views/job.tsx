@@ -1,6 +1,5 @@
 /** A job's summary: errors and warnings first, then its figures, plan, submission and output. */
 import { type HistoryEvent, inputTotals, jobReasons, replayCommand } from "@fanfold/history";
-import type { JobView } from "@fanfold/protocol";
 import type { JobSummary } from "@fanfold/scheduler";
 import type { JSX } from "preact";
 import { bytesText, countText, durationText } from "../figures.js";
@@ -21,9 +20,7 @@ export function Job({ jobId }: { readonly jobId: string }): JSX.Element {
     <JobFrame jobId={jobId}>
       {(view, folded) => (
         <>
-          <Trouble view={view} />
-          <Warnings job={view.job} />
-          <Figures view={view} />
+          <Outcome job={view.job} />
           <Plan job={view.job} folded={folded}>
             <Waits job={view.job} />
           </Plan>
@@ -104,16 +101,34 @@ const adviceTexts: Readonly<Record<string, string | undefined>> = {
   machine: "That machine may be the cause.",
 };
 
-/** What went wrong comes first, with the user's own file and line. */
-function Trouble({ view: { job } }: { readonly view: JobView }): JSX.Element | null {
-  const told =
+/** Returns the events of the job's failed attempts, including those before a resume. */
+function useFailures(job: JobSummary): readonly HistoryEvent[] {
+  const fetched =
     useData<{ events: readonly HistoryEvent[] }>(`/v1/jobs/${job.id}/events`, job.state).data?.events ?? [];
   const late = events.value.filter(
-    ({ jobId, id }) => jobId === job.id && !told.some((known) => known.id === id),
+    ({ jobId, id }) => jobId === job.id && !fetched.some((known) => known.id === id),
   );
-  const failures = [...told, ...late].filter(
-    ({ level, kind }) => level === "error" && kind.startsWith("attempt"),
+  return [...fetched, ...late].filter(({ level, kind }) => level === "error" && kind.startsWith("attempt"));
+}
+
+interface FailureProps {
+  readonly job: JobSummary;
+  readonly failures: readonly HistoryEvent[];
+}
+
+function Outcome({ job }: { readonly job: JobSummary }): JSX.Element {
+  const failures = useFailures(job);
+  return (
+    <>
+      <Trouble job={job} failures={failures} />
+      <Warnings job={job} />
+      <Figures job={job} failures={failures} />
+    </>
   );
+}
+
+/** Errors come first, with the user's own file and line. */
+function Trouble({ job, failures }: FailureProps): JSX.Element | null {
   if (job.error === null) {
     if (failures.length === 0) return null;
     return (
@@ -162,7 +177,7 @@ function Trouble({ view: { job } }: { readonly view: JobView }): JSX.Element | n
   );
 }
 
-function Figures({ view: { job } }: { readonly view: JobView }): JSX.Element {
+function Figures({ job, failures }: FailureProps): JSX.Element {
   const { done, tasks, running, failed, lost } = taskTotals(job);
   const input = inputTotals(job.stages);
   const perSecond = job.stages.reduce((sum, stage) => sum + stage.bytesInPerSecond, 0);
@@ -191,14 +206,15 @@ function Figures({ view: { job } }: { readonly view: JobView }): JSX.Element {
         name="Duration"
         value={durationText(took)}
         note={
-          busyMs === 0
+          busyMs === 0 || !isOver(job)
             ? ""
-            : `${durationText(busyMs)} in tasks, ${(busyMs / Math.max(1, took)).toFixed(1)} in parallel`
+            : `${(busyMs / Math.max(1, took)).toFixed(1)} tasks at once on average`
         }
       />
       <Tile
         name="Failed attempts"
-        value={countText(failed)}
+        // A resume resets the counts of the stages, but not the events.
+        value={countText(Math.max(failed, failures.length))}
         note={`${countText(lost)} lost with a worker${job.skippedRecords > 0 ? `, ${countText(job.skippedRecords)} records skipped` : ""}`}
       />
     </Tiles>
