@@ -252,7 +252,10 @@ describe.skipIf(chromiumPath === undefined)("the page", { timeout: 180_000 }, ()
     await page.getByRole("link", { name: "Profile" }).click();
     await page.getByLabel("Duration").selectOption("1 s");
     await page.getByRole("button", { name: "Take profile" }).click();
-    await page.getByRole("button", { name: /^spinUntilOpen spin\.ts:\d+$/ }).click();
+    const flame = page.getByRole("region", { name: "Flame graph" });
+    const outcome = flame.or(page.getByRole("alert"));
+    expect(await outcome.ariaSnapshot()).toContain('button "spinUntilOpen spin.ts:4"');
+    await flame.getByRole("button", { name: "spinUntilOpen" }).click();
     await expectAccessible(page);
     const download = page.waitForEvent("download");
     await page.getByRole("button", { name: "Download .cpuprofile" }).click();
