@@ -53,11 +53,13 @@ async function record(durationMs: number): Promise<object> {
     await session.post("Profiler.enable");
     const interval = Math.max(intervalUsMin, Math.ceil((durationMs * 1_000) / samplesMax));
     await session.post("Profiler.setSamplingInterval", { interval });
-    await session.post("Profiler.start");
     // V8 cannot name a loop that it optimised while it ran, before the profile began, and charges its time to the
-    // caller. Starting coverage discards all optimised code, so V8 compiles it again while the profiler listens.
-    await session.post("Profiler.startPreciseCoverage");
-    await session.post("Profiler.stopPreciseCoverage");
+    // caller. Counting calls discards all optimised code and allows none, so it is compiled again under the profiler.
+    await Promise.all([
+      session.post("Profiler.startPreciseCoverage", { callCount: true }),
+      session.post("Profiler.start"),
+      session.post("Profiler.stopPreciseCoverage"),
+    ]);
     timer = setTimeout(() => endEarly?.(), durationMs);
     await ended;
     const { profile } = await session.post("Profiler.stop");
