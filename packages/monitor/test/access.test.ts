@@ -73,7 +73,9 @@ describe("an HTTP route", () => {
   });
 
   it("changes nothing by a method that a link can make a browser send", () => {
-    for (const { method, access } of httpRoutes) if (access === "control") expect(method).toBe("POST");
+    const notPosted = httpRoutes.filter(({ method, access }) => access === "control" && method !== "POST");
+    // It only reads, but it needs the role that may see a job's code.
+    expect(notPosted.map(({ name }) => name)).toEqual(["params"]);
     expect(findRoute("GET", "/v1/jobs/j1/cancel")).toBe("method");
     expect(findRoute("TRACE", "/v1/jobs")).toBe("method");
   });
