@@ -80,7 +80,7 @@ describe("a job with bad records", () => {
     const { exitCode, stderr } = await run("--skip-bad-records", "3");
     expect(exitCode).toBe(1);
     expect(stderr).toContain("SKIP_LIMIT_EXCEEDED");
-    expect(stderr).toMatch(/4 bad records, but the job may skip 3/);
+    expect(stderr).toMatch(/4 bad records, but the job may skip only 3/);
     expect(stderr).toContain("input.jsonl byte");
     expect(existsSync(out)).toBe(false);
   });

@@ -48,7 +48,7 @@ it("a worker warns of its token's end, is not ready after it, and comes back wit
   expect(await metricsOf(origin)).toMatch(/^fanfold_credentials_expiring 1$/m);
 
   writeFileSync(file, tokenFor("worker", dayMs, Date.now() - 2 * dayMs));
-  await worker.printed(/the token in \S+ has expired/);
+  await worker.printed(/the token in \S+ expired at/);
   expect(await readiness(origin)).toEqual([503, "its token has expired"]);
 
   writeFileSync(file, tokenFor("worker", 15 * dayMs));

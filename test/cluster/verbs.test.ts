@@ -65,7 +65,7 @@ describe("verbs on this machine", () => {
     expect((await map("named")).stderr).toContain(
       'no step "named". Available steps: "orders", "customers", "by customer"',
     );
-    expect((await map("by customer")).stderr).toContain("say --input customers=FILES");
+    expect((await map("by customer")).stderr).toContain("add --input customers=FILES");
     const plain = await fanfold(["map", wordCount, "count"], { input: "" });
     expect(plain.stderr).toContain("word-count is not a pipeline");
   });
