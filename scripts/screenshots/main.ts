@@ -23,7 +23,7 @@ const outDir: string = positionals[0] ?? join(root, ".fanfold/screenshots");
 const docsHeights: Readonly<Record<string, number>> = {
   q9: 860,
   "q9-stream": 620,
-  "loop-running": 640,
+  "loop-running": 604,
   profile: 720,
   failed: 640,
 };

@@ -2,7 +2,7 @@
 import type { FoldedPlan, Loop, Step } from "../parts/plan-steps.js";
 import { type GraphLayout, layOutGraph, type Point, type Size } from "./graph-layout.js";
 
-export const stepBox: Size = { width: 128, height: 92 };
+export const stepBox: Size = { width: 128, height: 106 };
 /** The room between a loop's frame and its steps: for the title above, and for the arrow to the next round around and below. */
 export const framePadding = { top: 36, side: 26, bottom: 36 } as const;
 
