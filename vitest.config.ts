@@ -10,8 +10,8 @@ const systemTests = ["test/**/*.test.ts", "bench/test/**/*.test.ts"];
 const smokeTests = ["test/cluster/run.test.ts", "test/cluster/failover.test.ts"];
 
 /** Unit tests that are in the slow set, because they start a server or need more than five seconds of CPU time. */
-const slowUnitTests = Object.entries({
-  "examples/{databases,graphs,sales-lake,tpch}": ["*"],
+const slowUnitTests = filesOf({
+  "examples/{databases,graphs,own-store,sales-lake,tpch}": ["*"],
   "packages/dataflow": [
     "collector",
     "exact-sums",
@@ -20,22 +20,48 @@ const slowUnitTests = Object.entries({
     "kernel-{entries,folds,records}",
     "partial-aggregation",
     "pipeline",
+    "random-pipelines",
   ],
   "packages/fanfold": ["bundle-job", "laws"],
   "packages/runners": ["run-on-engine"],
-  "packages/scheduler": ["random-faults"],
+  "packages/scheduler": ["elastic-placement", "random-faults"],
   "packages/simulation": ["planted-bugs", "simulation"],
   "packages/storage": [
     "*s3*",
+    "arrow",
     "kernel-{jobs,readers}",
     "late-publisher",
     "many-folders",
+    "other-programs",
     "packed",
+    "parquet-pages",
     "random-jobs",
+    "table-update",
     "word-{counts,patterns}",
   ],
-  "packages/transport": ["folder-lock"],
-}).flatMap(([folder, names]) => names.map((name) => `${folder}/test/**/${name}.test.ts`));
+  "packages/transport": ["door", "folder-lock"],
+});
+
+/** Quick tests share processes. These are in the slow set because they measure or patch their process, and need one of their own. */
+const isolatedUnitTests = filesOf({
+  "packages/dataflow": ["collect-garbage", "partition-merge", "pending-work", "reduce-attempts"],
+  "packages/fanfold": ["call-options"],
+  "packages/storage": [
+    "case-blind-disk",
+    "gzip",
+    "output-file",
+    "plan-splits",
+    "record-source",
+    "two-publishers",
+  ],
+  "packages/worker": ["heap-collector", "host-load"],
+});
+
+function filesOf(namesByFolder: Readonly<Record<string, readonly string[]>>): string[] {
+  return Object.entries(namesByFolder).flatMap(([folder, names]) =>
+    names.map((name) => `${folder}/test/**/${name}.test.ts`),
+  );
+}
 
 /**
  * Tests of whole systems first: they take longest. Vitest goes by size where it has not run them before, and kept one core idle at the end
@@ -57,15 +83,18 @@ export default defineConfig({
         extends: true,
         test: {
           name: "quick",
+          // A process for each of these small files would take longer than their tests.
+          isolate: false,
+          setupFiles: ["test/fresh-modules.ts"],
           include: [...unitTests, ...smokeTests],
-          exclude: [...defaultExclude, ...slowUnitTests],
+          exclude: [...defaultExclude, ...slowUnitTests, ...isolatedUnitTests],
         },
       },
       {
         extends: true,
         test: {
           name: "slow",
-          include: [...systemTests, ...slowUnitTests],
+          include: [...systemTests, ...slowUnitTests, ...isolatedUnitTests],
           exclude: [...defaultExclude, ...smokeTests],
         },
       },
