@@ -23,20 +23,12 @@ export function headlineTable(results: readonly ContestResult[]): Table {
     const [own = "", other = ""] = [of, against].map((name) =>
       result.standings.find((standing) => standing.name === name)?.wallSeconds.median.toFixed(2),
     );
-    const [, , wanted = "", median = "", min, max] = rowOf(target, result);
+    const [, , , median = "", min, max] = rowOf(target, result);
     return [
-      [
-        `${work}: ${of.replace("fanfold, ", "")}`,
-        own,
-        against ?? "",
-        other,
-        median,
-        `${min} to ${max}`,
-        wanted,
-      ],
+      [`${work}: ${of.replace("fanfold, ", "")}`, own, against ?? "", other, median, `${min} to ${max}`],
     ];
   });
-  return { head: ["work", "s", "against", "s", "speed", "range", "goal"], rows };
+  return { head: ["work", "s", "against", "s", "speed", "range"], rows };
 }
 
 function rowOf(target: Target, result: ContestResult): string[] {
