@@ -13,7 +13,7 @@ import {
   type StageSummary,
   type WorkerConfig,
 } from "fanfold";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { wordsOf } from "../src/commands/completion.js";
 import { eventText } from "../src/commands/events.js";
 import { submitOptions } from "../src/commands/run.js";
@@ -421,6 +421,8 @@ describe("the progress of a stage", () => {
   });
 
   it("tells the time that is left by the work that is done, also of tasks that are not", () => {
+    vi.useFakeTimers({ toFake: ["Date"] });
+    onTestFinished(() => void vi.useRealTimers());
     const plain = (text: string): string => text;
     const lineAt = (share: number): string => {
       const startedMs = Date.now() - 30_000;

@@ -19,7 +19,7 @@ import {
   sum,
   textLines,
 } from "@fanfold/job";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { keepsNumbers } from "../src/fold/combine-groups.js";
 import { partialAggregatorOf } from "../src/fold/partial-aggregation.js";
 import { type JobRun, makeFolder, type RunSettings, runJob } from "./memory-ports.js";
@@ -122,6 +122,9 @@ describe.each(ways)("with kernels %s and %d bytes", (kernels, memoryBytes) => {
   });
 
   test("several of one field are those of all its values, whatever they are", async () => {
+    // Outside a task, each comparison of two types prints a warning.
+    const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
+    onTestFinished(() => warn.mockRestore());
     const odd = [3, -0, "4", Number.NaN, 0, "x", 1e300, undefined, "", 7n, 0.1, new Date(5)];
     const by = all([min("n"), count(), max("n")]) as Aggregator<unknown, unknown>;
     for (const from of [0, 2, 700, 3000]) {
