@@ -89,4 +89,9 @@ describe("a job with bad records", () => {
     const { stderr } = await run("--skip-bad-records", "9");
     expect(stderr).toContain(`skipped 4 bad records: see ${out}/_skipped`);
   });
+
+  it("says that and nothing else with --quiet", async () => {
+    const { stderr } = await run("--skip-bad-records", "9", "--quiet");
+    expect(stderr).toBe(`skipped 4 bad records: see ${out}/_skipped\n`);
+  });
 });

@@ -45,6 +45,12 @@ export function resultJson(result: JobResult): object {
   };
 }
 
+/** Prints the summary to standard error. `--quiet` leaves only the skipped records, because the output lacks them. */
+export function printResult(result: JobResult, isQuiet: boolean): void {
+  if (!isQuiet) process.stderr.write(`${resultText(result)}\n`);
+  else if (result.skippedRecords > 0) process.stderr.write(`${terminalSafe(skippedText(result))}\n`);
+}
+
 export function resultText(result: JobResult): string {
   const { input, output } = totalsOf(result);
   const lines = [

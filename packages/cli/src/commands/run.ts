@@ -16,7 +16,7 @@ import { givenInputs, type InputOptions, readsStandardInput, replaced } from "..
 import { joinedParts } from "../joined-parts.js";
 import { printJobError, printJson } from "../json-answer.js";
 import { createDisplay, noDisplay } from "../progress-display.js";
-import { resultJson, resultText } from "../result-report.js";
+import { printResult, resultJson } from "../result-report.js";
 
 type GivenInputs = NonNullable<SubmitOptions["inputs"]>;
 
@@ -93,8 +93,7 @@ export async function run(
     isKept = options.out === undefined && hasRecords(result);
     if (toStdout) await writeToStdout(result.files, ({ name }) => join(out, name));
     else if (options.json) printJson(resultJson(result));
-    if (!options.json && !options.quiet)
-      process.stderr.write(`${resultText(hasFolder || isKept ? result : { ...result, out: null })}\n`);
+    if (!options.json) printResult(hasFolder || isKept ? result : { ...result, out: null }, options.quiet);
   } catch (error) {
     if (options.json) printJobError(error);
     throw hasFolder ? error : asTemporary(error);

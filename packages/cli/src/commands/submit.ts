@@ -9,7 +9,7 @@ import { followRun } from "../follow-run.js";
 import { givenInputs, readsStandardInput } from "../given-inputs.js";
 import { printJobError, printJson } from "../json-answer.js";
 import { createDisplay, noDisplay } from "../progress-display.js";
-import { resultJson, resultText } from "../result-report.js";
+import { printResult, resultJson } from "../result-report.js";
 import { type ClusterOptions, targetOf } from "../target.js";
 import { jobGoesOn, watching } from "../watching.js";
 import { type SubmissionOptions, submitOptions, writeToStdout } from "./run.js";
@@ -70,7 +70,7 @@ async function wait(run: JobRun, options: SubmitCommandOptions): Promise<void> {
   });
   if (options.out === "-") await printHeld(run, options);
   if (options.json) printJson(resultJson(result));
-  else if (!options.quiet) process.stderr.write(`${resultText(result)}\n`);
+  else printResult(result, options.quiet);
 }
 
 /** All files are fetched before the first is printed, so that a lost one does not leave half an output. */
