@@ -210,7 +210,7 @@ function report(tally: Tally, replay: Replay | undefined, options: SimCommandOpt
   const why = Object.entries(reasons).map(([code, count]) => `${count} ${code}`);
   const because = why.length === 0 ? "" : ` (${why.join(", ")})`;
   process.stdout.write(
-    `${results.length} seeds from ${options.seed}: ${how.join(", ")}${because}; ${pictures} snapshots of the cluster checked; ${rate} per second; trace ${hashOf(results)}\n`,
+    `${results.length} seeds from ${options.seed}: ${how.join(", ")}${because}; ${pictures} snapshots of the cluster checked; ${rate} seeds per second; trace ${hashOf(results)}\n`,
   );
   if (replay !== undefined) {
     const same = replay.isSame

@@ -4,7 +4,7 @@ import { type AnyJob, isIdentity } from "@fanfold/job";
 
 /** Why a job has no faster path, in words. */
 const reasons: Readonly<Record<Exclude<Obstacle, "undeclaredFields">, string>> = {
-  map: "map is called with each record; countEach() and keyBy() work on the bytes of words() and of declared fields",
+  map: "map is called with each record; if it only counts words or picks declared fields, replace it with countEach() or keyBy(), which create no records",
   partitioner: "the partitioner is called with each key, so a kernel cannot aggregate them",
   groupBy: "groupBy is called with each key, so a kernel cannot aggregate them",
   folders: "partition columns are not stored in the files, so map is called with each record",
