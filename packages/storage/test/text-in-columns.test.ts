@@ -5,7 +5,7 @@ import { createRecordSource } from "../src/index.js";
 import { fileOf, rangeOf, temporaryFolder } from "./files.js";
 
 const folder = temporaryFolder();
-const fields = { id: "number", name: "string" };
+const fields = { id: "number", name: "string" } as const;
 const ids = Array.from({ length: 150_000 }, (_, id) => id);
 
 test.each([
