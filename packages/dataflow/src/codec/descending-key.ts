@@ -1,5 +1,6 @@
 /** Keys for orders from the largest to the smallest. */
 import type { Key } from "@fanfold/job";
+import { decodeKey } from "./codec.js";
 import { KeyEncoder } from "./key-encoder.js";
 
 const encoder: KeyEncoder = new KeyEncoder();
@@ -15,4 +16,15 @@ export function descendingKey(key: Key): Uint8Array {
   const bytes = encoder.copy();
   for (let i = 0; i < bytes.length; i++) bytes[i] = ~bytes[i]!;
   return bytes;
+}
+
+/** For messages: returns the key from which `descendingKey` makes these bytes, or `undefined` if there is none. */
+export function keyOfDescending(bytes: Uint8Array): Key | undefined {
+  try {
+    const [key] = decodeKey(Buffer.from(bytes.map((byte) => ~byte))) as Key[];
+    return Buffer.compare(descendingKey(key!), bytes) === 0 ? key : undefined;
+  } catch {
+    // A user's own key of bytes need not decode.
+    return undefined;
+  }
 }

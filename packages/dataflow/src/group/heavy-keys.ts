@@ -4,6 +4,7 @@
  * partitions are not read at all.
  */
 import { decodeKey } from "../codec/codec.js";
+import { keyOfDescending } from "../codec/descending-key.js";
 import { readSegmentIndex } from "../segment/segment-index.js";
 import { SegmentReader } from "../segment/segment-reader.js";
 
@@ -70,8 +71,10 @@ function heaviest(
 
 function keyText(bytes: Buffer): string {
   const key: unknown = decodeKey(bytes);
-  const text = JSON.stringify(key, (_name, inner: unknown) =>
-    typeof inner === "bigint" ? `${inner}n` : inner,
-  );
+  const text = JSON.stringify(key, (_name, inner: unknown) => {
+    const part = inner instanceof Uint8Array ? (keyOfDescending(inner) ?? inner) : inner;
+    if (part instanceof Uint8Array) return `bytes ${Buffer.from(part).toString("hex")}`;
+    return typeof part === "bigint" ? `${part}n` : part;
+  });
   return text.length > keyCharsMax ? `${text.slice(0, keyCharsMax)}…` : text;
 }
