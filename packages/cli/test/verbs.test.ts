@@ -407,11 +407,11 @@ describe("why", () => {
 });
 
 describe("the progress of a stage", () => {
+  const plain = (text: string): string => text;
   it("is one line of a terminal however narrow, with what matters most", () => {
     const rates = { bytesInPerSecond: 1e7, recordsInPerSecond: 1e6 };
     const read = { recordsIn: 12_345_678, bytesIn: 5e8, ...rates, finishedMs: null };
     const [stage] = jobWith({ tasks: 120, done: 60, running: 2, failed: 3, ...read }).stages;
-    const plain = (text: string): string => text;
     for (const columns of [40, 60, 80, 200]) {
       const line = stageLine(stage as StageSummary, columns, plain, plain);
       expect(line.length).toBeLessThan(columns);
@@ -421,9 +421,7 @@ describe("the progress of a stage", () => {
   });
 
   it("tells the time that is left by the work that is done, also of tasks that are not", () => {
-    vi.useFakeTimers({ toFake: ["Date"] });
-    onTestFinished(() => void vi.useRealTimers());
-    const plain = (text: string): string => text;
+    onTestFinished(vi.spyOn(Date, "now").mockReturnValue(1e12).mockRestore);
     const lineAt = (share: number): string => {
       const startedMs = Date.now() - 30_000;
       const read = { recordsIn: 12_345_678, bytesIn: 5e8, startedMs, finishedMs: null };
