@@ -57,6 +57,13 @@ describe("the installed package", () => {
     expect(type("npm test", words)).toMatch(/^# pass 2$/m);
   });
 
+  it("starts a project from a global installation, to which the project links", () => {
+    type(`npm install --global --prefer-offline --omit=peer --prefix prefix ${packed}`, dir);
+    type("prefix/bin/fanfold init linked", dir);
+    // npm runs `prepare` of a linked package, which has no sources to build.
+    expect(type("npm install --prefer-offline && npm test", join(dir, "linked"))).toMatch(/^# pass 2$/m);
+  });
+
   it("starts projects from the other templates, whose types and tests pass", () => {
     const home = join(dir, "home");
     for (const template of ["tables", "api-calls"])
