@@ -113,3 +113,16 @@ it("says so when the executor dies during a profile, and profiles its successor"
   const { functions } = JSON.parse((await profile("300ms")).stdout);
   expect(functions[0]).toMatchObject({ name: "spinUntilOpen", line: 4, origin: "user" });
 });
+
+it("charges a small function that is called for each row to itself, and not to its caller", async () => {
+  const dir = tempFolder();
+  const { url } = await startCoordinator(join(dir, "a"));
+  await startWorker("w1", url, join(dir, "w1"), ["--slots", "1"]);
+  const at = ["--coordinators", url];
+  const submit = new FanfoldProcess(["submit", join(jobs, "checksums.ts"), "--out", join(dir, "out"), ...at]);
+  await submit.printed(/under way/);
+  const [{ id }] = JSON.parse((await fanfold(["jobs", "--json", ...at])).stdout);
+  const { stdout } = await fanfold(["profile", id, "--duration", "3s", ...at]);
+  const hottest = stdout.split("\n")[3] ?? "";
+  expect(hottest, stdout).toMatch(/% +checksum +\S*checksums\.ts:4$/);
+});

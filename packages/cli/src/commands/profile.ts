@@ -71,7 +71,7 @@ function summaryOf(
   tree: CallNode,
   isOneTask: boolean,
 ): string {
-  const what = isOneTask ? `Task ${task}` : `Tasks from ${task}`;
+  const what = isOneTask ? `Task ${task}` : `Task ${task} and the tasks after it`;
   const head = `${what} on ${workerId}: ${counted(tree.total, "sample")} in ${durationText(sampledMs(samples))}`;
   if (tree.total === 0) return `${head}. The task ended before the first sample.`;
   const share = (count: number): string => `${((100 * count) / tree.total).toFixed(1)}%`.padStart(6);

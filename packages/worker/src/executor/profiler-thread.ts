@@ -5,7 +5,9 @@
  * It sleeps on a pipe to the daemon. A line with a number starts a profile of that many milliseconds, and any other
  * line ends it early. The answer is one line of JSON: `{ profile }` or `{ error }`.
  */
+import type { Profiler } from "node:inspector";
 import { Socket } from "node:net";
+import { setFlagsFromString } from "node:v8";
 import { workerData } from "node:worker_threads";
 import { compactProfile } from "./compact-profile.js";
 import { frameResolver } from "./profile-frames.js";
@@ -48,24 +50,32 @@ async function record(durationMs: number): Promise<object> {
   const { Session } = await import("node:inspector/promises");
   const session = new Session();
   session.connectToMainThread();
+  // V8 cannot name a loop that it optimised before the profile began, and code from during the profile is slow.
+  // Counting calls discards all optimised code and allows none, so it is compiled again after the command.
+  const recompiling = async (command: string): Promise<unknown> => {
+    const [, result] = await Promise.all([
+      session.post("Profiler.startPreciseCoverage", { callCount: true }),
+      session.post(command),
+      session.post("Profiler.stopPreciseCoverage"),
+    ]);
+    return result;
+  };
   let timer: NodeJS.Timeout | undefined;
   try {
     await session.post("Profiler.enable");
     const interval = Math.max(intervalUsMin, Math.ceil((durationMs * 1_000) / samplesMax));
     await session.post("Profiler.setSamplingInterval", { interval });
-    // V8 cannot name a loop that it optimised while it ran, before the profile began, and charges its time to the
-    // caller. Counting calls discards all optimised code and allows none, so it is compiled again under the profiler.
-    await Promise.all([
-      session.post("Profiler.startPreciseCoverage", { callCount: true }),
-      session.post("Profiler.start"),
-      session.post("Profiler.stopPreciseCoverage"),
-    ]);
+    // A user's function that is inlined into a generated loop would be charged to Fanfold.
+    setFlagsFromString("--no-turbo-inlining");
+    await recompiling("Profiler.start");
     timer = setTimeout(() => endEarly?.(), durationMs);
     await ended;
-    const { profile } = await session.post("Profiler.stop");
+    setFlagsFromString("--turbo-inlining");
+    const { profile } = (await recompiling("Profiler.stop")) as Profiler.StopReturnType;
     return { profile: compactProfile(profile, await frameResolver(ownRoot)) };
   } finally {
     clearTimeout(timer);
+    setFlagsFromString("--turbo-inlining");
     session.disconnect();
   }
 }
