@@ -76,6 +76,10 @@ describe("a cluster of daemons", () => {
     const second = await fanfold([...args, "--coordinators", url]);
     expect(first.exitCode).toBe(0);
     expect(second.stdout).toBe(first.stdout);
+    expect(first.stderr).not.toContain("already has the key");
+    expect(second.stderr).toContain(
+      `Job ${first.stdout.trim()} already has the key "nightly", so no new job`,
+    );
   });
 
   it("re-runs elsewhere what a killed worker ran and held", async () => {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type AnyJob, type AnyPipeline, FanfoldError } from "@fanfold/job";
 import { makeTemporaryFolder, resolveLocation } from "@fanfold/storage";
-import { checkCall } from "../call-options.js";
+import { checkCall, warnOnce } from "../call-options.js";
 import { type Bundle, bundleJob } from "../submission/bundle-job.js";
 import { isSmallInput } from "../submission/small-input.js";
 import { type Prepared, prepareRun, type SubmitOptions } from "../submission/submission.js";
@@ -217,21 +217,30 @@ export async function submitJob<J extends AnyJob | AnyPipeline = AnyJob>(
 }
 
 /** Submits until a leader has accepted. With a key, however often that takes, it is one job. */
-function submit(submission: Prepared, target: ClientOptions, key: string = randomUUID()): Promise<string> {
-  return whileLeadersChange(() => submitOnce(submission, target, key));
-}
-
-async function submitOnce({ bundle, spec }: Prepared, target: ClientOptions, key: string): Promise<string> {
-  const client = await CoordinatorClient.connect(target);
-  try {
-    await client.storeBundle(bundle);
-    const result = await client.request({ type: "submit", spec, key });
-    if (result.type !== "accepted")
-      throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${result.type}.`);
-    return result.jobId;
-  } finally {
-    client.close();
-  }
+function submit(
+  { bundle, spec }: Prepared,
+  target: ClientOptions,
+  key: string = randomUUID(),
+): Promise<string> {
+  let requests = 0;
+  return whileLeadersChange(async () => {
+    const client = await CoordinatorClient.connect(target);
+    try {
+      await client.storeBundle(bundle);
+      requests += 1;
+      const result = await client.request({ type: "submit", spec, key });
+      if (result.type !== "accepted")
+        throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${result.type}.`);
+      // A repeated request may find the job that the first one started.
+      if (!result.isNew && requests === 1)
+        warnOnce(
+          `Job ${result.jobId} already has the key ${JSON.stringify(key)}, so no new job was started. To run again, use another key.`,
+        );
+      return result.jobId;
+    } finally {
+      client.close();
+    }
+  });
 }
 
 /** @throws `JOB_NOT_FOUND` */
