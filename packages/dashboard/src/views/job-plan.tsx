@@ -119,7 +119,7 @@ const callColumns: readonly Column<Row>[] = [
     sumOf(({ calls }) => calls?.retried),
   ),
   figureColumn(
-    "Rows per second",
+    "Rows per second now",
     sumOf(({ running, recordsInPerSecond }) => (running > 0 ? recordsInPerSecond : 0)),
   ),
 ];

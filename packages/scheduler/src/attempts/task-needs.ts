@@ -45,7 +45,8 @@ export function holdUpOf(
   | { readonly code: "unmetNeed" | "resourcesBusy" | "maxSlots" | "noReachableWorker"; readonly text: string }
   | undefined {
   if (!run.canStart(stage)) return undefined;
-  if (run.isCapped) return { code: "maxSlots", text: `the job uses all ${run.running} of its --max-slots` };
+  if (run.isCapped)
+    return { code: "maxSlots", text: `the job has reached its limit of --max-slots ${run.running}` };
   const unreachable =
     run.soleWorkerId === undefined
       ? undefined
