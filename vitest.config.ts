@@ -10,7 +10,7 @@ const systemTests = ["test/**/*.test.ts", "bench/test/**/*.test.ts"];
 const smokeTests = ["test/cluster/run.test.ts", "test/cluster/failover.test.ts"];
 
 /** Unit tests that are in the slow set, because they start a server or need more than five seconds of CPU time. */
-const slowUnitTests = filesOf({
+const slowUnitTests = Object.entries({
   "examples/{databases,graphs,own-store,sales-lake,tpch}": ["*"],
   "packages/dataflow": [
     "collector",
@@ -19,49 +19,32 @@ const slowUnitTests = filesOf({
     "grouped",
     "kernel-{entries,folds,records}",
     "partial-aggregation",
+    "partition-piece",
     "pipeline",
     "random-pipelines",
   ],
-  "packages/fanfold": ["bundle-job", "laws"],
+  "packages/fanfold": ["bundle-job", "contracts", "laws", "pipeline-laws"],
+  "packages/placement": ["hash-ring"],
   "packages/runners": ["run-on-engine"],
   "packages/scheduler": ["elastic-placement", "random-faults"],
   "packages/simulation": ["planted-bugs", "simulation"],
   "packages/storage": [
     "*s3*",
     "arrow",
+    "filled-folder",
     "kernel-{jobs,readers}",
     "late-publisher",
     "many-folders",
     "other-programs",
     "packed",
-    "parquet-pages",
+    "parquet{,-footers,-pages}",
     "random-jobs",
     "table-update",
     "word-{counts,patterns}",
   ],
   "packages/transport": ["door", "folder-lock"],
-});
-
-/** Quick tests share processes. These are in the slow set because they measure or patch their process, and need one of their own. */
-const isolatedUnitTests = filesOf({
-  "packages/dataflow": ["collect-garbage", "partition-merge", "pending-work", "reduce-attempts"],
-  "packages/fanfold": ["call-options"],
-  "packages/storage": [
-    "case-blind-disk",
-    "gzip",
-    "output-file",
-    "plan-splits",
-    "record-source",
-    "two-publishers",
-  ],
-  "packages/worker": ["heap-collector", "host-load"],
-});
-
-function filesOf(namesByFolder: Readonly<Record<string, readonly string[]>>): string[] {
-  return Object.entries(namesByFolder).flatMap(([folder, names]) =>
-    names.map((name) => `${folder}/test/**/${name}.test.ts`),
-  );
-}
+  "packages/worker": ["coordinator-link"],
+}).flatMap(([folder, names]) => names.map((name) => `${folder}/test/**/${name}.test.ts`));
 
 /**
  * Tests of whole systems first: they take longest. Vitest goes by size where it has not run them before, and kept one core idle at the end
@@ -83,18 +66,15 @@ export default defineConfig({
         extends: true,
         test: {
           name: "quick",
-          // A process for each of these small files would take longer than their tests.
-          isolate: false,
-          setupFiles: ["test/fresh-modules.ts"],
           include: [...unitTests, ...smokeTests],
-          exclude: [...defaultExclude, ...slowUnitTests, ...isolatedUnitTests],
+          exclude: [...defaultExclude, ...slowUnitTests],
         },
       },
       {
         extends: true,
         test: {
           name: "slow",
-          include: [...systemTests, ...slowUnitTests, ...isolatedUnitTests],
+          include: [...systemTests, ...slowUnitTests],
           exclude: [...defaultExclude, ...smokeTests],
         },
       },
