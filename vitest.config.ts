@@ -9,7 +9,10 @@ const systemTests = ["test/**/*.test.ts", "bench/test/**/*.test.ts"];
 /** System tests that are in the quick set, so that it runs the command on real jobs and kills a real leader. */
 const smokeTests = ["test/cluster/run.test.ts", "test/cluster/failover.test.ts"];
 
-/** Unit tests that are in the slow set, because they start a server or need more than five seconds of CPU time. */
+/**
+ * Unit tests that are in the slow set, because they start a server or need more than five seconds of CPU time. Those of
+ * `storage` work on real files and take a quarter of the time of all unit tests.
+ */
 const slowUnitTests = Object.entries({
   "examples/{databases,graphs,own-store,sales-lake,tpch}": ["*"],
   "packages/dataflow": [
@@ -28,20 +31,7 @@ const slowUnitTests = Object.entries({
   "packages/runners": ["run-on-engine"],
   "packages/scheduler": ["elastic-placement", "random-faults"],
   "packages/simulation": ["planted-bugs", "simulation"],
-  "packages/storage": [
-    "*s3*",
-    "arrow",
-    "filled-folder",
-    "kernel-{jobs,readers}",
-    "late-publisher",
-    "many-folders",
-    "other-programs",
-    "packed",
-    "parquet{,-footers,-pages}",
-    "random-jobs",
-    "table-update",
-    "word-{counts,patterns}",
-  ],
+  "packages/storage": ["*"],
   "packages/transport": ["door", "folder-lock"],
   "packages/worker": ["coordinator-link"],
 }).flatMap(([folder, names]) => names.map((name) => `${folder}/test/**/${name}.test.ts`));
