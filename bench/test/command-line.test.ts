@@ -31,7 +31,7 @@ describe("the commands of scripts/ and bench/", () => {
 
   it("refuse a number that is none", () => {
     expect(run("scripts/dist/sim", "--seeds", "x").stderr).toBe(
-      "error USAGE: --seeds takes a whole number from 1, not x. See: --help\n",
+      "error USAGE: --seeds takes a whole number of at least 1, not x. See: --help\n",
     );
   });
 });

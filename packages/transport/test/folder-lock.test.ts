@@ -132,7 +132,7 @@ describe("a data folder", () => {
     mkdirSync(join(dir, "volume"));
     spawnSync("touch", [join(dir, "volume", "lock")]);
     const lock = await lockFolder(join(dir, "volume"));
-    expect(lock.gap).toContain("another container");
+    expect(lock.gap).toContain("processes in other containers");
     await expect(lockFolder(join(dir, "volume"))).rejects.toThrow("in use");
     await lock.release();
   });
