@@ -150,7 +150,8 @@ async function runPlan(plan: Plan, how: How): Promise<Ran | undefined> {
 }
 
 const minutes = Number(env["FANFOLD_FUZZ_MINUTES"] ?? 0);
-const seed = env["FANFOLD_FUZZ_SEED"];
+/** Only fuzzing draws new seeds. This one has strings whose order in UTF-16 differs from that of their code points. */
+const seed = env["FANFOLD_FUZZ_SEED"] ?? (minutes > 0 ? undefined : 1269609627);
 const timeout = minutes * 60_000 + 240_000;
 
 /** So many runs, or as many as there is time for. A failure is told before the test is out of time, however large it still is. */

@@ -127,7 +127,12 @@ const combines = {
   min: min(),
   max: max(),
   first: first(),
-  byUser: (_: Key, values: Iterable<unknown>): unknown => [...values].map(String).sort().at(-1),
+  // By code point, like the `max()` that follows it. JavaScript's own order puts U+FFFD after emoji.
+  byUser: (_: Key, values: Iterable<unknown>): unknown =>
+    [...values]
+      .map(String)
+      .sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)))
+      .at(-1),
 } as const;
 const reduces = {
   ...{ sum: sum(), min: min(), max: max(), count: count(), mean: mean(), first: first(), collect: collect() },
