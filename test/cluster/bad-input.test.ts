@@ -205,7 +205,7 @@ describe("user code", () => {
     );
     const { stderr } = await failing([job, input, "--out", out], 1, "USER_CODE_FAILED");
     expect(stderr).toContain("emit was called after reduce had returned (forgets.ts:8)");
-    expect(stderr.match(/is an await missing/g), "it is told once").toHaveLength(1);
+    expect(stderr.match(/is an await missing/g), "the warning appears once").toHaveLength(1);
   });
 
   it("that kills its process again and again fails the job in the end, naming the task", async () => {
