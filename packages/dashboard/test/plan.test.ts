@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { layOutGraph } from "../src/charts/graph-layout.js";
-import { layOutPlan, stepBox } from "../src/charts/plan-layout.js";
+import { joinBox, joinTop, layOutPlan, stepBox } from "../src/charts/plan-layout.js";
 import { stepColor } from "../src/charts/step-colors.js";
 import { foldPlan, loopProgress, stageInRound } from "../src/parts/plan-steps.js";
 
@@ -85,6 +85,57 @@ describe("the steps of a plan", () => {
 
   it("never share a colour", () => {
     expect(new Set(Array.from({ length: 1_000 }, (_, step) => stepColor(step).fill)).size).toBe(1_000);
+  });
+});
+
+/** Adds broadcast joins to a stage. Each is its name and the stage that writes its table. */
+function withJoins(stage: ReturnType<typeof planOf>[number], ...joins: [name: string, table: number][]) {
+  const ids = joins.map((_, index) => 10 + index);
+  return {
+    ...stage,
+    within: [{ name: "order by x", step: 9 }, ...joins.map(([name], index) => ({ name, step: ids[index]! }))],
+    values: joins.map(([, table]) => ({ from: [{ stage: table, exchange: 0 }] })),
+    steps: {
+      head: 0,
+      exchanges: [],
+      outputs: [],
+      values: ids,
+      broadcasts: ids.map((step) => ({ step, side: 1 })),
+    },
+  };
+}
+
+describe("the broadcast joins of a plan", () => {
+  it("each have a box, at which the arrow from its table ends, without crossings", () => {
+    const plan = planOf(["a"], ["b"], ["c"], ["sum", [0], [1, 2]]);
+    const folded = foldPlan(plan.with(3, withJoins(plan[3]!, ["join c", 2], ["join b", 1])));
+    const sum = folded.steps[3]!;
+    expect([...sum.joins.keys()]).toEqual(["join c", "join b"]);
+    const { boxes, arrows } = layOutPlan(folded);
+    const drawn = arrows
+      .toSorted((a, b) => a.points[0]!.y - b.points[0]!.y)
+      .map(({ points, isSide }) => [
+        folded.steps.find((step) => Math.abs(boxes.get(step)!.y + stepBox.height / 2 - points[0]!.y) < 1)
+          ?.name,
+        isSide,
+        Math.round(points.at(-1)!.y - boxes.get(sum)!.y),
+      ]);
+    expect(drawn).toEqual([
+      ["a", false, stepBox.height / 2],
+      ["c", true, joinTop(0) + joinBox.height / 2],
+      ["b", true, joinTop(1) + joinBox.height / 2],
+    ]);
+  });
+
+  it("have one box for all rounds of a loop", () => {
+    const plan = planOf(["t"], ["in", [], [0]], ["l/a#1", [1], [0]], ["l/a#2", [2], [0]]);
+    const { steps } = foldPlan([
+      plan[0]!,
+      withJoins(plan[1]!, ["m/look up#1", 0], ["m/look up#2", 0]),
+      withJoins(plan[2]!, ["l/add#1", 0]),
+      withJoins(plan[3]!, ["l/add#2", 0]),
+    ]);
+    expect(steps.map(({ joins }) => [...joins.keys()])).toEqual([[], ["m/look up"], ["add"]]);
   });
 });
 

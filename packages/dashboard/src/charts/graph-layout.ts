@@ -17,6 +17,8 @@ export interface Point {
 export interface Edge {
   readonly from: number;
   readonly to: number;
+  /** The part of `to` that it points at, measured from the top of that node. Default: the whole node. */
+  readonly part?: { readonly top: number; readonly height: number };
 }
 
 export interface GraphLayout<E extends Edge> extends Size {
@@ -37,6 +39,8 @@ interface Cell extends Size {
   readonly column: number;
   readonly before: Cell[];
   readonly after: Cell[];
+  /** By cell in `before`: how far below this cell's middle its edge arrives. */
+  readonly entries: Map<Cell, number>;
   /** First its rank in the column, then the height of its middle. */
   y: number;
 }
@@ -44,9 +48,7 @@ interface Cell extends Size {
 export function layOutGraph<E extends Edge>(sizes: readonly Size[], given: readonly E[]): GraphLayout<E> {
   const { order, edges } = acyclic(sizes.length, given);
   const columnOf = columnsOf(order, edges);
-  const nodes = sizes.map(
-    (size, node): Cell => ({ ...size, column: columnOf[node]!, before: [], after: [], y: 0 }),
-  );
+  const nodes = sizes.map((size, node) => cellOf(size, columnOf[node]!));
   const columns: Cell[][] = [];
   const place = (cell: Cell): Cell => {
     columns[cell.column] ??= [];
@@ -55,16 +57,16 @@ export function layOutGraph<E extends Edge>(sizes: readonly Size[], given: reado
   };
   for (const node of order) place(nodes[node]!);
   const passages = new Map<string, Cell>();
-  const chains = edges.map(({ from, to }) => {
+  const chains = edges.map(({ from, to, part }) => {
     const chain = [nodes[from]!];
     for (let column = columnOf[from]! + 1; column < columnOf[to]!; column++) {
       const key = `${from} ${column}`;
-      if (!passages.has(key))
-        passages.set(key, place({ width: 0, height: 0, column, before: [], after: [], y: 0 }));
+      if (!passages.has(key)) passages.set(key, place(cellOf({ width: 0, height: 0 }, column)));
       chain.push(passages.get(key)!);
     }
     chain.push(nodes[to]!);
     for (const [i, cell] of chain.slice(1).entries()) link(chain[i]!, cell);
+    nodes[to]!.entries.set(chain.at(-2)!, entryOf(nodes[to]!, part));
     return chain;
   });
   const filled = Array.from(columns, (cells = []) => cells);
@@ -75,9 +77,13 @@ export function layOutGraph<E extends Edge>(sizes: readonly Size[], given: reado
   for (const width of widths) lefts.push(lefts.at(-1)! + width + columnGap);
   const leftOf = ({ column, width }: Cell): number => lefts[column]! + (widths[column]! - width) / 2;
   const routes = chains.map((chain, i) => {
+    const { to, part } = edges[i]!;
+    const rivals = chains.filter(
+      (_, other) => edges[other]!.to === to && edges[other]!.part?.top === part?.top,
+    );
     const points = chain.flatMap((cell, at) => {
       const isLast = at === chain.length - 1;
-      const y = isLast ? portOf(cell, chain[at - 1]!) : cell.y;
+      const y = isLast ? portOf(chain, rivals, part) : cell.y;
       const left = at === 0 ? leftOf(cell) + cell.width : lefts[cell.column]!;
       const right = isLast ? leftOf(cell) : lefts[cell.column]! + widths[cell.column]!;
       return [
@@ -91,16 +97,27 @@ export function layOutGraph<E extends Edge>(sizes: readonly Size[], given: reado
   return { width: Math.max(0, lefts.at(-1)! - columnGap), height, corners, routes };
 }
 
+function cellOf(size: Size, column: number): Cell {
+  return { ...size, column, before: [], after: [], entries: new Map(), y: 0 };
+}
+
+function entryOf({ height }: Cell, part: Edge["part"]): number {
+  return part === undefined ? 0 : part.top + (part.height - height) / 2;
+}
+
 function link(from: Cell, to: Cell): void {
   if (from.after.includes(to)) return;
   from.after.push(to);
   to.before.push(from);
 }
 
-function portOf(cell: Cell, source: Cell): number {
-  const rank = cell.before.filter(({ y }) => y < source.y).length;
-  const gap = Math.min(portGap, cell.height / (cell.before.length + 1));
-  return cell.y + (rank - (cell.before.length - 1) / 2) * gap;
+/** Returns the height at which a chain of cells ends. `rivals` are all chains that end at the same part of its last cell. */
+function portOf(chain: readonly Cell[], rivals: readonly (readonly Cell[])[], part: Edge["part"]): number {
+  const cell = chain.at(-1)!;
+  const sources = [...new Set(rivals.map((rival) => rival.at(-2)!))];
+  const rank = sources.filter(({ y }) => y < chain.at(-2)!.y).length;
+  const gap = Math.min(portGap, (part ?? cell).height / (sources.length + 1));
+  return cell.y + entryOf(cell, part) + (rank - (sources.length - 1) / 2) * gap;
 }
 
 /** Returns the nodes with sources first, and the edges that point forwards in that order. */
@@ -139,8 +156,21 @@ function columnsOf(order: readonly number[], edges: readonly Edge[]): number[] {
   return columns;
 }
 
-function meanY(cells: readonly Cell[], otherwise: number): number {
-  return cells.length === 0 ? otherwise : cells.reduce((sum, { y }) => sum + y, 0) / cells.length;
+function mean(values: readonly number[], otherwise: number): number {
+  return values.length === 0 ? otherwise : values.reduce((sum, value) => sum + value, 0) / values.length;
+}
+
+/** Returns the ranks of a cell's neighbours on one side. A fraction orders the parts of one reader. */
+function ranksAround(cell: Cell, side: "before" | "after"): number[] {
+  return cell[side].map(({ y, height, entries }) => y + (entries.get(cell) ?? 0) / (height + 1));
+}
+
+/** Returns the heights at which each of a cell's edges would be level. */
+function levelsOf(cell: Cell): number[] {
+  return [
+    ...cell.before.map((source) => source.y - (cell.entries.get(source) ?? 0)),
+    ...cell.after.map(({ y, entries }) => y + (entries.get(cell) ?? 0)),
+  ];
 }
 
 /** Sorts each column by the mean rank of its neighbours, back and forth, and keeps the order with the fewest crossings. */
@@ -153,7 +183,7 @@ function reduceCrossings(columns: Cell[][]): void {
   for (let sweep = 0; sweep < sweeps && best.crossings > 0; sweep++) {
     const side = sweep % 2 === 0 ? "after" : "before";
     for (const cells of side === "after" ? columns.toReversed() : columns) {
-      const means = new Map(cells.map((cell) => [cell, meanY(cell[side], cell.y)]));
+      const means = new Map(cells.map((cell) => [cell, mean(ranksAround(cell, side), cell.y)]));
       rank(cells.sort((a, b) => means.get(a)! - means.get(b)!));
     }
     const crossings = columns.reduce((sum, cells) => sum + crossingsAfter(cells), 0);
@@ -165,9 +195,10 @@ function reduceCrossings(columns: Cell[][]): void {
 function crossingsAfter(cells: readonly Cell[]): number {
   const above: number[] = [];
   let crossings = 0;
-  for (const { after } of cells) {
-    for (const { y } of after) for (const other of above) if (other > y) crossings += 1;
-    above.push(...after.map(({ y }) => y));
+  for (const cell of cells) {
+    const ranks = ranksAround(cell, "after");
+    for (const rank of ranks) for (const other of above) if (other > rank) crossings += 1;
+    above.push(...ranks);
   }
   return crossings;
 }
@@ -177,7 +208,7 @@ function settle(columns: readonly (readonly Cell[])[]): number {
   for (const cells of columns) stack(cells, () => 0);
   for (let sweep = 0; sweep < sweeps; sweep++) {
     for (const cells of sweep % 2 === 0 ? columns.toReversed() : columns)
-      stack(cells, (cell) => meanY([...cell.before, ...cell.after], cell.y));
+      stack(cells, (cell) => mean(levelsOf(cell), cell.y));
   }
   let [top, bottom] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
   for (const { y, height } of columns.flat())

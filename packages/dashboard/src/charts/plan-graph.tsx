@@ -1,4 +1,4 @@
-/** Draws the plan of a job from left to right: a box per step, an arrow per shuffle or side value, a frame per loop. */
+/** Draws the plan of a job from left to right: a box per step and broadcast join, an arrow per shuffle or side value, a frame per loop. */
 import type { JobSummary, StageSummary } from "@fanfold/scheduler";
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
@@ -7,7 +7,7 @@ import { countText, shortCount } from "../figures.js";
 import { type FoldedPlan, hasBegun, loopProgress, type Step, stageInRound } from "../parts/plan-steps.js";
 import { hrefOf } from "../place.js";
 import type { Point, Size } from "./graph-layout.js";
-import { type Arrow, framePadding, layOutPlan, stepBox } from "./plan-layout.js";
+import { type Arrow, framePadding, joinBox, joinTop, layOutPlan, stepBox } from "./plan-layout.js";
 import { stepColor } from "./step-colors.js";
 
 /** A plan that is too wide shrinks to this scale at most, and then scrolls. */
@@ -111,7 +111,7 @@ function Arrows(props: {
       {props.frames.map(({ x, y, width, height }) => {
         const [left, right] = [x + 9, x + width - 9];
         const [middle, bottom] = [y + height / 2, y + height - framePadding.bottom / 2];
-        const d = `M${right - 10} ${middle}h4q6 0 6 6V${bottom - 6}q0 6 -6 6H${left + 6}q-6 0 -6 -6V${middle + 6}q0 -6 6 -6h3`;
+        const d = `M${x + width - framePadding.side} ${middle}H${right - 6}q6 0 6 6V${bottom - 6}q0 6 -6 6H${left + 6}q-6 0 -6 -6V${middle + 6}q0 -6 6 -6h3`;
         return (
           <g key={`${x} ${y}`}>
             <path class="edge" d={d} />
@@ -140,6 +140,9 @@ function pathThrough(given: readonly Point[]): string {
   return parts.join("");
 }
 
+/** The `margin-top` of `.join-box`. */
+const joinGap = 6;
+
 function StepBox(props: {
   readonly job: JobSummary;
   readonly step: Step;
@@ -151,21 +154,37 @@ function StepBox(props: {
 }): JSX.Element {
   const { job, step, stageId, dueRound, skew, at } = props;
   const stage = job.stages[stageId];
-  const within = stage?.within === undefined ? "" : `\nAlso runs: ${stage.within.join(", ")}`;
+  const within = stage?.within === undefined ? "" : `\nAlso runs: ${stage.within.join("; ")}`;
+  const size = { width: stepBox.width, height: joinTop(step.joins.size) };
   return (
     <a
       href={hrefOf(["jobs", job.id, "stages", stageId])}
       class={`step-box ${toneOf(stage)}`}
-      style={{ ...placed({ ...at, ...stepBox }), "--step": stepColor(step.id).fill }}
+      style={{ ...placed({ ...at, ...size }), "--step": stepColor(step.id).fill }}
       title={`${step.fullName}${within}`}
     >
-      <b>{step.name}</b> <span>{tasksText(stage)}</span>{" "}
+      <b>{withSignsKept(step.name)}</b> <span>{tasksText(stage)}</span>{" "}
       {dueRound === undefined ? <Detail stage={stage} skew={skew} /> : <span>in round {dueRound}</span>}
       <span class="meter">
         <span style={{ width: `${100 * (stage?.share ?? 0)}%` }} />
       </span>
+      {[...step.joins.keys()].map((name) => (
+        <span
+          key={name}
+          class="join-box"
+          style={{ height: joinBox.height - joinGap }}
+          title={`${name}: a broadcast join in the tasks of ${step.fullName}`}
+        >
+          <b>{name}</b> <span>broadcast</span>
+        </span>
+      ))}
     </a>
   );
+}
+
+/** A line must not break between a descending field of `orderBy` and its minus sign. */
+function withSignsKept(name: string): (string | JSX.Element)[] {
+  return name.split(/(?<= )(-\S+)/).map((part, i) => (i % 2 === 0 ? part : <span key={i}>{part}</span>));
 }
 
 function tasksText(stage: StageSummary | undefined): string {

@@ -1,8 +1,10 @@
 /** Places the steps of a plan. A loop is laid out by itself, and is then one node among the steps outside it. Pure. */
 import type { FoldedPlan, Loop, Step } from "../parts/plan-steps.js";
-import { type GraphLayout, layOutGraph, type Point, type Size } from "./graph-layout.js";
+import { type Edge, type GraphLayout, layOutGraph, type Point, type Size } from "./graph-layout.js";
 
 export const stepBox: Size = { width: 128, height: 106 };
+/** The boxes of a step's broadcast joins are stacked below its own box, because they run in its tasks. */
+export const joinBox: Size = { width: stepBox.width, height: 74 };
 /** The room between a loop's frame and its steps: for the title above, and for the arrow to the next round around and below. */
 export const framePadding = { top: 36, side: 26, bottom: 36 } as const;
 
@@ -18,9 +20,7 @@ export interface PlanLayout extends Size {
   readonly arrows: readonly Arrow[];
 }
 
-interface PlanEdge {
-  readonly from: number;
-  readonly to: number;
+interface PlanEdge extends Edge {
   readonly isSide: boolean;
 }
 
@@ -28,20 +28,14 @@ export function layOutPlan({ steps, loops }: FoldedPlan): PlanLayout {
   const inners = new Map(
     loops.map((loop) => {
       const nodeOf = (step: Step): number => loop.steps.indexOf(step);
-      return [
-        loop,
-        layOutGraph(
-          loop.steps.map(() => stepBox),
-          edgesOf(loop.steps, nodeOf),
-        ),
-      ];
+      return [loop, layOutGraph(loop.steps.map(sizeOf), edgesOf(loop.steps, nodeOf, loop))];
     }),
   );
   const nodes = [...new Set(steps.map((step) => step.loop ?? step))];
-  const sizes = nodes.map((node) => ("rounds" in node ? framed(inners.get(node)!) : stepBox));
+  const sizes = nodes.map((node) => ("rounds" in node ? framed(inners.get(node)!) : sizeOf(node)));
   const outer = layOutGraph(
     sizes,
-    edgesOf(steps, (step) => nodes.indexOf(step.loop ?? step)),
+    edgesOf(steps, (step) => nodes.indexOf(step.loop ?? step), undefined),
   );
   const boxes = new Map<Step, Point>();
   const frames = new Map<Loop, Point & Size>();
@@ -61,6 +55,15 @@ export function layOutPlan({ steps, loops }: FoldedPlan): PlanLayout {
   return { width: outer.width, height: outer.height, boxes, frames, arrows };
 }
 
+/** Returns the distance from the top of a step's box to the box of its join with this index. */
+export function joinTop(index: number): number {
+  return stepBox.height + index * joinBox.height;
+}
+
+function sizeOf({ joins }: Step): Size {
+  return { width: stepBox.width, height: joinTop(joins.size) };
+}
+
 /** The title of a loop with one step is wider than the step. */
 const frameWidthMin = 280;
 
@@ -69,16 +72,24 @@ function framed({ width, height }: Size): Size {
   return { width: Math.max(frameWidthMin, width + 2 * side), height: height + top + bottom };
 }
 
-/** Returns one edge for each pair of nodes. `nodeOf` gives -1 for a step outside the graph. */
-function edgesOf(steps: readonly Step[], nodeOf: (step: Step) => number): PlanEdge[] {
+/**
+ * Returns one edge from each node to each box that reads it, in the graph of `loop` or in the outer one. `nodeOf` gives -1 for a step
+ * outside the graph.
+ */
+function edgesOf(steps: readonly Step[], nodeOf: (step: Step) => number, loop: Loop | undefined): PlanEdge[] {
   const edges = new Map<string, PlanEdge>();
   for (const step of steps) {
-    for (const [source, isSide] of step.sources) {
+    const add = (source: Step, isSide: boolean, top: number, { height }: Size): void => {
       const [from, to] = [nodeOf(source), nodeOf(step)];
-      const key = `${from} ${to}`;
-      if (from >= 0 && from !== to)
-        edges.set(key, { from, to, isSide: isSide && (edges.get(key)?.isSide ?? true) });
-    }
+      if (from < 0 || from === to) return;
+      // From outside a loop, edges end at its frame.
+      const part = step.loop === loop ? { top, height } : undefined;
+      const key = `${from} ${to} ${part?.top}`;
+      edges.set(key, { from, to, ...(part && { part }), isSide: isSide && (edges.get(key)?.isSide ?? true) });
+    };
+    for (const [source, isSide] of step.sources) add(source, isSide, 0, stepBox);
+    for (const [index, writers] of [...step.joins.values()].entries())
+      for (const writer of writers) add(writer, true, joinTop(index), joinBox);
   }
   return [...edges.values()];
 }

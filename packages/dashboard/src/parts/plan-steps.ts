@@ -19,6 +19,8 @@ export interface Step {
   readonly stages: number[];
   /** The steps that it reads in the same round or from outside its loop, and whether it reads only a side value of them. */
   readonly sources: Map<Step, boolean>;
+  /** The broadcast joins that run in its tasks, by name, each with the steps that write its table. `sources` leaves those out. */
+  readonly joins: Map<string, Set<Step>>;
 }
 
 /** An outermost loop; the steps of loops within it belong to it. */
@@ -65,6 +67,7 @@ export function foldPlan(plan: readonly Stage[]): FoldedPlan {
       loop,
       stages: [],
       sources: new Map(),
+      joins: new Map(),
     };
     if (!steps.has(key)) loop?.steps.push(step);
     steps.set(key, step);
@@ -76,17 +79,43 @@ export function foldPlan(plan: readonly Stage[]): FoldedPlan {
     return step;
   });
   const roundOf = places.map(({ round }) => round);
-  for (const stage of plan) {
-    const step = stepOf[stage.id]!;
-    const rows = rowSourcesOf(stage);
-    for (const from of new Set([...rows, ...stage.after])) {
-      const source = stepOf[from]!;
-      const isCarried = source.loop === step.loop && roundOf[from] !== roundOf[stage.id];
-      if (source !== step && !isCarried)
-        step.sources.set(source, (step.sources.get(source) ?? true) && !rows.includes(from));
-    }
+  const folded = { steps: [...steps.values()], loops: [...loops.values()], stepOf, roundOf };
+  for (const stage of plan) addSources(stage, folded);
+  return folded;
+}
+
+function addSources(stage: Stage, { stepOf, roundOf }: FoldedPlan): void {
+  const step = stepOf[stage.id]!;
+  // The frame's own arrow stands for whatever comes from an earlier round.
+  const isDrawn = (from: number): boolean =>
+    stepOf[from] !== step && (stepOf[from]!.loop !== step.loop || roundOf[from] === roundOf[stage.id]);
+  const rows = rowSourcesOf(stage);
+  const joins = broadcastJoinsOf(stage);
+  const values = (stage.steps?.values ?? []).filter((id) => !joins.some((join) => join.step === id));
+  const tables = joins.flatMap((join) => valueSourcesOf(stage, join.step));
+  const others = [
+    ...rows,
+    ...values.flatMap((id) => valueSourcesOf(stage, id)),
+    ...stage.after.filter((from) => !tables.includes(from)),
+  ];
+  for (const from of others.filter(isDrawn))
+    step.sources.set(stepOf[from]!, (step.sources.get(stepOf[from]!) ?? true) && !rows.includes(from));
+  for (const join of joins) {
+    const place = namedPlace({ kind: "map", name: join.name });
+    const name =
+      place.loop === undefined || place.loop === step.loop?.name ? place.name : `${place.loop}/${place.name}`;
+    const writers = valueSourcesOf(stage, join.step).filter(isDrawn);
+    step.joins.set(name, new Set([...(step.joins.get(name) ?? []), ...writers.map((from) => stepOf[from]!)]));
   }
-  return { steps: [...steps.values()], loops: [...loops.values()], stepOf, roundOf };
+}
+
+function broadcastJoinsOf({ within = [], steps }: Stage): NonNullable<Stage["within"]> {
+  return within.filter(({ step }) => steps?.broadcasts?.some((join) => join.step === step));
+}
+
+/** Returns the stages that write a side value or the table of a join, given the number of its pipeline step. */
+function valueSourcesOf({ steps, values }: Stage, value: number): readonly number[] {
+  return values?.[steps?.values.indexOf(value) ?? -1]?.from.map(({ stage }) => stage) ?? [];
 }
 
 function rowSourcesOf({ input }: Stage): readonly number[] {
@@ -95,7 +124,7 @@ function rowSourcesOf({ input }: Stage): readonly number[] {
 }
 
 /** A step of a round is named `loop/step#3`, and one of a loop within it `loop/inner#3/step#1`. */
-function namedPlace(stage: Stage): Place {
+function namedPlace(stage: Pick<Stage, "kind" | "name">): Place {
   const match = /^([^/]*)\/(.*?)#(\d+)(\/.*#\d+)?$/s.exec(stage.name ?? "");
   if (match === null) return { loop: undefined, round: 0, name: stepName(stage) };
   const [, loop, step, round, inner = ""] = match;
