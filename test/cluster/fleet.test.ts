@@ -172,7 +172,9 @@ describe("a cluster of daemons", () => {
     expect(stranger.stderr).toContain("UNAUTHORIZED");
     const nobody = await fanfold(["jobs", "--coordinators", "ws://127.0.0.1:1"]);
     expect(nobody.exitCode).toBe(3);
-    expect(nobody.stderr).toContain("NO_COORDINATOR");
+    expect(nobody.stderr).toMatch(
+      /NO_COORDINATOR: No coordinator can be reached\. ws:\S+: connect ECONNREFUSED/,
+    );
     const open = await fanfold(["coordinator", "--listen", "0.0.0.0:0", "--data-dir", join(dir, "open")]);
     expect(open.exitCode).toBe(2);
     expect(readdirSync(dir)).not.toContain("open");

@@ -46,7 +46,7 @@ describe("a misspelled address of a peer", () => {
     await a.process.printed(
       /refused a peer: the lists of peers differ: b is .* at a, and ws:\/\/127.0.0.1:1 at c/,
     );
-    await wrong.printed(/peer b at ws:\/\/127.0.0.1:1 cannot connect: .*ECONNREFUSED/);
+    await wrong.printed(/peer b at ws:\/\/127.0.0.1:1 cannot be reached: connect ECONNREFUSED/);
     const view = await replicas.view();
     expect(view.toleratedFailures).toBe(0);
     expect(view.replicas.find(({ id }) => id === "c")).toMatchObject({ reachable: false });

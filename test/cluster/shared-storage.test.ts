@@ -1,5 +1,8 @@
 /** Workers that have different storage at one path. `/proc/self/cwd` is such a path: each process has its own. */
+import { execFileSync } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, utimesSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
 import { join } from "node:path";
 import { beforeEach, expect, it } from "vitest";
 import {
@@ -129,6 +132,24 @@ it("checks workers that join while a job runs", async () => {
   expect(readdirSync(join(dir, "stale"))).toEqual(["in"]);
 });
 
+it("checks a folder that holds a socket and a pipe by its regular files", async () => {
+  await startWorkers("shared");
+  const folder = join(dir, "shared", "in");
+  execFileSync("mkfifo", [join(folder, "pipe")]);
+  const server = createServer().listen(join(folder, "socket"));
+  await once(server, "listening");
+  try {
+    for (const path of [join(dir, "shared"), `${folder}/*`]) {
+      const { stdout } = await run("cluster", "check", path, "--json");
+      expect(JSON.parse(stdout)).toMatchObject({ ok: true, workers: [{ files: 3, bytes: 18 }] });
+    }
+    const named = await run("cluster", "check", join(folder, "socket"));
+    expect([named.exitCode, named.stdout]).toEqual([1, expect.stringContaining("socket is a socket")]);
+  } finally {
+    server.close();
+  }
+});
+
 it("names a worker that others cannot reach", async () => {
   await startWorkers("shared");
   const args = [
@@ -146,6 +167,10 @@ it("names a worker that others cannot reach", async () => {
   const { exitCode, stdout } = await run("cluster", "check", dir.concat("/shared"));
   expect([exitCode, stdout.match(/problem: .*/g)]).toEqual([
     1,
-    [expect.stringMatching(/worker shared0-\w+ cannot reach worker hidden-\w+: .*ECONNREFUSED/)],
+    [
+      expect.stringMatching(
+        /worker shared0-\w+ cannot reach worker hidden-\w+ at ws:\S+: connect ECONNREFUSED/,
+      ),
+    ],
   ]);
 });

@@ -2,6 +2,7 @@
  * Manages the processes of a cluster on this machine. A file in its folder lists all of them. So a second `up`, even
  * after a restart of the machine, starts only the missing ones, with the same ports and disks.
  */
+
 import { spawn } from "node:child_process";
 import {
   closeSync,
@@ -16,6 +17,7 @@ import {
 } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
+import { dialReason } from "@fanfold/transport";
 import { type ClusterSummary, CoordinatorClient, FanfoldError } from "fanfold";
 import { commandLineOf } from "./command-line-of.js";
 import { planFileName } from "./local-cluster-place.js";
@@ -336,8 +338,8 @@ async function ask({ name, url = "" }: PlannedProcess, token: string): Promise<A
     client.close();
     return { name, view: answer.type === "cluster" ? answer.cluster : undefined, error: answer.type };
   } catch (error) {
-    const { code, message } = FanfoldError.from(error);
-    return { name, view: undefined, error: message, code };
+    const known = FanfoldError.from(error);
+    return { name, view: undefined, error: dialReason(known) ?? known.message, code: known.code };
   }
 }
 

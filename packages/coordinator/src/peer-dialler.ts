@@ -1,7 +1,7 @@
 /** Keeps a link to one peer: dials it, does the handshake, and dials again when the link is lost or refused. */
 import { type ErrorReport, FanfoldError } from "@fanfold/job";
 import { type ReplicaMessage, replicaCodec } from "@fanfold/protocol";
-import type { Cancel, Link, Surroundings } from "@fanfold/transport";
+import { type Cancel, dialReason, type Link, type Surroundings } from "@fanfold/transport";
 import { PeerHealth, type PeerNews } from "./peer-health.js";
 import type { NodeLog } from "./ports.js";
 import { helloTo, type OwnPlace } from "./replica-handshake.js";
@@ -182,7 +182,7 @@ export class PeerDialler {
     const news =
       error.code === "UNAUTHORIZED" || error.code === "PROTOCOL_MISMATCH"
         ? this.#health.refused(error.message)
-        : this.#health.failed(error.message, this.#now());
+        : this.#health.failed(dialReason(error) ?? error.message, this.#now());
     this.#tell(news, error.code);
     this.#again();
   }

@@ -31,7 +31,7 @@ export class PeerHealth {
   /** What to tell people of the peer; undefined while there is nothing to tell. */
   get problem(): string | undefined {
     const state = this.#state;
-    if (state.type === "unreachable") return `cannot connect: ${state.reason}`;
+    if (state.type === "unreachable") return `cannot be reached: ${state.reason}`;
     return state.type === "refused" ? `refuses: ${state.reason}` : undefined;
   }
 

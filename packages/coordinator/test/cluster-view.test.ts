@@ -32,9 +32,9 @@ describe("what can still fail", () => {
   });
 
   it("does not count a replica that is heard, but does not hear", () => {
-    const view = viewOf({ b: heard(true), c: heard(false) }, { c: "cannot connect: ECONNREFUSED" });
+    const view = viewOf({ b: heard(true), c: heard(false) }, { c: "cannot be reached: ECONNREFUSED" });
     expect(view.toleratedFailures).toBe(0);
-    expect(view.replicas[2]).toMatchObject({ reachable: false, problem: "cannot connect: ECONNREFUSED" });
+    expect(view.replicas[2]).toMatchObject({ reachable: false, problem: "cannot be reached: ECONNREFUSED" });
   });
 
   it("does not count a replica that does not vote", () => {

@@ -11,7 +11,7 @@ describe("the way to a peer", () => {
   it("is told of once when nobody answers for long, and once when somebody does again", () => {
     const health = new PeerHealth(0);
     expect(health.failed("ECONNREFUSED", unreachableAfterMs)).toBe("unreachable");
-    expect(health.problem).toBe("cannot connect: ECONNREFUSED");
+    expect(health.problem).toBe("cannot be reached: ECONNREFUSED");
     expect(health.failed("ECONNREFUSED", unreachableAfterMs + 1)).toBeUndefined();
     expect(health.welcomed()).toBe("up");
     expect(health.problem).toBeUndefined();

@@ -9,6 +9,7 @@ import {
   type Authenticator,
   authorize,
   type Codec,
+  dialFailure,
   type Link,
   type LinkHandlers,
   type Listener,
@@ -151,7 +152,7 @@ export class SimulatedNetwork {
     const { url, path, token } = options;
     return new Promise((resolve, reject) => {
       const refuse = (why: string): void => {
-        from.enter(() => reject(new FanfoldError("CONNECTION_LOST", `Cannot reach ${url}: ${why}.`)));
+        from.enter(() => reject(dialFailure(url, why)));
       };
       const host = new URL(url).hostname;
       const timeOut = (): void => {

@@ -3,6 +3,7 @@ import { checkServerIdentity } from "node:tls";
 import { FanfoldError } from "@fanfold/job";
 import { protocolVersion as ownVersion } from "@fanfold/protocol";
 import { WebSocket } from "ws";
+import { dialFailure } from "./dial-failure.js";
 import type { Codec, Link, LinkHandlers } from "./ports.js";
 import { mismatchStatus, protocolHeader, protocolMismatch, spokenProtocol } from "./protocol-header.js";
 import { tokenRefusalText } from "./refusal-text.js";
@@ -61,13 +62,7 @@ export function dial<In, Out>(
       // The types of `ws` expect a boolean, but Node expects an error, or `undefined` for success.
       checkServerIdentity: identityCheck(options) as never,
     });
-    const fail = (error: Error): void => {
-      reject(
-        new FanfoldError("CONNECTION_LOST", `Cannot reach ${options.url}: ${error.message}.`, {
-          cause: error,
-        }),
-      );
-    };
+    const fail = (error: Error): void => reject(dialFailure(options.url, error.message, error));
     socket.once("error", fail);
     const { signal } = options;
     const giveUp = (): void => socket.terminate();

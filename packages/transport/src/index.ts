@@ -1,6 +1,7 @@
 export { AddressBook, hostOfUrl, isWildcardUrl, type MemberMemory, processMemory } from "./address-book.js";
 export { Authenticator, grantOf } from "./authenticator.js";
 export { dial, webSocketUrl } from "./dial.js";
+export { dialFailure, dialReason } from "./dial-failure.js";
 export { type FolderLock, lockFolder } from "./folder-lock.js";
 export { hostNameOf, isLoopback, isOwnHost } from "./host-header.js";
 export { afterIdle } from "./idle-timeout.js";

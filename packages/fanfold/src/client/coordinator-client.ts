@@ -18,6 +18,7 @@ import {
   AddressBook,
   afterIdle,
   type Cancel,
+  dialReason,
   type Link,
   pause,
   type Surroundings,
@@ -394,7 +395,8 @@ function surveyNamed(options: SurveyOptions, handlers: Partial<ClientHandlers>):
           const isRefused = known.code === "UNAUTHORIZED" || known.code === "PROTOCOL_MISMATCH";
           // A learned address may belong to somebody else by now.
           if (isRefused && options.given.includes(url)) refusal ??= known;
-          reasons.push(known.message);
+          const reason = dialReason(known);
+          reasons.push(reason === undefined ? known.message : `${url}: ${reason}.`);
           open -= 1;
           if (open === 0) end(undefined);
         },

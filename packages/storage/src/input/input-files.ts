@@ -53,6 +53,8 @@ export interface ListOptions {
   readonly excludes?: readonly string[];
   /** Refuse files that are known to be something else than text. */
   readonly isText?: boolean;
+  /** Leave out sockets, pipes and devices below an input, instead of refusing them. */
+  readonly skipsSpecialFiles?: boolean;
   /** Whether a file or folder below an input may be read; others are not looked into. */
   readonly isChosen?: ((path: string) => boolean) | undefined;
   /** Takes warnings about files that are left out, or read though they may not be meant. */
@@ -126,6 +128,7 @@ class InputWalk {
       await this.#takeTurn();
       if (this.#isChosen?.(match) === false) continue;
       const matched = stats ?? statInFolder(match, found);
+      if (stats === undefined && this.#isSkipped(matched)) continue;
       if (this.#note(match, matched, found)) await this.#walk(match, found);
     }
     found.folders.clear();
@@ -201,6 +204,10 @@ class InputWalk {
     return stats;
   }
 
+  #isSkipped(stats: Stats | undefined): boolean {
+    return this.#options.skipsSpecialFiles === true && stats?.isFile() === false && !stats.isDirectory();
+  }
+
   /** Notes a file, or returns true for a folder. */
   #note(path: string, stats: Stats | undefined, found: FoundFiles): boolean {
     if (stats === undefined) return false;
@@ -229,7 +236,8 @@ class InputWalk {
       await this.#takeTurn();
       if (!isWanted(name)) continue;
       const entry = join(path, name);
-      if (this.#note(entry, this.#statEntry(entry, found), found)) folders.push(`${name}${sep}`);
+      const stats = this.#statEntry(entry, found);
+      if (!this.#isSkipped(stats) && this.#note(entry, stats, found)) folders.push(`${name}${sep}`);
     }
     // In this order, a folder that several links lead to is entered by the path that comes first.
     for (const name of sortByBytes(folders, String)) {

@@ -3,7 +3,7 @@ import { FanfoldError } from "@fanfold/job";
 import { fetcherCodec, frameBytesMax, type Probe, type Probed } from "@fanfold/protocol";
 import type { StorageView } from "@fanfold/scheduler";
 import { isInStore, listInputFiles, ProbeMarks } from "@fanfold/storage";
-import type { Surroundings } from "@fanfold/transport";
+import { dialReason, type Surroundings } from "@fanfold/transport";
 import { shufflePath } from "../shuffle/shuffle-holder.js";
 import { ViewOfFiles, viewOfError } from "./storage-view.js";
 
@@ -55,7 +55,8 @@ async function findings({ probe, step, path, peers }: Probe, prober: Prober): Pr
 async function viewAt(path: string): Promise<StorageView> {
   const view = new ViewOfFiles();
   try {
-    for (const file of await listInputFiles([path])) view.add({ ...file, fileBytes: file.bytes });
+    for (const file of await listInputFiles([path], { skipsSpecialFiles: true }))
+      view.add({ ...file, fileBytes: file.bytes });
   } catch (cause) {
     const error = FanfoldError.from(cause, "INPUT_UNREADABLE");
     // The place of an output has no files yet.
@@ -66,7 +67,7 @@ async function viewAt(path: string): Promise<StorageView> {
 
 async function whyUnreached(peer: Probe["peers"][number], prober: Prober): Promise<string | undefined> {
   const error = await dialError(peer, prober);
-  return error && `worker ${peer.workerId}: ${error.message}`;
+  return error && `worker ${peer.workerId} at ${peer.url}: ${dialReason(error) ?? error.message}`;
 }
 
 async function dialError(
