@@ -271,8 +271,42 @@ describe.skipIf(chromiumPath === undefined)("the page", { timeout: 180_000 }, ()
     await worker.getByText(/^127\.0\.0\.1:\d+$/).waitFor();
     await worker
       .locator('[data-name="Disk free"]')
-      .getByText(/^of [\d.]+ .B$/)
+      .getByText(/^of [\d.]+ .iB$/)
       .waitFor();
+    expect(complaints).toEqual([]);
+    await page.close();
+  });
+
+  it("draws a broadcast join as a box at which the arrow from its table ends", async () => {
+    const dir = tempFolder();
+    const replicas = await Replicas.start(dir, 1);
+    await startWorker("w1", replicas.urls, join(dir, "w1"), ["--slots", "1"]);
+    const [file, input] = [join(dir, "look-up.ts"), join(dir, "ids.csv")];
+    writeFileSync(input, "id\n1\n");
+    writeFileSync(
+      file,
+      `import { csv, definePipeline } from "fanfold";
+      const ids = csv({ fields: { id: "int32" } });
+      export default definePipeline({
+        name: "look-up",
+        inputs: { orders: ids, known: ids },
+        plan: ({ orders, known }) => ({ found: orders.joinOn(known.broadcast(), "id") }),
+      });`,
+    );
+    const args = ["--input", `orders=${input}`, "--input", `known=${input}`, "--out", join(dir, "out")];
+    const { exitCode, stderr } = await fanfold(["submit", file, ...args, "--coordinators", replicas.urls]);
+    expect(exitCode, stderr).toBe(0);
+    const { page, complaints } = await openPage(pageOf(replicas.urls));
+    await page.getByRole("link", { name: /look-up/ }).click();
+    const box = page.locator(".step-box", { hasText: "orders" }).locator(".join-box");
+    expect(await box.textContent()).toBe("join on id broadcast");
+    const { y, height } = (await box.boundingBox())!;
+    const arrowY = await page.evaluate<number>(`{
+      const path = document.querySelector(".edge.side-value");
+      path.getPointAtLength(path.getTotalLength()).matrixTransform(path.getScreenCTM()).y;
+    }`);
+    expect(Math.abs(arrowY - (y + height / 2))).toBeLessThan(height / 4);
+    await expectAccessible(page);
     expect(complaints).toEqual([]);
     await page.close();
   });

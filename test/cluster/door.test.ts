@@ -194,8 +194,8 @@ describe("a job's code on a worker", () => {
     writeFileSync(join(dir, "in.txt"), "temp\n");
     const submit = ["submit", join(jobs, "nosy.ts"), "--coordinators", url, "--max-attempts", "1"];
     for (const [what, why] of [
-      ["buffers", /EXECUTOR_EXITED: [\s\S]*MB of memory, more than its limit of 256 MB/],
-      ["heap", /EXECUTOR_EXITED: [\s\S]*(more than its limit of 256 MB|FATAL ERROR: .*heap out of memory)/],
+      ["buffers", /EXECUTOR_EXITED: [\s\S]*MiB of memory, more than its limit of 256 MiB/],
+      ["heap", /EXECUTOR_EXITED: [\s\S]*(more than its limit of 256 MiB|FATAL ERROR: .*heap out of memory)/],
     ] as const) {
       writeFileSync(join(dir, "bomb.txt"), `${what}\n`);
       const bomb = await fanfold([...submit, join(dir, "bomb.txt"), "--out", join(dir, "never")]);

@@ -169,10 +169,10 @@ describe.skipIf(!canMount)("a full disk", () => {
     for (const args of ["--split-size 300K --temp-dir small --out out", "--temp-dir small --out -"]) {
       const { stdout, stderr } = small(args);
       const told =
-        /^error DISK_FULL: .*the disk of the temporary files is full: (\S+) has no room.* It has 1\.0 MB.* --temp-dir/m;
+        /^error DISK_FULL: .*the disk of the temporary files is full: (\S+) has no room.* It has 1 MiB.* --temp-dir/m;
       expect(told.exec(stderr)?.[1]).toBe(join(dir, "small"));
       expect(stdout).toBe("exit 1, left: \n");
-      expect(stderr).toMatch(/this job needs about \d\.\d MB there\b/);
+      expect(stderr).toMatch(/this job needs about \d(\.\d)? MiB there\b/);
       // Tried once more, and not again and again.
       expect(stderr).not.toMatch(/\[map\.\d+#3/);
     }
@@ -181,7 +181,7 @@ describe.skipIf(!canMount)("a full disk", () => {
   it("of the output is named, and ends the job at the second try", () => {
     const { stdout, stderr } = small("--out small/sorted");
     expect(stderr).toMatch(
-      /^error DISK_FULL: .* failed 2 times.*: the disk of the output is full: .* needs about \d\.\d MB there\b.* --out\.$/m,
+      /^error DISK_FULL: .* failed 2 times.*: the disk of the output is full: .* needs about \d(\.\d)? MiB there\b.* --out\.$/m,
     );
     expect(stdout).toBe("exit 1, left: \n");
   });

@@ -1,11 +1,10 @@
 /** An error as one paragraph for a person: a stable code, what happened, and the user's own lines of the stack. */
-import { replayCommand } from "@fanfold/history";
+import { bytesText, replayCommand } from "@fanfold/history";
 import { type ErrorCode, FanfoldError, mayPass, userStack } from "@fanfold/job";
 import { isInStore } from "@fanfold/storage";
 import { CommanderError } from "commander";
 import type { JobRun } from "fanfold";
 import { ExitError } from "./exit-codes.js";
-import { bytesText } from "./figures.js";
 import { terminalSafe } from "./terminal-safe.js";
 
 /** Frames of the user's stack that are shown. */

@@ -1,7 +1,5 @@
 /** Numbers for people. */
 
-const units = ["B", "kB", "MB", "GB", "TB"] as const;
-
 /** `1,234,567`. `Intl` would do it too, but takes 15 ms to load, which a short job notices. */
 export function countText(value: number): string {
   return Math.round(value)
@@ -12,18 +10,6 @@ export function countText(value: number): string {
 /** `1 file`, `3 files`, `2 processes`. */
 export function counted(count: number, noun: string): string {
   return `${countText(count)} ${noun}${count === 1 ? "" : noun.endsWith("s") ? "es" : "s"}`;
-}
-
-/** `12.3 MB`, in powers of 1000 as file managers do. */
-export function bytesText(bytes: number): string {
-  let value = bytes;
-  let unit = 0;
-  while (value >= 999.5 && unit < units.length - 1) {
-    value /= 1000;
-    unit += 1;
-  }
-  const digits = unit === 0 || value >= 100 ? 0 : 1;
-  return `${value.toFixed(digits)} ${units[unit] ?? "B"}`;
 }
 
 /** `0.42 s`, `12 s`, `3 min 5 s`. */

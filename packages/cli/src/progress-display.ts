@@ -1,7 +1,7 @@
 /** What a person sees while a job runs: a live display on a terminal, a line at a time elsewhere. Always on stderr. */
-import { clippedName, currentRound, groupRounds, stepName } from "@fanfold/history";
+import { bytesText, clippedName, currentRound, groupRounds, stepName } from "@fanfold/history";
 import type { JobSummary, StageSummary } from "fanfold";
-import { bytesText, counted, countText, durationText } from "./figures.js";
+import { counted, countText, durationText } from "./figures.js";
 import { terminalSafe } from "./terminal-safe.js";
 
 export interface ProgressDisplay {

@@ -1,9 +1,9 @@
 /** A finished job, as one JSON object or a few lines. */
 import { isAbsolute } from "node:path";
-import { inputTotals } from "@fanfold/history";
+import { bytesText, inputTotals } from "@fanfold/history";
 import { isInStore } from "@fanfold/storage";
 import type { JobResult } from "fanfold";
-import { bytesText, counted, countText, durationText } from "./figures.js";
+import { counted, countText, durationText } from "./figures.js";
 import { terminalSafe } from "./terminal-safe.js";
 
 /** The shape of `run --json` and `submit --json`; documented in docs/cli.md. */

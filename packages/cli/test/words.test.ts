@@ -1,10 +1,11 @@
 import { fileURLToPath } from "node:url";
+import { bytesText } from "@fanfold/history";
 import { FanfoldError } from "@fanfold/job";
 import { CommanderError } from "commander";
 import { describe, expect, it } from "vitest";
 import { errorText } from "../src/error-text.js";
 import { ExitError, exitCodeOf } from "../src/exit-codes.js";
-import { bytesText, countText, durationText } from "../src/figures.js";
+import { countText, durationText } from "../src/figures.js";
 import { checkAddress } from "../src/open-address.js";
 import {
   collectParam,
@@ -70,12 +71,10 @@ describe("the words of a command line", () => {
 
 describe("what people read", () => {
   it("has figures in their usual units", () => {
-    expect([0, 999, 1_000, 12_345_678, 999_999].map(bytesText)).toEqual([
-      "0 B",
-      "999 B",
-      "1.0 kB",
-      "12.3 MB",
-      "1.0 MB",
+    expect(["256M", "1.5G", "64K"].map((given) => bytesText(parseBytes(given)))).toEqual([
+      "256 MiB",
+      "1.5 GiB",
+      "64 KiB",
     ]);
     expect(countText(1_234_567)).toBe("1,234,567");
     expect([59_600, 119_600, 3_599_600].map(durationText)).toEqual(["1 min 0 s", "2 min 0 s", "1 h 0 min"]);

@@ -1,25 +1,5 @@
 /** Figures as people read them. */
 
-const byteUnits = ["B", "kB", "MB", "GB", "TB", "PB"] as const;
-
-/** Powers of 1000: `1.2 GB`. */
-export function bytesText(bytes: number): string {
-  let value = bytes;
-  let unit = 0;
-  while (Math.abs(value) >= 1_000 && unit < byteUnits.length - 1) {
-    value /= 1_000;
-    unit += 1;
-  }
-  return `${unit === 0 ? Math.round(value) : trimmed(value)} ${byteUnits[unit]}`;
-}
-
-/** As it is said on the command line, in powers of 1024: `256 MiB`; other sizes as `bytesText` does. */
-export function memoryText(bytes: number): string {
-  const mebibytes = bytes / 1024 ** 2;
-  if (!Number.isInteger(mebibytes)) return bytesText(bytes);
-  return mebibytes % 1024 === 0 ? `${mebibytes / 1024} GiB` : `${mebibytes} MiB`;
-}
-
 export function countText(count: number): string {
   return Math.round(count).toLocaleString("en-US");
 }

@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { fitted, moved, zoomed } from "../src/charts/stream-camera.js";
 import { firstEnding, layOutStream, markText, niceStep, rowAt } from "../src/charts/stream-layout.js";
-import { bytesText, durationText, memoryText, shortCount } from "../src/figures.js";
+import { durationText, shortCount } from "../src/figures.js";
 import { AttemptStore } from "../src/live/attempt-store.js";
 import { EventParser } from "../src/live/event-source.js";
 import { counted, lossText, userLine } from "../src/parts/job-figures.js";
@@ -98,12 +98,6 @@ describe("a count", () => {
   });
 });
 
-describe("a limit of memory", () => {
-  it("is shown as it is given on the command line", () => {
-    expect([256 * 1024 ** 2, 2 * 1024 ** 3, 1_000].map(memoryText)).toEqual(["256 MiB", "2 GiB", "1 kB"]);
-  });
-});
-
 describe("the built page", () => {
   it("is under 75 kB gzipped, all files together", () => {
     const bytes = readdirSync(page).reduce(
@@ -139,13 +133,6 @@ describe("a saved report", () => {
 
 describe("figures", () => {
   it("are short and have a unit", () => {
-    expect([0, 999, 1_000, 1_234_567, 5e12].map(bytesText)).toEqual([
-      "0 B",
-      "999 B",
-      "1 kB",
-      "1.23 MB",
-      "5 TB",
-    ]);
     expect([0, 0.4, 5.25, 999, 1_500, 61_000, 7_300_000].map(durationText)).toEqual([
       "0 ms",
       "0.40 ms",

@@ -1,4 +1,5 @@
 /** `fanfold cache`: lists the cached results of async steps, and removes them. */
+import { bytesText } from "@fanfold/history";
 import {
   type CachedStep,
   cacheDirName,
@@ -8,7 +9,7 @@ import {
 } from "@fanfold/storage";
 import { FanfoldError } from "fanfold";
 import { columns } from "../columns.js";
-import { bytesText, counted, countText } from "../figures.js";
+import { counted, countText } from "../figures.js";
 import { printJson } from "../json-answer.js";
 import { terminalSafe } from "../terminal-safe.js";
 

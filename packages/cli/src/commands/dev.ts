@@ -1,7 +1,9 @@
 /** `fanfold dev`: a job on a sample of its input, again whenever a file of its code changes. */
+
 import { type FSWatcher, mkdirSync, rmSync, watch } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { inspect } from "node:util";
+import { bytesText } from "@fanfold/history";
 import { fileReaderOf, isInProgram } from "@fanfold/job";
 import { makeTemporaryFolder } from "@fanfold/storage";
 import {
@@ -16,7 +18,7 @@ import {
 import { untilSignalled } from "../daemon-process.js";
 import { errorText } from "../error-text.js";
 import { ExitError, signalExitCodes } from "../exit-codes.js";
-import { bytesText, durationText } from "../figures.js";
+import { durationText } from "../figures.js";
 import { followRun } from "../follow-run.js";
 import { givenInputs, type InputOptions } from "../given-inputs.js";
 import { type InputSample, sampleInputs } from "../input-sample.js";

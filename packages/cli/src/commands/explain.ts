@@ -1,8 +1,8 @@
 /** `fanfold explain`: how a job would run. */
-import { groupRounds } from "@fanfold/history";
+import { bytesText, groupRounds } from "@fanfold/history";
 import { explainJob, type JobExplanation } from "fanfold";
 import { earlyError } from "../exit-codes.js";
-import { bytesText, counted, countText } from "../figures.js";
+import { counted, countText } from "../figures.js";
 import { givenInputs } from "../given-inputs.js";
 import { printJson } from "../json-answer.js";
 import { terminalSafe } from "../terminal-safe.js";

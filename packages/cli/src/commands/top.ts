@@ -1,9 +1,9 @@
 /** `fanfold top`: shows the cluster's workers and jobs, live on a terminal, or once. */
-import { stepName } from "@fanfold/history";
+import { bytesText, stepName } from "@fanfold/history";
 import { type ClusterSummary, CoordinatorClient, isPassing, type JobSummary } from "fanfold";
 import { ask, clusterOf, jobsOf } from "../ask-leader.js";
 import { columns } from "../columns.js";
-import { bytesText, countText, durationText } from "../figures.js";
+import { countText, durationText } from "../figures.js";
 import { printJson } from "../json-answer.js";
 import { targetOf } from "../target.js";
 import { terminalSafe } from "../terminal-safe.js";

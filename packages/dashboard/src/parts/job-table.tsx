@@ -1,8 +1,8 @@
 /** Jobs as a table. */
-import { inputTotals } from "@fanfold/history";
+import { bytesText, inputTotals } from "@fanfold/history";
 import type { JobSummary } from "@fanfold/scheduler";
 import type { JSX } from "preact";
-import { bytesText, countText, durationText, timeText } from "../figures.js";
+import { countText, durationText, timeText } from "../figures.js";
 import { hrefOf } from "../place.js";
 import { Badge } from "./badge.js";
 import { type Column, DataTable } from "./data-table.js";

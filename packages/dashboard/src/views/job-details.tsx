@@ -1,7 +1,8 @@
 /** Shows what was submitted, and by whom. */
+import { bytesText } from "@fanfold/history";
 import type { JobView, MeView, ParamsView } from "@fanfold/protocol";
 import { Fragment, type JSX } from "preact";
-import { countText, memoryText, timeText } from "../figures.js";
+import { countText, timeText } from "../figures.js";
 import { report, useData } from "../live/data.js";
 import { counted } from "../parts/job-figures.js";
 import { Empty, Section, Waiting } from "../parts/section.js";
@@ -32,7 +33,7 @@ export function Submission({ view }: { readonly view: JobView }): JSX.Element {
     ],
     ["Format", spec.reader],
     ["Split into", parts.join(", ") || undefined],
-    ["Limits", `${memoryText(memoryBytes)} per task, ${counted(spec.tries, "attempt")}`],
+    ["Limits", `${bytesText(memoryBytes)} per task, ${counted(spec.tries, "attempt")}`],
     ["Output mode", force ? "replace" : mode],
     ["Code", <code title={spec.bundle}>{spec.bundle.slice(0, 16)}…</code>],
   ];

@@ -1,9 +1,10 @@
 /** The plan of a job as a graph and as tables: a row per step, per async step, and per round that has begun. */
+import { bytesText } from "@fanfold/history";
 import type { JobSummary, StageSummary } from "@fanfold/scheduler";
 import type { ComponentChildren, JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { PlanGraph } from "../charts/plan-graph.js";
-import { bytesText, countText, durationText } from "../figures.js";
+import { countText, durationText } from "../figures.js";
 import { attempts, attemptsChanged } from "../live/news.js";
 import { type Column, DataTable, figureColumn } from "../parts/data-table.js";
 import { type FoldedPlan, hasBegun, type Loop, loopProgress, type Step } from "../parts/plan-steps.js";
@@ -36,13 +37,15 @@ export function Plan({
   const rows = folded.steps
     .map((step) => ({ step, stages: step.stages.map((id) => job.stages[id]).filter(hasBegun) }))
     .filter(({ stages }) => stages.length > 0);
-  const hasSideValues = folded.steps.some(({ sources }) => [...sources.values()].includes(true));
+  const hasSideValues = folded.steps.some(
+    ({ sources, joins }) => joins.size > 0 || [...sources.values()].includes(true),
+  );
   const calling = rows.filter(({ stages }) => stages.some(({ calls }) => calls !== undefined));
   return (
     <>
       <Section
         title="Plan"
-        note={`Click a step for its task durations and skew.${hasSideValues ? " Dashed arrows carry side values and broadcast tables." : ""}`}
+        note={`Click a step for its task durations and skew.${hasSideValues ? " Dashed arrows carry side values, broadcast tables, join filters and sort samples." : ""}`}
       >
         <PlanGraph job={job} folded={folded} skews={skews} />
       </Section>
@@ -93,7 +96,7 @@ function stepColumn(job: JobSummary): Column<StepRow> {
           {step.fullName}
         </a>
         {stages[0]?.within !== undefined && step.loop === undefined && (
-          <span class="note"> with {stages[0].within.join(", ")}</span>
+          <span class="note"> with {stages[0].within.map((name) => `"${name}"`).join(", ")}</span>
         )}
       </>
     ),

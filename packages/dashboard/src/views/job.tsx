@@ -1,8 +1,8 @@
 /** A job's summary: errors and warnings first, then its figures, plan, submission and output. */
-import { type HistoryEvent, inputTotals, jobReasons, replayCommand } from "@fanfold/history";
+import { bytesText, type HistoryEvent, inputTotals, jobReasons, replayCommand } from "@fanfold/history";
 import type { JobSummary } from "@fanfold/scheduler";
 import type { JSX } from "preact";
-import { bytesText, countText, durationText } from "../figures.js";
+import { countText, durationText } from "../figures.js";
 import { useData } from "../live/data.js";
 import { cluster, events, workers } from "../live/news.js";
 import { type Column, DataTable, figureColumn } from "../parts/data-table.js";

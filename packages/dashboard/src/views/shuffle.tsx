@@ -1,7 +1,7 @@
 /** Where the bytes of a job's shuffles lie: by worker that holds them and partition that they are for. */
-import { type NamedStage, type ShuffleMatrixView, stepName } from "@fanfold/history";
+import { bytesText, type NamedStage, type ShuffleMatrixView, stepName } from "@fanfold/history";
 import type { JSX } from "preact";
-import { bytesText, percentText } from "../figures.js";
+import { percentText } from "../figures.js";
 import { useData } from "../live/data.js";
 import { JsonTwin } from "../parts/json-twin.js";
 import { Empty, Section, Waiting } from "../parts/section.js";

@@ -1,6 +1,7 @@
 /** What each worker did of a stage: one that is slow, or that fails alone, shows here. */
+import { bytesText } from "@fanfold/history";
 import type { JSX } from "preact";
-import { bytesText, countText, durationText } from "../figures.js";
+import { countText, durationText } from "../figures.js";
 import { attempts, attemptsChanged } from "../live/news.js";
 import { type Column, DataTable, figureColumn } from "../parts/data-table.js";
 import { Section } from "../parts/section.js";

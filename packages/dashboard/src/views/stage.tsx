@@ -1,9 +1,9 @@
 /** One stage: how even its tasks are, and which were slow. */
-import { type FinishedTask, type StageView, stepName, taskName } from "@fanfold/history";
+import { bytesText, type FinishedTask, type StageView, stepName, taskName } from "@fanfold/history";
 import type { JobView } from "@fanfold/protocol";
 import type { JSX } from "preact";
 import { HistogramChart } from "../charts/histogram-chart.js";
-import { bytesText, countText, durationText } from "../figures.js";
+import { countText, durationText } from "../figures.js";
 import { useData } from "../live/data.js";
 import { Badge, stateText } from "../parts/badge.js";
 import { type Column, DataTable, figureColumn } from "../parts/data-table.js";

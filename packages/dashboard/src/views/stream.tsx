@@ -1,10 +1,10 @@
 /** The task stream of a job, and its attempts as a table. */
-import { type NamedStage, taskName } from "@fanfold/history";
+import { bytesText, type NamedStage, taskName } from "@fanfold/history";
 import type { JobView } from "@fanfold/protocol";
 import { type Signal, useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { TaskStream } from "../charts/task-stream.js";
-import { bytesText, countText, durationText } from "../figures.js";
+import { countText, durationText } from "../figures.js";
 import { attempts, attemptsChanged } from "../live/news.js";
 import { Badge } from "../parts/badge.js";
 import { type Column, DataTable, figureColumn } from "../parts/data-table.js";

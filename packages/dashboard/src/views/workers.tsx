@@ -1,7 +1,8 @@
 /** The workers that the leader knows. */
+import { bytesText } from "@fanfold/history";
 import type { MeView, WorkerView } from "@fanfold/protocol";
 import type { JSX } from "preact";
-import { bytesText, countText, durationText, timeText } from "../figures.js";
+import { countText, durationText, timeText } from "../figures.js";
 import { useData } from "../live/data.js";
 import { workers } from "../live/news.js";
 import { post } from "../live/session.js";

@@ -45,7 +45,7 @@ async function loaded(): Promise<ZstdLibrary> {
 
 export function noAddressSpace(cause: Error): FanfoldError {
   const message =
-    "zstd needs WebAssembly, which reserves 10 GB of address space, and the system refuses that; raise ulimit -v, or set NODE_OPTIONS=--disable-wasm-trap-handler";
+    "zstd needs WebAssembly, which reserves 10 GiB of address space, and the system refuses that; raise ulimit -v, or set NODE_OPTIONS=--disable-wasm-trap-handler";
   return new FanfoldError("LIMIT_EXCEEDED", message, { cause });
 }
 

@@ -155,7 +155,7 @@ class ExecutorProcess {
         : setInterval(() => {
             const bytes = rssOf(child.pid ?? 0);
             if (bytes <= bytesMax + ownBytes) return;
-            wasTooLarge = `was killed because it used ${Math.round(bytes / 2 ** 20)} MB of memory, more than its limit of ${heapLimitOf(bytesMax)} MB`;
+            wasTooLarge = `was killed because it used ${Math.round(bytes / 2 ** 20)} MiB of memory, more than its limit of ${heapLimitOf(bytesMax)} MiB`;
             this.kill();
           }, memoryCheckMs);
     watch?.unref();
