@@ -24,7 +24,7 @@ const unheard = { stepsDownUnheard: () => false };
 export const mutations: readonly Mutation[] = [
   {
     name: "quorum-off-by-one",
-    mistake: "half of the members pass for a quorum",
+    mistake: "half of the members count as a quorum",
     rules: { quorum: (members) => Math.max(1, Math.floor(members / 2)) },
   },
   {
@@ -78,7 +78,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "ballot-reused",
-    mistake: "a replica begins again with the ballot it used before",
+    mistake: "a replica campaigns again with its previous ballot",
     rules: {
       nextBallot: (floor, self) => ({
         round: floor.replica === self ? floor.round : floor.round + 1,
@@ -108,17 +108,17 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "decided-in-any-ballot",
-    mistake: "a follower takes its vote in an older ballot for what the leader says is decided",
+    mistake: "a follower treats its vote from an older ballot as the decided value",
     rules: { isDecidedSlot: () => true },
   },
   {
     name: "vote-before-fsync",
-    mistake: "an acknowledgement leaves before the entries are durable",
+    mistake: "an acknowledgement is sent before the entries are durable",
     rules: { waitsForDisk: (message) => message.type !== "accepted" },
   },
   {
     name: "members-not-asked",
-    mistake: "a leader goes on after a membership change without promises of the new members",
+    mistake: "a leader continues after a membership change without promises from the new members",
     rules: { mustAskNewMembers: () => false },
   },
   {
@@ -128,7 +128,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "truncates-before-snapshot",
-    mistake: "slots are dropped before the snapshot that stands for them is durable",
+    mistake: "slots are dropped before the snapshot that replaces them is durable",
     rules: { truncationWaitsForDisk: () => false },
   },
   {
@@ -143,7 +143,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "lease-not-honoured",
-    mistake: "an acceptor promises to another while the lease it granted runs",
+    mistake: "an acceptor promises to another leader before its granted lease expires",
     safetyOnly: true,
     rules: { ...unheard, withholdsPromise: () => false },
   },
@@ -155,7 +155,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "lease-from-answer",
-    mistake: "a lease counts from the answer instead of the question",
+    mistake: "a lease is measured from the reply instead of the request",
     safetyOnly: true,
     rules: { ...unheard, leaseStart: (_sentAt, receivedAt) => receivedAt },
   },
@@ -201,7 +201,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "decided-taken-for-vote",
-    mistake: "an acceptor takes what it knows to be decided for a vote",
+    mistake: "an acceptor treats a learned decision as its own vote",
     watched: true,
     rules: {
       isVote: (slotBallot, termBallot, isDecided) =>
@@ -210,7 +210,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "promise-before-fsync",
-    mistake: "a promise leaves before it is durable",
+    mistake: "a promise is sent before it is durable",
     watched: true,
     rules: { waitsForDisk: (message) => message.type !== "promise" },
   },
@@ -222,7 +222,7 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "announces-what-it-learned",
-    mistake: "a deposed leader announces as decided in its ballot what it learned of a later one",
+    mistake: "a deposed leader announces a later ballot's decision as its own",
     watched: true,
     rules: { announcedIndex: (_counted, decided) => decided, endsTerm: () => false },
   },
@@ -234,26 +234,26 @@ export const mutations: readonly Mutation[] = [
   },
   {
     name: "rollback-unnoticed",
-    mistake: "peers forget how many writes a replica told them of, and believe a disk that went back in time",
+    mistake: "peers forget a replica's write count, and trust its rolled-back disk",
     watched: true,
     rules: { isDiskLost: () => false },
   },
   {
     name: "rollback-judged-within-start",
-    mistake: "a replica is taken for rolled back because it wrote something after it started",
+    mistake: "a replica is considered rolled back because it wrote after it started",
     watched: true,
     rules: { judgesWithinStart: () => true },
   },
   {
     name: "rollback-told-before-fsync",
-    mistake: "a replica tells of writes that are not durable, and seems rolled back after a crash",
+    mistake: "a replica reports writes that are not durable, and seems rolled back after a crash",
     watched: true,
     rules: { toldWrites: (_durable, written) => written },
   },
   {
     name: "votes-before-roll-call",
     mistake:
-      "a replica that has just started votes before its peers could say that its disk went back in time",
+      "a replica that has just started votes before its peers can report that its disk was rolled back",
     watched: true,
     rules: { answersRollCall: () => false },
   },
