@@ -1,5 +1,11 @@
 import { availableParallelism } from "node:os";
-import { defaultExclude, defineConfig } from "vitest/config";
+import { fileURLToPath } from "node:url";
+import {
+  defaultExclude,
+  defineConfig,
+  type Plugin,
+  type TestProjectInlineConfiguration,
+} from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 // Every test file is in exactly one of two sets, by its folder: `pnpm test` runs "quick", and `pnpm test:slow` runs "slow".
@@ -49,33 +55,42 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
+const seededFastCheck = fileURLToPath(new URL("test/seeded-fast-check.ts", import.meta.url));
+
+const withFixedSeed: Plugin = {
+  name: "fixed-seed",
+  enforce: "pre",
+  resolveId: {
+    filter: { id: /^fast-check$/ },
+    handler: (_name, importer) => (importer === seededFastCheck ? undefined : seededFastCheck),
+  },
+};
+
+/** A set does not extend the root configuration: the `maxWorkers` that it would inherit overrides the one on the command line. */
+function testSet(name: string, include: string[], exclude: string[]): TestProjectInlineConfiguration {
+  return {
+    plugins: [withFixedSeed],
+    test: {
+      name,
+      include,
+      exclude: [...defaultExclude, ...exclude],
+      // For what hangs, and not for what is slow: a busy machine takes ten times as long for the same.
+      testTimeout: 240_000,
+      hookTimeout: 240_000,
+      // Node loads what is built already, so Vite does not transform it for the tests.
+      server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },
+      // Every Node process would parse these certificates as it starts. Only npm needs them.
+      env: { NODE_EXTRA_CA_CERTS: "", REGISTRY_CA_CERTS: process.env["NODE_EXTRA_CA_CERTS"] ?? "" },
+    },
+  };
+}
+
 export default defineConfig({
   test: {
     projects: [
-      {
-        extends: true,
-        test: {
-          name: "quick",
-          include: [...unitTests, ...smokeTests],
-          exclude: [...defaultExclude, ...slowUnitTests],
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: "slow",
-          include: [...systemTests, ...slowUnitTests],
-          exclude: [...defaultExclude, ...smokeTests],
-        },
-      },
+      testSet("quick", [...unitTests, ...smokeTests], slowUnitTests),
+      testSet("slow", [...systemTests, ...slowUnitTests], smokeTests),
     ],
-    // For what hangs, and not for what is slow: a busy machine takes ten times as long for the same.
-    testTimeout: 240_000,
-    hookTimeout: 240_000,
-    // Node loads what is built already, so Vite does not transform it for the tests.
-    server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },
-    // Every Node process would parse these certificates as it starts. Only npm needs them.
-    env: { NODE_EXTRA_CA_CERTS: "", REGISTRY_CA_CERTS: process.env["NODE_EXTRA_CA_CERTS"] ?? "" },
     sequence: { sequencer: LongestFirst },
     // Tests of real processes wait as much as they compute: one file at a time would leave half of two cores idle.
     maxWorkers: Math.max(2, availableParallelism() - 1),
