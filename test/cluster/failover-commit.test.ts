@@ -57,9 +57,10 @@ describe("a job whose leader is killed within its commit", () => {
     const args = ["run", job, input, "--out", undisturbed, "--reducers", "2", "--quiet"];
     expect((await fanfold(args)).exitCode).toBe(0);
     const replicas = await Replicas.start(dir);
-    const first = await replicas.leader();
+    await replicas.leader();
     let orders = 0;
-    const struck = strike(() => replicas.kill(first));
+    // On a busy machine the first leader may have been replaced by then.
+    const struck = strike(async () => replicas.kill(await replicas.leader()));
     const outputs: OutputService = {
       ...outputService,
       publishOutput: (order, recordsDir) => {
@@ -91,7 +92,7 @@ describe("a job whose leader is killed within its commit", () => {
     const input = join(dir, "input.txt");
     writeFileSync(input, "key1 1\nkey2 2\n");
     const replicas = await Replicas.start(dir);
-    const first = await replicas.leader();
+    await replicas.leader();
     const coordinators = replicas.urls.split(",");
     let publications = 0;
     const outputs: OutputService = {
@@ -111,7 +112,7 @@ describe("a job whose leader is killed within its commit", () => {
     const result = await run.result();
     expect(publications).toBeGreaterThan(0);
     publications = 0;
-    await replicas.kill(first);
+    await replicas.kill(await replicas.leader());
     const again = await patiently(() => submitJob(job, options));
     expect(again.id).toBe(run.id);
     expect(await again.result()).toEqual(result);

@@ -8,11 +8,13 @@ import { Replicas } from "./replicas.js";
 it("a loop whose leader is frozen in round 10 repeats nothing, though its workers and client know only that leader", async () => {
   const dir = tempFolder();
   const replicas = await Replicas.start(dir);
-  const leader = await replicas.leader();
+  const first = await replicas.leader();
   const workers = await Promise.all(
-    ["w1", "w2"].map((name) => startWorker(name, leader.url, join(dir, name), ["--slots", "1"])),
+    ["w1", "w2"].map((name) => startWorker(name, first.url, join(dir, name), ["--slots", "1"])),
   );
-  const job = await NotedRounds.start(join(dir, "job"), ["--coordinators", leader.url]);
+  const job = await NotedRounds.start(join(dir, "job"), ["--coordinators", first.url]);
+  // On a busy machine another may lead by now, and no worker would miss a frozen follower.
+  const leader = await replicas.leader();
   leader.process.child.kill("SIGSTOP");
   for (const worker of workers) await worker.printed(/lost the coordinator/);
   expect(await job.finish()).toEqual([]);
