@@ -1,12 +1,13 @@
 /** Jobs whose data is on S3: a real service, real processes, and some that are killed. */
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { storeContract } from "fanfold/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { useS3Access } from "../../packages/storage/src/index.js";
 import { askS3 } from "../../packages/storage/src/stores/s3-requests.js";
 import { S3Store, s3 } from "../../packages/storage/src/stores/s3-store.js";
 import { elementsOf } from "../../packages/storage/src/stores/s3-xml.js";
+import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
 import { keys, type S3Server, s3Problem, startS3 } from "../../packages/storage/test/s3-server.js";
 import { sorted } from "../engines/engine-jobs.js";
 import { standIn } from "../engines/engine-runs.js";
@@ -35,6 +36,35 @@ async function textBelow(prefix: string): Promise<string> {
   }
   return text;
 }
+
+/** Returns a new folder with the objects below `prefix`. */
+async function downloaded(prefix: string): Promise<string> {
+  const dir = tempFolder();
+  for await (const page of store.list(prefix)) {
+    for (const { key, bytes: end, version } of page) {
+      const path = join(dir, key.slice(prefix.length));
+      mkdirSync(dirname(path), { recursive: true });
+      writeFileSync(path, await store.read(key, { start: 0, end, version }));
+    }
+  }
+  return dir;
+}
+
+/** Checks an output against its manifest, and returns the rows of each table. */
+const tablesIn = pythonAnswers<string, Record<string, unknown[]>>(`
+import glob, hashlib, json, os, re, pyarrow as pa, pyarrow.feather as feather, pyarrow.parquet as pq
+def answer(out):
+    manifest, tables = json.load(open(f"{out}/_SUCCESS")), {}
+    for file in manifest["files"]:
+        path = f"{out}/{file['name']}"
+        assert hashlib.sha256(open(path, "rb").read()).hexdigest() == file["sha256"], path
+        table = pq.ParquetFile(path).read() if path.endswith(".parquet") else feather.read_table(path)
+        tables.setdefault(re.split("[/-]", file["name"])[0], []).append(table)
+    sizes = [os.path.getsize(path) for path in glob.glob(f"{out}/**/*.*", recursive=True)]
+    assert (len(sizes), sum(sizes)) == (len(manifest["files"]), manifest["totals"]["bytes"]), (sum(sizes), manifest["totals"])
+    # Refuses tables of different schemas.
+    joined = {name: pa.concat_tables(each).sort_by("id") for name, each in tables.items()}
+    return {name: table.select([each for each in table.column_names if each != "hour"]).to_pylist() for name, table in joined.items()}`);
 
 async function openUploads(): Promise<number> {
   const { body } = await askS3(bucket, { method: "GET", query: { uploads: "" } });
@@ -160,6 +190,80 @@ describe.skipIf(s3Problem !== undefined)("a job with its data on S3", () => {
       expect(await namesBelow("vetoed/")).toEqual([]);
       expect(await openUploads()).toBe(0);
     });
+  });
+
+  describe.skipIf(!hasPython(["pyarrow"], "shared schemas on S3"))("and without declared columns", () => {
+    // More folders than are uploaded at a time.
+    const ids = Array.from({ length: 40 }, (_, id) => id);
+    const tasks = [
+      ids.map((id) => ({ hour: id * 3_600_000, id, note: null, place: { town: `town ${id}` } })),
+      [{ hour: 0, note: "gift", id: 40, place: { zip: 7 } }],
+    ];
+    const rows = [
+      ...ids.map((id) => ({ id, note: null, place: { town: `town ${id}`, zip: null } })),
+      { id: 40, note: "gift", place: { town: null, zip: 7 } },
+    ];
+
+    async function run(job: string, out: string, ...options: string[]): Promise<void> {
+      const dir = tempFolder();
+      for (const [index, own] of tasks.entries())
+        writeFileSync(join(dir, `${index}.jsonl`), own.map((row) => JSON.stringify(row)).join("\n"));
+      const args = [join(jobs, job), dir, "--out", `s3://${bucket}/${out}`, "--quiet", ...options];
+      const { exitCode, stderr } = await fanfold(["run", ...args, "--s3-endpoint", server.url], { env });
+      expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: "" });
+      expect((await namesBelow(`${out}/`)).filter((name) => name.startsWith("."))).toEqual([]);
+      expect(await openUploads()).toBe(0);
+    }
+
+    it("gives all files of a table one schema, also when it replaces partitions or appends", async () => {
+      await run("sparse-rows.ts", "sparse");
+      expect(await tablesIn(await downloaded("sparse/"))).toEqual({ flat: rows, hours: rows, feather: rows });
+      await run("sparse-rows.ts", "sparse", "--mode", "replace-partitions");
+      await run("sparse-rows.ts", "sparse", "--mode", "append");
+      const twice = rows.flatMap((row) => [row, row]);
+      expect(await tablesIn(await downloaded("sparse/"))).toEqual({
+        flat: twice,
+        hours: twice,
+        feather: twice,
+      });
+    });
+
+    it("does so in a table that an update begins, and in a further folder on a disk", async () => {
+      await run("sparse-rows.ts", "begun", "--mode", "append");
+      expect(await tablesIn(await downloaded("begun/"))).toEqual({ flat: rows, hours: rows, feather: rows });
+      const further = join(tempFolder(), "copy");
+      await run("sparse-output.ts", "beside", "--folder", `copy=${further}`);
+      expect(await tablesIn(further)).toEqual({ copy: rows });
+    });
+  });
+
+  it("keeps the cache of an async step there, and calls only for new rows", async () => {
+    const numbers = Array.from({ length: 1_100 }, (_, n) => n);
+    const numbersIn = (text: string): number[] => text.split("\n").slice(0, -1).map(Number);
+    async function callsFor(rows: number): Promise<number[]> {
+      const [cwd, given] = [tempFolder(), numbers.slice(0, rows)];
+      writeFileSync(join(cwd, "in.jsonl"), given.join("\n"));
+      writeFileSync(join(cwd, "calls"), "");
+      const args = [
+        join(cwd, "in.jsonl"),
+        "--out",
+        `s3://${bucket}/async/out`,
+        "--force",
+        "--set",
+        `calls=${join(cwd, "calls")}`,
+      ];
+      const { exitCode, stderr } = await fanfold(
+        ["run", join(jobs, "noted-calls.ts"), ...args, "--s3-endpoint", server.url],
+        { env, cwd },
+      );
+      expect(exitCode, stderr).toBe(0);
+      expect(numbersIn(await textBelow("async/out/squares/"))).toEqual(given.map((n) => n * n));
+      return numbersIn(readFileSync(join(cwd, "calls"), "utf8")).sort((a, b) => a - b);
+    }
+    expect(await callsFor(1_000)).toEqual(numbers.slice(0, 1_000));
+    expect(await namesBelow("async/.fanfold-cache/")).not.toEqual([]);
+    expect(await callsFor(1_000)).toEqual([]);
+    expect(await callsFor(1_100)).toEqual(numbers.slice(1_000));
   });
 
   it("leaves nothing when it is interrupted", async () => {

@@ -21,7 +21,7 @@ export { deliverOutputs } from "./output/delivered-outputs.js";
 export { checkDestination, discardDestination, prepareDestination } from "./output/destination.js";
 export { heldFilesOf, heldPrefix, holdFiles, isHeld } from "./output/held-files.js";
 export { cacheDirName, cacheDirOf, journalsAt } from "./output/journal-places.js";
-export { downloadValues, uploadOutputs } from "./output/object-staging.js";
+export { downloadValues } from "./output/object-staging.js";
 export { commitPublication, preparePublication, publish } from "./output/publication.js";
 export type { AfterStep, PublishRequest, WinningFile, WinningTask } from "./output/publish-request.js";
 export { recordsFileOf } from "./output/published-names.js";
@@ -29,6 +29,7 @@ export { discardStaging, prepareAttemptOutputDir, prepareStaging, stagingDirOf }
 export { hasStagingMark, markStaging, ProbeMarks } from "./output/staging-mark.js";
 export { syncFolder } from "./output/sync-folder.js";
 export { makeTemporaryFolder } from "./output/temporary-folder.js";
+export { uploadOutputs } from "./output/uploaded-attempt.js";
 export { removeTree } from "./removed-tree.js";
 export { shellWord } from "./shell-words.js";
 export {

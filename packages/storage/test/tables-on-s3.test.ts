@@ -1,4 +1,5 @@
 /** Formats whose bytes have to be fetched: Parquet files in folders, and packed texts. */
+import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { arrow, inFolders, parquet, type ReaderSpec, textLines } from "@fanfold/job";
@@ -6,8 +7,10 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
   createSinkFactory,
   discardDestination,
+  type PublishRequest,
   planSplits,
   prepareDestination,
+  preparePublication,
   publish,
   uploadOutputs,
   useS3Access,
@@ -128,14 +131,15 @@ describe.skipIf(s3Problem !== undefined)("a table on S3", () => {
     await expect(rowsOf(parquet().reader, "none/seals")).rejects.toMatchObject({ code: "INPUT_NOT_FOUND" });
   });
 
-  test("gets a warning if the files of its tasks have different schemas", async () => {
-    const request = await uploadedJob(`s3://${bucket}/sparse`);
+  /** A job with a task for each value of the column "note". */
+  async function jobWithNotes(name: string, notes: readonly unknown[]): Promise<PublishRequest> {
+    const request = await uploadedJob(`s3://${bucket}/${name}`);
     const sinks = createSinkFactory();
     const writer = { ...parquet().writer, notesSchema: true };
     await sinks.load?.([writer]);
     const tasks: WinningTask[] = [];
-    for (const [index, note] of [null, "gift"].entries()) {
-      const sink = sinks.open(writer, join(folder, `sparse-${index}`));
+    for (const [index, note] of notes.entries()) {
+      const sink = sinks.open(writer, join(folder, `${name}-${index}`));
       sink.writeValue({ id: index, note });
       const task = { stage: "map", index } as const;
       const attempt = {
@@ -152,8 +156,25 @@ describe.skipIf(s3Problem !== undefined)("a table on S3", () => {
         outputs: await uploadOutputs(attempt, [{ ...sink.close(), name: "part" }]),
       });
     }
+    return { ...request, tasks };
+  }
+
+  test("gets one schema, also if two workers prepare it and a file has several parts", async () => {
+    const long = randomBytes(9_000_000).toString("base64");
+    const request = await jobWithNotes("sparse", [{ long }, { short: true }]);
+    await Promise.all([preparePublication(request), preparePublication(request)]);
+    await publish({ ...request, warn: (text) => expect.fail(text) });
+    const rows = [
+      { id: 0, note: { long, short: null } },
+      { id: 1, note: { long: null, short: true } },
+    ];
+    expect(JSON.stringify(await rowsOf(parquet().reader, "sparse")) === JSON.stringify(rows)).toBe(true);
+    expect(await openUploads()).toBe(0);
+  });
+
+  test("gets a warning if no schema fits the files of all tasks", async () => {
     const warnings: string[] = [];
-    await publish({ ...request, tasks, warn: (text) => warnings.push(text) });
+    await publish({ ...(await jobWithNotes("mixed", [1, "gift"])), warn: (text) => warnings.push(text) });
     expect(warnings).toEqual([expect.stringMatching(/different schemas.*"note"/)]);
   });
 

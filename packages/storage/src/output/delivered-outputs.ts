@@ -4,13 +4,15 @@
  */
 import { mkdir } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
+import { schemaNotePath } from "../formats/columns/table-schema.js";
 import { isFileList, listedFiles } from "../formats/folders/file-list.js";
 import { outputError } from "../os-error.js";
 import { isInStore } from "../stores/object-place.js";
 import { moveFile, sizeIfAny } from "./moved-file.js";
-import { type FinishedAttempt, uploadOutputs } from "./object-staging.js";
+import type { FinishedAttempt } from "./object-staging.js";
 import type { WinningFile } from "./publish-request.js";
 import { stagingDirOf } from "./staging.js";
+import { uploadOutputs } from "./uploaded-attempt.js";
 
 /**
  * Returns the files with their new paths. `folders` are those of named outputs that have their own.
@@ -49,6 +51,8 @@ async function stage<F extends WinningFile>(
   try {
     // Not with its parents: where staging is gone, the job is over.
     await mkdir(dir);
+    const noteBytes = sizeIfAny(schemaNotePath(output.path));
+    if (noteBytes !== undefined) await move(schemaNotePath(output.path), noteBytes);
     if (!isFileList(output)) return { ...output, path: await move(output.path, output.bytes) };
     for await (const files of listedFiles(output))
       for (const { path, bytes } of files) await move(path, bytes);

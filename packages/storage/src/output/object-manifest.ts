@@ -24,7 +24,7 @@ export async function removeManifest(store: ObjectStore, key: string, jobId: str
 export async function writeText(
   store: ObjectStore,
   { key, staging, jobId }: { readonly key: string; readonly staging: string; readonly jobId: string },
-  text: AsyncIterable<string>,
+  text: AsyncIterable<string | Uint8Array>,
 ): Promise<void> {
   let upload: Upload | undefined;
   const parts: UploadedPart[] = [];
@@ -51,7 +51,7 @@ async function noteOrDrop(store: ObjectStore, note: string, upload: Upload): Pro
 }
 
 /** Yields at least one part. All but the last have the same size, as some services demand. */
-async function* partsOf(text: AsyncIterable<string>): AsyncGenerator<Buffer> {
+async function* partsOf(text: AsyncIterable<string | Uint8Array>): AsyncGenerator<Buffer> {
   let [held, bytes] = [[] as Buffer[], 0];
   for await (const chunk of text) {
     held.push(Buffer.from(chunk));

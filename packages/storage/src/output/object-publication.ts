@@ -28,7 +28,6 @@ import {
   planName,
   removeStaging,
   requestsAtATime,
-  schemasFolder,
   stagingPrefix,
   uploadOf,
 } from "./object-staging.js";
@@ -38,7 +37,8 @@ import { settlePending } from "./pending-folder.js";
 import { type PlannedFile, PublicationPlan, withoutUpload } from "./publication-plan.js";
 import { type AfterStep, manifestOf, type PublishRequest } from "./publish-request.js";
 import { manifestFileOf, recordsFileOf, type Winner, winnersOf } from "./published-names.js";
-import { compareSchemaNotes } from "./shared-schema.js";
+import { uploadedTables } from "./rewritten-uploads.js";
+import { withSharedSchemas } from "./shared-schema.js";
 import { type ShortManifest, shortManifest } from "./short-manifest.js";
 import { storeSite } from "./store-site.js";
 
@@ -85,10 +85,13 @@ export class ObjectPublication {
 
   async #writePlan(): Promise<ShortManifest> {
     await this.#keepRecords();
-    await compareSchemaNotes(this.#store, this.#staging + schemasFolder, this.#request.warn);
-    const winners = winnersOf(this.#request, (list) => listedUploads(this.#store, this.#staging, list));
+    const { out, jobId } = this.#request;
+    const tables = await uploadedTables({ store: this.#store, key: this.#key, out, jobId });
+    const request = await withSharedSchemas(this.#request, tables);
+    const winners = winnersOf(request, (list) => listedUploads(this.#store, this.#staging, list));
     await this.#write(this.#store, this.#plan, {
       files: mapInParallel(winners, requestsAtATime, (each) => this.#planned(each)),
+      totals: request.totals,
     });
     this.#afterStep("write plan");
     return shortManifest(this.#plannedManifest());
@@ -139,7 +142,7 @@ export class ObjectPublication {
       (await this.#step("remove the old files", (store) => this.#removeOldFiles(store))) &&
       (await this.#step("complete uploads", (store) => this.#completeUploads(store, plan.uploads())));
     const writeManifest = (store: ObjectStore): Promise<void> =>
-      this.#write(store, below(this.#key, manifestName), { files: plan.files() });
+      this.#write(store, below(this.#key, manifestName), { files: plan.files(), totals: plan.totals });
     if (isFilled && (this.#request.main !== undefined || (await this.#step("write manifest", writeManifest))))
       return;
     // What was withdrawn may have been the new manifest, if another worker finished just then.
@@ -177,7 +180,11 @@ export class ObjectPublication {
       const hasEarlier = await checkReplaceableObjects(this.#store, this.#key, this.#request);
       const earlier = hasEarlier ? { replaces: replacedNames(this.#store, this.#key, plan.files()) } : {};
       const write = (store: ObjectStore): Promise<void> =>
-        this.#write(store, below(this.#key, pendingName), { files: plan.files(), ...earlier });
+        this.#write(store, below(this.#key, pendingName), {
+          files: plan.files(),
+          totals: plan.totals,
+          ...earlier,
+        });
       if (!(await whileTrue(this.#store, () => this.#isOpen(), write))) return false;
     } catch (error) {
       // Another worker may have begun to publish during the check.
@@ -245,9 +252,13 @@ export class ObjectPublication {
     this.#afterStep("keep records");
   }
 
-  #write(store: ObjectStore, key: string, entries: Parameters<typeof manifestText>[1]): Promise<void> {
+  #write(
+    store: ObjectStore,
+    key: string,
+    { totals, ...entries }: Parameters<typeof manifestText>[1] & Pick<PublishRequest, "totals">,
+  ): Promise<void> {
     const place = { key, staging: this.#staging, jobId: this.#request.jobId };
-    return writeText(store, place, manifestText(manifestOf(this.#request), entries));
+    return writeText(store, place, manifestText({ ...manifestOf(this.#request), totals }, entries));
   }
 
   #lost(path: string, what: string): FanfoldError {

@@ -9,15 +9,8 @@
  */
 import { mkdir, open, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { twinOf } from "@fanfold/dataflow";
 import { FanfoldError, isPortableName } from "@fanfold/job";
-import {
-  FileList,
-  fileListExtension,
-  isFileList,
-  listEntries,
-  listedFiles,
-} from "../formats/folders/file-list.js";
+import { fileListExtension, isFileList, listEntries } from "../formats/folders/file-list.js";
 import { outputError } from "../os-error.js";
 import { paced } from "../steps.js";
 import { eachInParallel, inParallel } from "../stores/in-parallel.js";
@@ -35,14 +28,12 @@ import { objectOutputError } from "../stores/store-errors.js";
 import { insidePrefix } from "./earlier-output.js";
 import { NameDifference } from "./name-difference.js";
 import type { WinningFile, WinningTask } from "./publish-request.js";
-import { publishedName } from "./published-names.js";
-import { uploadSchemaNotes } from "./shared-schema.js";
 
 /** Requests under way for one purpose. */
 export const requestsAtATime = 16;
 const partsAtATime = 4;
 /** Few, because nobody can drop the uploads that a killed attempt has begun and not yet noted. */
-const uploadsPerNote = 2 * requestsAtATime;
+export const uploadsPerNote: number = 2 * requestsAtATime;
 const mebibyte = 1024 * 1024;
 /** Of a part, unless that would make more parts than an upload may have. */
 export const partBytesLeast: number = 8 * mebibyte;
@@ -53,9 +44,8 @@ export const markName = "job";
 export const ownerName = "owner";
 /** What is to be published. */
 export const planName = "plan";
-/** Holds the values for sinks and the lists of files, an object per attempt and output, and the journals of async steps. */
+/** Holds complete objects: values for sinks, lists of files, copies of tables and their schemas, and the journals of async steps. */
 export const valuesFolder = "values/";
-export const schemasFolder: string = `${valuesFolder}schemas/`;
 
 /** Keys that begin so belong to the staging of a job. */
 export function stagingPrefix(key: string, jobId: string): string {
@@ -98,75 +88,33 @@ export interface FinishedAttempt {
   readonly signal?: AbortSignal;
 }
 
-/**
- * Uploads an attempt's files, and removes them here. Returns them with the uploads in place of their paths; typed twins stay
- * on this machine.
- *
- * @throws `OUTPUT_UNWRITABLE`
- */
-export async function uploadOutputs<F extends WinningFile>(
-  finished: FinishedAttempt,
-  outputs: readonly F[],
-): Promise<F[]> {
-  const { out, attempt, sinks = [] } = finished;
-  const files = outputs.filter((file) => sinks.includes(file.name) || twinOf(file) === undefined);
-  if (files.length === 0) return [...outputs];
-  const target = { ...finished, ...(await outputStoreOf(out)) };
-  try {
-    const ready: F[] = [];
-    for (const file of files) ready.push(isFileList(file) ? await uploadListed(target, file) : file);
-    const uploaded = await uploadFiles(target, attempt, ready);
-    await uploadSchemaNotes(target.store, stagingPrefix(target.key, target.jobId) + schemasFolder, files);
-    return outputs.map((file) => uploaded[files.indexOf(file)] ?? file);
-  } catch (error) {
-    finished.signal?.throwIfAborted();
-    throw objectOutputError(out, error);
-  }
-}
-
-interface UploadTarget extends FinishedAttempt {
+export interface UploadTarget extends Pick<FinishedAttempt, "out" | "jobId" | "onProgress" | "signal"> {
   readonly store: ObjectStore;
+  /** That of `out`. */
   readonly key: string;
+  /** Returns where a file goes. An upload into the job's staging is completed at once. */
+  keyOf(file: WinningFile): string;
 }
 
-/** Uploads the files of a list, and returns a list of their uploads. */
-async function uploadListed<F extends WinningFile>(target: UploadTarget, list: F): Promise<F> {
-  const uploads = new FileList(`${list.path}.uploads`);
-  try {
-    let batch = 0;
-    for await (const files of listedFiles(list)) {
-      while (files.length > 0) {
-        batch += 1;
-        const note = `${target.attempt}.${list.name}.${batch}`;
-        for (const file of await uploadFiles(target, note, files.splice(0, uploadsPerNote)))
-          uploads.add(file);
-      }
-    }
-    return { ...list, ...(await uploads.close()) };
-  } catch (error) {
-    uploads.abort();
-    throw error;
-  }
+/** @throws `OUTPUT_UNWRITABLE` if the job has ended, since nobody would remove what is written now */
+export async function checkJobOpen({ store, key, out, jobId, signal }: UploadTarget): Promise<void> {
+  if ((await store.find(`${stagingPrefix(key, jobId)}${markName}`)) === undefined)
+    throw new FanfoldError("OUTPUT_UNWRITABLE", `the job that writes ${out} has ended`);
+  signal?.throwIfAborted();
 }
 
 /** `note` names the object in which these uploads are noted. */
-async function uploadFiles<F extends WinningFile>(
+export async function uploadFiles<F extends WinningFile>(
   target: UploadTarget,
   note: string,
   files: readonly F[],
 ): Promise<F[]> {
-  const { store, key, out, jobId, attempt, task, sinks = [], onProgress } = target;
+  const { store, key, jobId, onProgress } = target;
   const staging = stagingPrefix(key, jobId);
-  if ((await store.find(`${staging}${markName}`)) === undefined)
-    throw new FanfoldError("OUTPUT_UNWRITABLE", `the job that writes ${out} has ended`);
-  target.signal?.throwIfAborted();
-  const staysStaged = (file: F): boolean => sinks.includes(file.name) || isFileList(file);
+  await checkJobOpen(target);
   const uploads = await inParallel(files, requestsAtATime, (file) => {
     onProgress();
-    const place = staysStaged(file)
-      ? `${staging}${valuesFolder}${attempt}-${file.name}`
-      : below(key, publishedName(task, file, { ...target, tag: target.isUpdate ? jobId : undefined }));
-    return store.beginUpload(place, jobId);
+    return store.beginUpload(target.keyOf(file), jobId);
   });
   await noteUploads(store, `${staging}${note}`, uploads);
   return inParallel([...files.entries()], filesAtATime(files), async ([index, file]) => {
@@ -174,7 +122,7 @@ async function uploadFiles<F extends WinningFile>(
     const bytes = isFileList(file) ? (await stat(file.path)).size : file.bytes;
     const parts = await uploadFile(store, upload, { ...file, bytes }, onProgress);
     // False may mean that an answer was lost. If the upload was dropped instead, the job is over.
-    if (staysStaged(file)) await store.completeUpload(upload, parts);
+    if (upload.key.startsWith(staging)) await store.completeUpload(upload, parts);
     await rm(file.path, { force: true });
     return { ...file, path: uploadPath(upload) + (isFileList(file) ? fileListExtension : "") };
   });

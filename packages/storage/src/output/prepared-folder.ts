@@ -23,7 +23,7 @@ import { joinFiles } from "./joined-file.js";
 import { missingFile, moveFile, sizeIfAny } from "./moved-file.js";
 import { type AfterStep, manifestOf, type PublishRequest, type WinningFile } from "./publish-request.js";
 import { type NamedFile, namedFiles, recordsFileOf } from "./published-names.js";
-import { withSharedSchemas } from "./shared-schema.js";
+import { tablesOnDisk, withSharedSchemas } from "./shared-schema.js";
 import { type ShortManifest, shortManifest } from "./short-manifest.js";
 import { isInside, stagingDirOf } from "./staging.js";
 import { syncFolderIfAny } from "./sync-folder.js";
@@ -63,7 +63,8 @@ export class PreparedFolder {
     this.#folders.make(this.#folder);
     this.#afterStep("make folder");
     const manifest = `${this.#partial}.json`;
-    const request = await withSharedSchemas(this.#request, this.#source, (file) => this.#checked(file));
+    const tables = tablesOnDisk(this.#source, (file) => this.#checked(file));
+    const request = await withSharedSchemas(this.#request, tables);
     await writeDurably(manifest, manifestText(manifestOf(request), { files: this.#placedFiles(request) }));
     this.#afterStep("write manifest");
     if (await this.#removeStrays(namesOf(manifestParts(manifest)))) await this.#checkAllThere(manifest);

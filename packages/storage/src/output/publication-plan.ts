@@ -5,11 +5,10 @@
  * and needs the plan to write it again.
  */
 import { DiskSort } from "../disk-sort.js";
-import type { ManifestFile } from "../manifest.js";
+import type { Manifest, ManifestFile } from "../manifest.js";
 import { paced } from "../steps.js";
 import { manifestPartsAt } from "../stores/manifest-head.js";
 import { isMissing, type ObjectStore, type Upload, type UploadedPart } from "../stores/object-store.js";
-import { filesOf } from "./object-manifest.js";
 
 /** The stored plan is the manifest, with an upload in each entry. */
 export interface PlannedFile extends ManifestFile {
@@ -23,12 +22,17 @@ export function withoutUpload({ upload: _, ...file }: PlannedFile): ManifestFile
 export class PublicationPlan {
   /** All under one name, so they keep their order. */
   readonly #files = new DiskSort<PlannedFile>();
+  /** They differ from the job's if files were written again. */
+  totals: Manifest["totals"] = {};
 
   /** Returns undefined if the plan is gone. */
   static async read(store: ObjectStore, key: string): Promise<PublicationPlan | undefined> {
     const plan = new PublicationPlan();
     try {
-      for await (const file of filesOf(manifestPartsAt(store, key))) plan.#files.add("", file as PlannedFile);
+      for await (const { files = [], totals } of manifestPartsAt(store, key)) {
+        for (const file of files) plan.#files.add("", file as PlannedFile);
+        plan.totals = totals ?? plan.totals;
+      }
       return plan;
     } catch (error) {
       plan.close();

@@ -2,9 +2,9 @@
  * Gives all Parquet or Arrow files of an output one schema. Without declared columns, a task that never saw a column, or only nulls in it,
  * writes another schema than the rest, and other programs take that of the first file.
  *
- * On a disk, such files are written again. An upload cannot be read before it is published, so in an object store they get a warning.
+ * Such files are written again before they are published. `rewritten-uploads.ts` reaches them in an object store.
  */
-import { createHash, randomUUID } from "node:crypto";
+import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, extname, join, relative } from "node:path";
 import { isDeepStrictEqual } from "node:util";
@@ -21,26 +21,37 @@ import { createRecordSource } from "../formats/record-source.js";
 import { createSinkFactory } from "../formats/sink-factory.js";
 import { osCodeOf } from "../os-error.js";
 import { paced } from "../steps.js";
-import { bufferOf, type ObjectStore } from "../stores/object-store.js";
+import { mapInParallel } from "../stores/in-parallel.js";
 import type { PublishRequest, WinningFile } from "./publish-request.js";
 import { unlessGone } from "./raced-files.js";
 
 type Warn = PublishRequest["warn"];
 
-/** Returns the request with new files, in a folder of `staging`, in place of those that have another schema. `check` refuses a foreign path. */
+/** The winning files of a job, where they wait to be published. */
+export interface StagedTables {
+  /** Returns the text of a file's schema note, if it has one. */
+  noteOf(file: WinningFile): Promise<string | undefined>;
+  /** Returns a new file, or list of files, with the same rows. The old one stays as it is. */
+  rewrite(file: WinningFile, schema: SchemaNote): Promise<WinningFile>;
+}
+
+const notesAtATime = 16;
+
+/** Returns the request with new files in place of those that have another schema. */
 export async function withSharedSchemas(
   request: PublishRequest,
-  staging: string,
-  check: (file: WinningFile) => void,
+  staged: StagedTables,
 ): Promise<PublishRequest> {
+  const winners = paced(request.tasks.flatMap((task) => task.outputs));
+  const noted = mapInParallel(winners, notesAtATime, async (file) => ({
+    file,
+    text: await staged.noteOf(file),
+  }));
   /** Output → the text of a note → the files that have it. */
   const outputs = new Map<string, Map<string, WinningFile[]>>();
-  for await (const file of paced(request.tasks.flatMap((task) => task.outputs))) {
-    if (!existsSync(schemaNotePath(file.path))) continue;
-    check(file);
-    const text = unlessGone(() => readFileSync(schemaNotePath(file.path), "utf8")) ?? "";
+  for await (const { file, text } of noted) {
     // A note is not synced, so a crash of the machine may have left it empty.
-    if (!text.endsWith("}")) continue;
+    if (!text?.endsWith("}")) continue;
     const notes = outputs.get(file.name) ?? new Map<string, WinningFile[]>();
     outputs.set(file.name, notes);
     if (notes.get(text)?.push(file) === undefined) notes.set(text, [file]);
@@ -55,7 +66,7 @@ export async function withSharedSchemas(
     );
     try {
       for (const file of others.flatMap(([, files]) => files))
-        rewritten.set(file, await rewrite(file, shared, { staging, check }));
+        rewritten.set(file, await staged.rewrite(file, shared));
     } catch (error) {
       // An earlier try got no further than this file, and has moved it as it is.
       if (osCodeOf(error) === "ENOENT") continue;
@@ -99,6 +110,18 @@ function differing(output: string, reason: string): string {
   return `the files of the output "${output}" have different schemas, and other programs may refuse or misread them: ${reason}`;
 }
 
+/** New files go to a folder in `staging`. `check` refuses a foreign path. */
+export function tablesOnDisk(staging: string, check: Place["check"]): StagedTables {
+  return {
+    async noteOf(file) {
+      if (!existsSync(schemaNotePath(file.path))) return undefined;
+      check(file);
+      return unlessGone(() => readFileSync(schemaNotePath(file.path), "utf8"));
+    },
+    rewrite: (file, schema) => rewrite(file, schema, { staging, check }),
+  };
+}
+
 interface Place {
   readonly staging: string;
   check(file: WinningFile): void;
@@ -134,7 +157,8 @@ async function rewrite(
   }
 }
 
-async function rewriteFile(
+/** Writes the rows of a file on disk to `stem` and the format's extension. */
+export async function rewriteFile(
   file: WinningFile,
   { writer, columns }: SchemaNote,
   stem: string,
@@ -157,47 +181,3 @@ async function rewriteFile(
     throw error;
   }
 }
-
-/** Copies the notes of an attempt's files to keys that begin with `prefix`. Equal notes of an output have the same key. */
-export async function uploadSchemaNotes(
-  store: ObjectStore,
-  prefix: string,
-  files: readonly WinningFile[],
-): Promise<void> {
-  for (const { name, path } of files.filter(({ records }) => records > 0)) {
-    const note = unlessGone(() => readFileSync(schemaNotePath(path)));
-    if (note !== undefined)
-      await store.write(`${prefix}${name}/${createHash("sha256").update(note).digest("hex")}`, note);
-  }
-}
-
-/** Warns of each output whose uploaded notes differ. */
-export async function compareSchemaNotes(store: ObjectStore, prefix: string, warn: Warn): Promise<void> {
-  const outputs = new Map<string, string[]>();
-  for await (const page of store.list(prefix)) {
-    for (const { key, bytes: end, version } of page) {
-      const output = key.slice(prefix.length, key.lastIndexOf("/"));
-      const texts = outputs.get(output) ?? [];
-      if (texts.length < comparedNotesMax)
-        texts.push(bufferOf(await store.read(key, { start: 0, end, version })).toString());
-      outputs.set(output, texts);
-    }
-  }
-  for (const [output, texts] of outputs) {
-    const shared = sharedSchema(output, texts, warn);
-    const all = texts.map((text) => schemaNoteIn(text).columns);
-    const odd = shared?.columns.find(
-      (column) => !all.every((columns) => columns.some((each) => isDeepStrictEqual(each, column))),
-    );
-    if (odd !== undefined)
-      warn?.(
-        differing(
-          output,
-          `some lack the column "${odd.name}" or its type; declare the columns with ${shared!.writer.kind}({ fields })`,
-        ),
-      );
-  }
-}
-
-/** A few are enough for a warning. */
-const comparedNotesMax = 8;

@@ -68,7 +68,8 @@ export class TableChange {
   /** Its totals are those of the whole table. */
   get manifest(): Manifest {
     const [base, own] = [this.#base, manifestOf(this.#request)];
-    if (base === undefined) return own;
+    // Files that were given another schema have another size than their tasks reported.
+    if (base === undefined) return { ...own, totals: { ...own.totals, ...this.#totals } };
     const { files, counters, totals: _, ...head } = own;
     const outputs = [...new Set([...(base.outputs ?? []), ...(own.outputs ?? [])])];
     return {
