@@ -1,6 +1,6 @@
 /** Async steps against a service that counts its calls, and whose answers vary. */
 import { once } from "node:events";
-import { existsSync, readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -91,7 +91,10 @@ it("retries a transient error before it skips a row, and leaves nothing behind w
   expect(rowsIn("out")).toEqual(rowsUpTo(8).filter((row) => row !== "row3"));
   expect([tries.get("row3"), tries.get("row5")]).toEqual([1, 3]);
   expect(readdirSync(dir).sort()).toEqual(["in", "out"]);
-  expect(existsSync(at("out/_skipped"))).toBe(true);
+  const skipped = readdirSync(at("out/_skipped")).map((name) =>
+    JSON.parse(readFileSync(at(`out/_skipped/${name}`), "utf8")),
+  );
+  expect(skipped).toMatchObject([{ stage: "ask", key: "row3" }]);
 });
 
 it("keeps its limit and one answer per row while the leader and workers are killed", async () => {

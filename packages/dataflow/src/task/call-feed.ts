@@ -254,7 +254,7 @@ export class CallFeed extends PartitionFeed {
   #skip(row: Row, error: FanfoldError): void {
     if (this.attempt.skips === undefined) throw error;
     const key = row.bytes.length <= skippedRowBytesMax ? decodeValue(row.bytes) : rowText(row);
-    this.attempt.skips.add({ partition: this.options.partition, key }, error);
+    this.attempt.skips.add({ partition: this.options.partition, key }, error, this.#calls.step.name);
   }
 
   #count({ note }: Entry): void {

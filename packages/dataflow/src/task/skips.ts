@@ -47,14 +47,14 @@ export class Skips {
     return { count: this.#count, first: this.#first };
   }
 
-  /** Skips one record. @throws `SKIP_LIMIT_EXCEEDED` when that is one too many for the whole job. */
-  add(place: SkipPlace, error: FanfoldError): void {
+  /** Skips one record. An async step gives its name as `stage`. @throws `SKIP_LIMIT_EXCEEDED` when that is one too many for the whole job. */
+  add(place: SkipPlace, error: FanfoldError, stage: string = this.#options.stage): void {
     if (this.#outputs === undefined) return;
     this.#count += 1;
     const message = error.message.slice(0, skipMessageMax);
     if (this.#first.length < skipsNamedMax) this.#first.push(`${error.code}: ${message}`);
-    const { max, stage, task } = this.#options;
-    if (this.#count > max) throw this.#tooMany();
+    const { max, task } = this.#options;
+    if (this.#count > max) throw this.#tooMany(stage);
     const at = this.#userLine(error);
     const reason = { code: error.code, message, ...(at === undefined ? {} : { at }) };
     if ("path" in place) this.#unsaved.push({ ...place, ...reason });
@@ -81,8 +81,8 @@ export class Skips {
     return frame?.[1];
   }
 
-  #tooMany(): FanfoldError {
-    const { max, stage, task } = this.#options;
+  #tooMany(stage: string): FanfoldError {
+    const { max, task } = this.#options;
     const message =
       `more than ${max} bad records: ${this.#count} in ${stage} task ${task} alone; the first ones are\n` +
       this.#first.map((text) => `  ${text}`).join("\n");
