@@ -207,6 +207,17 @@ const rowSteps: readonly Maker[] = [
     );
     return same(from, keyed(some));
   },
+  // Functions that return one object several times.
+  (from) => same(from, keyed(from.pairs.flatMap((pair) => Array(digest(pair) % 3).fill(pair)))),
+  (from) =>
+    same(
+      from,
+      keyed(
+        from.pairs.flatMap(function* (pair) {
+          for (let left = digest(pair) % 3; left > 0; left--) yield pair;
+        }),
+      ),
+    ),
   // Functions that modify what they are given.
   (from) => same(from, keyed(from.pairs.map((pair) => Object.assign(pair, { 1: digest(pair) })))),
   (from) =>
@@ -330,6 +341,8 @@ const keyedSteps: readonly Maker[] = [
     return { pairs: keyed(scope.random(2) === 0 ? sorted : sorted.limit(scope.random(9))), isOrdered: true };
   },
   (from, scope) => shuffled(keyed(from.pairs.through(scope.name(), digests))),
+  (from, scope) => shuffled(keyed(from.pairs.through(scope.name(), twice))),
+  (from, scope) => shuffled(keyed(from.pairs.groups(scope.name(), (key) => Array(2).fill([key, [key]])))),
   (from, scope) =>
     shuffled(keyed(from.pairs.union(pick(scope, scope.rows).pairs).filter((pair) => digest(pair) % 5 < 3))),
   (from) =>
@@ -350,6 +363,17 @@ const digests = defineJob({
   map: ([key, value], emit: job.Emit<number, number>) => emit(digest(key) % 4, digest(value)),
   reduce: (key: number, values: Iterable<number>, emit: job.Emit<number, number>) =>
     emit(key, Math.max(...values)),
+});
+
+const twice = defineJob({
+  name: "twice",
+  input: jsonLines<readonly [Key, unknown]>(),
+  map: ([key], emit: job.Emit<number, number>) => emit(digest(key) % 4, 1),
+  reduce(key: number, values: Iterable<number>, emit: job.Emit<number, number[]>) {
+    const list = [key, [...values].length];
+    emit(key, list);
+    emit(key + 1, list);
+  },
 });
 
 type Flat = job.Rows<Readonly<Record<string, Key | undefined>>>;

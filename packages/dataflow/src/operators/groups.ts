@@ -1,7 +1,7 @@
 import type { Key } from "@fanfold/job";
 import type { SideValues, StepOf } from "@fanfold/planner";
 import { KeyCheck } from "../checks/key-check.js";
-import { iterable, settled } from "./map.js";
+import { returnedRows, settled } from "./map.js";
 import { type OperatorKind, ofPairs } from "./operator.js";
 
 export const groups: OperatorKind<StepOf<"groups">> = {
@@ -16,13 +16,14 @@ export const groups: OperatorKind<StepOf<"groups">> = {
   },
   read({ name, run, side }, { push }, at) {
     const keys = new KeyCheck(at.task.observer, `"${name}"`, "group");
+    const rowsOf = returnedRows(name, at);
     let sides: SideValues | undefined;
     return {
       reduce(key, values) {
         keys.see(key);
         // A value's function may fail for an empty input, which has no groups.
         sides ??= at.sides(side);
-        for (const row of iterable(run(key, values, sides, at.task.context), name)) push(settled(row, name));
+        for (const row of rowsOf(run(key, values, sides, at.task.context), name)) push(settled(row, name));
       },
     };
   },

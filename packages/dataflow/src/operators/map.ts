@@ -1,8 +1,9 @@
 import { FanfoldError } from "@fanfold/job";
 import { promiseRefused, type StepOf } from "@fanfold/planner";
 import { isThenable } from "../pace.js";
-import { type OperatorKind, ofPairs, pairsTo } from "./operator.js";
+import { type OperatorKind, ofPairs, pairsTo, type RunningPlace } from "./operator.js";
 import { RowCode } from "./row-code.js";
+import { SiblingRows } from "./sibling-rows.js";
 
 export const map: OperatorKind<StepOf<"map">> = {
   run({ run, side }, next, at) {
@@ -48,14 +49,13 @@ function isKept(result: unknown): boolean {
 export const flatMap: OperatorKind<StepOf<"flatMap">> = {
   run({ run, side }, next, at) {
     const [sides, { context }, { push }] = [at.sides(side), at.task, next];
+    const rowsOf = returnedRows("flatMap", at);
     return {
       push(row) {
-        for (const each of iterable(run(row, sides, context), "flatMap")) push(settled(each, "flatMap"));
+        for (const each of rowsOf(run(row, sides, context), "flatMap")) push(settled(each, "flatMap"));
       },
       generate(row, code) {
-        const rows = code.compute(
-          `${code.bind(iterable)}(${code.call(run, row, sides, context)}, "flatMap")`,
-        );
+        const rows = code.compute(`${code.bind(rowsOf)}(${code.call(run, row, sides, context)}, "flatMap")`);
         code.block(`for (const each of ${rows})`, () =>
           code.pass(next, new RowCode({ variable: code.compute(`${code.bind(settled)}(each, "flatMap")`) })),
         );
@@ -70,8 +70,15 @@ export function settled(result: unknown, step: string): unknown {
   return result;
 }
 
+/** Returns the function that takes the rows from the result of a step's function. */
+export function returnedRows(name: string, { mayBeModified }: RunningPlace): typeof iterable {
+  if (!mayBeModified) return iterable;
+  const siblings = new SiblingRows(name);
+  return (rows, step) => siblings.apart(iterable(rows, step));
+}
+
 /** @throws `USER_CODE_FAILED` */
-export function iterable(rows: unknown, step: string): Iterable<unknown> {
+function iterable(rows: unknown, step: string): Iterable<unknown> {
   if (typeof rows === "object" && rows !== null && Symbol.iterator in rows) return rows as Iterable<unknown>;
   if (isThenable(rows)) throw promiseRefused(step);
   throw new FanfoldError(

@@ -7,11 +7,11 @@
 import { warnJob } from "@fanfold/job";
 
 /** A container of this size that an earlier row had too is shared, such as a lookup table. It is not saved for each row again. */
-const largeSize = 64;
+export const largeSize = 64;
 /** The first objects of a row are not checked for cycles. */
 const uncheckedObjects = 32;
 
-interface Saved {
+export interface Saved {
   readonly target: object;
   /** Set for an object with fields. */
   readonly names?: readonly string[];
@@ -34,7 +34,11 @@ export function restoring(push: (row: unknown) => void): (row: unknown) => void 
   };
 }
 
-function savedOf(row: object, large: WeakSet<object>): readonly Saved[] {
+export function isObject(value: unknown): value is object {
+  return typeof value === "object" && value !== null;
+}
+
+export function savedOf(row: object, large: WeakSet<object>): readonly Saved[] {
   const saved: Saved[] = [];
   const pending = [row];
   let seen: Set<object> | undefined;
@@ -60,7 +64,8 @@ function savedOf(row: object, large: WeakSet<object>): readonly Saved[] {
 }
 
 /** Returns the number of parts of a container; -1 for an object with fields. */
-function sizeOf(target: object): number {
+export function sizeOf(target: object): number {
+  if (target.constructor === Object) return -1;
   if (Array.isArray(target) || (ArrayBuffer.isView(target) && "length" in target))
     return target.length as number;
   if (target instanceof Date) return 1;
@@ -68,7 +73,7 @@ function sizeOf(target: object): number {
   return target instanceof Map ? 2 * target.size : -1;
 }
 
-function partsOf(target: object, most: number): readonly unknown[] {
+export function partsOf(target: object, most: number): readonly unknown[] {
   if (Array.isArray(target) || ArrayBuffer.isView(target)) return Array.prototype.slice.call(target, 0, most);
   if (target instanceof Date) return [target.getTime()];
   const parts: unknown[] = [];
@@ -80,9 +85,10 @@ function partsOf(target: object, most: number): readonly unknown[] {
   return parts;
 }
 
-function restore({ target, names, parts, size }: Saved): void {
+export function restore(saved: Saved): void {
+  if (isUnchanged(saved)) return;
+  const { target, names, parts, size } = saved;
   if (names !== undefined) {
-    if (areEqual(Object.values(target), parts) && areEqual(Object.keys(target), names)) return;
     const fields = target as Record<string, unknown>;
     for (const name of Object.keys(target)) Reflect.deleteProperty(fields, name);
     for (const [index, name] of names.entries())
@@ -94,16 +100,31 @@ function restore({ target, names, parts, size }: Saved): void {
       });
     return;
   }
-  if (
-    sizeOf(target) === (size ?? parts.length) &&
-    (size === -1 || areEqual(partsOf(target, parts.length), parts))
-  )
-    return;
   if (size === undefined) refill(target, parts);
   else
     warnJob(
       "A function has modified a large array or map that several rows share, so other rows and steps see the change. Copy it before you modify it.",
     );
+}
+
+/** Whether `restore` would have nothing to undo. */
+export function isUnchanged({ target, names, parts, size }: Saved): boolean {
+  if (names !== undefined) return hasFields(target, names, parts);
+  return (
+    sizeOf(target) === (size ?? parts.length) &&
+    (size === -1 || areEqual(partsOf(target, parts.length), parts))
+  );
+}
+
+function hasFields(target: object, names: readonly string[], values: readonly unknown[]): boolean {
+  let count = 0;
+  // Unlike `Object.keys`, this allocates nothing.
+  for (const name in target) {
+    if (name === names[count] && Object.is((target as Record<string, unknown>)[name], values[count]))
+      count += 1;
+    else if (Object.hasOwn(target, name)) return false;
+  }
+  return count === names.length;
 }
 
 function refill(target: object, parts: readonly unknown[]): void {

@@ -3,6 +3,7 @@ import { promiseRefused, type StepOf } from "@fanfold/planner";
 import { isThenable } from "../pace.js";
 import { type ReduceChain, shuffleOfJob } from "../program.js";
 import { type OperatorKind, pairsTo } from "./operator.js";
+import { isObject, restoring } from "./row-snapshot.js";
 
 export const through: OperatorKind<StepOf<"through">> = {
   shuffle: ({ name, job }) => shuffleOfJob(job, `"${name}"`),
@@ -14,8 +15,13 @@ export const through: OperatorKind<StepOf<"through">> = {
       },
     };
   },
-  read: ({ job: { reduce } }, next, { task }) => ({
-    take: task.guarded(pairsTo(next)),
-    reduce: typeof reduce === "function" ? (reduce as ReduceChain["reduce"]) : undefined,
-  }),
+  read({ job: { reduce } }, next, { task, mayBeModified }) {
+    const take = pairsTo(next);
+    if (typeof reduce !== "function") return { take: task.guarded(take), reduce: undefined };
+    // The function may emit an object again.
+    const takeRestoring = restoring(next.push);
+    const takeApart: typeof take = (key, value) =>
+      isObject(key) || isObject(value) ? takeRestoring([key, value]) : take(key, value);
+    return { take: task.guarded(mayBeModified ? takeApart : take), reduce: reduce as ReduceChain["reduce"] };
+  },
 };
