@@ -8,7 +8,7 @@ import { firstEnding, layOutStream, markText, niceStep, rowAt } from "../src/cha
 import { durationText, shortCount } from "../src/figures.js";
 import { AttemptStore } from "../src/live/attempt-store.js";
 import { EventParser } from "../src/live/event-source.js";
-import { counted, lossText, userLine } from "../src/parts/job-figures.js";
+import { counted, inputRate, lossText, userLine } from "../src/parts/job-figures.js";
 import { stageSkews } from "../src/parts/stage-skews.js";
 import { workerShares } from "../src/parts/worker-shares.js";
 import { hrefOf, parsePlace } from "../src/place.js";
@@ -132,6 +132,11 @@ describe("a saved report", () => {
 });
 
 describe("figures", () => {
+  it("give the rate of reading without the stages that read a shuffle", () => {
+    const stages = ["map", "map", "reduce"].map((kind, index) => ({ kind, bytesInPerSecond: 10 ** index }));
+    expect(inputRate(stages as never)).toBe(11);
+  });
+
   it("are short and have a unit", () => {
     expect([0, 0.4, 5.25, 999, 1_500, 61_000, 7_300_000].map(durationText)).toEqual([
       "0 ms",

@@ -67,3 +67,8 @@ export function lossText({ running, finished, redone }: LostTasks, endState: str
   const rest = `${countText(redone)} of ${countText(all)} have finished elsewhere`;
   return endState === undefined ? `${lost}; ${rest} so far` : `${lost}; ${rest}, then the job ${endState}`;
 }
+
+/** Returns the bytes per second at which the job reads its input. Stages that read a shuffle do not count. */
+export function inputRate(stages: JobSummary["stages"]): number {
+  return stages.reduce((sum, { kind, bytesInPerSecond }) => sum + (kind === "map" ? bytesInPerSecond : 0), 0);
+}

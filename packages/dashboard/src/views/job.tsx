@@ -7,7 +7,7 @@ import { useData } from "../live/data.js";
 import { cluster, events, workers } from "../live/news.js";
 import { type Column, DataTable, figureColumn } from "../parts/data-table.js";
 import { EventTable } from "../parts/event-table.js";
-import { counted, elapsedMs, isOver, taskTotals, userLine } from "../parts/job-figures.js";
+import { counted, elapsedMs, inputRate, isOver, taskTotals, userLine } from "../parts/job-figures.js";
 import { JsonTwin } from "../parts/json-twin.js";
 import { Section } from "../parts/section.js";
 import { Tile, Tiles } from "../parts/tile.js";
@@ -180,7 +180,7 @@ function Trouble({ job, failures }: FailureProps): JSX.Element | null {
 function Figures({ job, failures }: FailureProps): JSX.Element {
   const { done, tasks, running, failed, lost } = taskTotals(job);
   const input = inputTotals(job.stages);
-  const perSecond = job.stages.reduce((sum, stage) => sum + stage.bytesInPerSecond, 0);
+  const perSecond = inputRate(job.stages);
   const records = job.outputs.reduce((sum, file) => sum + file.records, 0);
   const bytes = job.outputs.reduce((sum, file) => sum + file.bytes, 0);
   const took = elapsedMs(job, Date.now());
@@ -196,7 +196,7 @@ function Figures({ job, failures }: FailureProps): JSX.Element {
         name="Read"
         value={bytesText(input.bytes)}
         note={
-          job.times.finishedMs === null
+          job.times.finishedMs === null && perSecond > 0
             ? `${bytesText(perSecond)}/s now`
             : `${countText(input.records)} records`
         }
