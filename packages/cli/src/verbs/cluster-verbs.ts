@@ -123,7 +123,7 @@ export const clusterVerbs: readonly Verb[] = [
     name: "cluster check",
     summary: "check that workers share a path, have synchronised clocks and can reach each other",
     group,
-    args: [["<path>", "a file, folder or glob that jobs read or write, also s3://bucket/path"]],
+    args: [["<path>", "a file, folder or glob that jobs read or write, also on s3:// or hdfs://"]],
     options: [...clusterOptions, json],
     examples: ["fanfold cluster check /data"],
     load: async () => (await import("../commands/cluster-check.js")).checkCluster,

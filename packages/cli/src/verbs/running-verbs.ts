@@ -53,7 +53,7 @@ export const runningVerbs: readonly Verb[] = [
       ...runOptions,
       new Option(
         "--out <dir>",
-        "output folder, also s3://bucket/path, or - for standard output (required, unless all output goes to sinks)",
+        "output folder, also on s3:// or hdfs://, or - for standard output (required, unless all output goes to sinks)",
       ),
       workers,
       tempDir,
