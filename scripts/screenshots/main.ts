@@ -52,6 +52,8 @@ async function shoot(page: Page, name: string, hash: string): Promise<void> {
   for (const theme of ["light", "dark"]) {
     for (const width of widths) {
       await page.setViewportSize({ width, height });
+      // The pointer would highlight whatever has moved to the place of the last click.
+      await page.mouse.move(0, 0);
       // Charts are drawn in the frames after their data or size has changed.
       await page.waitForTimeout(400);
       if (await page.evaluate("document.documentElement.scrollWidth > innerWidth"))
