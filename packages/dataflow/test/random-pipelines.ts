@@ -177,6 +177,17 @@ const keyed = (rows: job.Rows<unknown>): Rows["pairs"] =>
     ([, value]) => value,
   );
 
+/** Left to chance, a step that modifies its rows would rarely follow one whose rows share objects. */
+function perhapsModified(rows: job.Rows<unknown>, { random }: Scope): Rows["pairs"] {
+  if (random(2) === 0) return keyed(rows);
+  return keyed(
+    (rows as job.Rows<[Key, unknown]>).map((pair) => {
+      if (Array.isArray(pair[1])) pair[1].push(1);
+      return Object.assign(pair, { 1: digest(pair) });
+    }),
+  );
+}
+
 const rowSteps: readonly Maker[] = [
   (from, { random }) => {
     const kinds = random(3);
@@ -208,16 +219,16 @@ const rowSteps: readonly Maker[] = [
     return same(from, keyed(some));
   },
   // Functions that return one object several times.
-  (from) => same(from, keyed(from.pairs.flatMap((pair) => Array(digest(pair) % 3).fill(pair)))),
-  (from) =>
-    same(
-      from,
-      keyed(
-        from.pairs.flatMap(function* (pair) {
-          for (let left = digest(pair) % 3; left > 0; left--) yield pair;
-        }),
-      ),
-    ),
+  (from, scope) => {
+    const repeated = from.pairs.flatMap((pair) => Array(digest(pair) % 3).fill(pair));
+    return same(from, perhapsModified(repeated, scope));
+  },
+  (from, scope) => {
+    const repeated = from.pairs.flatMap(function* (pair) {
+      for (let left = digest(pair) % 3; left > 0; left--) yield pair;
+    });
+    return same(from, perhapsModified(repeated, scope));
+  },
   // Functions that modify what they are given.
   (from) => same(from, keyed(from.pairs.map((pair) => Object.assign(pair, { 1: digest(pair) })))),
   (from) =>
@@ -341,8 +352,11 @@ const keyedSteps: readonly Maker[] = [
     return { pairs: keyed(scope.random(2) === 0 ? sorted : sorted.limit(scope.random(9))), isOrdered: true };
   },
   (from, scope) => shuffled(keyed(from.pairs.through(scope.name(), digests))),
-  (from, scope) => shuffled(keyed(from.pairs.through(scope.name(), twice))),
-  (from, scope) => shuffled(keyed(from.pairs.groups(scope.name(), (key) => Array(2).fill([key, [key]])))),
+  (from, scope) => shuffled(perhapsModified(from.pairs.through(scope.name(), twice), scope)),
+  (from, scope) => {
+    const repeated = from.pairs.groups(scope.name(), (key) => Array(2).fill([key, [key]]));
+    return shuffled(perhapsModified(repeated, scope));
+  },
   (from, scope) =>
     shuffled(keyed(from.pairs.union(pick(scope, scope.rows).pairs).filter((pair) => digest(pair) % 5 < 3))),
   (from) =>
