@@ -15,7 +15,9 @@ def answer(out):
         found[name] = table.select([each for each in table.column_names if each != "hour"]).to_pylist()
     return found`);
 
-async function run(...tasks: object[][]) {
+const run = (...tasks: object[][]) => runJob("sparse-rows.ts", tasks);
+
+async function runJob(job: string, tasks: object[][]) {
   const dir = tempFolder();
   const inputs = tasks.map((rows, index) => {
     const path = join(dir, `${index}.jsonl`);
@@ -25,7 +27,7 @@ async function run(...tasks: object[][]) {
   const out = join(dir, "out");
   return {
     out,
-    ...(await fanfold(["run", join(jobs, "sparse-rows.ts"), ...inputs, "--out", out, "--quiet"])),
+    ...(await fanfold(["run", join(jobs, job), ...inputs, "--out", out, "--quiet"])),
   };
 }
 
@@ -66,3 +68,20 @@ describe.skipIf(!hasPython(["pyarrow"], "shared schemas"))(
     });
   },
 );
+
+it("warns if CSV files get different headers, from their tasks or their folders", async () => {
+  const [one, same, swapped] = [
+    { day: 1, a: 1, b: 2 },
+    { day: 2, a: 3, b: 4 },
+    { day: 3, b: 5, a: 6 },
+  ];
+  expect(await runJob("sparse-csv.ts", [[one, same], [same], []])).toMatchObject({ exitCode: 0, stderr: "" });
+  const { stderr } = await runJob("sparse-csv.ts", [[one], [swapped]]);
+  expect(stderr).toMatch(
+    /"flat" have different schemas.*\["day","a","b"\] and another \["day","b","a"\].*columns/,
+  );
+  expect(stderr).toMatch(/"days" have different schemas.*\["a","b"\] and another \["b","a"\]/);
+  expect((await runJob("sparse-csv.ts", [[one, swapped]])).stderr).toMatch(
+    /inFolders have different columns/,
+  );
+});

@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { arrow, inFolders, parquet, type ReaderSpec, textLines } from "@fanfold/job";
+import { arrow, csv, inFolders, parquet, type ReaderSpec, textLines, type WriterSpec } from "@fanfold/job";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
   createSinkFactory,
@@ -132,15 +132,19 @@ describe.skipIf(s3Problem !== undefined)("a table on S3", () => {
   });
 
   /** A job with a task for each value of the column "note". */
-  async function jobWithNotes(name: string, notes: readonly unknown[]): Promise<PublishRequest> {
+  async function jobWithNotes(
+    name: string,
+    notes: readonly unknown[],
+    format: { readonly writer: WriterSpec } = parquet(),
+  ): Promise<PublishRequest> {
     const request = await uploadedJob(`s3://${bucket}/${name}`);
     const sinks = createSinkFactory();
-    const writer = { ...parquet().writer, notesSchema: true };
+    const writer = { ...format.writer, notesSchema: true };
     await sinks.load?.([writer]);
     const tasks: WinningTask[] = [];
     for (const [index, note] of notes.entries()) {
       const sink = sinks.open(writer, join(folder, `${name}-${index}`));
-      sink.writeValue({ id: index, note });
+      sink.writeValue(note === undefined ? { id: index } : { id: index, note });
       const task = { stage: "map", index } as const;
       const attempt = {
         ...request,
@@ -176,6 +180,13 @@ describe.skipIf(s3Problem !== undefined)("a table on S3", () => {
     const warnings: string[] = [];
     await publish({ ...(await jobWithNotes("mixed", [1, "gift"])), warn: (text) => warnings.push(text) });
     expect(warnings).toEqual([expect.stringMatching(/different schemas.*"note"/)]);
+  });
+
+  test("gets a warning if its CSV files have different headers", async () => {
+    const warnings: string[] = [];
+    const request = await jobWithNotes("headers", [undefined, "gift"], csv());
+    await publish({ ...request, warn: (text) => warnings.push(text) });
+    expect(warnings).toEqual([expect.stringContaining('header ["id"] and another ["id","note"]')]);
   });
 
   test("is decompressed while it is fetched", async () => {

@@ -1,7 +1,7 @@
 /** The reader and the writers of a task that works on real files. */
 import type { AttemptOptions, AttemptPorts } from "@fanfold/dataflow";
 import { textLines } from "@fanfold/job";
-import { infersTypes } from "./columns/table-schema.js";
+import { infersHeader, infersTypes } from "./columns/table-schema.js";
 import { beginWarnings } from "./reader-warning.js";
 import { createRecordSource } from "./record-source.js";
 import { createSinkFactory } from "./sink-factory.js";
@@ -15,7 +15,10 @@ export function taskPorts({ program, params, skipBadRecords = 0 }: AttemptOption
     sinks: {
       ...sinks,
       open: (writer, fileStem) =>
-        sinks.open(infersTypes(writer) ? Object.assign({ notesSchema: true }, writer) : writer, fileStem),
+        sinks.open(
+          infersHeader(writer) || infersTypes(writer) ? Object.assign({ notesSchema: true }, writer) : writer,
+          fileStem,
+        ),
     },
   };
 }

@@ -9,7 +9,12 @@ import { createHash, randomUUID } from "node:crypto";
 import { createReadStream, readFileSync } from "node:fs";
 import { rm, writeFile } from "node:fs/promises";
 import { extname, join } from "node:path";
-import { type SchemaNote, schemaNotePath } from "../formats/columns/table-schema.js";
+import {
+  infersHeader,
+  type SchemaNote,
+  schemaNoteIn,
+  schemaNotePath,
+} from "../formats/columns/table-schema.js";
 import { FileList, isFileList, listedFiles } from "../formats/folders/file-list.js";
 import { bufferOf, chunksOf, type StoredObject } from "../stores/object-store.js";
 import { writeText } from "./object-manifest.js";
@@ -46,6 +51,8 @@ export async function copyTable(
 ): Promise<TableCopy | undefined> {
   const note = unlessGone(() => readFileSync(schemaNotePath(file.path), "utf8"));
   if (note === undefined) return undefined;
+  // CSV is never written again, so its note is enough.
+  if (infersHeader(schemaNoteIn(note).writer)) return { name, note };
   async function* bytes(): AsyncGenerator<Uint8Array> {
     for await (const files of isFileList(file) ? listedFiles(file) : [[file]]) {
       for (const { path } of files) {

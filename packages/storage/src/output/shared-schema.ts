@@ -2,7 +2,8 @@
  * Gives all Parquet or Arrow files of an output one schema. Without declared columns, a task that never saw a column, or only nulls in it,
  * writes another schema than the rest, and other programs take that of the first file.
  *
- * Such files are written again before they are published. `rewritten-uploads.ts` reaches them in an object store.
+ * Such files are written again before they are published. `rewritten-uploads.ts` reaches them in an object store. CSV files with different
+ * headers only get a warning.
  */
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
@@ -11,6 +12,8 @@ import { isDeepStrictEqual } from "node:util";
 import { FanfoldError, type ReaderSpec, type WriterSpec } from "@fanfold/job";
 import { lacksType, namingFormat } from "../formats/columns/column-types.js";
 import {
+  differingHeaders,
+  infersHeader,
   type SchemaNote,
   SchemaUnion,
   schemaNoteIn,
@@ -87,10 +90,15 @@ export async function withSharedSchemas(
   };
 }
 
-/** Returns undefined if the types cannot be united. */
+/** Returns undefined if the types cannot be united, and for CSV. */
 function sharedSchema(output: string, texts: readonly string[], warn: Warn): SchemaNote | undefined {
   const notes = texts.map(schemaNoteIn);
   const { writer } = notes[0]!;
+  if (infersHeader(writer)) {
+    const headers = notes.slice(0, 2).map(({ columns }) => columns.map(({ name }) => name));
+    if (headers.length > 1) warn?.(differing(output, differingHeaders(...headers)));
+    return undefined;
+  }
   const union = new SchemaUnion();
   try {
     for (const { name, type } of notes.flatMap(({ columns }) => columns)) union.add(name, type);

@@ -24,6 +24,31 @@ export function infersTypes(writer: { readonly kind: string }): writer is TableS
   return (kind === "parquet" || kind === "arrow") && (fields?.some(({ type }) => type === "any") ?? true);
 }
 
+/** Whether the writer takes its header from the first row of each file. */
+export function infersHeader(writer: { readonly kind: string; readonly columns?: unknown }): boolean {
+  return writer.kind === "csv" && writer.columns === undefined;
+}
+
+/** Does nothing unless the writer is to note its schema. @throws as `noteSchema` */
+export function noteHeader(
+  output: string,
+  { kind, notesSchema }: Pick<TableSpec, "kind" | "notesSchema">,
+  names: readonly string[],
+): void {
+  if (notesSchema)
+    noteSchema(
+      output,
+      { kind },
+      names.map((name) => ({ name, type: { kind: "string" } })),
+    );
+}
+
+/** Returns the reason and the fix for a warning. */
+export function differingHeaders(...headers: readonly (readonly string[])[]): string {
+  const [one, other] = headers.map((names) => JSON.stringify(names));
+  return `one has the header ${one} and another ${other}; declare the columns with csv({ columns })`;
+}
+
 /** @throws `OUTPUT_UNWRITABLE`, `DISK_FULL` */
 export function noteSchema(output: string, spec: TableSpec, columns: readonly TypedColumn[]): void {
   const { notesSchema: _, columnTypes: __, ...writer } = spec;

@@ -21,12 +21,14 @@ import { OutputFile } from "../../bytes/output-file.js";
 import { DateWriter } from "../columns/date-writer.js";
 import { isFields } from "../columns/json-text.js";
 import { pairCells, valueCells } from "../columns/row-cells.js";
+import { noteHeader } from "../columns/table-schema.js";
 import { UnusedColumns } from "../columns/unused-columns.js";
 import { CellWriter } from "./cell-writer.js";
 
 const pairColumns: readonly string[] = ["key", "value"];
 
 export class CsvSink implements RecordSink {
+  readonly #spec: CsvWriterSpec;
   readonly #file: OutputFile;
   readonly #delimiter: string;
   readonly #columns: readonly string[] | undefined;
@@ -42,6 +44,7 @@ export class CsvSink implements RecordSink {
 
   /** @param takesPairs whether all rows are known to be pairs, so that a file without any can have their header */
   constructor(path: string, spec: CsvWriterSpec, takesPairs: boolean) {
+    this.#spec = spec;
     this.#takesPairs = takesPairs;
     this.#unused = new UnusedColumns(spec, spec.columns);
     this.#delimiter = spec.delimiter;
@@ -80,6 +83,7 @@ export class CsvSink implements RecordSink {
   close(): SinkSummary {
     this.#unused.warn();
     this.#writeHeader(this.#columns ?? pairColumns);
+    if (this.#foundColumns !== undefined) noteHeader(this.#file.path, this.#spec, this.#foundColumns);
     return this.#file.close();
   }
 

@@ -6,6 +6,7 @@
  */
 
 import { basename, dirname, join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import type { RecordSink, SinkSummary } from "@fanfold/dataflow";
 import { type ColumnSpec, FanfoldError, type WriterSpec, warnJob } from "@fanfold/job";
 import { DiskSort } from "../../disk-sort.js";
@@ -15,8 +16,16 @@ import { valueFolderRemoval } from "../../removed-tree.js";
 import { atOnce } from "../../steps.js";
 import { checkDeclared } from "../columns/column-types.js";
 import { isFields } from "../columns/json-text.js";
-import { infersTypes, noteSchema, RowSchema } from "../columns/table-schema.js";
+import {
+  differingHeaders,
+  infersHeader,
+  infersTypes,
+  noteHeader,
+  noteSchema,
+  RowSchema,
+} from "../columns/table-schema.js";
 import type { TableSpec } from "../columns/table-sink.js";
+import { warnOnce } from "../reader-warning.js";
 import { FileList } from "./file-list.js";
 import { fileWriter } from "./folder-columns.js";
 import { folderName } from "./folder-names.js";
@@ -47,6 +56,8 @@ export class FolderSink implements RecordSink {
   #list: FileList | undefined;
   #summary: SinkSummary | undefined;
   #current: RecordSink | undefined;
+  /** That of the first CSV file, if its columns are not declared. */
+  #header: readonly string[] | undefined;
 
   constructor(fileStem: string, writer: WriterSpec, open: OpenSink) {
     this.#stem = fileStem;
@@ -86,16 +97,21 @@ export class FolderSink implements RecordSink {
   /** Writes the files. @throws as the sinks of the format do */
   async settled(rest?: () => Promise<void> | undefined): Promise<void> {
     const columnTypes = this.#schema?.columns;
-    const writer =
-      this.#schema === undefined ? this.#writer : { ...this.#writer, columnTypes, notesSchema: false };
+    const isInferred = this.#schema !== undefined || infersHeader(this.#writer);
+    const writer = isInferred ? { ...this.#writer, columnTypes, notesSchema: false } : this.#writer;
     for (const [name, groups] of this.#rows.groups()) {
       this.#list ??= new FileList(this.#stem);
       const sink = this.#open(writer, this.#stemIn(name));
       this.#current = sink;
+      let first: object | undefined;
       for (const group of groups) {
-        for (const row of group.values()) sink.writeValue(row);
+        for (const row of group.values()) {
+          first ??= row;
+          sink.writeValue(row);
+        }
         await rest?.();
       }
+      if (infersHeader(this.#writer)) this.#seeHeader(Object.keys(first!));
       await sink.settled?.();
       const file = sink.close();
       this.#current = undefined;
@@ -107,6 +123,7 @@ export class FolderSink implements RecordSink {
         `inFolders: no row of this task has a field "${name}", so all are in the folder ${folderName(name, null)}`,
       );
     this.#summary = await this.#list?.close();
+    if (this.#header !== undefined) noteHeader(this.#summary!.path, this.#writer, this.#header);
     if (this.#summary === undefined || this.#schema === undefined) return;
     const { kind, notesSchema } = this.#writer as TableSpec;
     if (columnTypes === undefined)
@@ -136,6 +153,13 @@ export class FolderSink implements RecordSink {
     } catch {
       // The rest goes with the attempt's folder.
     }
+  }
+
+  #seeHeader(names: readonly string[]): void {
+    this.#header ??= names;
+    if (isDeepStrictEqual(names, this.#header)) return;
+    const message = `the files of inFolders have different columns, and other programs may refuse or misread them: ${differingHeaders(this.#header, names)}`;
+    warnOnce(this.#writer, "headers", message);
   }
 
   /** Makes the attempt's folder and `name` in it. It never makes the staging folder, which is gone when the job is over. */
