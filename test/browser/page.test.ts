@@ -1,5 +1,5 @@
 /** The page in a real browser, on real coordinators and workers. */
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -58,7 +58,10 @@ describe.skipIf(chromiumPath === undefined)("the page", { timeout: 180_000 }, ()
     delete process.env["GATE"];
     const leader = await replicas.leader();
     const { page, complaints, hosts } = await openPage(pageOf(leader.url));
-    await page.getByText(`Live from ${leader.id}`).waitFor();
+    // On a busy machine another may lead by now.
+    const isLive = async (): Promise<boolean> =>
+      page.getByText(`Live from ${(await replicas.leader()).id}`).isVisible();
+    await expect.poll(isLive, { timeout: waitMsMax }).toBe(true);
 
     const input = join(dir, "input.txt");
     writeFileSync(input, "word\n".repeat(80));
@@ -251,9 +254,11 @@ describe.skipIf(chromiumPath === undefined)("the page", { timeout: 180_000 }, ()
 
     await page.getByRole("link", { name: "Profile" }).click();
     await page.getByLabel("Duration").selectOption("1 s");
+    // The page shows a round before its task runs.
+    await expect.poll(() => existsSync(`${gate}.reached`), { timeout: waitMsMax }).toBe(true);
     await page.getByRole("button", { name: "Take profile" }).click();
     const flame = page.getByRole("region", { name: "Flame graph" });
-    const outcome = flame.or(page.getByRole("alert"));
+    const outcome = flame.or(page.getByRole("alert")).or(page.getByText("before the first sample"));
     expect(await outcome.ariaSnapshot()).toContain('button "spinUntilOpen spin.ts:4"');
     await flame.getByRole("button", { name: "spinUntilOpen" }).click();
     await expectAccessible(page);

@@ -7,13 +7,16 @@ function checksum(seed: number): number {
   return state & 7;
 }
 
+/** Counts the rows of this process, because any task may run first, and each starts at another number. */
+let rows = 0;
+
 export default definePipeline({
   name: "checksums",
   inputs: { numbers: range(0, 1e9) },
   plan: ({ numbers }) => ({
     sums: numbers
       .map((n) => {
-        if (n % 1e6 === 1_000) console.error("under way");
+        if (++rows === 1_000) console.error("under way");
         return { n, group: n % 3 };
       })
       .withFields({ sum: ({ n }) => checksum(n) })

@@ -1,3 +1,4 @@
+import { writeFileSync } from "node:fs";
 import { definePipeline, max, sum, textLines, tsv } from "fanfold";
 import { spinUntilOpen } from "./spin.js";
 
@@ -9,7 +10,10 @@ export default definePipeline({
     const start = lines.map((line) => ({ line, n: 0 })).keyBy("line", "n");
     const grown = repeat("grow", start, 25, (last, round) => {
       const next = last.reduce("<b>add", sum()).mapValues((n) => {
-        if (round === 4) spinUntilOpen(String(params["gate"]));
+        if (round === 4) {
+          writeFileSync(`${params["gate"]}.reached`, "");
+          spinUntilOpen(String(params["gate"]));
+        }
         return n + 1;
       });
       const largest = next.map(([, n]) => n).total("largest", max());
