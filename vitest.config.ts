@@ -1,4 +1,5 @@
 import { availableParallelism } from "node:os";
+import { posix } from "node:path";
 import { fileURLToPath } from "node:url";
 import {
   defaultExclude,
@@ -43,14 +44,14 @@ const slowUnitTests = Object.entries({
 }).flatMap(([folder, names]) => names.map((name) => `${folder}/test/**/${name}.test.ts`));
 
 /**
- * Tests of whole systems first: they take longest. Vitest goes by size where it has not run them before, and kept one core idle at the end
- * behind the smallest file of all.
+ * Starts the tests of whole systems and of many seeds first, because they take longest. Vitest goes by size where it has not run the files
+ * before, so a small file with a long test would run alone at the end.
  */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const usual = await super.sort(files);
-    const isLong = ({ moduleId }: TestSpecification): boolean =>
-      /\/test\/(cluster|simulation)\//.test(moduleId);
+    const isLong = ({ moduleId, project }: TestSpecification): boolean =>
+      /^(test|bench|examples)\/|\/simulation\/|\/random-/.test(posix.relative(project.config.root, moduleId));
     return [...usual.filter(isLong), ...usual.filter((file) => !isLong(file))];
   }
 }
