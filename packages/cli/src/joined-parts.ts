@@ -1,12 +1,13 @@
 /** The files of an output as one stream. */
 import { createReadStream } from "node:fs";
+import { FanfoldError } from "@fanfold/job";
 
-/** The content of all files, one after the other. CSV files have the same header, which comes once. */
+/** The content of all files, one after the other. The header of CSV files comes once. @throws `USAGE` before any content, if their headers differ */
 export async function* joinedParts(paths: readonly string[]): AsyncGenerator<Buffer> {
   const [first, ...others] = paths;
   if (first === undefined) return;
+  const start = first.endsWith(".csv") && others.length > 0 ? (await sharedHeader(first, others)).length : 0;
   yield* bytesOf(first, 0);
-  const start = first.endsWith(".csv") && others.length > 0 ? await headerBytesOf(first) : 0;
   for (const path of others) yield* bytesOf(path, start);
 }
 
@@ -14,18 +15,30 @@ function bytesOf(path: string, start: number): AsyncIterable<Buffer> {
   return createReadStream(path, { start }) as AsyncIterable<Buffer>;
 }
 
-/** Bytes of the first row, in which a line end between quotes is part of a name. */
-async function headerBytesOf(path: string): Promise<number> {
-  let bytes = 0;
+async function sharedHeader(first: string, others: readonly string[]): Promise<Buffer> {
+  const header = await headerOf(first);
+  for (const path of others) {
+    const other = await headerOf(path);
+    if (other.equals(header)) continue;
+    const shown = [header, other].map((bytes) => JSON.stringify(bytes.toString().trim())).join(" and ");
+    const message = `The CSV files have different headers, ${shown}: declare the columns with csv({ columns }), or give --out a folder.`;
+    throw new FanfoldError("USAGE", message);
+  }
+  return header;
+}
+
+/** Returns the first row, in which a line end between quotes is part of a name. */
+async function headerOf(path: string): Promise<Buffer> {
+  const bytes: number[] = [];
   let isQuoted = false;
   for await (const chunk of bytesOf(path, 0)) {
     for (const byte of chunk) {
-      bytes += 1;
+      bytes.push(byte);
       if (byte === quote) isQuoted = !isQuoted;
-      if (byte === lineFeed && !isQuoted) return bytes;
+      if (byte === lineFeed && !isQuoted) return Buffer.from(bytes);
     }
   }
-  return bytes;
+  return Buffer.from(bytes);
 }
 
 const quote = 34;

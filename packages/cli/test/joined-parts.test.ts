@@ -26,6 +26,13 @@ test("parts of CSV have one header together, also one with a line end in a name"
   expect(await joined("csv", [])).toBe("");
 });
 
+test("parts of CSV with different headers are refused", async () => {
+  await expect(joined("csv", ["a,b\n1,2\n", "a,b\n3,4\n", "b,a\n6,5\n"])).rejects.toMatchObject({
+    code: "USAGE",
+    message: expect.stringContaining('"a,b" and "b,a"'),
+  });
+});
+
 test("parts of other formats are whole", async () => {
   expect(await joined("tsv", ["a\t1\n", "a\t1\n"])).toBe("a\t1\na\t1\n");
 });
