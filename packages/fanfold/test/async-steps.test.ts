@@ -151,6 +151,18 @@ describe.concurrent("mapBatches", () => {
     expect({ rows, sizes }).toEqual({ rows: upTo(100).map((n) => 1 - n), sizes: [32, 32, 32, 4] });
   });
 
+  it("puts rows of similar size into one batch", async () => {
+    const textOf = (n: number) => String(n).padEnd(n % 4 === 0 ? 500 : 10);
+    const { rows } = await run(upTo(64), (numbers) =>
+      numbers
+        .map(textOf)
+        .mapBatches("pad", (batch) => batch.map(() => Math.max(...batch.map(({ length }) => length))), {
+          size: 8,
+        }),
+    );
+    expect(rows).toEqual(upTo(64).map((n) => textOf(n).length));
+  });
+
   it("makes batches smaller when their rows do not fit into memory", async () => {
     const { rows } = await run(upTo(8), (numbers) =>
       numbers

@@ -39,6 +39,11 @@ interface CallerParts {
   readonly wake: () => void;
 }
 
+/**
+ * The rows of this many batches are sorted by size before they are cut into batches. A model pads each row to the longest one in its batch,
+ * and in the order of their hashes nearly every batch has a long row.
+ */
+export const sortedBatches = 16;
 const rowCharsMax = 200;
 const noResult: Uint8Array = new Uint8Array(0);
 
@@ -64,7 +69,8 @@ export class Caller<Row extends CallRow> {
   }
 
   add(row: Row): void {
-    if (this.#batch.push(row) === (this.#step.policy.size ?? 1)) this.endBatch();
+    const { size = 1 } = this.#step.policy;
+    if (this.#batch.push(row) === (size === 1 ? 1 : size * sortedBatches)) this.endBatch();
   }
 
   /** The number of rows that wait for their batch to fill. */
@@ -74,10 +80,10 @@ export class Caller<Row extends CallRow> {
 
   /** Queues the rows that wait for their batch to fill. */
   endBatch(): void {
-    if (this.#batch.length === 0) return;
-    const rows = this.#batch;
+    const { size = 1 } = this.#step.policy;
+    const rows = this.#batch.sort((a, b) => b.bytes.length - a.bytes.length);
     this.#batch = [];
-    this.#queue(rows, undefined);
+    for (let at = 0; at < rows.length; at += size) this.#queue(rows.slice(at, at + size), undefined);
   }
 
   /** Starts the next call if the limits allow it, and returns whether it did. */

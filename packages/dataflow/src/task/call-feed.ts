@@ -10,7 +10,7 @@ import { Alarm } from "../calls/alarm.js";
 import { ownLedger } from "../calls/call-gate.js";
 import { digestOfCode, digestOfSides, prefixOf } from "../calls/call-keys.js";
 import type { CallPorts } from "../calls/call-ports.js";
-import { Caller, type CallRow, rowText } from "../calls/caller.js";
+import { Caller, type CallRow, rowText, sortedBatches } from "../calls/caller.js";
 import type { Entry } from "../calls/journal-format.js";
 import { Resources } from "../calls/resources.js";
 import { type Origin, TaskJournal } from "../calls/task-journal.js";
@@ -171,7 +171,8 @@ export class CallFeed extends PartitionFeed {
     const input = this.#input!;
     const waiting = this.#waiting;
     const { size = 1, concurrency = 1 } = this.#calls.step.policy;
-    const [rowsMax, bytesMax] = [(2 * concurrency + spareCalls) * size, budgetOf(this.options) / 8];
+    const callsMax = 2 * concurrency + spareCalls + (size === 1 ? 0 : sortedBatches);
+    const [rowsMax, bytesMax] = [callsMax * size, budgetOf(this.options) / 8];
     let count = 0;
     for (; count < rowsPerTurn && this.#hasInput && this.#first === undefined; count++) {
       if (waiting.bytes > bytesMax || (waiting.rows >= rowsMax && !input.isInGroup)) break;
