@@ -16,6 +16,7 @@ import { directImports } from "./direct-imports.js";
 import { lazyBuiltins } from "./lazy-builtins.js";
 import { lazyPackages } from "./lazy-packages.js";
 import { resolverFrom } from "./published-files.js";
+import { withStableShapes } from "./stable-shapes.js";
 import { ThirdPartyNotices } from "./third-party-notices.js";
 
 const root: string = fileURLToPath(new URL("../../", import.meta.url));
@@ -109,7 +110,8 @@ async function bundleProgram({ name, entry, dir, starter }: Program): Promise<vo
   const [code, notices] = ["js", "LEGAL.txt"].map((end) =>
     outputFiles.find(({ path }) => path.endsWith(end)),
   );
-  const contents = Buffer.from((code?.text ?? "").replaceAll(/\bimport\((?=")/g, "fanfoldImport("));
+  const text = withStableShapes(code?.text ?? "");
+  const contents = Buffer.from(text.replaceAll(/\bimport\((?=")/g, "fanfoldImport("));
   if (contents.some((byte) => byte > 0x7f)) throw new Error(`${name}: the program is to be ASCII`);
   // Programs are named by their content: those of the last build would pile up.
   rmSync(join(root, dir), { recursive: true, force: true });
