@@ -252,13 +252,13 @@ export function hashOfBytes(at: usize, length: u32): u32 {
   return hash ^ (hash >> 16);
 }
 
+/** Compares more than 16 bytes. The last comparison overlaps the one before it. */
 function equalBytes(a: usize, b: usize, length: u32): bool {
-  let i: u32 = 0;
-  for (; i + 16 <= length; i += 16) {
+  const last = length - 16;
+  for (let i: u32 = 0; i < last; i += 16) {
     if (v128.any_true(v128.xor(v128.load(a + i), v128.load(b + i)))) return false;
   }
-  for (; i < length; i++) if (load<u8>(a + i) != load<u8>(b + i)) return false;
-  return true;
+  return !v128.any_true(v128.xor(v128.load(a + last), v128.load(b + last)));
 }
 
 /** As `entryOfShort`, for a key of more than 16 bytes in memory. */

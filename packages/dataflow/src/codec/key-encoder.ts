@@ -36,8 +36,6 @@ const scratchBytes = 4096;
 const loopedStringMax = 24;
 /** With its tag. */
 const numberBytes = 9;
-/** An element of a flat tuple, and the end of the tuple. */
-const flatElementBytesMax = loopedStringMax + 3;
 /** Strings up to this length fit the smallest scratch buffer, however they are encoded. */
 const fastStringLengthMax = 1000;
 
@@ -90,39 +88,11 @@ export class KeyEncoder {
   }
 
   #encodeAny(key: unknown): number {
-    if (Array.isArray(key) && this.#encodeFlat(key)) return this.length;
+    this.length = Array.isArray(key) ? writeFlatTuple(this.bytes, 0, key, scratchBytes) : 0;
+    if (this.length > 0) return this.length;
     this.words.fill(0);
-    this.length = 0;
     this.#write(key, 0, []);
     return this.length;
-  }
-
-  /** A tuple of short ASCII strings and numbers, the usual one; for any other, false, and to be encoded anew. */
-  #encodeFlat(tuple: readonly unknown[]): boolean {
-    const bytes = this.bytes;
-    bytes[0] = tagTuple;
-    let at = 1;
-    for (let i = 0; i < tuple.length; i++) {
-      const element = tuple[i];
-      if (at + flatElementBytesMax >= scratchBytes) return false;
-      if (typeof element === "number") {
-        at = writeNumber(bytes, at, element);
-        continue;
-      }
-      if (typeof element !== "string" || element.length > loopedStringMax) return false;
-      bytes[at] = tagString;
-      at += 1;
-      for (let j = 0; j < element.length; j++, at++) {
-        const unit = element.charCodeAt(j);
-        if (unit === 0 || unit > 0x7f) return false;
-        bytes[at] = unit;
-      }
-      bytes[at] = tagEnd;
-      at += 1;
-    }
-    bytes[at] = tagEnd;
-    this.length = at + 1;
-    return true;
   }
 
   /** A copy of the last encoded key. */
@@ -277,6 +247,44 @@ export class KeyEncoder {
     this.bytes = grown;
     this.words = new Int32Array(grown.buffer, 0, 4);
   }
+}
+
+/**
+ * Writes the usual tuple, of short ASCII strings and numbers, to `bytes[start, limit)`, and returns its end. Returns 0 for any other
+ * tuple, and for one that does not fit.
+ */
+export function writeFlatTuple(
+  bytes: Buffer,
+  start: number,
+  tuple: readonly unknown[],
+  limit: number,
+): number {
+  bytes[start] = tagTuple;
+  let at = start + 1;
+  for (let i = 0; i < tuple.length; i++) {
+    const element = tuple[i];
+    if (typeof element === "number") {
+      if (at + numberBytes >= limit) return 0;
+      at = writeNumber(bytes, at, element);
+      continue;
+    }
+    if (typeof element !== "string") return 0;
+    const { length } = element;
+    if (length > loopedStringMax || at + length + 2 >= limit) return 0;
+    bytes[at++] = tagString;
+    let units = 0;
+    for (let j = 0; j < length; j++) {
+      const unit = element.charCodeAt(j);
+      // A zero, which needs an escape, sets all bits.
+      units |= unit | (unit - 1);
+      bytes[at + j] = unit;
+    }
+    if (units >>> 7 !== 0) return 0;
+    at += length;
+    bytes[at++] = tagEnd;
+  }
+  bytes[at] = tagEnd;
+  return at + 1;
 }
 
 /** The tag of numbers, then big-endian IEEE 754 with the sign flipped, and all bits of negatives, so that bytes sort like numbers. */

@@ -220,23 +220,21 @@ export class Collector {
   /** This is a separate method so that `emit` stays small enough to be inlined into the user's function. */
   #emitOther(key: unknown, value: unknown): void {
     const numbered = this.#numbered;
+    const table = this.#table;
+    if (table !== undefined && typeof value === "number") {
+      if (numbered !== undefined && !numbered.accepts(value)) numbered.stop();
+      const short = this.#shortKeys;
+      if (short === undefined) {
+        if (typeof key === "string" && table.addKnown(key, value)) return;
+      } else if (typeof key === "string" ? short.add(key, value) : short.addTuple(key, value)) {
+        if (short.isFull) this.#flushShortKeys(table);
+        return;
+      }
+    }
     const grouped = this.#groupedBufferIfAny();
     if (grouped !== undefined) {
       this.#emitGrouped(grouped, key, value);
       return;
-    }
-    const table = this.#table;
-    if (table !== undefined && typeof value === "number") {
-      if (numbered !== undefined && !numbered.accepts(value)) numbered.stop();
-      if (typeof key === "string") {
-        const shortKeys = this.#shortKeys;
-        if (shortKeys === undefined) {
-          if (table.addKnown(key, value)) return;
-        } else if (shortKeys.add(key, value)) {
-          if (shortKeys.isFull) this.#flushShortKeys(table);
-          return;
-        }
-      }
     }
     const keyLength = this.#keys.encode(key);
     if (table !== undefined) {

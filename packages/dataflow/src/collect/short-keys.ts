@@ -5,6 +5,7 @@
  * only copies the bytes of the key. For some hundred keys at a time, a kernel lets these waits overlap.
  */
 import { copyBytes } from "../codec/compare-bytes.js";
+import { writeFlatTuple } from "../codec/key-encoder.js";
 import { tagString } from "../codec/key-tags.js";
 import { type NumericFold, type NumericTable, numericFolds } from "../fold/numeric-table.js";
 import type { Kernel } from "../kernel/kernel.js";
@@ -59,6 +60,15 @@ export class ShortKeys {
     keys[at - 1] = tagString;
     this.#take(length + 1, value);
     return true;
+  }
+
+  /** Works like `add`, for a tuple of numbers and short ASCII strings. */
+  addTuple(key: unknown, value: number): boolean {
+    if (!Array.isArray(key)) return false;
+    const start = this.#used;
+    const end = writeFlatTuple(this.#keys, start, key, start + shortKeyBytesMax);
+    if (end !== 0) this.#take(end - start, value);
+    return end !== 0;
   }
 
   /** Adds a pair with any key, encoded in `bytes[0, length)`. */
