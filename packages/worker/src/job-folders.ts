@@ -3,13 +3,17 @@
  * `<data>/records/<job>` for typed results. Names come from checked messages; they hold no separators,
  * and links that job code may have put there are not followed out of it.
  */
-import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { lstatSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
 import { type AttemptId, formatAttemptId, parseAttemptId } from "@fanfold/scheduler";
 import { confined, isConfined, removeTree } from "@fanfold/storage";
 
 /** The segment file of a map attempt, in its work folder. */
 export const segmentFileName = "segment";
+
+/** Work folders that are being removed lie in the data folder under this prefix. */
+const discardedPrefix = "discarded-";
 
 export class JobFolders {
   readonly #dataDir: string;
@@ -17,6 +21,7 @@ export class JobFolders {
   constructor(dataDir: string) {
     this.#dataDir = dataDir;
     mkdirSync(join(dataDir, "jobs"), { recursive: true });
+    for (const dir of this.#discarded()) removeSoon(dir);
   }
 
   workDir(attempt: AttemptId): string {
@@ -39,7 +44,7 @@ export class JobFolders {
   /** A link is removed, and what it leads to is left alone. */
   removeWorkDir(attempt: AttemptId): void {
     const dir = this.workDir(attempt);
-    if (isConfined(this.#dataDir, dirname(dir))) rmSync(dir, { recursive: true, force: true });
+    if (isConfined(this.#dataDir, dirname(dir))) this.#discard(dir);
   }
 
   /** The segment that a map attempt has left, for others to read. @throws `PATH_ESCAPES` */
@@ -93,22 +98,42 @@ export class JobFolders {
 
   /** Segments and work of a job; its typed results stay. Returns a promise only where it takes long. */
   removeJob(jobId: string): Promise<void> | undefined {
+    this.#discardWork(jobId, (name) => name.startsWith(`${jobId}-`));
     return removeTree(this.#jobDir(jobId));
   }
 
   /** Segments of one stage; `live` attempts keep their folders. */
   removeStage(jobId: string, stage: number, live: { has(attempt: string): boolean }): void {
-    const dir = this.#jobDir(jobId);
-    if (!isConfined(this.#dataDir, dir) || !existsSync(dir)) return;
-    for (const name of readdirSync(dir)) {
-      if (name.startsWith(`${jobId}-${stage}-`) && !live.has(name))
-        rmSync(join(dir, name), { recursive: true, force: true });
-    }
+    this.#discardWork(jobId, (name) => name.startsWith(`${jobId}-${stage}-`) && !live.has(name));
   }
 
   /** For a worker that does not come back: its next life has another name, and nobody asks that one for these. */
   async removeAll(): Promise<void> {
-    await Promise.all(this.heldJobs().map((jobId) => this.removeJob(jobId)));
+    const jobs = this.heldJobs().map((jobId) => this.#jobDir(jobId));
+    await Promise.all([...jobs, ...this.#discarded()].map(removeTree));
+  }
+
+  #discardWork(jobId: string, isDone: (attempt: string) => boolean): void {
+    const dir = this.#jobDir(jobId);
+    if (!isConfined(this.#dataDir, dir) || lstatSync(dir, { throwIfNoEntry: false })?.isDirectory() !== true)
+      return;
+    for (const name of readdirSync(dir).filter(isDone)) this.#discard(join(dir, name));
+  }
+
+  /** Some file systems take milliseconds to remove a folder, during which no task could start. A rename is immediate. */
+  #discard(dir: string): void {
+    const discarded = join(this.#dataDir, discardedPrefix + basename(dir));
+    try {
+      renameSync(dir, discarded);
+      removeSoon(discarded);
+    } catch {
+      rmSync(dir, { recursive: true, force: true });
+    }
+  }
+
+  #discarded(): string[] {
+    const names = readdirSync(this.#dataDir).filter((name) => name.startsWith(discardedPrefix));
+    return names.map((name) => join(this.#dataDir, name));
   }
 
   #inside(path: string): string {
@@ -118,4 +143,9 @@ export class JobFolders {
   #jobDir(jobId: string): string {
     return join(this.#dataDir, "jobs", jobId);
   }
+}
+
+/** If this fails, the next start of the worker tries again. */
+function removeSoon(dir: string): void {
+  rm(dir, { recursive: true, force: true }).catch(() => undefined);
 }

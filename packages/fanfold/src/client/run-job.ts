@@ -1,6 +1,7 @@
 /** The programmatic API: run a job on a cluster of this machine, or submit it to one that is there. */
 import { randomUUID } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type AnyJob, type AnyPipeline, FanfoldError } from "@fanfold/job";
@@ -53,7 +54,7 @@ export async function runJob<J extends AnyJob | AnyPipeline = AnyJob>(
   try {
     return await runOn<J>(place, bundle, options);
   } catch (error) {
-    await place.end();
+    await place.end(false);
     place.remove();
     throw error;
   }
@@ -65,7 +66,7 @@ interface JobPlace {
   /** For files of this job. */
   readonly dir: string;
   /** When the job is over. */
-  readonly end: () => Promise<void>;
+  readonly end: (keepsRecords: boolean) => Promise<void>;
   /** When nobody reads its records any more. */
   readonly remove: () => void;
 }
@@ -84,7 +85,12 @@ async function startPlace(jobFile: string, options: RunOptions): Promise<[JobPla
   const [own, bundle] = await settleBoth(LocalCluster.start(clusterOptions(options)), bundling);
   own.preload(bundle, "job");
   const dir = join(own.dataDir, "client");
-  return [{ cluster: own, dir, end: () => own.close(), remove: () => own.removeFiles() }, bundle];
+  const end = async (keepsRecords: boolean): Promise<void> => {
+    await own.close();
+    // This removes many folders at once, and so leaves little for `remove`, which blocks.
+    if (!keepsRecords) await rm(own.dataDir, { recursive: true, force: true }).catch(() => undefined);
+  };
+  return [{ cluster: own, dir, end, remove: () => own.removeFiles() }, bundle];
 }
 
 function refuseClusterOptions(options: RunOptions): void {
@@ -158,7 +164,7 @@ async function runOn<J extends AnyJob | AnyPipeline>(
     onEnd: async () => {
       await cluster.endJob(jobId, out);
       options.signal?.removeEventListener("abort", cancel);
-      await place.end();
+      await place.end(collectRecords);
       if (!collectRecords) place.remove();
     },
     onClose: () => {
