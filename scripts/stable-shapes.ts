@@ -22,7 +22,9 @@ export function withStableShapes(program: string): string {
     for (const child of Object.values(node)) pending.push(child);
   }
   starts.sort((a, b) => a - b);
-  return [0, ...starts].map((start, n) => program.slice(start, starts[n])).join("__proto__:Object.prototype,");
+  return [0, ...starts]
+    .map((start, n) => program.slice(start, starts[n]))
+    .join("__proto__:Object.prototype,");
 }
 
 function startsWithSpread({ type, properties }: Syntax): boolean {

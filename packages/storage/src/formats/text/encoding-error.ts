@@ -49,8 +49,11 @@ function adviceFor(near: string, line: Buffer, column: number, rules: TextRules)
   return `${readings.join(", ")}, ${replace}`;
 }
 
-/** Encodings of other scripts than Latin, each with the letters of its script. Those that fit the fewest texts come first. */
-const scripts: readonly (readonly [encoding: string, words: RegExp])[] = [
+/**
+ * Encodings of other scripts than Latin, each with the letters of its script. Those that fit the fewest texts come first. It is a function
+ * because these patterns would add 2 ms to the start of every process.
+ */
+const scripts = (): readonly (readonly [encoding: string, words: RegExp])[] => [
   ["euc-kr", /^[\p{sc=Hangul}\P{L}]+$/u],
   ["shift_jis", /^[\p{sc=Han}\u3040-\u30ff\P{L}]+$/u],
   ["windows-1251", /^(?:\p{Lu}+|\p{Lu}?\p{Ll}+|\P{L})$/u],
@@ -68,7 +71,7 @@ const readingsMax = 4;
 function likelyEncodings(line: Buffer): readonly string[] {
   const start = line.subarray(0, nearBytes);
   if (!/[\x80-\xff]{3}/.test(start.toString("latin1"))) return ["latin1"];
-  const fitting = scripts.filter(([name, letters]) => {
+  const fitting = scripts().filter(([name, letters]) => {
     const text = encodingOf(name)!.textOf(start);
     const words = text.match(/(?:(?![a-z])\p{L})+/giu) ?? [];
     return !/[\uFFFD\p{Co}]/u.test(text) && words.length > 0 && words.every((word) => letters.test(word));
