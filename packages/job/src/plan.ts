@@ -141,6 +141,12 @@ export interface Plan {
   readonly stages: readonly Stage[];
   /** The sizes by which joins were planned. A resume plans with the same. */
   readonly sourceBytes?: SourceBytes;
+  /**
+   * Of a plan with broadcast joins: the stages that shuffle instead. The job changes to them if a broadcast side outgrows its memory, and
+   * is then marked `hasFallenBack`.
+   */
+  readonly fallback?: readonly Stage[];
+  readonly hasFallenBack?: true;
   /** Of a pipeline: tells apart plans that are not the same everywhere. */
   readonly digest?: string;
 }

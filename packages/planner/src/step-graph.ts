@@ -10,19 +10,26 @@ export interface PlanHints {
   readonly sourceBytes?: SourceBytes | undefined;
   /** The source of the module that the steps' functions are from. */
   readonly bundle?: string | undefined;
+  /** No join may be a broadcast join. */
+  readonly shufflesAll?: boolean | undefined;
 }
 
 export class StepGraph {
   readonly pipeline: PipelineSteps;
   readonly steps: readonly Step[];
   readonly sourceBytes: SourceBytes;
+  readonly shufflesAll: boolean;
   readonly top: BundledFunctions;
   /** In ascending order. */
   readonly needed: readonly number[];
   /** By step: its only reader, or `null` if it has several or is an output. */
   readonly #readers = new Map<number, number | null>();
 
-  constructor(pipeline: PipelineSteps, { sourceBytes = [], bundle = "" }: PlanHints = {}) {
+  constructor(
+    pipeline: PipelineSteps,
+    { sourceBytes = [], bundle = "", shufflesAll = false }: PlanHints = {},
+  ) {
+    this.shufflesAll = shufflesAll;
     this.top = new TopFunctions(bundle);
     this.sourceBytes = sourceBytes;
     this.pipeline = pipeline;

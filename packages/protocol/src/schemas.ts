@@ -273,6 +273,8 @@ const specOptions: SchemaOf<SpecOptions> = record<SpecOptions>({
 const plan = record<Plan>({
   stages: list(stage, stagesMax),
   sourceBytes: optional(list(orNull(whole), readsMax)),
+  fallback: optional(list(stage, stagesMax)),
+  hasFallenBack: optional(literalTrue),
   digest: optional(digest),
 });
 
@@ -424,7 +426,14 @@ export const taskAssignment: SchemaOf<TaskAssignment> = record<TaskAssignment>({
   ),
   boundaryCount: optional(whole),
   winner: optional(attemptId),
-  pipeline: optional(record<NonNullable<TaskAssignment["pipeline"]>>({ stage, tasks: whole, digest })),
+  pipeline: optional(
+    record<NonNullable<TaskAssignment["pipeline"]>>({
+      stage,
+      tasks: whole,
+      digest,
+      canFallBack: optional(literalTrue),
+    }),
+  ),
 });
 
 export const mapOutputHolder: SchemaOf<MapOutputHolder> = record<MapOutputHolder>({

@@ -302,7 +302,10 @@ class Life {
     const allowed = this.#nemesis.blows.reduce((sum, hosts) => sum + costOf(hosts), unplaced * busiest);
     // The job's own code may fail, and is tried again.
     const failed = this.#summary?.stages.reduce((sum, stage) => sum + stage.failed, 0) ?? 0;
-    const bound = (sparesWorkers ? 0 : allowed) + failed;
+    // Each number of a task may be used by both plans.
+    const stages = this.#job.expected.hasFallenBack ? (this.#summary?.stages ?? []) : [];
+    const replanned = stages.reduce((sum, { tasks }) => sum + tasks, 0);
+    const bound = (sparesWorkers ? 0 : allowed) + failed + replanned;
     const repeats = repeatsOf(this.#cluster);
     return repeats <= bound
       ? undefined

@@ -15,6 +15,7 @@ import {
 import {
   type AnyJob,
   type AnyPipeline,
+  FanfoldError,
   fileReaderOf,
   isInProgram,
   isPipelinePlan,
@@ -33,6 +34,8 @@ export interface SequentialRun {
   readonly counters: Readonly<Record<string, number>>;
   /** Input records of all maps, and output records of all sinks. */
   readonly recordsIn: number;
+  /** Set if it has changed to its plan without broadcasts. */
+  readonly hasFallenBack?: true;
 }
 
 const jobId = "sequential";
@@ -45,8 +48,18 @@ export async function runSequentially(
   dir: string,
   { calls, ownSplits }: { readonly calls?: CallPorts; readonly ownSplits?: OwnSplits } = {},
 ): Promise<SequentialRun> {
-  const run = new Run(job, spec, dir, await resolveParams(job, decodeValue(spec.params as Uint8Array)));
-  return await run.all(await splitsOf(spec, ownSplits), calls);
+  const params = await resolveParams(job, decodeValue(spec.params as Uint8Array));
+  const splits = await splitsOf(spec, ownSplits);
+  const { fallback, ...plan } = spec.plan;
+  try {
+    return await new Run(job, spec, dir, params).all(splits, calls);
+  } catch (error) {
+    if (fallback === undefined || FanfoldError.from(error).details["fallsBack"] !== true) throw error;
+    // A cluster does so too, and the other stages write rows in another order.
+    const shuffling = { ...spec, plan: { ...plan, stages: fallback } };
+    const run = await new Run(job, shuffling, join(dir, "fallback"), params).all(splits, calls);
+    return { ...run, hasFallenBack: true };
+  }
 }
 
 /** By input: the splits of `values()` or `range()`; `null` for others. */
@@ -99,7 +112,7 @@ class Run {
     const { plan } = this.#spec;
     const code = compile(this.#job, this.#params);
     const run = new PlanRun(
-      { plan, splits, partitions: this.#partitions(), code },
+      { plan, splits, partitions: this.#partitions(), code, canFallBack: plan.fallback !== undefined },
       {
         attempt: (stage, task) => this.#options(stage.kind, task),
         ports: (task) => ({ ...taskPorts(task), calls }),

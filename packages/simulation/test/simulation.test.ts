@@ -101,6 +101,16 @@ describe("a simulated cluster", () => {
     });
   });
 
+  it("gives the right output of a pipeline that falls back from a broadcast to a shuffle, whatever fails", async () => {
+    await simulating("wide-broadcast", {}, async (simulation) => {
+      for (let seed = 1; seed <= pipelineSeeds; seed += 1) {
+        const { failure, state, trace } = await simulation.run(seed, true);
+        expect({ seed, failure, state }).toEqual({ seed, failure: undefined, state: "succeeded" });
+        expect(trace.some((line) => line.includes("VALUE_TOO_LARGE"))).toBe(true);
+      }
+    });
+  });
+
   it("goes the same way from the same seed, event by event, and another way from another", async () => {
     const [first, again] = await Promise.all([
       simulating("words", {}, (simulation) => simulation.run(7, true)),

@@ -1,7 +1,7 @@
-/** The rows of a broadcast side, by key: in memory or, if they do not fit there, in a file. */
+/** The rows of a broadcast side, by key: in memory or, if they do not fit there and the job cannot change its plan, in a file. */
 import { closeSync, openSync, readSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { warnJob } from "@fanfold/job";
+import { FanfoldError, warnJob } from "@fanfold/job";
 import type { KeyCheck } from "../checks/key-check.js";
 import { decodeKeyAt } from "../codec/key-decoder.js";
 import { KeyEncoder } from "../codec/key-encoder.js";
@@ -28,7 +28,7 @@ export interface JoinTable {
 const entryBytes = 16;
 
 export function joinTableAt(at: RunningPlace, step: string, keys: KeyCheck): JoinTable {
-  const { slices, bytesMax } = at.table()!;
+  const { slices, bytesMax, canFallBack } = at.table()!;
   const fill = (table: { add(key: unknown, record: RecordView): boolean }): boolean => {
     for (const record of recordsIn(slices)) {
       const key = decodeKeyAt(record.bytes, record.keyStart, record.keyEnd);
@@ -46,9 +46,16 @@ export function joinTableAt(at: RunningPlace, step: string, keys: KeyCheck): Joi
     keys.seeTypes(held.keyTypes);
     return held;
   }
-  warnJob(
-    `The broadcast side of ${step} does not fit in an eighth of --memory, so each task keeps it on disk, which is slow. Increase --memory, or remove broadcast() if the side has it.`,
-  );
+  const message = (outcome: string): string =>
+    `The broadcast side of ${step} does not fit in an eighth of --memory, so ${outcome}. Increase --memory, or remove broadcast() if the side has it.`;
+  if (canFallBack === true) {
+    // With `function`, the message is not blamed on the user's code.
+    const details = { fallsBack: true, function: "setup" };
+    throw new FanfoldError("VALUE_TOO_LARGE", message("the job shuffles both sides of its joins instead"), {
+      details,
+    });
+  }
+  warnJob(message("each task keeps it on disk, which is slow"));
   const stored = new FileTable(join(at.task.workDir, `table-${at.id}`), bytesMax);
   at.task.atClose(() => stored.close());
   fill(stored);

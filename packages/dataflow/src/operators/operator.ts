@@ -21,6 +21,8 @@ export type Pairs = readonly (readonly [key: unknown, value: unknown])[];
 export interface Given {
   readonly slices: readonly SegmentSlice[];
   readonly bytesMax: number;
+  /** The job can change to a plan without broadcasts. */
+  readonly canFallBack?: boolean | undefined;
 }
 
 /** Where a step is. */

@@ -15,6 +15,7 @@ export interface TaskGiven {
   /** The segments of each side value, in the order of `Stage.values`. */
   readonly values: readonly (readonly SegmentSlice[])[];
   readonly valueBytesMax: number;
+  readonly canFallBack?: boolean | undefined;
   readonly task: number;
   readonly tasks: number;
 }
@@ -109,10 +110,18 @@ function shuffleOf(exchange: StepExchange, place: Place): Shuffle {
 function valuesOf(
   { steps }: PipelineSteps,
   stage: StageSteps,
-  { values, valueBytesMax }: TaskGiven,
+  { values, valueBytesMax, canFallBack }: TaskGiven,
 ): GivenValues {
   const given = stage.values.map(
-    (id, index) => [id, { slices: values[index]!, bytesMax: valueBytesMax }] as const,
+    (id, index) =>
+      [
+        id,
+        {
+          slices: values[index]!,
+          bytesMax: valueBytesMax,
+          canFallBack: canFallBack && stage.shows === undefined,
+        },
+      ] as const,
   );
   const pairs = given.flatMap(([id, { slices }]) => {
     const about = { name: nameOf(steps[id]!) ?? "a value", advice: "use join() in place of toMap()" };

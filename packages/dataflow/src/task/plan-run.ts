@@ -41,6 +41,8 @@ export interface PlannedJob {
   readonly code: Compiled;
   /** By stage: how many tasks read each partition, where it is not one for all. */
   readonly pieces?: ReadonlyMap<number, readonly number[]> | undefined;
+  /** Whoever runs it changes to `Plan.fallback` when a task asks for that. */
+  readonly canFallBack?: boolean | undefined;
 }
 
 /** What tasks run with. */
@@ -189,7 +191,7 @@ export class PlanRun {
 
 /** Returns the options of `runTask` for a task of a plan, however its segments got here. */
 export function plannedTaskOf(
-  { code, splits, partitions, pieces }: Omit<PlannedJob, "plan">,
+  { code, splits, partitions, pieces, canFallBack }: Omit<PlannedJob, "plan">,
   { stage, task }: { readonly stage: Stage; readonly task: number },
   settings: AttemptSettings,
   inputs: Pick<TaskInputs, "segments" | "boundaries" | "compression">,
@@ -199,6 +201,7 @@ export function plannedTaskOf(
   return taskOptionsOf(code, settings, {
     ...inputs,
     stage,
+    canFallBack,
     tasks: taskCount(stage, planned),
     ...(split === undefined ? taskPlace(stage, task, pieces?.get(stage.id)) : { split: splits[split] }),
     partitions,

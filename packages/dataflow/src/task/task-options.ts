@@ -16,6 +16,8 @@ export interface TaskInputs extends Partitioning {
   readonly partition?: number | undefined;
   readonly piece?: PartitionPiece | undefined;
   readonly sampleRecordsMax?: number | undefined;
+  /** The scheduler can change the job to a plan without broadcasts. */
+  readonly canFallBack?: boolean | undefined;
 }
 
 /** The share of a task's memory that a side value may take. */
@@ -27,10 +29,16 @@ export function taskOptionsOf(
   inputs: TaskInputs,
 ): TaskOptions {
   const { stage, tasks = 1, split = { ranges: [] }, partition = 0, piece, sampleRecordsMax } = inputs;
-  const { partitions, boundaries, compression } = inputs;
+  const { partitions, boundaries, compression, canFallBack } = inputs;
   const values = inputs.segments.slice(0, stage.values?.length ?? 0);
   const valueBytesMax = Math.floor(Math.max(settings.memoryBytes, memoryBytesMin) * valuesShare);
-  const program = compiled.programOf(stage, { values, valueBytesMax, task: settings.taskIndex, tasks });
+  const program = compiled.programOf(stage, {
+    values,
+    valueBytesMax,
+    canFallBack,
+    task: settings.taskIndex,
+    tasks,
+  });
   const sampled = sampleRecordsMax === undefined ? {} : { sampleRecordsMax };
   const options = { ...settings, ...sampled, partitions, boundaries, compression };
   if (program.kind === "map") return { ...options, program, split };

@@ -24,9 +24,24 @@ export async function pipelinePart(
   const sources = sourcesOf(pipeline, inputs);
   const hasJoin = code.pipeline!.steps.some(({ type }) => type === "join" || type === "joinOn");
   const sourceBytes = hasJoin && earlier === undefined ? await sourceBytesOf(sources) : earlier?.sourceBytes;
-  const plan = code.plan({ sourceBytes, bundle: new TextDecoder().decode(bundle) });
+  const hints = { sourceBytes, bundle: new TextDecoder().decode(bundle) };
+  const plan: Plan = earlier?.hasFallenBack
+    ? { ...code.plan({ ...hints, shufflesAll: true }), hasFallenBack: true }
+    : withFallback(code.plan(hints), () => code.plan({ ...hints, shufflesAll: true }));
   compile(pipeline, params).check(plan.digest);
   return { name: pipeline.name, plan, ...sources[0]!, sources };
+}
+
+/** Coordinators cannot plan, so they get the stages without broadcasts in advance. */
+function withFallback(plan: Plan, planShuffles: () => Plan): Plan {
+  if (!plan.stages.some(({ steps }) => steps?.broadcasts?.length)) return plan;
+  try {
+    return { ...plan, fallback: planShuffles().stages };
+  } catch (error) {
+    // They are too many. Tasks then keep an oversized side on disk.
+    if (error instanceof FanfoldError && error.code === "JOB_INVALID") return plan;
+    throw error;
+  }
 }
 
 function sourcesOf(pipeline: AnyPipeline, given: GivenInputs): readonly JobSource[] {

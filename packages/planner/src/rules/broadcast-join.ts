@@ -21,7 +21,8 @@ const loadCost = 1 / 4;
 export const broadcastJoin: Rule = {
   name: "broadcast-join",
   apply(graph, decided) {
-    const { steps, needed } = graph;
+    const { steps, needed, shufflesAll } = graph;
+    if (shufflesAll) return {};
     const sizes = sizesOf(graph);
     const broadcasts = new Map<number, number>();
     for (const id of needed) {

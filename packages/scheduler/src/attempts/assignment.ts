@@ -48,7 +48,8 @@ export function assignmentOf(
     ...(stage.hasUntoldFailure(attempt.task) ? { tracesRecords: true as const } : {}),
   };
   const { boundaries, stage: plan } = stage;
-  const { digest } = spec.plan;
+  const { digest, fallback } = spec.plan;
+  const canFallBack = fallback !== undefined && { canFallBack: true as const };
   const place = taskPlace(plan, attempt.task, stage.pieces);
   const reads = readsOf(plan).map((read, index) =>
     readOf(job, read, index < (plan.values?.length ?? 0) ? 0 : place.partition),
@@ -70,7 +71,9 @@ export function assignmentOf(
     ...(boundaries === undefined ? {} : { boundaryCount: boundaries.length }),
     ...(replica === undefined ? {} : { replica }),
     ...(winner === undefined ? {} : { winner }),
-    ...(digest === undefined ? {} : { pipeline: { stage: plan, tasks: stage.tasks, digest } }),
+    ...(digest === undefined
+      ? {}
+      : { pipeline: { stage: plan, tasks: stage.tasks, digest, ...canFallBack } }),
   };
 }
 

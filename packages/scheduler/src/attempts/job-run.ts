@@ -1,6 +1,6 @@
 /** The leader's volatile state of a job: who runs what now. A new leader rebuilds it. */
 
-import { inputBytesOf, mergedResources, type Split } from "@fanfold/job";
+import { inputBytesOf, mergedResources, type Plan, type Split } from "@fanfold/job";
 import { textHash } from "@fanfold/placement";
 import type { AttemptId } from "../attempt-id.js";
 import { prefetchShare } from "../limits.js";
@@ -43,6 +43,8 @@ export interface AttemptRun {
 
 export class JobRun {
   readonly job: JobRecord;
+  /** The plan that it was made for. The table may have another one by now. */
+  readonly plan: Plan;
   stages: StageRun[] = [];
   /** Attempts that use a slot. */
   running = 0;
@@ -71,6 +73,7 @@ export class JobRun {
   /** `before`: how this leader ran the job until it failed. */
   constructor(job: JobRecord, isRecovering: boolean, before?: JobRun) {
     this.job = job;
+    this.plan = job.spec.plan;
     this.isRecovering = isRecovering;
     this.access = new StorageAccess(job.storage);
     if (job.isPlanned && !job.isFinished) this.createStages();

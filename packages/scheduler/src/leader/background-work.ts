@@ -137,11 +137,15 @@ export class BackgroundWork {
   /** Cleans up after a job that is over; its attempts are stopped already. */
   clearUp(run: JobRun, nowMs: number): void {
     const { id: jobId, spec } = run.job;
-    this.#waiting.delete(run);
-    this.#checks.forget(run);
+    this.forget(run);
     this.#publications.forget(jobId);
     this.#publications.abort(run.job, nowMs);
     if (!run.job.isKept) this.discard(jobId, spec.out);
+  }
+
+  forget(run: JobRun): void {
+    this.#waiting.delete(run);
+    this.#checks.forget(run);
   }
 
   /** Proposes the next batch. One at a time, because a long list would hold up the log, and the leader's heartbeats. */

@@ -35,6 +35,22 @@ export class LogEvents {
     this.#leader.requests.noteDecided(command, events);
   }
 
+  /**
+   * Stops the jobs whose plan the table has changed, until the event of that change arrives. The table may be ahead of the events, and
+   * a task of the old plan must not start with the version of the new one.
+   */
+  setAsideOutdated(): void {
+    for (const run of this.#leader.runs.values()) {
+      if (run.plan === run.job.spec.plan) continue;
+      this.#stopAll(run);
+      run.isRecovering = true;
+      this.#leader.registry.review(run);
+      this.#leader.backgroundWork.forget(run);
+      this.#forget(run);
+      this.#leader.keptJobs.add(run);
+    }
+  }
+
   #follow(event: TableEvent): void {
     switch (event.type) {
       case "jobAccepted":
@@ -45,6 +61,10 @@ export class LogEvents {
         break;
       case "jobPlanned":
         this.#jobPlanned(event.jobId);
+        break;
+      case "jobFellBack":
+        if (!this.#leader.runs.has(event.jobId)) this.#resumed(event.jobId);
+        this.#stageDone(event.jobId);
         break;
       case "attemptWon":
         this.#attemptWon(event);
@@ -147,21 +167,25 @@ export class LogEvents {
     this.#leader.registry.review(run);
     if (!run.job.takesResults && run.job.isPlanned) this.#stopAll(run);
     if (run.job.isFinished) {
-      this.#leader.runs.delete(jobId);
+      this.#forget(run);
       if (run.job.state === "failed") this.#leader.health.jobFailed(jobId);
-      for (const worker of this.#leader.pool.all()) {
-        for (const stage of run.stages) {
-          worker.outputsSent.delete(stage);
-          worker.boundariesSent.delete(stage);
-        }
-      }
-      for (const stage of run.stages) this.#remade.delete(stage);
       this.#leader.backgroundWork.clearUp(run, this.#leader.nowMs);
       if (run.job.isKept) this.#leader.keptJobs.add(run);
     } else {
       // A pause that was decided before a proposed commit has made the commit void.
       if (run.job.state === "paused") run.isCommitProposed = false;
       this.#leader.backgroundWork.advance(run, this.#leader.nowMs);
+    }
+  }
+
+  #forget(run: JobRun): void {
+    this.#leader.runs.delete(run.job.id);
+    for (const stage of run.stages) {
+      this.#remade.delete(stage);
+      for (const worker of this.#leader.pool.all()) {
+        worker.outputsSent.delete(stage);
+        worker.boundariesSent.delete(stage);
+      }
     }
   }
 

@@ -64,6 +64,7 @@ export class Scheduler {
   /** Processes one input and returns the effects in order. */
   step(input: SchedulerInput): Effect[] {
     const { lostOutputs, batch, outbox } = this.#leader;
+    this.#log.setAsideOutdated();
     this.#take(input);
     if (input.type === "tick" || input.type === "workerJoined") this.#endGraceInTime();
     if (this.#leader.isGraceOver) this.#leader.fleet.flush(this.#leader.nowMs);

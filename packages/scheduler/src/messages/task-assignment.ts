@@ -43,7 +43,13 @@ export interface TaskAssignment {
   /** For an async step: the attempt whose output was lost, and must be made again from the same results. */
   readonly winner?: AttemptId;
   /** Set for a pipeline: the stage, its number of tasks, and the digest of the plan. */
-  readonly pipeline?: { readonly stage: Stage; readonly tasks: number; readonly digest: string };
+  readonly pipeline?: {
+    readonly stage: Stage;
+    readonly tasks: number;
+    readonly digest: string;
+    /** The job has a plan without broadcasts, so a task reports a broadcast side that does not fit. */
+    readonly canFallBack?: true;
+  };
 }
 
 /** A part of every segment of a stage. */

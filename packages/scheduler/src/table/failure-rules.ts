@@ -40,7 +40,7 @@ export function applyFailure(
   const stage = job?.stages[attempt.stage];
   if (job === undefined || stage === undefined || !stage.hasTask(attempt.task)) return;
   if (failure.kind === "lost") stage.lostAttempts += 1;
-  if (failure.kind === "lost" || !job.takesResults) return;
+  if (failure.kind === "lost" || !job.takesResults || asksForFallback(failure)) return;
   if (stage.columns.state[attempt.task] === taskDone || stage.isSkipped) return;
   const { kind, error } = failure;
   const message = error.message.slice(0, historyTextMax);
@@ -69,6 +69,11 @@ export function applyFailure(
     ...(mayPass(failure) ? { mayPass: true as const } : {}),
   });
   if (kind === "fetchFailed") countFetchFailures(job, failure, atMs, events);
+}
+
+/** Whether the attempt has found a broadcast side too large. That is no failure of its task. */
+export function asksForFallback(failure: FailedAttempt): boolean {
+  return failure.error.details?.["fallsBack"] === true;
 }
 
 /** Whether the same try may succeed after a while, as when a service was away. What is wrong with a machine, another one mends. */

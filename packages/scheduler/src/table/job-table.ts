@@ -25,7 +25,7 @@ import {
   type ParticipantCommitted,
   type ParticipantPrepared,
 } from "./command.js";
-import { applyFailure } from "./failure-rules.js";
+import { applyFailure, asksForFallback } from "./failure-rules.js";
 import { findOutputs } from "./found-outputs.js";
 import { JobRecord } from "./job-record.js";
 import { isFinalState, type JobSpec, type JobState } from "./job-spec.js";
@@ -34,7 +34,7 @@ import { listChecksum, plainBytes, plainChecksum } from "./plain-checksum.js";
 import { checkPlan, createStages, openStages } from "./plan-rules.js";
 import { loseCopies } from "./replica-rules.js";
 import { applyResult } from "./result-rules.js";
-import { publicationRefusal, resumeFailed } from "./resume-rules.js";
+import { fallBack, publicationRefusal, resumeFailed } from "./resume-rules.js";
 import type { Roster } from "./roster.js";
 import { checkSnapshot } from "./snapshot-fields.js";
 import type { TableEvent } from "./table-event.js";
@@ -216,7 +216,10 @@ export class JobTable {
         break;
       case "attemptsFailed":
         for (const failure of command.failures) {
-          applyFailure(this.#jobs.get(failure.attempt.jobId), failure, command.atMs, events);
+          const job = this.#jobs.get(failure.attempt.jobId);
+          applyFailure(job, failure, command.atMs, events);
+          if (job?.takesResults && asksForFallback(failure))
+            fallBack(job, failure.error.message, command.atMs, events);
         }
         break;
       case "jobDiscarded":

@@ -6,10 +6,11 @@
  * and those of stages that have never been complete, since half of a stage by one code and half by another would fit nobody.
  * Attempts that were begun before are refused by the version of their inputs (`firstVersion`).
  */
-import type { ErrorReport, Plan } from "@fanfold/job";
+import type { ErrorReport, Plan, Stage } from "@fanfold/job";
 import type { JobChange, JobResumed } from "./command.js";
 import { loseOutputs } from "./failure-rules.js";
 import type { JobRecord } from "./job-record.js";
+import { plainChecksum } from "./plain-checksum.js";
 import { closeStage, createStages, openStages, partitionsFor } from "./plan-rules.js";
 import { takeOut } from "./result-rules.js";
 import type { StageTable } from "./stage-table.js";
@@ -36,11 +37,38 @@ export function resumeFailed(job: JobRecord, { atMs, change }: JobResumed, event
     job.changeState("committing", atMs, events);
     return;
   }
-  job.firstVersion = 1 + Math.max(...job.stages.map((stage) => job.inputsVersionOf(stage)));
   if (job.preparedMs !== null && job.participants.length > 1) job.publicationRound += 1;
   job.preparedMs = null;
   for (const participant of job.participants) Object.assign(participant, { state: "open", files: [] });
   job.state = "running";
+  restart(job, change, atMs, events);
+  if (job.isFinished) return;
+  // Last, since the leader takes the job up as it is then.
+  events.push({ type: "jobStateChanged", jobId: job.id, from: "failed", state: "running" });
+}
+
+/** Changes a job to its stages without broadcast joins. Stages that are the same in both plans keep their results. */
+export function fallBack(job: JobRecord, why: string, atMs: number, events: TableEvent[]): void {
+  const { bundle, options, plan: before } = job.spec;
+  const { fallback: stages, ...rest } = before;
+  // Several tasks report the same side.
+  if (stages === undefined) return;
+  // A round that begins anew would not know that an earlier one has ended its loop.
+  const hasLoop = stages.some(({ unless }) => unless !== undefined);
+  const isSame = (stage: Stage): boolean =>
+    plainChecksum(stage) === plainChecksum(before.stages[stage.id] ?? null);
+  const anew = stages.filter((stage) => hasLoop || !isSame(stage)).map(({ id }) => id);
+  job.warn(why);
+  const restarted: TableEvent[] = [];
+  restart(job, { bundle, options, plan: { ...rest, stages, hasFallenBack: true }, anew }, atMs, restarted);
+  // The leader takes the job up after the old outputs are dropped, and before the job can end.
+  const isDrop = ({ type }: TableEvent): boolean => type === "outputsDropped";
+  events.push(...restarted.filter(isDrop), { type: "jobFellBack", jobId: job.id });
+  events.push(...restarted.filter(({ type }) => type === "jobStateChanged"));
+}
+
+function restart(job: JobRecord, change: JobChange | undefined, atMs: number, events: TableEvent[]): void {
+  job.firstVersion = 1 + Math.max(...job.stages.map((stage) => job.inputsVersionOf(stage)));
   if (change !== undefined) changePlan(job, change, events);
   for (const stage of job.stages) {
     stage.failures.clear();
@@ -54,9 +82,6 @@ export function resumeFailed(job: JobRecord, { atMs, change }: JobResumed, event
     if (stage.isDone && !stage.isSkipped && stage.finishedMs === null) closeStage(job, stage, atMs, events);
   }
   if (!job.isFinished) openStages(job, atMs, events);
-  if (job.isFinished) return;
-  // Last, since the leader takes the job up as it is then.
-  events.push({ type: "jobStateChanged", jobId: job.id, from: "failed", state: "running" });
 }
 
 function changePlan(job: JobRecord, change: JobChange, events: TableEvent[]): void {

@@ -63,7 +63,9 @@ export class JobLogBuffer {
     this.add({ attempt, atMs: this.#with.clock.nowMs(), level, source: stream, message });
   }
 
-  addFailure(attempt: AttemptId, { message }: ErrorReport): void {
+  addFailure(attempt: AttemptId, { message, details }: ErrorReport): void {
+    // The job goes on, and has this as a warning.
+    if (details?.["fallsBack"] === true) return;
     const text = `attempt failed: ${message}`.slice(0, failureCharsMax);
     this.add({ attempt, atMs: this.#with.clock.nowMs(), level: "error", source: "failure", message: text });
   }
