@@ -33,8 +33,11 @@ const interruptBudgetBytes = 250_000;
 /** Call it after Node's own modules are loaded: with a changed flag, V8 refuses their compiled code. */
 function optimiseLater(): void {
   // Since Node 22, V8 counts calls instead, and would complain about an unknown flag.
-  if (Number.parseInt(process.versions.node, 10) < 22)
-    setFlagsFromString(`--interrupt-budget=${interruptBudgetBytes}`);
+  if (Number.parseInt(process.versions.node, 10) >= 22) return;
+  setFlagsFromString(`--interrupt-budget=${interruptBudgetBytes}`);
+  // Compiling takes a quarter of a short query. With these, the compiler works on fewer copies of the same code.
+  setFlagsFromString("--max-inlined-bytecode-size-cumulative=400");
+  setFlagsFromString("--no-turbo-loop-peeling");
 }
 
 // User errors name the user's own file and line.

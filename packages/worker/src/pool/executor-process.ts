@@ -122,12 +122,19 @@ function heapLimitOf(bytesMax: number): number {
   return Math.max(16, Math.floor(bytesMax / 2 ** 20));
 }
 
+/**
+ * All cores run tasks, so a compiler thread only takes turns with a task that runs slow code meanwhile. From Node 22 on, V8 has a faster
+ * compiler for that time.
+ */
+const compilerFlags: readonly string[] =
+  Number.parseInt(process.versions.node, 10) < 22 ? ["--no-concurrent-recompilation"] : [];
+
 function launch(
   { nodeFlags, bytesMax, cwd, env }: Launch,
   hasProfiler = false,
 ): ChildProcessWithoutNullStreams {
   const flags = bytesMax === undefined ? [] : [`--max-old-space-size=${heapLimitOf(bytesMax)}`];
-  return spawn(process.execPath, [...nodeFlags, ...flags, executorMain], {
+  return spawn(process.execPath, [...compilerFlags, ...nodeFlags, ...flags, executorMain], {
     cwd,
     env,
     stdio: hasProfiler ? ["pipe", "pipe", "pipe", "pipe"] : ["pipe", "pipe", "pipe"],
