@@ -46,9 +46,8 @@ export const clockSkewMs = 60_000;
 /** Our tokens have about 300 characters. */
 const tokenCharsMax = 2_048;
 const headerText: string = encode({ alg: "EdDSA", typ: "JWT" });
-/** The bytes before an Ed25519 key in PKCS #8 (RFC 8410, section 7) and SPKI. */
+/** The bytes before an Ed25519 key in PKCS #8 (RFC 8410, section 7). */
 const privatePrefix: Buffer = Buffer.from("302e020100300506032b657004220420", "hex");
-const publicPrefix: Buffer = Buffer.from("302a300506032b6570032100", "hex");
 
 /** Creates tokens that can be checked with the public key. */
 export class TokenSigner {
@@ -89,8 +88,7 @@ function keysOf(secret: string): SigningKeys {
   if (lastKeys?.secret === secret) return lastKeys;
   const seed = Buffer.from(hkdfSync("sha256", secret, "", "fanfold token key 1", 32));
   const key = createPrivateKey({ key: Buffer.concat([privatePrefix, seed]), format: "der", type: "pkcs8" });
-  const spki = createPublicKey(key).export({ format: "der", type: "spki" });
-  const publicKey = spki.subarray(publicPrefix.length).toString("base64url");
+  const publicKey = createPublicKey(key).export({ format: "jwk" }).x!;
   lastKeys = { secret, key, publicKey };
   return lastKeys;
 }
@@ -162,7 +160,7 @@ export function publicKeyOf(text: string): KeyObject {
 function importedKey(text: string): KeyObject {
   const bytes = Buffer.from(text, "base64url");
   if (bytes.length !== 32) throw new FanfoldError("UNAUTHORIZED", "The token signing key is invalid.");
-  return createPublicKey({ key: Buffer.concat([publicPrefix, bytes]), format: "der", type: "spki" });
+  return createPublicKey({ key: { kty: "OKP", crv: "Ed25519", x: bytes.toString("base64url") }, format: "jwk" });
 }
 
 function encode(value: object): string {
