@@ -2,12 +2,13 @@
  * Jobs on a real Hadoop, with HDFS and YARN. `pnpm test:hadoop` gets its programs by Maven, and the tests start it. Needs Java 17 and the
  * right to use network namespaces.
  */
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { buildSync } from "esbuild";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
 import { s3Problem } from "../../packages/storage/test/s3-server.js";
 import { parentOf } from "../cluster/fanfold-process.js";
 import { hostsProblem } from "../hosts/host-network.js";
@@ -29,6 +30,12 @@ import { S3Runs } from "./s3-runs.js";
 const jars = fileURLToPath(new URL("../../.fanfold/hadoop", import.meta.url));
 const problem = existsSync(jars) ? hostsProblem : "its programs are not here: run pnpm test:hadoop";
 if (problem !== undefined) console.warn(`NOT TESTED: jobs on Hadoop. ${problem}`);
+
+/** `concat_tables` refuses tables of different schemas. */
+const rowsOfOneSchema = pythonAnswers<string, unknown>(`
+import glob, pyarrow as pa, pyarrow.parquet as pq
+def answer(out):
+    return pa.concat_tables([pq.ParquetFile(path).read() for path in glob.glob(f"{out}/t/*/*.parquet")]).sort_by("id").to_pylist()`);
 
 /** Hadoop starts Java for each task. */
 const minutes = 60_000;
@@ -125,6 +132,32 @@ http.request = (url, ...rest) => /destination=[^&]*_SUCCESS/.test(url) ? process
     await cluster.fs("-get", "/lake", join(place.dir, "there"));
     expect(Object.values(place.contentOf("there"))).toEqual(["item\na\n", "item\nc\n"]);
   });
+
+  it.skipIf(!hasPython(["pyarrow"], "one schema on HDFS"))(
+    "gives all Parquet files on HDFS one schema, behind an async step whose cache is there",
+    async () => {
+      const code = `import { appendFileSync } from "node:fs";
+import { definePipeline, inFolders, jsonLines, parquet } from "fanfold";
+const noted = (row) => (appendFileSync("calls", "."), row);
+export default definePipeline({ name: "sparse", inputs: { rows: jsonLines() }, plan: ({ rows }) => ({
+  t: rows.mapAsync("note", noted, { cache: { version: "1" } }).write(inFolders(["day"], parquet())) }) });`;
+      const inputs = {
+        "a.jsonl": '{"day":"mon","id":1}\n',
+        "b.jsonl": '{"day":"tue","id":2,"note":"gift"}\n',
+      };
+      const place = new JobPlace({ code, inputs });
+      for (const mode of ["append", "replace-partitions"])
+        await resultOf(
+          place.start(["in", "--out", "hdfs:///sparse/out", "--mode", mode], { ...command, args: [] }),
+        );
+      await cluster.fs("-get", "/sparse/out", join(place.dir, "there"));
+      expect(await rowsOfOneSchema(join(place.dir, "there"))).toEqual([
+        { id: 1, note: null },
+        { id: 2, note: "gift" },
+      ]);
+      expect(readFileSync(join(place.dir, "calls"), "utf8")).toBe("..");
+    },
+  );
 
   it.each([
     ["a missing input", ["hdfs:///nothing", "--out", "out"], "INPUT_NOT_FOUND"],
