@@ -89,6 +89,23 @@ export const shares: TestJob = {
   inputs: { "orders.csv": "country,amount\nDE,3\nFR,1\nDE,4\n" },
 };
 
+export const asyncSteps: TestJob = {
+  code: `
+    import { csv, definePipeline, sum, textLines } from ${api};
+    export default definePipeline({
+      name: "async-steps",
+      inputs: { orders: csv({ fields: { country: "string", amount: "int32" } }) },
+      plan: ({ orders }) => ({
+        lines: orders
+          .mapAsync("double", async (row) => ({ ...row, amount: 2 * row.amount }), { concurrency: 4 })
+          .groupBy("country", { sum: sum("amount") })
+          .mapBatches("print", async (rows) => rows.map((row) => row.country + " " + row.sum), { size: 2 })
+          .write(textLines()),
+      }),
+    });`,
+  inputs: shares.inputs,
+};
+
 /** Stored rows, a union and a broadcast side are each read by a later stage than the one that made them. */
 export const flatRows: TestJob = {
   code: `

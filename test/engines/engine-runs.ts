@@ -12,7 +12,7 @@ import {
   processesWith,
   tempFolder,
 } from "../cluster/fanfold-process.js";
-import { flatRows, numbers, shares, sorted, type TestJob, words } from "./engine-jobs.js";
+import { asyncSteps, flatRows, numbers, shares, sorted, type TestJob, words } from "./engine-jobs.js";
 
 export interface EngineCommand extends ProcessOptions {
   /** The end of the command line, from `--runner` on. */
@@ -113,6 +113,8 @@ export async function expectSamePipeline(engine: EngineCommand): Promise<void> {
   const text = Object.values(await sameFiles(shares, engine, 2)).join("");
   expect(text.trim().split("\n").sort()).toEqual(["DE\t0.875", "FR\t0.125"]);
   expect(Object.values(await sameFiles(flatRows, engine, 2)).join("")).toBe("DE 7 of 2, 4\nFR 1 of 1, 1\n");
+  const doubled = Object.values(await sameFiles(asyncSteps, engine, 2)).join("");
+  expect(doubled.trim().split("\n").sort()).toEqual(["DE 14", "FR 2"]);
 }
 
 export async function expectErrorOfUserCode(engine: EngineCommand): Promise<void> {
