@@ -93,7 +93,8 @@ function acceptWinner(
     worker: job.workerIndex(result.segment?.holder ?? workerId),
     replica: replica === undefined || replica.workerId === workerId ? -1 : job.workerIndex(replica.workerId),
   };
-  columns.setWinner(attempt, workers, result, stage.feedsShuffle || keepMsOf(job.spec) > 0);
+  const mayRunAgain = stage.feedsShuffle || keepMsOf(job.spec) > 0 || job.spec.plan.fallback !== undefined;
+  columns.setWinner(attempt, workers, result, mayRunAgain);
   noteSkipped(job.skips, attempt, result.skipped);
   if (isBackup === true) stage.backupsWon += 1;
   stage.fetchFailures.delete(task);
