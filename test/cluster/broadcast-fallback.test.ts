@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { fanfold, jobs, tempFolder } from "./fanfold-process.js";
@@ -32,4 +32,24 @@ it.each([
   expect(stderr.includes("so the job shuffles both sides")).toBe(fallsBack);
   expect(/: join on item: (\d+)\/\1 tasks/.test(stderr), stderr).toBe(fallsBack);
   expect(readFileSync(calls, "utf8").trim().split("\n")).toHaveLength(2_000);
+});
+
+async function runCounted(...options: string[]) {
+  const out = join(tempFolder(), "out");
+  const args = ["run", join(jobs, "counted-joins.ts"), "--out", out, "--workers", "1", "--json", ...options];
+  const { exitCode, stdout, stderr } = await fanfold(args);
+  expect(exitCode, stderr).toBe(0);
+  const parts = readdirSync(join(out, "early")).map((name) => readFileSync(join(out, "early", name), "utf8"));
+  return { ...JSON.parse(stdout), rows: parts.join("").split("\n").length - 1 };
+}
+
+it.each(["256M", "8M"])("counts each row once at --memory %s, though stages run again", async (memory) => {
+  const { counters, rows, warnings } = await runCounted("--memory", memory);
+  expect(warnings?.length ?? 0).toBe(memory === "8M" ? 1 : 0);
+  expect({ counters, rows }).toEqual({ counters: { read: 100, matched: 300, late: 100 }, rows: 300 });
+});
+
+it("skips only the bad match of a row, though its side is marked as small", async () => {
+  const { rows, skippedRecords } = await runCounted("--set", "bad=7", "--skip-bad-records", "5");
+  expect({ rows, skippedRecords }).toEqual({ rows: 299, skippedRecords: 1 });
 });

@@ -88,6 +88,8 @@ export interface StageSteps {
   readonly joins?: readonly { readonly step: number; readonly fields: readonly (readonly string[])[] }[];
   /** Steps whose rows another stage computes too. Both report a digest of them. */
   readonly compares?: readonly number[];
+  /** Steps whose functions have added to the counters in an earlier stage. */
+  readonly repeats?: readonly number[];
   /** For people who look at the stage: it writes so many rows of `head`, and nothing else. */
   readonly shows?: number;
   /** The step whose rows are shown in place of those of `head`. */
@@ -142,8 +144,8 @@ export interface Plan {
   /** The sizes by which joins were planned. A resume plans with the same. */
   readonly sourceBytes?: SourceBytes;
   /**
-   * Of a plan with broadcast joins: the stages that shuffle instead. The job changes to them if a broadcast side outgrows its memory, and
-   * is then marked `hasFallenBack`.
+   * Of a plan with broadcast joins: the stages that shuffle instead. The job changes to them if a broadcast side outgrows its memory, or
+   * if it skips bad records, and is then marked `hasFallenBack`.
    */
   readonly fallback?: readonly Stage[];
   readonly hasFallenBack?: true;

@@ -192,6 +192,7 @@ const stageSteps: SchemaOf<StageSteps> = record<StageSteps>({
     ),
   ),
   compares: optional(list(whole, readsMax)),
+  repeats: optional(list(whole)),
   shows: optional(whole),
   shown: optional(whole),
 });

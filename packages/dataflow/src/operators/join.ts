@@ -2,7 +2,7 @@ import { foldedChain, type StepOf } from "@fanfold/planner";
 import type { JoinSpec } from "../program.js";
 import { keyFilterAt, shuffleOfJoin } from "./key-filter.js";
 import { settled } from "./map.js";
-import { type OperatorKind, ofPairs, type Place, pairsTo } from "./operator.js";
+import { type OperatorKind, ofPairs, type Place, pairsTo, taskAt } from "./operator.js";
 import { shuffleOfAggregator } from "./reduce.js";
 import { restoring } from "./row-snapshot.js";
 
@@ -50,13 +50,14 @@ function foldOf(side: number, at: Place): JoinSpec["folds"][number] {
   const runs = later.map((each) => (steps[each] as StepOf<"mapValues">).run);
   return {
     shuffle,
-    open:
-      ({ context }) =>
-      (aggregate) => {
+    open(task) {
+      const { context } = taskAt(at, task);
+      return (aggregate) => {
         let value = aggregate;
         for (const run of runs) value = settled(run(value, noSides, context), "mapValues");
         return value;
-      },
+      };
+    },
   };
 }
 

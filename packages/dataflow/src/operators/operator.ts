@@ -85,3 +85,9 @@ export function withoutKey(emit: EmitFunction): Operator {
 export function inTaskOrder({ taskIndex, tasks }: Place): Shuffle {
   return { partitioner: (_key: unknown, partitions: number) => Math.floor((taskIndex * partitions) / tasks) };
 }
+
+/** Returns the task as a step's functions see it: those that an earlier stage has run too do not add to the counters again. */
+export function taskAt<T extends Pick<RunningTask, "context">>({ id, stage }: Place, task: T): T {
+  if (stage.repeats?.includes(id) !== true) return task;
+  return { ...task, context: { ...task.context, counters: { add: () => undefined } } };
+}

@@ -13,6 +13,7 @@ import {
   type Place,
   pairsTo,
   type RunningPlace,
+  taskAt,
   withoutKey,
 } from "./operator.js";
 import { columnLoop, compiled } from "./row-code.js";
@@ -110,7 +111,7 @@ export class StageChain {
     return {
       ...this.#place,
       id,
-      task: this.#task,
+      task: taskAt({ ...this.#place, id }, this.#task),
       value,
       sides: (side) => Object.fromEntries(Object.entries(side).map(([name, of]) => [name, value(of)])),
       table: () => this.#tables.get(id),

@@ -13,19 +13,21 @@ interface PipelineGiven {
   readonly bundle: Uint8Array;
   /** The plan of a job that is resumed. Its joins must be planned as they were. */
   readonly earlier?: Plan | undefined;
+  /** A broadcast join runs within the record that it extends, so one bad match would take all others with it. */
+  readonly skipsRecords: boolean;
 }
 
 /** @throws `JOB_INVALID` for a plan that makes no sense, `PLAN_DIFFERS` for one that is not deterministic, `USAGE` */
 export async function pipelinePart(
   pipeline: AnyPipeline,
   code: Compiled,
-  { inputs = [], params, bundle, earlier }: PipelineGiven,
+  { inputs = [], params, bundle, earlier, skipsRecords }: PipelineGiven,
 ): Promise<Pick<JobSpec, "name" | "plan" | "inputs" | "reader" | "sources">> {
   const sources = sourcesOf(pipeline, inputs);
   const hasJoin = code.pipeline!.steps.some(({ type }) => type === "join" || type === "joinOn");
   const sourceBytes = hasJoin && earlier === undefined ? await sourceBytesOf(sources) : earlier?.sourceBytes;
   const hints = { sourceBytes, bundle: new TextDecoder().decode(bundle) };
-  const plan: Plan = earlier?.hasFallenBack
+  const plan: Plan = (earlier === undefined ? skipsRecords && hasJoin : earlier.hasFallenBack)
     ? { ...code.plan({ ...hints, shufflesAll: true }), hasFallenBack: true }
     : withFallback(code.plan(hints), () => code.plan({ ...hints, shufflesAll: true }));
   compile(pipeline, params).check(plan.digest);

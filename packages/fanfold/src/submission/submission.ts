@@ -132,6 +132,7 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
       params: resolved,
       bundle: bundle.code,
       earlier: place.earlier,
+      skipsRecords: (common.options.skipBadRecords ?? 0) > 0,
     }),
   );
   const sinks = sinkPart(code.sinks);

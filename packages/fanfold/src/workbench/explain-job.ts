@@ -113,7 +113,11 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
     const slots = options.workers ?? availableCores();
     const asked = spec.options.reducers;
     const partitions = partitionsFor(spec.plan, asked, slots);
-    const planHints = { sourceBytes: spec.plan.sourceBytes, bundle: new TextDecoder().decode(bundle.code) };
+    const planHints = {
+      sourceBytes: spec.plan.sourceBytes,
+      shufflesAll: spec.plan.hasFallenBack,
+      bundle: new TextDecoder().decode(bundle.code),
+    };
     const planned = { sources: splits.map(({ length }) => length), partitions };
     return {
       name: spec.name,

@@ -8,6 +8,7 @@ import {
   type StageSteps,
   sampleTasksMax,
 } from "@fanfold/job";
+import { isPure } from "../function-traits.js";
 import { nameIn, nameOf } from "../pipeline-steps.js";
 import type { Decisions } from "../rules/rule.js";
 import type { StepGraph } from "../step-graph.js";
@@ -114,7 +115,15 @@ class StageList {
     return input.type === "splits" ? this.#graph.pipeline.sources[input.source!]!.name : nameOf(step)!;
   }
 
-  #stepsOf({ head, isStored, exchanges, outputs, within }: Draft): StageSteps {
+  /** The first stage that runs whenever the step does is the one that counts. */
+  #isRepeated(id: number, draft: Draft): boolean {
+    const stages = this.#layout.stagesOf(id);
+    if (stages.length < 2 || this.#layout.functionsAt(id).every(isPure)) return false;
+    return draft !== (stages.find(({ unless }) => unless === this.#graph.steps[id]!.unless) ?? stages[0]);
+  }
+
+  #stepsOf(draft: Draft): StageSteps {
+    const { head, isStored, exchanges, outputs, within } = draft;
     const { merges, broadcasts, compared, folded, joins, reads } = this.#decided;
     const firsts = new Set([...folded.values()].map(([first]) => first));
     const needs = this.#layout.needs[head];
@@ -131,6 +140,7 @@ class StageList {
         joins.has(step) ? [{ step, fields: joins.get(step)! }] : [],
       ),
       compares: within.filter((id) => compared.has(id)).slice(-comparesMax),
+      repeats: within.filter((id) => this.#isRepeated(id, draft)),
     };
     return {
       head,

@@ -41,26 +41,34 @@ export function resumeFailed(job: JobRecord, { atMs, change }: JobResumed, event
   job.preparedMs = null;
   for (const participant of job.participants) Object.assign(participant, { state: "open", files: [] });
   job.state = "running";
-  restart(job, change, atMs, events);
+  // As when a job is submitted with this option: a broadcast join would skip all matches of a row for a bad one.
+  const skips = change !== undefined && (change.options.skipBadRecords ?? 0) > 0;
+  restart(job, skips ? withoutBroadcasts(job, change) : change, atMs, events);
   if (job.isFinished) return;
   // Last, since the leader takes the job up as it is then.
   events.push({ type: "jobStateChanged", jobId: job.id, from: "failed", state: "running" });
 }
 
-/** Changes a job to its stages without broadcast joins. Stages that are the same in both plans keep their results. */
-export function fallBack(job: JobRecord, why: string, atMs: number, events: TableEvent[]): void {
-  const { bundle, options, plan: before } = job.spec;
-  const { fallback: stages, ...rest } = before;
-  // Several tasks report the same side.
-  if (stages === undefined) return;
+/** Returns the change with the stages that have no broadcast joins. Those that the job has already keep their results. */
+function withoutBroadcasts(job: JobRecord, change: JobChange): JobChange {
+  const { fallback: stages, ...plan } = change.plan;
+  if (stages === undefined) return change;
   // A round that begins anew would not know that an earlier one has ended its loop.
   const hasLoop = stages.some(({ unless }) => unless !== undefined);
   const isSame = (stage: Stage): boolean =>
-    plainChecksum(stage) === plainChecksum(before.stages[stage.id] ?? null);
+    plainChecksum(stage) === plainChecksum(job.spec.plan.stages[stage.id] ?? null);
   const anew = stages.filter((stage) => hasLoop || !isSame(stage)).map(({ id }) => id);
+  return { ...change, plan: { ...plan, stages, hasFallenBack: true }, anew: [...change.anew, ...anew] };
+}
+
+/** Changes a running job to shuffles, because a broadcast side is too large. */
+export function fallBack(job: JobRecord, why: string, atMs: number, events: TableEvent[]): void {
+  const { bundle, options, plan } = job.spec;
+  // Several tasks report the same side.
+  if (plan.fallback === undefined) return;
   job.warn(why);
   const restarted: TableEvent[] = [];
-  restart(job, { bundle, options, plan: { ...rest, stages, hasFallenBack: true }, anew }, atMs, restarted);
+  restart(job, withoutBroadcasts(job, { bundle, options, plan, anew: [] }), atMs, restarted);
   // The leader takes the job up after the old outputs are dropped, and before the job can end.
   const isDrop = ({ type }: TableEvent): boolean => type === "outputsDropped";
   events.push(...restarted.filter(isDrop), { type: "jobFellBack", jobId: job.id });
