@@ -135,3 +135,20 @@ it("shows steps without a stage of their own, and repeats what a resume needs mo
   await (await patiently(() => resumeJob<AnyPipeline>(run.id, { ...target, module }))).result();
   expect(rowsOf("out", "total")).toEqual([best.reduce((total, { price }) => total + 2 * price + 43, 0)]);
 });
+
+it("shows the results of an async step, and names the row of an error after distinct()", async () => {
+  const plan = `
+    const asked = sales.mapAsync("ask", async ({ shop }) => ({ shop }));
+    return { rows: asked.distinct().map((row) => row.no.such) };`;
+  const replicas = await Replicas.start(dir);
+  await replicas.leader();
+  await startWorker("w1", replicas.urls, at("w1"), ["--slots", "2"]);
+  const target = { coordinators: replicas.urls.split(","), token };
+  const options = { ...target, reducers: 1, inputs: at("sales.jsonl"), out: at("out") };
+  const run = await patiently(() => submitJob<AnyPipeline>(write("broken.ts", plan), options));
+  await expect(run.result()).rejects.toThrow(/a function threw TypeError.*, at row \{ shop: 's\d' \}/);
+  const shops: string[] = [];
+  for await (const line of stepRows(run.id, "ask", { ...target, rows: 1_000 }))
+    shops.push(JSON.parse(line).shop);
+  expect(shops.sort()).toEqual(sales.map(({ shop }) => shop).sort());
+});

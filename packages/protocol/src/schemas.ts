@@ -433,6 +433,7 @@ export const taskAssignment: SchemaOf<TaskAssignment> = record<TaskAssignment>({
       tasks: whole,
       digest,
       canFallBack: optional(literalTrue),
+      jobOut: optional(orNull(path)),
     }),
   ),
 });

@@ -116,7 +116,7 @@ export class ShownRows {
     };
     const shown = { ...stage.stage, output: { type: "sink" } as const, steps: shows };
     this.#asked.set(formatAttemptId(attempt), { requestId, workerId, jobId });
-    const pipeline = { ...assignment.pipeline!, stage: shown };
+    const pipeline = { ...assignment.pipeline!, stage: shown, jobOut: job.spec.out };
     this.#outbox.add({ type: "assignTask", workerId, assignment: { ...all, out: null, pipeline } });
   }
 

@@ -49,6 +49,8 @@ export interface TaskAssignment {
     readonly digest: string;
     /** The job has a plan without broadcasts, so a task reports a broadcast side that does not fit. */
     readonly canFallBack?: true;
+    /** Of a task that only shows rows, and so has no output: that of its job, where the results of async steps are staged. */
+    readonly jobOut?: string | null;
   };
 }
 

@@ -19,7 +19,8 @@ export class ExecutorCalls {
 
   /** Returns `undefined` for a task of another stage. */
   portsOf({ assignment, workDir }: Order<"run">): CallPorts | undefined {
-    const { attempt, out, options, pipeline, winner } = assignment;
+    const { attempt, options, pipeline, winner } = assignment;
+    const out = pipeline?.jobOut ?? assignment.out;
     if (pipeline?.stage.makesCalls !== true) return undefined;
     const { jobId } = attempt;
     const resources = this.#resources.get(jobId) ?? new Resources();
