@@ -160,7 +160,10 @@ export function publicKeyOf(text: string): KeyObject {
 function importedKey(text: string): KeyObject {
   const bytes = Buffer.from(text, "base64url");
   if (bytes.length !== 32) throw new FanfoldError("UNAUTHORIZED", "The token signing key is invalid.");
-  return createPublicKey({ key: { kty: "OKP", crv: "Ed25519", x: bytes.toString("base64url") }, format: "jwk" });
+  return createPublicKey({
+    key: { kty: "OKP", crv: "Ed25519", x: bytes.toString("base64url") },
+    format: "jwk",
+  });
 }
 
 function encode(value: object): string {
