@@ -25,7 +25,7 @@ export const select: OperatorKind<StepOf<"select">> = {
 
 export const withFields: OperatorKind<StepOf<"withFields">> = {
   run({ fields, runs, side }, next, at) {
-    const [sides, { context }] = [at.sides(side), at.task];
+    const [sides, { context }] = [at.sides(side), at];
     const makers = new ByFields("withFields()", (names) =>
       rowMaker(
         [...new Set([...names, ...fields])].map((name) =>

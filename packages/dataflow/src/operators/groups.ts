@@ -23,7 +23,7 @@ export const groups: OperatorKind<StepOf<"groups">> = {
         keys.see(key);
         // A value's function may fail for an empty input, which has no groups.
         sides ??= at.sides(side);
-        for (const row of rowsOf(run(key, values, sides, at.task.context), name)) push(settled(row, name));
+        for (const row of rowsOf(run(key, values, sides, at.context), name)) push(settled(row, name));
       },
     };
   },

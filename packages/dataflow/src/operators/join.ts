@@ -2,7 +2,7 @@ import { foldedChain, type StepOf } from "@fanfold/planner";
 import type { JoinSpec } from "../program.js";
 import { keyFilterAt, shuffleOfJoin } from "./key-filter.js";
 import { settled } from "./map.js";
-import { type OperatorKind, ofPairs, type Place, pairsTo, taskAt } from "./operator.js";
+import { contextAt, type OperatorKind, ofPairs, type Place, pairsTo } from "./operator.js";
 import { shuffleOfAggregator } from "./reduce.js";
 import { restoring } from "./row-snapshot.js";
 
@@ -51,7 +51,7 @@ function foldOf(side: number, at: Place): JoinSpec["folds"][number] {
   return {
     shuffle,
     open(task) {
-      const { context } = taskAt(at, task);
+      const context = contextAt(at, task);
       return (aggregate) => {
         let value = aggregate;
         for (const run of runs) value = settled(run(value, noSides, context), "mapValues");

@@ -7,7 +7,7 @@ import { SiblingRows } from "./sibling-rows.js";
 
 export const map: OperatorKind<StepOf<"map">> = {
   run({ run, side }, next, at) {
-    const [sides, { context }, { push }] = [at.sides(side), at.task, next];
+    const [sides, { context }, { push }] = [at.sides(side), at, next];
     return {
       push: (row) => push(settled(run(row, sides, context), "map")),
       generate(row, code) {
@@ -20,14 +20,14 @@ export const map: OperatorKind<StepOf<"map">> = {
 
 export const mapValues: OperatorKind<StepOf<"mapValues">> = {
   run({ run, side }, next, at) {
-    const [sides, { context }, take] = [at.sides(side), at.task, pairsTo(next)];
+    const [sides, { context }, take] = [at.sides(side), at, pairsTo(next)];
     return ofPairs((key, value) => take(key, settled(run(value, sides, context), "mapValues")));
   },
 };
 
 export const filter: OperatorKind<StepOf<"filter">> = {
   run({ run, side }, next, at) {
-    const [sides, { context }, { push }] = [at.sides(side), at.task, next];
+    const [sides, { context }, { push }] = [at.sides(side), at, next];
     return {
       push(row) {
         if (isKept(run(row, sides, context))) push(row);
@@ -48,7 +48,7 @@ function isKept(result: unknown): boolean {
 
 export const flatMap: OperatorKind<StepOf<"flatMap">> = {
   run({ run, side }, next, at) {
-    const [sides, { context }, { push }] = [at.sides(side), at.task, next];
+    const [sides, { context }, { push }] = [at.sides(side), at, next];
     const rowsOf = returnedRows("flatMap", at);
     return {
       push(row) {

@@ -38,6 +38,8 @@ export interface Place {
 /** Where a step runs. */
 export interface RunningPlace extends Place {
   readonly task: RunningTask;
+  /** For the step's functions. */
+  readonly context: RunningTask["context"];
   /** Returns the side values for the step's functions. */
   sides(side: SideSteps): SideValues;
   value(id: number): unknown;
@@ -86,8 +88,7 @@ export function inTaskOrder({ taskIndex, tasks }: Place): Shuffle {
   return { partitioner: (_key: unknown, partitions: number) => Math.floor((taskIndex * partitions) / tasks) };
 }
 
-/** Returns the task as a step's functions see it: those that an earlier stage has run too do not add to the counters again. */
-export function taskAt<T extends Pick<RunningTask, "context">>({ id, stage }: Place, task: T): T {
-  if (stage.repeats?.includes(id) !== true) return task;
-  return { ...task, context: { ...task.context, counters: { add: () => undefined } } };
+/** Returns the context for a step's functions. Those that an earlier stage has run too do not add to the counters again. */
+export function contextAt<C extends object>({ id, stage }: Place, { context }: { readonly context: C }): C {
+  return stage.repeats?.includes(id) === true ? { ...context, counters: { add: () => undefined } } : context;
 }

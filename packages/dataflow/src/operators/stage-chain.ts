@@ -6,6 +6,7 @@ import type { ColumnLoop, MapChain, ReduceChain, RunningTask } from "../program.
 import type { EmitFunction } from "../task/emitter.js";
 import { operatorOf } from "./known-operators.js";
 import {
+  contextAt,
   type Given,
   type Operator,
   ofPairs,
@@ -13,7 +14,6 @@ import {
   type Place,
   pairsTo,
   type RunningPlace,
-  taskAt,
   withoutKey,
 } from "./operator.js";
 import { columnLoop, compiled } from "./row-code.js";
@@ -111,7 +111,8 @@ export class StageChain {
     return {
       ...this.#place,
       id,
-      task: taskAt({ ...this.#place, id }, this.#task),
+      task: this.#task,
+      context: contextAt({ ...this.#place, id }, this.#task),
       value,
       sides: (side) => Object.fromEntries(Object.entries(side).map(([name, of]) => [name, value(of)])),
       table: () => this.#tables.get(id),

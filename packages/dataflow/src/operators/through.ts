@@ -15,13 +15,17 @@ export const through: OperatorKind<StepOf<"through">> = {
       },
     };
   },
-  read({ job: { reduce } }, next, { task, mayBeModified }) {
+  read({ job: { reduce } }, next, { task, context, mayBeModified }) {
     const take = pairsTo(next);
     if (typeof reduce !== "function") return { take: task.guarded(take), reduce: undefined };
     // The function may emit an object again.
     const takeRestoring = restoring(next.push);
     const takeApart: typeof take = (key, value) =>
       isObject(key) || isObject(value) ? takeRestoring([key, value]) : take(key, value);
-    return { take: task.guarded(mayBeModified ? takeApart : take), reduce: reduce as ReduceChain["reduce"] };
+    const own = reduce as NonNullable<ReduceChain["reduce"]>;
+    return {
+      take: task.guarded(mayBeModified ? takeApart : take),
+      reduce: context === task.context ? own : (key, values, emit) => own(key, values, emit, context),
+    };
   },
 };

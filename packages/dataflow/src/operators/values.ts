@@ -6,7 +6,7 @@ import type { OperatorKind } from "./operator.js";
 export const constant: OperatorKind<StepOf<"constant">> = { compute: ({ value }) => value };
 
 export const mapped: OperatorKind<StepOf<"mapped">> = {
-  compute: ({ of, run, side }, at) => settled(run(at.value(of), at.sides(side), at.task.context), "map"),
+  compute: ({ of, run, side }, at) => settled(run(at.value(of), at.sides(side), at.context), "map"),
 };
 
 export const toMap: OperatorKind<StepOf<"toMap">> = {
