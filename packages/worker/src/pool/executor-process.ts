@@ -122,19 +122,23 @@ function heapLimitOf(bytesMax: number): number {
   return Math.max(16, Math.floor(bytesMax / 2 ** 20));
 }
 
-/**
- * All cores run tasks, so a compiler thread only takes turns with a task that runs slow code meanwhile. From Node 22 on, V8 has a faster
- * compiler for that time.
- */
-const compilerFlags: readonly string[] =
-  Number.parseInt(process.versions.node, 10) < 22 ? ["--no-concurrent-recompilation"] : [];
+/** Returns the flags that V8 reads only as it starts. Bun and Deno do not take them. */
+function engineFlags(): readonly string[] {
+  const { node, bun, deno } = process.versions;
+  if (bun !== undefined || deno !== undefined) return [];
+  // V8 aborts the process if a collection that is under way drops bytecode while a profile begins.
+  const flags = ["--no-flush-bytecode"];
+  // All cores run tasks, so a compiler thread only takes turns with a task that runs slow code meanwhile. From Node 22 on, V8 has a
+  // faster compiler for that time.
+  return Number.parseInt(node, 10) < 22 ? [...flags, "--no-concurrent-recompilation"] : flags;
+}
 
 function launch(
   { nodeFlags, bytesMax, cwd, env }: Launch,
   hasProfiler = false,
 ): ChildProcessWithoutNullStreams {
   const flags = bytesMax === undefined ? [] : [`--max-old-space-size=${heapLimitOf(bytesMax)}`];
-  return spawn(process.execPath, [...compilerFlags, ...nodeFlags, ...flags, executorMain], {
+  return spawn(process.execPath, [...engineFlags(), ...nodeFlags, ...flags, executorMain], {
     cwd,
     env,
     stdio: hasProfiler ? ["pipe", "pipe", "pipe", "pipe"] : ["pipe", "pipe", "pipe"],
