@@ -123,11 +123,12 @@ function heapLimitOf(bytesMax: number): number {
 }
 
 /** Returns the flags that V8 reads only as it starts. Bun and Deno do not take them. */
-function engineFlags(): readonly string[] {
+function engineFlags(hasProfiler: boolean): readonly string[] {
   const { node, bun, deno } = process.versions;
   if (bun !== undefined || deno !== undefined) return [];
-  // V8 aborts the process if a collection that is under way drops bytecode while a profile begins.
-  const flags = ["--no-flush-bytecode"];
+  // V8 aborts the process if a collection that is under way drops bytecode while a profile begins. With this flag it refuses the
+  // compiled code of the build, so the short-lived executors of an embedded cluster go without.
+  const flags = hasProfiler ? ["--no-flush-bytecode"] : [];
   // All cores run tasks, so a compiler thread only takes turns with a task that runs slow code meanwhile. From Node 22 on, V8 has a
   // faster compiler for that time.
   return Number.parseInt(node, 10) < 22 ? [...flags, "--no-concurrent-recompilation"] : flags;
@@ -138,7 +139,7 @@ function launch(
   hasProfiler = false,
 ): ChildProcessWithoutNullStreams {
   const flags = bytesMax === undefined ? [] : [`--max-old-space-size=${heapLimitOf(bytesMax)}`];
-  return spawn(process.execPath, [...engineFlags(), ...nodeFlags, ...flags, executorMain], {
+  return spawn(process.execPath, [...engineFlags(hasProfiler), ...nodeFlags, ...flags, executorMain], {
     cwd,
     env,
     stdio: hasProfiler ? ["pipe", "pipe", "pipe", "pipe"] : ["pipe", "pipe", "pipe"],
