@@ -82,8 +82,9 @@ describe("three coordinators", () => {
     }
     await replicas.kill(first);
     await replicas.kill(second);
-    // Until then, the last of them may still lead, and answer under its lease.
-    while ((await replicas.view()).leader !== null);
+    // The last of them may answer under its lease until its term ends, which is later than it misses the others.
+    for (let view = await replicas.view(); view.leader !== null || view.isLeader; )
+      view = await replicas.view();
     const refused = await fanfold(["jobs", "--json", "--coordinators", replicas.urls]);
     expect(refused.exitCode).toBe(3);
     expect(JSON.parse(refused.stdout)).toMatchObject({

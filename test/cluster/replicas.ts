@@ -15,6 +15,7 @@ export interface Replica {
 
 export interface ClusterView {
   readonly leader: string | null;
+  readonly isLeader: boolean;
   readonly toleratedFailures: number;
   readonly replicas: readonly {
     readonly id: string;
