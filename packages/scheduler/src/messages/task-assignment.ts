@@ -49,7 +49,7 @@ export interface TaskAssignment {
     readonly digest: string;
     /** The job has a plan without broadcasts, so a task reports a broadcast side that does not fit. */
     readonly canFallBack?: true;
-    /** Of a task that only shows rows, and so has no output: that of its job, where the results of async steps are staged. */
+    /** The output folder of the job. A task that only shows rows has no output, but reads the async results that are staged there. */
     readonly jobOut?: string | null;
   };
 }
