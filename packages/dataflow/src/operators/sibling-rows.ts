@@ -16,6 +16,7 @@ import {
   savedOf,
   sizeOf,
 } from "./row-snapshot.js";
+import { StreamedRows } from "./streamed-rows.js";
 
 /** Up to this many objects, searching a list is faster than a set. */
 const listedMax = 32;
@@ -36,7 +37,7 @@ export class SiblingRows {
   #foundSet: Set<object> | undefined;
   #repeated: object[] | undefined;
 
-  readonly #save = (row: object): readonly Saved[] => savedOnce(row, this.#saved);
+  readonly #streamed = new StreamedRows((row) => savedOnce(row, this.#saved));
 
   constructor(step: string) {
     this.#step = step;
@@ -44,13 +45,13 @@ export class SiblingRows {
 
   /** Returns the same rows. Each must have passed the later steps before the next one is taken. */
   apart(rows: Iterable<unknown>): Iterable<unknown> {
-    if (!Array.isArray(rows)) return new RestoredRows(rows[Symbol.iterator](), this.#save);
+    if (!Array.isArray(rows)) return new RestoredRows(rows[Symbol.iterator](), this.#streamed);
     const repeated = rows.length < 2 ? undefined : this.#repeatedIn(rows);
     if (repeated === undefined) return rows;
     const shared = savedOnce(repeated, this.#saved).slice(1);
     const parts = shared.reduce((sum, each) => sum + each.parts.length, 0);
     return parts <= restoredPartsMax || rows.length <= restoredRowsMax
-      ? new RestoredRows(rows.values(), () => shared)
+      ? new RestoredRows(rows.values(), { begin: () => undefined, end: () => shared.forEach(restore) })
       : this.#checkedAtEnd(rows, shared);
   }
 
@@ -120,12 +121,12 @@ function savedOnce(row: object, large: WeakSet<object>): readonly Saved[] {
 /** Restores each row before it asks for the next. A generator in its place would slow down rows that are not objects. */
 class RestoredRows implements IterableIterator<unknown> {
   readonly #rows: Iterator<unknown>;
-  readonly #save: (row: object) => readonly Saved[];
-  #saved: readonly Saved[] | undefined;
+  readonly #guard: Pick<StreamedRows, "begin" | "end">;
+  #hasRow = false;
 
-  constructor(rows: Iterator<unknown>, save: (row: object) => readonly Saved[]) {
+  constructor(rows: Iterator<unknown>, guard: Pick<StreamedRows, "begin" | "end">) {
     this.#rows = rows;
-    this.#save = save;
+    this.#guard = guard;
   }
 
   [Symbol.iterator](): this {
@@ -135,7 +136,8 @@ class RestoredRows implements IterableIterator<unknown> {
   next(): IteratorResult<unknown> {
     this.#restore();
     const result = this.#rows.next();
-    if (result.done !== true && isObject(result.value)) this.#saved = this.#save(result.value);
+    this.#hasRow = result.done !== true && isObject(result.value);
+    if (this.#hasRow) this.#guard.begin(result.value);
     return result;
   }
 
@@ -145,8 +147,7 @@ class RestoredRows implements IterableIterator<unknown> {
   }
 
   #restore(): void {
-    if (this.#saved === undefined) return;
-    for (const each of this.#saved) restore(each);
-    this.#saved = undefined;
+    if (this.#hasRow) this.#guard.end();
+    this.#hasRow = false;
   }
 }

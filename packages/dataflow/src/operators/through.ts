@@ -3,7 +3,8 @@ import { promiseRefused, type StepOf } from "@fanfold/planner";
 import { isThenable } from "../pace.js";
 import { type ReduceChain, shuffleOfJob } from "../program.js";
 import { type OperatorKind, pairsTo } from "./operator.js";
-import { isObject, restoring } from "./row-snapshot.js";
+import { isObject, savedOf } from "./row-snapshot.js";
+import { StreamedRows } from "./streamed-rows.js";
 
 export const through: OperatorKind<StepOf<"through">> = {
   shuffle: ({ name, job }) => shuffleOfJob(job, `"${name}"`),
@@ -19,7 +20,16 @@ export const through: OperatorKind<StepOf<"through">> = {
     const take = pairsTo(next);
     if (typeof reduce !== "function") return { take: task.guarded(take), reduce: undefined };
     // The function may emit an object again.
-    const takeRestoring = restoring(next.push);
+    const large = new WeakSet<object>();
+    const rows = new StreamedRows((row) => savedOf(row, large));
+    const takeRestoring = (row: object): void => {
+      rows.begin(row);
+      try {
+        next.push(row);
+      } finally {
+        rows.end();
+      }
+    };
     const takeApart: typeof take = (key, value) =>
       isObject(key) || isObject(value) ? takeRestoring([key, value]) : take(key, value);
     const own = reduce as NonNullable<ReduceChain["reduce"]>;
