@@ -39,11 +39,19 @@ function rssOf(pid: number): number {
   return Number(kibibytes) * 1024;
 }
 
-/** Files may go while they are looked at. */
+/**
+ * The worker renames the folders of a finished round before the next one starts, and removes them in the background. If
+ * that removal never ends, neither does this call.
+ */
 function bytesIn(dir: string): number {
-  const files = readdirSync(dir, { recursive: true, encoding: "utf8" });
-  return files.reduce((total, name) => {
-    const stats = statSync(join(dir, name), { throwIfNoEntry: false });
-    return total + (stats?.isFile() === true ? stats.size : 0);
-  }, 0);
+  for (;;) {
+    try {
+      const names = readdirSync(dir, { recursive: true, encoding: "utf8" });
+      if (names.some((name) => name.includes("discarded-"))) continue;
+      const files = names.map((name) => statSync(join(dir, name))).filter((stats) => stats.isFile());
+      return files.reduce((total, { size }) => total + size, 0);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+    }
+  }
 }
