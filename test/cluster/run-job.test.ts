@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { FanfoldError, type JobEvent, LocalCluster, runJob } from "fanfold";
 import { beforeEach, describe, expect, expectTypeOf, it } from "vitest";
 import { outputLines, tempFolder } from "./fanfold-process.js";
+import { filesBelow } from "./files-below.js";
 import type oddKeys from "./jobs/odd-keys.js";
 import type wordCount from "./jobs/word-count.js";
 
@@ -193,8 +194,4 @@ describe("input without data", () => {
 async function firstLog(events: AsyncIterable<JobEvent>): Promise<void> {
   for await (const event of events) if (event.type === "logged") return;
   throw new Error("the job ended without a log line");
-}
-
-function filesBelow(folder: string): string[] {
-  return readdirSync(folder, { recursive: true, encoding: "utf8" });
 }

@@ -6,6 +6,7 @@ import { existsSync, readdirSync, readFileSync, watch, writeFileSync } from "nod
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { fanfold, jobs } from "../cluster/fanfold-process.js";
+import { filesBelow } from "../cluster/files-below.js";
 import { closeNetworks, Fleet, partsOf } from "./fleet.js";
 import { areAllWanted, hostsProblem } from "./host-network.js";
 
@@ -65,8 +66,7 @@ class HeldJob {
 
   /** Where anything of an attempt lies: in workers' folders, or staged beside the output. */
   placesOf(attempt: string): string[] {
-    const all = readdirSync(this.dir, { recursive: true, encoding: "utf8" });
-    return all.filter((path) => path.endsWith(attempt));
+    return filesBelow(this.dir).filter((path) => path.endsWith(attempt));
   }
 }
 

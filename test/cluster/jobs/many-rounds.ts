@@ -1,7 +1,8 @@
 /** Fifty rounds over the same rows. Counters say what the processes and the folder `dir` take in each round. */
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { definePipeline, sum, textLines, tsv } from "fanfold";
+import { filesBelow } from "../files-below.js";
 
 export default definePipeline({
   name: "many-rounds",
@@ -44,14 +45,10 @@ function rssOf(pid: number): number {
  * that removal never ends, neither does this call.
  */
 function bytesIn(dir: string): number {
-  for (;;) {
-    try {
-      const names = readdirSync(dir, { recursive: true, encoding: "utf8" });
-      if (names.some((name) => name.includes("discarded-"))) continue;
-      const files = names.map((name) => statSync(join(dir, name))).filter((stats) => stats.isFile());
-      return files.reduce((total, { size }) => total + size, 0);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-    }
-  }
+  let names = filesBelow(dir);
+  while (names.some((name) => name.includes("discarded-"))) names = filesBelow(dir);
+  return names.reduce((total, name) => {
+    const stats = statSync(join(dir, name), { throwIfNoEntry: false });
+    return total + (stats?.isFile() === true ? stats.size : 0);
+  }, 0);
 }
