@@ -68,8 +68,16 @@ export async function bundleLibrary(
     }),
     bundleLazyPackages(root, { ...options, plugins: [notices] }),
   ]);
+  writeFallback(join(outdir, "fallback/fanfold"));
   copyTypes(root, join(outdir, "types"));
   linkPackage(root);
+}
+
+/** What the bundler of jobs takes for the package where it is not installed. */
+function writeFallback(dir: string): void {
+  mkdirSync(dir, { recursive: true });
+  writeFileSync(join(dir, "index.js"), 'export * from "../../job-entry.js";\n');
+  writeFileSync(join(dir, "postgres.js"), 'export * from "../../postgres.js";\n');
 }
 
 /** Copies the declarations that the entries reach, with paths in place of the workspace packages' names. */

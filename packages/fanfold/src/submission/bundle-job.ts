@@ -8,8 +8,8 @@ import { FanfoldError } from "@fanfold/job";
 import type { BuildFailure, BuildOptions, BuildResult, Message, Metafile, Plugin } from "esbuild";
 import { filesBySyntax, wasTakenForModule } from "./commonjs-job.js";
 import { missingFiles, missingIn, missingInPackages, missingModules } from "./missing-modules.js";
-import { ownPlaces, placeImports, placeVariables, withoutDeclarations } from "./module-place.js";
-import { isNested, outsidePackages, packageList, packageNameOf, packageNames } from "./outside-packages.js";
+import { ownPlaces, placeImports, placeVariables, usesPlace, withoutDeclarations } from "./module-place.js";
+import { hasOutsidePackage, isNested, outsidePackages, packageList, packageNameOf, packageNames } from "./outside-packages.js";
 
 export interface Bundle {
   /** Absolute path of the job file. */
@@ -83,14 +83,20 @@ interface JobBuildOptions extends BuildOptions {
 
 async function build(jobFile: string, options: BundleOptions): Promise<BuildResult<JobBuildOptions>> {
   const esbuild = loadEsbuild();
-  let wanted = optionsFor(jobFile, options);
-  const buildAgain = (plugin: Plugin): Promise<BuildResult<JobBuildOptions>> => {
-    wanted = { ...wanted, plugins: [...wanted.plugins, plugin] };
-    return esbuild.build(wanted);
-  };
+  const external = packageNames(options.external ?? []);
   // The bundler names files from there, links followed.
   const folder = realpathSync(dirname(jobFile));
-  let built = await esbuild.build(wanted).catch((failure: BuildFailure) => {
+  if (external.length === 0) {
+    // A plugin makes the bundler wait for this process at every file, while this process is busy starting a cluster.
+    const plain = await esbuild.build(optionsFor(jobFile, [])).catch(() => undefined);
+    if (plain !== undefined && !needsPlugins(plain, jobFile, folder)) return plain;
+  }
+  const plugins = [fanfoldResolver, outsidePackages(external), ownPlaces];
+  const buildAgain = (...more: Plugin[]): Promise<BuildResult<JobBuildOptions>> => {
+    plugins.push(...more);
+    return esbuild.build(optionsFor(jobFile, plugins));
+  };
+  let built = await buildAgain().catch((failure: BuildFailure) => {
     const missing = missingInPackages(failure.errors ?? [], folder);
     if (missing.size === 0) throw failure;
     return buildAgain(missingModules(missing));
@@ -98,6 +104,17 @@ async function build(jobFile: string, options: BundleOptions): Promise<BuildResu
   const files = missingFiles(built.metafile, folder);
   if (files.size > 0) built = await buildAgain(missingModules(files));
   return wasTakenForModule(jobFile, built.metafile) ? buildAgain(filesBySyntax) : built;
+}
+
+/** Whether a build with the plugins would differ from this one, which had none. */
+function needsPlugins(built: BuildResult<JobBuildOptions>, jobFile: string, folder: string): boolean {
+  const { outputFiles, metafile } = built;
+  return (
+    usesPlace(contentOf(outputFiles, ".js")) ||
+    hasOutsidePackage(metafile, folder) ||
+    missingFiles(metafile, folder).size > 0 ||
+    wasTakenForModule(jobFile, metafile)
+  );
 }
 
 /**
@@ -156,7 +173,7 @@ function largestPackage({ outputs }: Metafile): string | undefined {
   return [...sizes].sort(([, a], [, b]) => b - a)[0]?.[0];
 }
 
-function optionsFor(jobFile: string, { external = [] }: BundleOptions): JobBuildOptions {
+function optionsFor(jobFile: string, plugins: Plugin[]): JobBuildOptions {
   return {
     entryPoints: [jobFile],
     // Paths in the bundle are relative to it: the same sources give the same bytes, wherever the command was called.
@@ -174,11 +191,13 @@ function optionsFor(jobFile: string, { external = [] }: BundleOptions): JobBuild
     logLevel: "silent",
     define: placeVariables,
     banner: { js: placeImports(jobFile) },
-    plugins: [fanfoldResolver, outsidePackages(packageNames(external)), ownPlaces],
+    // For a job that has no `fanfold` in its own `node_modules`.
+    nodePaths: [resolvePath(jobEntry, "../fallback")],
+    plugins,
   };
 }
 
-/** `import "fanfold"` is the job's own copy if it has one, else the command's. */
+/** `import "fanfold"` is the command's copy also if the job has its own, but that lacks the entry. */
 const fanfoldResolver: Plugin = {
   name: "fanfold",
   setup(builder) {

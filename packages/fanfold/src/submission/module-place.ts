@@ -16,6 +16,11 @@ export const placeVariables: Readonly<Record<string, string>> = {
   "require.resolve": "fanfoldRequire.resolve",
 };
 
+/** Whether bundled code has one of those variables, and so needs their declarations. */
+export function usesPlace(code: string): boolean {
+  return Object.values(placeVariables).some((name) => code.includes(name));
+}
+
 /** What the declarations call. The bundle also has `require` for Node's own modules, as seen from the job file. */
 export function placeImports(jobFile: string): string {
   return [

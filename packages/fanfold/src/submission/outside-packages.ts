@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { isBuiltin } from "node:module";
-import { dirname, join, relative } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { FanfoldError } from "@fanfold/job";
 import { type OutsidePackage, packagesMark, versionAt } from "@fanfold/worker";
@@ -78,6 +78,17 @@ export function outsidePackages(external: readonly string[]): Plugin {
       builder.onLoad({ filter: /./, namespace: "outside" }, requireAtRunTime);
     },
   };
+}
+
+/** Whether a build in `folder` has bundled a package that `outsidePackages` leaves outside without being asked. */
+export function hasOutsidePackage({ inputs }: Metafile, folder: string): boolean {
+  const places = new Map<string, PackagePlace | undefined>();
+  return Object.entries(inputs).some(([file, { imports }]) =>
+    imports.some(({ path, original = path }) => {
+      const name = packageNameOf(original);
+      return name !== undefined && findPackage(name, dirname(resolve(folder, file)), places)?.needsOwnFolder;
+    }),
+  );
 }
 
 /** Returns the comment that lists the packages which a bundle loads from their folders; nothing if there are none. */
