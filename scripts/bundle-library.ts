@@ -68,7 +68,8 @@ export async function bundleLibrary(
     }),
     bundleLazyPackages(root, { ...options, plugins: [notices] }),
   ]);
-  writeFallback(join(outdir, "fallback/fanfold"));
+  for (const dir of [outdir, join(root, "packages/fanfold/dist")])
+    writeFallback(join(dir, "fallback/fanfold"));
   copyTypes(root, join(outdir, "types"));
   linkPackage(root);
 }

@@ -43,6 +43,9 @@ const common = {
   logLevel: "warning",
 } satisfies BuildOptions;
 
+/** What a CommonJS bundle has in place of `import.meta`; `placeBanner` declares it. */
+const ownPlace = { "import.meta.url": "fanfoldUrl", "import.meta.resolve": "fanfoldResolve" };
+
 interface Program {
   readonly name: string;
   readonly entry: string;
@@ -79,7 +82,8 @@ await Promise.all([
     plugins: [thirdParty.pagePlugin],
   }),
 ]);
-// After the executor, whose build empties this folder.
+// After the programs, whose builds empty these folders.
+await bundleEarlyExecutor("packages/cli/dist/bundle");
 await build({
   ...common,
   entryPoints: ["packages/worker/dist/executor/profiler-thread.js"],
@@ -89,6 +93,21 @@ await build({
 thirdParty.add(fileURLToPath(import.meta.resolve("assemblyscript")));
 writeFileSync(join(root, "dist/THIRD-PARTY-NOTICES.txt"), thirdParty.text());
 recordCode();
+
+function placeBanner(dir: string): string {
+  return `"use strict";const fanfoldUrl=require("node:url").pathToFileURL(__filename).href,fanfoldResolve=${resolverFrom(dir, "fanfoldUrl")};`;
+}
+
+async function bundleEarlyExecutor(dir: string): Promise<void> {
+  await build({
+    ...common,
+    plugins: [directImports],
+    entryPoints: ["packages/cli/dist/early-executor.js"],
+    outfile: join(root, dir, "early-executor.cjs"),
+    define: ownPlace,
+    banner: { js: placeBanner(dir) },
+  });
+}
 
 /** Makes a program one file, named by its content, and a starter for it. */
 async function bundleProgram({ name, entry, dir, starter }: Program): Promise<void> {
@@ -102,10 +121,8 @@ async function bundleProgram({ name, entry, dir, starter }: Program): Promise<vo
     minifyWhitespace: true,
     charset: "ascii",
     legalComments: "external",
-    define: { "import.meta.url": "fanfoldUrl", "import.meta.resolve": "fanfoldResolve" },
-    banner: {
-      js: `"use strict";const fanfoldUrl=require("node:url").pathToFileURL(__filename).href,fanfoldResolve=${resolverFrom(dir, "fanfoldUrl")},fanfoldImport=require("./import.cjs");`,
-    },
+    define: ownPlace,
+    banner: { js: `${placeBanner(dir)}const fanfoldImport=require("./import.cjs");` },
   });
   const [code, notices] = ["js", "LEGAL.txt"].map((end) =>
     outputFiles.find(({ path }) => path.endsWith(end)),

@@ -18,4 +18,5 @@ if (!existsSync(main)) {
   console.error("error USAGE: this checkout has not been built. Run: npx -y pnpm@10 build");
   process.exit(2);
 }
+if (process.argv[2] === "run") require("../dist/bundle/early-executor.cjs");
 require(main);

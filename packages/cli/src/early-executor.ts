@@ -1,6 +1,6 @@
-/** Starts the first executor of `fanfold run`, so that Node starts it while the command loads the rest of its own code. */
+/** Starts the first executor of `fanfold run` on another core, before the command has loaded and parsed its arguments. */
 import { startExecutorEarly } from "@fanfold/worker";
 
-export function startEarly({ inline, runner }: Readonly<Record<string, unknown>>): void {
-  if (inline !== true && runner === undefined) startExecutorEarly();
-}
+// A wrong guess costs only time.
+const needsNone = process.argv.some((word) => /^(?:--inline|--runner(?:=.*)?|--help|-h)$/.test(word));
+if (!needsNone) startExecutorEarly();

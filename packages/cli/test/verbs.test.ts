@@ -35,7 +35,7 @@ describe("the verbs", () => {
   it("have an example each that begins with their name, and code behind them", async () => {
     for (const verb of verbs) {
       expect(verb.examples[0], verb.name).toContain(`fanfold ${verb.name}`);
-      expect(await verb.load({ inline: true }), verb.name).toBeTypeOf("function");
+      expect(await verb.load(), verb.name).toBeTypeOf("function");
     }
   });
 

@@ -7,7 +7,6 @@ import type { Surroundings } from "@fanfold/transport";
 import type { OutputService } from "./daemon/output-service.js";
 import { withoutOwnVariables } from "./executor-environment.js";
 import type { PoolDependencies, PoolOptions } from "./pool/executor-pool.js";
-import { ExecutorsAhead } from "./pool/executor-process.js";
 import type { NodeLog } from "./ports.js";
 import type { WorkerWatcher } from "./watcher.js";
 
@@ -64,21 +63,6 @@ export interface WorkerDependencies {
   readonly hostLoad?: (executorPids: readonly number[]) => HostLoad;
   /** Default none: requests that are no links are answered by 404. */
   readonly watcher?: WorkerWatcher;
-}
-
-let early: ExecutorsAhead | undefined;
-
-/** Starts one executor for the next `startExecutorsAhead`. It ends with this process, if no worker takes it. */
-export function startExecutorEarly(): void {
-  early = startExecutorsAhead(1);
-}
-
-/** Starts executors for a worker that is about to start, and whose options say nothing of their processes. */
-export function startExecutorsAhead(count: number): ExecutorsAhead {
-  const ahead = early ?? new ExecutorsAhead();
-  early = undefined;
-  ahead.fill(count, { cwd: process.cwd(), env: withoutOwnVariables(process.env), nodeFlags: [] });
-  return ahead;
 }
 
 export function poolOptionsOf(options: WorkerOptions): PoolOptions {

@@ -71,10 +71,7 @@ export const runningVerbs: readonly Verb[] = [
       'fanfold run word-count.ts "books/*.txt" --out counts',
       "fanfold run word-count.ts /shared/books --out /shared/counts --runner spark -- --master spark://host:7077",
     ],
-    load: async (options) => {
-      (await import("../early-executor.js")).startEarly(options);
-      return (await import("../commands/run.js")).run;
-    },
+    load: async () => (await import("../commands/run.js")).run,
   },
   {
     name: "dev",

@@ -18,7 +18,7 @@ export interface Verb {
   /** Command lines that work as they stand, apart from names of files and jobs. */
   readonly examples: readonly [string, ...string[]];
   /** What is called with the arguments, then the options. */
-  load(options: Readonly<Record<string, unknown>>): Promise<VerbAction>;
+  load(): Promise<VerbAction>;
 }
 
 /** Of any parameters: what commander hands over is shaped by the verb's own `args` and `options`. */
@@ -70,7 +70,7 @@ export function addVerb(program: Command, verb: Verb): void {
   command.addHelpText("after", `\nExample${lines.length > 1 ? "s" : ""}:\n${lines.join("\n")}\n`);
   command.action(async (...given: unknown[]) => {
     // Last comes the command itself, which no verb needs.
-    const action = await verb.load(command.opts());
+    const action = await verb.load();
     try {
       const missing = verb.options?.find(
         (option) => neededOptions.has(option) && command.getOptionValue(option.attributeName()) === undefined,

@@ -6,7 +6,7 @@ import { rmSync } from "node:fs";
 import { Coordinator, type NodeLog } from "@fanfold/coordinator";
 import { discardStaging, isInStore, makeTemporaryFolder } from "@fanfold/storage";
 import { createToken, nearNetwork, type Surroundings, systemSurroundings } from "@fanfold/transport";
-import { availableCores, loadInlineExecutor, startExecutorsAhead, WorkerDaemon } from "@fanfold/worker";
+import { availableCores, ExecutorsAhead, loadInlineExecutor, WorkerDaemon } from "@fanfold/worker";
 import { checkCall } from "../call-options.js";
 import type { Bundle } from "../submission/bundle-job.js";
 import type { ClientOptions } from "./coordinator-client.js";
@@ -67,7 +67,7 @@ export class LocalCluster {
     const { isInline = false, workers = availableCores() } = options;
     const slots = isInline ? 1 : workers;
     const { workersAhead = slots } = options;
-    const ahead = startExecutorsAhead(isInline ? 0 : Math.min(slots, workersAhead));
+    const ahead = new ExecutorsAhead(isInline ? 0 : Math.min(slots, workersAhead));
     try {
       const lease = isInline ? { leaseMs: inlineLeaseMs } : {};
       const surroundings = { ...systemSurroundings, network: nearNetwork() };

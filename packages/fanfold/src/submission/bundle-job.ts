@@ -9,7 +9,14 @@ import type { BuildFailure, BuildOptions, BuildResult, Message, Metafile, Plugin
 import { filesBySyntax, wasTakenForModule } from "./commonjs-job.js";
 import { missingFiles, missingIn, missingInPackages, missingModules } from "./missing-modules.js";
 import { ownPlaces, placeImports, placeVariables, usesPlace, withoutDeclarations } from "./module-place.js";
-import { hasOutsidePackage, isNested, outsidePackages, packageList, packageNameOf, packageNames } from "./outside-packages.js";
+import {
+  hasOutsidePackage,
+  isNested,
+  outsidePackages,
+  packageList,
+  packageNameOf,
+  packageNames,
+} from "./outside-packages.js";
 
 export interface Bundle {
   /** Absolute path of the job file. */

@@ -4,12 +4,12 @@
  * It is told by its standard input where to dial and with which secret; neither is in its arguments or environment.
  * When the worker is gone, its standard input ends, and it exits.
  */
-import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import type { ChildProcess, ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
 import type { Duplex } from "node:stream";
-import { fileURLToPath } from "node:url";
 import { type PrintedBytes, PrintedLines } from "../printed-lines.js";
 import { ExecutorGuard } from "./executor-guard.js";
+import { heapLimitOf, type Launch, launch, launchAhead } from "./executor-launch.js";
 import { rssOf } from "./host-load.js";
 import { ProfilerPipe } from "./profiler-pipe.js";
 
@@ -29,15 +29,8 @@ export interface ExecutorHandshake {
   readonly tempDir?: string | undefined;
 }
 
-export interface ExecutorProcessOptions {
+export interface ExecutorProcessOptions extends Launch {
   readonly handshake: Omit<ExecutorHandshake, "isGuarded" | "profilerFd">;
-  /** Working directory of user code. */
-  readonly cwd: string;
-  readonly env: NodeJS.ProcessEnv;
-  /** Extra flags for Node, e.g. `--max-old-space-size=4096`. */
-  readonly nodeFlags: readonly string[];
-  /** Memory that it may take, heap and buffers together. */
-  readonly bytesMax?: number | undefined;
 }
 
 export interface ExecutorProcessHandlers {
@@ -47,8 +40,6 @@ export interface ExecutorProcessHandlers {
   onExit(how: string): void;
 }
 
-/** The executor as one file, made by the build's last step: it starts in half the time. */
-const executorMain: string = fileURLToPath(import.meta.resolve("@fanfold/worker/executor"));
 /** How often an executor's memory is looked at: a loop can fill a gigabyte in this time. */
 const memoryCheckMs = 200;
 /** What Node itself takes, before user code has done anything. */
@@ -82,20 +73,17 @@ export function startProfilableExecutor(
   return new ExecutorProcess(launch(options, true), options, handlers);
 }
 
-type Launch = Omit<ExecutorProcessOptions, "handshake">;
-
 /**
  * Executors that start before their worker listens, and get their handshake from it: Node takes as long to start as a small cluster.
  */
 export class ExecutorsAhead {
-  readonly #children: ChildProcessWithoutNullStreams[] = [];
+  readonly #children: ChildProcessWithoutNullStreams[];
 
-  /** Starts executors until there are `count`. */
-  fill(count: number, options: Launch): void {
-    while (this.#children.length < count) this.#children.push(launch(options).on("error", ignore));
+  constructor(count: number) {
+    this.#children = launchAhead(count);
   }
 
-  /** For a worker that would start them with the same options. */
+  /** For a worker whose options say nothing of its executors' processes. */
   readonly startExecutor = (
     options: ExecutorProcessOptions,
     handlers: ExecutorProcessHandlers,
@@ -111,39 +99,6 @@ export class ExecutorsAhead {
   end(): void {
     for (const child of this.#children.splice(0)) child.kill("SIGKILL");
   }
-}
-
-function ignore(): void {
-  // Whoever takes the process sees that it has none.
-}
-
-/** In megabytes. V8 collects harder before it gives up. */
-function heapLimitOf(bytesMax: number): number {
-  return Math.max(16, Math.floor(bytesMax / 2 ** 20));
-}
-
-/** Returns the flags that V8 reads only as it starts. Bun and Deno do not take them. */
-function engineFlags(hasProfiler: boolean): readonly string[] {
-  const { node, bun, deno } = process.versions;
-  if (bun !== undefined || deno !== undefined) return [];
-  // V8 aborts the process if a collection that is under way drops bytecode while a profile begins. With this flag it refuses the
-  // compiled code of the build, so the short-lived executors of an embedded cluster go without.
-  const flags = hasProfiler ? ["--no-flush-bytecode"] : [];
-  // All cores run tasks, so a compiler thread only takes turns with a task that runs slow code meanwhile. From Node 22 on, V8 has a
-  // faster compiler for that time.
-  return Number.parseInt(node, 10) < 22 ? [...flags, "--no-concurrent-recompilation"] : flags;
-}
-
-function launch(
-  { nodeFlags, bytesMax, cwd, env }: Launch,
-  hasProfiler = false,
-): ChildProcessWithoutNullStreams {
-  const flags = bytesMax === undefined ? [] : [`--max-old-space-size=${heapLimitOf(bytesMax)}`];
-  return spawn(process.execPath, [...engineFlags(hasProfiler), ...nodeFlags, ...flags, executorMain], {
-    cwd,
-    env,
-    stdio: hasProfiler ? ["pipe", "pipe", "pipe", "pipe"] : ["pipe", "pipe", "pipe"],
-  });
 }
 
 class ExecutorProcess {
