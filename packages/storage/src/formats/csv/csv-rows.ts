@@ -56,7 +56,17 @@ export class CsvScanner {
   readonly #isMultiline: boolean;
   readonly #hasUnquotedEscapes: boolean;
   readonly #hasDoubledReturns: boolean;
+  readonly #delimiterText: string;
+  /** Whether cells without quotes are taken as they are. */
+  readonly #isPlain: boolean;
   #text = "";
+  /** What was last found in the text, so that no part of it is searched twice. */
+  #nextQuote = -1;
+  #nextDelimiter = -1;
+  /** The number of cells in the last plain row. */
+  #width = 0;
+  /** After a row with quotes, the next one probably has some too. */
+  #hadQuotes = false;
   #fields: string[] = [];
   #isLast = false;
   #hasEscapes = false;
@@ -73,6 +83,8 @@ export class CsvScanner {
     this.#hasBlanks = style.hasBlanks;
     this.#hasUnquotedEscapes = style.hasUnquotedEscapes === true;
     this.#hasDoubledReturns = style.hasDoubledReturns === true;
+    this.#delimiterText = style.delimiter;
+    this.#isPlain = !(this.#hasBlanks || this.#hasUnquotedEscapes || this.#hasDoubledReturns);
   }
 
   /**
@@ -84,6 +96,8 @@ export class CsvScanner {
   scan(text: string, isLast: boolean, problem: CsvProblem, skip?: (error: FanfoldError) => void): CsvRows {
     this.#text = text;
     this.#isLast = isLast;
+    this.#nextQuote = this.#quote === noCharacter ? text.length : -1;
+    this.#nextDelimiter = -1;
     const rows: string[][] = [];
     const starts: number[] = [];
     let at = 0;
@@ -128,6 +142,9 @@ export class CsvScanner {
     if (text.startsWith("\r\n", start)) return start + 2;
     if (this.#isDoubledReturn(start)) return start + 3;
     if (this.#comment !== null && text.startsWith(this.#comment, start)) return this.#lineEnd(start);
+    const behind = this.#isPlain && !this.#hadQuotes ? this.#plainRow(start) : incomplete;
+    if (behind !== incomplete) return behind;
+    this.#hadQuotes = false;
     let at = start;
     while (true) {
       if (this.#hasBlanks) while (text.charCodeAt(at) === blank) at += 1;
@@ -140,6 +157,30 @@ export class CsvScanner {
       if (code === carriageReturn) return next + (this.#isDoubledReturn(next) ? 3 : 2);
       at = next + 1;
     }
+  }
+
+  /** Reads a whole line without quotes, which is the usual row, by searching instead of character by character. */
+  #plainRow(start: number): number {
+    const text = this.#text;
+    const lineEnd = text.indexOf("\n", start);
+    if (this.#nextQuote < start) this.#nextQuote = positionOf(this.#quoteText, text, start);
+    if (lineEnd < 0 || this.#nextQuote < lineEnd) return incomplete;
+    const fields = new Array<string>(this.#width);
+    let count = 0;
+    let from = start;
+    let next =
+      this.#nextDelimiter < start ? positionOf(this.#delimiterText, text, start) : this.#nextDelimiter;
+    for (; next < lineEnd; next = positionOf(this.#delimiterText, text, from)) {
+      fields[count++] = text.slice(from, next);
+      from = next + 1;
+    }
+    const hasReturn = lineEnd > from && text.charCodeAt(lineEnd - 1) === carriageReturn;
+    fields[count++] = text.slice(from, hasReturn ? lineEnd - 1 : lineEnd);
+    if (count < fields.length) fields.length = count;
+    this.#fields = fields;
+    this.#width = count;
+    this.#nextDelimiter = next;
+    return lineEnd + 1;
   }
 
   #isDoubledReturn(at: number): boolean {
@@ -188,6 +229,7 @@ export class CsvScanner {
 
   #quotedField(start: number, rowStart: number, problem: CsvProblem): number {
     const text = this.#text;
+    this.#hadQuotes = true;
     const end = this.#closingQuote(start + 1);
     if (end === incomplete) {
       if (!this.#isLast) return incomplete;
@@ -256,6 +298,12 @@ export class CsvScanner {
       (code === carriageReturn && (text.charCodeAt(at + 1) === lineFeed || this.#isDoubledReturn(at)))
     );
   }
+}
+
+/** Returns the end of the text if there is no such character. */
+function positionOf(character: string, text: string, from: number): number {
+  const found = text.indexOf(character, from);
+  return found < 0 ? text.length : found;
 }
 
 /** What stands for one character in a quoted field; MySQL escapes line ends too. A backslash before any other character is data. */
