@@ -127,7 +127,8 @@ async function bundleProgram({ name, entry, dir, starter }: Program): Promise<vo
   const [code, notices] = ["js", "LEGAL.txt"].map((end) =>
     outputFiles.find(({ path }) => path.endsWith(end)),
   );
-  const text = withStableShapes(code?.text ?? "");
+  // esbuild names each module's initializer by its path, which costs V8 a hidden class for each of a thousand modules.
+  const text = withStableShapes(code?.text ?? "").replaceAll(/\b__esm\(\{"[^"]+"\(/g, "__esm({init(");
   const contents = Buffer.from(text.replaceAll(/\bimport\((?=")/g, "fanfoldImport("));
   if (contents.some((byte) => byte > 0x7f)) throw new Error(`${name}: the program is to be ASCII`);
   // Programs are named by their content: those of the last build would pile up.
