@@ -4,6 +4,7 @@ import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { setImmediate } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
 import { jobOptions, settingName, writerFacts } from "@fanfold/job";
 import { cacheDirName, makeTemporaryFolder, spoolStandardInput } from "@fanfold/storage";
 import { executorsEnded } from "@fanfold/worker";
@@ -193,6 +194,7 @@ async function runToEnd(
       ...(options.workers === undefined ? {} : { workers: options.workers }),
       ...(options.tempDir === undefined ? {} : { tempDir: options.tempDir }),
     });
+    if (!options.inline) optimizeLater();
     return await followRun(started, display).catch((error: unknown) => {
       throw isPipelineRun(started) ? withoutResults(error) : error;
     });
@@ -205,6 +207,14 @@ async function runToEnd(
   } finally {
     interruption.release();
   }
+}
+
+/**
+ * In a short job, V8 would take a core from the tasks to optimize code of this process that hardly runs again. This is called late,
+ * because with a changed flag, V8 refuses the compiled code of Node's own modules. Since Node 22, the flag is gone.
+ */
+function optimizeLater(): void {
+  if (Number.parseInt(process.versions.node, 10) < 22) setFlagsFromString("--interrupt-budget=1000000");
 }
 
 function isPipelineRun({ job }: Awaited<ReturnType<typeof runJob>>): boolean {
