@@ -46,12 +46,13 @@ export class SiblingRows {
   /** Returns the same rows. Each must have passed the later steps before the next one is taken. */
   apart(rows: Iterable<unknown>): Iterable<unknown> {
     if (!Array.isArray(rows)) return new RestoredRows(rows[Symbol.iterator](), this.#streamed);
+    this.#streamed.pass(rows);
     const repeated = rows.length < 2 ? undefined : this.#repeatedIn(rows);
     if (repeated === undefined) return rows;
     const shared = savedOnce(repeated, this.#saved).slice(1);
     const parts = shared.reduce((sum, each) => sum + each.parts.length, 0);
     return parts <= restoredPartsMax || rows.length <= restoredRowsMax
-      ? new RestoredRows(rows.values(), { begin: () => undefined, end: () => shared.forEach(restore) })
+      ? new RestoredRows(rows.values(), { begin: nothing, pass: nothing, end: () => shared.forEach(restore) })
       : this.#checkedAtEnd(rows, shared);
   }
 
@@ -118,13 +119,17 @@ function savedOnce(row: object, large: WeakSet<object>): readonly Saved[] {
   return saved;
 }
 
+type Guard = Pick<StreamedRows, "begin" | "end" | "pass">;
+
+const nothing = (): void => undefined;
+
 /** Restores each row before it asks for the next. A generator in its place would slow down rows that are not objects. */
 class RestoredRows implements IterableIterator<unknown> {
   readonly #rows: Iterator<unknown>;
-  readonly #guard: Pick<StreamedRows, "begin" | "end">;
+  readonly #guard: Guard;
   #hasRow = false;
 
-  constructor(rows: Iterator<unknown>, guard: Pick<StreamedRows, "begin" | "end">) {
+  constructor(rows: Iterator<unknown>, guard: Guard) {
     this.#rows = rows;
     this.#guard = guard;
   }
@@ -138,6 +143,7 @@ class RestoredRows implements IterableIterator<unknown> {
     const result = this.#rows.next();
     this.#hasRow = result.done !== true && isObject(result.value);
     if (this.#hasRow) this.#guard.begin(result.value);
+    else if (result.done !== true) this.#guard.pass(result.value);
     return result;
   }
 

@@ -37,6 +37,11 @@ export class StreamedRows {
     this.#undone = [];
   }
 
+  /** Call it in place of `begin` and `end` for rows that need no restoring here: a primitive, or an array of rows. */
+  pass(rows: unknown): void {
+    if (this.#undone.length > 0) this.begin([rows]);
+  }
+
   /** Call it when the row has passed them. */
   end(): void {
     const changed = this.#saved.filter((each) => !isUnchanged(each));

@@ -30,8 +30,11 @@ export const through: OperatorKind<StepOf<"through">> = {
         rows.end();
       }
     };
-    const takeApart: typeof take = (key, value) =>
-      isObject(key) || isObject(value) ? takeRestoring([key, value]) : take(key, value);
+    const takeApart: typeof take = (key, value) => {
+      if (isObject(key) || isObject(value)) return takeRestoring([key, value]);
+      rows.pass(value);
+      return take(key, value);
+    };
     const own = reduce as NonNullable<ReduceChain["reduce"]>;
     return {
       take: task.guarded(mayBeModified ? takeApart : take),
