@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type AnyPipeline, type JobResult, resumeJob, submitJob } from "fanfold";
 import { beforeEach, expect, it } from "vitest";
-import { fanfold, startWorker, tempFolder, token } from "./fanfold-process.js";
+import { fanfold, jobs, startCoordinator, startWorker, tempFolder, token } from "./fanfold-process.js";
 import { patiently, Replicas } from "./replicas.js";
 
 let dir: string;
@@ -99,4 +99,22 @@ export default definePipeline({
       .map((word) => `${word.toUpperCase()}\t1\n`)
       .join(""),
   );
+});
+
+it("skips only the bad match of a broadcast join when it goes on with skipBadRecords", async () => {
+  const { url } = await startCoordinator();
+  await startWorker("w1", url, at("w1"), ["--slots", "1"]);
+  const target = { coordinators: [url], token };
+  const options = { ...target, params: { bad: "7" }, out: at("out") };
+  const run = await submitJob<AnyPipeline>(join(jobs, "counted-joins.ts"), options);
+  await expect(run.result()).rejects.toMatchObject({ code: "USER_CODE_FAILED" });
+  const again = await resumeJob<AnyPipeline>(run.id, { ...target, skipBadRecords: 5 });
+  expect((await again.result()).skippedRecords).toBe(1);
+  const early = readdirSync(at("out/early")).map((name) => readFileSync(at(`out/early/${name}`), "utf8"));
+  const tags = early
+    .join("")
+    .trim()
+    .split("\n")
+    .map((line) => JSON.parse(line).tag);
+  expect(tags.sort((a, b) => a - b)).toEqual(Array.from({ length: 300 }, (_, n) => n).filter((n) => n !== 7));
 });

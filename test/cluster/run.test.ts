@@ -227,6 +227,22 @@ describe("fanfold run", () => {
     );
   });
 
+  it("gives its executors the environment as the configuration file has left it", async () => {
+    writeFileSync(
+      join(dir, "fanfold.config.ts"),
+      'process.env["GREETING"] = "new"; delete process.env["FAREWELL"]; export default {};',
+    );
+    writeFileSync(
+      join(dir, "job.ts"),
+      `import { defineJob, sum, textLines, tsv } from "fanfold";
+      const map = (_line, emit) => emit(process.env["GREETING"] + " " + process.env["FAREWELL"], 1);
+      export default defineJob({ name: "env", input: textLines(), map, reduce: sum(), output: tsv() });`,
+    );
+    const env = { GREETING: "old", FAREWELL: "old" };
+    const { stdout, stderr } = await fanfold(["run", "job.ts", input, "--out", "-"], { cwd: dir, env });
+    expect(stdout, stderr).toBe("new undefined\t2\n");
+  });
+
   it("ends quietly when the reader of its output goes away, and leaves no temporary files", async () => {
     const temp = join(dir, "tmp");
     mkdirSync(temp);

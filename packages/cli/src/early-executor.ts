@@ -3,4 +3,8 @@ import { startExecutorEarly } from "@fanfold/worker";
 
 // A wrong guess costs only time.
 const needsNone = process.argv.some((word) => /^(?:--inline|--runner(?:=.*)?|--help|-h)$/.test(word));
-if (!needsNone) startExecutorEarly();
+try {
+  if (!needsNone) startExecutorEarly();
+} catch {
+  // The command starts the executor again, and can then report the error properly.
+}

@@ -217,6 +217,13 @@ describe("a module of a bundle", () => {
     expect(await emitted("job.ts")).toEqual(["import", join(root, "node_modules/conditional"), beside]);
   });
 
+  it("is the same bytes whether or not it had to be built with plugins", async () => {
+    write({ "job.ts": jobOf("lib", 'import { lib } from "./lib.cjs";'), "lib.cjs": "exports.lib = 1;" });
+    const plain = await bundleJob(join(root, "job.ts"));
+    const withPlugins = await bundleJob(join(root, "job.ts"), { external: "unused" });
+    expect(Buffer.from(plain.code).toString()).toBe(Buffer.from(withPlugins.code).toString());
+  });
+
   it("is the same bytes from any working directory, and no longer than needed where it asks for no place", async () => {
     write({ "job.ts": jobOf("lib", 'import { lib } from "./lib.cjs";'), "lib.cjs": "exports.lib = 1;" });
     const before = process.cwd();
@@ -262,6 +269,18 @@ describe("a package with a native addon", () => {
     expect(await emitted("job.ts")).toBeLessThan(40);
     const { code } = await bundleJob(join(root, "job.ts"));
     expect(Buffer.from(code).toString()).toContain(`require("${root}/node_modules/lz4-napi/index.js")`);
+  });
+
+  it("finds the package for its platform by a computed name, also if another package imports it", async () => {
+    const native = "node_modules/outer/node_modules/native";
+    write({
+      "job.ts": jobOf("outer", 'import outer from "outer";'),
+      "node_modules/outer/index.js": 'module.exports = require("native");',
+      [`${native}/package.json`]: { optionalDependencies: { "native-linux-x64": "1" } },
+      [`${native}/index.js`]: 'module.exports = require(["native", "linux", "x64"].join("-"));',
+      [`${native}-linux-x64/index.js`]: "module.exports = 64;",
+    });
+    expect(await emitted("job.ts")).toBe(64);
   });
 
   it("finds the addon that it requires by its path", async () => {
