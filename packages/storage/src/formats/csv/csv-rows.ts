@@ -245,9 +245,14 @@ export class CsvScanner {
     const next = this.#fieldEnd(end + 1);
     if (next !== incomplete) return next;
     this.#problemEnd = end + 1;
-    const isEscaped = this.#escapes === undefined && text.charCodeAt(end - 1) === backslash;
-    const advice = isEscaped ? '; if \\" is a quote in a cell, use csv({ escape: "\\\\" })' : "";
-    throw problem(rowStart, `text after a closing quote${advice}`);
+    throw problem(rowStart, `text after a closing quote${this.#adviceAt(end)}`);
+  }
+
+  #adviceAt(quote: number): string {
+    if (this.#text.charCodeAt(quote + 1) === carriageReturn)
+      return "; lines seem to end in \\r alone, which works only in files without \\n, so convert the line ends";
+    const isEscaped = this.#escapes === undefined && this.#text.charCodeAt(quote - 1) === backslash;
+    return isEscaped ? '; if \\" is a quote in a cell, use csv({ escape: "\\\\" })' : "";
   }
 
   /** The quote that closes the field whose content begins at `start`, and whether there are escapes before it. */
