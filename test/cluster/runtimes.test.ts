@@ -27,7 +27,8 @@ describe.each([
   it.runIf(existsSync(program))("runs fanfold run and runJob", () => {
     const dir = tempFolder();
     const files = [join(example, "label-reviews.ts"), join(example, "data/reviews.csv")];
-    const ran = start(dir, command, "run", ...files, "--out", "out", "--workers", "1");
+    writeFileSync(join(dir, "fanfold.config.ts"), "export default { workers: 1 as number };");
+    const ran = start(dir, command, "run", ...files, "--out", "out");
     expect(ran.status, ran.stderr).toBe(0);
     expect(outputLines(join(dir, "out/totals"))).toContain('{"label":"positive","reviews":5}');
 

@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -263,6 +263,19 @@ describe("settings", () => {
       env,
     });
     expect(JSON.parse(explained.stdout).partitions).toBe(2);
+  });
+
+  it.each([
+    ["throws", 'throw new Error("no");', /fanfold\.config\.ts:2:7/],
+    ["exits", 'console.error("gone"); process.exit(1);', /^gone/],
+    ["is interrupted", 'console.error("gone"); process.kill(process.pid, "SIGINT"); for (;;);', /^gone/],
+  ])("leave no temporary file if their module %s", async (_, statement, told) => {
+    const [dir, temp] = [tempFolder(), tempFolder()];
+    writeFileSync(join(dir, "fanfold.config.ts"), `export default {};\n${statement}\n`);
+    const { exitCode, stderr } = await fanfold(["config", "view"], { cwd: dir, env: { TMPDIR: temp } });
+    expect(exitCode).not.toBe(0);
+    expect(stderr).toMatch(told);
+    expect(readdirSync(temp).filter((name) => name.startsWith("fanfold-"))).toEqual([]);
   });
 
   it("are refused where they are none, or of another kind", async () => {

@@ -53,20 +53,36 @@ function readJson(path: string): unknown {
 /** Bundled as a job is, so that it may be TypeScript, and import from `fanfold` where nothing is installed. */
 async function loadModule(path: string): Promise<unknown> {
   const { bundleJob } = await import("fanfold");
-  const dir = makeTemporaryFolder("fanfold-config-");
   try {
-    const { code } = await bundleJob(path);
-    const bundle = join(dir, "config.mjs");
-    writeFileSync(bundle, code);
-    const module = (await import(pathToFileURL(bundle).href)) as { readonly default?: unknown };
-    const content = defaultExportOf(module);
+    const content = defaultExportOf(await importBundle((await bundleJob(path)).code));
     if (content !== undefined) return content;
   } catch (cause) {
     throw invalid(path, `cannot be loaded: ${(cause as Error).message}`, cause);
-  } finally {
-    rmSync(dir, { recursive: true, force: true });
   }
   throw invalid(path, "has no default export; it must end with: export default defineConfig({ … })");
+}
+
+/** All modules are read before the first one runs. So the files are gone even if the user's code exits or is interrupted. */
+async function importBundle(code: Uint8Array): Promise<{ readonly default?: unknown }> {
+  const dir = makeTemporaryFolder("fanfold-config-");
+  const files = {
+    "config.mjs": code,
+    "remove.mjs": `import { rmSync } from "node:fs"; rmSync(${JSON.stringify(dir)}, { recursive: true, force: true });`,
+    "entry.mjs": 'import "./remove.mjs"; export * as config from "./config.mjs";',
+  };
+  const hadSourceMaps = process.sourceMapsEnabled === true;
+  try {
+    for (const [name, content] of Object.entries(files)) writeFileSync(join(dir, name), content);
+    process.setSourceMapsEnabled(true);
+    return ((await import(pathToFileURL(join(dir, "entry.mjs")).href)) as { readonly config: object }).config;
+  } catch (error) {
+    // Read while source maps are on, it names the user's own file and line.
+    if (error instanceof Error) void error.stack;
+    throw error;
+  } finally {
+    process.setSourceMapsEnabled(hadSourceMaps);
+    rmSync(dir, { recursive: true, force: true });
+  }
 }
 
 /** `{ worker: { slots: 2 } }` as `worker.slots`. */
