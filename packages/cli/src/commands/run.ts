@@ -194,7 +194,7 @@ async function runToEnd(
       ...(options.workers === undefined ? {} : { workers: options.workers }),
       ...(options.tempDir === undefined ? {} : { tempDir: options.tempDir }),
     });
-    if (!options.inline) optimizeLater();
+    if (!options.inline) deferEngineWork();
     return await followRun(started, display).catch((error: unknown) => {
       throw isPipelineRun(started) ? withoutResults(error) : error;
     });
@@ -210,11 +210,15 @@ async function runToEnd(
 }
 
 /**
- * In a short job, V8 would take a core from the tasks to optimize code of this process that hardly runs again. This is called late,
- * because with a changed flag, V8 refuses the compiled code of Node's own modules. Since Node 22, the flag is gone.
+ * In a short job, V8 would take a core from the tasks for work in this process that never pays off. This is called late, because with a
+ * changed flag, V8 refuses the compiled code of Node's own modules. Node 22 has other flags.
  */
-function optimizeLater(): void {
-  if (Number.parseInt(process.versions.node, 10) < 22) setFlagsFromString("--interrupt-budget=1000000");
+function deferEngineWork(): void {
+  if (Number.parseInt(process.versions.node, 10) >= 22) return;
+  // Optimizes only functions that run for long.
+  setFlagsFromString("--interrupt-budget=1000000");
+  // Collects the old generation when it reaches its limit, and not ahead of that.
+  setFlagsFromString("--no-incremental-marking-task");
 }
 
 function isPipelineRun({ job }: Awaited<ReturnType<typeof runJob>>): boolean {
