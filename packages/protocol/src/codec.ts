@@ -14,6 +14,7 @@ import { shapeProblem } from "./frame-shape.js";
 export interface MessageCodec<In, Out> {
   encode(message: Out): Uint8Array;
   decode(frame: Uint8Array): In;
+  decodeOwn?(frame: Uint8Array): In;
   laneOf?(message: Out): string;
   readonly messageBytesMax?: number;
 }
@@ -47,6 +48,7 @@ export function createCodec<In, Out>(
   return {
     ...parts,
     encode: (message) => packr.pack(message),
+    decodeOwn: (frame) => packr.unpack(frame) as In,
     decode: (frame) => {
       const problem = shapeProblem(frame);
       if (problem !== undefined)

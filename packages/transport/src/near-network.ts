@@ -67,7 +67,8 @@ function connect<In, Out>(
     let theirs: LinkHandlers<Out> | undefined;
     const pair = connectInMemory<Out, In>(
       {
-        codec,
+        // The listener validates what it is sent, which may come from the user. Its own messages are not validated again.
+        codec: { ...codec, decode: codec.decodeOwn ?? codec.decode },
         handlers: {
           onMessage: (message) => handlers.onMessage(message),
           onClose: (reason) => {

@@ -7,6 +7,8 @@
 export interface Codec<In, Out> {
   encode(message: Out): Uint8Array;
   decode(frame: Uint8Array): In;
+  /** Decodes without validating, for frames that this process has encoded itself. */
+  decodeOwn?(frame: Uint8Array): In;
   /**
    * Which messages keep their order: those of one lane. A large one travels in parts, and those of other lanes pass between
    * them. Without it, every message travels whole, behind all before it.

@@ -15,6 +15,7 @@ const codec: Codec<string, string> = {
   encode: (message) => Buffer.from(message),
   decode: (frame) => Buffer.from(frame).toString(),
 };
+const marking: typeof codec = { ...codec, decodeOwn: (frame) => `unchecked ${codec.decode(frame)}` };
 const listeners: Listener[] = [];
 
 afterEach(async () => {
@@ -39,7 +40,7 @@ async function answering(): Promise<{
       access: "work",
       accept: (upgrade, peer) => {
         peers.push(peer);
-        upgrade<string, string>(codec, (link) => ({
+        upgrade<string, string>(marking, (link) => ({
           onMessage: (message) => link.send(`heard ${message}`),
           onClose: () => undefined,
         }));
@@ -54,6 +55,7 @@ function firstAnswer(
   dialNetwork: typeof dial,
   url: string,
   token: string,
+  ownCodec = codec,
 ): Promise<{ readonly answer: string; readonly link: Link<string>; readonly closed: Promise<string> }> {
   return new Promise((resolve, reject) => {
     let tellClosed: (reason: string) => void = () => undefined;
@@ -63,7 +65,7 @@ function firstAnswer(
     const options = { url, path: "/v1/work", token, frameBytesMax: 1_000 };
     let link: Link<string> | undefined;
     const onMessage = (answer: string): void => resolve({ answer, link: link!, closed });
-    dialNetwork<string, string>(options, codec, { onMessage, onClose: tellClosed }).then((opened) => {
+    dialNetwork<string, string>(options, ownCodec, { onMessage, onClose: tellClosed }).then((opened) => {
       link = opened;
       opened.send("hello");
     }, reject);
@@ -75,6 +77,14 @@ it("serves its own process and others alike", async () => {
   expect((await firstAnswer(network.dial, listener.url, secret)).answer).toBe("heard hello");
   expect((await firstAnswer(dial, listener.url, secret)).answer).toBe("heard hello");
   expect(peers.map(({ role }) => role)).toEqual(["admin", "admin"]);
+});
+
+it("skips validation only for what a listener of its own process sends", async () => {
+  const { listener, network } = await answering();
+  expect((await firstAnswer(network.dial, listener.url, secret, marking)).answer).toBe(
+    "unchecked heard hello",
+  );
+  expect((await firstAnswer(dial, listener.url, secret, marking)).answer).toBe("heard hello");
 });
 
 it("lets in whom a listener would, and nobody else", async () => {
