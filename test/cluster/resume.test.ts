@@ -102,7 +102,7 @@ export default definePipeline({
 });
 
 it("skips only the bad match of a broadcast join when it goes on with skipBadRecords", async () => {
-  const { url } = await startCoordinator();
+  const { url } = await startCoordinator(at("coordinator"));
   await startWorker("w1", url, at("w1"), ["--slots", "1"]);
   const target = { coordinators: [url], token };
   const options = { ...target, params: { bad: "7" }, out: at("out") };
