@@ -295,6 +295,7 @@ describe("a settings file", () => {
     for (const [name, text] of [
       ["ts", esm],
       ["mts", esm],
+      ["mjs", `#!/usr/bin/env node\n${esm}`],
       ["cts", esm],
       ["js", esm],
       ["js", cjs],

@@ -62,19 +62,17 @@ async function loadModule(path: string): Promise<unknown> {
   throw invalid(path, "has no default export; it must end with: export default defineConfig({ … })");
 }
 
-/** All modules are read before the first one runs. So the files are gone even if the user's code exits or is interrupted. */
+/** The module removes its own file before anything else, so that none is left if the user's code exits or is interrupted. */
 async function importBundle(code: Uint8Array): Promise<{ readonly default?: unknown }> {
   const dir = makeTemporaryFolder("fanfold-config-");
-  const files = {
-    "config.mjs": code,
-    "remove.mjs": `import { rmSync } from "node:fs"; rmSync(${JSON.stringify(dir)}, { recursive: true, force: true });`,
-    "entry.mjs": 'import "./remove.mjs"; export * as config from "./config.mjs";',
-  };
+  const bundle = join(dir, "config.mjs");
+  // It has no line of its own, which would shift the source map.
+  const removal = `import { rmSync as fanfoldRemove } from "node:fs"; fanfoldRemove(${JSON.stringify(dir)}, { recursive: true, force: true });`;
   const hadSourceMaps = process.sourceMapsEnabled === true;
   try {
-    for (const [name, content] of Object.entries(files)) writeFileSync(join(dir, name), content);
+    writeFileSync(bundle, removal + Buffer.from(code).toString().replace(/^#!/, "//"));
     process.setSourceMapsEnabled(true);
-    return ((await import(pathToFileURL(join(dir, "entry.mjs")).href)) as { readonly config: object }).config;
+    return (await import(pathToFileURL(bundle).href)) as { readonly default?: unknown };
   } catch (error) {
     // Read while source maps are on, it names the user's own file and line.
     if (error instanceof Error) void error.stack;
