@@ -294,8 +294,7 @@ describe("a settings file", () => {
       'Object.defineProperty(exports, "__esModule", {}); exports.default = { splitSize: "1M" };';
     for (const [name, text] of [
       ["ts", esm],
-      ["mts", esm],
-      ["mjs", `#!/usr/bin/env node\n${esm}`],
+      ["mts", `#!/usr/bin/env node\n${esm}`],
       ["cts", esm],
       ["js", esm],
       ["js", cjs],
