@@ -74,7 +74,7 @@ export async function bundleLibrary(
   linkPackage(root);
 }
 
-/** What the bundler of jobs takes for the package where it is not installed. */
+/** Writes the stub package that `import "fanfold"` resolves to in a job that has not installed it. */
 function writeFallback(dir: string): void {
   mkdirSync(dir, { recursive: true });
   writeFileSync(join(dir, "index.js"), 'export * from "../../job-entry.js";\n');

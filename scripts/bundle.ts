@@ -43,7 +43,7 @@ const common = {
   logLevel: "warning",
 } satisfies BuildOptions;
 
-/** What a CommonJS bundle has in place of `import.meta`; `placeBanner` declares it. */
+/** Replacements for `import.meta` in a CommonJS bundle. `placeBanner` declares these variables. */
 const ownPlace = { "import.meta.url": "fanfoldUrl", "import.meta.resolve": "fanfoldResolve" };
 
 interface Program {

@@ -60,7 +60,7 @@ export class CsvScanner {
   /** Whether cells without quotes are taken as they are. */
   readonly #isPlain: boolean;
   #text = "";
-  /** What was last found in the text, so that no part of it is searched twice. */
+  /** The positions of the next quote and delimiter, cached so that no part of the text is searched twice. */
   #nextQuote = -1;
   #nextDelimiter = -1;
   /** The number of cells in the last plain row. */
