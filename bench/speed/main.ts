@@ -8,6 +8,7 @@ import { type ContestResult, runContest } from "./contest.js";
 import { shareNames } from "./cpu-shares.js";
 import { type DataFile, type DataRequest, dataFile } from "./data/data-file.js";
 import { sortRecordBytes } from "./data/sort-records.js";
+import { h2o } from "./h2o.js";
 import { kernelTable, measureKernels } from "./kernels/measure-kernels.js";
 import { measureManyKeys } from "./many-keys.js";
 import { measureShares } from "./measure-shares.js";
@@ -55,6 +56,8 @@ async function bench(options: BenchOptions): Promise<number> {
       return report(await measureRounds(options, progress), options, roundsTable);
     case "tpch":
       return tpch(options, progress);
+    case "h2o":
+      return h2o(options, progress);
     case "memory":
       return report(await measureMemory(options, progress), options, memoryTable);
     case "keys":

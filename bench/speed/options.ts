@@ -26,6 +26,9 @@ export interface BenchOptions {
   /** For `tpch`. */
   readonly scale: string;
   readonly form: string;
+  /** For `h2o`. */
+  readonly rows: number;
+  /** For `tpch` and `h2o`. */
   readonly queries: readonly string[];
   /** Of `timeline`: segments over the network, from a worker daemon a slot. */
   readonly isRemote: boolean;
@@ -44,6 +47,7 @@ export type Verb =
   | "against"
   | "pagerank"
   | "tpch"
+  | "h2o"
   | "keys"
   | "kernels"
   | "scale"
@@ -70,6 +74,7 @@ export const verbs: readonly Verb[] = [
   "engines",
   "pagerank",
   "tpch",
+  "h2o",
   "keys",
   "kernels",
   "scale",
@@ -90,6 +95,7 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
   engines           a word count by Spark, by fanfold on Spark, and by fanfold's own workers
   pagerank          a round of PageRank, with fanfold, a plain Node program and Spark
   tpch              the 22 queries of examples/tpch, with DuckDB, Polars and Spark; needs tpchgen-cli
+  h2o               the 15 questions of db-benchmark, Parquet to Parquet, with DuckDB, Polars and Spark; needs duckdb
   keys              more than 2^24 different keys in one partition: spilled, and right
   kernels           each kernel's work, with it and without, by CPU time
   scale             fanfold with 1 and 2 workers, job by job
@@ -107,7 +113,9 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
                     such jobs, such as words-kernel; of kernels only such; may be given several times
   --scale N         tpch: the scale factor (1)
   --form FORM       tpch: flat (the examples), csv (the same from CSV) or keyed (keyBy, join and Dates; with --checkout, by that too)
-  --query NAME      tpch: only this query, such as q09; may be given several times
+  --rows N          h2o: rows of the large tables (10000000)
+  --checkout DIR    against, tpch, h2o: another built checkout to compare with
+  --query NAME      tpch, h2o: only this query, such as q09; may be given several times
   --remote          timeline: segments over the network, from one worker daemon a slot
   --split-size N    timeline: of the input's splits
   --no-early-fetch  timeline: reduces begin when all maps are done
@@ -133,6 +141,7 @@ export function parseOptions(words: readonly string[]): BenchOptions {
       only: { type: "string", multiple: true, default: [] },
       scale: { type: "string", default: "1" },
       form: { type: "string", default: "flat" },
+      rows: { type: "string", default: "10000000" },
       query: { type: "string", multiple: true, default: [] },
       remote: { type: "boolean", default: false },
       "split-size": { type: "string" },
@@ -159,6 +168,7 @@ export function parseOptions(words: readonly string[]): BenchOptions {
     only: values.only,
     scale: values.scale,
     form: values.form,
+    rows: whole(values.rows, 10),
     queries: values.query,
     isRemote: values.remote,
     earlyFetch: !values["no-early-fetch"],

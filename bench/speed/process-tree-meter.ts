@@ -13,6 +13,8 @@ export interface TreeUse {
   /** User and system time. */
   readonly cpuSeconds: number;
   readonly memoryBytesPeak: number;
+  /** The peak of the largest single process that the command started, such as an executor. */
+  readonly childBytesPeak: number;
   /** Processes seen, the command's own included. */
   readonly processes: number;
 }
@@ -23,8 +25,10 @@ const allThreadsInterval = 10;
 export class ProcessTreeMeter {
   readonly #alive: Set<number> = new Set();
   readonly #cpuTicks: Map<number, number> = new Map();
+  readonly #pid: number;
   readonly #reapedTicksBefore: number;
   #memoryBytesPeak = 0;
+  #childBytesPeak = 0;
   #samples = 0;
 
   /** Where there is no /proc, there is nothing to measure. */
@@ -42,6 +46,7 @@ export class ProcessTreeMeter {
   /** Nothing but the command may be started and end between `reapedTicksBefore` and `finish`. */
   constructor(pid: number, reapedTicksBefore: number) {
     this.#reapedTicksBefore = reapedTicksBefore;
+    this.#pid = pid;
     this.#alive.add(pid);
   }
 
@@ -55,7 +60,9 @@ export class ProcessTreeMeter {
         this.#alive.delete(pid);
         continue;
       }
-      memoryBytes += stat.residentPages * machine().pageBytes;
+      const residentBytes = stat.residentPages * machine().pageBytes;
+      memoryBytes += residentBytes;
+      if (pid !== this.#pid) this.#childBytesPeak = Math.max(this.#childBytesPeak, residentBytes);
       this.#cpuTicks.set(pid, stat.ownTicks);
       for (const child of childrenOf(pid, hasAllThreads)) this.#alive.add(child);
     }
@@ -70,6 +77,7 @@ export class ProcessTreeMeter {
     return {
       cpuSeconds: Math.max(seenTicks, reapedTicks) / machine().ticksPerSecond,
       memoryBytesPeak: this.#memoryBytesPeak,
+      childBytesPeak: this.#childBytesPeak,
       processes: Math.max(1, this.#cpuTicks.size),
     };
   }

@@ -1,0 +1,15 @@
+SELECT id1, sum(v1) AS v1 FROM grouped GROUP BY id1;
+SELECT id1, id2, sum(v1) AS v1 FROM grouped GROUP BY id1, id2;
+SELECT id3, sum(v1) AS v1, avg(v3) AS v3 FROM grouped GROUP BY id3;
+SELECT id4, avg(v1) AS v1, avg(v2) AS v2, avg(v3) AS v3 FROM grouped GROUP BY id4;
+SELECT id6, sum(v1) AS v1, sum(v2) AS v2, sum(v3) AS v3 FROM grouped GROUP BY id6;
+SELECT id4, id5, median(v3) AS median_v3, stddev(v3) AS sd_v3 FROM grouped GROUP BY id4, id5;
+SELECT id3, max(v1) - min(v2) AS range_v1_v2 FROM grouped GROUP BY id3;
+SELECT id6, v3 AS largest2_v3 FROM (SELECT id6, v3, row_number() OVER (PARTITION BY id6 ORDER BY v3 DESC) AS place FROM grouped) AS ranked WHERE place <= 2;
+SELECT id2, id4, pow(corr(v1, v2), 2) AS r2 FROM grouped GROUP BY id2, id4;
+SELECT id1, id2, id3, id4, id5, id6, sum(v3) AS v3, count(*) AS count FROM grouped GROUP BY id1, id2, id3, id4, id5, id6;
+SELECT x.id1, x.id2, x.id3, x.id4, x.id5, x.id6, v1, small.id4 AS small_id4, v2 FROM x JOIN small ON x.id1 = small.id1;
+SELECT x.id1, x.id2, x.id3, x.id4, x.id5, x.id6, v1, medium.id1 AS medium_id1, medium.id4 AS medium_id4, medium.id5 AS medium_id5, v2 FROM x JOIN medium ON x.id2 = medium.id2;
+SELECT x.id1, x.id2, x.id3, x.id4, x.id5, x.id6, v1, medium.id1 AS medium_id1, medium.id4 AS medium_id4, medium.id5 AS medium_id5, v2 FROM x LEFT JOIN medium ON x.id2 = medium.id2;
+SELECT x.id1, x.id2, x.id3, x.id4, x.id5, x.id6, v1, medium.id1 AS medium_id1, medium.id2 AS medium_id2, medium.id4 AS medium_id4, v2 FROM x JOIN medium ON x.id5 = medium.id5;
+SELECT x.id1, x.id2, x.id3, x.id4, x.id5, x.id6, v1, big.id1 AS big_id1, big.id2 AS big_id2, big.id4 AS big_id4, big.id5 AS big_id5, big.id6 AS big_id6, v2 FROM x JOIN big ON x.id3 = big.id3;

@@ -1,0 +1,99 @@
+"""Runs SQL queries on another engine: sql_engines.py ENGINE THREADS DATA FORMAT SQL OUT RESULT QUERY...
+
+DATA has one file per table in FORMAT. Query q07 is the seventh statement of the file SQL. Its rows go to OUT/q07.RESULT,
+where RESULT is jsonl or parquet. OUT/q07.seconds gets its wall time without the engine's start, and for Spark its CPU time.
+"""
+import decimal
+import json
+import os
+import pathlib
+import re
+import sys
+import time
+
+engine, threads, data, file_format, sql_file, out, result_format, *queries = sys.argv[1:]
+statements = pathlib.Path(sql_file).read_text().split(";\n")
+files = {path.stem: str(path) for path in pathlib.Path(data).glob(f"*.{file_format}")}
+# The process that does the work.
+engine_pid = os.getpid()
+
+
+def tables_of(sql):
+    return {name: path for name, path in files.items() if re.search(rf"\b{name}\b", sql)}
+
+
+def start_duckdb():
+    import duckdb
+
+    db = duckdb.connect(config={"threads": threads, "autoinstall_known_extensions": False})
+
+    def run(sql, target):
+        for name, path in tables_of(sql).items():
+            (db.read_parquet if file_format == "parquet" else db.read_csv)(path).create_view(name)
+        if target is not None:
+            return db.sql(sql).write_parquet(target)
+        result = db.execute(sql)
+        return [dict(zip([column[0] for column in result.description], row)) for row in result.fetchall()]
+
+    return run
+
+
+def start_polars():
+    os.environ["POLARS_MAX_THREADS"] = threads
+    import polars
+
+    def scan(path):
+        return polars.scan_parquet(path) if file_format == "parquet" else polars.scan_csv(path, try_parse_dates=True)
+
+    def run(sql, target):
+        frames = {name: scan(path) for name, path in tables_of(sql).items()}
+        result = polars.SQLContext(frames).execute(sql)
+        # The other engines compress with Snappy by default.
+        return result.collect().to_dicts() if target is None else result.sink_parquet(target, compression="snappy")
+
+    return run
+
+
+def start_spark():
+    global engine_pid
+    os.environ["SPARK_LOCAL_IP"] = "127.0.0.1"
+    from pyspark.sql import SparkSession
+
+    builder = SparkSession.builder.master(f"local[{threads}]").config("spark.ui.enabled", "false")
+    # The default of 200 partitions is for clusters.
+    builder = builder.config("spark.driver.memory", "8g").config("spark.sql.shuffle.partitions", 2 * int(threads))
+    spark = builder.config("spark.driver.bindAddress", "127.0.0.1").config("spark.driver.host", "127.0.0.1").getOrCreate()
+    engine_pid = spark.sparkContext._gateway.proc.pid
+    for name, path in files.items():
+        table = spark.read.parquet(path) if file_format == "parquet" else spark.read.csv(path, header=True, inferSchema=True)
+        table.createOrReplaceTempView(name)
+
+    def run(sql, target):
+        result = spark.sql(sql)
+        return [row.asDict() for row in result.collect()] if target is None else result.write.parquet(target)
+
+    return run
+
+
+def cpu_seconds():
+    """Returns the engine's user and system time so far, or NaN without Linux's /proc."""
+    stat = pathlib.Path(f"/proc/{engine_pid}/stat")
+    if not stat.exists():
+        return float("nan")
+    fields = stat.read_text().rsplit(")", 1)[1].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
+def plain(value):
+    return float(value) if isinstance(value, decimal.Decimal) else str(value)
+
+
+run = {"duckdb": start_duckdb, "polars": start_polars, "spark": start_spark}[engine]()
+for query in queries:
+    target = pathlib.Path(out, f"{query}.{result_format}")
+    start, cpu_start = time.perf_counter(), cpu_seconds()
+    rows = run(statements[int(query[1:]) - 1], str(target) if result_format == "parquet" else None)
+    seconds = f"{time.perf_counter() - start} {cpu_seconds() - cpu_start}"
+    if result_format == "jsonl":
+        target.write_text("".join(json.dumps(row, default=plain) + "\n" for row in rows))
+    pathlib.Path(out, f"{query}.seconds").write_text(seconds)

@@ -1,0 +1,156 @@
+/** Times a suite of queries with Fanfold and with SQL engines, and compares their answers. */
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { commandIn, repositoryRoot } from "./contender.js";
+import { type BenchOptions, isChosen } from "./options.js";
+import { type QueryRun, type SuiteRuns, suiteReport } from "./query-report.js";
+import { runCommand } from "./run-command.js";
+
+export interface QuerySuite<Answer> {
+  /** Names such as `q07`, which is the seventh statement in `sqlFile`. */
+  readonly queries: readonly string[];
+  readonly sqlFile: string;
+  /** Has a pipeline for each query, with the output `answer`. It is outside all checkouts, so that each command bundles its own library. */
+  readonly folder: string;
+  /** Has a file for each of `tables`. */
+  readonly data: string;
+  readonly tables: readonly string[];
+  readonly format: "parquet" | "csv";
+  readonly resultFormat: "parquet" | "jsonl";
+  /** Reads a result from a file, or from a folder of part files. */
+  answerIn(path: string, query: string): Answer;
+  isSame(answer: Answer, expected: Answer): boolean;
+}
+
+interface Engine<Answer> {
+  readonly name: string;
+  /** It runs all queries in one process, whose start does not count. */
+  readonly hasSession: boolean;
+  run(queries: readonly string[]): Promise<readonly QueryRun<Answer>[]>;
+}
+
+export function pythonOf({ dir }: BenchOptions): string {
+  return process.env["FANFOLD_PYTHON"] ?? join(dir, "peers/python/bin/python3");
+}
+
+export function hasModule(python: string, module: string): boolean {
+  return spawnSync(python, ["-c", `import ${module}`]).status === 0;
+}
+
+/** Returns `q01` and so on. */
+export function queryNames(count: number): readonly string[] {
+  return Array.from({ length: count }, (_, n) => `q${String(n + 1).padStart(2, "0")}`);
+}
+
+export function statementOf(sqlFile: string, query: string): string {
+  return readFileSync(sqlFile, "utf8").split(";\n")[Number(query.slice(1)) - 1]!;
+}
+
+/** Prints the tables. Returns 1 if one of Fanfold's answers is missing or wrong. */
+export async function runSuite<Answer>(
+  suite: QuerySuite<Answer>,
+  options: BenchOptions,
+  onRun: (text: string) => void,
+): Promise<number> {
+  const queries = suite.queries.filter((query) => isChosen(query, options.queries));
+  if (queries.length === 0) throw new Error(`--query must be one of ${suite.queries.join(", ")}`);
+  const engines = enginesOf(suite, options, onRun);
+  const runs = engines.map(() => queries.map((): QueryRun<Answer>[] => []));
+  for (let repeat = 0; repeat < options.repeats; repeat += 1) {
+    for (const [index, query] of queries.entries()) {
+      onRun(query);
+      for (const [n, engine] of engines.entries())
+        if (!engine.hasSession) runs[n]![index]!.push(...(await engine.run([query])));
+    }
+    for (const [n, engine] of engines.entries())
+      if (engine.hasSession)
+        for (const [index, run] of (await engine.run(queries)).entries()) runs[n]![index]!.push(run);
+  }
+  const all: SuiteRuns<Answer> = { queries, engines: engines.map(({ name }) => name), runs };
+  const { text, isRight } = suiteReport(all, suite.isSame);
+  console.log(text);
+  return isRight ? 0 : 1;
+}
+
+function enginesOf<Answer>(
+  suite: QuerySuite<Answer>,
+  options: BenchOptions,
+  onRun: (text: string) => void,
+): readonly Engine<Answer>[] {
+  const { checkout, only } = options;
+  const others = checkout === undefined ? [] : [fanfold("other checkout", resolve(checkout), suite, options)];
+  const peers = Object.entries({ DuckDB: "duckdb", Polars: "polars", Spark: "pyspark" }).filter(
+    ([name, module]) => {
+      if (!isChosen(name, only)) return false;
+      const isThere = hasModule(pythonOf(options), module);
+      if (!isThere) onRun(`left out: ${name} (pip install ${module})`);
+      return isThere;
+    },
+  );
+  return [
+    fanfold("Fanfold", repositoryRoot, suite, options),
+    ...others,
+    ...peers.map(([name]) => peer(name, suite, options)),
+  ];
+}
+
+function fanfold<Answer>(
+  name: string,
+  checkout: string,
+  suite: QuerySuite<Answer>,
+  options: BenchOptions,
+): Engine<Answer> {
+  const { folder, data, format } = suite;
+  const run = async (query: string): Promise<QueryRun<Answer>> => {
+    const [file, out] = [join(folder, `${query}.ts`), join(folder, "out")];
+    const inputs = suite.tables
+      .filter((table) => new RegExp(`\\b${table}\\b`).test(statementOf(suite.sqlFile, query)))
+      .map((table) => `--input=${table}=${join(data, `${table}.${format}`)}`);
+    const memory = options.memory === undefined ? [] : ["--memory", options.memory];
+    const words = [
+      "run",
+      file,
+      ...inputs,
+      "--out",
+      out,
+      `--workers=${options.workers}`,
+      ...memory,
+      "--quiet",
+    ];
+    const { wallSeconds, use, exitCode, complaint } = await runCommand(
+      [process.execPath, commandIn(checkout), ...words],
+      folder,
+    );
+    if (complaint !== "") console.error(complaint);
+    const answer = exitCode === 0 ? suite.answerIn(join(out, "answer"), query) : undefined;
+    rmSync(out, { recursive: true, force: true });
+    return { seconds: wallSeconds, cpuSeconds: use?.cpuSeconds, use, answer };
+  };
+  return { name, hasSession: false, run: async ([query]) => [await run(query!)] };
+}
+
+function peer<Answer>(name: string, suite: QuerySuite<Answer>, options: BenchOptions): Engine<Answer> {
+  const { folder, data, format, sqlFile, resultFormat } = suite;
+  const hasSession = name === "Spark";
+  const script = join(repositoryRoot, "bench/speed/peers/sql_engines.py");
+  const run = async (queries: readonly string[]): Promise<readonly QueryRun<Answer>[]> => {
+    const out = join(folder, name);
+    mkdirSync(out);
+    const words = [name.toLowerCase(), `${options.workers}`, data, format, sqlFile, out, resultFormat];
+    const whole = await runCommand([pythonOf(options), script, ...words, ...queries], out);
+    if (whole.exitCode !== 0) console.error(whole.complaint);
+    const runs = queries.map((query) => {
+      const stem = join(out, query);
+      if (!existsSync(`${stem}.seconds`))
+        return { seconds: Number.NaN, cpuSeconds: undefined, answer: undefined };
+      const [seconds, cpuSeconds] = hasSession
+        ? readFileSync(`${stem}.seconds`, "utf8").split(" ").map(Number)
+        : [whole.wallSeconds, whole.use?.cpuSeconds];
+      return { seconds: seconds!, cpuSeconds, answer: suite.answerIn(`${stem}.${resultFormat}`, query) };
+    });
+    rmSync(out, { recursive: true });
+    return runs;
+  };
+  return { name, hasSession, run };
+}
