@@ -37,19 +37,24 @@ async function lockFolder(dir: string): Promise<ChildProcess> {
   return holder;
 }
 
+/** Replaces `dir` with the content of a release's archive. The caller must hold the folder's lock. */
+export function unpack(release: string, dir: string): void {
+  rmSync(dir, { recursive: true, force: true });
+  mkdirSync(dir);
+  execFileSync("tar", [
+    "xzf",
+    fileURLToPath(new URL(`${release}/stored.tar.gz`, import.meta.url)),
+    "-C",
+    dir,
+  ]);
+}
+
 /** Unpacks a release's archive into `dir`, the path that its log names, for the tests of one file. */
 export function unpackedForTests(release: string, dir: string): void {
   let lock: ChildProcess | undefined;
   beforeAll(async () => {
     lock = await lockFolder(dir);
-    rmSync(dir, { recursive: true, force: true });
-    mkdirSync(dir);
-    execFileSync("tar", [
-      "xzf",
-      fileURLToPath(new URL(`${release}/stored.tar.gz`, import.meta.url)),
-      "-C",
-      dir,
-    ]);
+    unpack(release, dir);
   });
   afterAll(() => {
     if (lock === undefined) return;

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { fanfold, outputLines, startWorker, token } from "../cluster/fanfold-process.js";
 import { essence, openedThreeTimes, unpackedForTests } from "./stored-cluster.js";
+import { ordersIn, salesIn } from "./stored-shop.js";
 
 /** The stored jobs name their files here. */
 const dir = "/tmp/fanfold-compat-0f7a39b";
@@ -20,28 +21,6 @@ const table = (sums: ReadonlyMap<unknown, number>): string[] =>
 type History = Readonly<
   Record<string, { events: { events: { atMs: number; text: string }[] }; attempts: { total: number } }>
 >;
-
-interface Order {
-  readonly id: number;
-  readonly customer: number;
-  readonly day: string;
-  readonly item: string;
-  readonly cents: number;
-  readonly coupon?: string;
-}
-
-const orders = (): Order[] => lines("in/orders.jsonl").map((line) => JSON.parse(line) as Order);
-
-/** The orders that have a customer, with the customer's name and country. */
-function sales(): (Order & { readonly name: string; readonly country: string })[] {
-  const customers = lines("in/customers.csv").flatMap((line) => {
-    const [, id, name = "", country = ""] = /^(\d+),"(.*)",(.*)$/.exec(line) ?? [];
-    return id === undefined ? [] : [{ customer: Number(id), name: name.replaceAll('""', '"'), country }];
-  });
-  return orders().flatMap((order) =>
-    customers.filter(({ customer }) => customer === order.customer).map((found) => ({ ...order, ...found })),
-  );
-}
 
 function shortestPaths(): Map<number, number> {
   const edges = lines("in/edges.txt").map((line) => line.split(" ").map(Number) as [number, number, number]);
@@ -87,15 +66,15 @@ it("opens three times in a row, shows its history, and finishes the paused loop 
   expect(written("paths/lengths")).toEqual(table(shortestPaths()));
   const rates = JSON.parse(text("rates.json")) as Record<string, number>;
   const [items, totals] = [new Map<string, number>(), new Map<string, number>()];
-  for (const { item } of orders()) items.set(item, (items.get(item) ?? 0) + 1);
-  for (const { country, cents } of sales())
+  for (const { item } of ordersIn(dir)) items.set(item, (items.get(item) ?? 0) + 1);
+  for (const { country, cents } of salesIn(dir))
     totals.set(country, (totals.get(country) ?? 0) + cents * rates[country]!);
   expect(written("priced/items")).toEqual(table(items));
   expect(written("priced/totals")).toEqual(table(totals));
 });
 
 it("reads the stored partitioned table, and replaces it", async () => {
-  const expected = sales()
+  const expected = salesIn(dir)
     .map(({ day, country, id, name, cents, coupon }) =>
       JSON.stringify([day, country, id, name, cents, coupon ?? null]),
     )

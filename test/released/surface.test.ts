@@ -11,7 +11,12 @@ interface Surface {
   readonly exports: Readonly<
     Record<
       string,
-      { readonly values: readonly string[]; readonly types: Readonly<Record<string, readonly string[]>> }
+      {
+        readonly values: readonly string[];
+        readonly types: Readonly<Record<string, readonly string[]>>;
+        /** How many arguments each generic type needed. The oldest records do not say. */
+        readonly typeArguments?: Readonly<Record<string, number>>;
+      }
     >
   >;
   readonly commands: Readonly<Record<string, { readonly usage: string; readonly flags: readonly string[] }>>;
@@ -40,9 +45,12 @@ function typeParameters(declaration: string): number {
 /** A program that compiles only if every exported name is there, with every member. */
 function programOf({ exports }: Surface, module: string): string {
   const names = new ExportedNames(join(root, "packages")).of(`fanfold/dist/${entries[module]}.d.ts`);
-  const { values, types } = exports[module] ?? { values: [], types: {} };
+  const { values, types, typeArguments } = exports[module] ?? { values: [], types: {} };
   const members = Object.entries(types).flatMap(([type, keys]) => {
-    const count = typeParameters(names.get(type)?.[0]?.text ?? "");
+    const count =
+      typeArguments === undefined
+        ? typeParameters(names.get(type)?.[0]?.text ?? "")
+        : (typeArguments[type] ?? 0);
     const given = count === 0 ? "" : `<${Array.from({ length: count }, () => "any").join()}>`;
     return keys.map((key) => `({}) as keyof all.${type}${given} satisfies unknown as "${key}";`);
   });
@@ -50,7 +58,7 @@ function programOf({ exports }: Surface, module: string): string {
   return [`import * as all from "${module}";`, ...uses, ...members, ""].join("\n");
 }
 
-describe.each(["e699c5b", "0f7a39b"])("the surface of %s", (release) => {
+describe.each(["e699c5b", "0f7a39b", "1a45e431"])("the surface of %s", (release) => {
   const surface = JSON.parse(
     readFileSync(new URL(`${release}/surface.json`, import.meta.url), "utf8"),
   ) as Surface;
