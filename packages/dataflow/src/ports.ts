@@ -104,6 +104,11 @@ export interface RecordSink {
   /** Appends one value (named outputs). */
   writeValue(value: unknown): void;
   /**
+   * Appends the rows of a batch, with the same bytes as `writeValue` for each of `rowsOf(batch)`. The batch may be reused at once.
+   * Returns false, and appends nothing, if a row needs a closer look. The caller then writes the rows one by one, so an error has its row.
+   */
+  writeColumns?(batch: ColumnBatch): boolean;
+  /**
    * Finishes the sink's pending work; to be awaited before `close`. A sink that takes long awaits `rest` now and then.
    *
    * @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`

@@ -1,8 +1,10 @@
 /** Writes each group of rows as a record batch. Flechette encodes it as a stream of its own, from which the batch is taken. */
 import type { ArrowSpec } from "@fanfold/job";
 import type { DataType } from "@uwdata/flechette";
+import { type ColumnBuffer, ValueBuffer } from "../columns/column-buffers.js";
 import type { ColumnType } from "../columns/column-types.js";
 import type { TableEncoder, TypedColumn } from "../columns/table-sink.js";
+import { flatBuffersOf } from "./arrow-buffers.js";
 import { type ArrowLibrary, loadedArrowLibrary } from "./arrow-library.js";
 import { type Block, fileEnd, fileStart, headerOf, streamEnd } from "./ipc-messages.js";
 
@@ -19,14 +21,14 @@ export class ArrowEncoder implements TableEncoder {
     this.#spec = spec;
     this.#columns = columns;
     this.#append = append;
-    const empty = this.#streamOf(columns.map(() => []));
+    const empty = this.#streamOf(columns.map(() => new ValueBuffer()));
     this.#schema = empty.subarray(0, headerOf(empty).headBytes);
     if (!spec.isStream) this.#put(fileStart);
     this.#put(this.#schema);
   }
 
-  write(values: readonly unknown[][]): void {
-    const batch = this.#streamOf(values).subarray(this.#schema.length);
+  write(buffers: readonly ColumnBuffer[]): void {
+    const batch = this.#streamOf(buffers).subarray(this.#schema.length);
     const { headBytes, bodyBytes } = headerOf(batch);
     this.#batches.push({ start: this.#position, headBytes, bodyBytes });
     this.#put(batch.subarray(0, headBytes + bodyBytes));
@@ -42,11 +44,15 @@ export class ArrowEncoder implements TableEncoder {
     this.#position += bytes.length;
   }
 
-  #streamOf(values: readonly unknown[][]): Buffer {
+  #streamOf(buffers: readonly ColumnBuffer[]): Buffer {
     const library = this.#library;
     const columns = this.#columns.map(({ name, type }, index) => {
       // Flechette cannot build the null type inside of a list or struct. It writes no buffers for it, so any other type can stand in.
-      const { data } = library.columnFromArray(values[index]!, arrowType(type, library, library.bool()));
+      const standIn = arrowType(type, library, library.bool());
+      const flat = flatBuffersOf(buffers[index]!);
+      const data = flat
+        ? [new library.Batch({ ...flat, type: standIn })]
+        : library.columnFromArray(buffers[index]!.toArray(), standIn).data;
       return [name, new library.Column([...data], arrowType(type, library, library.nullType()))] satisfies [
         string,
         unknown,

@@ -3,30 +3,18 @@
  * many. Which values a pair becomes is as for `csv()`, but without declared columns a pair is `key` and `value`.
  */
 
-import type { RecordSink, SinkSummary } from "@fanfold/dataflow";
+import type { ColumnBatch, RecordSink, SinkSummary } from "@fanfold/dataflow";
 import type { ColumnSpec } from "@fanfold/job";
 import { OutputFile } from "../../bytes/output-file.js";
 import { warnOnce } from "../reader-warning.js";
-import type { ColumnType } from "./column-types.js";
-import {
-  checkPresent,
-  declaredType,
-  isList,
-  lacksType,
-  namingFormat,
-  storedValue,
-  typeOfAll,
-  unfit,
-} from "./column-types.js";
+import type { ColumnBuffer } from "./column-buffers.js";
+import { type ColumnType, declaredType, lacksType, namingFormat } from "./column-types.js";
 import { isFields } from "./json-text.js";
+import { OutputColumn } from "./output-column.js";
 import { pairCells, valueCells } from "./row-cells.js";
+import { RowGroup } from "./row-group.js";
 import { noteSchema } from "./table-schema.js";
 import { UnusedColumns } from "./unused-columns.js";
-
-/** A row group is what other programs read in one piece. With more rows, most of the time goes to garbage collection. */
-const groupRowsMax = 64 * 1024;
-/** About so much memory do the values of a row group take. */
-const groupBytesMax = 32 * 1024 * 1024;
 
 /** The writer and the reader of a typed table. */
 export interface TableSpec {
@@ -45,8 +33,8 @@ export interface TypedColumn {
 
 /** Turns groups of rows into the bytes of one file. */
 export interface TableEncoder {
-  /** Takes the values of each column: null, or what `storedValue` returns. */
-  write(values: readonly unknown[][], rows: number): void;
+  /** Takes a buffer for each column, as `bufferFor` makes it for the column's type. */
+  write(buffers: readonly ColumnBuffer[], rows: number): void;
   finish(): void;
 }
 
@@ -56,23 +44,17 @@ export type BeginTable = (
   append: (bytes: Uint8Array) => void,
 ) => TableEncoder;
 
-interface Column extends Omit<ColumnSpec, "type"> {
-  /** Undefined as long as the first rows can change it. */
-  type: ColumnType | undefined;
-  values: unknown[];
-}
+const pairNames: readonly string[] = ["key", "value"];
 
 export class TableSink implements RecordSink {
   readonly #spec: TableSpec;
   readonly #file: OutputFile;
   readonly #names: readonly string[] | undefined;
   readonly #endsInList: boolean;
-  readonly #columns: Map<string, Column> = new Map();
+  readonly #group: RowGroup;
   readonly #unused: UnusedColumns;
   readonly #begin: BeginTable;
   #writer: TableEncoder | undefined;
-  #rows = 0;
-  #bytes = 0;
 
   constructor(path: string, spec: TableSpec, begin: BeginTable) {
     this.#begin = begin;
@@ -81,16 +63,17 @@ export class TableSink implements RecordSink {
     this.#names = fields?.map(({ name }) => name);
     this.#unused = new UnusedColumns(spec, this.#names);
     this.#endsInList = fields?.at(-1)?.elements !== undefined;
-    for (const field of fields ?? []) {
-      this.#columns.set(field.name, { ...field, type: declaredType(field), values: [] });
-    }
+    const columns = new Map(
+      fields?.map((field) => [field.name, new OutputColumn(field, declaredType(field))]),
+    );
     for (const { name, type } of spec.columnTypes ?? [])
-      this.#columns.set(name, { isOptional: true, ...this.#columns.get(name), name, type, values: [] });
+      columns.set(name, new OutputColumn(columns.get(name)?.spec ?? { name, isOptional: true }, type));
+    this.#group = new RowGroup([...columns.values()], this.#names);
     this.#file = new OutputFile(path);
   }
 
   writePair(key: unknown, value: unknown): void {
-    if (this.#names === undefined) this.#add(["key", "value"], [key, value]);
+    if (this.#names === undefined) this.#add(pairNames, [key, value]);
     else this.#addDeclared(pairCells(this.#names, key, this.#isOneList(key, value) ? [value] : value), value);
   }
 
@@ -102,13 +85,27 @@ export class TableSink implements RecordSink {
   /** An array is spread over the columns after the key's, unless only one is left and that is declared as a list. */
   #isOneList(key: unknown, value: unknown): boolean {
     const keyColumns = Array.isArray(key) ? key.length : 1;
-    return this.#endsInList && Array.isArray(value) && keyColumns === this.#columns.size - 1;
+    return this.#endsInList && Array.isArray(value) && keyColumns === this.#group.columns.length - 1;
   }
 
   writeValue(value: unknown): void {
-    if (this.#names !== undefined) this.#addDeclared(valueCells(this.#names, value, false), value);
-    else if (isFields(value)) this.#add(Object.keys(value), Object.values(value));
-    else this.#add(["value"], [value]);
+    if (this.#group.addObject(value)) {
+      this.#unused.seeObject(value as object);
+      if (this.#group.isFull) this.#writeGroup();
+    } else if (this.#names !== undefined) {
+      this.#addDeclared(valueCells(this.#names, value, false), value);
+      this.#group.learnShape(this.#names);
+    } else if (isFields(value)) {
+      const names = Object.keys(value);
+      this.#add(names, Object.values(value));
+      this.#group.learnShape(names);
+    } else this.#add(["value"], [value]);
+  }
+
+  writeColumns(batch: ColumnBatch): boolean {
+    if (!this.#group.addBatch(batch, () => this.#writeGroup())) return false;
+    this.#unused.seeBatch(batch);
+    return true;
   }
 
   settled(): Promise<void> {
@@ -117,18 +114,13 @@ export class TableSink implements RecordSink {
 
   /** A file has columns: declared ones, or those of its rows. */
   get hasNothing(): boolean {
-    return this.#columns.size === 0;
+    return this.#group.columns.length === 0;
   }
 
   close(): SinkSummary {
     this.#unused.warn();
-    try {
-      this.#writeGroup().finish();
-    } catch (error) {
-      throw namingFormat(error, this.#spec.kind);
-    }
-    const columns = [...this.#columns.values()].map(({ name, type }) => ({ name, type: type! }));
-    if (this.#spec.notesSchema) noteSchema(this.#file.path, this.#spec, columns);
+    this.#writeGroup().finish();
+    if (this.#spec.notesSchema) noteSchema(this.#file.path, this.#spec, this.#typedColumns());
     return this.#file.close();
   }
 
@@ -138,58 +130,46 @@ export class TableSink implements RecordSink {
 
   #add(names: readonly string[], values: readonly unknown[]): void {
     try {
-      this.#keep(names, values);
-      if (this.#rows >= groupRowsMax || this.#bytes >= groupBytesMax) this.#writeGroup();
+      this.#group.addCells(names, values);
+    } catch (error) {
+      throw namingFormat(error, this.#spec.kind);
+    }
+    if (this.#group.isFull) this.#writeGroup();
+  }
+
+  #writeGroup(): TableEncoder {
+    const group = this.#group;
+    this.#writer ??= this.#beginFile();
+    if (group.rows > 0)
+      this.#writer.write(
+        group.columns.map(({ buffer }) => buffer),
+        group.rows,
+      );
+    this.#file.writeBytes(nothing, group.rows);
+    group.clear();
+    return this.#writer;
+  }
+
+  #beginFile(): TableEncoder {
+    const group = this.#group;
+    group.forgetShapes();
+    try {
+      for (const column of group.columns.filter(({ type }) => type === undefined)) {
+        column.settle(() => warnOfMix(this.#spec, column.spec.name));
+        if (group.rows > 0 && lacksType(column.type!)) warnOfNulls(this.#spec, column.spec.name);
+      }
+      const writer = this.#begin(this.#typedColumns(), (bytes) =>
+        this.#file.writeRange(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), 0, bytes.length, 0),
+      );
+      group.hasFixedColumns = true;
+      return writer;
     } catch (error) {
       throw namingFormat(error, this.#spec.kind);
     }
   }
 
-  #keep(names: readonly string[], values: readonly unknown[]): void {
-    // All before any: a row that does not fit must leave nothing behind.
-    const columns = names.map((name) => this.#columnOf(name));
-    const kept = values.map((value, index) => keptValue(value, columns[index]!));
-    for (const [index, column] of columns.entries()) {
-      // The column may be one that earlier rows lack.
-      while (column.values.length < this.#rows) column.values.push(null);
-      column.values.push(kept[index]);
-      this.#columns.set(column.name, column);
-      this.#bytes += bytesOf(kept[index]);
-    }
-    this.#rows += 1;
-  }
-
-  #columnOf(name: string): Column {
-    const known = this.#columns.get(name);
-    if (known !== undefined) return known;
-    if (this.#writer !== undefined) throw unfit(name, "is not in the first rows");
-    return { name, type: undefined, isOptional: true, values: [] };
-  }
-
-  #writeGroup(): TableEncoder {
-    const columns = [...this.#columns.values()];
-    for (const column of columns) {
-      while (column.values.length < this.#rows) column.values.push(null);
-      if (column.type !== undefined) continue;
-      const type = typeOfAll(column.values, column.name);
-      if (type.kind === "bigint" && column.values.some(Number.isInteger)) warnOfMix(this.#spec, column.name);
-      column.values = column.values.map((value) => storedValue(value, type, column.name));
-      column.type = type;
-      if (this.#rows > 0 && lacksType(type)) warnOfNulls(this.#spec, column.name);
-    }
-    this.#writer ??= this.#begin(
-      columns.map(({ name, type }) => ({ name, type: type! })),
-      (bytes) => this.#file.writeBytes(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength), 0),
-    );
-    if (this.#rows > 0)
-      this.#writer.write(
-        columns.map(({ values }) => values),
-        this.#rows,
-      );
-    for (const column of columns) column.values = [];
-    this.#file.writeBytes(nothing, this.#rows);
-    [this.#rows, this.#bytes] = [0, 0];
-    return this.#writer;
+  #typedColumns(): readonly TypedColumn[] {
+    return this.#group.columns.map(({ spec, type }) => ({ name: spec.name, type: type! }));
   }
 }
 
@@ -204,34 +184,3 @@ function warnOfMix(spec: TableSpec, name: string): void {
 }
 
 const nothing: Buffer = Buffer.alloc(0);
-
-/** The value as it is to be written, or a copy: the caller may change what it has written. */
-function keptValue(value: unknown, column: Column): unknown {
-  const { name, type, elements } = column;
-  checkPresent(value, column);
-  if (elements !== undefined && value !== null && value !== undefined) {
-    if (!isList(value)) throw unfit(name, "is a list, and takes only arrays");
-    if (!elements.areOptional && (value.includes(null) || value.includes(undefined)))
-      throw unfit(name, 'has a missing element, but its type has no "?" before the "[]"');
-  }
-  if (type !== undefined) return storedValue(value, type, name);
-  if (typeof value !== "object" || value === null) {
-    if (typeof value === "function" || typeof value === "symbol")
-      throw unfit(name, `cannot hold a ${typeof value}`);
-    return value;
-  }
-  typeOfAll([value], name);
-  try {
-    return structuredClone(value);
-  } catch {
-    throw unfit(name, "cannot hold an object that cannot be copied, such as a WeakMap or an iterator");
-  }
-}
-
-function bytesOf(value: unknown): number {
-  if (typeof value === "string") return value.length;
-  if (value instanceof Uint8Array) return value.length;
-  if (ArrayBuffer.isView(value)) return 2 * value.byteLength;
-  if (typeof value !== "object" || value === null) return 8;
-  return Object.values(value).reduce((bytes: number, inner) => bytes + bytesOf(inner), 32);
-}

@@ -1,3 +1,4 @@
+import type { ColumnBatch } from "@fanfold/dataflow";
 import { warnOnce } from "../reader-warning.js";
 import { isFields } from "./json-text.js";
 
@@ -19,6 +20,23 @@ export class UnusedColumns {
     if (this.#unused.length === 0) return;
     const isUnused = (index: number): boolean =>
       cells[index] === undefined && !(isFields(value) && Object.hasOwn(value, this.#names[index]!));
+    if (!this.#unused.every(isUnused)) this.#unused = this.#unused.filter(isUnused);
+  }
+
+  /** Takes a row that is a plain object. */
+  seeObject(row: object): void {
+    this.#hasRows = true;
+    if (this.#unused.length > 0) this.#seeNames((name) => Object.hasOwn(row, name));
+  }
+
+  seeBatch({ count, columns }: ColumnBatch): void {
+    if (count === 0) return;
+    this.#hasRows = true;
+    this.#seeNames((name) => columns.some((column) => column.name === name));
+  }
+
+  #seeNames(has: (name: string) => boolean): void {
+    const isUnused = (index: number): boolean => !has(this.#names[index]!);
     if (!this.#unused.every(isUnused)) this.#unused = this.#unused.filter(isUnused);
   }
 

@@ -1,4 +1,4 @@
-/** Decodes Parquet's mix of repeated and bit-packed runs, in which dictionary indices and definition levels are stored. */
+/** Decodes and encodes Parquet's mix of repeated and bit-packed runs, in which dictionary indices and definition levels are stored. */
 
 /** A value of up to this many bits is within four bytes, wherever it begins. */
 const quickWidthMax = 25;
@@ -71,4 +71,74 @@ function bitsAt(bytes: Uint8Array, first: number, width: number): number {
 
 function cut(): never {
   throw new Error("a page ends before its values do");
+}
+
+/** Shorter repetitions are bit-packed, since each run costs a header and slows readers down. */
+const repeatsMin = 24;
+
+/** Returns values of `width` bits as runs. `width` is from 1 to 16. */
+export function runsOf(values: Int32Array, width: number): Uint8Array {
+  const { length } = values;
+  // A repeated run takes at most 7 bytes, and the header of the packed run before it 5.
+  const bytes = Buffer.allocUnsafe(Math.ceil(length / 8) * width + 12 * Math.ceil(length / repeatsMin) + 8);
+  let [at, packedFrom] = [0, 0];
+  // A packed run has a multiple of eight values, so a repeated run can begin only behind one.
+  for (let from = 0; from < length; ) {
+    const value = values[from]!;
+    let to = from + 1;
+    while (to < length && values[to] === value) to++;
+    if (to - from < repeatsMin) from += 8;
+    else {
+      at = pack(values.subarray(packedFrom, from), width, bytes, at);
+      at = putRepeats(bytes, at, { value, count: to - from, width });
+      from = to;
+      packedFrom = to;
+    }
+  }
+  return bytes.subarray(0, pack(values.subarray(packedFrom), width, bytes, at));
+}
+
+/** Returns one run that repeats a value. */
+export function repeatedRun(value: number, count: number, width: number): Uint8Array {
+  const bytes = Buffer.allocUnsafe(8);
+  return bytes.subarray(0, putRepeats(bytes, 0, { value, count, width }));
+}
+
+function putRepeats(
+  bytes: Buffer,
+  start: number,
+  { value, count, width }: { readonly value: number; readonly count: number; readonly width: number },
+): number {
+  let at = putVarint(bytes, start, 2 * count);
+  for (let bits = 0; bits < width; bits += 8) bytes[at++] = value >> bits;
+  return at;
+}
+
+function pack(values: Int32Array, width: number, bytes: Buffer, start: number): number {
+  if (values.length === 0) return start;
+  const groups = (values.length + 7) >> 3;
+  let at = putVarint(bytes, start, 2 * groups + 1);
+  const end = at + groups * width;
+  let [pending, bits] = [0, 0];
+  for (let i = 0; i < values.length; i++) {
+    pending |= values[i]! << bits;
+    bits += width;
+    if (bits >= 16) {
+      bytes[at] = pending;
+      bytes[at + 1] = pending >> 8;
+      at += 2;
+      pending >>>= 16;
+      bits -= 16;
+    }
+  }
+  for (; at < end; pending >>>= 8) bytes[at++] = pending;
+  return end;
+}
+
+/** Writes seven bits per byte, the lowest first, and returns the position behind them. */
+export function putVarint(bytes: Uint8Array, start: number, value: number): number {
+  let [at, rest] = [start, value];
+  for (; rest >= 0x80; rest >>>= 7) bytes[at++] = rest | 0x80;
+  bytes[at] = rest;
+  return at + 1;
 }

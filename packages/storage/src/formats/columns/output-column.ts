@@ -1,0 +1,211 @@
+/**
+ * One column of a typed table that is being written: its type, and its values in the current row group.
+ *
+ * A column without a declared type takes it from its first row group. Until then, its buffer is that of the first value's type. A value of
+ * another type moves all values to a general buffer, and `settle` finds their common type.
+ */
+import type { Column } from "@fanfold/dataflow";
+import type { ColumnSpec, ColumnValueType } from "@fanfold/job";
+import { BinaryBuffer } from "./binary-buffer.js";
+import { type ColumnBuffer, Int64Buffer, NumberBuffer, ValueBuffer } from "./column-buffers.js";
+import { type ColumnType, checkPresent, isList, storedValue, typeOfAll, unfit } from "./column-types.js";
+import { isWholeDay, msPerDay } from "./whole-days.js";
+
+type Test = (value: unknown) => boolean;
+
+/** `integer` is a bigint or a safe integer. */
+export type TestName = Exclude<ColumnValueType, "any" | "float32"> | "integer" | "none";
+
+/** The values that a buffer takes without a conversion. `storedValue` decides on all others. */
+const tests: Readonly<Record<TestName, Test>> = {
+  string: (value) => typeof value === "string" && value.isWellFormed(),
+  number: (value) => typeof value === "number",
+  boolean: (value) => typeof value === "boolean",
+  timestamp: (value) => value instanceof Date && !Number.isNaN(value.getTime()),
+  bytes: (value) => value instanceof Uint8Array,
+  bigint: (value) => typeof value === "bigint" && BigInt.asIntN(64, value) === value,
+  int32: (value) => typeof value === "number" && value === (value | 0),
+  date: isWholeDay,
+  integer: (value) => Number.isSafeInteger(value) || tests.bigint(value),
+  none: () => false,
+};
+
+const inferredKinds = ["string", "number", "boolean", "timestamp", "bytes", "bigint"] as const;
+
+/** The greatest distance of a `Date` from 1970. */
+const timeMsMax = 8.64e15;
+/** What a value counts toward the size of a row group, unless it is text, bytes or an object. */
+export const scalarBytes = 8;
+export const objectBytes = 32;
+
+export function bufferFor({ kind }: ColumnType): ColumnBuffer {
+  if (kind === "string" || kind === "bytes") return new BinaryBuffer(kind);
+  if (kind === "list" || kind === "object" || kind === "nothing") return new ValueBuffer();
+  return kind === "bigint" ? new Int64Buffer() : new NumberBuffer(kind);
+}
+
+function testNameOf({ kind }: ColumnType): TestName {
+  if (kind === "list" || kind === "object" || kind === "nothing") return "none";
+  return kind === "bigint" ? "integer" : kind === "float32" ? "number" : kind;
+}
+
+export class OutputColumn {
+  readonly spec: Omit<ColumnSpec, "type">;
+  /** Undefined as long as the first rows can change it. */
+  type: ColumnType | undefined;
+  buffer: ColumnBuffer;
+  testName: TestName = "none";
+  /** Whether the buffer takes the value as it is. */
+  takes: Test = tests.none;
+
+  constructor(spec: Omit<ColumnSpec, "type">, type: ColumnType | undefined) {
+    this.spec = spec;
+    this.type = type;
+    this.buffer = bufferFor(type ?? { kind: "nothing" });
+    if (type !== undefined) this.#setTest(testNameOf(type));
+  }
+
+  /** Returns the value as it is to be written, or a copy: the caller may change what it has written. @throws what `namingFormat` takes */
+  checked(value: unknown): unknown {
+    if (this.takes(value)) return value;
+    const { name, elements } = this.spec;
+    checkPresent(value, this.spec);
+    if (elements !== undefined && value !== null && value !== undefined) {
+      if (!isList(value)) throw unfit(name, "is a list, and takes only arrays");
+      if (!elements.areOptional && (value.includes(null) || value.includes(undefined)))
+        throw unfit(name, 'has a missing element, but its type has no "?" before the "[]"');
+    }
+    return this.type === undefined ? copyOf(value, name) : storedValue(value, this.type, name);
+  }
+
+  /** Appends a result of `checked`. */
+  add(value: unknown): void {
+    if (value === null || value === undefined) this.buffer.addMissing();
+    else {
+      if (this.type === undefined && !this.takes(value)) this.#adapt(value);
+      this.buffer.add(value);
+    }
+  }
+
+  /** Fixes the type by the values so far. Calls `onMix` if numbers have to become bigints. @throws what `namingFormat` takes */
+  settle(onMix: () => void): void {
+    const inferred = inferredKinds.find((kind) => kind === this.testName);
+    if (inferred !== undefined) {
+      this.type = { kind: inferred };
+      this.#setTest(testNameOf(this.type));
+      return;
+    }
+    const { name } = this.spec;
+    const values = this.buffer.toArray();
+    const type = typeOfAll(values, name);
+    if (type.kind === "bigint" && values.some(Number.isInteger)) onMix();
+    const stored = values.map((value) => storedValue(value, type, name));
+    this.type = type;
+    this.#refill(bufferFor(type), testNameOf(type), stored);
+  }
+
+  /** Returns what some rows of a batch count toward the size of the row group, or NaN unless `buffer.addRows` can take them all. */
+  sizeOfRows(column: Column, from: number, to: number): number {
+    const { values, indices, holds } = column;
+    const isNumeric = values instanceof Float64Array || values instanceof Int32Array;
+    const { testName, spec } = this;
+    if (holds === "times") return sizeOfEach(column, { from, to }, timeTestOf(testName), spec.isOptional);
+    if (testName === "string") return sizeOfTexts(column, from, to, spec.isOptional);
+    const takesAll =
+      values instanceof Int32Array
+        ? ["number", "int32", "integer"].includes(testName)
+        : testName === "number";
+    if (!isNumeric || !takesAll) return sizeOfEach(column, { from, to }, this.takes, spec.isOptional);
+    const isComplete =
+      indices === undefined
+        ? to <= values.length
+        : spec.isOptional || areBelow(indices, from, to, values.length);
+    return isComplete ? scalarBytes * (to - from) : Number.NaN;
+  }
+
+  #adapt(value: unknown): void {
+    const kind = this.buffer.count === 0 ? inferredKinds.find((each) => tests[each](value)) : undefined;
+    if (kind !== undefined) this.#refill(bufferFor({ kind }), kind, this.buffer.toArray());
+    else if (this.testName !== "none") this.#refill(new ValueBuffer(), "none", this.buffer.toArray());
+  }
+
+  #refill(buffer: ColumnBuffer, testName: TestName, values: readonly unknown[]): void {
+    buffer.addRows({ name: this.spec.name, values, holds: "any" }, 0, values.length);
+    this.buffer = buffer;
+    this.#setTest(testName);
+  }
+
+  #setTest(name: TestName): void {
+    this.testName = name;
+    this.takes = tests[name];
+  }
+}
+
+function copyOf(value: unknown, name: string): unknown {
+  if (typeof value !== "object" || value === null) {
+    if (typeof value === "function" || typeof value === "symbol")
+      throw unfit(name, `cannot hold a ${typeof value}`);
+    return value;
+  }
+  typeOfAll([value], name);
+  try {
+    return structuredClone(value);
+  } catch {
+    throw unfit(name, "cannot hold an object that cannot be copied, such as a WeakMap or an iterator");
+  }
+}
+
+/** Returns what a value counts toward the size of its row group. */
+export function sizeOf(value: unknown): number {
+  if (typeof value === "string") return value.length;
+  if (typeof value !== "object" || value === null) return scalarBytes;
+  if (value instanceof Date) return objectBytes;
+  if (value instanceof Uint8Array) return value.length;
+  if (ArrayBuffer.isView(value)) return 2 * value.byteLength;
+  return Object.values(value).reduce((bytes: number, inner) => bytes + sizeOf(inner), objectBytes);
+}
+
+/** Returns the test for the milliseconds of a column that holds times. */
+function timeTestOf(name: TestName): Test {
+  if (name !== "date" && name !== "timestamp") return tests.none;
+  const unit = name === "date" ? msPerDay : 1;
+  return (ms) =>
+    typeof ms === "number" &&
+    Math.abs(ms) <= timeMsMax &&
+    Number.isInteger(ms) &&
+    (unit === 1 || ms % unit === 0);
+}
+
+function sizeOfEach(
+  { values, indices, holds }: Column,
+  { from, to }: { readonly from: number; readonly to: number },
+  takes: Test,
+  isOptional: boolean,
+): number {
+  let bytes = 0;
+  for (let row = from; row < to; row++) {
+    const value = values[indices === undefined ? row : indices[row]!];
+    if (takes(value)) bytes += holds === "times" ? objectBytes : sizeOf(value);
+    else if (isOptional && (value === undefined || (value === null && holds !== "times")))
+      bytes += scalarBytes;
+    else return Number.NaN;
+  }
+  return bytes;
+}
+
+/** The same for strings. As a function of its own, it is optimized for arrays of them. */
+function sizeOfTexts({ values, indices }: Column, from: number, to: number, isOptional: boolean): number {
+  let bytes = 0;
+  for (let row = from; row < to; row++) {
+    const value = values[indices === undefined ? row : indices[row]!];
+    if (typeof value === "string" && value.isWellFormed()) bytes += value.length;
+    else if (isOptional && (value === undefined || value === null)) bytes += scalarBytes;
+    else return Number.NaN;
+  }
+  return bytes;
+}
+
+function areBelow(indices: Int32Array, from: number, to: number, limit: number): boolean {
+  for (let row = from; row < to; row++) if (indices[row]! >>> 0 >= limit) return false;
+  return true;
+}

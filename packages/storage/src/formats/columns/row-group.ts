@@ -1,0 +1,149 @@
+/**
+ * The rows of a typed table that are not encoded yet, column by column.
+ *
+ * `addCells` defines what a row becomes. `addObject` and `addBatch` are faster ways to the same buffers, and refuse whatever is unusual.
+ */
+import type { Column, ColumnBatch } from "@fanfold/dataflow";
+import { unfit } from "./column-types.js";
+import { OutputColumn, sizeOf } from "./output-column.js";
+import { shapeFieldsMax } from "./row-shape.js";
+import { type RowSplitter, rowSplitter } from "./row-splitter.js";
+
+/** A row group is what other programs read in one piece. */
+const groupRowsMax = 64 * 1024;
+/** About so much memory do the values of a row group take. */
+const groupBytesMax = 32 * 1024 * 1024;
+/** Code is generated for the shape of one in so many rows that took the slow way. Small files get none. */
+const slowRowsPerShape = 64;
+/** Each shape is tried in turn. */
+const shapesMax = 8;
+
+export class RowGroup {
+  rows = 0;
+  /** Set when the file's schema is written. */
+  hasFixedColumns = false;
+  readonly #columns: Map<string, OutputColumn>;
+  readonly #declared: readonly string[] | undefined;
+  #bytes = 0;
+  #splitters: RowSplitter[] = [];
+  readonly #shapes = new Set<string>();
+  #slowRows = 0;
+
+  /** @param declared the fields that are taken from rows. Default: all, and each must have a column. */
+  constructor(columns: readonly OutputColumn[], declared: readonly string[] | undefined) {
+    this.#columns = new Map(columns.map((column) => [column.spec.name, column]));
+    this.#declared = declared;
+  }
+
+  get columns(): readonly OutputColumn[] {
+    return [...this.#columns.values()];
+  }
+
+  get isFull(): boolean {
+    return this.rows >= groupRowsMax || this.#bytes >= groupBytesMax;
+  }
+
+  /** @throws what `namingFormat` takes. A row that does not fit leaves nothing behind. */
+  addCells(names: readonly string[], cells: readonly unknown[]): void {
+    const columns = names.map((name) => this.#columns.get(name) ?? this.#newColumn(name));
+    const values = cells.map((cell, index) => columns[index]!.checked(cell));
+    for (let index = 0; index < columns.length; index++) {
+      const column = columns[index]!;
+      const { buffer, type } = column;
+      if (type === undefined && !this.#columns.has(column.spec.name)) this.#insert(column);
+      column.add(values[index]);
+      if (column.buffer !== buffer) this.forgetShapes();
+      this.#bytes += sizeOf(values[index]);
+    }
+    this.rows += 1;
+    if (columns.length < this.#columns.size) for (const column of this.#columns.values()) this.#pad(column);
+  }
+
+  /** Returns false, and adds nothing, unless the row is an object that generated code can take apart. */
+  addObject(row: unknown): boolean {
+    const splitters = this.#splitters;
+    for (let n = 0; n < splitters.length; n++) {
+      const bytes = splitters[n]!(row);
+      if (bytes < 0) continue;
+      this.#bytes += bytes;
+      this.rows += 1;
+      return true;
+    }
+    return false;
+  }
+
+  /** Is told the fields of each object that went to `addCells`. */
+  learnShape(names: readonly string[]): void {
+    this.#slowRows += 1;
+    if (this.#slowRows % slowRowsPerShape !== 0 || this.#shapes.size === shapesMax) return;
+    const shape = JSON.stringify(names);
+    if (this.#shapes.has(shape) || this.#columns.size > shapeFieldsMax) return;
+    this.#shapes.add(shape);
+    const splitter = rowSplitter(this.columns, names, this.#declared !== undefined);
+    if (splitter !== undefined) this.#splitters.push(splitter);
+  }
+
+  /** To be called when a column has changed its type or its buffer. */
+  forgetShapes(): void {
+    this.#splitters = [];
+    this.#shapes.clear();
+  }
+
+  /** Returns false, and adds nothing, unless all rows can be added as they are. Calls `onFull` to empty the group. */
+  addBatch(batch: ColumnBatch, onFull: () => void): boolean {
+    const sources = this.#sourcesOf(batch);
+    if (sources === undefined) return false;
+    const sizeOfRows = (from: number, to: number): number =>
+      [...sources].reduce((bytes, [column, source]) => bytes + column.sizeOfRows(source, from, to), 0);
+    const slices: { readonly from: number; readonly to: number; readonly bytes: number }[] = [];
+    for (let from = 0, { rows } = this, before = this.#bytes; from < batch.count; rows = 0, before = 0) {
+      const to = Math.min(batch.count, from + groupRowsMax - rows);
+      const bytes = sizeOfRows(from, to);
+      // Only single rows show where a group reaches its size.
+      if (!(to > from && before + bytes < groupBytesMax)) return false;
+      slices.push({ from, to, bytes });
+      from = to;
+    }
+    for (const { from, to, bytes } of slices) {
+      for (const [column, source] of sources) column.buffer.addRows(source, from, to);
+      this.rows += to - from;
+      this.#bytes += bytes;
+      for (const column of this.#columns.values()) this.#pad(column);
+      if (this.isFull) onFull();
+    }
+    return true;
+  }
+
+  clear(): void {
+    for (const { buffer } of this.#columns.values()) buffer.clear();
+    [this.rows, this.#bytes] = [0, 0];
+  }
+
+  /** Returns undefined if a field has no column yet. */
+  #sourcesOf(batch: ColumnBatch): ReadonlyMap<OutputColumn, Column> | undefined {
+    const given = new Map(batch.columns.map((column) => [column.name, column]));
+    const names = this.#declared ?? [...given.keys()];
+    if (!names.every((name) => this.#columns.has(name))) return undefined;
+    return new Map(
+      names.map((name) => [
+        this.#columns.get(name)!,
+        given.get(name) ?? { name, values: [], holds: "scalars" },
+      ]),
+    );
+  }
+
+  #newColumn(name: string): OutputColumn {
+    if (this.hasFixedColumns) throw unfit(name, "is not in the first rows");
+    return new OutputColumn({ name, isOptional: true }, undefined);
+  }
+
+  #insert(column: OutputColumn): void {
+    this.#columns.set(column.spec.name, column);
+    this.#pad(column);
+    this.forgetShapes();
+  }
+
+  #pad({ buffer }: OutputColumn): void {
+    while (buffer.rows < this.rows) buffer.addMissing();
+  }
+}

@@ -1,0 +1,64 @@
+/** Generates a function that checks the fields of a row and appends them to their columns' buffers. */
+import { fieldCode, generated } from "@fanfold/job";
+import { type OutputColumn, objectBytes, scalarBytes } from "./output-column.js";
+import { shapeCheckCode, shapeValues } from "./row-shape.js";
+
+/** Returns what the row counts toward the size of its group. Returns -1, and appends nothing, if the row needs a closer look. */
+export type RowSplitter = (row: unknown) => number;
+
+/**
+ * The result is valid until a column is added or changes its buffer. It is undefined where code cannot be generated.
+ *
+ * @param fields the columns that rows give values to. Unless they are declared, rows must have exactly these keys.
+ */
+export function rowSplitter(
+  columns: readonly OutputColumn[],
+  fields: readonly string[],
+  areDeclared: boolean,
+): RowSplitter | undefined {
+  const values: Record<string, unknown> = { ...shapeValues(fields) };
+  const checks: string[] = [];
+  const additions: string[] = [];
+  for (const [n, column] of columns.entries()) {
+    const { name, isOptional } = column.spec;
+    values[`buffer${n}`] = column.buffer;
+    values[`takes${n}`] = column.takes;
+    if (!fields.includes(name)) {
+      additions.push(`buffer${n}.addMissing();`);
+      continue;
+    }
+    const { test, add, size } = codeOf(column, n);
+    const isMissing = isOptional ? `(v${n} === undefined || v${n} === null)` : "false";
+    checks.push(`const v${n} = ${fieldCode("row", name)}; if (!(${test}) && !${isMissing}) return -1;`);
+    additions.push(
+      `if (${isMissing}) { buffer${n}.addMissing(); bytes += ${scalarBytes}; } else { buffer${n}.${add}; bytes += ${size}; }`,
+    );
+  }
+  const body = [shapeCheckCode(!areDeclared, "return -1"), ...checks, "let bytes = 0;", ...additions];
+  return generated<RowSplitter>(`return (row) => { ${body.join("\n")} return bytes; };`, values);
+}
+
+function codeOf({ testName }: OutputColumn, n: number): { test: string; add: string; size: string | number } {
+  const value = `v${n}`;
+  // The name keeps V8 from sharing what it has learned about a call between different tests.
+  const test = `takes${n}(${value}) /* ${testName} */`;
+  switch (testName) {
+    case "number":
+      return { test: `typeof ${value} === "number"`, add: `addNumber(${value})`, size: scalarBytes };
+    case "int32":
+      return { test, add: `addNumber(${value})`, size: scalarBytes };
+    case "string":
+      return {
+        test: `typeof ${value} === "string" && ${value}.isWellFormed()`,
+        add: `addText(${value})`,
+        size: `${value}.length`,
+      };
+    case "bytes":
+      return { test, add: `add(${value})`, size: `${value}.length` };
+    case "date":
+    case "timestamp":
+      return { test, add: `addNumber(${value}.getTime())`, size: objectBytes };
+    default:
+      return { test, add: `add(${value})`, size: scalarBytes };
+  }
+}

@@ -1,0 +1,227 @@
+/** Writes each group of rows as a row group: for each leaf of each column, a chunk of pages in version 2, compressed with Snappy. */
+import type {
+  ColumnChunk,
+  ColumnMetaData,
+  OffsetIndex,
+  PageHeader,
+  RowGroup,
+  SchemaElement,
+} from "hyparquet/src/types.js";
+import type { ColumnBuffer } from "../columns/column-buffers.js";
+import type { TableEncoder, TypedColumn } from "../columns/table-sink.js";
+import { type ChunkValues, chunkValuesOf, widthOf } from "./chunk-values.js";
+import { type Leaf, leavesOf } from "./column-leaves.js";
+import { repeatedRun, runsOf } from "./hybrid-runs.js";
+import { type ThriftWriters, thriftWriters } from "./parquet-library.js";
+import { schemaOf } from "./parquet-schema.js";
+import { snappyCompress } from "./snappy-compress.js";
+
+type Statistics = NonNullable<ColumnMetaData["statistics"]>;
+
+/** Readers decode a page in one piece. */
+const pageBytesMax = 1024 * 1024;
+const magic = Buffer.from("PAR1");
+
+/** A position in a leaf. */
+interface Cut {
+  readonly entry: number;
+  readonly value: number;
+  readonly row: number;
+}
+
+export class ParquetEncoder implements TableEncoder {
+  readonly #library: ThriftWriters = thriftWriters();
+  /** Its `offset` is the position in the file. */
+  readonly #thrift = new this.#library.ByteWriter();
+  readonly #columns: readonly TypedColumn[];
+  readonly #schemas: readonly (readonly SchemaElement[])[];
+  readonly #append: (bytes: Uint8Array) => void;
+  readonly #groups: RowGroup[] = [];
+  readonly #indexes: { readonly chunk: ColumnChunk; readonly offsetIndex: OffsetIndex }[] = [];
+
+  /** @throws what `namingFormat` takes, for a type that Parquet cannot store */
+  constructor(columns: readonly TypedColumn[], append: (bytes: Uint8Array) => void) {
+    this.#columns = columns;
+    this.#schemas = columns.map(({ name, type }) => schemaOf(name, type));
+    this.#append = append;
+    this.#put(magic);
+  }
+
+  write(buffers: readonly ColumnBuffer[], rows: number): void {
+    const start = this.#thrift.offset;
+    const columns = this.#columns.flatMap(({ name, type }, index) => {
+      const elements = this.#schemas[index]!.filter((element) => element.type !== undefined);
+      const leaves = leavesOf(name, type, buffers[index]!);
+      const values = leaves.map(({ buffer }) => chunkValuesOf(buffer));
+      // Bounds leave NaN out, so Spark and DuckDB would skip the group in a search for it.
+      const hasNaN = values.some(({ bounds }) => bounds.hasNaN);
+      return leaves.map((leaf, n) => this.#chunk(leaf, values[n]!, { element: elements[n]!, rows, hasNaN }));
+    });
+    this.#groups.push({
+      columns,
+      num_rows: BigInt(rows),
+      total_byte_size: columns.reduce(
+        (bytes, { meta_data }) => bytes + meta_data!.total_uncompressed_size,
+        0n,
+      ),
+      total_compressed_size: BigInt(this.#thrift.offset - start),
+    });
+  }
+
+  finish(): void {
+    this.#library.writeIndexes(this.#thrift, this.#indexes);
+    this.#library.writeMetadata(this.#thrift, {
+      version: 2,
+      created_by: "fanfold",
+      schema: [{ name: "root", num_children: this.#columns.length }, ...this.#schemas.flat()],
+      num_rows: this.#groups.reduce((rows, group) => rows + group.num_rows, 0n),
+      row_groups: this.#groups,
+      metadata_length: 0,
+    });
+    this.#put(magic);
+  }
+
+  #chunk(
+    leaf: Leaf,
+    values: ChunkValues,
+    {
+      element,
+      rows,
+      hasNaN,
+    }: { readonly element: SchemaElement; readonly rows: number; readonly hasNaN: boolean },
+  ): ColumnChunk {
+    const { dictionary } = values;
+    const start = this.#thrift.offset;
+    let bytes = 0;
+    if (dictionary !== undefined) {
+      const header = { num_values: dictionary.count, encoding: "PLAIN" } as const;
+      bytes += this.#page({ type: "DICTIONARY_PAGE", dictionary_page_header: header }, [], dictionary.bytes);
+    }
+    const cuts = cutsOf(leaf, values, rows);
+    const pages = cuts.slice(1).map((to, n) => {
+      const offset = this.#thrift.offset;
+      bytes += this.#dataPage(leaf, values, [cuts[n]!, to]);
+      return {
+        offset: BigInt(offset),
+        compressed_page_size: this.#thrift.offset - offset,
+        first_row_index: BigInt(cuts[n]!.row),
+      };
+    });
+    const encoding = dictionary ? "RLE_DICTIONARY" : "PLAIN";
+    const meta: ColumnMetaData = {
+      type: element.type!,
+      encodings: dictionary ? ["PLAIN", encoding] : [encoding],
+      path_in_schema: leaf.path,
+      codec: "SNAPPY",
+      num_values: BigInt(leaf.entries),
+      total_compressed_size: BigInt(this.#thrift.offset - start),
+      total_uncompressed_size: BigInt(bytes),
+      data_page_offset: pages[0]!.offset,
+      ...(dictionary && { dictionary_page_offset: BigInt(start) }),
+      ...(!hasNaN && { statistics: this.#statistics(leaf, values, element) }),
+      encoding_stats: [
+        ...(dictionary ? [{ page_type: "DICTIONARY_PAGE", encoding: "PLAIN", count: 1 } as const] : []),
+        { page_type: "DATA_PAGE_V2", encoding, count: pages.length },
+      ],
+    };
+    const chunk = { meta_data: meta, file_offset: BigInt(start) };
+    if (pages.length > 1) this.#indexes.push({ chunk, offsetIndex: { page_locations: pages } });
+    return chunk;
+  }
+
+  #statistics(
+    { entries, buffer }: Leaf,
+    { bounds: { min, max } }: ChunkValues,
+    element: SchemaElement,
+  ): Statistics {
+    const counts = {
+      null_count: BigInt(entries - buffer.count),
+      ...((element.type === "DOUBLE" || element.type === "FLOAT") && { nan_count: 0n }),
+    };
+    if (min === undefined || max === undefined) return counts;
+    if (!(min instanceof Uint8Array && max instanceof Uint8Array))
+      return { ...counts, min_value: min, max_value: max };
+    // Long bounds are shortened now, because all bounds are held until the footer is written.
+    const low = this.#library.unconvertMinMax(min, element, false)!;
+    const high = this.#library.unconvertMinMax(max, element, true)!;
+    return {
+      ...counts,
+      min_value: new Uint8Array(low),
+      max_value: new Uint8Array(high),
+      ...(low !== min && { is_min_value_exact: false }),
+      ...(high !== max && { is_max_value_exact: false }),
+    };
+  }
+
+  #dataPage(leaf: Leaf, values: ChunkValues, [from, to]: readonly [Cut, Cut]): number {
+    const entries = to.entry - from.entry;
+    const levelsOf = (levels: Int32Array | undefined, greatest: number): Uint8Array => {
+      if (greatest === 0) return new Uint8Array();
+      const width = widthOf(greatest);
+      return levels
+        ? runsOf(levels.subarray(from.entry, to.entry), width)
+        : repeatedRun(greatest, entries, width);
+    };
+    const repetitions = levelsOf(leaf.repetitions, leaf.repetitionMax);
+    const definitions = levelsOf(leaf.definitions, leaf.definitionMax);
+    const header = {
+      num_values: entries,
+      num_nulls: entries - (to.value - from.value),
+      num_rows: to.row - from.row,
+      encoding: values.dictionary ? "RLE_DICTIONARY" : "PLAIN",
+      definition_levels_byte_length: definitions.length,
+      repetition_levels_byte_length: repetitions.length,
+      is_compressed: true,
+    } as const;
+    return this.#page(
+      { type: "DATA_PAGE_V2", data_page_header_v2: header },
+      [repetitions, definitions],
+      values.encode(from.value, to.value),
+    );
+  }
+
+  /** Returns the size of the page with its header, before compression. */
+  #page(
+    header: Omit<PageHeader, "uncompressed_page_size" | "compressed_page_size">,
+    levels: readonly Uint8Array[],
+    data: Uint8Array,
+  ): number {
+    const start = this.#thrift.offset;
+    const levelBytes = levels.reduce((bytes, { length }) => bytes + length, 0);
+    const compressed = snappyCompress(data);
+    this.#library.writePageHeader(this.#thrift, {
+      ...header,
+      uncompressed_page_size: levelBytes + data.length,
+      compressed_page_size: levelBytes + compressed.length,
+    });
+    for (const bytes of [...levels, compressed]) this.#put(bytes);
+    return this.#thrift.offset - start - compressed.length + data.length;
+  }
+
+  /** Writes what the library has encoded, and then the bytes. */
+  #put(bytes: Uint8Array): void {
+    if (this.#thrift.index > 0) this.#append(this.#thrift.getBytes());
+    this.#thrift.index = 0;
+    this.#append(bytes);
+    this.#thrift.offset += bytes.length;
+  }
+}
+
+/** Returns where each page begins, and the end. A page begins with a row. */
+function cutsOf(leaf: Leaf, { bytesUpTo }: ChunkValues, rows: number): readonly Cut[] {
+  const { entries, definitions, definitionMax, repetitions, buffer } = leaf;
+  const cuts = [{ entry: 0, value: 0, row: 0 }];
+  const total = bytesUpTo(buffer.count);
+  let limit = pageBytesMax;
+  for (let entry = 0, value = 0, row = 0; entry < entries && limit < total; entry++) {
+    if (repetitions === undefined || repetitions[entry] === 0) {
+      if (bytesUpTo(value) >= limit && value < buffer.count) {
+        cuts.push({ entry, value, row });
+        limit = bytesUpTo(value) + pageBytesMax;
+      }
+      row += 1;
+    }
+    if (definitions === undefined || definitions[entry] === definitionMax) value += 1;
+  }
+  return [...cuts, { entry: entries, value: buffer.count, row: rows }];
+}
