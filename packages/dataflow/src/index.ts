@@ -16,7 +16,7 @@ export { entriesOf, labelName, parseJournalName } from "./calls/journal-format.j
 export { Resources } from "./calls/resources.js";
 export { readJson } from "./calls/task-journal.js";
 export { decodeKey, decodeValue, encodeKey, encodeValue } from "./codec/codec.js";
-export { textAt } from "./codec/native-text.js";
+export { latin1Slice, utf8Slice } from "./codec/native-text.js";
 export { addPlainPrototype, isPlainPrototype } from "./codec/plain-prototypes.js";
 export { type NumberedWords, type Numbers, numberedBytesMax, TextNumberer } from "./collect/text-numberer.js";
 export { collectGarbage } from "./collect-garbage.js";

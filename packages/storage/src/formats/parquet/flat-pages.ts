@@ -1,13 +1,17 @@
 /** Decodes the pages of a column without lists to distinct values and an index for each row, so that a dictionary is converted only once. */
-import { textAt } from "@fanfold/dataflow";
 import type { ColumnDecoder, DataPageHeader, DecodedArray, PageHeader } from "hyparquet/src/types.js";
 import type { StoredCells } from "../columns/table-columns.js";
-import { readRuns } from "./hybrid-runs.js";
+import { isOneRun, readRuns } from "./hybrid-runs.js";
 import type { ParquetLibrary } from "./parquet-library.js";
 import type { PageDecoder } from "./parquet-pages.js";
+import { PlainTexts } from "./plain-texts.js";
 
 /** It is valid until the next page of its column is decoded. */
-export type FlatPage = StoredCells & { readonly indices: Int32Array };
+export interface FlatPage {
+  readonly rows: number;
+  /** Returns the values of some rows. Each call goes on where the last one ended. */
+  take(from: number, to: number): StoredCells;
+}
 
 export class FlatPages implements PageDecoder<FlatPage> {
   readonly #library: ParquetLibrary;
@@ -33,16 +37,23 @@ export class FlatPages implements PageDecoder<FlatPage> {
   page(bytes: Uint8Array, header: PageHeader): FlatPage {
     const { num_values: rows, encoding } = (header.data_page_header ?? header.data_page_header_v2)!;
     const { levels, data } = this.#partsOf(bytes, header);
-    const isThere = this.#isOptional ? this.#room(0, rows) : undefined;
-    const count = isThere === undefined ? rows : countThere(levels, isThere);
+    const levelOfRow = this.#isOptional && !isOneRun(levels, 1, rows) ? this.#room(0, rows) : undefined;
+    const count = levelOfRow === undefined ? rows : readLevels(levels, levelOfRow);
+    const isThere = count === rows ? undefined : levelOfRow;
+    if (this.#isPlainText(encoding)) return textPage(new PlainTexts(data), rows, isThere);
     const isIndexed = encoding.endsWith("_DICTIONARY");
     const values = isIndexed ? this.#dictionary : this.#values(data, count, encoding);
     const indices = isIndexed ? this.#room(1, count) : counting(count);
     const greatest = isIndexed ? readIndices(data, indices) : count - 1;
     if (count > 0 && greatest >= values.length) throw new Error("a page refers to a value that it lacks");
-    if (count === rows) return { values, indices, hasNulls: false };
-    spread(indices, isThere!, values.length);
-    return { values, indices: isThere!, hasNulls: true };
+    if (isThere !== undefined) spread(indices, isThere, values.length);
+    const [all, hasNulls] = [isThere ?? indices, isThere !== undefined];
+    return { rows, take: (from, to) => ({ values, indices: all.subarray(from, to), hasNulls }) };
+  }
+
+  #isPlainText(encoding: DataPageHeader["encoding"]): boolean {
+    const { type, element } = this.#decoder;
+    return encoding === "PLAIN" && type === "BYTE_ARRAY" && element.converted_type === "UTF8";
   }
 
   /** New memory costs more than filling it, so a page takes that of the one before. */
@@ -77,8 +88,7 @@ export class FlatPages implements PageDecoder<FlatPage> {
   #values(data: Uint8Array, count: number, encoding: DataPageHeader["encoding"]): DecodedArray {
     const decoder = this.#decoder;
     if (count === 0) return [];
-    if (encoding === "PLAIN" && decoder.type === "BYTE_ARRAY" && decoder.element.converted_type === "UTF8")
-      return textsIn(bufferOf(data), count);
+    if (this.#isPlainText(encoding)) return new PlainTexts(data).take(count);
     const { dataPage } = this.#library.readDataPage(
       data,
       { num_values: count, encoding } as DataPageHeader,
@@ -88,13 +98,28 @@ export class FlatPages implements PageDecoder<FlatPage> {
   }
 }
 
+/** Strings are made for one batch at a time. Those of a whole page would survive into the old generation, which doubles their cost. */
+function textPage(texts: PlainTexts, rows: number, isThere: Int32Array | undefined): FlatPage {
+  const take = (from: number, to: number): StoredCells => {
+    const own = isThere?.subarray(from, to);
+    const count = own === undefined ? to - from : countThere(own);
+    if (own !== undefined) spread(counting(count), own, count);
+    return { values: texts.take(count), indices: own ?? counting(count), hasNulls: own !== undefined };
+  };
+  return { rows, take };
+}
+
 function bufferOf({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
   return Buffer.from(buffer, byteOffset, byteLength);
 }
 
 /** Reads which rows have a value, and returns how many do. */
-function countThere(levels: Uint8Array, isThere: Int32Array): number {
+function readLevels(levels: Uint8Array, isThere: Int32Array): number {
   if (readRuns(levels, 1, isThere) > 1) throw new Error("a page has an invalid level");
+  return countThere(isThere);
+}
+
+function countThere(isThere: Int32Array): number {
   let count = 0;
   for (let row = 0; row < isThere.length; row++) count = (count + isThere[row]!) | 0;
   return count;
@@ -120,15 +145,4 @@ let counted = new Int32Array(0);
 function counting(count: number): Int32Array {
   if (counted.length < count) counted = new Int32Array(count).map((_, index) => index);
   return counted.subarray(0, count);
-}
-
-function textsIn(bytes: Buffer, count: number): string[] {
-  const texts: string[] = [];
-  for (let at = 0; texts.length < count; ) {
-    const end = at + 4 + bytes.readUInt32LE(at);
-    if (end > bytes.length) throw new Error("a string extends beyond its page");
-    texts.push(textAt(bytes, at + 4, end));
-    at = end;
-  }
-  return texts;
 }

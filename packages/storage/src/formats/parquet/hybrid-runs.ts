@@ -4,6 +4,8 @@
 const quickWidthMax = 25;
 /** The position of a bit in a run of this many values is a 32-bit integer. */
 const quickCountMax = 2 ** 26;
+/** Up to so many values, a loop is faster than a call. */
+const loopedFillMax = 32;
 
 /** Fills `into` with values of `width` bits, and returns the greatest. @throws `Error` if the bytes end before that */
 export function readRuns(bytes: Uint8Array, width: number, into: Int32Array): number {
@@ -34,12 +36,18 @@ export function readRuns(bytes: Uint8Array, width: number, into: Int32Array): nu
       at += (head >>> 1) * width;
     } else {
       for (let bits = 0; bits < width; bits += 8) value |= (bytes[at++] ?? cut()) << bits;
-      for (let i = done; i < end; i++) into[i] = value;
+      if (end - done > loopedFillMax) into.fill(value, done, end);
+      else for (let i = done; i < end; i++) into[i] = value;
     }
     greatest = Math.max(greatest, value >>> 0);
     done = end;
   }
   return greatest;
+}
+
+/** Whether the bytes begin with `count` repetitions of a value of one byte. The levels of most pages without nulls do. */
+export function isOneRun(bytes: Uint8Array, value: number, count: number): boolean {
+  return repeatedRun(value, count, 8).every((byte, at) => bytes[at] === byte);
 }
 
 /** Each `| 0` spares a check for overflow. */

@@ -101,14 +101,13 @@ class FlatColumn implements GroupColumn {
 
   async load(): Promise<void> {
     this.#page = (await this.#pages.next()) ?? tooShort();
-    this.rows = this.#page.indices.length;
+    this.rows = this.#page.rows;
   }
 
   take(count: number): StoredCells {
-    const { values, indices, hasNulls = false } = this.#page!;
-    const start = indices.length - this.rows;
+    const start = this.#page!.rows - this.rows;
     this.rows -= count;
-    return { values, indices: indices.subarray(start, start + count), hasNulls };
+    return this.#page!.take(start, start + count);
   }
 }
 

@@ -1,0 +1,53 @@
+/** Decodes strings in Parquet's plain encoding, where each follows its length. */
+import { latin1Slice, utf8Slice } from "@fanfold/dataflow";
+
+/** V8 copies a substring up to this length. A longer one would keep its whole window in memory. */
+const copiedCharsMax = 12;
+/** A substring costs a quarter of a call to Node's decoder, so short ASCII strings are cut from so many decoded bytes. */
+const windowBytes = 4096;
+
+export class PlainTexts {
+  readonly #bytes: Buffer;
+  readonly #view: DataView;
+  #position = 0;
+
+  constructor({ buffer, byteOffset, byteLength }: Uint8Array) {
+    this.#bytes = Buffer.from(buffer, byteOffset, byteLength);
+    this.#view = new DataView(buffer, byteOffset, byteLength);
+  }
+
+  /** Returns the next strings. @throws `Error` if the bytes end before them */
+  take(count: number): string[] {
+    const bytes = this.#bytes;
+    const view = this.#view;
+    const total = bytes.length;
+    const texts: string[] = [];
+    let window = "";
+    let windowStart = 0;
+    let end = this.#position;
+    for (let n = 0; n < count; n++) {
+      const start = end + 4;
+      const length = start <= total ? view.getInt32(end, true) : -1;
+      end = start + length;
+      if (length < 0 || end > total) throw new Error("a string extends beyond its page");
+      if (!isAscii(view, start, end)) texts.push(utf8Slice(bytes, start, end));
+      else if (length > copiedCharsMax) texts.push(latin1Slice(bytes, start, end));
+      else {
+        if (end > windowStart + window.length) {
+          windowStart = start;
+          window = latin1Slice(bytes, start, Math.min(total, start + windowBytes));
+        }
+        texts.push(window.substring(start - windowStart, end - windowStart));
+      }
+    }
+    this.#position = end;
+    return texts;
+  }
+}
+
+/** For a string of under four bytes, the last word includes a part of its length, which is below 128 too. */
+function isAscii(view: DataView, start: number, end: number): boolean {
+  let all = view.getInt32(end - 4, true);
+  for (let at = start; at < end - 4; at += 4) all |= view.getInt32(at, true);
+  return (all & 0x80808080) === 0;
+}
