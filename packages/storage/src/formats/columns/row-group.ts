@@ -6,7 +6,6 @@
 import type { Column, ColumnBatch } from "@fanfold/dataflow";
 import { unfit } from "./column-types.js";
 import { OutputColumn, sizeOf } from "./output-column.js";
-import { shapeFieldsMax } from "./row-shape.js";
 import { type RowSplitter, rowSplitter } from "./row-splitter.js";
 
 /** A row group is what other programs read in one piece. */
@@ -15,6 +14,8 @@ const groupRowsMax = 64 * 1024;
 const groupBytesMax = 32 * 1024 * 1024;
 /** Code is generated for the shape of one in so many rows that took the slow way. Small files get none. */
 const slowRowsPerShape = 64;
+/** V8 does not optimize the code for much wider rows. */
+const shapeFieldsMax = 128;
 /** Each shape is tried in turn. */
 const shapesMax = 8;
 

@@ -1,10 +1,16 @@
 /** Generates a function that checks the fields of a row and appends them to their columns' buffers. */
+import { isPlainPrototype } from "@fanfold/dataflow";
 import { fieldCode, generated } from "@fanfold/job";
 import { type OutputColumn, objectBytes, scalarBytes } from "./output-column.js";
-import { shapeCheckCode, shapeValues } from "./row-shape.js";
 
 /** Returns what the row counts toward the size of its group. Returns -1, and appends nothing, if the row needs a closer look. */
 export type RowSplitter = (row: unknown) => number;
+
+const isPlainCode = `if (typeof row !== "object" || row === null || Array.isArray(row)) return -1;
+  if (!isPlainPrototype(Object.getPrototypeOf(row))) return -1;`;
+const hasKeysCode = `let found = 0;
+  for (const key in row) if (key !== keys[found++]) return -1;
+  if (found !== keys.length) return -1;`;
 
 /**
  * The result is valid until a column is added or changes its buffer. It is undefined where code cannot be generated.
@@ -16,7 +22,9 @@ export function rowSplitter(
   fields: readonly string[],
   areDeclared: boolean,
 ): RowSplitter | undefined {
-  const values: Record<string, unknown> = { ...shapeValues(fields) };
+  // The keys of an object are interned, so they are compared by address.
+  const keys = Object.keys(Object.fromEntries(fields.map((field) => [field, true])));
+  const values: Record<string, unknown> = { isPlainPrototype, keys };
   const checks: string[] = [];
   const additions: string[] = [];
   for (const [n, column] of columns.entries()) {
@@ -34,7 +42,7 @@ export function rowSplitter(
       `if (${isMissing}) { buffer${n}.addMissing(); bytes += ${scalarBytes}; } else { buffer${n}.${add}; bytes += ${size}; }`,
     );
   }
-  const body = [shapeCheckCode(!areDeclared, "return -1"), ...checks, "let bytes = 0;", ...additions];
+  const body = [isPlainCode, areDeclared ? "" : hasKeysCode, ...checks, "let bytes = 0;", ...additions];
   return generated<RowSplitter>(`return (row) => { ${body.join("\n")} return bytes; };`, values);
 }
 

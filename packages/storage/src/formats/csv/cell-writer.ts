@@ -2,6 +2,7 @@
 
 import { type CsvWriterSpec, FanfoldError } from "@fanfold/job";
 import { jsonTextOf, scalarText, simpleTextOf } from "../columns/json-text.js";
+import type { LineFormat } from "../columns/line-writer.js";
 import { quotedStart } from "../quoted-start.js";
 
 /** What a spreadsheet takes for a formula. */
@@ -45,6 +46,23 @@ export class CellWriter {
       return this.#quoted(guarded(String(value)), path);
     if (typeof value !== "object") return this.#quoted(scalarText(value), path);
     return this.#quoted(simpleTextOf(value) ?? jsonTextOf(value), path);
+  }
+
+  /** Returns undefined for a dialect in which ordinary numbers and strings are not written as they are. */
+  lineFormat(names: readonly string[], path: string): LineFormat | undefined {
+    const { delimiter, decimal, isForSpreadsheets, dates } = this.#spec;
+    const special = `${delimiter.charAt(0)}${this.#quote ?? ""}\\`;
+    if (decimal === "," || isForSpreadsheets === true || dates !== undefined) return undefined;
+    if (names.length === 0 || /[\d.-]|\P{ASCII}/u.test(special)) return undefined;
+    return {
+      names,
+      frame: [...names.map((_, n) => (n === 0 ? "" : delimiter)), "\n"],
+      special,
+      quotesStrings: false,
+      refusesEmpty: names.length !== 2,
+      isOrdinary: (text) => !hasOddEnds(text),
+      textOf: (value) => this.textOf(value, path),
+    };
   }
 
   /** A date is not guarded, because a spreadsheet should read it as one. */

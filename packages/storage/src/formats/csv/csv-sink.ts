@@ -15,11 +15,12 @@
  * surrogate is refused, since UTF-8 cannot hold it and CSV has no escape.
  */
 
-import type { RecordSink, SinkSummary } from "@fanfold/dataflow";
+import type { ColumnBatch, RecordSink, SinkSummary } from "@fanfold/dataflow";
 import type { CsvWriterSpec } from "@fanfold/job";
 import { OutputFile } from "../../bytes/output-file.js";
 import { DateWriter } from "../columns/date-writer.js";
 import { isFields } from "../columns/json-text.js";
+import { LineWriter } from "../columns/line-writer.js";
 import { pairCells, valueCells } from "../columns/row-cells.js";
 import { noteHeader } from "../columns/table-schema.js";
 import { UnusedColumns } from "../columns/unused-columns.js";
@@ -41,6 +42,8 @@ export class CsvSink implements RecordSink {
   readonly #dates: DateWriter | undefined;
   readonly #unused: UnusedColumns;
   readonly #takesPairs: boolean;
+  /** Writes most rows that have the header's columns. */
+  #lines: { readonly columns: readonly string[]; readonly writer: LineWriter } | undefined;
 
   /** @param takesPairs whether all rows are known to be pairs, so that a file without any can have their header */
   constructor(path: string, spec: CsvWriterSpec, takesPairs: boolean) {
@@ -58,20 +61,38 @@ export class CsvSink implements RecordSink {
   writePair(key: unknown, value: unknown): void {
     const cells = this.#columns === undefined ? [key, value] : pairCells(this.#columns, key, value);
     this.#unused.see(cells, value);
-    this.#writeHeader(this.#columns ?? pairColumns);
-    this.#file.writeRecord(this.#row(cells, this.#columns ?? pairColumns));
+    this.#writeRow(cells, this.#columns ?? pairColumns);
   }
 
   writeValue(value: unknown): void {
+    if (this.#valueLines?.writeObject(value) === true) {
+      this.#unused.seeObject(value as object);
+      return;
+    }
     const columns = this.#columns ?? this.#foundColumns ?? (isFields(value) ? Object.keys(value) : ["value"]);
     const cells = valueCells(columns, value, this.#columns === undefined);
     this.#foundColumns = columns;
     this.#unused.see(cells, value);
-    this.#writeHeader(columns);
-    this.#file.writeRecord(this.#row(cells, columns));
+    this.#writeRow(cells, columns);
+  }
+
+  writeColumns(batch: ColumnBatch): boolean {
+    const names = this.#columns ?? this.#foundColumns ?? [];
+    const given = new Map(batch.columns.map((column) => [column.name, column]));
+    if (this.#columns === undefined && batch.columns.some(({ name }) => !names.includes(name))) return false;
+    const columns = names.map((name) => given.get(name) ?? ({ name, values: [], holds: "scalars" } as const));
+    if (this.#valueLines?.writeColumns(columns, batch.count) !== true) return false;
+    this.#unused.seeBatch(batch);
+    return true;
+  }
+
+  get #valueLines(): LineWriter | undefined {
+    const lines = this.#lines;
+    return lines?.columns === (this.#columns ?? this.#foundColumns) ? lines?.writer : undefined;
   }
 
   settled(): Promise<void> {
+    this.#lines?.writer.flush();
     return this.#file.settled();
   }
 
@@ -82,6 +103,7 @@ export class CsvSink implements RecordSink {
 
   close(): SinkSummary {
     this.#unused.warn();
+    this.#lines?.writer.flush();
     this.#writeHeader(this.#columns ?? pairColumns);
     if (this.#foundColumns !== undefined) noteHeader(this.#file.path, this.#spec, this.#foundColumns);
     return this.#file.close();
@@ -92,8 +114,18 @@ export class CsvSink implements RecordSink {
   }
 
   #writeHeader(columns: readonly string[]): void {
-    if (!this.#hasHeader) this.#file.writeText(this.#mark + this.#row(columns, columns));
+    if (this.#hasHeader) return;
+    this.#file.writeText(this.#mark + this.#row(columns, columns));
     this.#hasHeader = true;
+    const format = this.#cells.lineFormat(columns, this.#file.path);
+    this.#lines = format && { columns, writer: new LineWriter(this.#file, format) };
+  }
+
+  #writeRow(cells: readonly unknown[], columns: readonly string[]): void {
+    this.#writeHeader(columns);
+    if (this.#lines?.columns === columns && this.#lines.writer.writeCells(cells)) return;
+    this.#lines?.writer.flush();
+    this.#file.writeRecord(this.#row(cells, columns));
   }
 
   #row(cells: readonly unknown[], columns: readonly string[]): string {

@@ -1,14 +1,23 @@
 /** The writer of `jsonLines()`. */
-import type { RecordSink, SinkSummary } from "@fanfold/dataflow";
+import { isDeepStrictEqual } from "node:util";
+import type { ColumnBatch, RecordSink, SinkSummary } from "@fanfold/dataflow";
 import type { DateColumns } from "@fanfold/job";
 import { OutputFile } from "../../bytes/output-file.js";
 import { DateWriter } from "../columns/date-writer.js";
 import { isFields, jsonTextOf } from "../columns/json-text.js";
+import { type LineFormat, LineWriter } from "../columns/line-writer.js";
+
+/** The shape of one in so many rows that took the slow way is tried on those that follow. */
+const slowRowsPerShape = 64;
+
 /** `{"key":…,"value":…}` a line, or the bare value; `json-text.ts` says how values look. */
 export class JsonLinesSink implements RecordSink {
   readonly kernelLines?: "jsonLines";
   readonly #file: OutputFile;
   readonly #dates: DateWriter | undefined;
+  /** Writes flat objects of one shape. */
+  #lines: { readonly names: readonly string[]; readonly writer: LineWriter } | undefined;
+  #slowRows = 0;
 
   constructor(path: string, dates?: DateColumns) {
     if (dates === undefined) this.kernelLines = "jsonLines";
@@ -17,15 +26,38 @@ export class JsonLinesSink implements RecordSink {
   }
 
   writePair(key: unknown, value: unknown): void {
+    this.#lines?.writer.flush();
     this.#file.writeRecord(`{"key":${this.#textOf(key, "key")},"value":${this.#textOf(value, "value")}}\n`);
   }
 
   writeLines(bytes: Buffer, start: number, end: number, lines: number): void {
+    this.#lines?.writer.flush();
     this.#file.writeRange(bytes, start, end, lines);
   }
 
   writeValue(value: unknown): void {
+    if (this.#lines?.writer.writeObject(value) === true) return;
+    this.#lines?.writer.flush();
     this.#file.writeRecord(`${this.#textOf(value, "value")}\n`);
+    this.#slowRows += 1;
+    if (this.#slowRows % slowRowsPerShape !== 0) return;
+    this.#lines = undefined;
+    if (isFields(value) && Object.values(value).every(isFlat)) this.#writerFor(Object.keys(value));
+  }
+
+  writeColumns({ columns, count }: ColumnBatch): boolean {
+    // An object has each name once, and those that are numbers first.
+    const ordered = Object.values(Object.fromEntries(columns.map((column) => [column.name, column])));
+    return this.#writerFor(ordered.map(({ name }) => name))?.writeColumns(ordered, count) ?? false;
+  }
+
+  #writerFor(names: readonly string[]): LineWriter | undefined {
+    if (this.#dates !== undefined || names.length === 0) return undefined;
+    if (!isDeepStrictEqual(this.#lines?.names, names)) {
+      this.#lines?.writer.flush();
+      this.#lines = { names, writer: new LineWriter(this.#file, lineFormat(names)) };
+    }
+    return this.#lines!.writer;
   }
 
   /** As for reading, only the fields at the top of an object are declared. */
@@ -41,14 +73,33 @@ export class JsonLinesSink implements RecordSink {
   }
 
   settled(): Promise<void> {
+    this.#lines?.writer.flush();
     return this.#file.settled();
   }
 
   close(): SinkSummary {
+    this.#lines?.writer.flush();
     return this.#file.close();
   }
 
   abort(): void {
     this.#file.abort();
   }
+}
+
+/** `JSON.stringify` is faster for a whole row than for each of its lists and objects. */
+function isFlat(value: unknown): boolean {
+  return typeof value !== "object" || value === null || value instanceof Date || value instanceof Uint8Array;
+}
+
+function lineFormat(names: readonly string[]): LineFormat {
+  return {
+    names,
+    frame: [...names.map((name, n) => `${n === 0 ? "{" : ","}${JSON.stringify(name)}:`), "}\n"],
+    special: '"\\',
+    quotesStrings: true,
+    refusesEmpty: false,
+    isOrdinary: () => true,
+    textOf: (value) => (isFlat(value) ? jsonTextOf(value) : undefined),
+  };
 }
