@@ -1,7 +1,7 @@
 /** One way of doing a piece of work: a command that reads the input and writes the answer to a path of its own. */
 import { spawnSync } from "node:child_process";
 import { accessSync, constants, existsSync } from "node:fs";
-import { delimiter, isAbsolute, join } from "node:path";
+import { delimiter, dirname, isAbsolute, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { AnswerLayout } from "./answer.js";
 
@@ -166,12 +166,49 @@ export function challengeSolution(): Contender {
   };
 }
 
-/** Debian's own Python, which its packages are for, before any other. */
-const pythons: readonly string[] = ["/usr/bin/python3", "python3"];
+/** Debian's own Python, which its packages are for, comes before any other of the system. */
+const pythons: readonly string[] = [
+  ...(process.env["FANFOLD_PYTHON"] === undefined ? [] : [process.env["FANFOLD_PYTHON"]]),
+  join(peersFolder, "python/bin/python"),
+  "/usr/bin/python3",
+  "python3",
+];
+const pythonsByModule = new Map<string, string | undefined>();
+
+/** Returns the first Python that has the module. It does not import it, because Daft would then send telemetry. */
+function pythonWith(module: string): string | undefined {
+  const probe = `import importlib.util, sys; sys.exit(importlib.util.find_spec("${module}") is None)`;
+  if (!pythonsByModule.has(module))
+    pythonsByModule.set(
+      module,
+      pythons.find((name) => spawnSync(name, ["-c", probe]).status === 0),
+    );
+  return pythonsByModule.get(module);
+}
+
+/** The log parser as a Python function, in one process per worker. */
+export function logParser(engine: "PySpark" | "Dask" | "Daft", { workers }: FanfoldOptions): Contender {
+  const script = join(repositoryRoot, "bench/speed/peers/parse_logs.py");
+  const module = engine.toLowerCase();
+  return {
+    name: `${engine}, ${workers} processes`,
+    needs: engine === "PySpark" ? ["java"] : [],
+    lacks: () => (pythonWith(module) === undefined ? `${engine} (pip install ${module})` : undefined),
+    layout: "pairs",
+    command: (input, output) => [
+      pythonWith(module) ?? "python3",
+      script,
+      input,
+      output,
+      module,
+      String(workers),
+    ],
+  };
+}
 
 export function daskBag(work: string): Contender {
   const script = join(repositoryRoot, "bench/speed/peers/dask_bag.py");
-  const python = pythons.find((name) => spawnSync(name, ["-c", "import dask.bag"]).status === 0);
+  const python = pythonWith("dask");
   return {
     name: "Dask bag, 2 processes",
     needs: [],
@@ -181,16 +218,9 @@ export function daskBag(work: string): Contender {
   };
 }
 
-/** Python with PySpark, if there is one. */
-function sparkPython(): string | undefined {
-  return [join(peersFolder, "python/bin/python"), ...pythons].find(
-    (name) => spawnSync(name, ["-c", "import pyspark"]).status === 0,
-  );
-}
-
 function lackOfSpark(): string | undefined {
   const venv = `python3 -m venv ${peersFolder}/python && ${peersFolder}/python/bin/pip install pyspark`;
-  return sparkPython() === undefined ? `PySpark (${venv})` : undefined;
+  return pythonWith("pyspark") === undefined ? `PySpark (${venv})` : undefined;
 }
 
 /** Spark in local mode, two threads. */
@@ -201,7 +231,7 @@ export function spark(program: string, settings: readonly string[], name = "Spar
     needs: ["java"],
     lacks: lackOfSpark,
     layout: "pairs",
-    command: (input, output) => [sparkPython() ?? "python3", script, input, output, ...settings],
+    command: (input, output) => [pythonWith("pyspark") ?? "python3", script, input, output, ...settings],
   };
 }
 
@@ -211,7 +241,8 @@ export function fanfoldOnSpark(name: string, job: string, options: FanfoldOption
   const conf = settings.flatMap((setting) => ["--conf", `spark.${setting}`]);
   const engine = ["--runner", "spark", "--", "--master", "local[2]", ...conf];
   const where = ["--reducers", "2", ...engine];
-  const path = `PATH=${join(peersFolder, "python/bin")}:${process.env["PATH"]}`;
+  // spark-submit is beside the Python of a virtual environment.
+  const path = `PATH=${[dirname(pythonWith("pyspark") ?? ""), process.env["PATH"] ?? ""].filter((part) => part !== ".").join(delimiter)}`;
   return {
     name,
     needs: ["java", "env"],

@@ -65,6 +65,7 @@ export const verbs: readonly Verb[] = [
   "index",
   "join",
   "stations",
+  "logs",
   "startup",
   "all",
   "peers",
@@ -93,6 +94,7 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
   shares            where the CPU time of the headline's jobs goes, in all their processes; needs Linux's perf
   against           each job by this checkout and by the one that --checkout DIR names
   engines           a word count by Spark, by fanfold on Spark, and by fanfold's own workers
+  logs              an access log parsed by the user's function: fanfold, a plain Node program, PySpark, Dask and Daft
   pagerank          a round of PageRank, with fanfold, a plain Node program and Spark
   tpch              the 22 queries of examples/tpch, with DuckDB, Polars and Spark; needs tpchgen-cli
   h2o               the 15 questions of db-benchmark, Parquet to Parquet, with DuckDB, Polars and Spark; needs duckdb

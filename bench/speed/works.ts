@@ -7,6 +7,7 @@ import {
   type FanfoldOptions,
   fanfold,
   fanfoldOnSpark,
+  logParser,
   pipeline,
   plainNode,
   recordPath,
@@ -37,6 +38,7 @@ export type WorkName =
   | "index"
   | "join"
   | "stations"
+  | "logs"
   | "startup"
   | "engines";
 
@@ -160,6 +162,23 @@ export const works: Readonly<Record<WorkName, Work>> = {
       pipeline("fanfold, the same behind a filter", "stations", options, ["readings"], ["filter=yes"]),
       duckDb("stations", options),
       challengeSolution(),
+    ],
+  },
+  logs: {
+    name: "logs",
+    title: "an access log, parsed by the user's function and summed by route, status and browser",
+    data: "logs",
+    bytesDefault: 512 * mebibyte,
+    bytesOfTarget: 512 * mebibyte,
+    contenders: (options) => [
+      pipeline("fanfold, one worker", "logs", { ...options, workers: 1 }, ["lines"]),
+      ...(options.workers === 1
+        ? []
+        : [pipeline(`fanfold, ${options.workers} workers`, "logs", options, ["lines"])]),
+      plainNode("logs"),
+      logParser("PySpark", options),
+      logParser("Dask", options),
+      logParser("Daft", options),
     ],
   },
   engines: {

@@ -15,6 +15,7 @@ import {
 import { join } from "node:path";
 import { sizeText } from "../byte-sizes.js";
 import { accessLogs } from "./access-logs.js";
+import { combinedLogs } from "./combined-logs.js";
 import { graph } from "./graph.js";
 import { customers, orders } from "./orders.js";
 import { type RecordGenerator, recordBytesMax } from "./record-generator.js";
@@ -22,7 +23,7 @@ import { sortRecordBytes, sortRecords } from "./sort-records.js";
 import { stations } from "./stations.js";
 import { zipfText } from "./zipf-text.js";
 
-export type DataKind = "zipf" | "sort" | "json" | "orders" | "customers" | "graph" | "stations";
+export type DataKind = "zipf" | "sort" | "json" | "logs" | "orders" | "customers" | "graph" | "stations";
 
 export interface DataRequest {
   readonly kind: DataKind;
@@ -47,6 +48,7 @@ export const generators: Readonly<Record<DataKind, (seed: number) => RecordGener
   zipf: zipfText,
   sort: sortRecords,
   json: accessLogs,
+  logs: combinedLogs,
   orders,
   customers,
   graph,
@@ -56,6 +58,7 @@ const extensions: Readonly<Record<DataKind, string>> = {
   zipf: "txt",
   sort: "txt",
   json: "jsonl",
+  logs: "log",
   orders: "csv",
   customers: "csv",
   graph: "txt",
