@@ -115,6 +115,7 @@ const valueNull: u32 = 0x01;
 const valueAscii: u32 = 0x09;
 const valueUtf8: u32 = 0x0a;
 const valueView: u32 = 0x0e;
+const bufferClass: u32 = 0x80;
 const shortString: u32 = 0x20;
 const shortStringMax: u32 = 0x1f;
 /** Begins every lone surrogate of WTF-8, and some characters that are none. */
@@ -142,7 +143,7 @@ function valueSkip(value: usize, length: u32, isText: bool): i32 {
     return 1;
   }
   if (isText) return -1;
-  if (head == valueView && load<u8>(value, 1) == 0) {
+  if (head == valueView && (<u32>load<u8>(value, 1) & ~bufferClass) == 0) {
     let skip: u32 = 2;
     while (load<u8>(value + skip) >= 0x80) skip += 1;
     return skip + 1;

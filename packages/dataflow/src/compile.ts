@@ -20,7 +20,7 @@ import {
   shapeOf,
   stepsOfPipeline,
 } from "@fanfold/planner";
-import { encodeValue } from "./codec/codec.js";
+import { encodeForHash } from "./codec/codec.js";
 import { isStateless, programOfStage, type TaskGiven } from "./operators/stage-program.js";
 import { type Program, programOfJob } from "./program.js";
 
@@ -102,7 +102,7 @@ function digestOf(pipeline: PipelineSteps): string {
 /** Functions, and values that hold them, cannot be compared. */
 function bytesOf(value: unknown): Uint8Array {
   try {
-    return encodeValue(value);
+    return encodeForHash(value);
   } catch {
     return new Uint8Array(0);
   }

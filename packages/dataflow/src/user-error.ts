@@ -53,7 +53,8 @@ export function thrownByUser(thrown: unknown, place: UserPlace): FanfoldError {
     return new FanfoldError("USER_CODE_FAILED", message, { details: { ...details, retry: "never" } });
   }
   if (thrown instanceof FanfoldError) {
-    const message = `${subject} was refused: ${thrown.message}${where}`;
+    // A step that refuses one of its fields has named itself.
+    const message = `${"field" in thrown.details ? "" : `${subject} was refused: `}${thrown.message}${where}`;
     return new FanfoldError(thrown.code, message, {
       details: { retry: "once", ...thrown.details, ...details },
       cause: thrown.cause ?? thrown,

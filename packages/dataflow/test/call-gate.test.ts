@@ -3,7 +3,7 @@ import { CallLedger, type CallLimits, callLeaseMs } from "@fanfold/job";
 import { expect, it } from "vitest";
 import { CallGate } from "../src/calls/call-gate.js";
 import { pauseAskedBy } from "../src/calls/retry-delay.js";
-import { randomOf } from "./random-pipelines.js";
+import { randomOf } from "./random-numbers.js";
 
 interface Options {
   readonly limits: CallLimits;

@@ -10,7 +10,7 @@ import { slicesOfPiece } from "../src/merge/partition-piece.js";
 import type { SegmentSlice } from "../src/segment/block-reader.js";
 import { SegmentWriter } from "../src/segment/segment-writer.js";
 import { makeFolder } from "./memory-ports.js";
-import { type Random, randomOf } from "./random-pipelines.js";
+import { type Random, randomOf } from "./random-numbers.js";
 
 let folder: { path: string; remove: () => void };
 beforeEach(() => {

@@ -54,7 +54,16 @@ function call(f: UserFunction, given: unknown[], side: Side = {}): unknown {
   const sides = Object.fromEntries(
     Object.entries(side).map(([name, { value }]) => [name, structuredClone(value)]),
   );
-  return f(...structuredClone(given), sides, context);
+  return f(...cloned(given), sides, context);
+}
+
+/** Unlike `structuredClone`, it keeps the class of a row. */
+function cloned(given: unknown[]): unknown[] {
+  return structuredClone(given).map((copy, index) =>
+    typeof copy === "object" && copy !== null && copy.constructor === Object
+      ? Object.setPrototypeOf(copy, Object.getPrototypeOf(given[index]))
+      : copy,
+  );
 }
 
 class PlainValue {
@@ -91,9 +100,10 @@ class PlainRows {
     this.mapAsync(name, (row, context) => (f([row], context) as unknown[])[0], options);
   flatMap = (f: UserFunction, side?: Side) =>
     new PlainRows(this.rows.flatMap((row) => [...(call(f, [row], side) as unknown[])]));
-  filter = (f: UserFunction, side?: Side) => new PlainRows(this.rows.filter((row) => call(f, [row], side)));
+  filter = (f: UserFunction, side?: Side) =>
+    this.flatMap((row, ...more) => (f(row, ...more) ? [row] : []), side);
   mapValues = (f: UserFunction, side?: Side) =>
-    new PlainRows(this.#pairs.map(([key, value]) => [key, call(f, [value], side)]));
+    new PlainRows(this.#pairs.map(([key, value]) => [key, structuredClone(call(f, [value], side))]));
   keyBy = (key: unknown, value?: unknown) =>
     new PlainRows(this.rows.map((row) => [part(row, key), part(row, value)]));
   total = (_name: string, by: Fold) => new PlainValue(fold(by, [...this.rows]));
@@ -133,6 +143,7 @@ class PlainRows {
     const compare = (a: Row, b: Row, name: string): number => {
       const [x, y] = [a, b].map((row) => row[name.replace(/^-/, "")]);
       if (isMissing(x) || isMissing(y)) return Number(isMissing(x)) - Number(isMissing(y));
+      if (Number.isNaN(x) || Number.isNaN(y)) return Number(Number.isNaN(x)) - Number(Number.isNaN(y));
       return (name.startsWith("-") ? -1 : 1) * compareValues(x, y);
     };
     return new PlainRows(
@@ -225,7 +236,7 @@ function part(row: unknown, of: unknown): unknown {
 
 function fold(by: Fold, values: unknown[]): unknown {
   if (typeof by === "function") return by(structuredClone(values));
-  return by.finish(values.reduce((state, value) => by.add(state, value), by.initial()));
+  return by.finish(values.reduce((state, value) => by.add(state, structuredClone(value)), by.initial()));
 }
 
 function grouped(pairs: readonly Pair[]): [Key, unknown[]][] {

@@ -6,9 +6,10 @@ import { afterAll, afterEach, expect, it, vi } from "vitest";
 import { makeFolder } from "./memory-ports.js";
 import { runPipeline } from "./pipeline-runs.js";
 import { interpret, plainAggregators, textOf } from "./plain-interpreter.js";
-import { randomInputs, randomOf, randomPipeline } from "./random-pipelines.js";
+import { randomOf } from "./random-numbers.js";
+import { randomInputs, randomPipeline } from "./random-pipelines.js";
 
-const [from = 0, to = 0] = (process.env["FANFOLD_SEEDS"] ?? "0-150").split("-").map(Number);
+const [from = 0, to = 0] = (process.env["FANFOLD_SEEDS"] ?? "0-120").split("-").map(Number);
 const folder = makeFolder();
 afterEach(() => void vi.unstubAllEnvs());
 afterAll(() => folder.remove());
@@ -24,12 +25,18 @@ const optional = [
   "prune-fields",
 ];
 
-it.each(Array.from({ length: to - from }, (_, index) => from + index))(
-  "a random pipeline gives the rows of a plain interpreter, whatever the splits, memory, kernels and rules: seed %i",
-  async (seed) => {
+const seeds = Array.from({ length: to - from }, (_, index) => from + index);
+// Generated code is off first, because the process keeps some of it.
+const runs = ["FANFOLD_KERNELS", "FANFOLD_ANALYSIS", "nothing"].flatMap((off) =>
+  seeds.map((seed) => [seed, off] as const),
+);
+
+it.each(runs)(
+  "a random pipeline gives the rows of a plain interpreter, whatever the splits, memory and rules: seed %i, %s off",
+  async (seed, switchedOff) => {
     const random = randomOf(seed + 1e9);
     const inputs = randomInputs(seed);
-    if (random(3) === 0) vi.stubEnv("FANFOLD_KERNELS", "off");
+    vi.stubEnv(switchedOff, "off");
     const off = random(2) === 0 ? undefined : optional[random(optional.length)];
     const root = join(folder.path, String(seed));
     const got = await runPipeline(randomPipeline(seed), inputs, root, {

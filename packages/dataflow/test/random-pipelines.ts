@@ -14,20 +14,8 @@ import {
   type Value,
 } from "@fanfold/job";
 import { type ModelInputs, textOf } from "./plain-interpreter.js";
-
-/** Returns a whole number from 0 to `below` - 1. */
-export type Random = (below: number) => number;
-
-/** Numbers that look like chance and are the same each time (mulberry32). */
-export function randomOf(seed: number): Random {
-  let state = seed;
-  return (below) => {
-    state = (state + 0x6d2b79f5) | 0;
-    let mixed = Math.imul(state ^ (state >>> 15), state | 1);
-    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
-    return Math.floor((((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32) * below);
-  };
-}
+import { branches, inReusedList, keepingAggregator } from "./random-functions.js";
+import { type Random, randomOf } from "./random-numbers.js";
 
 // No number equals a bigint: which of the two wins a tie would depend on an order that is not promised.
 const numbers = [0, -0, 1, 2, 3, 7, -4, 2.5, 0.25, 40, Number.NaN, Number.POSITIVE_INFINITY, null, undefined];
@@ -323,6 +311,11 @@ function few({ pairs }: Rows, scope: Scope): Rows["pairs"] {
 const keyedSteps: readonly Maker[] = [
   (from, scope) => shuffled(reduced(from, scope)),
   (from, scope) => shuffled(few(from, scope)),
+  (from, { random }) => shuffled(keyed(branches(from.pairs, random)).mapValues(digest)),
+  (from, { random, by, name }) => {
+    const [a, b] = [0, 1].map(() => keepingAggregator(by.defineAggregator, random(3) > 0));
+    return shuffled(inReusedList(from.pairs).reduce(name(), by.all({ a, b })).mapValues(digest));
+  },
   (from, scope) => {
     const side = { n: pick(scope, scope.values) };
     const f = (key: Key, values: Iterable<unknown>, { n }: { n: unknown }) => [

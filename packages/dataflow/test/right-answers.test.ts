@@ -106,38 +106,6 @@ describe("a loop", () => {
 });
 
 describe("a function that modifies what it gets", () => {
-  class Tier {
-    rank = 1;
-  }
-  const gold = new Tier();
-
-  it("does not change the row for other steps, and objects in the row keep their identity", async () => {
-    const { outputs } = await run([3, 4], (rows) => {
-      const made = rows.map((n) => ({
-        n,
-        tier: gold,
-        tags: ["a"],
-        at: new Date(n),
-        seen: new Map([[1, 2]]),
-      }));
-      const spoilt = made.map((row) => {
-        Object.assign(row, { n: 0, more: true }).tags.push("b");
-        row.at.setTime(9);
-        row.seen.clear();
-        row.tier.rank += 1;
-        return row.tags.length;
-      });
-      return {
-        spoilt,
-        kept: made.map(({ tier, ...row }) => ({ ...row, isGold: tier === gold && tier.rank === 1 })),
-      };
-    });
-    expect(outputs["spoilt"]).toEqual([2, 2]);
-    expect(outputs["kept"]).toEqual(
-      [3, 4].map((n) => ({ n, tags: ["a"], at: new Date(n), seen: new Map([[1, 2]]), isGold: true })),
-    );
-  });
-
   it("does not change the value that a join gives to several rows", async () => {
     const { outputs } = await run([1, 2, 3], (rows) => {
       const stock = rows
@@ -167,19 +135,6 @@ describe("a function that modifies what it gets", () => {
       };
     });
     expect(outputs["both"]).toEqual([[1, 5]]);
-  });
-
-  it("is reported if the value is a large one that many rows share", async () => {
-    const table = range(500);
-    const { warnings } = await run(
-      [1, 2, 3],
-      (rows) => {
-        const made = rows.map((n) => ({ n, table }));
-        return { a: made.map((row) => row.table.push(1)), b: made.map((row) => row.table.length) };
-      },
-      { splitRecords: 3 },
-    );
-    expect(warnings).toEqual([expect.stringContaining("modified a large array")]);
   });
 });
 

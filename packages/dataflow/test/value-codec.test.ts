@@ -83,7 +83,7 @@ describe("values as bytes", () => {
     const view = decodeValue(encodeValue(new DataView(shared.buffer, 2, 3))) as DataView;
     expect([view.getUint8(0), view.byteLength]).toEqual([3, 3]);
     expect((decodeValue(encodeValue(new Date(Number.NaN))) as Date).getTime()).toBeNaN();
-    expect(decodeValue(encodeValue(Buffer.from("ab")))).toEqual(new Uint8Array([97, 98]));
+    expect(decodeValue(encodeValue(Buffer.from("ab")))).toEqual(Buffer.from("ab"));
     expect((decodeValue(encodeValue(values[1])) as TypeError).cause).toEqual({ code: 7 });
   });
 

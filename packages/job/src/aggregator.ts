@@ -1,4 +1,5 @@
 /** The interface of folds over the values of one key, and `defineAggregator`. */
+import { copyOf } from "./copy-of.js";
 import { FanfoldError } from "./fanfold-error.js";
 import { checkOptions, type OptionNames } from "./option-names.js";
 
@@ -117,7 +118,8 @@ export function defineAggregator<V, S, R = S>(definition: AggregatorDefinition<V
     kind: "own",
     args: [initial, add, merge],
     initial: () => initial(),
-    add: (state: S, value) => returned("add", state, add(state, value)),
+    // It may keep or modify the value, which other aggregators get too, and which an earlier function may reuse.
+    add: (state: S, value) => returned("add", state, add(state, copyOf(value))),
     finish: (state: S) => finish(state),
     ...(merge && { merge: (state: S, later: S) => returned("merge", state, merge(state, later)) }),
   };

@@ -92,6 +92,8 @@ function totalling(
  * function, it adds up that part of each value. Can be a combiner.
  */
 export function sum<V extends number | bigint | Missing = number>(): SumOf<V>;
+// A call through a table such as `{ sum, mean }[name]()` needs an overload that all of its functions have.
+export function sum(): Combiner<number>;
 export function sum<V>(
   of: NoInfer<FieldOf<V, number>> | ((value: V) => number | Missing),
 ): Aggregator<V, number>;
@@ -119,6 +121,7 @@ export function mean<V>(
   of: NoInfer<FieldOf<V, number | bigint>> | ((value: V) => number | bigint | Missing),
 ): Aggregator<V, number>;
 export function mean<F extends string>(field: F): Aggregator<WithField<F, number | bigint | Missing>, number>;
+export function mean<F extends string>(field: F): Aggregator<WithField<F, number | Missing>, number>;
 export function mean(of?: Taken): Aggregator<never, unknown> {
   return ofField(
     of,

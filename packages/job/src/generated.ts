@@ -3,6 +3,8 @@
  * rows is several times as fast as a general loop. Names of fields enter the source only as JSON strings, and values only as arguments.
  */
 
+import { isSwitchedOff } from "./switches.js";
+
 type Factory = (...values: readonly unknown[]) => unknown;
 
 /** Equal sources share their optimized code. The limit keeps rows of many shapes from filling the memory. */
@@ -10,10 +12,11 @@ const factories = new Map<string, Factory>();
 const factoriesMax = 1_000;
 
 /**
- * Returns the result of the function body `source`, whose variables are `values`. Returns `undefined` where generating code is forbidden,
- * so every caller has a fallback.
+ * Returns the result of the function body `source`, whose variables are `values`. Returns `undefined` where generating code is forbidden
+ * or switched off, so every caller has a fallback.
  */
 export function generated<T>(source: string, values: Readonly<Record<string, unknown>> = {}): T | undefined {
+  if (isSwitchedOff("FANFOLD_KERNELS")) return undefined;
   const names = Object.keys(values).join();
   const text = `${names}\n${source}`;
   let factory = factories.get(text);

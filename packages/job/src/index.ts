@@ -259,6 +259,7 @@ export {
 } from "./resources.js";
 export { type InputRange, inputBytesOf, type Split } from "./split.js";
 export type { SchemaIssue, SchemaResult, StandardSchema } from "./standard-schema.js";
+export { isSwitchedOff } from "./switches.js";
 export type { SinkTransaction, TransactionalSink } from "./transactional-sink.js";
 export { userStack } from "./user-stack.js";
 export { hashOf, mixBits } from "./value-hash.js";

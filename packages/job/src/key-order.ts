@@ -26,9 +26,9 @@ export function isMissing(value: unknown): value is null | undefined {
 export function compareKeys(a: Key, b: Key): number {
   if (typeof a === "string" && typeof b === "string") return compareTexts(a, b);
   if (isNumeric(a) && isNumeric(b)) return compareNumbers(a, b);
-  const [left, right] = [keyTypeOf(a)!, keyTypeOf(b)!];
-  if (left !== right) return keyTypes.indexOf(left) - keyTypes.indexOf(right);
-  if (left === "null") return 0;
+  const [left, right] = [keyTypeOf(a), keyTypeOf(b)];
+  if (left !== right) return keyTypes.indexOf(left!) - keyTypes.indexOf(right!);
+  if (left === "null" || left === undefined) return 0;
   if (left === "boolean" || left === "Date") return compareNumbers(Number(a), Number(b));
   const [x, y] = [a as ArrayLike<Key>, b as ArrayLike<Key>];
   for (let i = 0; i < x.length && i < y.length; i++) {

@@ -15,6 +15,7 @@ export type Ordered = number | bigint | string | Date;
  * `NaN` only if all values are. Can be a combiner.
  */
 export function min<V extends Key | undefined = number>(): Combiner<V>;
+export function min(): Combiner<number>;
 export function min<V, R extends Key | undefined>(of: (value: V) => R): Aggregator<V, R>;
 export function min<
   F extends string,
@@ -29,6 +30,7 @@ export function min(of?: Taken): Aggregator<never, unknown> {
  * `NaN` only if all values are. Can be a combiner.
  */
 export function max<V extends Key | undefined = number>(): Combiner<V>;
+export function max(): Combiner<number>;
 export function max<V, R extends Key | undefined>(of: (value: V) => R): Aggregator<V, R>;
 export function max<
   F extends string,
@@ -75,9 +77,10 @@ function isUnordered(value: Key): boolean {
   return Number.isNaN(value instanceof Date ? value.getTime() : value);
 }
 
+/** Only the first part of a tuple must have an order, so that `[day, row]` finds the latest row. Objects in later parts tie. */
 function checkOrdered(value: unknown, kind: string): void {
   const type = keyTypeOf(value);
-  if (type === "tuple") for (const part of value as readonly unknown[]) checkOrdered(part, kind);
+  if (type === "tuple") checkOrdered((value as readonly unknown[])[0], kind);
   if (type !== undefined) return;
   const advice =
     kind === "topK"

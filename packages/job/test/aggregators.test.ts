@@ -51,7 +51,7 @@ describe("awkward values", () => {
   });
 
   it("are refused if they have no order, also after the first", () => {
-    for (const odd of [{ a: 1 }, new Map(), [1, {}], () => 1])
+    for (const odd of [{ a: 1 }, new Map(), [{}, 1], () => 1])
       expect(() => fold(max(), [1, odd])).toThrow("cannot order");
   });
 

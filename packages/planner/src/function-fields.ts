@@ -2,9 +2,9 @@
  * Finds the fields of a row that a user's function reads, and those of the row that it returns, in its syntax tree. Where the tree does not
  * prove the answer, there is none, and the function gets whole rows.
  */
-import { type Aggregator, partsOf } from "@fanfold/job";
+import { type Aggregator, isSwitchedOff, partsOf } from "@fanfold/job";
 import type { UserFunction } from "./step-kind.js";
-import { type AnyNode, type FunctionNode, forEachChild, treeOf } from "./syntax-tree.js";
+import { type AnyNode, type FunctionNode, forEachChild, perFunction } from "./syntax-tree.js";
 
 /** Names of fields; `undefined` stands for the whole row. */
 export type Fields = ReadonlySet<string> | undefined;
@@ -24,14 +24,19 @@ export function unionOf(...all: readonly Fields[]): Fields {
  * a function of the bundle that does neither.
  */
 export function fieldsReadBy(f: UserFunction, top?: BundledFunctions): Fields {
-  const text = Function.prototype.toString.call(f);
-  const { tree, reads } = factsOf(text);
-  return reads ?? (tree && top?.has(text) ? readsOf(tree, 0, { top, depth: 0 }) : undefined);
+  const { tree, reads } = factsOf(f);
+  if (reads !== undefined || tree === undefined) return reads;
+  return top?.has(Function.prototype.toString.call(f)) ? readsOf(tree, 0, { top, depth: 0 }) : undefined;
+}
+
+/** Whether a function may give its row further fields. The answer leads to errors, so it is the same if the analysis is switched off. */
+export function mayAddFields(f: UserFunction): boolean {
+  return factsOfSource(f).reads === undefined;
 }
 
 /** Returns the fields of the object literal that a function returns, if it can return nothing else. */
 export function fieldsMadeBy(f: UserFunction): readonly string[] | undefined {
-  const { tree } = factsOf(Function.prototype.toString.call(f));
+  const { tree } = factsOf(f);
   return tree && literalOf(tree);
 }
 
@@ -47,22 +52,10 @@ export function fieldsOfAggregators(
   );
 }
 
-interface Facts {
-  readonly tree: FunctionNode | undefined;
-  readonly reads: Fields;
-}
+const factsOfSource = perFunction((tree) => ({ tree, reads: tree && readsOf(tree, 0) }));
 
-const known = new Map<string, Facts>();
-const knownMax = 1_000;
-
-function factsOf(text: string): Facts {
-  let facts = known.get(text);
-  if (facts !== undefined) return facts;
-  const tree = treeOf(text);
-  facts = { tree, reads: tree && readsOf(tree, 0) };
-  if (known.size >= knownMax) known.clear();
-  known.set(text, facts);
-  return facts;
+function factsOf(f: UserFunction): Partial<ReturnType<typeof factsOfSource>> {
+  return isSwitchedOff("FANFOLD_ANALYSIS") ? {} : factsOfSource(f);
 }
 
 /** Places where `row.field` is written, or is called with the row as `this`. */

@@ -22,6 +22,14 @@ export type Step = KindOfStep & {
   readonly isSparse?: boolean;
   /** Its rows are those of an outer join of unknown fields: a row without a match has fewer fields. */
   readonly hasVaryingFields?: boolean;
+  /** A function may have added fields to its rows that `schema` does not list. */
+  readonly mayHaveMoreFields?: boolean;
+  /** Its rows are known to be plain data, without class instances or objects from a function's closure. */
+  readonly isPlain?: boolean;
+  /** Its functions are known to neither modify nor keep what they get. */
+  readonly isHarmless?: boolean;
+  /** Its functions are harmless, and are known to have no state. */
+  readonly isPure?: boolean;
 };
 
 export interface StepOutput {

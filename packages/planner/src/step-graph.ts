@@ -12,6 +12,8 @@ export interface PlanHints {
   readonly bundle?: string | undefined;
   /** No join may be a broadcast join. */
   readonly shufflesAll?: boolean | undefined;
+  /** The rows of a random function are not stored, because they are not plain data. */
+  readonly recomputesAll?: boolean | undefined;
 }
 
 export class StepGraph {
@@ -19,6 +21,7 @@ export class StepGraph {
   readonly steps: readonly Step[];
   readonly sourceBytes: SourceBytes;
   readonly shufflesAll: boolean;
+  readonly recomputesAll: boolean;
   readonly top: BundledFunctions;
   /** In ascending order. */
   readonly needed: readonly number[];
@@ -27,9 +30,10 @@ export class StepGraph {
 
   constructor(
     pipeline: PipelineSteps,
-    { sourceBytes = [], bundle = "", shufflesAll = false }: PlanHints = {},
+    { sourceBytes = [], bundle = "", shufflesAll = false, recomputesAll = false }: PlanHints = {},
   ) {
     this.shufflesAll = shufflesAll;
+    this.recomputesAll = recomputesAll;
     this.top = new TopFunctions(bundle);
     this.sourceBytes = sourceBytes;
     this.pipeline = pipeline;

@@ -1,13 +1,39 @@
 /** Reads the source of users' functions. */
 import { type AnyNode, type Function as FunctionNode, parse, parseExpressionAt } from "acorn";
+import type { UserFunction } from "./step-kind.js";
 
 export type { AnyNode, FunctionNode };
 
-/** Returns `undefined` for methods, bound functions and native ones, which are not expressions. */
-export function treeOf(text: string): FunctionNode | undefined {
+/** Functions of many different texts must not fill the memory. */
+const textsMax = 10_000;
+const trees = new Map<string, FunctionNode | undefined>();
+
+/** Returns `compute` as a function of a user's function, whose result is kept for each text. Bound and native functions have no tree. */
+export function perFunction<T>(compute: (tree: FunctionNode | undefined) => T): (f: UserFunction) => T {
+  const results = new WeakMap<FunctionNode, T>();
+  return (f) => {
+    const text = Function.prototype.toString.call(f);
+    if (trees.size >= textsMax) trees.clear();
+    if (!trees.has(text)) trees.set(text, treeOf(text));
+    const tree = trees.get(text);
+    if (tree === undefined) return compute(undefined);
+    if (!results.has(tree)) results.set(tree, compute(tree));
+    return results.get(tree) as T;
+  };
+}
+
+function treeOf(text: string): FunctionNode | undefined {
+  const plain = expressionOf(text);
+  if (isFunction(plain)) return plain;
+  const holder = expressionOf(`{${text}}`);
+  const method = holder?.type === "ObjectExpression" ? holder.properties[0] : undefined;
+  return method?.type === "Property" && isFunction(method.value) ? method.value : undefined;
+}
+
+function expressionOf(text: string): AnyNode | undefined {
   try {
     const tree = parseExpressionAt(text, 0, { ecmaVersion: "latest" });
-    return isFunction(tree) && tree.end === text.length ? tree : undefined;
+    return tree.end === text.length ? tree : undefined;
   } catch {
     return undefined;
   }
@@ -26,6 +52,47 @@ export function forEachChild(node: AnyNode, visit: (child: AnyNode, place: strin
     for (const child of (Array.isArray(value) ? value : [value]) as readonly (AnyNode | null)[])
       if (typeof child?.type === "string") visit(child, place);
   }
+}
+
+/** Returns a node and all nodes below it. */
+export function nodesOf(root: AnyNode): readonly AnyNode[] {
+  const nodes = [root];
+  for (const node of nodes) forEachChild(node, (child) => nodes.push(child));
+  return nodes;
+}
+
+/** Maps each name in a function to the name that declares it there. A `var` counts only within its block, and is unknown outside. */
+export function declarationsOf(tree: FunctionNode): ReadonlyMap<AnyNode, AnyNode> {
+  const declarations = new Map<AnyNode, AnyNode>();
+  const visit = (node: AnyNode, outer: ReadonlyMap<string, AnyNode>): void => {
+    if (node.type === "Identifier" && outer.has(node.name)) declarations.set(node, outer.get(node.name)!);
+    const own = declaredIn(node).flatMap(namesIn);
+    const scope = own.length === 0 ? outer : new Map([...outer, ...own.map((id) => [id.name, id] as const)]);
+    forEachChild(node, (child) => visit(child, scope));
+  };
+  visit(tree as AnyNode, new Map());
+  return declarations;
+}
+
+/** Returns the patterns whose names are visible in all of a node. */
+function declaredIn(node: AnyNode): readonly AnyNode[] {
+  if ("params" in node) return node.params;
+  if (node.type === "CatchClause") return node.param ? [node.param] : [];
+  const patterns: AnyNode[] = [];
+  forEachChild(node, (child) => {
+    if (child.type === "VariableDeclaration") patterns.push(...child.declarations.map(({ id }) => id));
+    else if (child.type === "FunctionDeclaration" && child.id) patterns.push(child.id);
+  });
+  return patterns;
+}
+
+function namesIn(pattern: AnyNode): Extract<AnyNode, { type: "Identifier" }>[] {
+  if (pattern.type === "Identifier") return [pattern];
+  const names: ReturnType<typeof namesIn> = [];
+  forEachChild(pattern, (child, place) => {
+    if (place !== "right" && place !== "key") names.push(...namesIn(child));
+  });
+  return names;
 }
 
 /** Parsing more would delay the start of a job. */

@@ -1,6 +1,7 @@
 import { type AnyPipeline, count, definePipeline, type Input, jsonLines, sum, topK } from "@fanfold/job";
 import { describe, expect, it } from "vitest";
-import { isPure, isRandom } from "../src/function-traits.js";
+import { isHarmless, isPure, isSelfContained } from "../src/function-effects.js";
+import { isRandom } from "../src/function-source.js";
 import { fingerprintsOf, planOf, stepsOfPipeline } from "../src/index.js";
 
 type Rows = Input<{ a: number; b: number }>;
@@ -62,7 +63,7 @@ describe("the source of a function", () => {
     "([, share = 0], { n }) => (1 - share) / n",
     "function* f({ to }) { const { length } = to; for (const each of to) yield { ...each, length }; }",
     "(line) => line.split(' ').map(Number).filter((n) => n > Math.max(1, 2))",
-  ])("shows that it is pure: %s", (source) => expect(isPure(made(source))).toBe(true));
+  ])("shows that it is pure: %s", (source) => expect(isPure(made(source), true)).toBe(true));
 
   it.each([
     "(row) => { row.a = 1; }",
@@ -79,7 +80,36 @@ describe("the source of a function", () => {
     "(row) => table[row.a](row)",
     "(row) => new Date()",
     "(row) => (a = row.list.pop())",
-  ])("does not show that it is pure: %s", (source) => expect(isPure(made(source))).toBe(false));
+    "(row) => { for (const [name, value] of Object.entries(row)) row[name] = value; }",
+    "(row) => { for (row.a of [1]); }",
+    "(row) => ([row.a] = [1])",
+    "(row) => { { let n; } n = 1; }",
+    "(row) => prices.get(row)",
+    "(row, { prices }) => prices.get(row)",
+    "(row) => { const own = prices; return own.get(row); }",
+    "(row) => (row.a ? prices : row).get(row)",
+    "(row) => [row].map(Object.freeze)",
+    "(row) => JSON.stringify(row, helper)",
+    "(row) => tag`text`",
+    "(row, Math) => Math.max(row)",
+    "function () { return arguments[1].get(this); }",
+    "() => ids.next + 1",
+  ])("does not show that it is pure: %s", (source) => expect(isPure(made(source), true)).toBe(false));
+
+  it("proves nothing about a method unless its receiver is plain data", () => {
+    const f = made("(row) => row.name.trim() === params.name");
+    expect([isHarmless(f, true), isHarmless(f, false)]).toEqual([true, false]);
+  });
+
+  it.each([
+    ["(line) => ({ ...JSON.parse(line), net: line.length * rate })", true],
+    ["(row) => { row.tags.sort(); return row; }", true],
+    ["(row) => ({ tier: tiers[row.tier] })", false],
+    ["(row, { all }) => [row, all]", false],
+    ["(row) => ({ get n() { return 1; } })", false],
+  ])("shows whether %s returns only plain data of its own", (source, expected) => {
+    expect(isSelfContained(made(source))).toBe(expected);
+  });
 
   it("shows chance and the time", () => {
     const sources = [

@@ -20,7 +20,8 @@ const kept: ReadonlySet<string> = new Set([
   "SSL_CERT_FILE",
   "SSL_CERT_DIR",
   "SYSTEMROOT",
-  // Of ours, and no secrets: whether there are kernels, and modules of stores.
+  // Of ours, and no secrets: the switches of optimizations, and modules of stores.
+  "FANFOLD_ANALYSIS",
   "FANFOLD_KERNELS",
   "FANFOLD_STORES",
 ]);

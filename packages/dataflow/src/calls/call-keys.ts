@@ -1,8 +1,9 @@
 /** The hashes that identify rows, steps and their results. They are stored in caches, so a change makes users pay for every row again. */
 import { createHash } from "node:crypto";
 import { inspect } from "node:util";
-import type { SideValues, StepOf } from "@fanfold/planner";
-import { encodeValue } from "../codec/codec.js";
+import { canonicalSource, type SideValues, type StepOf } from "@fanfold/planner";
+import { encodeForHash } from "../codec/codec.js";
+import { targetOf } from "./bound-function.js";
 
 export const keyBytes = 16;
 const prefixes = 2 ** 32;
@@ -46,18 +47,36 @@ export function digestOfSides(sides: SideValues): string {
   return digestOf(digests.sort().join("\n")).slice(0, 16);
 }
 
-/** Covers the text of the step's functions, and the parameters whose names occur in it. Functions that they call are not seen. */
-export function digestOfCode({ run, policy }: StepOf<"mapAsync">, params: unknown): string {
-  const text = `${String(run)}\n${String(policy.open)}`;
-  const words = new Set(text.split(/[^\w$]+/));
-  const used = Object.entries(params ?? {}).filter(([name]) => words.has(name));
-  return digestOf(`${text}\n${digestOfSides(Object.fromEntries(used))}`).slice(0, 8);
+/** The digest of a step's functions. Functions that they call are not seen. */
+export interface CodeDigest {
+  /** Covers their syntax trees, and the parameters whose names occur in them. */
+  readonly current: string;
+  /** The digest that journals of release 1a45e431 have for the same text. */
+  readonly released: string;
+}
+
+export function digestOfCode({ run, policy }: StepOf<"mapAsync">, params: unknown): CodeDigest {
+  const digest = (text: string, isUsed: (name: string) => boolean): string => {
+    const used = Object.entries(params ?? {}).filter(([name]) => isUsed(name));
+    return digestOf(`${text}\n${digestOfSides(Object.fromEntries(used))}`).slice(0, 8);
+  };
+  const functions = [run, policy.open].map((f) => f && targetOf(f));
+  const [text, source] = [`${String(run)}\n${String(policy.open)}`, functions.map(String).join("\n")];
+  const words = new Set(source.split(/[^\w$]+/));
+  const trees = functions.map((f) => f && canonicalSource(f)).join("\n");
+  // A name such as `model.name` is not one word, and a bundler may escape its letters.
+  const isMentioned = (name: string): boolean =>
+    words.has(name) || (/\W/.test(name) && trees.includes(JSON.stringify(name)));
+  return {
+    current: digest(trees, isMentioned),
+    released: digest(text, (name) => text.split(/[^\w$]+/).includes(name)),
+  };
 }
 
 /** A value that is made in `plan` need not be plain data. */
 function bytesOf(value: unknown): Uint8Array | string {
   try {
-    return encodeValue(value);
+    return encodeForHash(value);
   } catch {
     return inspect(value, { depth: null, maxArrayLength: null, maxStringLength: null });
   }

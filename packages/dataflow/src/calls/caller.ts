@@ -173,9 +173,11 @@ export class Caller<Row extends CallRow> {
     };
     const timer = policy.timeoutMs === undefined ? undefined : this.#after(policy.timeoutMs, timeOut);
     const rows = call.rows.map(({ bytes }) => decodeValue(bytes));
+    const batch = [...rows];
     this.#tries.add(context);
-    new Promise((resolve) => resolve(run(policy.size === undefined ? rows[0] : rows, context))).then(
-      (returned) => end(() => this.#returned(call, returned)),
+    new Promise((resolve) => resolve(run(policy.size === undefined ? rows[0] : batch, context))).then(
+      (returned) =>
+        end(() => (isReordered(batch, rows) ? this.#refuse(reordered) : this.#returned(call, returned))),
       (thrown: unknown) => end(() => this.#failed(call, thrown)),
     );
   }
@@ -268,6 +270,16 @@ export class Caller<Row extends CallRow> {
     clearTimeout(timer);
     this.#timers.delete(timer);
   }
+}
+
+const reordered =
+  "the function has changed the order of its batch, so its results cannot be matched with the rows. Return them in the original order, and sort a copy if you need to";
+
+/** Whether a batch holds the same rows in another order. One whose rows were replaced by their results, or taken out, does not. */
+function isReordered(batch: readonly unknown[], rows: readonly unknown[]): boolean {
+  if (batch.length !== rows.length || batch.every((row, index) => Object.is(row, rows[index]))) return false;
+  const given = new Set(rows);
+  return batch.every((row) => given.has(row)) && new Set(batch).size === given.size;
 }
 
 /** Returns the beginning of a row, for messages. */

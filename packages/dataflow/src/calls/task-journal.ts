@@ -7,7 +7,7 @@
  */
 import { randomBytes } from "node:crypto";
 import type { StepOf } from "@fanfold/planner";
-import { cacheFolderOf, digestOf, type KeyRange, prefixOf } from "./call-keys.js";
+import { type CodeDigest, cacheFolderOf, digestOf, type KeyRange, prefixOf } from "./call-keys.js";
 import type { JournalFolder, Journals, JournalWriter, StoredJournal } from "./call-ports.js";
 import {
   type Entry,
@@ -23,7 +23,7 @@ export interface TaskJournalOptions {
   readonly range: KeyRange;
   /** Digests of the side values and of the function. */
   readonly sides: string;
-  readonly code: string;
+  readonly code: CodeDigest;
 }
 
 /** Where an entry comes from. */
@@ -62,7 +62,7 @@ export class TaskJournal {
     this.#options = options;
     this.#journals = journals;
     // Without a version, only its text tells that a resumed job has another function.
-    this.#temporary = journals.temporary(cacheFolderOf(name, version ?? options.code));
+    this.#temporary = journals.temporary(cacheFolderOf(name, version ?? options.code.released));
     this.#folder = cached ?? this.#temporary;
     this.#job = digestOf(journals.jobId).slice(0, 16);
   }
@@ -79,7 +79,10 @@ export class TaskJournal {
       (await this.#usedByWinner()) ?? listed.filter(({ name }) => this.#isRelevant(name)).sort(byName);
     for (const journal of this.#used) {
       const name = parseJournalName(journal.name)!;
-      const origin = { isOwnJob: name.job === this.#job, isOwnCode: name.code === code };
+      const origin = {
+        isOwnJob: name.job === this.#job,
+        isOwnCode: name.code === code.current || name.code === code.released,
+      };
       for await (const all of entriesOf(this.#folder.read(journal))) {
         const entries = all.filter(({ key, note }) => {
           const prefix = prefixOf(key);
@@ -134,7 +137,14 @@ export class TaskJournal {
   #create(): { readonly name: string; readonly writer: JournalWriter; bytes: number } {
     const { step, range, sides, code } = this.#options;
     const attempt = randomBytes(4).toString("hex");
-    const name = formatJournalName({ createdMs: Date.now(), sides, ...range, code, job: this.#job, attempt });
+    const name = formatJournalName({
+      createdMs: Date.now(),
+      sides,
+      ...range,
+      code: code.current,
+      job: this.#job,
+      attempt,
+    });
     const label = { step: step.name, version: step.policy.version };
     // The label is only for people. If the folder cannot be written, the journal reports it.
     if (this.#lacksLabel) this.#labelling = save(this.#folder, labelName, label).catch(() => undefined);

@@ -6,12 +6,11 @@ import {
   type Aggregator,
   type AggregatorKind,
   aggregatorName,
-  FanfoldError,
   fieldOf,
   fieldsShownMax,
   nearestField,
-  noSuchField,
   partsOf,
+  warnJob,
 } from "@fanfold/job";
 import type { Shuffle } from "../program.js";
 import type { Observer } from "./observer.js";
@@ -23,8 +22,8 @@ export interface Probe {
   readonly isError: boolean;
 }
 
-/** If so many rows lack a field and have one of a similar name, the task fails at once. */
-const rowsToBeSure = 1_000;
+/** A task with so many rows warns of a field that looks misspelled. Only the whole stage can tell that no row has it. */
+const rowsToWarn = 1_000;
 
 export class FieldCheck {
   /** Whether `see` has anything left to look for. */
@@ -41,7 +40,12 @@ export class FieldCheck {
     this.#pending = probes;
     this.isOpen = probes.length > 0;
     observer.atEnd(() => {
-      for (const { field, of, isError } of this.#rows === 0 ? [] : this.#pending)
+      for (const { field, of, isError } of this.#rows === 0 ? [] : this.#pending) {
+        const similar = isError && this.#rows >= rowsToWarn ? nearestField(field, this.#others) : undefined;
+        if (similar !== undefined)
+          warnJob(
+            `${step}: a part of the input has the field ${JSON.stringify(similar)}, but not ${JSON.stringify(field)}. If the name is right, declare the field as optional.`,
+          );
         observer.add({
           type: "lacks",
           step,
@@ -49,10 +53,10 @@ export class FieldCheck {
           isError,
           ...(of === undefined ? { others: this.#namesFor(field) } : {}),
         });
+      }
     });
   }
 
-  /** @throws `USER_CODE_FAILED` for a field that is clearly misspelled */
   see(row: unknown): void {
     this.#rows += 1;
     if (this.#others.length === 0 && typeof row === "object" && row !== null) this.#others = Object.keys(row);
@@ -62,15 +66,6 @@ export class FieldCheck {
       this.#pending = this.#pending.filter((probe) => !found.includes(probe));
       this.isOpen = this.#pending.length > 0;
     }
-    if (this.#rows !== rowsToBeSure) return;
-    const wrong = this.#pending.find(
-      ({ field, isError }) => isError && nearestField(field, this.#others) !== undefined,
-    );
-    if (wrong === undefined) return;
-    const message = `${this.#step}: ${noSuchField(wrong.field, this.#others)}`;
-    throw new FanfoldError("USER_CODE_FAILED", message, {
-      details: { function: "map", field: wrong.field, retry: "never" },
-    });
   }
 
   /** Returns the few names that a message needs. */

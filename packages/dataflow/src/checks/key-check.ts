@@ -42,7 +42,7 @@ export class KeyCheck {
   seePart(part: unknown, position: number): void {
     const index = position + 1;
     if (isOfType(part, this.#last[index])) return;
-    const isLong = typeof part === "bigint" && part > Number.MAX_SAFE_INTEGER;
+    const isLong = typeof part === "bigint" && !Number.isSafeInteger(Number(part));
     const type = isLong ? "long" : keyTypeOf(part);
     if (type === undefined || type === this.#last[index]) return;
     // `typeof` does not tell a long bigint from a short one.

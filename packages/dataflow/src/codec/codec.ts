@@ -8,6 +8,7 @@ import { ValueEncoder } from "./value-encoder.js";
 
 const keys = new KeyEncoder();
 const values = new ValueEncoder();
+const hashed = new ValueEncoder(0);
 
 /**
  * The order-preserving bytes of a key.
@@ -36,6 +37,12 @@ export function decodeKey(bytes: Uint8Array): Key {
 export function encodeValue(value: unknown): Uint8Array {
   values.encode(value);
   return values.copy();
+}
+
+/** Returns the bytes that stored hashes are made of, in which a `Buffer` is a `Uint8Array`. They are valid until the next call. */
+export function encodeForHash(value: unknown): Uint8Array {
+  const length = hashed.encode(value);
+  return hashed.bytes.subarray(0, length);
 }
 
 /**

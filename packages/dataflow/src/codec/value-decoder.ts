@@ -183,7 +183,9 @@ function define(error: Error, field: string, value: unknown): void {
 }
 
 function readView(bytes: Buffer): ArrayBufferView {
-  const ViewClass = tag.viewClasses[readByte(bytes)];
+  const kind = readByte(bytes);
+  if (kind === tag.bufferClass) return Buffer.from(readBytes(bytes));
+  const ViewClass = tag.viewClasses[kind];
   if (ViewClass === undefined) throw corrupt();
   const data = readBytes(bytes);
   const width = (ViewClass as { BYTES_PER_ELEMENT?: number }).BYTES_PER_ELEMENT ?? 1;

@@ -6,7 +6,7 @@
  * instructions and no allocation.
  *
  * Carried: undefined, null, booleans, numbers (with -0 and NaN), bigints, strings (with lone surrogates), dates (also
- * invalid), ArrayBuffer, typed arrays and DataView, arrays (holes become undefined), plain and null-prototype objects
+ * invalid), ArrayBuffer, Buffer, typed arrays and DataView, arrays (holes become undefined), plain and null-prototype objects
  * (own enumerable string keys, in order), Map, Set, RegExp, and the built-in errors (class, message, cause). An object
  * reached twice arrives as two. All else is refused, with the path to it.
  */
@@ -28,6 +28,12 @@ export class ValueEncoder {
   length = 0;
   /** Key or index at each depth on the way to the part being written; only read when that part is refused. */
   readonly #path: (string | number)[] = [];
+  readonly #bufferClass: number;
+
+  /** @param bufferClass 0 encodes a `Buffer` as a plain `Uint8Array` */
+  constructor(bufferClass: number = tag.bufferClass) {
+    this.#bufferClass = bufferClass;
+  }
 
   /**
    * Encodes `value` and returns its length in bytes.
@@ -290,7 +296,7 @@ export class ValueEncoder {
 
   #writeView(view: ArrayBufferView, prototype: unknown, depth: number): void {
     const kind = Buffer.isBuffer(view)
-      ? 0
+      ? this.#bufferClass
       : tag.viewClasses.findIndex((candidate) => candidate.prototype === prototype);
     if (kind < 0 || view.buffer instanceof SharedArrayBuffer) throw this.#unsupported(classOf(view), depth);
     this.#put(tag.valueView);

@@ -50,6 +50,8 @@ export const viewClasses: readonly ViewClass[] = [
   BigUint64Array,
   DataView,
 ];
+/** Stands for `Buffer` in place of an index in `viewClasses`. */
+export const bufferClass = 0x80;
 
 /** Errors keep class, name, message and cause; the position in this list is on disk: append only. */
 export const errorClasses: readonly (new (message: string) => Error)[] = [

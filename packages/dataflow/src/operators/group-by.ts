@@ -14,11 +14,11 @@ import {
   thrownInField,
 } from "@fanfold/job";
 import { fieldsOfAggregators, type StepOf } from "@fanfold/planner";
-import { checkOfFields } from "./named-fields.js";
+import { checkKeyField, checkOfFields } from "./named-fields.js";
 import type { OperatorKind, Place } from "./operator.js";
 import { checkingKeys, onlyResult, shuffleOfAggregator } from "./reduce.js";
 import { rowPusher } from "./row-code.js";
-import { flatRow, getterOf } from "./row-literal.js";
+import { type FieldValues, flatRow, getterOf } from "./row-literal.js";
 
 type Step = StepOf<"groupBy">;
 type AnyAggregator = Aggregator<unknown, unknown>;
@@ -49,7 +49,10 @@ export const groupBy: OperatorKind<Step> = {
     const { project, hasMissingKeys } = aggregationOf(step, at);
     const taken = step.aggregators.flatMap(fieldsTakenBy);
     const check = checkOfFields(at, label, step.of, [...step.fields, ...taken]);
-    const getters = step.fields.map(getterOf);
+    const getters = step.fields.map((field) => {
+      const get = getterOf(field);
+      return (row: FieldValues) => checkKeyField(get(row), label, field);
+    });
     const [first = (): null => null] = getters;
     return {
       push(given) {
@@ -62,7 +65,11 @@ export const groupBy: OperatorKind<Step> = {
       },
       generate(row, code) {
         code.flat(row, label, check);
-        const parts = step.fields.map((field) => `${row.cell(field).code} ?? null`);
+        const parts = step.fields.map((field) => {
+          const { code: value, isScalar } = row.cell(field);
+          const given = [label, field].map((name) => code.bind(name)).join();
+          return `${isScalar ? value : `${code.bind(checkKeyField)}(${value}, ${given})`} ?? null`;
+        });
         const key = code.compute(parts.length > 1 ? `[${parts.join(", ")}]` : (parts[0] ?? "null"));
         const used = fieldsOfAggregators(step.aggregators);
         const value = code.part(row, used && hasMissingKeys ? new Set([...used, ...step.fields]) : used);

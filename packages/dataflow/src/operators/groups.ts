@@ -1,7 +1,7 @@
 import type { Key } from "@fanfold/job";
 import type { SideValues, StepOf } from "@fanfold/planner";
 import { KeyCheck } from "../checks/key-check.js";
-import { returnedRows, settled } from "./map.js";
+import { returnedRows } from "./map.js";
 import { type OperatorKind, ofPairs } from "./operator.js";
 
 export const groups: OperatorKind<StepOf<"groups">> = {
@@ -14,16 +14,16 @@ export const groups: OperatorKind<StepOf<"groups">> = {
       emit([key, rank], value);
     });
   },
-  read({ name, run, side }, { push }, at) {
+  read({ name, run, side }, next, at) {
     const keys = new KeyCheck(at.task.observer, `"${name}"`, "group");
-    const rowsOf = returnedRows(name, at);
+    const pushAll = returnedRows(name, next, at);
     let sides: SideValues | undefined;
     return {
       reduce(key, values) {
         keys.see(key);
         // A value's function may fail for an empty input, which has no groups.
         sides ??= at.sides(side);
-        for (const row of rowsOf(run(key, values, sides, at.context), name)) push(settled(row, name));
+        pushAll(run(key, values, sides, at.context));
       },
     };
   },

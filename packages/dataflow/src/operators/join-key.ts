@@ -1,8 +1,7 @@
 /** The key of a row on one side of `joinOn`. */
-import { isMissing } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
 import type { FieldCheck } from "../checks/field-check.js";
-import { checkOfFields } from "./named-fields.js";
+import { checkKeyField, checkOfFields } from "./named-fields.js";
 import type { RunningPlace } from "./operator.js";
 import type { Code, RowCode } from "./row-code.js";
 import { type FieldValues, flatRow, getterOf } from "./row-literal.js";
@@ -24,7 +23,7 @@ export class JoinKey {
   of(given: unknown): unknown {
     const row = flatRow(given, this.#label);
     if (this.#check.isOpen) this.#check.see(row);
-    const key = this.#getters.map((get) => keyPart(get(row)));
+    const key = this.#getters.map((get, i) => keyPart(get(row), this.#label, this.#fields[i]!));
     if (key.length === 1) return key[0];
     return key.includes(undefined) ? undefined : key;
   }
@@ -32,15 +31,20 @@ export class JoinKey {
   /** Returns the variable of the same. */
   generate(row: RowCode, code: Code): string {
     code.flat(row, this.#label, this.#check);
-    const parts = this.#fields.map((field) => code.compute(`${code.bind(keyPart)}(${row.cell(field).code})`));
+    const parts = this.#fields.map((field) =>
+      code.compute(
+        `${code.bind(keyPart)}(${row.cell(field).code}, ${code.bind(this.#label)}, ${code.bind(field)})`,
+      ),
+    );
     if (parts.length === 1) return parts[0]!;
     const lacksPart = parts.map((part) => `${part} === undefined`).join(" || ");
     return code.compute(`${lacksPart} ? undefined : [${parts.join(", ")}]`);
   }
 }
 
-function keyPart(value: unknown): unknown {
-  return typeof value === "bigint" ? narrowed(value) : isMissing(value) ? undefined : value;
+function keyPart(value: unknown, step: string, field: string): unknown {
+  if (typeof value === "object") return value === null ? undefined : checkKeyField(value, step, field);
+  return typeof value === "bigint" ? narrowed(value) : value;
 }
 
 /** A bigint matches the number of the same value, as integers of different widths do in SQL. */

@@ -5,10 +5,10 @@ import { JoinKey, unmatchedKey } from "./join-key.js";
 import { holdsScalars, joinTableAt } from "./join-table.js";
 import { absent, carriedAt, joinedRows, sourcesOf } from "./joined-rows.js";
 import { keyFilterAt, shuffleOfJoin } from "./key-filter.js";
-import type { Operator, OperatorKind } from "./operator.js";
+import type { Operator, OperatorKind, Place } from "./operator.js";
 import { type Cell, type Code, RowCode } from "./row-code.js";
 import { type FieldValues, getterOf } from "./row-literal.js";
-import { restoring } from "./row-snapshot.js";
+import { sharedAmong } from "./shared-rows.js";
 
 export const joinOn: OperatorKind<StepOf<"joinOn">> = {
   join: ({ name, kind }) => ({ kind, step: `"${name}"`, folds: [] }),
@@ -40,7 +40,7 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
   },
   read(step, next, at) {
     const give = joinedRows(step, next, at);
-    const giveShared = at.mayBeModified ? joinedRows(step, { push: restoring(next.push) }, at) : give;
+    const giveShared = at.mayBeModified ? joinedRows(step, copying(next, at), at) : give;
     return {
       take: (_key, pair) => give((pair as Pair)[0], (pair as Pair)[1]),
       takeShared(_key, pair) {
@@ -73,7 +73,7 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
           ),
       };
     // The matches of one row share its values.
-    const next: Operator = at.mayBeModified && !table.isUnique ? { push: restoring(given.push) } : given;
+    const next: Operator = at.mayBeModified && !table.isUnique ? copying(given, at) : given;
     const carried = carriedAt(at);
     const carry = carrier(carried?.[1 - small]);
     const join = joinedRows(step, next, at);
@@ -114,6 +114,11 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
 };
 
 type Pair = readonly unknown[];
+
+function copying({ push }: Operator, { id, pipeline }: Place): Operator {
+  const shared = sharedAmong("matches", pipeline.steps[id]!.isPlain);
+  return { push: (row) => shared.pass(row, push) };
+}
 
 /** Returns a function that gives the form in which a row travels: as it is, or as the values of some fields. */
 function carrier(fields: readonly string[] | undefined): (row: unknown) => unknown {

@@ -4,7 +4,7 @@ import { keyFilterAt, shuffleOfJoin } from "./key-filter.js";
 import { settled } from "./map.js";
 import { contextAt, type OperatorKind, ofPairs, type Place, pairsTo } from "./operator.js";
 import { shuffleOfAggregator } from "./reduce.js";
-import { restoring } from "./row-snapshot.js";
+import { sharedAmong } from "./shared-rows.js";
 
 export const join: OperatorKind<StepOf<"join">> = {
   join: ({ name, of, other, kind }, at) => ({
@@ -31,11 +31,11 @@ export const join: OperatorKind<StepOf<"join">> = {
         ),
     };
   },
-  read(_step, next, { mayBeModified }) {
-    const shared = restoring(next.push);
+  read(_step, next, { id, pipeline, mayBeModified }) {
+    const shared = sharedAmong("matches", pipeline.steps[id]!.isPlain);
     return {
       take: pairsTo(next),
-      takeShared: mayBeModified ? (key, pair) => shared([key, pair]) : undefined,
+      takeShared: mayBeModified ? (key, pair) => shared.pass([key, pair], next.push) : undefined,
     };
   },
 };

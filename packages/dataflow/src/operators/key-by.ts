@@ -1,5 +1,5 @@
 import { type AnyJob, keyBy as keyByFields, pick } from "@fanfold/job";
-import type { StepOf } from "@fanfold/planner";
+import type { Schema, StepOf } from "@fanfold/planner";
 import { FieldCheck } from "../checks/field-check.js";
 import type { EmitFunction } from "../task/emitter.js";
 import { type OperatorKind, pairsTo } from "./operator.js";
@@ -40,8 +40,8 @@ export const keyBy: OperatorKind<StepOf<"keyBy">> = {
 };
 
 /** A misspelled key is refused as `undefined`. A misspelled value would pass. */
-function needsCheck({ value }: StepOf<"keyBy">, schema: unknown): boolean {
-  return typeof value === "string" && schema === undefined;
+function needsCheck({ value }: StepOf<"keyBy">, schema: Schema | undefined): boolean {
+  return typeof value === "string" && schema?.has(value) !== true;
 }
 
 function mapperOf({ key, value }: StepOf<"keyBy">): Mapper {

@@ -1,7 +1,8 @@
 /** The shuffles before and after the calls of an async step. `task/call-feed.ts` makes the calls. */
 import type { StepOf } from "@fanfold/planner";
 import { digestOf, partitionOfKey, rangeOfPartition } from "../calls/call-keys.js";
-import { decodeValue, encodeValue } from "../codec/codec.js";
+import { decodeValue, encodeForHash, encodeValue } from "../codec/codec.js";
+import { bufferClass } from "../codec/value-tags.js";
 import type { OperatorKind } from "./operator.js";
 
 /** Keeps a task's place from being rounded into the partition before its own. */
@@ -17,7 +18,7 @@ export const mapAsync: OperatorKind<StepOf<"mapAsync">> = {
     return {
       push(row) {
         const bytes = encodeValue(row);
-        emit(digestOf(bytes), [place, index++, bytes]);
+        emit(digestOf(bytes.includes(bufferClass) ? encodeForHash(row) : bytes), [place, index++, bytes]);
       },
     };
   },

@@ -1,9 +1,9 @@
 import { FanfoldError } from "@fanfold/job";
 import { promiseRefused, type StepOf } from "@fanfold/planner";
 import { isThenable } from "../pace.js";
-import { type OperatorKind, ofPairs, pairsTo, type RunningPlace } from "./operator.js";
+import { type Operator, type OperatorKind, ofPairs, pairsTo, type RunningPlace } from "./operator.js";
 import { RowCode } from "./row-code.js";
-import { SiblingRows } from "./sibling-rows.js";
+import { sharedInCall } from "./shared-rows.js";
 
 export const map: OperatorKind<StepOf<"map">> = {
   run({ run, side }, next, at) {
@@ -48,15 +48,14 @@ function isKept(result: unknown): boolean {
 
 export const flatMap: OperatorKind<StepOf<"flatMap">> = {
   run({ run, side }, next, at) {
-    const [sides, { context }, { push }] = [at.sides(side), at, next];
-    const rowsOf = returnedRows("flatMap", at);
+    const [sides, { context }] = [at.sides(side), at];
+    const pushAll = returnedRows("flatMap", next, at);
     return {
-      push(row) {
-        for (const each of rowsOf(run(row, sides, context), "flatMap")) push(settled(each, "flatMap"));
-      },
+      push: (row) => pushAll(run(row, sides, context)),
       generate(row, code) {
-        const rows = code.compute(`${code.bind(rowsOf)}(${code.call(run, row, sides, context)}, "flatMap")`);
-        code.block(`for (const each of ${rows})`, () =>
+        const call = code.call(run, row, sides, context);
+        if (at.mayBeModified) return code.line(`${code.bind(pushAll)}(${call});`);
+        code.block(`for (const each of ${code.bind(iterable)}(${call}, "flatMap"))`, () =>
           code.pass(next, new RowCode({ variable: code.compute(`${code.bind(settled)}(each, "flatMap")`) })),
         );
       },
@@ -70,11 +69,17 @@ export function settled(result: unknown, step: string): unknown {
   return result;
 }
 
-/** Returns the function that takes the rows from the result of a step's function. */
-export function returnedRows(name: string, { mayBeModified }: RunningPlace): typeof iterable {
-  if (!mayBeModified) return iterable;
-  const siblings = new SiblingRows(name);
-  return (rows, step) => siblings.apart(iterable(rows, step));
+/** Returns the function that passes on the rows that one call of a step's function has returned. */
+export function returnedRows(step: string, { push }: Operator, at: RunningPlace): (rows: unknown) => void {
+  const shared = at.mayBeModified ? sharedInCall(step) : undefined;
+  return (rows) => {
+    const isAlone = shared === undefined || (Array.isArray(rows) && rows.length === 1);
+    shared?.forget();
+    for (const row of iterable(rows, step)) {
+      if (isAlone) push(settled(row, step));
+      else shared.pass(settled(row, step), push);
+    }
+  };
 }
 
 /** @throws `USER_CODE_FAILED` */

@@ -1,7 +1,9 @@
+import { FanfoldError } from "@fanfold/job";
 import { FieldCheck } from "../checks/field-check.js";
+import { KeyEncoder } from "../codec/key-encoder.js";
 import type { RunningPlace } from "./operator.js";
 
-/** Returns the check that the rows of step `of` have these fields. It has nothing to do if the plan knows their fields. */
+/** Returns the check that the rows of step `of` have these fields. It has nothing to do for fields that the plan knows. */
 export function checkOfFields(
   at: RunningPlace,
   step: string,
@@ -9,7 +11,25 @@ export function checkOfFields(
   fields: readonly string[],
 ): FieldCheck {
   const { schema, isSparse = false } = at.pipeline.steps[of]!;
-  const probes =
-    schema === undefined ? [...new Set(fields)].map((field) => ({ field, isError: !isSparse })) : [];
+  const probes = [...new Set(fields)]
+    .filter((field) => schema?.has(field) !== true)
+    .map((field) => ({ field, isError: !isSparse }));
   return new FieldCheck(at.task.observer, step, probes);
+}
+
+const encoder = new KeyEncoder();
+
+/** Returns the value of a field that a step uses as a key. @throws `KEY_UNSUPPORTED` with the names of the step and the field */
+export function checkKeyField<T>(value: T, step: string, field: string): T {
+  if (typeof value !== "object" || value === null) return value;
+  if (value instanceof Date && !Number.isNaN(value.getTime())) return value;
+  try {
+    encoder.encode(value);
+    return value;
+  } catch (thrown) {
+    const { code, message, details } = FanfoldError.from(thrown, "KEY_UNSUPPORTED");
+    throw new FanfoldError(code, `${step} cannot use the field ${JSON.stringify(field)}: ${message}`, {
+      details: { ...details, field },
+    });
+  }
 }

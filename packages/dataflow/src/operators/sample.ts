@@ -1,9 +1,6 @@
 import { hashOf, mixBits } from "@fanfold/job";
-import type { PipelineSteps, StepOf } from "@fanfold/planner";
+import { type PipelineSteps, type StepOf, usedBy } from "@fanfold/planner";
 import type { OperatorKind } from "./operator.js";
-
-/** A task counts the repeats of about this many different rows; a power of two. */
-const slots = 2 ** 16;
 
 /**
  * A row is drawn by its hash, so the sample does not depend on the order of the rows or on how they are split. Equal rows are numbered
@@ -11,25 +8,55 @@ const slots = 2 ** 16;
  */
 export const sample: OperatorKind<StepOf<"sample">> = {
   run({ share, seed }, { push }, { id, pipeline, taskIndex }) {
-    // Two samples in a row must not draw the same rows, so each counts those before it.
-    const start = hashOf(seed, samplesBefore(pipeline, id));
-    const [hashes, repeats] = [new Int32Array(slots), new Int32Array(slots)];
+    // A sample must not make the same draws as one that its rows depend on, so each counts those before it.
+    const start = hashOf(seed, samplesUpTo(pipeline, id));
+    const repeats = new Repeats();
     return {
       push(row) {
         const hash = hashOf(row, start);
-        const slot = hash & (slots - 1);
-        repeats[slot] = hashes[slot] === hash ? repeats[slot]! + 1 : 0;
-        hashes[slot] = hash;
+        const repeat = repeats.of(hash, hashOf(row, ~start));
         // Tasks must not all make the same draws for the repeats of a row.
-        const drawn = repeats[slot] === 0 ? hash : mixBits(hash, taskIndex);
-        if (mixBits(drawn, repeats[slot]!) >>> 0 < share * 2 ** 32) push(row);
+        const drawn = repeat === 0 ? hash : mixBits(hash, taskIndex);
+        if (mixBits(drawn, repeat) >>> 0 < share * 2 ** 32) push(row);
       },
     };
   },
 };
 
-function samplesBefore({ steps }: PipelineSteps, id: number): number {
-  let count = 0;
-  for (let step = steps[id]!; "of" in step; step = steps[step.of]!) if (step.type === "sample") count += 1;
-  return count;
+/** Counts the samples among a step and all its ancestors. */
+function samplesUpTo({ steps }: PipelineSteps, id: number): number {
+  const ancestors = new Set([id]);
+  for (const each of ancestors) for (const used of usedBy(steps[each]!)) ancestors.add(used);
+  return [...ancestors].filter((each) => steps[each]!.type === "sample").length;
+}
+
+/** A task remembers this many different rows, in 8 MiB, and then starts again. */
+const rememberedMax = 2 ** 20;
+const recentSlots = 2 ** 16;
+
+/** Gives each repeat of a row a number that the task has not given before. */
+class Repeats {
+  /** Open addressing. The first hash of a row chooses the slot, and the second is stored there. */
+  readonly #seen = new Int32Array(2 * rememberedMax);
+  #size = 0;
+  #repeats = 0;
+  readonly #recent = new Int32Array(recentSlots);
+
+  of(hash: number, second: number): number {
+    const slot = hash & (recentSlots - 1);
+    // Different rows with one hash get different draws. This is part of which rows a seed chooses, and must not change.
+    const collides = this.#recent[slot] === hash;
+    this.#recent[slot] = hash;
+    return this.#add(hash, second || 1) ? Number(collides) : 1 + ++this.#repeats;
+  }
+
+  /** Returns whether the row is new. */
+  #add(hash: number, second: number): boolean {
+    const seen = this.#seen;
+    let slot = hash & (seen.length - 1);
+    for (; seen[slot] !== 0; slot = (slot + 1) & (seen.length - 1)) if (seen[slot] === second) return false;
+    seen[slot] = second;
+    if (++this.#size % rememberedMax === 0) seen.fill(0);
+    return true;
+  }
 }

@@ -1,5 +1,5 @@
 /** Runs the filters before a built-in mapper on columns, so that a kernel can still do the mapper's work for the rows that pass. */
-import { fieldsReadBy, isPure, type Step, type StepOf } from "@fanfold/planner";
+import { fieldsReadBy, type Step, type StepOf } from "@fanfold/planner";
 import type { ColumnLoop, Selection } from "../program.js";
 import { filter } from "./map.js";
 import type { Operator, RunningPlace } from "./operator.js";
@@ -7,7 +7,7 @@ import { columnLoop } from "./row-code.js";
 
 /** A kernel may leave rows to the JavaScript path, which filters them again. That must not show. */
 export function canSelect(step: Step): boolean {
-  return step.type === "filter" && isPure(step.run) && fieldsReadBy(step.run) !== undefined;
+  return step.type === "filter" && step.isHarmless === true && fieldsReadBy(step.run) !== undefined;
 }
 
 export function selectionOf(places: readonly RunningPlace[]): Selection {

@@ -4,7 +4,7 @@ import type { StepOf } from "@fanfold/planner";
 import { KeyCheck } from "../checks/key-check.js";
 import { withNumericOrder } from "../checks/numeric-order.js";
 import { descendingKey } from "../codec/descending-key.js";
-import { checkOfFields } from "./named-fields.js";
+import { checkKeyField, checkOfFields } from "./named-fields.js";
 import { type OperatorKind, withoutKey } from "./operator.js";
 import { flatRow, getterOf } from "./row-literal.js";
 
@@ -38,9 +38,10 @@ export const orderBy: OperatorKind<StepOf<"orderBy">> = {
         const key: unknown[] = [];
         for (let i = 0; i < getters.length; i++) {
           const value = getters[i]!(row);
-          // `false` sorts before `true`.
-          key.push(isMissing(value));
-          if (isMissing(value)) continue;
+          // In the order of keys, `false` comes before `true`, and both come before numbers.
+          key.push(isMissing(value) ? 0 : Number.isNaN(value));
+          if (isMissing(value) || Number.isNaN(value)) continue;
+          if (typeof value === "object") checkKeyField(value, step, fields[i]!);
           keys.seePart(typeof value === "bigint" ? 0 : value, getters.length === 1 ? -1 : i);
           const parts = partsOf(value);
           if (descending[i]) key.push(descendingKey(parts));

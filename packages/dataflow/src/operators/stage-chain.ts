@@ -1,10 +1,12 @@
 /** Connects the operators of a stage's steps for one attempt, from the last to the first. */
-import { hashOf, type StepExchange } from "@fanfold/job";
+import { FanfoldError, hashOf, type StepExchange } from "@fanfold/job";
 import { kindOf, nameOf, type StageWork, type Step } from "@fanfold/planner";
+import { ValueEncoder } from "../codec/value-encoder.js";
 import { type ColumnBatch, layoutOf } from "../columns.js";
 import type { ColumnLoop, MapChain, ReduceChain, RunningTask } from "../program.js";
 import type { EmitFunction } from "../task/emitter.js";
 import { operatorOf } from "./known-operators.js";
+import { isObject } from "./object-parts.js";
 import {
   contextAt,
   type Given,
@@ -17,14 +19,16 @@ import {
   withoutKey,
 } from "./operator.js";
 import { columnLoop, compiled } from "./row-code.js";
-import { restoring } from "./row-snapshot.js";
 import { selectionOf } from "./selection.js";
-import { isPureStep, StageValues } from "./stage-values.js";
+import { sharedAmong } from "./shared-rows.js";
+import { StageValues } from "./stage-values.js";
 
 /** The results of earlier stages that a task reads whole, by step. */
 export interface GivenValues {
   readonly pairs: ReadonlyMap<number, Pairs>;
   readonly tables: ReadonlyMap<number, Given>;
+  /** The job can change to a plan that stores no rows on its own initiative. */
+  readonly canFallBack?: boolean | undefined;
 }
 
 /** One of those that get the rows of a step. */
@@ -46,7 +50,7 @@ export class StageChain {
   /** By step: those that get its rows, in the order in which they get them. */
   readonly #consumers = new Map<number, Consumer[]>();
 
-  constructor(place: Place, work: StageWork, { pairs, tables }: GivenValues, task: RunningTask) {
+  constructor(place: Place, work: StageWork, { pairs, tables, canFallBack }: GivenValues, task: RunningTask) {
     this.#place = place;
     this.#work = work;
     this.#tables = tables;
@@ -55,14 +59,18 @@ export class StageChain {
     const ids = [...work.heads, ...work.parents.keys()];
     this.#values = new StageValues(pipeline, ids, pairs, (id) => this.#at(id));
     for (const id of ids) this.#consumers.set(id, []);
-    for (const [index, exchange] of stage.exchanges.entries())
-      this.#consumers.get(exchange.of)!.push(this.#writerOf(exchange, task.emits[index]!));
+    for (const [index, exchange] of stage.exchanges.entries()) {
+      const [step, emit] = [pipeline.steps[exchange.of]!, task.emits[index]!];
+      const isTentative = exchange.isStored && canFallBack && step.type !== "hint" && !step.isPlain;
+      const writer = this.#writerOf(exchange, isTentative ? storingIfPlain(emit) : emit);
+      this.#consumers.get(exchange.of)!.push(writer);
+    }
     for (const { name, of } of work.outputs)
       this.#consumers.get(of)!.push({ operator: this.#outputOf(name), mayModify: false });
     for (const [id, parent] of [...work.parents].reverse()) {
       const [step, at] = [pipeline.steps[id]!, this.#at(id)];
       const operator = operatorOf(step).run!(step, this.#nextOf(id), at);
-      this.#consumers.get(parent)!.unshift({ operator, mayModify: at.mayBeModified || !isPureStep(step) });
+      this.#consumers.get(parent)!.unshift({ operator, mayModify: at.mayBeModified || !step.isHarmless });
     }
   }
 
@@ -78,7 +86,7 @@ export class StageChain {
         mayModify: this.#mayBeModified(id),
       };
     });
-    const operator = toAll(consumers);
+    const operator = toAll(consumers, steps[this.#work.heads[0]!]!);
     const { push } = operator;
     const loops = new Map<string, ColumnLoop | undefined>();
     const loopFor = (batch: ColumnBatch): ColumnLoop | undefined => {
@@ -126,7 +134,7 @@ export class StageChain {
 
   /** Returns the operator that hands the rows of a step to all that follows from it. */
   #nextOf(id: number): Operator {
-    const next = toAll(this.#consumers.get(id)!);
+    const next = toAll(this.#consumers.get(id)!, this.#place.pipeline.steps[id]!);
     return compiled(this.#place.stage.compares?.includes(id) === true ? this.#digesting(id, next) : next);
   }
 
@@ -137,7 +145,7 @@ export class StageChain {
       return { operator: withoutKey(emit), mayModify: false };
     const step = by === undefined ? undefined : steps[by]!;
     const operator = (step && operatorOf(step).write?.(step, emit, this.#at(by!), exchange)) ?? ofPairs(emit);
-    return { operator, mayModify: step !== undefined && !isPureStep(step) };
+    return { operator, mayModify: step !== undefined && !step.isHarmless };
   }
 
   #outputOf(name: string): Operator {
@@ -187,23 +195,42 @@ export class StageChain {
   }
 }
 
-/** A row that one consumer may modify is restored before the next one gets it. */
-function toAll(consumers: readonly Consumer[]): Operator {
+/** Asks for the plan that computes rows again, if one cannot be stored. */
+function storingIfPlain(emit: EmitFunction): EmitFunction {
+  const encoder = new ValueEncoder();
+  return (key, row) => {
+    try {
+      encoder.encode(row);
+    } catch (thrown) {
+      const { code, details } = FanfoldError.from(thrown, "VALUE_UNSUPPORTED");
+      if (code !== "VALUE_UNSUPPORTED") throw thrown;
+      const message = `A function uses random numbers or the time, but its rows cannot be stored because they hold ${details["what"]}. Each stage that needs them computes them again.`;
+      // With `function`, the message is not blamed on the user's code.
+      throw new FanfoldError(code, message, { details: { fallsBack: true, function: "setup" } });
+    }
+    emit(key, row);
+  };
+}
+
+/** Each consumer that may modify or keep a row gets its own copy. */
+function toAll(consumers: readonly Consumer[], { isPlain }: Step): Operator {
   if (consumers.length === 1) return consumers[0]!.operator;
-  const operators = consumers.map(({ operator, mayModify }, index) =>
-    mayModify && index < consumers.length - 1 ? { push: restoring(operator.push) } : operator,
-  );
-  const pushes = operators.map(({ push }) => push);
+  const operators = consumers.map(({ operator }) => operator);
+  const shared = consumers.some(({ mayModify }) => mayModify) ? sharedAmong("branches", isPlain) : undefined;
   const push = (row: unknown): void => {
-    for (const each of pushes) each(row);
+    if (shared === undefined || !isObject(row)) for (const operator of operators) operator.push(row);
+    else {
+      shared.begin(row);
+      for (const { operator, mayModify } of consumers) shared.give(operator.push, mayModify);
+    }
   };
   const generate: Operator["generate"] = (row, code) => {
     // Each consumer can make a row of its own from fields that are not objects.
-    const isShared = !row.isScalar && consumers.slice(0, -1).some(({ mayModify }) => mayModify);
-    if (isShared) code.line(`${code.bind(push)}(${row.code});`);
+    if (shared !== undefined && !row.isScalar) code.line(`${code.bind(push)}(${row.code});`);
     else for (const { operator } of consumers) code.block("", () => code.pass(operator, row.copy()));
   };
-  if (operators.some((operator) => !("pushPair" in operator))) return { push, generate };
+  if (shared !== undefined || operators.some((operator) => !("pushPair" in operator)))
+    return { push, generate };
   const pairs = operators.map(pairsTo);
   return {
     push,

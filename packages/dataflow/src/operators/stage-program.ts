@@ -8,7 +8,7 @@ import { operatorOf } from "./known-operators.js";
 import { inTaskOrder, type Place } from "./operator.js";
 import { canSelect } from "./selection.js";
 import { type GivenValues, StageChain } from "./stage-chain.js";
-import { isPureStep, withComputed } from "./stage-values.js";
+import { withComputed } from "./stage-values.js";
 
 /** The inputs of one task of a stage. */
 export interface TaskGiven {
@@ -92,8 +92,8 @@ export function isStateless(pipeline: PipelineSteps, stage: StageSteps): boolean
   const served = stage.exchanges.flatMap(({ by }) =>
     by === undefined ? [] : [by, ...usedBy(pipeline.steps[by]!)],
   );
-  return withComputed(pipeline, [...heads, ...absorbed, ...parents.keys(), ...served]).every((id) =>
-    isPureStep(pipeline.steps[id]!),
+  return withComputed(pipeline, [...heads, ...absorbed, ...parents.keys(), ...served]).every(
+    (id) => pipeline.steps[id]!.isPure,
   );
 }
 
@@ -127,7 +127,7 @@ function valuesOf(
     const about = { name: nameOf(steps[id]!) ?? "a value", advice: "use join() in place of toMap()" };
     return operatorOf(steps[id]!).join ? [] : [[id, readPairs(slices, valueBytesMax, about)] as const];
   });
-  return { pairs: new Map(pairs), tables: new Map(given) };
+  return { pairs: new Map(pairs), tables: new Map(given), canFallBack };
 }
 
 /** Generated code does not nest deeper. */

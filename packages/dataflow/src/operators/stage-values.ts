@@ -1,6 +1,6 @@
 /** The side values of one task. */
 import { copyOf, FanfoldError } from "@fanfold/job";
-import { functionsOf, isPure, type PipelineSteps, type Step, usedBy } from "@fanfold/planner";
+import { type PipelineSteps, usedBy } from "@fanfold/planner";
 import { operatorOf } from "./known-operators.js";
 import type { Pairs, RunningPlace } from "./operator.js";
 
@@ -10,10 +10,6 @@ export function withComputed({ steps }: PipelineSteps, ids: readonly number[]): 
   for (const id of all)
     for (const used of usedBy(steps[id]!)) if (operatorOf(steps[used]!).compute !== undefined) all.add(used);
   return [...all].sort((a, b) => a - b);
-}
-
-export function isPureStep(step: Step): boolean {
-  return functionsOf(step).every(isPure);
 }
 
 export class StageValues {
@@ -47,7 +43,7 @@ export class StageValues {
         if (!this.#values.has(each)) this.#values.set(each, this.#make(each));
     }
     const value = this.#values.get(id);
-    return this.#uses.get(id)! > 1 && !isPureStep(this.#pipeline.steps[user]!) ? copyOf(value) : value;
+    return this.#uses.get(id)! > 1 && !this.#pipeline.steps[user]!.isHarmless ? copyOf(value) : value;
   }
 
   #make(id: number): unknown {

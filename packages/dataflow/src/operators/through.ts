@@ -2,9 +2,9 @@ import type { MapContext } from "@fanfold/job";
 import { promiseRefused, type StepOf } from "@fanfold/planner";
 import { isThenable } from "../pace.js";
 import { type ReduceChain, shuffleOfJob } from "../program.js";
+import { isObject } from "./object-parts.js";
 import { type OperatorKind, pairsTo } from "./operator.js";
-import { isObject, savedOf } from "./row-snapshot.js";
-import { StreamedRows } from "./streamed-rows.js";
+import { sharedInCall } from "./shared-rows.js";
 
 export const through: OperatorKind<StepOf<"through">> = {
   shuffle: ({ name, job }) => shuffleOfJob(job, `"${name}"`),
@@ -16,29 +16,20 @@ export const through: OperatorKind<StepOf<"through">> = {
       },
     };
   },
-  read({ job: { reduce } }, next, { task, context, mayBeModified }) {
+  read({ name, job: { reduce } }, next, { task, context, mayBeModified }) {
     const take = pairsTo(next);
     if (typeof reduce !== "function") return { take: task.guarded(take), reduce: undefined };
     // The function may emit an object again.
-    const large = new WeakSet<object>();
-    const rows = new StreamedRows((row) => savedOf(row, large));
-    const takeRestoring = (row: object): void => {
-      rows.begin(row);
-      try {
-        next.push(row);
-      } finally {
-        rows.end();
-      }
-    };
-    const takeApart: typeof take = (key, value) => {
-      if (isObject(key) || isObject(value)) return takeRestoring([key, value]);
-      rows.pass(value);
-      return take(key, value);
-    };
+    const shared = sharedInCall(name);
+    const takeApart: typeof take = (key, value) =>
+      isObject(key) || isObject(value) ? shared.pass([key, value], next.push) : take(key, value);
     const own = reduce as NonNullable<ReduceChain["reduce"]>;
     return {
       take: task.guarded(mayBeModified ? takeApart : take),
-      reduce: context === task.context ? own : (key, values, emit) => own(key, values, emit, context),
+      reduce(key, values, emit) {
+        shared.forget();
+        return own(key, values, emit, context);
+      },
     };
   },
 };

@@ -183,15 +183,15 @@ export class Attempt implements RunningTask {
       spills: read.spills + (this.exchanges?.spills ?? 0),
       spilledBytes: read.spilledBytes + (this.exchanges?.spilledBytes ?? 0),
     };
-    const warnings = this.#takeWarnings();
-    const all = { outputs, metrics, ...(warnings.length === 0 ? {} : { warnings }) };
-    if (this.sample !== undefined) return { ...all, counters: {}, keySample: this.sample.packed() };
     this.exchanges?.observe(
       this.#emitters.map(
         ({ pairs }) => pairs() + (this.#options.program.kind === "map" ? read.pairsEmitted : 0),
       ),
     );
-    const observed = this.observer.end();
+    const observed = this.sample === undefined ? this.observer.end() : undefined;
+    const warnings = this.#takeWarnings();
+    const all = { outputs, metrics, ...(warnings.length === 0 ? {} : { warnings }) };
+    if (this.sample !== undefined) return { ...all, counters: {}, keySample: this.sample.packed() };
     const counters = this.#counters.toRecord();
     return {
       ...all,

@@ -4,6 +4,7 @@
  */
 import { tagBytes, tagNull, tagString } from "../codec/key-tags.js";
 import {
+  bufferClass,
   shortStringMax,
   valueAscii,
   valueNull,
@@ -69,7 +70,7 @@ export class RawPairView implements RawPair {
       for (let i = valueStart + 1; i < valueEnd; i++) if (bytes[i]! > 0x7f) return false;
       return true;
     }
-    if (head === valueView && bytes[valueStart + 1] === plainBytes) {
+    if (head === valueView && (bytes[valueStart + 1]! & ~bufferClass) === plainBytes) {
       this.valueKind = "bytes";
       this.valueStart = afterVarint(bytes, valueStart + 2);
       return true;

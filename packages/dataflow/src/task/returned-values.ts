@@ -16,6 +16,7 @@
  *
  * For other values, a task that has emitted nothing logs a warning.
  */
+import { usesParameter } from "@fanfold/planner";
 import type { AttemptOptions } from "../attempt-options.js";
 import { Mistake, thrownByUser } from "../user-error.js";
 
@@ -61,7 +62,8 @@ export class ReturnedValues {
     this.#log = log;
     this.#parts = parts;
     this.#hasHooks = program.setup !== undefined || program.teardown !== undefined;
-    this.#isMute = typeof called === "function" && !usesParameter(called, name === "map" ? 1 : 2);
+    this.#isMute =
+      typeof called === "function" && !usesParameter(called as () => unknown, name === "map" ? 1 : 2);
     this.#feedsReduce = name === "map" && program.exchanges.length > 0;
   }
 
@@ -113,20 +115,6 @@ export class ReturnedValues {
     if (!this.#hasHooks) throw new Mistake(adviceOn(returned));
     this.#suspect ??= adviceOn(returned);
   }
-}
-
-/**
- * Returns whether a function uses any parameter from this one on, judged by its source text. If its parameters are
- * not plain names, as in the wrapper `(record, ...rest) => inner(record, ...rest)`, the answer is yes.
- */
-function usesParameter(called: object, from: number): boolean {
-  const text = Function.prototype.toString.call(called);
-  if (/\barguments\b|\[native code\]/.test(text)) return true;
-  const isBareName = /^(?:async\s+)?[\w$]+\s*=>/.test(text);
-  const list = isBareName ? "" : text.slice(text.indexOf("(") + 1, text.indexOf(")"));
-  const names = list.replace(/\{[^{}]*\}|\[[^[\]]*\]/g, "_").split(",");
-  if (!names.every((name) => /^\s*[\w$]*\s*$/.test(name))) return true;
-  return names.slice(from).some((name) => name.trim() !== "" && text.split(name.trim()).length > 2);
 }
 
 function isPair(value: unknown): value is readonly [unknown, unknown] {

@@ -26,8 +26,15 @@ export type JobEvent =
   /** The link to the coordinator is gone, and is being made again. The job goes on. */
   | { readonly type: "linkLost"; readonly reason: string };
 
-/** The result of a successful job. */
-export interface JobResult {
+/** The result of a successful job. Fanfold's results always have `warnings`; one that you build for a test may leave them out. */
+export type JobResult = FullResult | ResultOfTest;
+
+/** An optional member would no longer compile where it is read, and a required one where it is left out. An index signature allows both. */
+type ResultOfTest = Omit<FullResult, "warnings"> & {
+  readonly [name: `warnings${string}`]: readonly string[];
+};
+
+interface FullResult {
   readonly jobId: string;
   readonly name: string;
   /** The output folder, or null when nothing was published. */

@@ -27,18 +27,31 @@ export async function pipelinePart(
   const hasJoin = code.pipeline!.steps.some(({ type }) => type === "join" || type === "joinOn");
   const sourceBytes = hasJoin && earlier === undefined ? await sourceBytesOf(sources) : earlier?.sourceBytes;
   const hints = { sourceBytes, bundle: new TextDecoder().decode(bundle) };
-  const plan: Plan = (earlier === undefined ? skipsRecords && hasJoin : earlier.hasFallenBack)
-    ? { ...code.plan({ ...hints, shufflesAll: true }), hasFallenBack: true }
-    : withFallback(code.plan(hints), () => code.plan({ ...hints, shufflesAll: true }));
+  const hasFallenBack = earlier === undefined ? skipsRecords && hasJoin : earlier.hasFallenBack;
+  const recomputesAll = earlier !== undefined && !storesTentatively(earlier, code);
+  const plan: Plan = hasFallenBack
+    ? { ...code.plan({ ...hints, shufflesAll: true, recomputesAll }), hasFallenBack: true }
+    : withFallback(code, hints);
   compile(pipeline, params).check(plan.digest);
   return { name: pipeline.name, plan, ...sources[0]!, sources };
 }
 
-/** Coordinators cannot plan, so they get the stages without broadcasts in advance. */
-function withFallback(plan: Plan, planShuffles: () => Plan): Plan {
-  if (!plan.stages.some(({ steps }) => steps?.broadcasts?.length)) return plan;
+/** Whether a plan stores rows that the user has not asked it to, and that may turn out not to be plain data. */
+function storesTentatively({ stages }: Plan, code: Compiled): boolean {
+  const exchanges = stages.flatMap(({ steps }) => steps!.exchanges);
+  return exchanges.some(({ of, isStored }) => isStored && code.pipeline!.steps[of]?.type !== "hint");
+}
+
+/** Coordinators cannot plan, so they get in advance the stages without broadcasts or, if there are none, without such stored rows. */
+function withFallback(code: Compiled, hints: NonNullable<Parameters<Compiled["plan"]>[0]>): Plan {
+  const plan = code.plan(hints);
+  const broadcasts = plan.stages.some(({ steps }) => steps?.broadcasts?.length);
+  if (!broadcasts && !storesTentatively(plan, code)) return plan;
   try {
-    return { ...plan, fallback: planShuffles().stages };
+    return {
+      ...plan,
+      fallback: code.plan({ ...hints, shufflesAll: true, recomputesAll: !broadcasts }).stages,
+    };
   } catch (error) {
     // They are too many. Tasks then keep an oversized side on disk.
     if (error instanceof FanfoldError && error.code === "JOB_INVALID") return plan;

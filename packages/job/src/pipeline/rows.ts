@@ -82,7 +82,7 @@ export interface Rows<T> extends Planned {
     f: (row: T, context: CallContext<R, Given<S>>) => U | PromiseLike<U>,
     options?: AsyncOptions<T, R, S>,
   ): Rows<U>;
-  /** Works like `mapAsync`, but `f` gets up to `size` rows and returns one result for each. */
+  /** Works like `mapAsync`, but `f` gets up to `size` rows and returns one result for each, in the same order. */
   mapBatches<U, R = undefined, S extends Sides = NoSides>(
     name: string,
     f: (rows: T[], context: CallContext<R, Given<S>>) => readonly U[] | PromiseLike<readonly U[]>,

@@ -154,7 +154,9 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
   orderBy(given: unknown, options?: unknown): PlannedRows {
     if (typeof options === "string")
       throw this.list.invalid('orderBy takes several fields as a list, and "-" for descending: ["-a", "b"]');
-    const order = this.checked("orderBy", () => orderOf(given, this.schema));
+    const order = this.checked("orderBy", () =>
+      orderOf(given, this.list.steps[this.step]!.schema, this.schema),
+    );
     return this.#then({
       type: "orderBy",
       name: this.#name("orderBy", options, `order by ${[given].flat().join(", ")}`),

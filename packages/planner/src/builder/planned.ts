@@ -1,6 +1,6 @@
 /** The objects that `plan` handles: their common checks, and values. */
 import { type Aggregator, isAsyncFunction, type Value, warningsOfPart } from "@fanfold/job";
-import { isRandom } from "../function-traits.js";
+import { isRandom } from "../function-source.js";
 import { type Schema, StepMistake, shown } from "../schema.js";
 import type { RowFunction, SideSteps } from "../step-kind.js";
 import type { StepList } from "./step-list.js";
@@ -18,8 +18,10 @@ export class Planned {
     this.step = step;
   }
 
+  /** The fields of its rows, if it is known that they have no others. */
   get schema(): Schema | undefined {
-    return this.list.steps[this.step]!.schema;
+    const { schema, mayHaveMoreFields } = this.list.steps[this.step]!;
+    return mayHaveMoreFields === true ? undefined : schema;
   }
 
   protected function<F>(f: unknown, what: string): F {

@@ -1,4 +1,5 @@
 /** Plans every round of a loop, one after the other. So each round has steps and progress of its own, and nothing is planned at run time. */
+import { hasDefaultAt } from "../function-source.js";
 import { shown } from "../schema.js";
 import { Planned, PlannedValue } from "./planned.js";
 import { KeyedRows, PlannedRows } from "./planned-rows.js";
@@ -20,6 +21,11 @@ export function repeat(list: StepList, { name, start, most, round }: Loop): Plan
     );
   const outer = list.scope;
   const loop = list.name(name);
+  // Releases differ in whether they pass the number, so either meaning may be intended.
+  if (typeof round === "function" && hasDefaultAt(round, 1))
+    list.warnings.add(
+      `The function of repeat("${name}") has a second parameter with a default value, which the number of the round replaces. To keep the default, pass (last) => f(last).`,
+    );
   const [rounds, ends]: [number[], number[]] = [[], []];
   const guards: (number | undefined)[] = [];
   let last = start;

@@ -1,12 +1,28 @@
 /** The steps that `plan` has made so far, and their names. */
 import { FanfoldError } from "@fanfold/job";
+import { isHarmless, isPure, isSelfContained } from "../function-effects.js";
+import { mayAddFields } from "../function-fields.js";
 import { nameIn, type PipelineSteps, type Round, type Step } from "../pipeline-steps.js";
 import { shown } from "../schema.js";
-import { type KindOfStep, kindOf } from "../steps/known-steps.js";
+import { functionsOf, type KindOfStep, kindOf } from "../steps/known-steps.js";
 
 /** A loop takes a few steps per round. */
 const stepsMax = 20_000;
 const nameCharsMax = 100;
+
+/** These make new rows with the fields of their schema. */
+const listsFields: readonly Step["type"][] = ["select", "groupBy"];
+/** These get their rows from a shuffle under all rules, and a shuffle carries only plain data. */
+const decodesRows: readonly Step["type"][] = [
+  "groupBy",
+  "reduce",
+  "sortBy",
+  "orderBy",
+  "limit",
+  "union",
+  "distinct",
+  "results",
+];
 
 export class StepList {
   readonly steps: Step[] = [];
@@ -45,8 +61,27 @@ export class StepList {
         hasVaryingFields:
           schema === undefined &&
           (isSparse || (kind.schema !== undefined && inputs.some((input) => input.hasVaryingFields))),
+        ...this.#effectsOf(step, inputs),
       }) - 1
     );
+  }
+
+  #effectsOf(
+    step: KindOfStep,
+    inputs: readonly Step[],
+  ): Pick<Step, "mayHaveMoreFields" | "isPlain" | "isHarmless" | "isPure"> {
+    const functions = functionsOf(step);
+    const getsPlain = inputs.every(({ isPlain }) => isPlain);
+    const reader = step.type === "input" ? this.#pipeline.sources[step.source]!.reader : undefined;
+    const isUsers = step.type === "constant" || reader?.kind === "source" || reader?.kind === "own";
+    return {
+      mayHaveMoreFields:
+        !listsFields.includes(step.type) &&
+        (inputs.some((input) => input.mayHaveMoreFields) || functions.some(mayAddFields)),
+      isPlain: !isUsers && (getsPlain || decodesRows.includes(step.type)) && functions.every(isSelfContained),
+      isHarmless: functions.every((f) => isHarmless(f, getsPlain)),
+      isPure: functions.every((f) => isPure(f, getsPlain)),
+    };
   }
 
   /** Returns the whole name of a step, which must be unique in its pipeline. */

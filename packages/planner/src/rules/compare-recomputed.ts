@@ -1,4 +1,3 @@
-import { isPure } from "../function-traits.js";
 import { Layout } from "../stages/layout.js";
 import type { Rule } from "./rule.js";
 
@@ -15,8 +14,7 @@ export const compareRecomputed: Rule = {
       const needs = layout.needs[id]!;
       const isSource =
         needs.type === "source" && graph.pipeline.sources[needs.source]!.reader.kind === "source";
-      if (isSource || doubtful.has(layout.parentOf(id) ?? -1) || !layout.functionsAt(id).every(isPure))
-        doubtful.add(id);
+      if (isSource || doubtful.has(layout.parentOf(id) ?? -1) || !layout.isPureAt(id)) doubtful.add(id);
     }
     const isFork = (id: number): boolean =>
       layout.stagesOf(id).length > 1 && layout.onlyFollowerOf(id) === undefined;

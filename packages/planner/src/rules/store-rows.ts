@@ -1,4 +1,4 @@
-import { isRandom } from "../function-traits.js";
+import { isRandom } from "../function-source.js";
 import { Layout } from "../stages/layout.js";
 import type { StepGraph } from "../step-graph.js";
 import type { Rule } from "./rule.js";
@@ -48,7 +48,7 @@ function volatile(graph: StepGraph, layout: Layout): readonly number[] {
       const isRepeated = stages.length > 1 || stages.some(({ isSampled }) => isSampled);
       return reader.kind === "source" && reader.isPlain === true && isRepeated ? [id] : [];
     }
-    if (stages.length < 2 || !layout.functionsAt(id).some(isRandom)) return [];
+    if (stages.length < 2 || graph.recomputesAll || !layout.functionsAt(id).some(isRandom)) return [];
     // Later rows are mostly fewer, and plain data.
     let last = id;
     for (let next = layout.onlyFollowerOf(last); next !== undefined; next = layout.onlyFollowerOf(last))

@@ -5,6 +5,7 @@
  * outputs. So several readers of the same rows cost one pass. A step that waits for a value or for a round of a loop gets a later stage,
  * which reads the same input again. Levels give the order: a stage reads only from lower levels.
  */
+import type { Step } from "../pipeline-steps.js";
 import type { Decisions } from "../rules/rule.js";
 import type { StepGraph } from "../step-graph.js";
 import type { Needs, UserFunction, Wanted } from "../step-kind.js";
@@ -81,9 +82,17 @@ export class Layout {
 
   /** Returns the user's functions of a step and of those that it absorbs. */
   functionsAt(id: number): readonly UserFunction[] {
+    return this.#stepsAt(id).flatMap(functionsOf);
+  }
+
+  isPureAt(id: number): boolean {
+    return this.#stepsAt(id).every(({ isPure }) => isPure);
+  }
+
+  #stepsAt(id: number): readonly Step[] {
     const needs = this.needs[id]!;
     const ids = [id, ...(needs.type === "shuffle" ? (needs.absorbs ?? []) : [])];
-    return ids.flatMap((each) => functionsOf(this.#graph.steps[each]!));
+    return ids.map((each) => this.#graph.steps[each]!);
   }
 
   /** Returns the values that these steps read from exchanges, also through computed values. It skips those in `seen`, and adds to it. */

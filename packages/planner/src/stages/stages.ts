@@ -8,7 +8,6 @@ import {
   type StageSteps,
   sampleTasksMax,
 } from "@fanfold/job";
-import { isPure } from "../function-traits.js";
 import { nameIn, nameOf } from "../pipeline-steps.js";
 import type { Decisions } from "../rules/rule.js";
 import type { StepGraph } from "../step-graph.js";
@@ -118,7 +117,7 @@ class StageList {
   /** The first stage that runs whenever the step does is the one that counts. */
   #isRepeated(id: number, draft: Draft): boolean {
     const stages = this.#layout.stagesOf(id);
-    if (stages.length < 2 || this.#layout.functionsAt(id).every(isPure)) return false;
+    if (stages.length < 2 || this.#layout.isPureAt(id)) return false;
     return draft !== (stages.find(({ unless }) => unless === this.#graph.steps[id]!.unless) ?? stages[0]);
   }
 

@@ -1,6 +1,6 @@
 import { type Aggregator, aggregatorSignature } from "@fanfold/job";
+import { functionsOfAggregator } from "../function-effects.js";
 import { fieldsOfAggregators, unionOf } from "../function-fields.js";
-import { functionsOfAggregator } from "../function-traits.js";
 import { schemaOf } from "../schema.js";
 import { byKey, inOneTask, type StepKind } from "../step-kind.js";
 

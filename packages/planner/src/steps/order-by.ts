@@ -12,15 +12,16 @@ export interface OrderByStep {
   readonly descending: readonly boolean[];
 }
 
-/** @throws {StepMistake} */
+/** @param all the same as `schema` if the rows have no other fields @throws {StepMistake} */
 export function orderOf(
   given: unknown,
   schema: Schema | undefined,
+  all: Schema | undefined,
 ): Pick<OrderByStep, "fields" | "descending"> {
   const names = fieldList(given);
   const descending = names.map((name) => name.startsWith("-") && schema?.has(name) !== true);
   const fields = fieldList(names.map((name, index) => (descending[index] ? name.slice(1) : name)));
-  checkFields(schema, fields);
+  checkFields(all, fields);
   return { fields, descending };
 }
 

@@ -1,6 +1,6 @@
 import { type Aggregator, aggregatesNumbers, aggregatorSignature, aggregatorText } from "@fanfold/job";
+import { functionsOfAggregator } from "../function-effects.js";
 import { fieldsOfAggregators } from "../function-fields.js";
-import { functionsOfAggregator } from "../function-traits.js";
 import { byKey, inOneTask, type StepKind, type StepPlace, type Wanted } from "../step-kind.js";
 
 interface Aggregation<T extends string> {

@@ -1,5 +1,5 @@
 import type { AnyJob } from "@fanfold/job";
-import { opaque } from "../function-traits.js";
+import { opaque } from "../function-effects.js";
 import { byKey, type StepKind } from "../step-kind.js";
 
 /** A job with a reducer, as a step. */

@@ -1,0 +1,96 @@
+/** Takes one object apart without calling its getters, and makes a new one of such parts. */
+import { KeyMap } from "@fanfold/job";
+
+/** The elements of a container, the bytes of a typed array, or the names and values of an object in turn. */
+export type Parts = ArrayLike<unknown>;
+
+const { __lookupGetter__: getterOf } = Object.prototype as unknown as {
+  __lookupGetter__(this: object, name: string): unknown;
+};
+
+export function isObject(value: unknown): value is object {
+  return typeof value === "object" && value !== null;
+}
+
+/** Returns the first `most` parts. A getter stands for its value. */
+export function partsOf(target: object, most: number = Number.POSITIVE_INFINITY): Parts {
+  if (Array.isArray(target)) return Array.prototype.slice.call(target, 0, most);
+  if (ArrayBuffer.isView(target)) return bytesOf(target).slice(0, most);
+  if (target instanceof Date) return [target.getTime()];
+  if (target instanceof URL) return [target.href];
+  const parts: unknown[] = [];
+  if (target instanceof Map || target instanceof Set) {
+    for (const [key, value] of target.entries()) if (parts.push(key, value) >= most) break;
+    return parts;
+  }
+  for (const name of Object.keys(target))
+    if (parts.push(name, getterOf.call(target, name) ?? target[name as keyof object]) >= most) break;
+  return parts;
+}
+
+export function areEqual(a: Parts, b: Parts): boolean {
+  if (a.length !== b.length) return false;
+  for (let i = 0; i < a.length; i++) if (!Object.is(a[i], b[i])) return false;
+  return true;
+}
+
+/** Says whether a copy would behave like the original. An `opaque` object may have private state, or functions that refer to it. */
+export function natureOf(target: object, parts: Parts): "record" | "container" | "opaque" {
+  const kind: unknown = Object.getPrototypeOf(target)?.constructor ?? Object;
+  if (Object.isFrozen(target) && !ArrayBuffer.isView(target)) return "opaque";
+  if (kind === Object) return Array.prototype.some.call(parts, isFunction) ? "opaque" : "record";
+  return containers.includes(kind) || ArrayBuffer.isView(target) ? "container" : "opaque";
+}
+
+const containers: readonly unknown[] = [Array, Date, Map, Set, KeyMap];
+const isFunction = (part: unknown): boolean => typeof part === "function";
+
+/** Returns an object of the same class, for `fill`. */
+export function emptyLike(target: object): object {
+  if (target instanceof KeyMap) return new KeyMap([]);
+  if (target instanceof URL) return new URL(target.href);
+  if (target instanceof DataView) return new DataView(bytesOf(target).slice().buffer);
+  // `Buffer` overrides `slice` with a function that does not copy.
+  if (ArrayBuffer.isView(target)) return Uint8Array.prototype.slice.call(target);
+  const prototype = Object.getPrototypeOf(target) as object | null;
+  if (prototype === Object.prototype) return {};
+  const Base = [Array, Date, Map, Set].find((each) => target instanceof each) ?? Object;
+  return Object.setPrototypeOf(new (Base as new () => object)(), prototype) as object;
+}
+
+/** Gives `copy` these parts, and the other properties of `target`, such as the `groups` of a match. */
+export function fill(copy: object, parts: Parts, target: object): void {
+  if (ArrayBuffer.isView(copy)) bytesOf(copy).set(parts as Uint8Array);
+  else if (copy instanceof URL) copy.href = parts[0] as string;
+  else if (copy instanceof Date) copy.setTime(parts[0] as number);
+  else if (Array.isArray(copy)) for (let i = 0; i < parts.length; i++) copy[i] = parts[i];
+  else if (copy instanceof Map) for (let i = 0; i < parts.length; i += 2) copy.set(parts[i], parts[i + 1]);
+  else if (copy instanceof Set) for (let i = 0; i < parts.length; i += 2) copy.add(parts[i]);
+  else fillFields(copy, parts, target);
+  if (Array.isArray(copy) && "index" in target)
+    for (const name of ["index", "input", "groups", "indices"]) copyProperty(copy, target, name);
+}
+
+function fillFields(copy: object, parts: Parts, target: object): void {
+  for (let i = 0; i < parts.length; i += 2) {
+    const [name, value] = [parts[i] as string, parts[i + 1]];
+    if (isFunction(value) && getterOf.call(target, name) === value) copyProperty(copy, target, name);
+    // An assignment would call an inherited setter, such as `__proto__`.
+    else if (name in copy)
+      Object.defineProperty(copy, name, { value, writable: true, enumerable: true, configurable: true });
+    else (copy as Record<string, unknown>)[name] = value;
+  }
+  const names = Reflect.ownKeys(target);
+  for (const name of 2 * names.length === parts.length ? [] : names)
+    if (typeof name === "symbol" || !Object.prototype.propertyIsEnumerable.call(target, name))
+      copyProperty(copy, target, name);
+}
+
+function copyProperty(copy: object, target: object, name: PropertyKey): void {
+  const property = Object.getOwnPropertyDescriptor(target, name);
+  if (property !== undefined) Object.defineProperty(copy, name, property);
+}
+
+function bytesOf({ buffer, byteOffset, byteLength }: ArrayBufferView): Uint8Array {
+  return new Uint8Array(buffer, byteOffset, byteLength);
+}

@@ -1,0 +1,195 @@
+/**
+ * Keeps apart the consumers of one row: branches, the matches of a join, and rows from one call that share an object. Nothing is ever undone,
+ * so a function may keep any row that it gets.
+ *
+ * A consumer that may modify the row gets a copy. But some objects cannot be copied in advance: an instance may have private state, and a
+ * constant may be compared by identity, as in `row.tier === tiers.gold`. Those are *lent*. Their parts are saved first, and if a consumer
+ * modifies one, it keeps that object, and later consumers get a copy of the saved parts.
+ */
+import { warnJob } from "@fanfold/job";
+import { areEqual, emptyLike, fill, isObject, natureOf, type Parts, partsOf } from "./object-parts.js";
+
+/** An object is large if it has this many parts, or comes after this many others in its row. */
+const largeParts = 128;
+/** A large object that more rows share, such as a lookup table, is not saved for each again, which would take quadratic time. */
+const largeRowsMax = 4;
+/** Up to this many objects, searching a list is faster than a map. */
+const listedMax = 16;
+
+/** The objects that are copied in advance. `outer` leaves out the records within a record, which may be constants. */
+type Copied = "all" | "outer" | "containers" | "none";
+
+/** An object of the current row. */
+interface Saved {
+  readonly target: object;
+  /** Its parts as all consumers should see them. */
+  parts: Parts;
+  /** It is too large, so only its first parts were saved. */
+  readonly isPartial: boolean;
+  /** Which of the objects in it are copied in advance; `undefined` if it is lent itself. */
+  readonly copies: Copied | undefined;
+  /** A consumer has modified it, or an object in it. */
+  isModified: boolean;
+  /** A consumer that may keep it has got it. */
+  isHeld: boolean;
+  copy: object | undefined;
+}
+
+export class SharedRows {
+  readonly #copied: Copied;
+  readonly #warning: string;
+  #rowsOfLarge: WeakMap<object, number> | undefined;
+  /** The lent objects that consumers have modified, with their parts before and after. */
+  #modified: WeakMap<object, readonly [before: Parts, after: Parts]> | undefined;
+  #row: unknown;
+  #saved: Saved[] = [];
+  #byTarget: Map<object, Saved> | undefined;
+
+  /** @param warning is given if a modified object is one that other consumers have too */
+  constructor(copied: Copied, warning: string) {
+    this.#copied = copied;
+    this.#warning = warning;
+  }
+
+  /** Later rows get the objects that were modified so far as they are now. */
+  forget(): void {
+    this.#modified = undefined;
+  }
+
+  /** Passes a row to its only consumer, which may modify it. */
+  pass(row: unknown, push: (row: unknown) => void): void {
+    if (isObject(row)) {
+      this.begin(row);
+      this.give(push, true);
+    } else push(row);
+  }
+
+  /** Sets the row that `give` passes on. */
+  begin(row: object): void {
+    this.#row = row;
+    this.#saved = [];
+    this.#byTarget = undefined;
+    this.#save(row, this.#copied);
+    for (const { parts, copies, isPartial, target } of this.#saved) {
+      if (isPartial || ArrayBuffer.isView(target)) continue;
+      for (let i = 0; i < parts.length; i++) {
+        const part = parts[i];
+        if (isObject(part) && this.#find(part) === undefined) this.#save(part, copies ?? "none");
+      }
+    }
+    if (this.#modified !== undefined) this.#markHolders();
+  }
+
+  give(push: (row: unknown) => void, mayModify: boolean): void {
+    try {
+      push(this.#rowFor(mayModify));
+    } finally {
+      if (mayModify) this.#findChanges();
+    }
+  }
+
+  #save(target: object, copied: Copied): void {
+    const rows = this.#rowsOfLarge?.get(target) ?? 0;
+    const isPartial = rows >= largeRowsMax;
+    let parts = isPartial ? firstPartsOf(target) : partsOf(target);
+    if (parts.length >= largeParts || this.#saved.length >= largeParts) {
+      this.#rowsOfLarge ??= new WeakMap();
+      this.#rowsOfLarge.set(target, rows + 1);
+    }
+    const change = this.#modified?.get(target);
+    if (change !== undefined) warnJob(this.#warning);
+    // If its maker has changed it again since, the saved parts are out of date.
+    const isModified = change !== undefined && !isPartial && areEqual(change[1], parts);
+    if (isModified) parts = change[0];
+    const copies = copied === "none" || isPartial ? undefined : copiesIn(natureOf(target, parts), copied);
+    const saved = { target, parts, isPartial, copies, isModified, isHeld: false, copy: undefined };
+    if (this.#saved.push(saved) === listedMax)
+      this.#byTarget = new Map(this.#saved.map((each) => [each.target, each]));
+    this.#byTarget?.set(target, saved);
+  }
+
+  #find(part: unknown): Saved | undefined {
+    if (!isObject(part)) return undefined;
+    if (this.#byTarget !== undefined) return this.#byTarget.get(part);
+    for (const saved of this.#saved) if (saved.target === part) return saved;
+    return undefined;
+  }
+
+  #rowFor(mayModify: boolean): unknown {
+    let hasCopies = false;
+    for (const saved of this.#saved) {
+      const isCopied = saved.isModified || (mayModify && saved.copies !== undefined);
+      saved.copy = isCopied ? emptyLike(saved.target) : undefined;
+      hasCopies ||= isCopied;
+    }
+    if (!hasCopies) return this.#row;
+    const own = (part: unknown): unknown => this.#find(part)?.copy ?? part;
+    for (const { copy, parts, target } of this.#saved)
+      if (copy !== undefined) fill(copy, Array.isArray(parts) ? parts.map(own) : parts, target);
+    return own(this.#row);
+  }
+
+  #findChanges(): void {
+    let hasChanges = false;
+    for (const saved of this.#saved) {
+      if (saved.copy !== undefined) continue;
+      const { target, parts, isPartial, isHeld } = saved;
+      const after = isPartial ? firstPartsOf(target) : partsOf(target);
+      saved.isHeld = true;
+      if (areEqual(parts, after)) continue;
+      if (isPartial) warnJob(tooLarge);
+      else {
+        if (isHeld) warnJob(this.#warning);
+        this.#modified ??= new WeakMap();
+        this.#modified.set(target, [parts, after]);
+        saved.isModified = hasChanges = true;
+      }
+    }
+    if (hasChanges) this.#markHolders();
+  }
+
+  /** Objects come after their holders, so one pass is enough unless an object has several. */
+  #markHolders(): void {
+    for (let isDone = !this.#saved.some(({ isModified }) => isModified); !isDone; ) {
+      isDone = true;
+      for (const saved of this.#saved.toReversed()) {
+        const { isModified, isPartial, parts } = saved;
+        if (isModified || isPartial || !Array.isArray(parts)) continue;
+        saved.isModified = parts.some((part) => this.#find(part)?.isModified);
+        isDone &&= !saved.isModified;
+      }
+    }
+  }
+}
+
+const tooLarge =
+  "A function has modified a large array or object that many rows share, so other rows and branches see the change. Copy it before you modify it.";
+
+/** Returns which objects in an object are copied; `undefined` if it is not copied itself. */
+function copiesIn(nature: ReturnType<typeof natureOf>, copied: Copied): Saved["copies"] {
+  if (nature === "opaque" || (nature === "record" && copied === "containers")) return undefined;
+  return nature === "record" && copied === "outer" ? "containers" : copied;
+}
+
+/** The size is among them, so that an added element shows. */
+function firstPartsOf(target: object): Parts {
+  const { length, size } = target as { readonly length?: unknown; readonly size?: unknown };
+  const isCounted = Array.isArray(target) || target instanceof Map || target instanceof Set;
+  return isCounted || ArrayBuffer.isView(target) ? [length ?? size, ...Array.from(partsOf(target, 8))] : [];
+}
+
+/** Returns the keeper for branches, or for the matches of a join. `isPlain`: the rows are plain data. */
+export function sharedAmong(consumers: "branches" | "matches", isPlain: boolean | undefined): SharedRows {
+  return new SharedRows(
+    isPlain === true ? "all" : "outer",
+    `A function has modified a class instance or a nested object that an earlier function returned. Other ${consumers} share that object, and those that have kept it see the change. Copy it before you modify it.`,
+  );
+}
+
+/** Returns the keeper for the rows from one call of a function. They share their objects until one is modified. */
+export function sharedInCall(step: string): SharedRows {
+  return new SharedRows(
+    "none",
+    `The rows from one call of "${step}" share an object, and a later function has modified it. The later rows got a copy without the change. Copy the object for each row, or keep the shared state in a variable.`,
+  );
+}

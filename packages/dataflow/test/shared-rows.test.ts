@@ -1,0 +1,243 @@
+/** Rows that several consumers get: branches, and rows from one call that share objects. */
+import {
+  defineAggregator,
+  defineJob,
+  type Emit,
+  type Input,
+  jsonLines,
+  type Rows,
+  sum,
+  topK,
+} from "@fanfold/job";
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { ascending, type Plan, range, run } from "./small-runs.js";
+
+describe("a function that modifies its row", () => {
+  type Line = { readonly order: { left: number } };
+  const linesOf = (left: number): Line[] => {
+    const order = { left };
+    return [{ order }, { order }];
+  };
+  const emitsLines = defineJob({
+    name: "lines",
+    input: jsonLines<number>(),
+    map: (n, emit: Emit<number, number>) => emit(n, n),
+    reduce(n: number, _values: Iterable<number>, emit: Emit<number, Line>) {
+      for (const line of linesOf(n)) emit(n, line);
+    },
+  });
+
+  it.each<[string, (rows: Input<number>) => Rows<Line>]>([
+    ["flatMap repeats", (rows) => rows.flatMap((left) => Array<Line>(2).fill({ order: { left } }))],
+    ["flatMap puts into several rows", (rows) => rows.flatMap(linesOf)],
+    [
+      "a generator puts into several rows",
+      (rows) =>
+        rows.flatMap(function* (n) {
+          yield* linesOf(n);
+        }),
+    ],
+    ["groups puts into several rows", (rows) => rows.keyBy((n) => n).groups("lines", linesOf)],
+    ["a job emits in several rows", (rows) => rows.through("lines", emitsLines).map(([, line]) => line)],
+  ])("does not change an object that %s, and is reported", async (_name, lines) => {
+    const { outputs, warnings } = await run([5, 9], (rows) => ({
+      left: lines(rows).map(({ order }) => --order.left),
+    }));
+    expect([ascending(outputs["left"]), warnings]).toEqual([
+      [4, 4, 8, 8],
+      [expect.stringMatching(/one call of "(flatMap|lines)" share an object/)],
+    ]);
+  });
+
+  it("finds the repeated object among many rows, and in a map", async () => {
+    const { outputs } = await run([100], (rows) => ({
+      left: rows
+        .flatMap((n) => {
+          const orders = range(n).map(() => ({ left: 1 }));
+          return [...orders, orders[0]!].map((order) => new Map([["order", order]]));
+        })
+        .map((line) => --line.get("order")!.left),
+    }));
+    expect(outputs["left"]).toEqual(Array(101).fill(0));
+  });
+
+  it.each([false, true])(
+    "does not visit a tree for each row that points into it (generator: %s)",
+    async (isLazy) => {
+      let visits = 0;
+      const ownKeys = (target: object) => {
+        visits += 1;
+        return Reflect.ownKeys(target);
+      };
+      const leaf = () => new Proxy({ value: 1 }, { ownKeys });
+      const tree = range(50).map(() => range(50).map(leaf));
+      await run(range(300), (rows) => ({
+        sizes: rows
+          .flatMap(() => (isLazy ? [{ tree }, { tree }].values() : [{ tree }, { tree }]))
+          .map((row) => row.tree.toReversed().length),
+      }));
+      expect(visits).toBeLessThan((300 * 50 * 50) / 3);
+    },
+  );
+
+  it("is reported if the rows of one call share too much to copy it for each", async () => {
+    const warningsOf = async (use: (list: number[]) => unknown) => {
+      const plan: Plan<number> = (rows) => ({
+        used: rows.flatMap((n) => Array<number[]>(n).fill(range(500))).map(use),
+      });
+      return (await run([100], plan)).warnings;
+    };
+    expect(await warningsOf((list) => list.pop())).toContainEqual(
+      expect.stringMatching(/modified a large array.*share.*Copy/),
+    );
+    expect(await warningsOf((list) => list.toReversed()[0])).toEqual([]);
+  });
+});
+
+describe.each(["on", "off"])("with the analysis %s", (analysis) => {
+  afterEach(() => void vi.unstubAllEnvs());
+  const inOneTask: typeof run = (records, plan) => {
+    vi.stubEnv("FANFOLD_ANALYSIS", analysis);
+    return run(records, plan, { splitRecords: records.length });
+  };
+  type Trip = { km: number; total?: number; at: { stop: number } };
+  const trips = [3, 4, 5].map((km): Trip => ({ km, at: { stop: km } }));
+  const copyOfTrip = (trip: Trip): Trip => ({ ...trip });
+
+  it.each<[string, (rows: Rows<Trip>) => Rows<Trip>]>([
+    ["an input", (rows) => rows],
+    ["a helper function", (rows) => rows.map((trip) => copyOfTrip(trip))],
+  ])(
+    "a function keeps its previous row of %s, while another branch modifies the same rows",
+    async (_name, made) => {
+      const { outputs, warnings } = await inOneTask(trips, (given) => {
+        const rows = made(given);
+        let previous: Trip | undefined;
+        const totals = rows.map((trip) => {
+          trip.total = (previous?.total ?? 0) + (previous?.km ?? 0);
+          previous = trip;
+          return trip.total;
+        });
+        return { totals, miles: rows.map((trip) => Object.assign(trip, { km: 0 }).total ?? "none"), rows };
+      });
+      expect(outputs).toEqual({ totals: [0, 3, 7], miles: ["none", "none", "none"], rows: trips });
+      expect(warnings).toEqual([]);
+    },
+  );
+
+  it("a nested object is kept apart too, or the job warns that it could not be", async () => {
+    const stepsOf = (rows: Rows<Trip>) => {
+      let previous = { stop: 0 };
+      const steps = rows.map(({ at }) => {
+        const step = at.stop - previous.stop;
+        previous = at;
+        return step;
+      });
+      return { steps, moved: rows.map(({ at }) => (at.stop *= 10)), rows };
+    };
+    const plain = await inOneTask(trips, (rows) => stepsOf(rows.map((trip) => ({ ...trip }))));
+    expect([plain.outputs["steps"], plain.warnings]).toEqual([[3, 1, 1], []]);
+    const lent = await inOneTask(trips, (rows) => stepsOf(rows.map((trip) => copyOfTrip(trip))));
+    expect([lent.outputs["rows"], lent.warnings]).toEqual([
+      trips,
+      [expect.stringMatching(/branches share.*Copy it/)],
+    ]);
+  });
+
+  it("constants keep their identity, instances their private state, and getters stay getters", async () => {
+    class Badge {
+      readonly #name = "crew";
+      uses = 0;
+      name = () => this.#name;
+    }
+    const [gold, frozen] = [{ rank: 1 }, Object.freeze({ rank: 2 })];
+    const isFrozen = (row: object) => row === frozen;
+    const { outputs, warnings } = await inOneTask([3], (rows) => {
+      const made = rows.map((n) => ({
+        n,
+        tier: gold,
+        badge: new Badge(),
+        url: new URL("https://a.example/?q=1"),
+        match: /(?<digit>\d)/.exec(String(n))!,
+        tags: ["a"],
+        at: new Date(n),
+        seen: new Map([[1, 2]]),
+        bytes: Buffer.from("ab"),
+      }));
+      const spoilt = made.map((row) => {
+        Object.assign(row, { n: 0 }).tags.push("b");
+        row.at.setTime(9);
+        row.seen.clear();
+        row.bytes.fill(0);
+        row.url.searchParams.delete("q");
+        return [row.tier === gold, ++row.badge.uses, row.badge.name(), row.match.groups!["digit"]];
+      });
+      const kept = made.map(({ n, tier, badge, url, tags, at, seen, bytes }) =>
+        [n, tier === gold, badge.uses, url.search, tags, at.getTime(), seen.size, bytes].join(),
+      );
+      const sized = rows.map((n) => ({
+        n,
+        get double() {
+          return 2 * this.n;
+        },
+      }));
+      const tiers = rows.map(() => frozen);
+      return {
+        spoilt,
+        kept,
+        doubled: sized.map((row) => Object.assign(row, { n: 5 }).double),
+        undoubled: sized.map((row) => row.double),
+        frozen: tiers.map(isFrozen),
+        tiers,
+      };
+    });
+    expect(outputs).toMatchObject({
+      spoilt: [[true, 1, "crew", "3"]],
+      kept: ["3,true,0,?q=1,a,3,1,ab"],
+      doubled: [10],
+      undoubled: [6],
+      frozen: [true],
+    });
+    expect(warnings).toEqual([]);
+  });
+
+  it("a large table that every row refers to is reported if it is modified", async () => {
+    const table = range(500);
+    const { warnings } = await inOneTask(range(9), (rows) => {
+      const made = rows.map((n) => ({ n, table }));
+      return { a: made.map((row) => row.table.push(1)), b: made.map((row) => row.table.length) };
+    });
+    expect(warnings).toEqual([expect.stringContaining("modified a large array")]);
+  });
+
+  it("the functions of aggregators neither change other branches nor see their changes", async () => {
+    const longer = (a: Trip | null, b: Trip | null) => (a === null || (b !== null && b.km > a.km) ? b : a);
+    const longest = defineAggregator<Trip, Trip | null>({ initial: () => null, add: longer, merge: longer });
+    const { outputs } = await inOneTask(trips.toReversed(), (rows) => {
+      const reused = { km: 0, at: { stop: 0 } };
+      return {
+        longest: rows.map(({ km }) => Object.assign(reused, { km })).total("longest", longest),
+        top: rows.total(
+          "top",
+          topK<Trip>(1, (trip) => (trip.km *= -1)),
+        ),
+        rows,
+      };
+    });
+    expect([outputs["longest"], outputs["rows"]]).toEqual([[{ km: 5, at: { stop: 0 } }], trips.toReversed()]);
+  });
+
+  it("a counter in the plan starts again in each task, even behind a getter", async () => {
+    vi.stubEnv("FANFOLD_ANALYSIS", analysis);
+    const { outputs } = await run(range(6), (rows) => {
+      let count = 0;
+      const ids = {
+        get next() {
+          return ++count;
+        },
+      };
+      return { sum: rows.map(() => ids.next + 0).total("sum", sum()) };
+    });
+    expect(outputs["sum"]).toEqual([3 * (1 + 2)]);
+  });
+});

@@ -1,0 +1,60 @@
+/** Facts about the source of a user's function that lead to warnings and errors. Unlike the analysis, they are never switched off. */
+import type { UserFunction } from "./step-kind.js";
+import { type AnyNode, declarationsOf, nodesOf, perFunction } from "./syntax-tree.js";
+
+const randomPattern =
+  /^(Math\.random|Date\.now|performance\.now|(.*\.)?(hrtime|random[A-Z]\w*|getRandomValues|uuid\w*|nanoid))$/;
+
+const callsRandom = perFunction((tree) =>
+  (tree === undefined ? [] : nodesOf(tree as AnyNode)).some((node) =>
+    node.type === "NewExpression"
+      ? node.arguments.length === 0 && calledName(node.callee) === "Date"
+      : node.type === "CallExpression" && randomPattern.test(calledName(node.callee)),
+  ),
+);
+
+/** Whether a function visibly uses chance or the time. */
+export function isRandom(f: UserFunction): boolean {
+  return (f as unknown) === Math["random"] || callsRandom(f);
+}
+
+function calledName(node: AnyNode): string {
+  // Bundlers call an import as `(0, module.name)()`.
+  if (node.type === "SequenceExpression") return calledName(node.expressions.at(-1)!);
+  if (node.type !== "MemberExpression") return node.type === "Identifier" ? node.name : "";
+  return `${calledName(node.object).split(".").at(-1)}.${calledName(node.property)}`;
+}
+
+/** Returns the syntax tree of a function; `undefined` if it has no source. */
+const treeOf = perFunction((tree) => tree);
+
+/** Whether a function may use any of its parameters from this position on. */
+export function usesParameter(f: UserFunction, from: number): boolean {
+  const tree = treeOf(f);
+  if (tree === undefined || tree.params.some(({ type }) => type === "RestElement")) return true;
+  const start = tree.params[from]?.start ?? tree.body.start;
+  const declarations = declarationsOf(tree);
+  return nodesOf(tree as AnyNode).some((node) => {
+    const declared = declarations.get(node);
+    if (declared === undefined)
+      return node.type === "Identifier" && ["arguments", "eval"].includes(node.name);
+    return declared !== node && declared.start >= start && declared.start < tree.body.start;
+  });
+}
+
+export function hasDefaultAt(f: UserFunction, position: number): boolean {
+  return treeOf(f)?.params[position]?.type === "AssignmentPattern";
+}
+
+/** Returns a text that stays the same if a function is laid out differently, or if a bundler renames its own variables. */
+export function canonicalSource(f: UserFunction): string {
+  const tree = treeOf(f);
+  if (tree === undefined) return String(f);
+  const declarations = declarationsOf(tree);
+  const numbers = new Map([...new Set(declarations.values())].map((declared, index) => [declared, index]));
+  return JSON.stringify(tree, (name, value: unknown) => {
+    if (["start", "end", "raw", "shorthand"].includes(name)) return undefined;
+    const declared = declarations.get(value as AnyNode);
+    return declared !== undefined ? numbers.get(declared) : typeof value === "bigint" ? `${value}n` : value;
+  });
+}
