@@ -74,7 +74,7 @@ export function returnedRows(step: string, { push }: Operator, at: RunningPlace)
   const shared = at.mayBeModified ? sharedInCall(step) : undefined;
   return (rows) => {
     const isAlone = shared === undefined || (Array.isArray(rows) && rows.length === 1);
-    shared?.forget();
+    if (Array.isArray(rows)) shared?.forget();
     for (const row of iterable(rows, step)) {
       if (isAlone) push(settled(row, step));
       else shared.pass(settled(row, step), push);

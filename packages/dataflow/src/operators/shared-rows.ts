@@ -41,6 +41,7 @@ export class SharedRows {
   #rowsOfLarge: WeakMap<object, number> | undefined;
   /** The lent objects that consumers have modified, with their parts before and after. */
   #modified: WeakMap<object, readonly [before: Parts, after: Parts]> | undefined;
+  #hasWarned = false;
   #row: unknown;
   #saved: Saved[] = [];
   #byTarget: Map<object, Saved> | undefined;
@@ -51,9 +52,9 @@ export class SharedRows {
     this.#warning = warning;
   }
 
-  /** Later rows get the objects that were modified so far as they are now. */
+  /** Later rows get the objects that were modified so far as they are now, unless rows have been seen to share one. */
   forget(): void {
-    this.#modified = undefined;
+    if (!this.#hasWarned) this.#modified = undefined;
   }
 
   /** Passes a row to its only consumer, which may modify it. */
@@ -97,7 +98,7 @@ export class SharedRows {
       this.#rowsOfLarge.set(target, rows + 1);
     }
     const change = this.#modified?.get(target);
-    if (change !== undefined) warnJob(this.#warning);
+    if (change !== undefined) this.#warn();
     // If its maker has changed it again since, the saved parts are out of date.
     const isModified = change !== undefined && !isPartial && areEqual(change[1], parts);
     if (isModified) parts = change[0];
@@ -106,6 +107,11 @@ export class SharedRows {
     if (this.#saved.push(saved) === listedMax)
       this.#byTarget = new Map(this.#saved.map((each) => [each.target, each]));
     this.#byTarget?.set(target, saved);
+  }
+
+  #warn(): void {
+    if (!this.#hasWarned) warnJob(this.#warning);
+    this.#hasWarned = true;
   }
 
   #find(part: unknown): Saved | undefined {
@@ -139,7 +145,7 @@ export class SharedRows {
       if (areEqual(parts, after)) continue;
       if (isPartial) warnJob(tooLarge);
       else {
-        if (isHeld) warnJob(this.#warning);
+        if (isHeld) this.#warn();
         this.#modified ??= new WeakMap();
         this.#modified.set(target, [parts, after]);
         saved.isModified = hasChanges = true;

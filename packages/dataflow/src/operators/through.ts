@@ -26,10 +26,7 @@ export const through: OperatorKind<StepOf<"through">> = {
     const own = reduce as NonNullable<ReduceChain["reduce"]>;
     return {
       take: task.guarded(mayBeModified ? takeApart : take),
-      reduce(key, values, emit) {
-        shared.forget();
-        return own(key, values, emit, context);
-      },
+      reduce: context === task.context ? own : (key, values, emit) => own(key, values, emit, context),
     };
   },
 };
