@@ -1,6 +1,6 @@
 /** Gates and ledgers on virtual time, over links that delay and lose messages, with attempts and leaders that come and go. */
 import { CallLedger, type CallLimits, callLeaseMs } from "@fanfold/job";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { CallGate } from "../src/calls/call-gate.js";
 import { pauseAskedBy } from "../src/calls/retry-delay.js";
 import { randomOf } from "./random-numbers.js";
@@ -131,4 +131,19 @@ it.each([
   [null, undefined],
 ])("reads the pause of %o", (thrown, ms) => {
   expect(pauseAskedBy(thrown)).toBe(ms);
+});
+
+it.each([
+  "Fri, 04 Jul 2031 10:00:30 GMT",
+  "Friday, 04-Jul-31 10:00:30 GMT",
+  "Fri Jul  4 10:00:30 2031",
+  "Fri, 04 Jul 2031 12:00:30 +0200",
+  "2031-07-04T10:00:30",
+  "2031-07-04T10:00:30.000Z",
+])("reads the date %s in UTC, whatever the machine's time zone", (date) => {
+  vi.stubEnv("TZ", "Asia/Tokyo");
+  vi.setSystemTime("2031-07-04T10:00:00Z");
+  onTestFinished(() => void vi.useRealTimers().unstubAllEnvs());
+  expect(new Date().getHours()).toBe(19);
+  expect(pauseAskedBy({ headers: { "retry-after": date } })).toBe(30_000);
 });

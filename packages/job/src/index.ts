@@ -257,6 +257,7 @@ export {
   resourcesOf,
   resourceText,
 } from "./resources.js";
+export { responseHeaderOf } from "./response-header.js";
 export { type InputRange, inputBytesOf, type Split } from "./split.js";
 export type { SchemaIssue, SchemaResult, StandardSchema } from "./standard-schema.js";
 export { isSwitchedOff } from "./switches.js";

@@ -35,6 +35,25 @@ const clientErrors: readonly (readonly [client: string, thrown: unknown])[] = [
   ["Elasticsearch", withFields("es_rejected_execution_exception", { meta: { statusCode: 429 } })],
   ["axios", withFields("Request failed", { code: "ERR_BAD_RESPONSE", response: { status: 500 } })],
   ["got", withFields("Response code", { response: { statusCode: 504 } })],
+  [
+    "axios, a body that breaks off",
+    withFields("stream has been aborted", { code: "ERR_BAD_RESPONSE", status: 200 }),
+  ],
+  ["axios, a signal that timed out", withFields("canceled", { name: "CanceledError", code: "ERR_CANCELED" })],
+  [
+    "AWS, a gateway's page",
+    Object.assign(new SyntaxError("Unexpected token"), { $metadata: { httpStatusCode: 504 } }),
+  ],
+  ["Route 53", withFields("wait", { name: "PriorRequestNotComplete", $metadata: { httpStatusCode: 400 } })],
+  ["AWS SDK 2", withFields("wait", { code: "BandwidthLimitExceeded", statusCode: 400 })],
+  ["OpenAI, a conflict", withFields("409 lock", { status: 409, requestID: null })],
+  [
+    "OpenAI, by its header",
+    withFields("400 no", { status: 400, headers: new Headers({ "x-should-retry": "true" }) }),
+  ],
+  ["OpenAI, a signal that timed out", new Error("Request was aborted.")],
+  ["Anthropic, within a stream", withFields("sorry", { type: "api_error" })],
+  ["undici, a closed socket", withFields("other side", { code: "UND_ERR_SOCKET" })],
   ["a proxy's page", new Error("502 Bad Gateway")],
 ];
 
@@ -69,6 +88,15 @@ describe("what user code threw", () => {
     ],
     ["a missing file", withFields("ENOENT: no such file or directory, open 'rates.csv'", { code: "ENOENT" })],
     ["an answer 404", withFields("Request failed with status code 404", { status: 404 })],
+    ["a conflict of another service", withFields("exists", { status: 409 })],
+    ["undici's answer 401", withFields("Response Error", { code: "UND_ERR_RESPONSE", statusCode: 401 })],
+    ["undici's invalid argument", withFields("invalid path", { code: "UND_ERR_INVALID_ARG" })],
+    [
+      "a 500 that the service says not to repeat, also if it is wrapped",
+      new Error("HTTP 500", {
+        cause: withFields("no", { status: 500, headers: { "X-Should-Retry": "false" } }),
+      }),
+    ],
     ["a text", "row 503 has no price"],
     ["a number that is also an SQLSTATE", new Error("bad row 53300")],
     [

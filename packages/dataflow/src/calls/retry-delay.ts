@@ -1,5 +1,5 @@
 /** How long to wait before a failed call is repeated. */
-import { chainOf } from "@fanfold/job";
+import { chainOf, responseHeaderOf } from "@fanfold/job";
 
 const backoffMs = { first: 250, most: 30_000 } as const;
 /** A longer pause is more likely a wrong header than a wish of the service. */
@@ -26,25 +26,15 @@ export function pauseAskedBy(thrown: unknown): number | undefined {
 
 /** Returns NaN if there is none. */
 function pauseOf(error: Fields): number {
-  const { retryAfterMs, headers, responseHeaders, response, $response } = error;
+  const { retryAfterMs } = error;
   if (typeof retryAfterMs === "number") return retryAfterMs;
-  // The places of the OpenAI and Anthropic clients, the AI SDK, of axios, got and ky, and of the AWS SDK.
-  const places = [
-    headers,
-    responseHeaders,
-    ...[response, $response].map((each) => Object(each).headers as unknown),
-  ];
-  const header = (name: string): string | undefined =>
-    places.map((place) => headerOf(Object(place) as Fields, name)).find((value) => value !== "");
-  const [ms, after = ""] = [header("retry-after-ms"), header("retry-after")];
+  const [ms, after = ""] = ["retry-after-ms", "retry-after"].map((name) => responseHeaderOf(error, name));
   if (Number(ms) >= 0) return Number(ms);
-  return /^\d+(?:\.\d+)?$/.test(after) ? Number(after) * 1000 : Math.max(0, Date.parse(after) - Date.now());
+  return /^\d+(?:\.\d+)?$/.test(after) ? Number(after) * 1000 : Math.max(0, timeOf(after) - Date.now());
 }
 
-function headerOf(headers: Fields, name: string): string {
-  const value: unknown =
-    typeof headers["get"] === "function"
-      ? headers["get"](name)
-      : Object.entries(headers).find(([own]) => own.toLowerCase() === name)?.[1];
-  return String(value ?? "").trim();
+/** HTTP dates are in UTC, also in the asctime form, which names no zone (RFC 9110, 5.6.7). `Date.parse` would assume the local one. */
+function timeOf(date: string): number {
+  if (/[\dT ](?:Z|GMT|UTC?|[ECMP][SD]T)\b|:\d\d(?:\.\d+)? ?[+-]\d\d/i.test(date)) return Date.parse(date);
+  return Date.parse(/\dT\d/.test(date) ? `${date}Z` : `${date} GMT`);
 }
