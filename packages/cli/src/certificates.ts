@@ -7,6 +7,8 @@ import {
   webcrypto,
 } from "node:crypto";
 import { isIP } from "node:net";
+import { domainToASCII } from "node:url";
+import { FanfoldError } from "@fanfold/job";
 import type { Extension, X509CertificateCreateParams } from "@peculiar/x509";
 
 /** A certificate that may sign others, and its key, as PEM. */
@@ -59,7 +61,7 @@ export async function createCertificate(holder: Holder, authority: Authority): P
   const x509 = await loadX509();
   const { name, role, hosts, publicKey, ttlMs } = holder;
   const { serverAuth, clientAuth } = x509.ExtendedKeyUsage;
-  const names = [...new Set(hosts)].map((value) => ({
+  const names = [...new Set(hosts.map(normalizedHost))].map((value) => ({
     type: isIP(value) === 0 ? ("dns" as const) : ("ip" as const),
     value,
   }));
@@ -70,6 +72,26 @@ export async function createCertificate(holder: Holder, authority: Authority): P
     ...(names.length === 0 ? [] : [new x509.SubjectAlternativeNameExtension(names)]),
   ];
   return await sign({ subject: [{ CN: [name] }, { OU: [role] }], publicKey, ttlMs, extensions }, authority);
+}
+
+/** Returns a host as a certificate stores it: a name in ASCII (RFC 5280, 4.2.1.6), or an address in the form that the library reads right. */
+function normalizedHost(host: string): string {
+  const address = host.replace(/^\[(.*)\]$/, "$1").replace(/%.*/, "");
+  if (isIP(address) === 6) return new URL(`http://[${address}]`).hostname.slice(1, -1);
+  return /^\p{ASCII}*$/u.test(host) ? host : domainToASCII(host) || host;
+}
+
+/** @throws `USAGE` unless `host` is a host name or an IP address */
+export function checkHost(host: string): void {
+  const normalized = normalizedHost(host);
+  if (isIP(normalized) !== 0 || /^(?:\*\.)?[\w-]+(?:\.[\w-]+)*\.?$/.test(normalized)) return;
+  const advice = /[:/]/.test(host)
+    ? "leave out the scheme, the port and the path"
+    : "repeat --host for each name";
+  throw new FanfoldError(
+    "USAGE",
+    `--host ${JSON.stringify(host)} is not a host name or an IP address; ${advice}`,
+  );
 }
 
 interface Content extends Pick<Holder, "publicKey" | "ttlMs"> {

@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
+import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -64,4 +65,28 @@ describe("certificates of `fanfold certs create`", () => {
     }
     expect(stdout + stderr).toBe(`${at("old/node.pem")}: OK\n${at("new/node.pem")}: OK\n`);
   });
+});
+
+describe("--host", () => {
+  const options = { role: "worker", ttl: 3_600_000, force: false, keep: false, secret: false, json: false };
+
+  it("is stored in the form that TLS clients compare", async () => {
+    const host = ["Köln.example", "[2001:db8::7]", "::ffff:192.0.2.9", "fe80::1%eth0", "*.pool.example"];
+    await createCertificates(["node"], { ...options, dir: at("hosts"), host });
+    const certificate = new X509Certificate(read("hosts/node.pem"));
+    for (const name of ["xn--kln-sna.example", "a.pool.example"])
+      expect(certificate.checkHost(name)).toBeDefined();
+    for (const address of ["2001:db8::7", "::ffff:192.0.2.9", "fe80::1", "::1"])
+      expect(certificate.checkIP(address)).toBe(address);
+  });
+
+  it.each(["w.example:7101", "[::1]:7101", "https://w.example", "a.example,b.example", ""])(
+    "refuses %j before anything is written",
+    async (host) => {
+      await expect(
+        createCertificates(["node"], { ...options, dir: at("none"), host: [host] }),
+      ).rejects.toMatchObject({ code: "USAGE" });
+      expect(existsSync(at("none"))).toBe(false);
+    },
+  );
 });

@@ -6,6 +6,7 @@ import { FanfoldError } from "@fanfold/job";
 import { createToken } from "@fanfold/transport";
 import {
   type Authority,
+  checkHost,
   createAuthority,
   createCertificate,
   createKey,
@@ -38,6 +39,7 @@ export async function createCertificates(names: readonly string[], options: Cert
       `${JSON.stringify(bad)} is not a valid certificate name: use letters, digits, '.', '_' and '-'.`,
     );
   }
+  for (const host of options.host) checkHost(host);
   mkdirSync(options.dir, { recursive: true, mode: 0o700 });
   const isThere = (name: string): boolean => existsSync(join(options.dir, `${name}.pem`));
   const taken = names.filter(isThere).map((name) => join(options.dir, `${name}.pem`));
