@@ -22,6 +22,7 @@ export const typeIds = {
   json: 114,
   float4: 700,
   float8: 701,
+  bpchar: 1042,
   date: 1082,
   timestamp: 1114,
   timestamptz: 1184,
@@ -50,6 +51,15 @@ export function columnParser({ id, element, delimiter }: ResolvedType, warn: War
             'has microseconds, which a Date drops; declare it as "string" to keep them, or as "timestamp" to accept that',
           );
         return dateFrom(text);
+      };
+    case typeIds.bpchar:
+      return (text) => {
+        if (text.endsWith(" "))
+          warn(
+            "padded",
+            "is padded with blanks, which SQL ignores but a job compares, so keys may not match; to remove them, cast the column to text in a query",
+          );
+        return text;
       };
     default:
       return parsers.get(id) ?? asText;
@@ -169,7 +179,8 @@ export function declaredParser(declared: ColumnSpec, column: ResolvedType, warn:
     throw new PostgresError(
       `the column ${name} is of type ${column.name}, and the job declares it as "${columnTypeText(declared)}"`,
     );
-  const parse = valueParser(declared, columnParser(valueType, warn));
+  const undeclared = columnParser(valueType, warn);
+  const parse = valueType.id === typeIds.bpchar ? undeclared : valueParser(declared, undeclared);
   if (elements === undefined) return parse;
   const parseElement = (element: unknown): unknown => {
     if (typeof element === "string") return parse(element);

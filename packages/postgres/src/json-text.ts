@@ -90,8 +90,8 @@ function digitsOf(number: string): string {
 
 function wholeNumber(text: string): number | bigint {
   const value = Number(text);
-  if (String(value) === text) return value;
   const whole = BigInt(text);
-  // Such numbers are written with an exponent. In JSON they have any length.
-  return Math.abs(value) >= 1e21 && Number.isFinite(value) && BigInt(value) === whole ? value : whole;
+  // From 1e21 on, numbers are written with an exponent. In JSON they have any length.
+  const keepsDigits = Math.abs(value) >= 1e21 || String(value) === text;
+  return keepsDigits && Number.isFinite(value) && BigInt(value) === whole ? value : whole;
 }

@@ -8,7 +8,7 @@
  * | commit | `COMMIT PREPARED` | `INSERT … SELECT`, the note and `DROP`, in one transaction | finds the note |
  * | abort | `ROLLBACK PREPARED`, and a note that stops late runs of `prepare` | `DROP`, and that note | finds the note |
  */
-import { FanfoldError, type SinkTransaction, type TransactionalSink, warned } from "@fanfold/job";
+import { FanfoldError, type SinkTransaction, type TransactionalSink, warned, warnJob } from "@fanfold/job";
 import type { Client } from "pg";
 import type { PostgresRow } from "./copied-rows.js";
 import {
@@ -150,6 +150,11 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
   ): Promise<void> {
     await client.query("SAVEPOINT opening");
     const { table, isStaged } = await this.#open(client, ledger);
+    const foreign = table.foreignTables.find(({ rollsBack }) => !rollsBack);
+    if (foreign !== undefined)
+      warnJob(
+        `postgresSink(${table.name}): the foreign table ${foreign.name} uses ${foreign.wrapper}, which may not roll back, so the write is not atomic: after a failure, its rows may be incomplete or repeated; to be sure, write to a local table and copy from there`,
+      );
     const rows = rowStream(table, this.#options.columns, values);
     if (isStaged) {
       // A new table, like the note, must not appear before the commit.

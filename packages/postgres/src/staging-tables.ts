@@ -6,8 +6,9 @@ import type { Client } from "pg";
 import { type Entry, stagingPrefix } from "./ledger.js";
 import { quotedIdentifier, quotedText } from "./quoting.js";
 import type { RowStream } from "./row-stream.js";
+import { codeOf } from "./server-errors.js";
 import { PostgresError } from "./server-options.js";
-import { checkHasKey, emptying, insertion, type TargetTable } from "./target-table.js";
+import { checkHasKey, emptying, insertion, type TargetTable, updateThenInsertion } from "./target-table.js";
 
 /** The comment of a staging table, as JSON. Later versions have to read it. */
 export interface StagedOutput {
@@ -20,6 +21,9 @@ export interface StagedOutput {
   readonly statements: readonly string[];
   readonly stagedMs: number;
 }
+
+/** NOT NULL and CHECK, which the server tests on each row that an INSERT proposes. */
+const rowViolations: ReadonlySet<unknown> = new Set(["23502", "23514"]);
 
 export class StagingTables {
   readonly #client: Client;
@@ -68,8 +72,7 @@ export class StagingTables {
     };
     // Row-level security without a policy hides the rows from roles that get rights on every new table, as those of a REST layer do.
     await this.#client.query(
-      `CREATE TABLE ${name} (${columns.join(", ")}); ALTER TABLE ${name} ENABLE ROW LEVEL SECURITY;
-       COMMENT ON TABLE ${name} IS ${quotedText(JSON.stringify(staged))}`,
+      `CREATE TABLE ${name} (${columns.join(", ")}); ALTER TABLE ${name} ENABLE ROW LEVEL SECURITY`,
     );
     await rows.copyTo(this.#client, name).catch((error: { where?: string }) => {
       // The user knows the table by its own name.
@@ -77,7 +80,19 @@ export class StagingTables {
       throw error;
     });
     if (hasRows && table.key !== undefined) await this.#checkKeys(name, table.name, table.key);
-    await this.#rehearse(staged);
+    const others = await this.#othersOf(staged);
+    // Where a rollback leaves the rows, a rehearsal would write them twice.
+    const statements = table.foreignTables.every(({ rollsBack }) => rollsBack)
+      ? await this.#rehearse(others, staged.statements).catch(async (error: unknown) => {
+          const upsert = hasRows ? updateThenInsertion(table, rows.columns, name) : undefined;
+          if (upsert === undefined || !rowViolations.has(codeOf(error))) throw error;
+          await this.#client.query("ROLLBACK TO SAVEPOINT rehearsal");
+          return await this.#rehearse(others, [...table.creation, ...upsert]);
+        })
+      : staged.statements;
+    await this.#client.query(
+      `COMMENT ON TABLE ${name} IS ${quotedText(JSON.stringify({ ...staged, statements }))}`,
+    );
   }
 
   /** Moves the rows to their table within the current transaction. */
@@ -110,8 +125,8 @@ export class StagingTables {
     }
   }
 
-  /** A constraint must fail now, while the job can still be aborted. The job's other outputs for the same table take part. */
-  async #rehearse(own: StagedOutput): Promise<void> {
+  /** Returns the job's other outputs for the same table. @throws `PostgresError` unless all only append */
+  async #othersOf(own: StagedOutput): Promise<readonly StagedOutput[]> {
     const { job, output, target } = own;
     await this.#client.query("SELECT pg_advisory_xact_lock(hashtext('fanfold staging'), hashtext($1))", [
       `${job} ${target}`,
@@ -124,9 +139,15 @@ export class StagingTables {
       throw new PostgresError(
         `the output "${rival.output}" writes the same table, and the result would depend on which commits first: write all rows of a table through one output`,
       );
+    return others;
+  }
+
+  /** A constraint must fail now, while the job can still be aborted. Returns `own`. */
+  async #rehearse(others: readonly StagedOutput[], own: readonly string[]): Promise<readonly string[]> {
     await this.#client.query("SAVEPOINT rehearsal");
-    for (const statement of [...others, own].flatMap(({ statements }) => statements))
+    for (const statement of [...others.flatMap(({ statements }) => statements), ...own])
       await this.#client.query(statement);
     await this.#client.query("SET CONSTRAINTS ALL IMMEDIATE; ROLLBACK TO SAVEPOINT rehearsal");
+    return own;
   }
 }

@@ -15,3 +15,27 @@ export async function primaryKeyOf(client: Client, table: string): Promise<reado
   );
   return rows.map(({ name }) => name);
 }
+
+export interface ForeignTable {
+  readonly name: string;
+  readonly wrapper: string;
+  /** Known only of `postgres_fdw`. Others, such as `mysql_fdw` and `mongo_fdw`, keep what a transaction wrote before its rollback. */
+  readonly rollsBack: boolean;
+}
+
+/** Returns the foreign tables among a table, its partitions, and the relations that its views and rules refer to. */
+export async function foreignTablesOf(client: Client, sqlName: string): Promise<readonly ForeignTable[]> {
+  const { rows } = await client.query<ForeignTable>(
+    `WITH RECURSIVE reached (id) AS (
+       SELECT $1::regclass::oid UNION SELECT child FROM reached, LATERAL (
+         SELECT inhrelid FROM pg_inherits WHERE inhparent = id UNION ALL
+         SELECT refobjid FROM pg_rewrite r JOIN pg_depend ON classid = 'pg_rewrite'::regclass AND objid = r.oid
+         WHERE ev_class = id AND refclassid = 'pg_class'::regclass) links (child))
+     SELECT ftrelid::regclass::text AS name, fdwname AS wrapper, coalesce(prosrc = 'postgres_fdw_handler', false) AS "rollsBack"
+     FROM pg_foreign_table JOIN pg_foreign_server s ON s.oid = ftserver JOIN pg_foreign_data_wrapper w ON w.oid = srvfdw
+       LEFT JOIN pg_proc p ON p.oid = fdwhandler
+     WHERE ftrelid IN (TABLE reached) ORDER BY ftrelid`,
+    [sqlName],
+  );
+  return rows;
+}

@@ -128,7 +128,7 @@ export async function usesStaging(
   if (need === undefined) {
     // The server refuses to prepare a transaction that has sent a notification or changed a foreign table, and says so only at the end.
     const mayRefuse =
-      table.hasTriggers || table.kind === "f" || (table.creation.length > 0 && hasEventTriggers);
+      table.hasTriggers || table.foreignTables.length > 0 || (table.creation.length > 0 && hasEventTriggers);
     return wanted !== false && mayCreate && (mayRefuse || used >= slots);
   }
   const because = `the rows for ${table.name} need a staging table, because ${need}`;

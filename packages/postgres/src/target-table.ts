@@ -6,7 +6,7 @@ import { columnOf, type Table } from "./copied-rows.js";
 import { quotedIdentifier, quotedName, quotedText } from "./quoting.js";
 import { PostgresError } from "./server-options.js";
 import type { PostgresSinkOptions } from "./sink-options.js";
-import { partsOfTable, primaryKeyOf } from "./table-catalog.js";
+import { type ForeignTable, foreignTablesOf, partsOfTable, primaryKeyOf } from "./table-catalog.js";
 import { typeCatalog } from "./type-catalog.js";
 
 export interface TargetColumn extends TableColumn {
@@ -25,16 +25,16 @@ export interface TargetTable extends Table {
   readonly isReplaced: boolean;
   /** The statements that made it in this transaction; none if it was there. */
   readonly creation: readonly string[];
-  /** `pg_class.relkind`. */
-  readonly kind: string;
   /** Whether it, a partition or a child has a trigger of a user. */
   readonly hasTriggers: boolean;
   readonly hasRowSecurity: boolean;
   /** A view whose rows the server itself passes on to a table. */
   readonly isPlainView: boolean;
+  /** The foreign tables that rows may reach: the table itself, its partitions, and the tables behind its views and rules. */
+  readonly foreignTables: readonly ForeignTable[];
 }
 
-type Facts = Pick<TargetTable, "sqlName" | "kind" | "hasTriggers" | "hasRowSecurity" | "isPlainView">;
+type Facts = Pick<TargetTable, "sqlName" | "hasTriggers" | "hasRowSecurity" | "isPlainView">;
 
 /** Makes the table if that is asked for, and describes it. @throws `PostgresError` for options that do not fit it */
 export async function openTarget(client: Client, options: PostgresSinkOptions): Promise<TargetTable> {
@@ -54,7 +54,17 @@ export async function openTarget(client: Client, options: PostgresSinkOptions): 
         ? "may have a default in the view's table"
         : undefined
       : "keeps its value in an upsert unless rows have it";
-  return { ...facts, name, columns, key, isReplaced: isReplaced === true, creation, whyOnlyGiven };
+  const foreignTables = await foreignTablesOf(client, facts.sqlName);
+  return {
+    ...facts,
+    foreignTables,
+    name,
+    columns,
+    key,
+    isReplaced: isReplaced === true,
+    creation,
+    whyOnlyGiven,
+  };
 }
 
 /** @throws `PostgresError` */
@@ -76,20 +86,50 @@ export function emptying({ sqlName, isReplaced }: TargetTable): readonly string[
 }
 
 /** Returns the statement that adds or upserts the rows of another table, which has just these columns. */
-export function insertion(
-  { sqlName, key, columns }: TargetTable,
+export function insertion(table: TargetTable, given: readonly string[], from: string): string {
+  const names = given.map(quotedIdentifier).join(", ");
+  const insert = `INSERT INTO ${table.sqlName} (${names}) OVERRIDING SYSTEM VALUE SELECT ${names} FROM ${from}`;
+  if (table.key === undefined) return insert;
+  const updates = assignments(table, given, "EXCLUDED");
+  const keys = table.key.map(quotedIdentifier).join(", ");
+  // In the order of keys, two jobs that upsert the same rows cannot deadlock.
+  return `${insert} ORDER BY ${keys} ON CONFLICT (${keys}) DO ${updates === "" ? "NOTHING" : `UPDATE SET ${updates}`}`;
+}
+
+/**
+ * Returns statements that upsert by updating the existing rows first. `ON CONFLICT` checks the row that it would insert before it looks
+ * for the key, and so fails if a constraint needs a column that is not given. Returns undefined if that cannot be the case.
+ */
+export function updateThenInsertion(
+  table: TargetTable,
   given: readonly string[],
   from: string,
-): string {
-  const names = given.map(quotedIdentifier).join(", ");
-  const insert = `INSERT INTO ${sqlName} (${names}) OVERRIDING SYSTEM VALUE SELECT ${names} FROM ${from}`;
-  if (key === undefined) return insert;
-  const updates = columns
-    .filter(({ name, isFixed }) => given.includes(name) && !key.includes(name) && !isFixed)
-    .map(({ name }) => `${quotedIdentifier(name)} = EXCLUDED.${quotedIdentifier(name)}`);
-  const keys = key.map(quotedIdentifier).join(", ");
-  // In the order of keys, two jobs that upsert the same rows cannot deadlock.
-  return `${insert} ORDER BY ${keys} ON CONFLICT (${keys}) DO ${updates.length === 0 ? "NOTHING" : `UPDATE SET ${updates.join(", ")}`}`;
+): readonly string[] | undefined {
+  const { sqlName, key, columns } = table;
+  if (key === undefined || columns.every(({ name }) => given.includes(name))) return undefined;
+  const keys = key.map(quotedIdentifier);
+  const matches = keys.map((name) => `present.${name} = staged.${name}`).join(" AND ");
+  const insertMissing = (existing: string): string =>
+    insertion(
+      table,
+      given,
+      `${from} staged WHERE NOT EXISTS (SELECT FROM ${existing} present WHERE ${matches})`,
+    );
+  const updates = assignments(table, given, "staged");
+  if (updates === "") return [insertMissing(sqlName)];
+  const stagedKeys = keys.map((name) => `staged.${name}`).join(", ");
+  return [
+    // UPDATE locks rows in no particular order.
+    `SELECT count(*) FROM (SELECT FROM ${sqlName} present JOIN ${from} staged ON ${matches} ORDER BY ${stagedKeys} FOR NO KEY UPDATE OF present) locked`,
+    `WITH updated AS (UPDATE ${sqlName} present SET ${updates} FROM ${from} staged WHERE ${matches} RETURNING ${stagedKeys}) ${insertMissing("updated")}`,
+  ];
+}
+
+function assignments({ key, columns }: TargetTable, given: readonly string[], source: string): string {
+  return columns
+    .filter(({ name, isFixed }) => given.includes(name) && !key?.includes(name) && !isFixed)
+    .map(({ name }) => `${quotedIdentifier(name)} = ${source}.${quotedIdentifier(name)}`)
+    .join(", ");
 }
 
 async function creationOf(
@@ -118,7 +158,7 @@ async function factsOf(client: Client, name: string): Promise<Facts> {
   const insteadOfInsert = 64 | 4;
   const { rows } = await client.query<Facts>(
     `WITH RECURSIVE ${partsOfTable}
-     SELECT format('%s.%I', relnamespace::regnamespace, relname) AS "sqlName", relkind AS kind, row_security_active(oid) AS "hasRowSecurity",
+     SELECT format('%s.%I', relnamespace::regnamespace, relname) AS "sqlName", row_security_active(oid) AS "hasRowSecurity",
        EXISTS (SELECT FROM pg_trigger WHERE tgrelid IN (TABLE parts) AND NOT tgisinternal AND tgenabled <> 'D') AS "hasTriggers",
        relkind = 'v' AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND tgtype & ${insteadOfInsert} = ${insteadOfInsert}) AS "isPlainView"
      FROM pg_class c WHERE oid = $1::regclass`,

@@ -1,0 +1,155 @@
+/** Tables whose constraints, types or foreign data wrappers need care. */
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir, userInfo } from "node:os";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { postgres } from "fanfold/postgres";
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
+import { freePorts } from "../free-ports.js";
+import { hasPostgres, leftoversQuery, PostgresServer, password } from "./postgres-server.js";
+import { collectWarnings, rowsOf, write } from "./steps.js";
+
+let server: PostgresServer;
+
+beforeAll(async () => {
+  if (!hasPostgres) return;
+  server = await PostgresServer.start({ fsync: "off" });
+  Object.assign(process.env, server.environment);
+});
+afterEach(() => vi.restoreAllMocks());
+afterAll(() => server?.remove());
+
+describe.skipIf(!hasPostgres)("an upsert of some columns", () => {
+  it.each([
+    ["required", "owner text NOT NULL"],
+    ["checked", "owner text DEFAULT '' CHECK (owner <> '' OR stock < 5)"],
+    ["of_domain", "owner filled"],
+  ])("updates existing rows although another column is %s", async (table, owner) => {
+    await server.query(`
+      DO $$ BEGIN CREATE DOMAIN filled AS text NOT NULL; EXCEPTION WHEN duplicate_object THEN END $$;
+      CREATE TABLE ${table} (shop text, item int, stock int, ${owner}, PRIMARY KEY (shop, item));
+      INSERT INTO ${table} VALUES ('a', 1, 0, 'Ada'), ('a', 2, 0, 'Bo')`);
+    const stocks = () => server.query(`SELECT stock, owner FROM ${table} ORDER BY item`);
+    const expected = [
+      { stock: 0, owner: "Ada" },
+      { stock: 9, owner: "Bo" },
+    ];
+    await write({ table, upsert: true }, [{ shop: "a", item: 2, stock: 9 }]);
+    expect(await stocks()).toEqual(expected);
+    if (table !== "checked") await write({ table, upsert: true }, [{ shop: "a", item: 1 }]);
+    const withNewKey = [1, 3].map((item) => ({ shop: "a", item, stock: 7 }));
+    await expect(write({ table, upsert: true }, withNewKey)).rejects.toThrow(/null|check/);
+    expect(await stocks()).toEqual(expected);
+    expect(await server.query(leftoversQuery)).toEqual([]);
+  });
+
+  it("inserts the new keys that meet the constraint", async () => {
+    await server.query(`CREATE TABLE ranges (id int PRIMARY KEY, low int, high int DEFAULT 10, CHECK (low < high));
+      INSERT INTO ranges VALUES (1, 0, 100)`);
+    await write({ table: "ranges", upsert: true }, [
+      { id: 1, low: 50 },
+      { id: 2, low: 5 },
+    ]);
+    expect(await server.query("TABLE ranges ORDER BY id")).toEqual([
+      { id: 1, low: 50, high: 100 },
+      { id: 2, low: 5, high: 10 },
+    ]);
+  });
+});
+
+it
+  .skipIf(!hasPostgres)
+  .each([{}, { fields: { full: "string", short: "string", list: "string[]" } } as const])(
+  "the padding of char(n) is reported: %j",
+  async (options) => {
+    const warnings = collectWarnings();
+    const query = "SELECT 'abc'::char(3) AS full, 'x'::char(3) AS short, '{y}'::char(2)[] AS list";
+    expect(await rowsOf(postgres({ query, ...options }))).toEqual([
+      { full: "abc", short: "x  ", list: ["y "] },
+    ]);
+    expect(warnings.map((text) => /column (\w+) is padded/.exec(text)?.[1])).toEqual(["short", "list"]);
+  },
+);
+
+it.skipIf(!hasPostgres)("a long integer in JSON is a bigint unless a number has its value", async () => {
+  const query = "SELECT '[7000000000000001000, 7000000000000000000]'::jsonb AS ids";
+  expect(await rowsOf(postgres({ query }))).toEqual([{ ids: [7000000000000001000n, 7e18] }]);
+});
+
+it.skipIf(!hasPostgres)(
+  "a foreign partition of postgres_fdw is written once, without a warning",
+  async () => {
+    await server.query(`CREATE EXTENSION postgres_fdw; CREATE TABLE remote (n int CHECK (n > 0));
+    CREATE SERVER self FOREIGN DATA WRAPPER postgres_fdw OPTIONS (host '127.0.0.1', port '${server.port}', dbname 'postgres');
+    CREATE USER MAPPING FOR tester SERVER self OPTIONS (user 'tester', password '${password}');
+    CREATE TABLE sharded (n int) PARTITION BY RANGE (n);
+    CREATE FOREIGN TABLE shard PARTITION OF sharded DEFAULT SERVER self OPTIONS (table_name 'remote')`);
+    const warnings = collectWarnings();
+    await write({ table: "sharded" }, [{ n: 1 }]);
+    expect([await server.query("TABLE remote"), warnings]).toEqual([[{ n: 1 }], []]);
+  },
+);
+
+const mariadb = "/usr/sbin/mariadbd";
+const hasMysql =
+  hasPostgres &&
+  existsSync(mariadb) &&
+  readdirSync("/usr/share/postgresql").some((version) =>
+    existsSync(`/usr/share/postgresql/${version}/extension/mysql_fdw.control`),
+  );
+if (!hasMysql)
+  console.error("NOT TESTED: mysql_fdw, which needs mariadb-server-core and postgresql-VERSION-mysql-fdw");
+
+describe.skipIf(!hasMysql)("a foreign table of mysql_fdw, which cannot roll back", () => {
+  let dir: string;
+  let mysql: ChildProcess;
+
+  beforeAll(async () => {
+    dir = mkdtempSync(join(tmpdir(), "fanfold-mariadb-"));
+    mkdirSync(join(dir, "data"));
+    // mysql_fdw needs a unique first column. It is generated, so that nothing stops a row from being doubled.
+    writeFileSync(
+      join(dir, "init.sql"),
+      "CREATE DATABASE shop;\nCREATE TABLE shop.sales (id int AUTO_INCREMENT PRIMARY KEY, via text);\n",
+    );
+    const [port] = await freePorts(1);
+    const options = {
+      datadir: join(dir, "data"),
+      socket: join(dir, "socket"),
+      "init-file": join(dir, "init.sql"),
+      "bind-address": "127.0.0.1",
+      port,
+      user: userInfo().username,
+      "innodb-log-file-size": "4M",
+    };
+    const flags = Object.entries(options).map(([name, value]) => `--${name}=${value}`);
+    mysql = spawn(mariadb, ["--no-defaults", "--skip-grant-tables", ...flags], {
+      stdio: ["ignore", "ignore", "pipe"],
+    });
+    for await (const line of createInterface({ input: mysql.stderr! }))
+      if (line.includes("ready for connections")) break;
+    mysql.stderr!.resume();
+    await server.query(`CREATE EXTENSION mysql_fdw;
+      CREATE SERVER maria FOREIGN DATA WRAPPER mysql_fdw OPTIONS (host '127.0.0.1', port '${port}');
+      CREATE USER MAPPING FOR tester SERVER maria OPTIONS (username 'tester', password '');
+      CREATE FOREIGN TABLE sales (id int, via text) SERVER maria OPTIONS (dbname 'shop', table_name 'sales');
+      CREATE VIEW inner_view AS TABLE sales; CREATE VIEW outer_view AS TABLE inner_view;
+      CREATE TABLE ruled (id int, via text); CREATE RULE forward AS ON INSERT TO ruled DO INSTEAD INSERT INTO sales VALUES (NEW.*)`);
+  });
+  afterAll(async () => {
+    if (mysql.kill("SIGKILL")) await once(mysql, "exit");
+    rmSync(dir, { recursive: true, force: true });
+  });
+
+  it.each(["sales", "outer_view", "ruled"])(
+    "gets each row once, with a warning, through %s",
+    async (table) => {
+      const warnings = collectWarnings();
+      await write({ table }, [{ via: table }, { via: table }]);
+      expect(await server.query(`SELECT via FROM sales WHERE via = '${table}'`)).toHaveLength(2);
+      expect(warnings).toEqual([expect.stringMatching(/sales uses mysql_fdw.*not atomic/)]);
+    },
+  );
+});
