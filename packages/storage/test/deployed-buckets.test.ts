@@ -10,6 +10,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
 import { objectOutputError, useS3Access } from "../src/index.js";
+import { writeConditionally } from "../src/output/conditional-write.js";
 import { S3AccessSource } from "../src/stores/s3-access.js";
 import { proxyFor } from "../src/stores/s3-connections.js";
 import { S3Store } from "../src/stores/s3-store.js";
@@ -122,22 +123,48 @@ test("uploads have the checksum that Object Lock demands, and encryption is aske
   for (const signature of sent("authorization")) expect(signature).toContain("x-amz-request-payer");
 });
 
-test("a refusal keeps the service's reason, and a lock is written plainly where conditions are not implemented", async () => {
-  const written: unknown[] = [];
-  const server = createServer(({ url, headers }, response) => {
-    if (url === "/bucket/kms")
-      response
-        .writeHead(403)
-        .end("<Error><Code>AccessDenied</Code><Message>no kms:GenerateDataKey</Message></Error>");
-    else if (headers["if-none-match"]) response.writeHead(501).end();
-    else response.end(String(written.push(url)));
-  });
+test("a refusal keeps the service's reason", async () => {
+  const server = createServer((_, response) =>
+    response
+      .writeHead(403)
+      .end("<Error><Code>AccessDenied</Code><Message>no kms:GenerateDataKey</Message></Error>"),
+  );
   await use(`http://${await listening(server)}`);
   expect(await store.write("kms", bytes).catch((error) => objectOutputError("", error).message)).toContain(
     "no kms:GenerateDataKey",
   );
-  await store.writeIf("lock", bytes, undefined);
-  expect(written).toEqual(["/bucket/lock"]);
+});
+
+test.each([
+  ["obeys both conditions", 412, 412, false],
+  ["ignores them", 200, 200, true],
+  ["does not implement them", 501, 501, true],
+  ["obeys only If-None-Match", 412, 200, true],
+])("a lock is written where the service %s", async (_, ifNoneMatch, ifMatch, usesClaims) => {
+  const keys = new Set<string>();
+  const written: string[] = [];
+  const server = createServer(({ url, method, headers }, response) => {
+    const key = url!.slice("/bucket/".length);
+    const isConditional = headers["if-none-match"] ?? headers["if-match"];
+    const refusal = headers["if-match"] ? ifMatch : ifNoneMatch;
+    if (method === "GET") return void response.end("<ListBucketResult></ListBucketResult>");
+    if (method === "HEAD") response.statusCode = keys.has(key) ? 200 : 404;
+    else if (method === "DELETE") keys.delete(key);
+    else if (isConditional && (keys.has(key) || refusal === 501)) response.statusCode = refusal;
+    else if (keys.add(key)) written.push(key);
+    response.end();
+  });
+  await use(`http://${await listening(server)}`);
+  await writeConditionally(new S3Store("bucket"), {
+    key: "lock",
+    bytes,
+    version: undefined,
+    scratchPrefix: "scratch/",
+    jobId: "job",
+    isRunning: async () => true,
+  });
+  expect([...keys]).toEqual(["lock"]);
+  expect(written.some((key) => key.startsWith("lock-claim-"))).toBe(usesClaims);
 });
 
 test("objects are read as they are stored, although the service would decompress some and compress others", async () => {

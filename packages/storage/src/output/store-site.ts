@@ -4,14 +4,23 @@ import { inParallel } from "../stores/in-parallel.js";
 import { whileTrue } from "../stores/leased-store.js";
 import { manifestHeadAt, manifestPartsAt } from "../stores/manifest-head.js";
 import { bufferOf, isMissing, isReplaced, type ObjectStore } from "../stores/object-store.js";
+import { writeConditionally } from "./conditional-write.js";
 import { insidePrefix, lockName } from "./earlier-output.js";
 import { writeText } from "./object-manifest.js";
 import { discardObjects, ObjectPublication } from "./object-publication.js";
-import { below, markName, ownerName, requestsAtATime, stagingPrefix } from "./object-staging.js";
+import {
+  below,
+  markName,
+  ownerName,
+  requestsAtATime,
+  stagingPrefix,
+  valuesFolder,
+} from "./object-staging.js";
 import type { Note, OutputSite, SiteStaging } from "./output-site.js";
 
 export function storeSite(out: string, store: ObjectStore, key: string): OutputSite {
   const lock = below(key, lockName);
+  const staging = stagingIn(store, key);
   return {
     out,
     files: {
@@ -27,11 +36,18 @@ export function storeSite(out: string, store: ObjectStore, key: string): OutputS
         });
       },
     },
-    staging: stagingIn(store, key),
+    staging,
     lock: {
       read: () => noteAt(store, lock),
-      swap: (_, text, present) =>
-        store.writeIf?.(lock, Buffer.from(text), present?.version) ?? store.write(lock, Buffer.from(text)),
+      swap: (jobId, text, present) =>
+        writeConditionally(store, {
+          key: lock,
+          bytes: Buffer.from(text),
+          version: present?.version,
+          scratchPrefix: stagingPrefix(key, jobId) + valuesFolder,
+          jobId,
+          isRunning: (other) => (isPortableName(other) ? staging.exists(other) : Promise.resolve(false)),
+        }),
       remove: async (_, holds) => void (await whileTrue(store, holds, (leased) => leased.remove(lock))),
     },
     newFiles: (request, afterStep) => new ObjectPublication(store, key, request, afterStep).newFiles(),

@@ -52,8 +52,8 @@ export interface ObjectStore extends InputStore {
   write(key: string, bytes: Uint8Array, beforeRetry?: () => Promise<void>): Promise<void>;
   /**
    * Writes a small object only if the current object has `version` or, when `version` is undefined, only if the object
-   * does not exist. Otherwise it does nothing. Without this method, two jobs that begin to publish to one path at the same
-   * moment may not notice each other.
+   * does not exist. Otherwise it does nothing. Without this method, jobs take turns by writing and listing objects, so
+   * `list` must show every write that has finished.
    */
   writeIf?(key: string, bytes: Uint8Array, version: string | undefined): Promise<void>;
   /** Removes an object, and does nothing if it does not exist. `beforeRetry` works as in `write`. */

@@ -21,6 +21,7 @@ const ownerHeader = "x-amz-meta-fanfold";
 export class S3Store implements ObjectStore {
   readonly #bucket: string;
   readonly #keysPerPage: number;
+  #obeysConditions: boolean | undefined;
 
   constructor(bucket: string, keysPerPage: number = 1_000) {
     this.#bucket = bucket;
@@ -97,9 +98,32 @@ export class S3Store implements ObjectStore {
         return void (await askS3(this.#bucket, { method: "PUT", key, body, headers }));
       } catch (error) {
         if (!(error instanceof S3Error)) throw error;
-        if (error.status === 501 || error.code === "NotImplemented") return this.write(key, body);
         if (error.status !== 412 && error.status !== 409 && error.code !== "NoSuchKey") throw error;
       }
+    }
+  }
+
+  /** Finds out whether `writeIf` works, with a temporary object at `key`. Google Cloud Storage ignores the conditions, and others refuse them. */
+  async obeysConditions(key: string): Promise<boolean> {
+    if (this.#obeysConditions !== undefined) return this.#obeysConditions;
+    const body = Buffer.alloc(0);
+    const isObeyed = (headers: Readonly<Record<string, string>>): Promise<boolean> =>
+      askS3(this.#bucket, { method: "PUT", key, body, headers }).then(
+        () => false,
+        (error: unknown) => {
+          if (!(error instanceof S3Error)) throw error;
+          if (error.status === 412 || error.status === 409) return true;
+          if (error.status === 501 || error.status === 400 || error.code === "NotImplemented") return false;
+          throw error;
+        },
+      );
+    await this.write(key, body);
+    try {
+      this.#obeysConditions =
+        (await isObeyed({ "If-None-Match": "*" })) && (await isObeyed({ "If-Match": `"${"0".repeat(32)}"` }));
+      return this.#obeysConditions;
+    } finally {
+      await this.remove(key);
     }
   }
 
