@@ -7,7 +7,7 @@ import type { RecordBatch, SinkSummary } from "@fanfold/dataflow";
 import type { InputRange, ReaderSpec } from "@fanfold/job";
 import { afterAll } from "vitest";
 import { listedFiles } from "../src/formats/folders/file-list.js";
-import { createRecordSource, type RecordSourceLimits } from "../src/index.js";
+import { createRecordSource, planSplits, type RecordSourceLimits } from "../src/index.js";
 
 /** A folder that is removed after the tests of the file that asks for it. */
 export function temporaryFolder(parent: string = tmpdir()): string {
@@ -44,6 +44,21 @@ export async function recordsOf(
   for await (const batch of createRecordSource(reader, limits).batches({ ranges }))
     found.push(...recordsOfBatch(batch));
   return found;
+}
+
+/** The records of a file or folder, read as a job plans it. */
+export async function rowsIn(
+  reader: ReaderSpec,
+  input: string,
+  { splitBytes, ...limits }: RecordSourceLimits & { readonly splitBytes?: number } = {},
+): Promise<unknown[]> {
+  const splits = await planSplits({ inputs: [input], reader, splitBytes });
+  const found = await recordsOf(
+    reader,
+    splits.flatMap(({ ranges }) => ranges),
+    limits,
+  );
+  return found.map(({ record }) => record);
 }
 
 function recordsOfBatch(batch: RecordBatch): ReadRecord[] {

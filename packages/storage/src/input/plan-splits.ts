@@ -15,6 +15,7 @@ import { formatReader } from "../formats/known-formats.js";
 import { lookIntoFile } from "../formats/record-source.js";
 import { inTurns, type Steps } from "../steps.js";
 import { listInputFiles, type PlannedFile } from "./input-files.js";
+import { checkManagedTables } from "./managed-tables.js";
 import { unreadFoldersWarning } from "./unread-folders.js";
 
 export interface SplitRequest {
@@ -80,6 +81,7 @@ export async function planSplits(request: SplitRequest): Promise<Split[]> {
       `inFolders: the "only" option selects no files by ${Object.keys(folders?.only ?? {}).join(" and ")}`,
     );
   const files = listed.filter((file) => keepsEmpty || file.bytes > 0);
+  if (reader.kind === "parquet") await checkManagedTables(files, inputs, warn);
   const unread = files[0] && (await unreadFoldersWarning(request.reader, inputs, wholeOf(files[0])));
   if (unread !== undefined) warn(unread);
   const splitBytes = splitBytesFor(files, request);

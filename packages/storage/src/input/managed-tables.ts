@@ -1,0 +1,117 @@
+/** Notices Parquet files that belong to a Delta Lake, Iceberg or Hudi table. Only its metadata says which of them count. */
+import { readdir, stat } from "node:fs/promises";
+import { sep } from "node:path";
+import { FanfoldError, type InputRange } from "@fanfold/job";
+import { inTurns, type Steps } from "../steps.js";
+import { inParallel } from "../stores/in-parallel.js";
+import { isInStore } from "../stores/object-place.js";
+import type { PlannedFile } from "./input-files.js";
+import { type FoundTable, type TableFormat, tableFormats } from "./table-logs.js";
+
+/** Folders that are looked at, the outermost first. In a store, each takes three requests. */
+const foldersMax = { onDisk: 2_000, inStore: 32 } as const;
+const looksAtATime = 32;
+/** A folder that only happens to be called `metadata` may be of any size. */
+const metadataFilesMax = 100_000;
+
+/**
+ * Warns of each such table. Files that are named as inputs one by one are left alone, so that a list of a table's current files can be
+ * read.
+ *
+ * @throws `INPUT_UNSUPPORTED` if the metadata shows that the files have rows which the table does not
+ */
+export async function checkManagedTables(
+  files: readonly PlannedFile[],
+  inputs: readonly string[],
+  warn: (message: string) => void,
+): Promise<void> {
+  const named = new Set(inputs);
+  const paths = files.flatMap(({ path }) => (named.has(path) ? [] : path.replaceAll(sep, "/")));
+  const folders = await inTurns(possibleRoots(paths));
+  const places = folders.flatMap((folder) => tableFormats.map((format) => ({ folder, format })));
+  await inParallel(places, looksAtATime, async ({ folder, format }) => {
+    // The job may lack the right to list a folder above its input.
+    const metadata = await filesIn(`${folder}/${format.metadataFolder}`).catch(() => undefined);
+    if (metadata === undefined || ![...metadata.keys()].some((name) => format.sign.test(name))) return;
+    const own = paths.flatMap((path) => (path.startsWith(`${folder}/`) ? path.slice(folder.length + 1) : []));
+    await checkTable(folder, format, { metadata, files: own }, warn);
+  });
+}
+
+async function checkTable(
+  folder: string,
+  { name, metadataFolder, reader, mismatch }: TableFormat,
+  { metadata, files }: FoundTable,
+  warn: (message: string) => void,
+): Promise<void> {
+  const data = files.filter((path) => !path.startsWith(`${metadataFolder}/`));
+  if (data.length === 0) return;
+  let reason: string | undefined;
+  try {
+    reason = await mismatch({ metadata, files: data });
+  } catch {
+    // Metadata that cannot be understood leaves the warning.
+  }
+  if (data.length < files.length) reason ??= `the files in ${metadataFolder}/ are not part of its data`;
+  const table = `${folder} is ${name === "Iceberg" ? "an" : "a"} ${name} table, and parquet() reads its files without regard to ${metadataFolder}/`;
+  const advice = `export the table with ${reader}, or pass its current files as inputs one by one`;
+  if (reason === undefined)
+    return warn(
+      `${table}, so deleted or replaced rows would be included, and changes of the schema are ignored; to be sure, ${advice}`,
+    );
+  throw new FanfoldError("INPUT_UNSUPPORTED", `${table}, but ${reason}; ${advice}`, {
+    details: { path: folder, retry: "never" },
+  });
+}
+
+/** Returns the folders above the files, other than partitions. */
+function* possibleRoots(paths: readonly string[]): Steps<string[]> {
+  const folders = new Set<string>();
+  for (const path of paths) {
+    const rootEnd = isInStore(path) ? path.indexOf("://") + 2 : 0;
+    for (let end = path.lastIndexOf("/"); end > rootEnd; end = path.lastIndexOf("/", end - 1)) {
+      if (path.slice(path.lastIndexOf("/", end - 1), end).includes("=")) continue;
+      const folder = path.slice(0, end);
+      if (folders.has(folder)) break;
+      folders.add(folder);
+    }
+    yield;
+  }
+  const byDepth = [...folders].sort((one, other) => one.length - other.length);
+  return [
+    ...byDepth.filter((folder) => !isInStore(folder)).slice(0, foldersMax.onDisk),
+    ...byDepth.filter(isInStore).slice(0, foldersMax.inStore),
+  ];
+}
+
+async function filesIn(folder: string): Promise<FoundTable["metadata"]> {
+  const whole = (name: string, bytes: number, modifiedMs: number): InputRange => ({
+    path: `${folder}/${name}`,
+    start: 0,
+    end: bytes,
+    fileBytes: bytes,
+    modifiedMs,
+  });
+  const found = new Map<string, () => Promise<InputRange>>();
+  if (!isInStore(folder)) {
+    for (const name of await readdir(folder))
+      found.set(name, () =>
+        stat(`${folder}/${name}`).then(({ size, mtimeMs }) => whole(name, size, mtimeMs)),
+      );
+    return found;
+  }
+  const { storeOf } = await import("../stores/known-stores.js");
+  const { store, key } = await storeOf(folder);
+  for await (const page of store.list(`${key}/`, () => false)) {
+    for (const { key: own, bytes, modifiedMs, version } of page) {
+      const name = own.slice(key.length + 1);
+      found.set(name, () => Promise.resolve({ ...whole(name, bytes, modifiedMs), version }));
+    }
+    // Part of a log would pass for an earlier version of the table, so only the names are kept.
+    if (found.size > metadataFilesMax)
+      return new Map(
+        [...found.keys()].map((name) => [name, () => Promise.reject(new Error("too many files"))]),
+      );
+  }
+  return found;
+}
