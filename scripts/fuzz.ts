@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { flagsOf, positive, whole } from "./command-line.js";
 
-const usage = `pnpm fuzz [--minutes 1] [--seed S] [--reader csv|json|parquet]
+const usage = `pnpm fuzz [--minutes 1] [--seed S] [--reader csv|json|parquet|arrow]
 
 Changed bytes at every decoder and reader, and random jobs held against plain JavaScript, for as long as one likes.
 With --reader, all the time goes to that reader.`;

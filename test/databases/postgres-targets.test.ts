@@ -76,6 +76,9 @@ it
 it.skipIf(!hasPostgres)("a long integer in JSON is a bigint unless a number has its value", async () => {
   const query = "SELECT '[7000000000000001000, 7000000000000000000]'::jsonb AS ids";
   expect(await rowsOf(postgres({ query }))).toEqual([{ ids: [7000000000000001000n, 7e18] }]);
+  const rows = [{ ids: [7000000000000001000n, 7000000000000001000] }];
+  await write({ table: "long_ids", create: { ids: "jsonb" } }, rows);
+  expect(await rowsOf(postgres({ table: "long_ids" }))).toEqual(rows);
 });
 
 it.skipIf(!hasPostgres)(

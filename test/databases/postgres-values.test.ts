@@ -137,7 +137,8 @@ describe.skipIf(!hasPostgres)("a column that is read and written again", () => {
           rows,
         );
         expect(shown(`TABLE ${table}`), declared).toBe(shown(query));
-        expect(warnings).toEqual([]);
+        const padded = type !== "char(3)" ? [] : declared === "any" ? ["one", "many"] : ["one"];
+        expect(warnings).toEqual(padded.map((name) => expect.stringContaining(`column ${name} is padded`)));
       }
     },
   );

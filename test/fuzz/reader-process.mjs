@@ -19,12 +19,21 @@ async function read({ path, reader, splitBytes, limits }) {
   return records;
 }
 
+/** The limit on the heap does not cover buffers. */
+const residentKibMax = 1024 * 1024;
+
+function report(outcome) {
+  if (process.resourceUsage().maxRSS <= residentKibMax) return process.send(outcome);
+  // The peak never falls, so the next file needs a new process.
+  process.exit(3);
+}
+
 process.on("message", (request) =>
   read(request).then(
-    (records) => process.send({ records }),
+    (records) => report({ records }),
     (error) => {
       const isRefusal = error?.name === "FanfoldError" && error.code !== "INTERNAL";
-      process.send(isRefusal ? { refusal: error.message } : { fault: String(error?.stack ?? error) });
+      report(isRefusal ? { refusal: error.message } : { fault: String(error?.stack ?? error) });
     },
   ),
 );

@@ -1,5 +1,6 @@
 /**
- * Gives damaged files to the readers of CSV, JSON and Parquet. Each file must be read or refused with an error code, and soon.
+ * Gives damaged files to the readers of CSV, JSON, Parquet and Arrow. Each file must be read or refused with an error code, soon and in
+ * bounded memory.
  * A fixed number of files here; `pnpm fuzz --reader csv --minutes N` for as long as one likes.
  */
 import { type ChildProcess, fork } from "node:child_process";
@@ -48,7 +49,14 @@ function outcomeOf(request: object): Promise<Outcome> {
     };
     const died = (code: number | null, signal: string | null): void => {
       child = undefined;
-      finish({ fault: signal === "SIGKILL" ? "it hangs" : `the process died (${signal ?? code})` });
+      finish({
+        fault:
+          signal === "SIGKILL"
+            ? "it hangs"
+            : code === 3
+              ? "it takes over 1 GiB"
+              : `the process died (${signal ?? code})`,
+      });
     };
     reading.on("message", finish).on("exit", died).send(request);
   });

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { createSinkFactory } from "@fanfold/storage";
-import { csv, jsonLines, parquet } from "fanfold";
+import { arrow, csv, jsonLines, parquet } from "fanfold";
 import { hasPython } from "../../packages/storage/test/python.js";
 import type { Chance } from "./mutation.js";
 
@@ -133,32 +133,62 @@ pandas.DataFrame({"a": ["x", "y"]}, index=pandas.RangeIndex(5, 7, name="b")).to_
 duckdb.sql(f"copy (select 'x' || i a, i b, to_json([i]) j, uuid '00000000-0000-0000-0000-000000000001' u, to_days(i::int) v from range(20) t(i)) to '{sys.argv[1]}/duckdb.parquet' (parquet_version v2, compression uncompressed)")
 `;
 
+type WriterSpec = Parameters<ReturnType<typeof createSinkFactory>["open"]>[0];
+
+/** Returns a file of Fanfold's own writer, and those that a Python program writes. */
+async function tableCorpus(dir: string, writer: WriterSpec, program: string): Promise<Uint8Array[]> {
+  const sinks = createSinkFactory();
+  await sinks.load?.([writer]);
+  const sink = sinks.open(writer, join(dir, "own"));
+  for (let b = 0; b < 20; b += 1)
+    sink.writeValue({ a: `x${b % 3}`, b, c: b % 2 === 0, l: [{ t: new Date(b) }] });
+  await sink.settled?.();
+  sink.close();
+  if (hasPython(["duckdb", "pandas", "pyarrow"], `changed ${writer.kind} files of other programs`)) {
+    const { status, stderr } = spawnSync(process.env["FANFOLD_PYTHON"] ?? "python3", ["-c", program, dir]);
+    if (status !== 0) throw new Error(String(stderr));
+  }
+  const names = readdirSync(dir).filter((name) => name.endsWith(`.${writer.kind}`));
+  return names.sort().map((name) => readFileSync(join(dir, name)));
+}
+
+const tableFields = { a: "string?", b: "number?", l: "any?", t: "string?", e: "number?" } as const;
+
 const parquetReader: FuzzedReader = {
   name: "parquet",
-  async corpus(dir) {
-    const sinks = createSinkFactory();
-    await sinks.load?.([parquet().writer]);
-    const sink = sinks.open(parquet().writer, join(dir, "own"));
-    for (let b = 0; b < 20; b += 1)
-      sink.writeValue({ a: `x${b % 3}`, b, c: b % 2 === 0, l: [{ t: new Date(b) }] });
-    await sink.settled?.();
-    sink.close();
-    if (hasPython(["duckdb", "pandas", "pyarrow"], "changed Parquet files of other programs")) {
-      const { status, stderr } = spawnSync(process.env["FANFOLD_PYTHON"] ?? "python3", [
-        "-c",
-        otherWriters,
-        dir,
-      ]);
-      if (status !== 0) throw new Error(String(stderr));
-    }
-    const names = readdirSync(dir).filter((name) => name.endsWith(".parquet"));
-    return names.sort().map((name) => readFileSync(join(dir, name)));
-  },
+  corpus: (dir) => tableCorpus(dir, parquet().writer, otherWriters),
   tokens: [],
-  spec: (chance) =>
-    chance.whole(3) > 0
-      ? parquet().reader
-      : parquet({ fields: { a: "string?", b: "number?", l: "any?", t: "string?", e: "number?" } }).reader,
+  spec: (chance) => (chance.whole(3) > 0 ? parquet().reader : parquet({ fields: tableFields }).reader),
 };
 
-export const fuzzedReaders: readonly FuzzedReader[] = [csvReader, jsonReader, parquetReader];
+const arrowWriters = `
+import sys, datetime, decimal, pandas, pyarrow as pa
+n = range(20)
+words = pa.array([f"x{i % 3}" for i in n])
+lists = [[i, None][: i % 3] for i in n]
+tables = {
+    "plain": {"a": words, "b": [None if i % 5 == 0 else i for i in n], "c": [i % 2 == 0 for i in n], "z": pa.nulls(20)},
+    "nested": {"l": lists, "s": [{"x": [[str(i)]]} for i in n], "m": pa.array([[("k", i)] for i in n], pa.map_(pa.string(), pa.int32())),
+               "f": pa.array([[i, i] for i in n], pa.list_(pa.int8(), 2)), "g": pa.array(lists, pa.large_list(pa.int32()))},
+    "encoded": {"a": words.dictionary_encode(), "v": words.cast(pa.string_view()), "w": pa.array(lists, pa.list_view(pa.int32())),
+                "r": pa.RunEndEncodedArray.from_arrays([5, 20], ["p", "q"]), "l": pa.DictionaryArray.from_arrays([i % 3 for i in n], lists[:3])},
+    "typed": {"t": [datetime.datetime(2020, 1, 1, i) for i in n], "e": [decimal.Decimal(i) / 4 for i in n],
+              "h": pa.array([decimal.Decimal(100 * i) for i in n], pa.decimal128(5, -2)), "u": pa.array([bytes(16)] * 20, pa.uuid()),
+              "i": pa.array([(i, i, i) for i in n], pa.month_day_nano_interval())},
+}
+tables = {name: pa.table(columns) for name, columns in tables.items()}
+tables["pandas"] = pa.table(pandas.DataFrame({"a": ["x", "y"]}, index=pandas.RangeIndex(5, 7, name="b")))
+for name, table in tables.items():
+    for new, codec in [(pa.ipc.new_file, None), (pa.ipc.new_stream, None), (pa.ipc.new_file, "zstd"), (pa.ipc.new_stream, "lz4")]:
+        with new(f"{sys.argv[1]}/{name}-{new.__name__}-{codec}.arrow", table.schema, options=pa.ipc.IpcWriteOptions(compression=codec)) as out:
+            out.write_table(table, max_chunksize=12)
+`;
+
+const arrowReader: FuzzedReader = {
+  name: "arrow",
+  corpus: (dir) => tableCorpus(dir, arrow().writer, arrowWriters),
+  tokens: [],
+  spec: (chance) => (chance.whole(3) > 0 ? arrow().reader : arrow({ fields: tableFields }).reader),
+};
+
+export const fuzzedReaders: readonly FuzzedReader[] = [csvReader, jsonReader, parquetReader, arrowReader];

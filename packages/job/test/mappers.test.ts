@@ -165,10 +165,10 @@ describe("the identity reducer", () => {
 
 describe("declarations of fields", () => {
   it.each([
-    [() => jsonLines({ fields: {} }), /1 to 64 fields/],
+    [() => jsonLines({ fields: {} }), /1 to 16384 fields/],
     [() => jsonLines({ fields: { a: "text" } as unknown as FieldDeclaration }), /must be declared/],
     [() => csv({ fields: { a: 1 } as unknown as FieldDeclaration }), /must be declared/],
-    [() => splitFields({ fields: [] }), /1 to 64 fields/],
+    [() => splitFields({ fields: [] }), /1 to 16384 fields/],
     [() => splitFields({ fields: [-1] }), /whole numbers/],
     [() => splitFields({ fields: [0], delimiter: "\n" }), /delimiter/],
     [() => splitFields({ fields: [0], delimiter: "é" }), /delimiter/],

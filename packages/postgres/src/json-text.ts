@@ -13,7 +13,11 @@ export function jsonText(value: unknown, depth = 0): string {
   switch (typeof value) {
     case "number":
       if (Object.is(value, -0)) return "-0";
-      return Number.isFinite(value) ? String(value) : `"${value}"`;
+      if (!Number.isFinite(value)) return `"${value}"`;
+      // Digits that are not the number's exact value would be read back as a bigint.
+      return /^-?\d{16,}$/.test(String(value)) && wholeNumber(String(value)) !== value
+        ? `${value}.0`
+        : String(value);
     case "bigint":
       return String(value);
     case "undefined":

@@ -207,7 +207,8 @@ describe("numbers", () => {
         .map((value) => ({ text: value.toExponential(), value: value + 0 })),
       fc.bigInt({ min: -(10n ** 20n), max: 10n ** 20n }).map((value) => ({
         text: String(value),
-        value: String(Number(value)) === String(value) ? Number(value) : value,
+        value:
+          String(Number(value)) === String(value) && BigInt(Number(value)) === value ? Number(value) : value,
       })),
     );
     const line = fc.dictionary(fc.string(), fc.array(leaf, { maxLength: 3 })).map((fields) => {

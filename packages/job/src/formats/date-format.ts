@@ -38,40 +38,82 @@ const units = {
   h: "hour",
   a: "half of the day",
   mm: "minute",
+  m: "minute",
   ss: "second",
+  s: "second",
   SSS: "fraction",
   XXX: "zone",
   XX: "zone",
+  EEEE: "weekday",
+  EEE: "weekday",
 } as const;
 
 export type DateToken = keyof typeof units;
-export type DatePart = { readonly token: DateToken } | { readonly text: string };
+export type DatePart = { readonly token: DateToken; readonly letters: number } | { readonly text: string };
 
-/** Day.js and Moment write years and days in capitals. */
-const otherSpellings: Readonly<Record<string, DateToken>> = {
-  YYYY: "yyyy",
-  YY: "yy",
-  DD: "dd",
-  D: "d",
-  A: "a",
+/** TR 35 has several spellings for some parts, and Day.js and Moment write years and days in capitals. */
+const otherSpellings: readonly (readonly [RegExp, DateToken])[] = [
+  [/^(?:YYYY|uuuu|y|u)$/, "yyyy"],
+  [/^(?:YY|uu)$/, "yy"],
+  [/^DD$/, "dd"],
+  [/^D$/, "d"],
+  [/^A$/, "a"],
+  [/^S{1,9}$/, "SSS"],
+  [/^(?:Z{1,3}|X|xx?)$/, "XX"],
+  [/^(?:Z{5}|xxx)$/, "XXX"],
+  [/^EE?$/, "EEE"],
+];
+
+function tokenOf(word: string): DateToken | undefined {
+  if (Object.hasOwn(units, word)) return word as DateToken;
+  return otherSpellings.find(([spelling]) => spelling.test(word))?.[1];
+}
+
+/** Splits a pattern into tokens and literal text. Two single quotes stand for one, also within quotes. */
+export function dateParts(pattern: string): readonly DatePart[] {
+  return Array.from(pattern.matchAll(/''|'((?:[^']|'')*)'|([A-Za-z])\2*|./gs), ([found, quoted]) => {
+    if (found === "''") return { text: "'" };
+    if (quoted !== undefined) return { text: quoted.replaceAll("''", "'") };
+    const token = tokenOf(found);
+    return token === undefined ? { text: found } : { token, letters: found.length };
+  });
+}
+
+/** The directives of strftime, as Python, R and DuckDB have them. */
+const directives: Readonly<Record<string, string>> = {
+  ...{ Y: "yyyy", y: "yy", m: "MM", "-m": "M", b: "MMM", B: "MMMM", d: "dd", "-d": "d", e: "d" },
+  ...{ H: "HH", "-H": "H", I: "hh", "-I": "h", p: "a", M: "mm", S: "ss", f: "SSSSSS", g: "SSS" },
+  ...{ z: "XX", ":z": "XXX", a: "EEE", A: "EEEE", F: "yyyy-MM-dd", T: "HH:mm:ss", R: "HH:mm", D: "MM/dd/yy" },
 };
 
-/** Splits a pattern into tokens and literal text. */
-export function dateParts(pattern: string): readonly DatePart[] {
-  return Array.from(pattern.matchAll(/'([^']*)'|([A-Za-z])\2*|./gs), ([found, quoted]) => {
-    if (quoted !== undefined) return { text: quoted || "'" };
-    const token = otherSpellings[found] ?? found;
-    return Object.hasOwn(units, token) ? { token: token as DateToken } : { text: found };
-  });
+/** Letters of other pattern languages, which cannot be accepted because they mean something else or more in TR 35. */
+const nearest: Readonly<Record<string, string>> = {
+  ...{ ddd: "EEE", dddd: "EEEE", tt: "a", fff: "SSS", ffffff: "SSSSSS", LLL: "MMM", LLLL: "MMMM" },
+  ...{ z: "XXX", zz: "XXX", zzz: "XXX", K: "XXX" },
+};
+
+function unknownWord(pattern: string): string | undefined {
+  const words = pattern.replaceAll(/'[^']*'/g, " ").match(/([A-Za-z])\1*|[%']/g) ?? [];
+  return words.find((word) => word !== "T" && tokenOf(word) === undefined);
+}
+
+function unknownAdvice(pattern: string, word: string): string {
+  const equivalent = pattern.includes("%")
+    ? pattern.replaceAll(/%([-:]?[A-Za-z])|([A-Za-z]+)/g, (found, name, text) =>
+        text === undefined ? (directives[name] ?? found) : `'${text}'`,
+      )
+    : pattern.replaceAll(/'[^']*'|([A-Za-z])\1*/g, (found) => nearest[found] ?? found);
+  if (unknownWord(equivalent) === undefined && problemOf(equivalent) === undefined)
+    return `use ${JSON.stringify(equivalent)}`;
+  return word === "%" ? "directives of strftime are not supported" : "put other letters in single quotes";
 }
 
 function problemOf(pattern: unknown): string | undefined {
   if (typeof pattern !== "string") return "must be a pattern, or an object with one for each field";
   const shown = JSON.stringify(pattern);
-  const words = pattern.replaceAll(/'[^']*'/g, " ").match(/([A-Za-z])\1*|[%']/g) ?? [];
-  const unknown = words.find((word) => word !== "T" && !Object.hasOwn(units, otherSpellings[word] ?? word));
+  const unknown = unknownWord(pattern);
   if (unknown !== undefined)
-    return `${shown} has "${unknown}", which is not one of ${Object.keys(units).join(", ")}; put other letters in single quotes`;
+    return `${shown} has "${unknown}", which is not one of ${Object.keys(units).join(", ")}; ${unknownAdvice(pattern, unknown)}`;
   const tokens = dateParts(pattern).flatMap((part) => ("token" in part ? part.token : []));
   const found: readonly string[] = tokens.map((token) => units[token]);
   const lacking = ["year", "month", "day"].find((unit) => !found.includes(unit));

@@ -70,12 +70,12 @@ export interface ColumnSpec {
   readonly elements?: { readonly areOptional: boolean };
 }
 
-/** A wider table is read whole, or in parts. */
-const columnsMax = 1000;
+/** As many columns as a spreadsheet can have. */
+export const declaredFieldsMax: number = 16_384;
 
 /** @throws `JOB_INVALID` for an unknown type, or too few or too many columns */
 export function columnSpecs(owner: string, fields: ColumnDeclaration): ColumnSpec[] {
-  return entriesOf(owner, fields, columnsMax).map(([name, declared]) => {
+  return entriesOf(owner, fields).map(([name, declared]) => {
     const [, word, array, optional] = /^(\w+)(\??\[\])?(\?)?$/.exec(declared) ?? [];
     const type = valueTypes.find((known) => known === word);
     if (type === undefined) throw unknownType(owner, name, valueTypes, '"[]" for an array and "?"');
@@ -108,12 +108,9 @@ export interface FieldSpec {
   readonly dateFormat?: string;
 }
 
-/** More than this would be most of a line: read it whole. */
-export const declaredFieldsMax: number = 64;
-
 /** @throws `JOB_INVALID` for an unknown type, or too few or too many fields */
 export function fieldSpecs(owner: string, fields: FieldDeclaration): FieldSpec[] {
-  return entriesOf(owner, fields, declaredFieldsMax).map(([name, declared]) => {
+  return entriesOf(owner, fields).map(([name, declared]) => {
     const type = fieldTypes.find((known) => declared === known || declared === `${known}?`);
     if (type === undefined) throw unknownType(owner, name, fieldTypes, '"?"');
     return { name, type, isOptional: declared !== type };
@@ -125,9 +122,10 @@ export function isDateType(type: ColumnValueType): type is "date" | "timestamp" 
   return type === "date" || type === "timestamp";
 }
 
-function entriesOf(owner: string, fields: ColumnDeclaration, max: number): [string, string][] {
+function entriesOf(owner: string, fields: ColumnDeclaration): [string, string][] {
   const entries = Object.entries(fields);
-  if (entries.length < 1 || entries.length > max) throw formatInvalid(`${owner}: declare 1 to ${max} fields`);
+  if (entries.length < 1 || entries.length > declaredFieldsMax)
+    throw formatInvalid(`${owner}: declare 1 to ${declaredFieldsMax} fields`);
   return entries;
 }
 

@@ -60,7 +60,8 @@ export function zstdErrorOf(result: number): number | undefined {
 export async function unpackZstd(): Promise<(bytes: Uint8Array, length: number) => Uint8Array> {
   const { memory, malloc, free, ZSTD_decompress } = await zstdLibrary();
   return (bytes, length) => {
-    const source = malloc(bytes.length + length);
+    const source = bytes.length + length < 2 ** 31 ? malloc(bytes.length + length) : 0;
+    if (source === 0) throw new Error(`zstd data is said to have ${length} bytes, which is too large`);
     try {
       new Uint8Array(memory.buffer).set(bytes, source);
       const made = ZSTD_decompress(source + bytes.length, length, source, bytes.length);

@@ -1,9 +1,10 @@
 /** Finds the messages of an input range: by the footer of a file, or one after the other in a stream or a compressed file. */
+import type { InputRange } from "@fanfold/job";
 import { featherOne, signatureOf } from "../../bytes/file-signature.js";
 import { type ByteReader, bytesAt, type InputFile } from "../../bytes/input-file.js";
 import { PeekedBytes } from "../../bytes/peeked-bytes.js";
 import { unsupported } from "../file-errors.js";
-import type { OpenInput } from "../open-input.js";
+import { type OpenInput, openRange } from "../open-input.js";
 import {
   type Block,
   fileStart,
@@ -28,6 +29,8 @@ export interface ArrowInput {
   readonly batchCount: number | undefined;
   /** Counts the rows of the file before the range. */
   rowsBefore(): Promise<number>;
+  /** Counts the rows of the whole file, which for a stream means reading it once more. */
+  rowCount(): Promise<number>;
   /** Yields the record batches that begin in the range, each after the dictionaries that it needs. */
   messages(): AsyncGenerator<Message, void, undefined>;
 }
@@ -54,8 +57,21 @@ export async function openArrow({ file, bytes, head, isCompressed }: OpenInput):
     schema: first.bytes,
     batchCount: undefined,
     rowsBefore: () => Promise.resolve(0),
+    rowCount: () => streamRows(file.range),
     messages: () => messages,
   };
+}
+
+async function streamRows(range: InputRange): Promise<number> {
+  const input = await openRange(range);
+  try {
+    let rows = 0;
+    for await (const message of (await openArrow(input)).messages())
+      if (message.type === "batch") rows += message.rows;
+    return rows;
+  } finally {
+    input.close();
+  }
 }
 
 /** Streams have no magic. They begin with a length that keeps the alignment, and the short offset of a root table. */
@@ -91,17 +107,18 @@ async function openFile(file: InputFile): Promise<ArrowInput> {
     throw new Error("its footer names a batch outside of the file");
   const own = batches.filter((block) => block.start >= start && block.start < end);
   const blocks = own.length === 0 ? [] : [...dictionaries, ...own];
+  const rowsOf = async (counted: readonly Block[]): Promise<number> => {
+    // Nothing is to be prefetched yet.
+    file.willRead?.([]);
+    let rows = 0;
+    for (const block of counted) rows += headerOf(await bytesAt(file, block.start, block.headBytes)).rows;
+    return rows;
+  };
   return {
     schema,
     batchCount: batches.length,
-    async rowsBefore() {
-      // Nothing is to be prefetched yet.
-      file.willRead?.([]);
-      let rows = 0;
-      for (const block of batches.slice(0, Math.max(0, batches.indexOf(own[0]!))))
-        rows += headerOf(await bytesAt(file, block.start, block.headBytes)).rows;
-      return rows;
-    },
+    rowsBefore: () => rowsOf(batches.slice(0, Math.max(0, batches.indexOf(own[0]!)))),
+    rowCount: () => rowsOf(batches),
     async *messages() {
       file.willRead?.(blocks.map((block) => ({ start: block.start, end: endOf(block) })));
       for (const [index, block] of blocks.entries()) {

@@ -22,7 +22,11 @@ export async function arrowLibrary(): Promise<ArrowLibrary> {
     encode: compressLz4,
   });
   loaded.setCompressionCodec(loaded.CompressionType.ZSTD, {
-    decode: (bytes, length) => decompressZstd!(bytes, length),
+    decode(bytes, length) {
+      const decoded = decompressZstd!(bytes, length);
+      if (decoded.length !== length) throw new Error("zstd data does not have its stated length");
+      return decoded;
+    },
     encode: (bytes) => compressZstd!(bytes),
   });
   library = loaded;

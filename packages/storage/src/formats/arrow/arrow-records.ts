@@ -6,6 +6,8 @@ import type { RecordBatch } from "@fanfold/dataflow";
 import type { ArrowSpec } from "@fanfold/job";
 import type { Table } from "@uwdata/flechette";
 import { inputName } from "../../bytes/standard-input.js";
+import { cutTimesWarning } from "../columns/cut-times.js";
+import { pandasIndexOf, rowNumbers } from "../columns/pandas-index.js";
 import type { StoredCells } from "../columns/table-columns.js";
 import { batchRows, TableRows } from "../columns/table-rows.js";
 import { corrupt, unsupported } from "../file-errors.js";
@@ -14,7 +16,9 @@ import type { OpenInput } from "../open-input.js";
 import type { Warn } from "../reader-warning.js";
 import { type ArrowInput, type Message, openArrow } from "./arrow-input.js";
 import { type ArrowLibrary, arrowLibrary, loadZstdReader } from "./arrow-library.js";
+import { type ArrowSchema, schemaOf } from "./arrow-schema.js";
 import { rawValues, storedColumnsOf } from "./arrow-values.js";
+import { BatchChecks } from "./batch-checks.js";
 
 /**
  * The offset of a record is the number of its row in the file.
@@ -30,15 +34,15 @@ export async function* arrowBatches(
   const { path } = file.range;
   const warn: Warn = (kind, reason) => context.warn(kind, `${inputName(path)}: ${reason}`);
   try {
-    const { library, opened, rows } = await openTable(spec, input, warn);
-    let row = await opened.rowsBefore();
-    for await (const table of tablesOf(opened, library)) {
+    const { rows, ...source } = await openTable(spec, input, { warn, reads: context.session.reads });
+    let row = await source.opened.rowsBefore();
+    for await (const table of tablesOf(source)) {
       for (const [batch, count] of table.counts.entries()) {
         for (let at = 0; at < count; at += batchRows) {
           const to = Math.min(count, at + batchRows);
           const place = { from: row + at, to: row + to, inputBytes: file.takeBytesRead() };
           const cellsOf = (column: number): StoredCells => ({
-            values: table.columns[column]!.data[batch]!.slice(at, to),
+            values: table.columns[column]?.data[batch]?.slice(at, to) ?? rowNumbers(place.from, place.to),
           });
           yield rows.rows(cellsOf, place, context.session.keepsGoing);
         }
@@ -55,7 +59,7 @@ export async function* arrowBatches(
 /** Says what a file has. @throws as `arrowBatches` does before the first row. */
 export async function describeArrow(spec: ArrowSpec, input: OpenInput): Promise<FileLook> {
   try {
-    const { opened, rows } = await openTable(spec, input, () => undefined);
+    const { opened, rows } = await openTable(spec, input, "describe");
     const count = opened.batchCount;
     const batches = count === undefined ? "a stream" : `${count} record batch${count === 1 ? "" : "es"}`;
     return { written: `${rows.description} in ${batches}`, columns: rows.names };
@@ -64,22 +68,31 @@ export async function describeArrow(spec: ArrowSpec, input: OpenInput): Promise<
   }
 }
 
+interface BatchSource {
+  readonly library: ArrowLibrary;
+  readonly opened: ArrowInput;
+  readonly schema: ArrowSchema;
+}
+
 async function openTable(
   spec: ArrowSpec,
   input: OpenInput,
-  warn: Warn,
-): Promise<{ readonly library: ArrowLibrary; readonly opened: ArrowInput; readonly rows: TableRows }> {
+  purpose: "describe" | { readonly warn: Warn; readonly reads: readonly string[] | undefined },
+): Promise<BatchSource & { readonly rows: TableRows }> {
   const { path } = input.file.range;
+  const { warn, reads } = purpose === "describe" ? { warn: () => undefined, reads: undefined } : purpose;
   const opened = await openArrow(input);
   const library = await arrowLibrary();
-  const { schema } = library.tableFromIPC([opened.schema]);
+  const schema = schemaOf(opened.schema, library);
   if (schema.endianness) throw unsupported(path, "is big-endian; write it again on a little-endian machine");
-  const columns = storedColumnsOf(schema.fields, library, path);
-  return {
-    library,
-    opened,
-    rows: new TableRows(spec, { path, columns, hasRows: opened.batchCount !== 0 }, warn),
-  };
+  const stored = storedColumnsOf(schema.fields, library, path, (name) => cutTimesWarning(name, warn, reads));
+  const index = pandasIndexOf(schema.metadata?.get("pandas"), stored);
+  // Counting is slow, and only rows need it.
+  const hasIndex =
+    index !== undefined && (purpose === "describe" || index.rows === (await opened.rowCount()));
+  const columns = hasIndex ? [...stored, index.column] : stored;
+  const rows = new TableRows(spec, { path, columns, hasRows: opened.batchCount !== 0 }, warn);
+  return { library, opened, schema, rows };
 }
 
 /** Some record batches, decoded. */
@@ -96,25 +109,29 @@ const groupBytesMin = 256 * 1024;
  * Flechette decodes the schema and all dictionaries again for each group of batches. A group is at least as large as those, so that the
  * time stays linear.
  */
-async function* tablesOf(
-  input: ArrowInput,
-  library: ArrowLibrary,
-): AsyncGenerator<DecodedBatches, void, undefined> {
+async function* tablesOf({
+  opened,
+  schema,
+  library,
+}: BatchSource): AsyncGenerator<DecodedBatches, void, undefined> {
+  const checks = new BatchChecks(schema, library);
   let dictionaries: Message[] = [];
   let group: Message[] = [];
-  let bytesLacking = Math.max(groupBytesMin, input.schema.length);
+  let bytesLacking = Math.max(groupBytesMin, schema.message.length);
   const decoded = (): DecodedBatches => {
-    const { children } = library.tableFromIPC([input.schema, ...group.map(({ bytes }) => bytes)], rawValues);
+    const { children } = library.tableFromIPC(
+      [schema.message, ...group.map(({ bytes }) => bytes)],
+      rawValues,
+    );
     const counts = group.flatMap(({ type, rows }) => (type === "batch" ? rows : []));
-    if (children.some(({ data }) => data.some(({ length }, batch) => length !== counts[batch])))
-      throw new Error("the columns of a batch differ in length");
     return { columns: children, counts };
   };
-  for await (const message of input.messages()) {
+  for await (const message of opened.messages()) {
     const { type, dictionary } = message;
     if (type === "schema")
       throw new Error("it has a second schema; pass concatenated streams as separate files");
     if (message.isZstd) await loadZstdReader();
+    checks.check(message);
     if (dictionary?.isDelta === false)
       dictionaries = dictionaries.filter((other) => other.dictionary?.id !== dictionary.id);
     if (dictionary !== undefined) dictionaries.push(message);
@@ -125,7 +142,7 @@ async function* tablesOf(
     group = [...dictionaries];
     bytesLacking = Math.max(
       groupBytesMin,
-      group.reduce((sum, { bytes }) => sum + bytes.length, input.schema.length),
+      group.reduce((sum, { bytes }) => sum + bytes.length, schema.message.length),
     );
   }
   if (group.some(({ type }) => type === "batch")) yield decoded();

@@ -1,18 +1,19 @@
 /** What the values of an Arrow column are in JavaScript: the same as those of a Parquet column with that type. */
 import type { DataType, ExtractionOptions, Field } from "@uwdata/flechette";
 import { distinctNames } from "../columns/column-names.js";
+import { exactValue } from "../columns/json-values.js";
 import {
   type Conversion,
   converted,
   dateAt,
+  dateOfNanos,
   decimalText,
-  floorDivided,
   isoText,
   keyText,
   numberIfHeld,
   ownBytes,
-  scaleMax,
   timeText,
+  uuidText,
 } from "../columns/stored-values.js";
 import type { StoredColumn } from "../columns/table-rows.js";
 import { unsupported } from "../file-errors.js";
@@ -28,19 +29,22 @@ export const rawValues: ExtractionOptions = {
 /** By Arrow's TimeUnit. */
 const nanosOf: readonly bigint[] = [1_000_000_000n, 1_000_000n, 1000n, 1n];
 
+/** @param onCut returns the function to call when a time in a column loses digits */
 export function storedColumnsOf(
   fields: readonly Field[],
   { Type }: ArrowLibrary,
   path: string,
+  onCut: (column: string) => () => void,
 ): readonly StoredColumn[] {
   return distinctNames(fields.map(({ name }) => name ?? "")).map((name, index) => {
     const type = plainType(fields[index]!.type, Type);
     return {
       name,
       hasDecimals: hasType(type, Type, Type.Decimal),
-      isInt64: type.typeId === Type.Int && type.bitWidth === 64,
+      isInt64: type.typeId === Type.Int && type.bitWidth >= 64,
       conversion(asText) {
-        if (!hasType(type, Type, Type.Union)) return conversionOf(type, Type, asText);
+        if (!hasType(type, Type, Type.Union))
+          return conversionOf(fields[index]!, { Type, onCut: onCut(name) }, asText);
         throw unsupported(
           path,
           `has a union in the column "${name}", which cannot be read; declare the other columns as fields`,
@@ -67,14 +71,41 @@ function hasType(encoded: DataType, Type: TypeIds, wanted: number): boolean {
   );
 }
 
-function conversionOf(encoded: DataType, Type: TypeIds, asText: boolean): Conversion {
-  const type = plainType(encoded, Type);
+interface ColumnContext {
+  readonly Type: TypeIds;
+  readonly onCut: () => void;
+}
+
+/** The canonical extension types that Parquet has too. Others are read as they are stored. */
+function extensionConversion({ metadata }: Field, type: DataType, Type: TypeIds): Conversion {
+  switch (metadata?.get("ARROW:extension:name")) {
+    case "arrow.uuid":
+      return type.typeId === Type.FixedSizeBinary && type.stride === 16 ? uuidText : undefined;
+    case "arrow.json":
+      return (raw) => (typeof raw === "string" ? exactValue(raw) : ownBytes(raw));
+    case "arrow.bool8":
+      return type.typeId === Type.Int && type.bitWidth === 8 ? (raw) => raw !== 0 : undefined;
+    default:
+      return undefined;
+  }
+}
+
+function conversionOf(field: Field, context: ColumnContext, asText: boolean): Conversion {
+  const { Type } = context;
+  if (field.type.typeId === Type.RunEndEncoded && !field.metadata?.has("ARROW:extension:name"))
+    return conversionOf(field.type.children[1], context, asText);
+  const type = plainType(field.type, Type);
+  return extensionConversion(field, type, Type) ?? storedConversion(type, context, asText);
+}
+
+function storedConversion(type: DataType, context: ColumnContext, asText: boolean): Conversion {
+  const { Type } = context;
   switch (type.typeId) {
     case Type.Int:
+      if (type.bitWidth > 64) return (raw) => numberIfHeld(wholeNumberOf(raw, type.signed));
       return type.bitWidth === 64 ? numberIfHeld : undefined;
     case Type.Decimal:
-      if (Math.abs(type.scale) > scaleMax) throw new Error("a decimal has an invalid scale");
-      return (raw) => decimalText(BigInt(raw as number | bigint), type.scale);
+      return (raw) => decimalText(wholeNumberOf(raw, true), type.scale);
     case Type.Date:
       return asText
         ? (ms) =>
@@ -83,7 +114,7 @@ function conversionOf(encoded: DataType, Type: TypeIds, asText: boolean): Conver
               .split("T")[0]
         : (ms) => dateAt(ms as number);
     case Type.Timestamp:
-      return timestampConversion(nanosOf[type.unit]!, asText);
+      return timestampConversion(nanosOf[type.unit]!, asText, context.onCut);
     case Type.Time:
       return (raw) => timeText(BigInt(raw as number | bigint) * nanosOf[type.unit]!);
     case Type.Duration:
@@ -100,13 +131,11 @@ function conversionOf(encoded: DataType, Type: TypeIds, asText: boolean): Conver
     case Type.ListView:
     case Type.LargeListView:
     case Type.FixedSizeList: {
-      const item = conversionOf(type.children[0].type, Type, asText);
+      const item = conversionOf(type.children[0], context, asText);
       return (raw) => Array.from(raw as ArrayLike<unknown>, (each) => converted(item, each));
     }
     case Type.Struct: {
-      const parts = type.children.map(
-        (child) => [child.name, conversionOf(child.type, Type, false)] as const,
-      );
+      const parts = type.children.map((child) => [child.name, conversionOf(child, context, false)] as const);
       return (raw) =>
         Object.fromEntries(
           parts.map(([name, part]) => [name, converted(part, (raw as Record<string, unknown>)[name])]),
@@ -114,7 +143,7 @@ function conversionOf(encoded: DataType, Type: TypeIds, asText: boolean): Conver
     }
     case Type.Map: {
       const entry = type.children[0].type as Extract<DataType, { typeId: typeof Type.Struct }>;
-      const [key, value] = entry.children.map((child, index) => conversionOf(child.type, Type, index === 0));
+      const [key, value] = entry.children.map((child, index) => conversionOf(child, context, index === 0));
       return (raw) =>
         Object.fromEntries(
           (raw as unknown[][]).map((pair) => [keyText(converted(key, pair[0])), converted(value, pair[1])]),
@@ -125,9 +154,16 @@ function conversionOf(encoded: DataType, Type: TypeIds, asText: boolean): Conver
   }
 }
 
-function timestampConversion(unit: bigint, asText: boolean): Conversion {
+/** Takes a number, or its bytes in little-endian order. */
+function wholeNumberOf(raw: unknown, isSigned: boolean): bigint {
+  if (!(raw instanceof Uint8Array)) return BigInt(raw as number | bigint);
+  const value = BigInt(`0x${Buffer.from(raw).reverse().toString("hex")}`);
+  return isSigned ? BigInt.asIntN(raw.length * 8, value) : value;
+}
+
+function timestampConversion(unit: bigint, asText: boolean, onCut: () => void): Conversion {
   if (asText) return (raw) => isoText((raw as bigint) * unit);
-  return (raw) => dateAt(Number(floorDivided((raw as bigint) * unit, 1_000_000n)));
+  return (raw) => dateOfNanos((raw as bigint) * unit, onCut);
 }
 
 function secondsText(nanos: bigint): string {
@@ -142,7 +178,7 @@ const intervalTexts: readonly Conversion[] = [
     return `P0M${days}DT${ms! / 1000}S`;
   },
   (raw) => {
-    const [months, days, nanos] = raw as Float64Array;
-    return `P${months}M${days}DT${secondsText(BigInt(nanos!))}S`;
+    const bytes = Buffer.from(raw as Uint8Array);
+    return `P${bytes.readInt32LE(0)}M${bytes.readInt32LE(4)}DT${secondsText(bytes.readBigInt64LE(8))}S`;
   },
 ];

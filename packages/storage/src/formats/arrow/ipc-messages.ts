@@ -38,10 +38,22 @@ export interface MessageHeader {
   readonly dictionary?: { readonly id: number; readonly isDelta: boolean };
 }
 
+export function metadataOf(message: Buffer): Buffer {
+  const { prefix, metadata } = prefixOf(message);
+  return message.subarray(prefix, prefix + metadata);
+}
+
+/** Returns a message without a body. */
+export function messageOf(...metadata: readonly Buffer[]): Buffer {
+  const message = Buffer.concat([streamEnd, ...metadata]);
+  message.writeUInt32LE(message.length - prefixBytes, 4);
+  return message;
+}
+
 /** `message` may end behind the metadata. @throws for one that is damaged, or not part of a table. */
 export function headerOf(message: Buffer): MessageHeader {
   const { prefix, metadata } = prefixOf(message);
-  const root = FlatTable.root(message.subarray(prefix, prefix + metadata));
+  const root = FlatTable.root(metadataOf(message));
   const [type, content, bodyBytes] = [messageTypes[root.integer(1, 1)], root.table(2), root.integer(3, 8)];
   if (type === undefined || content === undefined) throw new Error("a message is not part of a table");
   const batch = {
@@ -123,9 +135,7 @@ function schemaMessage(footer: Buffer, schema: FlatTable, version: number): Buff
   head.writeInt16LE(version, rootAt + at.version);
   head.writeUInt8(messageTypes.indexOf("schema"), rootAt + at.type);
   point(head, at.header, head.length + schema.position);
-  const prefix = Buffer.from(streamEnd);
-  prefix.writeUInt32LE(head.length + footer.length, 4);
-  return Buffer.concat([prefix, head, footer]);
+  return messageOf(head, footer);
 }
 
 /** Returns all that follows the stream in a file without dictionaries. `schema` is its first message. */

@@ -4,7 +4,13 @@ import { type FanfoldError, type FieldSpec, isDateType } from "@fanfold/job";
 import { quotedStart } from "../quoted-start.js";
 import { dateAdvice, dateValue } from "./date-values.js";
 import { isOpenNumber, isThousands, openNumber } from "./open-numbers.js";
-import { isHeldByDouble, isShortenedId, shortenedIdAdvice, wholeDigits } from "./whole-numbers.js";
+import {
+  isShortenedId,
+  isWrittenAsDouble,
+  shortenedIdAdvice,
+  warnIfRounded,
+  wholeDigits,
+} from "./whole-numbers.js";
 
 /** How the cells of a table are written. */
 export interface CellOptions {
@@ -35,7 +41,7 @@ const nanText = /^[+-]?nan$/i;
 /** Three digits each, with the same sign between them. With a leading zero, as in `0.125`, they are decimals. */
 const groupedText = /^([+-]?[1-9]\d{0,2})((?:([.,'\u2019 \u00a0\u2009\u202f])\d{3})(?:\3\d{3})*)(?!\d)(.*)$/;
 /** What programs write for a missing value. */
-const nullText = /^(?:#?n\/?a|null|nil|none|nan|\\n|-+|\?)$/i;
+const nullText = /^(?:#?n\/?a|null|nil|none|nan|nat|\\n|-+|\?|0000-00-00(?: 00:00:00)?)$/i;
 
 /** The value of a field whose text is known. @throws `RECORD_MALFORMED` by `problem`. */
 export function cellValue(
@@ -64,7 +70,7 @@ export function cellValue(
   }
   const value = typedValue(content, field, hasOwnPoint ? { longNumbers: options.longNumbers } : options);
   if (value !== undefined) return value;
-  if (field.type === "number" && !isHeldByDouble(plainNumber(content, options.decimal))) {
+  if (field.type === "number" && !isWrittenAsDouble(plainNumber(content, options.decimal))) {
     throw problem(
       `${shown(text, field)}, which a number cannot hold: declare it as "bigint" or "string", or use csv({ longNumbers: "round" })`,
     );
@@ -108,7 +114,8 @@ function shown(text: string, { name }: FieldSpec): string {
   return `the field "${name}" is ${quotedStart(text)}`;
 }
 
-function typedValue(text: string, { type }: FieldSpec, { decimal, longNumbers }: CellOptions): unknown {
+function typedValue(text: string, field: FieldSpec, { decimal, longNumbers }: CellOptions): unknown {
+  const { type } = field;
   if (type === "string") return text;
   if (type === "boolean") {
     if (/^t(?:rue)?$/i.test(text)) return true;
@@ -123,7 +130,11 @@ function typedValue(text: string, { type }: FieldSpec, { decimal, longNumbers }:
   if (!numberText.test(plain)) return type === "number" && nanText.test(plain) ? Number.NaN : undefined;
   const value = Number(plain);
   if (type === "int32") return value === (value | 0) ? value | 0 : undefined;
-  return Number.isFinite(value) && (longNumbers === "round" || isHeldByDouble(plain)) ? value : undefined;
+  if (!Number.isFinite(value)) return undefined;
+  if (longNumbers === "round" || Math.abs(value) <= Number.MAX_SAFE_INTEGER) return value;
+  if (!isWrittenAsDouble(plain)) return undefined;
+  warnIfRounded(plain, field);
+  return value;
 }
 
 /** The number without thousands separators, and with a point. They are taken for such only where the job names the decimal separator. */

@@ -6,6 +6,7 @@ import { type ColumnSpec, type ColumnValueType, FanfoldError } from "@fanfold/jo
 import { quotedStart } from "../quoted-start.js";
 import { isFields } from "./json-text.js";
 import { isWholeDay } from "./whole-days.js";
+import { isExactInteger } from "./whole-numbers.js";
 
 /** What a column, or a part of one, holds. `nothing`: only missing values so far. */
 export type ColumnType =
@@ -166,8 +167,7 @@ const scalars: Readonly<Record<Scalar, (value: unknown) => unknown>> = {
     return typeof value === "bigint" && BigInt(Number(value)) === value ? Number(value) : undefined;
   },
   bigint(value) {
-    const isWhole = typeof value === "bigint" || Number.isSafeInteger(value);
-    if (!isWhole) return undefined;
+    if (typeof value !== "bigint" && !isExactInteger(value)) return undefined;
     const whole = BigInt(value as number | bigint);
     return BigInt.asIntN(64, whole) === whole ? whole : undefined;
   },

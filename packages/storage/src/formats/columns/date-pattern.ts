@@ -9,10 +9,13 @@ interface Moment {
   hour: number;
   minute: number;
   second: number;
-  ms: number;
-  zoneMinutes: number;
+  zoneSeconds: number;
   /** Present on a 12-hour clock. */
   isAfternoon?: boolean;
+  /** From 0 for Sunday. */
+  weekday?: number;
+  /** The digits after the seconds. */
+  fraction?: string | undefined;
 }
 
 interface Token {
@@ -28,7 +31,7 @@ const monthNames: readonly string[] =
 const shortYearMin = 1969;
 
 function digits(
-  unit: Exclude<keyof Moment, "isAfternoon">,
+  unit: "year" | "month" | "day" | "hour" | "minute" | "second",
   width: number,
   of: (date: Date) => number,
 ): Token {
@@ -53,30 +56,56 @@ function monthName(letters?: number): Token {
   };
 }
 
-const zoneSource = "Z|UTC|[+-]\\d\\d(?::?\\d\\d)?";
+const weekdayNames: readonly string[] = "Sunday Monday Tuesday Wednesday Thursday Friday Saturday".split(" ");
+
+function weekdayName(letters?: number): Token {
+  const names = weekdayNames.map((name) => name.slice(0, letters));
+  return {
+    source: names.join("|"),
+    read: (text, moment) => {
+      moment.weekday = names.findIndex((name) => name.toLowerCase() === text.toLowerCase());
+    },
+    write: (date) => names[date.getUTCDay()]!,
+  };
+}
+
+function fraction(letters: number): Token {
+  return {
+    source: "\\d{1,9}",
+    read: (text, moment) => {
+      moment.fraction = text;
+    },
+    write: (date) =>
+      String(date.getUTCMilliseconds()).padStart(3, "0").padEnd(letters, "0").slice(0, letters),
+  };
+}
+
+/** ICU and Java put a narrow no-break space before AM and PM, where the pattern seems to have an ordinary one. */
+const anySpace = /[ \u00a0\u2009\u202f]/g;
+
+/** DuckDB and PostgreSQL write seconds too, for the local mean time that places had before time zones. */
+const zoneSource = "Z|UTC|[+-]\\d\\d(?::\\d\\d:\\d\\d|:?\\d\\d)?";
 
 function zone(utc: string): Token {
   return {
     source: zoneSource,
     read: (text, moment) => {
-      moment.zoneMinutes = minutesOfZone(text);
+      moment.zoneSeconds = secondsOfZone(text);
     },
     write: () => utc,
   };
 }
 
-function minutesOfZone(text: string): number {
+function secondsOfZone(text: string): number {
   if (text[0] !== "+" && text[0] !== "-") return 0;
-  const [hours, minutes] = [Number(text.slice(1, 3)), text.length > 3 ? Number(text.slice(-2)) : 0];
-  return hours > 23 || minutes > 59 ? Number.NaN : (text[0] === "-" ? -1 : 1) * (hours * 60 + minutes);
+  const hours = Number(text.slice(1, 3));
+  const minutes = Number(text[3] === ":" ? text.slice(4, 6) : text.slice(3));
+  const seconds = Number(text.slice(7));
+  if (hours > 23 || minutes > 59 || seconds > 59) return Number.NaN;
+  return (text[0] === "-" ? -1 : 1) * (hours * 3600 + minutes * 60 + seconds);
 }
 
-/** Digits below a millisecond are cut. */
-function msOfFraction(text: string): number {
-  return Number(text.slice(0, 3).padEnd(3, "0"));
-}
-
-const tokens: Readonly<Record<DateToken, Token>> = {
+const tokens: Readonly<Record<Exclude<DateToken, "SSS">, Token>> = {
   yyyy: digits("year", 4, (date) => date.getUTCFullYear()),
   yy: {
     ...digits("year", 2, (date) => date.getUTCFullYear() % 100),
@@ -103,32 +132,39 @@ const tokens: Readonly<Record<DateToken, Token>> = {
   },
   mm: digits("minute", 2, (date) => date.getUTCMinutes()),
   ss: digits("second", 2, (date) => date.getUTCSeconds()),
-  SSS: {
-    ...digits("ms", 3, (date) => date.getUTCMilliseconds()),
-    source: "\\d{1,9}",
-    read: (text, moment) => {
-      moment.ms = msOfFraction(text);
-    },
-  },
+  m: digits("minute", 1, (date) => date.getUTCMinutes()),
+  s: digits("second", 1, (date) => date.getUTCSeconds()),
+  EEEE: weekdayName(),
+  EEE: weekdayName(3),
   XXX: zone("+00:00"),
   XX: zone("+0000"),
 };
 
 export class DatePattern {
   readonly hasTime: boolean;
+  /** If the pattern begins with the year and then the day, unlike ISO 8601: the text between the two. */
+  readonly yearDaySeparator: string | undefined;
   readonly #parts: readonly (Token | string)[];
   readonly #tokens: readonly Token[];
   readonly #expression: RegExp;
   readonly #years: readonly [min: number, max: number];
 
   private constructor(pattern: string) {
-    this.#parts = dateParts(pattern).map((part) => ("token" in part ? tokens[part.token] : part.text));
+    this.#parts = dateParts(pattern).map((part) => {
+      if ("text" in part) return part.text;
+      return part.token === "SSS" ? fraction(part.letters) : tokens[part.token];
+    });
     this.#tokens = this.#parts.filter((part) => typeof part !== "string");
     const sources = this.#parts.map((part) =>
-      typeof part === "string" ? part.replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&") : `(${part.source})`,
+      typeof part === "string"
+        ? part.replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&").replaceAll(anySpace, anySpace.source)
+        : `(${part.source})`,
     );
     this.#expression = new RegExp(`^${sources.join("")}$`, "i");
     this.hasTime = [tokens.HH, tokens.H, tokens.hh, tokens.h].some((hour) => this.#tokens.includes(hour));
+    const [year, day] = this.#tokens;
+    const isYearDay = year === tokens.yyyy && (day === tokens.dd || day === tokens.d);
+    this.yearDaySeparator = isYearDay ? this.#parts.slice(1, this.#parts.indexOf(day!)).join("") : undefined;
     this.#years = this.#tokens.includes(tokens.yy) ? [shortYearMin, shortYearMin + 99] : [0, 9999];
   }
 
@@ -143,8 +179,11 @@ export class DatePattern {
     return made;
   }
 
-  /** Returns milliseconds since 1970; NaN for a day or time that does not exist, and undefined for a text of another shape. */
-  read(text: string): number | undefined {
+  /**
+   * Returns milliseconds since 1970; NaN for a day or time that does not exist, and undefined for a text of another shape. Calls `onCut`
+   * if it has digits below a millisecond.
+   */
+  read(text: string, onCut?: () => void): number | undefined {
     const found = this.#expression.exec(text);
     if (found === null) return undefined;
     const moment: Moment = {
@@ -154,15 +193,14 @@ export class DatePattern {
       hour: 0,
       minute: 0,
       second: 0,
-      ms: 0,
-      zoneMinutes: 0,
+      zoneSeconds: 0,
     };
     for (let index = 0; index < this.#tokens.length; index += 1)
       this.#tokens[index]!.read(found[index + 1]!, moment);
-    if (moment.isAfternoon === undefined) return timeOf(moment);
+    if (moment.isAfternoon === undefined) return timeOf(moment, onCut);
     if (moment.hour < 1 || moment.hour > 12) return Number.NaN;
     moment.hour = (moment.hour % 12) + (moment.isAfternoon ? 12 : 0);
-    return timeOf(moment);
+    return timeOf(moment, onCut);
   }
 
   /** Returns undefined for a year that would be read back as another. */
@@ -181,20 +219,29 @@ const iso = new RegExp(
   "i",
 );
 
+/** The basic form, as in 20261221T103000Z. Without a time, eight digits might be in any order. */
+const basicIso = new RegExp(
+  `^(\\d{4})(\\d\\d)(\\d\\d)T(\\d\\d)(\\d\\d)(?:(\\d\\d)(?:[.,](\\d+))?)?(${zoneSource})?$`,
+  "i",
+);
+
 /** Reads ISO 8601, with the results of `DatePattern.read`. */
-export function readIso(text: string): number | undefined {
-  const found = iso.exec(text);
+export function readIso(text: string, onCut?: () => void): number | undefined {
+  const found = iso.exec(text) ?? basicIso.exec(text);
   if (found === null) return undefined;
-  return timeOf({
-    year: Number(found[1]),
-    month: Number(found[2]),
-    day: Number(found[3]),
-    hour: Number(found[4] ?? 0),
-    minute: Number(found[5] ?? 0),
-    second: Number(found[6] ?? 0),
-    ms: found[7] === undefined ? 0 : msOfFraction(found[7]),
-    zoneMinutes: found[8] === undefined ? 0 : minutesOfZone(found[8]),
-  });
+  return timeOf(
+    {
+      year: Number(found[1]),
+      month: Number(found[2]),
+      day: Number(found[3]),
+      hour: Number(found[4] ?? 0),
+      minute: Number(found[5] ?? 0),
+      second: Number(found[6] ?? 0),
+      fraction: found[7],
+      zoneSeconds: found[8] === undefined ? 0 : secondsOfZone(found[8]),
+    },
+    onCut,
+  );
 }
 
 const daysOfMonths: readonly number[] = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
@@ -203,15 +250,18 @@ const msPerCycle = 146_097 * 86_400_000;
 /** The range of a Date, to both sides of 1970. */
 const timeMax = 8.64e15;
 
-function timeOf({ year, month, day, hour, minute, second, ms, zoneMinutes }: Moment): number {
+function timeOf(moment: Moment, onCut: (() => void) | undefined): number {
+  const { year, month, day, hour, minute, second, fraction, weekday, zoneSeconds } = moment;
   const isLeap = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
   const days = month === 2 && isLeap ? 29 : (daysOfMonths[month - 1] ?? 0);
   if (day < 1 || day > days || hour > 23 || minute > 59 || second > 59) return Number.NaN;
   // Date.UTC would take the years 0 to 99 for 1900 to 1999.
   const cycles = year >= 0 && year < 100 ? 1 : 0;
-  const time =
-    Date.UTC(year + cycles * 400, month - 1, day, hour, minute, second, ms) -
-    cycles * msPerCycle -
-    zoneMinutes * 60_000;
-  return Math.abs(time) <= timeMax ? time : Number.NaN;
+  const ms = fraction === undefined ? 0 : Number(fraction.slice(0, 3).padEnd(3, "0"));
+  const local = Date.UTC(year + cycles * 400, month - 1, day, hour, minute, second, ms) - cycles * msPerCycle;
+  if (weekday !== undefined && weekday !== new Date(local).getUTCDay()) return Number.NaN;
+  const time = local - zoneSeconds * 1000;
+  if (!(Math.abs(time) <= timeMax)) return Number.NaN;
+  if (fraction !== undefined && fraction.length > 3 && Number(fraction.slice(3)) > 0) onCut?.();
+  return time;
 }

@@ -1,18 +1,37 @@
 /** Values of the fields that text formats declare as `"date"` or `"timestamp"`. Nothing is guessed: a text is in ISO 8601 or fits `dateFormat`. */
-import type { FieldSpec } from "@fanfold/job";
+import { type FieldSpec, warnJob } from "@fanfold/job";
+import { isFirstWarning } from "../reader-warning.js";
+import { cutTimesMessage } from "./cut-times.js";
 import { DatePattern, readIso } from "./date-pattern.js";
 import { msPerDay } from "./whole-days.js";
 
 /** Returns undefined for a text that is not a value of the field; `dateAdvice` says why. */
 export function dateValue(text: string, field: FieldSpec): Date | undefined {
-  const time = timeIn(text, field);
+  const time = timeIn(text, field, () => {
+    if (isFirstWarning(field, "cut"))
+      warnJob(`the field ${cutTimesMessage(field.name)}`, `cut times of ${field.name}`);
+  });
   if (time === undefined || Number.isNaN(time)) return undefined;
   return field.type === "date" && time % msPerDay !== 0 ? undefined : new Date(time);
 }
 
 /** ISO 8601 is read beside a pattern, so that one pattern serves a table whose other columns have none. */
-function timeIn(text: string, { dateFormat }: FieldSpec): number | undefined {
-  return (dateFormat === undefined ? undefined : DatePattern.of(dateFormat).read(text)) ?? readIso(text);
+function timeIn(text: string, field: FieldSpec, onCut?: () => void): number | undefined {
+  if (field.dateFormat === undefined) return readIso(text, onCut);
+  const pattern = DatePattern.of(field.dateFormat);
+  const time = pattern.read(text, onCut);
+  if (time !== undefined || pattern.yearDaySeparator === undefined) return time ?? readIso(text, onCut);
+  // Writers keep a timestamp in this form if the pattern has no hours.
+  if (!pattern.hasTime && /T\d\d:\d\d:\d\d\.\d{3}Z$/.test(text)) return readIso(text);
+  // A text that begins like the pattern probably has its day first too.
+  if (/^\d{4}(-?)\d/.exec(text)?.[1] === pattern.yearDaySeparator) return undefined;
+  const iso = readIso(text, onCut);
+  if (iso !== undefined && isFirstWarning(field, "order"))
+    warnJob(
+      `the field "${field.name}" has ${text}, which does not match dateFormat ${JSON.stringify(field.dateFormat)}, and is read as ISO 8601, with the month before the day`,
+      `order of dates in ${field.name}`,
+    );
+  return iso;
 }
 
 /** Says what to do about a text that `dateValue` refuses. `format` is the function that takes the options. */
@@ -23,13 +42,36 @@ export function dateAdvice(text: string, field: FieldSpec, format: string): stri
   if (Number.isNaN(time))
     return `there is no such day or time${pattern === undefined ? "" : ` with ${pattern}`}`;
   if (time !== undefined) return 'it is not midnight in UTC: declare it as "timestamp"';
+  if (readIso(text) !== undefined)
+    return `it does not match ${pattern}, and is not read as ISO 8601, which has the month before the day; give the field a pattern that matches`;
   const options = patternsFitting(text).map((found) => `${format}({ dateFormat: "${found}" })`);
+  const other = options.length === 0 ? withoutPattern.find(([shape]) => shape.test(text)) : undefined;
+  if (other !== undefined) return other[1];
+  const form = /^\d{8}$/.test(text) ? "the extended form of ISO 8601" : "ISO 8601";
   const problem =
-    pattern === undefined ? "it is not in ISO 8601, such as 2026-12-21" : `it does not match ${pattern}`;
+    pattern === undefined ? `it is not in ${form}, such as 2026-12-21` : `it does not match ${pattern}`;
   if (options.length === 0)
     return pattern === undefined ? `${problem}; specify its pattern with ${format}({ dateFormat })` : problem;
   return `${problem}; use ${options.join(" if the day comes first, or ")}${options.length > 1 ? " if the month does" : ""}`;
 }
+
+function numberAdvice(meaning: string, ms: string, type = "number"): string {
+  return `it may be ${meaning}, which dateFormat cannot read; declare it as "${type}", and convert it with new Date(${ms})`;
+}
+
+/** Texts that no pattern can read, with the advice for each. */
+const withoutPattern: readonly (readonly [RegExp, string])[] = [
+  [/^\d{5}(?:[.,]\d+)?$/, numberAdvice("a day number of Excel", "Math.round((value - 25569) * 86400000)")],
+  [/^-?\d{9,10}(?:\.\d+)?$/, numberAdvice("a Unix time in seconds", "value * 1000")],
+  [/^-?\d{12,13}(?:\.\d+)?$/, numberAdvice("a Unix time in milliseconds", "value")],
+  [/^-?\d{15,16}$/, numberAdvice("a Unix time in microseconds", "value / 1000")],
+  [/^-?\d{18,19}$/, numberAdvice("a Unix time in nanoseconds", "Number(value / 1000000n)", "bigint")],
+  [/^\d{4}-(?:W\d\d(?:-\d)?|\d{3})$/, 'weeks and days of the year cannot be read; declare it as "string"'],
+  [
+    /^(?:|NaT|NaN|None|null|[+-]?infinity)$/i,
+    'it stands for a missing or infinite value, which dateFormat cannot read; declare the field as "string"',
+  ],
+];
 
 /** Common spellings. Within each group, the day comes first, then the month does. */
 const commonDays: readonly (readonly string[])[] = [
@@ -41,6 +83,8 @@ const commonDays: readonly (readonly string[])[] = [
     "yyyy.M.d",
     "yyyy-M-d",
     "yyyyMMdd",
+    "yyyyMMddHHmmss",
+    "EEE, d MMM yyyy",
     "d-MMM-yyyy",
     "d-MMM-yy",
     "d MMM yyyy",
@@ -49,7 +93,15 @@ const commonDays: readonly (readonly string[])[] = [
     "MMMM d, yyyy",
   ].map((day) => [day]),
 ];
-const commonTimes: readonly string[] = ["", " H:mm", " H:mm:ss", " H:mm:ss.SSS", " h:mm a", " h:mm:ss a"];
+const commonTimes: readonly string[] = [
+  "",
+  " H:mm",
+  " H:mm:ss",
+  " H:mm:ss.SSS",
+  " H:mm:ss XX",
+  " h:mm a",
+  " h:mm:ss a",
+];
 
 function patternsFitting(text: string): readonly string[] {
   const fits = (pattern: string): boolean => Number.isFinite(DatePattern.of(pattern).read(text));

@@ -3,7 +3,7 @@ import { isUtf8 } from "node:buffer";
 import { type ColumnSpec, type ColumnValueType, columnTypeText } from "@fanfold/job";
 import { quotedStart } from "../quoted-start.js";
 import { isWholeDay } from "./whole-days.js";
-import { isHeldByDouble } from "./whole-numbers.js";
+import { isWrittenAsDouble, warnIfRounded } from "./whole-numbers.js";
 
 /** @throws `Error` that says what the value is and what it should be. */
 export function fieldValue(value: unknown, column: ColumnSpec): unknown {
@@ -12,18 +12,20 @@ export function fieldValue(value: unknown, column: ColumnSpec): unknown {
     if (isOptional) return undefined;
     throw new Error(`is null: declare it as "${columnTypeText(column)}?"`);
   }
-  if (elements === undefined) return typedValue(value, type);
+  if (elements === undefined) return typedValue(value, column);
   if (!Array.isArray(value)) throw new Error(`has ${shown(value)}, not a list`);
   const list = value.map((element) => {
-    if (element !== null && element !== undefined) return typedValue(element, type);
+    if (element !== null && element !== undefined) return typedValue(element, column);
     if (elements.areOptional) return undefined;
     throw new Error(`has null in a list: declare it as "${type}?[]"`);
   });
   return type === "float32" && !elements.areOptional ? new Float32Array(list as number[]) : list;
 }
 
-function typedValue(value: unknown, type: ColumnValueType): unknown {
+function typedValue(value: unknown, column: ColumnSpec): unknown {
+  const { type } = column;
   const typed = typedAs[type](value);
+  if (type === "number" && typeof value === "string" && typed !== undefined) warnIfRounded(value, column);
   if (typed !== undefined) return typed;
   const isTooLong = type === "number" && typeof value === "bigint";
   const advice = isTooLong
@@ -50,7 +52,9 @@ const typedAs: Readonly<Record<ColumnValueType, (value: unknown) => unknown>> = 
   float32: (value) => (typeof value === "number" ? Math.fround(value) : undefined),
   number(value) {
     if (typeof value === "number") return value;
-    return typeof value === "string" && isDecimal(value) && isHeldByDouble(value) ? Number(value) : undefined;
+    return typeof value === "string" && isDecimal(value) && isWrittenAsDouble(value)
+      ? Number(value)
+      : undefined;
   },
   bigint(value) {
     if (typeof value === "bigint") return value;

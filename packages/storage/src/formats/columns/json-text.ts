@@ -7,6 +7,7 @@
  * | bigint | string of its digits |
  * | `NaN`, `Infinity`, `-Infinity` | strings `"NaN"`, `"Infinity"`, `"-Infinity"` |
  * | `-0` | `-0` |
+ * | a number whose printed digits are not its exact integer value | those digits and `.0`, so that it is not read as a bigint |
  * | Date | string, ISO 8601; `"Invalid Date"` |
  * | bytes (`Uint8Array`, `ArrayBuffer`) | string, base64 |
  * | other typed arrays | array of numbers |
@@ -21,6 +22,7 @@
 import { isPlainPrototype } from "@fanfold/dataflow";
 import { FanfoldError, warnJob } from "@fanfold/job";
 import { isFirstWarning } from "../reader-warning.js";
+import { isHeldByDouble } from "./whole-numbers.js";
 
 /** Deeper values are taken for cycles. */
 const depthMax = 256;
@@ -34,7 +36,10 @@ export function jsonTextOf(value: unknown): string {
 /** Whether `JSON.stringify`, which is much faster, does the right thing. */
 function isPlainJson(value: unknown, depth: number): boolean {
   if (typeof value === "string" || typeof value === "boolean" || value === null) return true;
-  if (typeof value === "number") return Number.isFinite(value) && !Object.is(value, -0);
+  if (typeof value === "number")
+    return Math.abs(value) <= Number.MAX_SAFE_INTEGER
+      ? !Object.is(value, -0)
+      : Number.isFinite(value) && isHeldByDouble(String(value));
   if (typeof value !== "object" || depth > depthMax) return false;
   if (Array.isArray(value))
     return value.every((element) => isPlainJson(element, depth + 1)) && !("toJSON" in value);
@@ -49,8 +54,9 @@ function isPlainJson(value: unknown, depth: number): boolean {
 function convert(value: unknown, depth: number): string {
   switch (typeof value) {
     case "number":
-      if (Number.isFinite(value)) return Object.is(value, -0) ? "-0" : String(value);
-      return `"${value}"`;
+      if (!Number.isFinite(value)) return `"${value}"`;
+      if (Object.is(value, -0)) return "-0";
+      return isHeldByDouble(String(value)) ? String(value) : `${value}.0`;
     case "bigint":
       return `"${value}"`;
     case "string":

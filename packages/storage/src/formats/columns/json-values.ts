@@ -2,7 +2,7 @@
  * The JSON values of a line, with what `JSON.parse` loses or refuses: whole numbers that a double does not hold, which become
  * bigints, NaN and Infinity as Python writes them, and several values in one line.
  */
-import { isHeldByDouble, wholeDigits } from "./whole-numbers.js";
+import { isHeldByDouble, unsafeDigits, wholeDigits } from "./whole-numbers.js";
 
 /** A whole number of so many digits may be one that a double does not hold. */
 const manyDigits = 16;
@@ -38,10 +38,13 @@ export function isPlainLine(text: string): boolean {
   return !/(?:^|[\s:,[-])\d{16,}(?:\.0+)?(?:[\s,}\]]|$)/.test(text);
 }
 
+/** Which integers from 2^53 on become bigints: those that a double does not hold, or all, for a caller that converts them itself. */
+export type Bigints = "needed" | "all";
+
 /** The value of a line that is not plain. @throws `SyntaxError` */
-export function exactValue(line: string): unknown {
+export function exactValue(line: string, bigints: Bigints = "needed"): unknown {
   const text = line.includes("\\u00") ? line.replace(escapes, withoutEscape) : line;
-  const marks = new NumberMarks(text);
+  const marks = new NumberMarks(text, bigints);
   try {
     // Within a string, the quotes of a mark end it, and the mark itself is no JSON then.
     return marks.valueIn(text.replace(longNumbers, (number) => marks.marked(number)));
@@ -53,9 +56,9 @@ export function exactValue(line: string): unknown {
 }
 
 /** Values that stand behind one another in a text that is not one; undefined where it is not JSON either way. */
-export function severalValues(text: string): unknown[] | undefined {
+export function severalValues(text: string, bigints: Bigints): unknown[] | undefined {
   try {
-    return valueTextsOf(text).map(exactValue);
+    return valueTextsOf(text).map((each) => exactValue(each, bigints));
   } catch {
     return undefined;
   }
@@ -73,9 +76,11 @@ const numbers = /-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|-?\bInfinity\b|\bNaN\b/g;
 class NumberMarks {
   /** What such strings start with, and no other of the text. */
   readonly #mark: string;
+  readonly #bigints: Bigints;
   #hasMarks = false;
 
-  constructor(text: string) {
+  constructor(text: string, bigints: Bigints) {
+    this.#bigints = bigints;
     const taken = new Set(text.match(/"#\d+#/g));
     let count = 0;
     while (taken.has(`"#${count}#`)) count += 1;
@@ -83,8 +88,8 @@ class NumberMarks {
   }
 
   marked(number: string): string {
-    const isHeld = isHeldByDouble(number) && !/[NI]/.test(number);
-    if (isHeld) return number;
+    const isHeld = this.#bigints === "all" ? unsafeDigits(number) === undefined : isHeldByDouble(number);
+    if (isHeld && !/[NI]/.test(number)) return number;
     this.#hasMarks = true;
     return `"${this.#mark}${number}"`;
   }

@@ -29,6 +29,20 @@ export function dateAt(ms: number): Date {
   return date;
 }
 
+/** Calls `onCut` if the time has digits below a millisecond. */
+export function dateOfNanos(nanos: bigint, onCut: () => void): Date {
+  const [ms, rest] = [nanos / 1_000_000n, nanos % 1_000_000n];
+  const date = dateAt(Number(ms) - (rest < 0n ? 1 : 0));
+  if (rest !== 0n) onCut();
+  return date;
+}
+
+export function uuidText(raw: unknown): string {
+  return Buffer.from(raw as Uint8Array)
+    .toString("hex")
+    .replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
+}
+
 export function ownBytes(raw: unknown): unknown {
   return raw instanceof Uint8Array ? new Uint8Array(raw) : raw;
 }

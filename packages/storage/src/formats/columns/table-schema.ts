@@ -8,6 +8,7 @@ import { writeFileSync } from "node:fs";
 import { outputError } from "../../os-error.js";
 import { type ColumnType, commonType, declaredType, typeOfAll } from "./column-types.js";
 import type { TableSpec, TypedColumn } from "./table-sink.js";
+import { isExactInteger } from "./whole-numbers.js";
 
 export interface SchemaNote {
   readonly writer: TableSpec;
@@ -100,7 +101,7 @@ export class RowSchema {
       for (const name of this.#inferred ?? Object.keys(row)) {
         const value = row[name];
         this.#union.add(name, typeOfAll([value], name));
-        if (typeof value === "number" && !Number.isSafeInteger(value)) this.#fractional.add(name);
+        if (typeof value === "number" && !isExactInteger(value)) this.#fractional.add(name);
       }
     } catch {
       this.#hasFailed = true;

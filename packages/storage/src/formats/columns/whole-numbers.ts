@@ -1,4 +1,6 @@
 /** Whole numbers that are written with more digits than a double has. */
+import { warnJob } from "@fanfold/job";
+import { isFirstWarning } from "../reader-warning.js";
 
 /** Whole numbers of fewer digits are doubles. */
 const exactDigits = 15;
@@ -14,16 +16,48 @@ export function wholeDigits(text: string): string | undefined {
 
 /**
  * Whether the number that `text` is read as is written so again, where it is a whole one: the double nearest to an id such as
- * 1234567890123456789 is another id.
+ * 1234567890123456789 is another id. Programs write large doubles in this way, so a field declared as `"number"` accepts such a text.
  */
-export function isHeldByDouble(text: string): boolean {
-  const written = text.length <= exactDigits ? undefined : wholeDigits(text);
+export function isWrittenAsDouble(text: string): boolean {
+  const written = unsafeDigits(text);
   if (written === undefined) return true;
   const value = Number(written);
-  if (Number.isSafeInteger(value)) return true;
   if (!Number.isFinite(value)) return false;
   const digits = BigInt(written);
   return Math.abs(value) < exponentFrom ? String(value) === String(digits) : BigInt(value) === digits;
+}
+
+/**
+ * Whether, besides, the double has exactly that value: 1234567890123456800 is written so, but its double is 1234567890123456768. With
+ * `.0` behind it, as DuckDB writes doubles, the text means that double.
+ */
+export function isHeldByDouble(text: string): boolean {
+  const written = unsafeDigits(text);
+  if (written === undefined) return true;
+  return isWrittenAsDouble(text) && (text.endsWith(".0") || BigInt(Number(written)) === BigInt(written));
+}
+
+/** Whether a number is an integer with all its digits, as those are that `jsonLines()` returns beside bigints. */
+export function isExactInteger(value: unknown): boolean {
+  return (
+    Number.isSafeInteger(value) ||
+    (Number.isInteger(value) && String(value) === String(BigInt(value as number)))
+  );
+}
+
+/** Returns the digits of a whole number from 2^53 on, and undefined for any other text. */
+export function unsafeDigits(text: string): string | undefined {
+  const written = text.length <= exactDigits ? undefined : wholeDigits(text);
+  return written === undefined || Number.isSafeInteger(Number(written)) ? undefined : written;
+}
+
+/** Warns once if a field that is declared as `"number"` gets a whole number that its double is only close to. */
+export function warnIfRounded(text: string, field: { readonly name: string }): void {
+  if (isHeldByDouble(text) || !isFirstWarning(field, "rounded")) return;
+  warnJob(
+    `the field "${field.name}" has ${text}, which a number holds only as ${BigInt(Number(text))}; if it is an id, declare it as "bigint", or it will miss its matches in joins`,
+    `rounded integers of ${field.name}`,
+  );
 }
 
 /** Excel writes whole numbers from 12 digits on with six digits and an exponent; pandas and R do so with those that a double rounds. */

@@ -111,6 +111,8 @@ export function firstRowOf(rows: readonly (readonly string[])[]): FirstRow {
       return { name, cells };
     })
     .filter(({ cells }) => cells.length > 0);
+  // With nothing below it to compare, only the row's own cells can tell.
+  if (columns.length === 0) return first.some(isValue) ? "open" : "header";
   const numbers = columns.filter(({ name, cells }) => isWhole(name) && cells.every(isWhole));
   if (numbers.length === 0) {
     const isLikeData = ({ name, cells }: (typeof columns)[number]): boolean =>
@@ -194,6 +196,13 @@ function hasDecimalsAboveDecimals([first = [], second = []]: readonly (readonly 
 
 function isDate(cell: string): boolean {
   return /^\s*(?:\d{4}-\d{2}-\d{2}|\d{1,2}([./])\d{1,2}\1\d{4})(?:[T ]|$)/.test(cell);
+}
+
+/** Whether a cell is more likely a value than a name: a number, an amount, a date, a mail address or a URL. */
+function isValue(cell: string): boolean {
+  return (
+    isNumeric(cell) || isDate(cell) || hasDecimals(cell) || /^\s*(?:[^\s@]+@\w+\.\w|https?:\/\/)/.test(cell)
+  );
 }
 
 function hasDecimals(cell: string): boolean {

@@ -1,6 +1,6 @@
 /** Columns of a table whose values are in the names of its folders, not in its files. */
 
-import type { RecordBatch } from "@fanfold/dataflow";
+import type { Column as BatchColumn, RecordBatch } from "@fanfold/dataflow";
 import {
   type ColumnSpec,
   FanfoldError,
@@ -11,6 +11,7 @@ import {
 } from "@fanfold/job";
 import { inputName } from "../../bytes/standard-input.js";
 import { cellValue } from "../columns/cell-values.js";
+import { cutTimesMessage } from "../columns/cut-times.js";
 import { ColumnsBatch } from "../columns/table-columns.js";
 import { isWholeDay } from "../columns/whole-days.js";
 import { warnOnce } from "../reader-warning.js";
@@ -89,15 +90,17 @@ export class FolderColumns {
     if (batch.columns !== undefined) {
       const { count, columns } = batch.columns;
       const indices = new Int32Array(count);
-      const added = Object.entries(values).map(
-        ([name, value]) =>
-          ({ name, values: [value], indices, holds: typeof value === "object" ? "any" : "scalars" }) as const,
-      );
+      const added = Object.entries(values).map(([name, value]) => constantColumn(name, value, indices));
       // A column of the file that has a folder's name keeps its place.
       const all = new Map([...columns, ...added].map((column) => [column.name, column]));
       return new ColumnsBatch({ path, inputBytes, offsetOf }, { count, columns: [...all.values()] });
     }
-    const records = batch.records.map((row) => ({ ...(row as object), ...values }));
+    const mutable = Object.keys(values).filter((name) => typeof values[name] === "object");
+    const records = batch.records.map((row) => {
+      const record = { ...(row as object), ...values };
+      for (const name of mutable) record[name] = copyOf(values[name]);
+      return record;
+    });
     return { path, records, offsetOf, inputBytes, ...(malformed === undefined ? {} : { malformed }) };
   }
 
@@ -114,7 +117,14 @@ export class FolderColumns {
         const isNull = text === null || folderNulls(this.#reader, column.name).includes(text);
         if (!isNull && text === duckdbNull && this.#reader.folders?.nulls === undefined)
           this.#warnOfNull(column);
-        return [column.name, valueOfText(isNull ? null : text, column, problem)];
+        const value = valueOfText(isNull ? null : text, column, problem);
+        if (value instanceof Date && /\.\d{3}0*[1-9]/.test(text!))
+          warnOnce(
+            this.#reader,
+            `cut times of ${column.name}`,
+            `the partition column ${cutTimesMessage(column.name)}`,
+          );
+        return [column.name, value];
       }),
     );
   }
@@ -123,6 +133,17 @@ export class FolderColumns {
     const message = `the folder ${name}=NULL is read as the text "NULL", but DuckDB uses that name for null values; give inFolders the option nulls: ["NULL"] if it means null, or nulls: [] if it is text`;
     warnOnce(this.#reader, `null ${name}`, message);
   }
+}
+
+/** Each row gets its own Date or bytes, because a function may modify them. */
+function constantColumn(name: string, value: unknown, indices: Int32Array): BatchColumn {
+  if (value instanceof Date) return { name, values: [value.getTime()], indices, holds: "times" };
+  if (typeof value !== "object") return { name, values: [value], indices, holds: "scalars" };
+  return { name, values: Array.from(indices, () => copyOf(value)), holds: "any" };
+}
+
+function copyOf(value: unknown): unknown {
+  return value instanceof Date ? new Date(value.getTime()) : Buffer.from(value as Uint8Array);
 }
 
 function valueOfText(

@@ -106,7 +106,7 @@ export class FolderSink implements RecordSink {
       let first: object | undefined;
       for (const group of groups) {
         for (const row of group.values()) {
-          first ??= row;
+          first ??= this.#checkedFirst(row, columnTypes);
           sink.writeValue(row);
         }
         await rest?.();
@@ -153,6 +153,16 @@ export class FolderSink implements RecordSink {
     } catch {
       // The rest goes with the attempt's folder.
     }
+  }
+
+  /** Returns the first row of a file. @throws `VALUE_UNSUPPORTED` if the file would have no columns, and so could not hold rows */
+  #checkedFirst(row: object, inferred: readonly unknown[] | undefined): object {
+    const writer = this.#writer;
+    if (writer.kind !== "csv" && writer.kind !== "parquet" && writer.kind !== "arrow") return row;
+    const declared = writer.kind === "csv" ? writer.columns : writer.fields;
+    if ((declared ?? inferred ?? Object.keys(row)).length > 0) return row;
+    const message = `inFolders: all columns are partition columns (${this.#names.join(", ")}), so the files of ${writer.kind}() would have none; add a column, partition by fewer, or use jsonLines()`;
+    throw new FanfoldError("VALUE_UNSUPPORTED", message, { details: { retry: "never" } });
   }
 
   #seeHeader(names: readonly string[]): void {

@@ -4,6 +4,7 @@ import type { FieldSpec } from "@fanfold/job";
 import { type FanfoldError, isDateType } from "@fanfold/job";
 import { typeNamed } from "../columns/cell-values.js";
 import { dateAdvice, dateValue } from "../columns/date-values.js";
+import { isWrittenAsDouble, warnIfRounded } from "../columns/whole-numbers.js";
 import { quotedStart } from "../quoted-start.js";
 
 /** JSON has no such numbers, so `jsonLines()` writes them as strings. */
@@ -32,7 +33,11 @@ export function jsonField(
   } else if (field.type === "number" && nonFinite.has(value)) {
     return Number(value);
   }
-  if (typeof value === "bigint") {
+  if (typeof value === "bigint" && field.type === "number") {
+    if (isWrittenAsDouble(String(value))) {
+      warnIfRounded(String(value), field);
+      return Number(value);
+    }
     throw problem(
       `the field "${field.name}" is ${value}, which a number cannot hold: declare it as "bigint", or use jsonLines({ longNumbers: "round" })`,
     );
@@ -44,7 +49,7 @@ function jsonDate(value: unknown, field: FieldSpec, problem: (reason: string) =>
   const wanted = `not ${typeNamed(field)}`;
   if (typeof value !== "string") {
     const advice =
-      typeof value === "number"
+      typeof value === "number" || typeof value === "bigint"
         ? ': the unit of a number is ambiguous; declare it as "number", and convert it to a Date'
         : "";
     throw problem(`the field "${field.name}" is ${describe(value)}, ${wanted}${advice}`);
@@ -69,5 +74,5 @@ function isInt32(value: unknown): value is number {
 
 function describe(value: unknown): string {
   if (Array.isArray(value)) return "an array";
-  return typeof value === "number" ? String(value) : `of type ${typeof value}`;
+  return typeof value === "number" || typeof value === "bigint" ? String(value) : `of type ${typeof value}`;
 }

@@ -3,11 +3,17 @@
 import type { RecordBatch } from "@fanfold/dataflow";
 import { FanfoldError, type FieldSpec } from "@fanfold/job";
 import type { LineBlock } from "../../bytes/line-blocks.js";
-import { exactValue, hasPlainNumbers, isPlainLine, severalValues } from "../columns/json-values.js";
+import {
+  type Bigints,
+  exactValue,
+  hasPlainNumbers,
+  isPlainLine,
+  severalValues,
+} from "../columns/json-values.js";
 import { objectMaker } from "../columns/record-makers.js";
 import { type BlockFormat, blockBatch, type ReadSession } from "../text/block-batch.js";
 import { ColumnRecords } from "../text/column-records.js";
-import { type BlockContext, type Lines, linesOf } from "../text/text-lines.js";
+import { type BlockContext, linesOf } from "../text/text-lines.js";
 import { absentJsonFields } from "./absent-fields.js";
 import { jsonField } from "./json-field.js";
 
@@ -23,15 +29,20 @@ export function jsonFieldParser(
   const format: BlockFormat = {
     layout,
     fallback: (block, context) =>
-      jsonLineBatch(block, context, (value, problem) => {
-        if (typeof value !== "object" || value === null || Array.isArray(value)) {
-          throw problem("it is not an object, but fields are declared");
-        }
-        const record = value as Record<string, unknown>;
-        for (const { name, type } of rounds ? fields : [])
-          if (type === "number" && typeof record[name] === "bigint") record[name] = Number(record[name]);
-        return make(fields.map((field) => jsonField(record, field, problem)));
-      }),
+      jsonLineBatch(
+        block,
+        context,
+        (value, problem) => {
+          if (typeof value !== "object" || value === null || Array.isArray(value)) {
+            throw problem("it is not an object, but fields are declared");
+          }
+          const record = value as Record<string, unknown>;
+          for (const { name, type } of rounds ? fields : [])
+            if (type === "number" && typeof record[name] === "bigint") record[name] = Number(record[name]);
+          return make(fields.map((field) => jsonField(record, field, problem)));
+        },
+        "all",
+      ),
     make: (block, numberer) => columns.read(block, numberer),
     parts: (block, numberer, path) => columns.parts(block, numberer, path),
   };
@@ -61,7 +72,12 @@ export function rounded(value: unknown): unknown {
 type Projection = (value: unknown, problem: (reason: string) => FanfoldError) => unknown;
 
 /** @throws `RECORD_MALFORMED` with the parser's reason, and what `linesOf` throws. */
-export function jsonLineBatch(block: LineBlock, context: BlockContext, project?: Projection): RecordBatch {
+export function jsonLineBatch(
+  block: LineBlock,
+  context: BlockContext,
+  project?: Projection,
+  bigints: Bigints = "needed",
+): RecordBatch {
   const { path, inputBytes } = context;
   const lines = linesOf(block, context);
   const isPlain = hasPlainNumbers(block.bytes, block.length);
@@ -72,14 +88,14 @@ export function jsonLineBatch(block: LineBlock, context: BlockContext, project?:
     project === undefined ? value : project(value, (reason) => malformed(path, lines.offsetOf(line), reason));
   for (let i = 0; i < lines.lines.length; i += 1) {
     const line = lines.lines[i]!;
-    const value = isBlank(line) ? noValue : parsed(line, isPlain);
+    const value = isBlank(line) ? noValue : parsed(line, isPlain, bigints);
     if (value !== noValue) {
       records.push(project === undefined ? value : recordOf(value, i));
       lineOfRecord?.push(i);
       continue;
     }
     lineOfRecord ??= Array.from(records, (_, index) => index);
-    for (const each of severalOf(line, i, lines, path)) {
+    for (const each of severalOf(line, bigints, path, () => lines.offsetOf(i))) {
       records.push(recordOf(each, i));
       lineOfRecord.push(i);
     }
@@ -96,20 +112,20 @@ function isBlank(line: string): boolean {
 /** Of a line that is not one JSON value. */
 const noValue = Symbol("no value");
 
-function parsed(line: string, isPlain: boolean): unknown {
+function parsed(line: string, isPlain: boolean, bigints: Bigints): unknown {
   try {
-    return isPlain || isPlainLine(line) ? JSON.parse(line) : exactValue(line);
+    return isPlain || isPlainLine(line) ? JSON.parse(line) : exactValue(line, bigints);
   } catch {
     return noValue;
   }
 }
 
 /** The values of a line that holds none, or several. @throws `RECORD_MALFORMED` for one that is not JSON. */
-function severalOf(line: string, index: number, lines: Lines, path: string): readonly unknown[] {
+function severalOf(line: string, bigints: Bigints, path: string, offsetOf: () => number): readonly unknown[] {
   if (isBlank(line)) return [];
-  const values = severalValues(line);
+  const values = severalValues(line, bigints);
   if (values !== undefined) return values;
-  const offset = lines.offsetOf(index);
+  const offset = offsetOf();
   const message = `not a JSON value: the line at ${path} byte ${offset}: ${reasonOf(line)}`;
   throw new FanfoldError("RECORD_MALFORMED", message, { details: { path, offset } });
 }

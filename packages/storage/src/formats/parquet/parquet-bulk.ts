@@ -15,8 +15,15 @@ const scaleMax = 22;
 /** Decimals of up to this many digits are safe integers. */
 const precisionMax = 15;
 
-/** @param type `undefined` for a column that is not declared */
-export function bulkConversionOf(element: SchemaElement, type: Declared): BulkConversion | undefined {
+/**
+ * @param type `undefined` for a column that is not declared
+ * @param onCut is called if times lose digits
+ */
+export function bulkConversionOf(
+  element: SchemaElement,
+  type: Declared,
+  onCut?: () => void,
+): BulkConversion | undefined {
   const scalars = (convert: BulkConversion["convert"]): BulkConversion => ({ holds: "scalars", convert });
   const times = (convert: BulkConversion["convert"]): BulkConversion => ({ holds: "times", convert });
   const isNumber = type === undefined || type === "number";
@@ -35,7 +42,7 @@ export function bulkConversionOf(element: SchemaElement, type: Declared): BulkCo
     case "timestamp": {
       const perMs = { MILLIS: 1, MICROS: 1000, NANOS: undefined }[unitOf(element)];
       const fits = perMs !== undefined && (type === undefined || type === "timestamp");
-      return fits ? times((stored) => millisecondsOf(integersOf(stored), perMs)) : undefined;
+      return fits ? times((stored) => millisecondsOf(integersOf(stored), perMs, onCut)) : undefined;
     }
     case "plain":
       if (element.type === "FLOAT" || element.type === "DOUBLE")
@@ -135,13 +142,20 @@ function divided(integers: Integers | undefined, divisor: number): Float64Array 
 }
 
 /** Far from 1970, a double would round the last microsecond of a day up to the next day. */
-function millisecondsOf(integers: Integers | undefined, perMs: number): Float64Array | undefined {
+function millisecondsOf(
+  integers: Integers | undefined,
+  perMs: number,
+  onCut?: () => void,
+): Float64Array | undefined {
   if (integers === undefined) return undefined;
   const times = new Float64Array(integers.length);
+  let isCut = false;
   for (let i = 0; i < times.length; i++) {
     if (Math.abs(integers[i]!) >= 2 ** 51) return undefined;
     times[i] = Math.floor(integers[i]! / perMs);
+    isCut ||= times[i]! * perMs !== integers[i];
   }
+  if (isCut) onCut?.();
   return times;
 }
 

@@ -2,7 +2,7 @@
 import type { FileMetaData, SchemaTree } from "hyparquet";
 import { distinctNames } from "../columns/column-names.js";
 
-function noteOf({ key_value_metadata: notes = [] }: FileMetaData, name: string): string | undefined {
+export function noteOf({ key_value_metadata: notes = [] }: FileMetaData, name: string): string | undefined {
   const found = notes.find(({ key }) => key === name);
   return found === undefined ? undefined : (found.value ?? "");
 }
@@ -28,29 +28,6 @@ export function renameEqualColumns(metadata: FileMetaData, root: SchemaTree): bo
       if (meta_data !== undefined) meta_data.path_in_schema = paths[index] ?? [];
   }
   return hasRenamed;
-}
-
-/** A column whose value in row `n` is `start + n * step`. */
-export interface RangeColumn {
-  readonly name: string;
-  readonly start: number;
-  readonly step: number;
-}
-
-/**
- * Returns the index of a pandas table if it has a name and is only in the footer, as evenly spaced whole numbers are. Like pandas, it
- * ignores a range of another length than the file: the parts of a dataset inherit the range of the whole table.
- */
-export function pandasRangeOf(metadata: FileMetaData): RangeColumn | undefined {
-  try {
-    const [index] = JSON.parse(noteOf(metadata, "pandas") ?? "").index_columns;
-    const { kind, name, start, stop, step } = index;
-    const isRange = kind === "range" && name !== null && [start, stop, step].every(Number.isSafeInteger);
-    const fits = isRange && Math.ceil((stop - start) / step) === Number(metadata.num_rows);
-    return fits ? { name: String(name), start, step } : undefined;
-  } catch {
-    return undefined;
-  }
 }
 
 /** Which values of a file count days in the Julian calendar before 15 October 1582. */
@@ -87,4 +64,9 @@ export function gregorianDay(day: number): number {
   // Years that begin in March end with their leap day.
   const year = Math.floor((4 * (day - julianMarch) + 3) / 1461);
   return day + 2 - Math.floor(year / 100) + Math.floor(year / 400);
+}
+
+/** Before version 1.2.9, parquet-mr left the header of the dictionary page out of the size of a column chunk (PARQUET-816). */
+export function hasShortChunkSizes({ created_by: writer = "" }: FileMetaData): boolean {
+  return /^parquet-mr(?:$| \(| version (?:0\.|1\.[01]\.|1\.2\.[0-8]\b))/.test(writer);
 }

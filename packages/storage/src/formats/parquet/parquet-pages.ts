@@ -3,6 +3,7 @@ import { crc32 } from "node:zlib";
 import type { PageHeader } from "hyparquet/src/types.js";
 import type { ByteSpan } from "../../bytes/input-file.js";
 import type { ParquetFile } from "./parquet-file.js";
+import { hasShortChunkSizes } from "./parquet-footer.js";
 
 /** Makes values of the bytes of pages, as they are stored. */
 export interface PageDecoder<Page> {
@@ -18,12 +19,14 @@ export class ChunkPages<Page> {
   readonly #file: ParquetFile;
   readonly #decoder: PageDecoder<Page>;
   readonly #column: string;
-  readonly #end: number;
+  #end: number;
   readonly #readBytes: number;
   /** The position in the file behind `#held`. */
   #position: number;
   #held: Uint8Array = new Uint8Array();
   #entriesLeft: number;
+  /** Whether `#end` may lie behind the last page. */
+  #isEndGuessed = false;
 
   /** @param span `readBytes` is how much is read from the file at a time, `entries` how many the footer gives the chunk */
   constructor(
@@ -43,6 +46,7 @@ export class ChunkPages<Page> {
   /** Returns undefined after the last page. */
   async next(): Promise<Page | undefined> {
     while (this.#held.length > 0 || this.#position < this.#end) {
+      if (this.#isEndGuessed && this.#entriesLeft === 0) break;
       const header = await this.#header();
       this.#checkCounts(header);
       const bytes = await this.#body(header);
@@ -86,6 +90,10 @@ export class ChunkPages<Page> {
         if (reader.offset >= this.#held.length && this.#position < this.#end)
           throw new RangeError("a header is truncated");
         this.#held = this.#held.subarray(reader.offset);
+        if (header.type === "DICTIONARY_PAGE" && hasShortChunkSizes(this.#file.metadata)) {
+          this.#end = Math.min(this.#end + reader.offset, this.#file.buffer.byteLength);
+          this.#isEndGuessed = true;
+        }
         return header;
       } catch (error) {
         if (this.#position >= this.#end || bytes >= headerBytesMax) throw error;

@@ -9,6 +9,8 @@ import type { SchemaTree } from "hyparquet";
 import type { InputFile } from "../../bytes/input-file.js";
 import { inputName } from "../../bytes/standard-input.js";
 import type { ColumnNames } from "../columns/column-names.js";
+import { cutTimesWarning } from "../columns/cut-times.js";
+import { pandasIndexOf, rowNumbers } from "../columns/pandas-index.js";
 import type { StoredCells } from "../columns/table-columns.js";
 import type { StoredColumn } from "../columns/table-rows.js";
 import { TableRows } from "../columns/table-rows.js";
@@ -22,7 +24,7 @@ import {
   type RowGroup,
   rowGroupsOf,
 } from "./parquet-file.js";
-import { calendarOf, pandasRangeOf } from "./parquet-footer.js";
+import { calendarOf, noteOf } from "./parquet-footer.js";
 import { groupColumnsOf } from "./parquet-group.js";
 import { conversionOf, hasDecimals, isFlat, meaningOf } from "./parquet-values.js";
 
@@ -135,7 +137,7 @@ function layoutOf(
     const hasRows = file.metadata.num_rows > 0n;
     const table = new TableRows(
       spec,
-      { path: range.path, columns: storedColumnsOf(file, warn), hasRows, reads },
+      { path: range.path, columns: storedColumnsOf(file, warn, reads), hasRows, reads },
       warn,
     );
     const wanted = new Set(table.wanted.flatMap((index) => file.columns[index]?.element.name ?? []));
@@ -146,19 +148,24 @@ function layoutOf(
   }
 }
 
-function storedColumnsOf({ columns: trees, metadata }: ParquetFile, warn: Warn): readonly StoredColumn[] {
+function storedColumnsOf(
+  { columns: trees, metadata }: ParquetFile,
+  warn: Warn,
+  reads?: readonly string[],
+): readonly StoredColumn[] {
   const calendar = calendarOf(metadata, (message) => warn("calendar", message));
   const isPlain = (tree: SchemaTree, field: ColumnSpec | undefined): boolean =>
     isFlat(tree) &&
     field?.elements === undefined &&
     !(calendar.isJulian && ["date", "timestamp"].includes(meaningOf(tree.element)));
-  const stored = trees.map((tree) => ({
+  const onCut = trees.map(({ element }) => cutTimesWarning(element.name, warn, reads));
+  const stored = trees.map((tree, index) => ({
     name: tree.element.name,
     hasDecimals: hasDecimals(tree),
     isInt64: tree.element.type === "INT64" && meaningOf(tree.element) === "plain",
-    conversion: (asText: boolean) => conversionOf(tree, calendar, asText),
+    conversion: (asText: boolean) => conversionOf(tree, { ...calendar, onCut: onCut[index]! }, asText),
     bulk: (field?: ColumnSpec) =>
-      isPlain(tree, field) ? bulkConversionOf(tree.element, field?.type) : undefined,
+      isPlain(tree, field) ? bulkConversionOf(tree.element, field?.type, onCut[index]) : undefined,
     isValid: (field?: ColumnSpec) =>
       isPlain(tree, field) &&
       metadata.row_groups.every(({ columns }) => {
@@ -173,13 +180,6 @@ function storedColumnsOf({ columns: trees, metadata }: ParquetFile, warn: Warn):
         );
       }),
   }));
-  const range = pandasRangeOf(metadata);
-  if (range === undefined || stored.some(({ name }) => name === range.name)) return stored;
-  const valueAt = (row: unknown): number => range.start + (row as number) * range.step;
-  return [...stored, { name: range.name, hasDecimals: false, isInt64: false, conversion: () => valueAt }];
-}
-
-/** The column of a pandas range is only in the footer, and is computed from the numbers of the rows. */
-function rowNumbers(from: number, to: number): readonly number[] {
-  return Array.from({ length: to - from }, (_, index) => from + index);
+  const index = pandasIndexOf(noteOf(metadata, "pandas"), stored);
+  return index?.rows === Number(metadata.num_rows) ? [...stored, index.column] : stored;
 }

@@ -19,6 +19,7 @@ import type { Conversion } from "../columns/stored-values.js";
 import {
   converted,
   dateAt,
+  dateOfNanos,
   decimalText,
   floorDivided,
   isoText,
@@ -28,6 +29,7 @@ import {
   ownBytes,
   scaleMax,
   timeText,
+  uuidText,
 } from "../columns/stored-values.js";
 import { msPerDay } from "../columns/whole-days.js";
 import { type Calendar, gregorianDay } from "./parquet-footer.js";
@@ -130,16 +132,24 @@ export function parsersOf(): Partial<ParquetParsers> {
   };
 }
 
+/** How the times of a column are read. */
+interface Times extends Calendar {
+  /** Is called for a time with digits below a millisecond. */
+  readonly onCut: () => void;
+}
+
 /** The conversion of a column, or of a part of it; `asText` keeps all digits of times. */
-export function conversionOf(tree: SchemaTree, calendar: Calendar, asText = false): Conversion {
+export function conversionOf(tree: SchemaTree, times: Times, asText = false): Conversion {
   const { element, children } = tree;
   const own =
-    children.length > 0 ? nested(tree, calendar, asText) : rebased(element, calendar, leaf(element, asText));
+    children.length > 0
+      ? nested(tree, times, asText)
+      : rebased(element, times, leaf(element, asText, times.onCut));
   if (element.repetition_type !== "REPEATED" || own === undefined) return own;
   return (raw) => (Array.isArray(raw) ? raw.map((each) => converted(own, each)) : null);
 }
 
-function nested(tree: SchemaTree, calendar: Calendar, asText: boolean): Conversion {
+function nested(tree: SchemaTree, times: Times, asText: boolean): Conversion {
   const { element, children } = tree;
   const kind = element.converted_type ?? element.logical_type?.type;
   if (kind === "VARIANT") return undefined;
@@ -150,7 +160,7 @@ function nested(tree: SchemaTree, calendar: Calendar, asText: boolean): Conversi
       inner.children.length === 1 && !isOld
         ? inner.children[0]!
         : { ...inner, element: { ...inner.element, repetition_type: "REQUIRED" } },
-      calendar,
+      times,
       asText,
     );
     // The library takes a list of structs in the old layout, without a level for the element, for a struct.
@@ -158,8 +168,14 @@ function nested(tree: SchemaTree, calendar: Calendar, asText: boolean): Conversi
     return (raw) => itemsOf(raw).map((each) => converted(item, each));
   }
   if (isMap(element) && inner?.children.length === 2)
-    return mapConversion(inner.children[0]!, inner.children[1]!, calendar);
-  const fields = new Map(children.map((child) => [child.element.name, conversionOf(child, calendar)]));
+    return mapConversion(inner.children[0]!, inner.children[1]!, times);
+  // A map without values is a set.
+  if (isMap(element) && inner?.children.length === 1 && inner.element.repetition_type === "REPEATED") {
+    const keys = inner.children[0]!;
+    const key = conversionOf(keys, times, asText);
+    return (raw) => entriesOf(raw).map((entry) => converted(key, entry[keys.element.name]));
+  }
+  const fields = new Map(children.map((child) => [child.element.name, conversionOf(child, times)]));
   return (raw) =>
     Object.fromEntries(
       Object.entries(raw as object).map(([name, value]) => [name, converted(fields.get(name), value)]),
@@ -171,8 +187,8 @@ function entriesOf(raw: unknown): Readonly<Record<string, unknown>>[] {
   return Object.values(raw as object)[0] ?? [];
 }
 
-function mapConversion(keys: SchemaTree, values: SchemaTree, calendar: Calendar): Conversion {
-  const [key, value] = [conversionOf(keys, calendar, true), conversionOf(values, calendar)];
+function mapConversion(keys: SchemaTree, values: SchemaTree, times: Times): Conversion {
+  const [key, value] = [conversionOf(keys, times, true), conversionOf(values, times)];
   return (raw) =>
     Object.fromEntries(
       entriesOf(raw).map((entry) => [
@@ -182,7 +198,7 @@ function mapConversion(keys: SchemaTree, values: SchemaTree, calendar: Calendar)
     );
 }
 
-function leaf(element: SchemaElement, asText: boolean): Conversion {
+function leaf(element: SchemaElement, asText: boolean, onCut: () => void): Conversion {
   const { type } = element;
   switch (meaningOf(element)) {
     case "decimal": {
@@ -203,14 +219,11 @@ function leaf(element: SchemaElement, asText: boolean): Conversion {
       const unit = unitOf(element);
       if (asText) return (raw) => isoText((raw as bigint) * nanosOf[unit]);
       if (unit === "MILLIS") return (raw) => dateAt(Number(raw));
-      if (unit === "MICROS") return (raw) => dateAt(millisecondsOf(raw as bigint));
-      return (raw) => dateAt(Number(floorDivided(raw as bigint, 1_000_000n)));
+      if (unit === "MICROS") return (raw) => dateOfMicros(raw as bigint, onCut);
+      return (raw) => dateOfNanos(raw as bigint, onCut);
     }
     case "uuid":
-      return (raw) =>
-        Buffer.from(raw as Uint8Array)
-          .toString("hex")
-          .replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
+      return uuidText;
     case "json":
       return (raw) => exactValue(raw as string);
     default:
@@ -243,9 +256,12 @@ export function hasDecimals(tree: SchemaTree): boolean {
 }
 
 /** Far from 1970, a double would round the last microsecond of a day up to the next day. */
-function millisecondsOf(micros: bigint): number {
+function dateOfMicros(micros: bigint, onCut: () => void): Date {
   const value = Number(micros);
-  return Math.abs(value) < 2 ** 51 ? Math.floor(value / 1000) : Number(floorDivided(micros, 1000n));
+  if (Math.abs(value) >= 2 ** 51) return dateOfNanos(micros * 1000n, onCut);
+  const ms = Math.floor(value / 1000);
+  if (ms * 1000 !== value) onCut();
+  return dateAt(ms);
 }
 
 /** Months, days and milliseconds, as a duration of ISO 8601. */

@@ -69,9 +69,19 @@ export function blockBatch(
   context: BlockContext,
   session: ReadSession,
 ): RecordBatch {
-  return !session.keepsGoing && session.areKernelsOn && canBeRead(block, context)
+  return !session.keepsGoing &&
+    session.areKernelsOn &&
+    fitsKernels(format.layout) &&
+    canBeRead(block, context)
     ? new BlockBatch(format, block, context, session)
     : format.fallback(block, context);
+}
+
+/** The JSON kernel notes the fields of a line in one 64-bit word. The other takes 32 KiB of memory for each field. */
+const kernelFieldsMax = { json: 64, delimited: 512 } as const;
+
+function fitsKernels(layout: BlockLayout): boolean {
+  return !("fields" in layout) || layout.fields.length <= kernelFieldsMax[layout.kind];
 }
 
 function canBeRead(block: LineBlock, context: BlockContext): boolean {

@@ -1,0 +1,180 @@
+/**
+ * Checks the lengths and offsets of a batch against its buffers ("Arrow Columnar Format", "Physical Memory Layout"). Flechette allocates
+ * whatever they ask for, so one damaged number could take all memory.
+ */
+import type { DataType, Field } from "@uwdata/flechette";
+import type { Message } from "./arrow-input.js";
+import type { ArrowLibrary } from "./arrow-library.js";
+import { type ArrowSchema, DecodingBudget } from "./arrow-schema.js";
+import { FlatTable } from "./flat-table.js";
+import { metadataOf } from "./ipc-messages.js";
+
+/** Values of MetadataVersion. Before V4, each buffer begins with the id of a page. Before V5, unions have a validity bitmap. */
+const versions = { v4: 3, v5: 4 } as const;
+/** zstd, which compresses best, needs four bytes for a block of 128 KiB. */
+const ratioMax = 32 * 1024;
+/** The length of a buffer that a compressed batch stores as it is. */
+const notCompressed = -1;
+
+export class BatchChecks {
+  readonly #schema: ArrowSchema;
+  readonly #library: ArrowLibrary;
+  readonly #dictionaries = new Map<number, DataType>();
+
+  constructor(schema: ArrowSchema, library: ArrowLibrary) {
+    this.#schema = schema;
+    this.#library = library;
+    const visit = ({ type }: Pick<Field, "type">): void => {
+      if ("dictionary" in type) {
+        this.#dictionaries.set(type.id, type.dictionary);
+        visit({ type: type.dictionary });
+      } else if ("children" in type) for (const child of type.children) visit(child);
+    };
+    for (const field of schema.fields) visit(field);
+  }
+
+  /** Takes a record batch or a dictionary, whose codec must be loaded. @throws `Error` if it is damaged */
+  check(message: Message): void {
+    const { fields, version = 0 } = this.#schema;
+    const walk = new BatchWalk(message, version, this.#library);
+    const types = message.dictionary
+      ? [this.#dictionaries.get(message.dictionary.id)]
+      : fields.map(({ type }) => type);
+    for (const type of types) {
+      if (type === undefined) throw new Error("a dictionary belongs to no column");
+      if (walk.array(type) !== walk.rows) throw new Error("the columns of a batch differ in length");
+    }
+  }
+}
+
+interface BodyBuffer {
+  /** After decompression. */
+  readonly length: number;
+  bytes(): Uint8Array;
+}
+
+/** Takes the arrays and buffers of a batch in the order in which they are stored. */
+class BatchWalk {
+  readonly rows: number;
+  readonly #library: ArrowLibrary;
+  readonly #schemaVersion: number;
+  readonly #body: Buffer;
+  readonly #codec: number | undefined;
+  readonly #nodes: Iterator<Buffer, undefined>;
+  readonly #buffers: Iterator<Buffer, undefined>;
+  readonly #variadicCounts: Iterator<Buffer, undefined>;
+
+  constructor({ bytes, type, headBytes }: Message, schemaVersion: number, library: ArrowLibrary) {
+    const metadata = metadataOf(bytes);
+    const root = FlatTable.root(metadata);
+    new DecodingBudget(metadata).spendOnNotes(root, 4);
+    const batch = type === "dictionary" ? root.table(2)!.table(1) : root.table(2);
+    if (batch === undefined) throw damaged();
+    this.rows = batch.integer(0, 8);
+    this.#library = library;
+    this.#schemaVersion = schemaVersion;
+    this.#body = bytes.subarray(headBytes);
+    this.#codec = batch.table(3)?.integer(0, 1);
+    this.#nodes = batch.structs(1, 16).values();
+    this.#buffers = batch.structs(2, root.integer(0, 2) < versions.v4 ? 24 : 16).values();
+    this.#variadicCounts = batch.structs(4, 8).values();
+  }
+
+  /** Checks the next array with its children, and returns its length. */
+  array(type: DataType): number {
+    const { Type } = this.#library;
+    const node = next(this.#nodes);
+    const length = Number(node.readBigInt64LE(0));
+    if (length < 0) throw damaged();
+    const isUnion = type.typeId === Type.Union;
+    const hasValidity = isUnion
+      ? this.#schemaVersion < versions.v5
+      : type.typeId !== Type.Null && type.typeId !== Type.RunEndEncoded;
+    if (hasValidity) this.#buffer(!isUnion && node.readBigInt64LE(8) > 0n ? length / 8 : 0);
+    if ("children" in type) this.#nested(type, length);
+    else if (type.typeId !== Type.Null) this.#flat(type, length);
+    return length;
+  }
+
+  #flat(type: DataType, length: number): void {
+    const { Type } = this.#library;
+    if ("offsets" in type) {
+      this.#buffer(length === 0 ? 0 : (length + 1) * type.offsets.BYTES_PER_ELEMENT);
+      this.#buffer(0);
+    } else if (type.typeId === Type.BinaryView || type.typeId === Type.Utf8View) {
+      this.#buffer(length * 16);
+      for (let count = next(this.#variadicCounts).readBigUInt64LE(0); count > 0n; count -= 1n)
+        this.#buffer(0);
+    } else this.#buffer(length * this.#widthOf(type));
+  }
+
+  /** Returns the bytes of one value. */
+  #widthOf(type: DataType): number {
+    const { Type } = this.#library;
+    if ("stride" in type) return type.stride;
+    if (type.typeId === Type.Bool) return 1 / 8;
+    if (type.typeId === Type.Dictionary) return this.#widthOf(type.indices);
+    if (type.typeId === Type.Decimal) return type.bitWidth / 8;
+    if (type.typeId === Type.Interval) return 4 << type.unit;
+    return "values" in type ? type.values.BYTES_PER_ELEMENT : Number.NaN;
+  }
+
+  #nested(type: Extract<DataType, { children: unknown }>, length: number): void {
+    const { Type, UnionMode } = this.#library;
+    let needed = 0;
+    if (type.typeId === Type.Union) {
+      this.#buffer(length);
+      if (type.mode !== UnionMode.Sparse) this.#buffer(length * 4);
+    } else if (type.typeId === Type.Struct) needed = length;
+    else if (type.typeId === Type.FixedSizeList) needed = length * type.stride;
+    else if (type.typeId === Type.ListView || type.typeId === Type.LargeListView) {
+      const [starts, sizes] = [0, 1].map(() => this.#offsets(length, type.offsets.BYTES_PER_ELEMENT));
+      for (let row = 0; row < length; row += 1) needed = Math.max(needed, starts!(row) + sizes!(row));
+    } else if ("offsets" in type) {
+      const count = length === 0 ? 0 : length + 1;
+      const offsetAt = this.#offsets(count, type.offsets.BYTES_PER_ELEMENT);
+      for (let row = 0; row < count; row += 1) {
+        const offset = offsetAt(row);
+        if (offset < needed) throw damaged();
+        needed = offset;
+      }
+    }
+    for (const child of type.children) if (needed < 0 || this.array(child.type) < needed) throw damaged();
+  }
+
+  /** Negative offsets are read as large ones, which no child is long enough for. */
+  #offsets(count: number, width: number): (index: number) => number {
+    const { buffer, byteOffset, length } = this.#buffer(count * width).bytes();
+    const view = new DataView(buffer, byteOffset, length);
+    if (width === 4) return (index) => view.getUint32(4 * index, true);
+    return (index) => view.getUint32(8 * index, true) + view.getUint32(8 * index + 4, true) * 2 ** 32;
+  }
+
+  #buffer(bytesMin: number): BodyBuffer {
+    const entry = next(this.#buffers);
+    const [start, length] = [16, 8].map((back) => Number(entry.readBigUInt64LE(entry.length - back)));
+    if (length! > 0 && start! + length! > this.#body.length) throw damaged();
+    const buffer = this.#decompressed(this.#body.subarray(start, start! + length!));
+    if (!(bytesMin >= 0 && buffer.length >= bytesMin)) throw damaged();
+    return buffer;
+  }
+
+  #decompressed(stored: Buffer): BodyBuffer {
+    const codec = this.#codec;
+    if (codec === undefined || stored.length === 0) return { length: stored.length, bytes: () => stored };
+    const [length, data] = [Number(stored.readBigInt64LE(0)), stored.subarray(8)];
+    if (length === notCompressed) return { length: data.length, bytes: () => data };
+    if (length > data.length * ratioMax) throw damaged();
+    return { length, bytes: () => this.#library.getCompressionCodec(codec as 0 | 1)!.decode(data, length) };
+  }
+}
+
+function next(entries: Iterator<Buffer, undefined>): Buffer {
+  const { value } = entries.next();
+  if (value === undefined) throw damaged();
+  return value;
+}
+
+function damaged(): Error {
+  return new Error("the lengths or offsets of a batch do not match its data");
+}

@@ -1,0 +1,16 @@
+/** A Date has only milliseconds. Times that differ by less become equal, which changes orders, "latest" rows and joins. */
+import type { Warn } from "../reader-warning.js";
+
+export function cutTimesMessage(column: string): string {
+  return `${JSON.stringify(column)} has times with microseconds or nanoseconds, which a Date cuts to milliseconds, so different times may compare as equal; to keep all digits, declare it as "string"`;
+}
+
+/** Returns the function to call for each time of a column that is cut. It warns once, unless no step reads the column. */
+export function cutTimesWarning(column: string, warn: Warn, reads?: readonly string[]): () => void {
+  let isDue = reads?.includes(column) ?? true;
+  return () => {
+    if (!isDue) return;
+    isDue = false;
+    warn(`cut times of ${column}`, `the column ${cutTimesMessage(column)}`);
+  };
+}

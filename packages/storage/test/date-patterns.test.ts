@@ -1,0 +1,75 @@
+/** The spellings of `dateFormat`, and the advice for texts and patterns that cannot be read. */
+import { csv, jsonLines } from "@fanfold/job";
+import { expect, it } from "vitest";
+import { DatePattern } from "../src/formats/columns/date-pattern.js";
+import { fileOf, rowsIn, temporaryFolder } from "./files.js";
+import { withWarnings } from "./warnings.js";
+
+const folder = temporaryFolder();
+let files = 0;
+
+async function timeOf(text: string, dateFormat?: string) {
+  const { reader } = csv({ fields: { at: "timestamp" }, delimiter: "|", ...(dateFormat && { dateFormat }) });
+  const [row] = await rowsIn(reader, fileOf(folder, `file-${files++}`, `at|n\n${text}|1\n`));
+  return (row as { at: Date }).at.toISOString();
+}
+
+it.each([
+  ["M/d/yyyy h:mm a", "7/4/2031 9:05\u202fPM", "21:05:00.000"],
+  ["d MMM yyyy H:mm", "4\u00a0Jul\u00a02031 9:05", "09:05:00.000"],
+  ["M/d/yyyy h:mm\u202fa", "7/4/2031 9:05 AM", "09:05:00.000"],
+  ["EEE, dd MMM uuuu HH:mm:ss Z", "Fri, 04 Jul 2031 23:00:00 +0200", "21:00:00.000"],
+  ["EEEE d.M.y H:m:s.SSSSSS", "friday 4.7.2031 1:2:3.250000", "01:02:03.250"],
+  ["yyyy-MM-dd h 'o''clock' a", "2031-07-04 3 o'clock PM", "15:00:00.000"],
+  [undefined, "2031-07-04 10:30:00+05:21:10", "05:08:50.000"],
+  [undefined, "20310704T103000Z", "10:30:00.000"],
+  [undefined, "20310704T1030+0530", "05:00:00.000"],
+  ["yyyy-dd-MM", "2031-07-04T10:30:00.000Z", "10:30:00.000"],
+])("reads by %s: %s", async (pattern, text, time) => {
+  expect(await timeOf(text, pattern)).toBe(`2031-07-04T${time}Z`);
+});
+
+it("writes weekdays, quotes and fractions of any length", () => {
+  const pattern = DatePattern.of("EEE ''yy-MM-dd H 'o''clock' m:s.SSSSSS Z");
+  expect(pattern.write(new Date("2031-07-04T05:06:07.089Z"))).toBe(
+    "Fri '31-07-04 5 o'clock 6:7.089000 +0000",
+  );
+});
+
+it.each([
+  ["2031-04-07 10:00:30", "yyyy-dd-MM HH:mm", "is not read as ISO 8601"],
+  ["2031-04-07", "yyyy-d-M H:mm", "is not read as ISO 8601"],
+  ["Mon 2031-07-04", "EEE yyyy-MM-dd", "no such day"],
+  ["48033.5", undefined, /day number of Excel, which dateFormat cannot read.*25569/],
+  ["1940889600", "dd.MM.yyyy", /Unix time in seconds.*value \* 1000/],
+  ["1940889600000", undefined, "Unix time in milliseconds"],
+  ["1940889600000000000", undefined, /nanoseconds.*"bigint"/],
+  ["NaT", undefined, 'csv({ nulls: ["NaT"] })'],
+  ["0000-00-00", undefined, 'csv({ nulls: ["0000-00-00"] })'],
+  ["20310704103000", undefined, 'dateFormat: "yyyyMMddHHmmss"'],
+])("refuses %s with advice that works", async (text, pattern, advice) => {
+  await expect(timeOf(text, pattern)).rejects.toThrow(advice);
+});
+
+it("does not advise a pattern for NaT in JSON", async () => {
+  const path = fileOf(folder, "nat.jsonl", '{"at":"NaT"}\n');
+  await expect(rowsIn(jsonLines({ fields: { at: "date?" } }).reader, path)).rejects.toThrow(
+    /missing.*"string"$/,
+  );
+});
+
+it("warns if ISO 8601 is read beside a pattern of another shape that has the day first", async () => {
+  expect(await withWarnings(() => timeOf("2031-07-04", "yyyy/dd/MM"))).toEqual({
+    result: "2031-07-04T00:00:00.000Z",
+    warnings: expect.stringContaining("month before the day"),
+  });
+});
+
+it.each([
+  ["%d.%m.%Y at %H:%M:%S.%f%z", `use "dd.MM.yyyy 'at' HH:mm:ss.SSSSSSXX"`],
+  ["ddd M/d/yyyy h:mm tt", 'use "EEE M/d/yyyy h:mm a"'],
+  ["yyyy-MM-dd HH:mm z", 'use "yyyy-MM-dd HH:mm XXX"'],
+  ["%Y-%j", "strftime are not supported"],
+])("suggests the equivalent of %s", (dateFormat, advice) => {
+  expect(() => csv({ fields: { at: "timestamp" }, dateFormat })).toThrow(advice);
+});
