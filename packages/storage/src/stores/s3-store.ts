@@ -123,7 +123,8 @@ export class S3Store implements ObjectStore {
         (await isObeyed({ "If-None-Match": "*" })) && (await isObeyed({ "If-Match": `"${"0".repeat(32)}"` }));
       return this.#obeysConditions;
     } finally {
-      await this.remove(key);
+      // Otherwise it goes with the job's staging.
+      await this.remove(key).catch(() => undefined);
     }
   }
 
