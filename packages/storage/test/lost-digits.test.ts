@@ -3,7 +3,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { arrow, csv, inFolders, jsonLines, parquet, type ReaderSpec } from "@fanfold/job";
 import { describe, expect, it } from "vitest";
-import type { RecordSourceLimits } from "../src/index.js";
+import { createSinkFactory, type RecordSourceLimits } from "../src/index.js";
 import { fileOf, rowsIn, temporaryFolder } from "./files.js";
 import { hasPython, pythonAnswers } from "./python.js";
 import { withWarnings } from "./warnings.js";
@@ -53,6 +53,15 @@ describe.each([false, true])("a long integer (skipping bad records: %s)", (keeps
     expect((await idOf("7000000000000000000")).warnings).toBe("");
     expect((await idOf("7000000000000001000", { longNumbers: "round" })).warnings).toBe("");
   });
+});
+
+it("a large double that jsonLines() has written is read back as that number", async () => {
+  const rows = [7000000000000001000, 7e18, -(2 ** 60)].map((size) => ({ size }));
+  const sink = createSinkFactory().open(jsonLines().writer, join(folder, "doubles"));
+  for (const row of rows) sink.writeValue(row);
+  const { path } = sink.close();
+  for (const { reader } of [jsonLines(), jsonLines({ fields: { size: "number" } })])
+    expect(await read(reader, path)).toEqual({ result: rows, warnings: "" });
 });
 
 describe("digits below a millisecond", () => {

@@ -26,6 +26,7 @@ export function jsonFieldParser(
   const layout = { kind: "json", fields } as const;
   const make = objectMaker(fields);
   const columns = new ColumnRecords(layout, "object", session.reads);
+  const bigints = fields.some(({ type }) => type === "bigint") ? "all" : "needed";
   const format: BlockFormat = {
     layout,
     fallback: (block, context) =>
@@ -41,7 +42,7 @@ export function jsonFieldParser(
             if (type === "number" && typeof record[name] === "bigint") record[name] = Number(record[name]);
           return make(fields.map((field) => jsonField(record, field, problem)));
         },
-        "all",
+        bigints,
       ),
     make: (block, numberer) => columns.read(block, numberer),
     parts: (block, numberer, path) => columns.parts(block, numberer, path),
