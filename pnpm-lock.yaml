@@ -521,9 +521,6 @@ importers:
       hyparquet-writer:
         specifier: 0.17.0
         version: 0.17.0
-      hysnappy:
-        specifier: 1.1.1
-        version: 1.1.1
       picomatch:
         specifier: ^4.0.3
         version: 4.0.7

@@ -1,6 +1,6 @@
 /**
- * `pnpm kernel`: compiles the kernels of the record path (`packages/dataflow/assembly`) to WebAssembly, and writes the binary
- * into `packages/dataflow/src/kernel/kernel-binary.ts`, where a test compares it with its source. `--check` only compares.
+ * `pnpm kernel`: compiles the kernels of the record path (`assembly/` in `dataflow` and in `storage`) to WebAssembly, and writes each binary
+ * into a `kernel-binary.ts`, where a test compares it with its source. `--check` only compares.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -17,27 +17,31 @@ interface Compiler {
 }
 
 const root: string = fileURLToPath(new URL("../../", import.meta.url));
-const target = `${root}packages/dataflow/src/kernel/kernel-binary.ts`;
+/** By package: the folder of its binary. */
+const folders: Readonly<Record<string, string>> = { dataflow: "kernel", storage: "formats/parquet" };
 
-const text = moduleText(await compiled());
-if (!process.argv.includes("--check")) {
-  writeFileSync(target, text);
-  console.log(`${target}: ${text.length} characters`);
-} else if (text !== readFileSync(target, "utf8")) {
-  console.error(`${target} is not what its source compiles to: run \`pnpm kernel\``);
-  process.exitCode = 1;
-} else {
-  console.log("the kernel binary is what its source compiles to");
+for (const [name, folder] of Object.entries(folders)) {
+  const target = `${root}packages/${name}/src/${folder}/kernel-binary.ts`;
+  const text = moduleText(await compiled(`${root}packages/${name}/assembly`));
+  if (!process.argv.includes("--check")) {
+    writeFileSync(target, text);
+    console.log(`${target}: ${text.length} characters`);
+  } else if (text !== readFileSync(target, "utf8")) {
+    console.error(`${target} is not what its source compiles to: run \`pnpm kernel\``);
+    process.exitCode = 1;
+  } else {
+    console.log(`${name}: the kernel binary is what its source compiles to`);
+  }
 }
 
 /** @throws Error with the compiler's complaints. */
-async function compiled(): Promise<Uint8Array> {
+async function compiled(sources: string): Promise<Uint8Array> {
   let binary: Uint8Array | undefined;
   const { error, stderr } = await compile(
     [
       "kernel.ts",
       "--baseDir",
-      `${root}packages/dataflow/assembly`,
+      sources,
       "--outFile",
       "kernel.wasm",
       "-O3",

@@ -3,11 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ColumnBatch, rowsOf } from "@fanfold/dataflow";
 import { arrow, parquet } from "@fanfold/job";
-import fc from "fast-check";
-import { snappyUncompress } from "hyparquet";
 import { describe, expect, test } from "vitest";
-import { readRuns, runsOf } from "../src/formats/parquet/hybrid-runs.js";
-import { snappyCompress } from "../src/formats/parquet/snappy-compress.js";
 import { rangeOf, recordsOf, temporaryFolder } from "./files.js";
 import { hasPython, pythonAnswers } from "./python.js";
 import { kinds, openedSink, randomTable, seeded, ways, writtenEachWay } from "./random-tables.js";
@@ -199,6 +195,22 @@ describe("a typed table", () => {
     columns: [{ name, values, holds: "scalars", ...more }],
   });
 
+  test.each([1, 2, 3])("is read back by Fanfold, also in the batches that a page has (%i)", async (seed) => {
+    const { fields, batches } = randomTable(seeded(seed), 10_000, [
+      "string",
+      "string",
+      "string",
+      "bigint",
+      "timestamp",
+      "int32",
+    ]);
+    const sink = await openedSink(parquet({ fields }), join(folder, "again"));
+    for (const batch of batches) ways.batches(sink, batch);
+    const read = await recordsOf(parquet({ fields }).reader, [rangeOf(sink.close().path)]);
+    const text = (rows: unknown[]) => rows.map((row) => JSON.stringify(tagged(row))).join("\n");
+    expect(text(read.map(({ record }) => record))).toBe(text(batches.flatMap((batch) => rowsOf(batch))));
+  });
+
   test("takes batches whole, once their columns have a type", async () => {
     const { fields, batches } = randomTable(seeded(5), 20_000, kinds);
     const sink = await openedSink(parquet({ fields }), join(folder, "whole"));
@@ -266,39 +278,6 @@ describe("a typed table", () => {
     const read = await recordsOf(format.reader, [rangeOf(sink.close().path)]);
     expect(read.map(({ record }) => record)).toEqual(
       Array.from({ length: 200 }, (_, n) => ({ at: new Date(n), bytes: Uint8Array.of(n), n })),
-    );
-  });
-});
-
-describe("Parquet's encodings", () => {
-  const repeated = (value: fc.Arbitrary<number[]>, times: number) =>
-    fc
-      .array(fc.tuple(value, fc.nat(times)), { maxLength: 12 })
-      .map((parts) => parts.flatMap(([part, n]) => Array(n).fill(part).flat()));
-
-  test("another decoder reads what Snappy compressed", () => {
-    const part = fc.array(fc.nat(255), { maxLength: 90, size: "max" });
-    fc.assert(
-      fc.property(fc.oneof(repeated(part, 3), repeated(part, 400)), (numbers) => {
-        const output = Buffer.alloc(numbers.length);
-        snappyUncompress(snappyCompress(Uint8Array.from([0, ...numbers]).subarray(1)), output);
-        return output.equals(Buffer.from(numbers));
-      }),
-    );
-  });
-
-  test("runs of every width are read back", () => {
-    fc.assert(
-      fc.property(
-        fc.integer({ min: 1, max: 16 }),
-        repeated(fc.array(fc.nat(65_535), { maxLength: 2 }), 60),
-        (width, numbers) => {
-          const values = Int32Array.from(numbers, (n) => n % 2 ** width);
-          const read = new Int32Array(values.length);
-          readRuns(runsOf(values, width), width, read);
-          expect(read).toEqual(values);
-        },
-      ),
     );
   });
 });

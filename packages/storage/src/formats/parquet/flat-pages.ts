@@ -2,6 +2,7 @@
 import type { ColumnDecoder, DataPageHeader, DecodedArray, PageHeader } from "hyparquet/src/types.js";
 import type { StoredCells } from "../columns/table-columns.js";
 import { isOneRun, readRuns } from "./hybrid-runs.js";
+import { kernelRuns, kernelSnappy } from "./page-kernel.js";
 import type { ParquetLibrary } from "./parquet-library.js";
 import type { PageDecoder } from "./parquet-pages.js";
 import { PlainTexts } from "./plain-texts.js";
@@ -13,16 +14,33 @@ export interface FlatPage {
   take(from: number, to: number): StoredCells;
 }
 
+type RoomUse = "levels" | "indices" | "page" | "dictionary";
+
+/** The memory that all pages of a column use in turn. New memory costs more than filling it, and makes V8 collect the whole heap. */
+export class PageRooms {
+  readonly #buffers = new Map<RoomUse, ArrayBuffer>();
+
+  bytes(use: RoomUse, length: number): Uint8Array {
+    // Pages differ a little in size.
+    if ((this.#buffers.get(use)?.byteLength ?? -1) < length)
+      this.#buffers.set(use, new ArrayBuffer(length + (length >>> 3)));
+    return new Uint8Array(this.#buffers.get(use)!, 0, length);
+  }
+
+  integers(use: RoomUse, length: number): Int32Array {
+    return new Int32Array(this.bytes(use, 4 * length).buffer, 0, length);
+  }
+}
+
 export class FlatPages implements PageDecoder<FlatPage> {
   readonly #library: ParquetLibrary;
   /** For values alone, without levels. */
   readonly #decoder: ColumnDecoder;
   readonly #isOptional: boolean;
-  readonly #rooms: Int32Array[];
+  readonly #rooms: PageRooms;
   #dictionary: DecodedArray = [];
 
-  /** @param rooms two arrays that all chunks of the column use in turn */
-  constructor(library: ParquetLibrary, decoder: ColumnDecoder, rooms: Int32Array[]) {
+  constructor(library: ParquetLibrary, decoder: ColumnDecoder, rooms: PageRooms) {
     this.#rooms = rooms;
     this.#library = library;
     this.#decoder = { ...decoder, schemaPath: decoder.schemaPath.slice(0, 1) };
@@ -30,20 +48,25 @@ export class FlatPages implements PageDecoder<FlatPage> {
   }
 
   dictionary(bytes: Uint8Array, header: PageHeader): void {
-    const plain = this.#unpacked(bytes, header.uncompressed_page_size);
+    const plain = this.#unpacked(
+      bytes,
+      header.uncompressed_page_size,
+      this.#isCopied("PLAIN") ? "dictionary" : undefined,
+    );
     this.#dictionary = this.#values(plain, header.dictionary_page_header?.num_values ?? 0, "PLAIN");
   }
 
   page(bytes: Uint8Array, header: PageHeader): FlatPage {
     const { num_values: rows, encoding } = (header.data_page_header ?? header.data_page_header_v2)!;
-    const { levels, data } = this.#partsOf(bytes, header);
-    const levelOfRow = this.#isOptional && !isOneRun(levels, 1, rows) ? this.#room(0, rows) : undefined;
+    const { levels, data } = this.#partsOf(bytes, header, this.#isCopied(encoding) ? "page" : undefined);
+    const levelOfRow =
+      this.#isOptional && !isOneRun(levels, 1, rows) ? this.#rooms.integers("levels", rows) : undefined;
     const count = levelOfRow === undefined ? rows : readLevels(levels, levelOfRow);
     const isThere = count === rows ? undefined : levelOfRow;
     if (this.#isPlainText(encoding)) return textPage(new PlainTexts(data), rows, isThere);
     const isIndexed = encoding.endsWith("_DICTIONARY");
     const values = isIndexed ? this.#dictionary : this.#values(data, count, encoding);
-    const indices = isIndexed ? this.#room(1, count) : counting(count);
+    const indices = isIndexed ? this.#rooms.integers("indices", count) : counting(count);
     const greatest = isIndexed ? readIndices(data, indices) : count - 1;
     if (count > 0 && greatest >= values.length) throw new Error("a page refers to a value that it lacks");
     if (isThere !== undefined) spread(indices, isThere, values.length);
@@ -56,20 +79,20 @@ export class FlatPages implements PageDecoder<FlatPage> {
     return encoding === "PLAIN" && type === "BYTE_ARRAY" && element.converted_type === "UTF8";
   }
 
-  /** New memory costs more than filling it, so a page takes that of the one before. */
-  #room(use: 0 | 1, length: number): Int32Array {
-    if (this.#rooms[use]!.length < length) this.#rooms[use] = new Int32Array(length);
-    return this.#rooms[use]!.subarray(0, length);
+  /** Whether batches get only what is made from a page's bytes. They get other numbers as views of the page, and may keep them. */
+  #isCopied(encoding: DataPageHeader["encoding"]): boolean {
+    return encoding.endsWith("_DICTIONARY") || this.#isPlainText(encoding) || this.#decoder.type === "INT64";
   }
 
   /** Version 1 of pages compresses the levels too, and has their length before them. */
   #partsOf(
     bytes: Uint8Array,
     header: PageHeader,
+    use: RoomUse | undefined,
   ): { readonly levels: Uint8Array; readonly data: Uint8Array } {
     const { data_page_header_v2: second, uncompressed_page_size: length } = header;
     if (header.data_page_header !== undefined || second === undefined) {
-      const page = this.#unpacked(bytes, length);
+      const page = this.#unpacked(bytes, length, use);
       const end = this.#isOptional ? 4 + bufferOf(page).readUInt32LE(0) : 0;
       return { levels: page.subarray(4, end), data: page.subarray(end) };
     }
@@ -77,11 +100,16 @@ export class FlatPages implements PageDecoder<FlatPage> {
     const data = bytes.subarray(end);
     return {
       levels: bytes.subarray(second.repetition_levels_byte_length, end),
-      data: second.is_compressed === false ? data : this.#unpacked(data, length - end),
+      data: second.is_compressed === false ? data : this.#unpacked(data, length - end, use),
     };
   }
 
-  #unpacked(bytes: Uint8Array, length: number): Uint8Array {
+  #unpacked(bytes: Uint8Array, length: number, use: RoomUse | undefined): Uint8Array {
+    const room =
+      use !== undefined && this.#decoder.codec === "SNAPPY" && length > 0
+        ? this.#rooms.bytes(use, length)
+        : undefined;
+    if (room !== undefined && kernelSnappy(bytes, room)) return room;
     return this.#library.decompressPage(bytes, length, this.#decoder.codec, this.#decoder.compressors);
   }
 
@@ -113,9 +141,13 @@ function bufferOf({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
   return Buffer.from(buffer, byteOffset, byteLength);
 }
 
+function decodeRuns(bytes: Uint8Array, width: number, into: Int32Array): number {
+  return kernelRuns(bytes, width, into) ?? readRuns(bytes, width, into);
+}
+
 /** Reads which rows have a value, and returns how many do. */
 function readLevels(levels: Uint8Array, isThere: Int32Array): number {
-  if (readRuns(levels, 1, isThere) > 1) throw new Error("a page has an invalid level");
+  if (decodeRuns(levels, 1, isThere) > 1) throw new Error("a page has an invalid level");
   return countThere(isThere);
 }
 
@@ -128,7 +160,7 @@ function countThere(isThere: Int32Array): number {
 /** Returns the greatest index. */
 function readIndices(data: Uint8Array, into: Int32Array): number {
   const width = data[0] ?? 0;
-  if (width > 0) return readRuns(data.subarray(1), width, into);
+  if (width > 0) return decodeRuns(data.subarray(1), width, into);
   into.fill(0);
   return 0;
 }

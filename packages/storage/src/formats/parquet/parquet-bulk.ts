@@ -34,7 +34,7 @@ export function bulkConversionOf(
       const scale = scaleOf(element);
       const divisor = Number(`1e${scale}`);
       const fits = type === "number" && scale >= 0 && scale <= scaleMax;
-      return fits ? scalars((stored) => divided(integersOf(stored), divisor)) : undefined;
+      return fits ? scalars((stored) => divided(stored, divisor)) : undefined;
     }
     case "date":
       if (type === "string") return scalars(dayTexts);
@@ -90,10 +90,14 @@ type Integers = Int32Array | Float64Array;
 function integersOf(stored: Stored): Integers | undefined {
   if (stored instanceof Int32Array) return stored;
   if (stored instanceof BigInt64Array) {
-    const halves = new Int32Array(stored.buffer, stored.byteOffset, 2 * stored.length);
+    const halves = halvesOf(stored);
     return lowHalves(halves) ?? wholes(halves);
   }
   return Array.isArray(stored) ? ofBigEndian(stored) : undefined;
+}
+
+function halvesOf({ buffer, byteOffset, length }: BigInt64Array): Int32Array {
+  return new Int32Array(buffer, byteOffset, 2 * length);
 }
 
 function only32(integers: Integers | undefined): Int32Array | undefined {
@@ -134,10 +138,12 @@ function ofBigEndian(stored: readonly unknown[]): Float64Array | undefined {
   return values;
 }
 
-function divided(integers: Integers | undefined, divisor: number): Float64Array | undefined {
+function divided(stored: Stored, divisor: number): Float64Array | undefined {
+  const integers = stored instanceof BigInt64Array ? wholes(halvesOf(stored)) : integersOf(stored);
   if (integers === undefined) return undefined;
-  const values = new Float64Array(integers.length);
-  for (let i = 0; i < values.length; i++) values[i] = integers[i]! / divisor;
+  // A Float64Array of integers is a new one.
+  const values = integers instanceof Float64Array ? integers : new Float64Array(integers);
+  for (let i = 0; i < values.length; i++) values[i]! /= divisor;
   return values;
 }
 

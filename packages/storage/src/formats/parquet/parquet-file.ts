@@ -7,6 +7,8 @@ import { signatureOf } from "../../bytes/file-signature.js";
 import { type ByteSpan, bytesAt, type InputFile } from "../../bytes/input-file.js";
 import { unpackZstd } from "../../bytes/zstd-library.js";
 import { corrupt, unsupported } from "../file-errors.js";
+import type { PageRooms } from "./flat-pages.js";
+import { kernelSnappy } from "./page-kernel.js";
 import { renameEqualColumns } from "./parquet-footer.js";
 import { type ParquetLibrary, parquetLibrary } from "./parquet-library.js";
 import { plainElements } from "./parquet-values.js";
@@ -20,7 +22,7 @@ export interface ParquetFile {
   readonly plainSchema: SchemaTree;
   readonly compressors: Compressors;
   /** By column: the memory that its pages are decoded into. */
-  readonly rooms: Map<string, Int32Array[]>;
+  readonly rooms: Map<string, PageRooms>;
 }
 
 export interface RowGroup {
@@ -126,15 +128,12 @@ function slicesOf(file: InputFile): AsyncBuffer["slice"] {
 
 type Unpack = (bytes: Uint8Array, length: number) => Uint8Array;
 
-let snappy: Unpack | undefined;
-
 /** Loads only the codecs that the file uses: zstd alone takes as long as reading a million rows. */
 async function compressors({ decompressPage }: ParquetLibrary, metadata: FileMetaData): Promise<Compressors> {
   const used = new Set(
     metadata.row_groups.flatMap(({ columns }) => columns.map((each) => each.meta_data?.codec)),
   );
   const hasWasm = hasRoomForWasm();
-  if (hasWasm && used.has("SNAPPY")) snappy ??= (await import("hysnappy")).snappyUncompressor();
   const needsMore = used.has("LZ4") || used.has("LZ4_RAW") || (used.has("ZSTD") && !hasWasm);
   const more = needsMore ? await import("hyparquet-compressors") : undefined;
   const zstd: Unpack =
@@ -144,25 +143,16 @@ async function compressors({ decompressPage }: ParquetLibrary, metadata: FileMet
     return (bytes, length) => (length === 0 ? new Uint8Array() : unpack(bytes, length));
   };
   return {
-    SNAPPY: unlessEmpty((bytes, length) =>
-      // The module's memory keeps earlier pages, which a page that is shorter than it says would show.
-      snappy !== undefined && snappyLengthOf(bytes) === length
-        ? snappy(bytes, length)
-        : decompressPage(bytes, length, "SNAPPY", undefined),
-    ),
+    SNAPPY: unlessEmpty((bytes, length) => {
+      const page = new Uint8Array(length);
+      return kernelSnappy(bytes, page) ? page : decompressPage(bytes, length, "SNAPPY", undefined);
+    }),
     GZIP: unlessEmpty((bytes) => gunzipSync(bytes)),
     BROTLI: unlessEmpty((bytes) => brotliDecompressSync(bytes)),
     ZSTD: unlessEmpty(zstd),
     LZ4: unlessEmpty((bytes, length) => more!.decompressLz4(bytes, length)),
     LZ4_RAW: unlessEmpty((bytes, length) => more!.decompressLz4Raw(bytes, length)),
   };
-}
-
-function snappyLengthOf(bytes: Uint8Array): number {
-  let length = 0;
-  for (let at = 0; at === 0 || (at < 5 && bytes[at - 1]! >= 0x80); at += 1)
-    length += (bytes[at]! & 0x7f) * 0x80 ** at;
-  return length;
 }
 
 /** @throws `Error` for a row group that cannot be what the footer says: its rows would be lost, or never end. */

@@ -1,0 +1,60 @@
+/** Runs the WebAssembly decoders of `assembly/kernel.ts`. They take only valid input, and leave all errors to the decoders in JavaScript. */
+import { areKernelsOn } from "@fanfold/dataflow";
+import { kernelBinary } from "./kernel-binary.js";
+
+interface Calls {
+  readonly memory: { readonly buffer: ArrayBuffer; grow(pages: number): void };
+  decompressSnappy(from: number, end: number, output: number, outputEnd: number): number;
+  decodeRuns(from: number, end: number, width: number, output: number, count: number): number;
+}
+
+/** The types of `WebAssembly` exist only for browsers. */
+declare const WebAssembly: {
+  readonly Module: new (binary: Uint8Array) => object;
+  readonly Instance: new (module: object) => { readonly exports: Calls };
+};
+
+const wasmPageBytes = 64 * 1024;
+/** The kernel reads and writes a little beyond the ends. */
+const slackBytes = 128;
+/** Addresses are 32-bit integers. */
+const memoryBytesMax = 2 ** 30;
+/** Two values of this width are within one 64-bit word, wherever they begin. */
+const widthMax = 28;
+
+let calls: Calls | undefined;
+
+/** Fills `output` and returns true, unless the bytes are not Snappy's for so many or there is no kernel. */
+export function kernelSnappy(bytes: Uint8Array, output: Uint8Array): boolean {
+  let [head, length] = [0, 0];
+  for (; head === 0 || (head < 5 && bytes[head - 1]! >= 0x80); head += 1)
+    length += (bytes[head]! & 0x7f) * 0x80 ** head;
+  const start = length === output.length ? load(bytes, length) : undefined;
+  if (start === undefined || calls!.decompressSnappy(head, bytes.length, start, start + length) === 0)
+    return false;
+  output.set(new Uint8Array(calls!.memory.buffer, start, length));
+  return true;
+}
+
+/** Does the work of `readRuns`. Returns undefined if it cannot. */
+export function kernelRuns(bytes: Uint8Array, width: number, into: Int32Array): number | undefined {
+  const start = width >= 1 && width <= widthMax ? load(bytes, into.byteLength) : undefined;
+  if (start === undefined) return undefined;
+  const greatest = calls!.decodeRuns(0, bytes.length, width, start, into.length);
+  if (greatest < 0) return undefined;
+  into.set(new Int32Array(calls!.memory.buffer, start, into.length));
+  return greatest;
+}
+
+/** Copies the input to address 0, and returns the address for the output. */
+function load(input: Uint8Array, outputBytes: number): number | undefined {
+  const start = 16 * Math.ceil((input.length + slackBytes) / 16);
+  const end = start + outputBytes + slackBytes;
+  if (end > memoryBytesMax || (calls === undefined && !areKernelsOn())) return undefined;
+  calls ??= new WebAssembly.Instance(new WebAssembly.Module(Buffer.from(kernelBinary, "base64"))).exports;
+  const { memory } = calls;
+  if (end > memory.buffer.byteLength)
+    memory.grow(Math.ceil((end - memory.buffer.byteLength) / wasmPageBytes));
+  new Uint8Array(memory.buffer).set(input);
+  return start;
+}
