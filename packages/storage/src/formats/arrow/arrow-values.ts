@@ -6,6 +6,7 @@ import {
   type Conversion,
   converted,
   dateAt,
+  dateOfMicros,
   dateOfNanos,
   decimalText,
   isoText,
@@ -163,6 +164,7 @@ function wholeNumberOf(raw: unknown, isSigned: boolean): bigint {
 
 function timestampConversion(unit: bigint, asText: boolean, onCut: () => void): Conversion {
   if (asText) return (raw) => isoText((raw as bigint) * unit);
+  if (unit === 1000n) return (raw) => dateOfMicros(raw as bigint, onCut);
   return (raw) => dateOfNanos((raw as bigint) * unit, onCut);
 }
 

@@ -47,10 +47,21 @@ export class BatchChecks {
   }
 }
 
-interface BodyBuffer {
-  /** After decompression. */
-  readonly length: number;
-  bytes(): Uint8Array;
+/** Reads a vector of structs whose fields are all 64-bit integers. */
+class Int64Reader {
+  readonly #bytes: Buffer;
+  #at = 0;
+
+  constructor(bytes: Buffer) {
+    this.#bytes = bytes;
+  }
+
+  next(): number {
+    const at = this.#at;
+    if (at >= this.#bytes.length) throw damaged();
+    this.#at += 8;
+    return this.#bytes.readUInt32LE(at) + this.#bytes.readInt32LE(at + 4) * 2 ** 32;
+  }
 }
 
 /** Takes the arrays and buffers of a batch in the order in which they are stored. */
@@ -58,11 +69,12 @@ class BatchWalk {
   readonly rows: number;
   readonly #library: ArrowLibrary;
   readonly #schemaVersion: number;
+  readonly #hasPageIds: boolean;
   readonly #body: Buffer;
   readonly #codec: number | undefined;
-  readonly #nodes: Iterator<Buffer, undefined>;
-  readonly #buffers: Iterator<Buffer, undefined>;
-  readonly #variadicCounts: Iterator<Buffer, undefined>;
+  readonly #nodes: Int64Reader;
+  readonly #buffers: Int64Reader;
+  readonly #variadicCounts: Int64Reader;
 
   constructor({ bytes, type, headBytes }: Message, schemaVersion: number, library: ArrowLibrary) {
     const metadata = metadataOf(bytes);
@@ -75,22 +87,23 @@ class BatchWalk {
     this.#schemaVersion = schemaVersion;
     this.#body = bytes.subarray(headBytes);
     this.#codec = batch.table(3)?.integer(0, 1);
-    this.#nodes = batch.structs(1, 16).values();
-    this.#buffers = batch.structs(2, root.integer(0, 2) < versions.v4 ? 24 : 16).values();
-    this.#variadicCounts = batch.structs(4, 8).values();
+    this.#nodes = new Int64Reader(batch.vector(1, 16));
+    this.#hasPageIds = root.integer(0, 2) < versions.v4;
+    this.#buffers = new Int64Reader(batch.vector(2, this.#hasPageIds ? 24 : 16));
+    this.#variadicCounts = new Int64Reader(batch.vector(4, 8));
   }
 
   /** Checks the next array with its children, and returns its length. */
   array(type: DataType): number {
     const { Type } = this.#library;
-    const node = next(this.#nodes);
-    const length = Number(node.readBigInt64LE(0));
+    const length = this.#nodes.next();
+    const nulls = this.#nodes.next();
     if (length < 0) throw damaged();
     const isUnion = type.typeId === Type.Union;
     const hasValidity = isUnion
       ? this.#schemaVersion < versions.v5
       : type.typeId !== Type.Null && type.typeId !== Type.RunEndEncoded;
-    if (hasValidity) this.#buffer(!isUnion && node.readBigInt64LE(8) > 0n ? length / 8 : 0);
+    if (hasValidity) this.#buffer(!isUnion && nulls > 0 ? length / 8 : 0);
     if ("children" in type) this.#nested(type, length);
     else if (type.typeId !== Type.Null) this.#flat(type, length);
     return length;
@@ -103,8 +116,7 @@ class BatchWalk {
       this.#buffer(0);
     } else if (type.typeId === Type.BinaryView || type.typeId === Type.Utf8View) {
       this.#buffer(length * 16);
-      for (let count = next(this.#variadicCounts).readBigUInt64LE(0); count > 0n; count -= 1n)
-        this.#buffer(0);
+      for (let count = this.#variadicCounts.next(); count > 0; count -= 1) this.#buffer(0);
     } else this.#buffer(length * this.#widthOf(type));
   }
 
@@ -144,35 +156,31 @@ class BatchWalk {
 
   /** Negative offsets are read as large ones, which no child is long enough for. */
   #offsets(count: number, width: number): (index: number) => number {
-    const { buffer, byteOffset, length } = this.#buffer(count * width).bytes();
+    const { buffer, byteOffset, length } = this.#buffer(count * width)();
     const view = new DataView(buffer, byteOffset, length);
     if (width === 4) return (index) => view.getUint32(4 * index, true);
     return (index) => view.getUint32(8 * index, true) + view.getUint32(8 * index + 4, true) * 2 ** 32;
   }
 
-  #buffer(bytesMin: number): BodyBuffer {
-    const entry = next(this.#buffers);
-    const [start, length] = [16, 8].map((back) => Number(entry.readBigUInt64LE(entry.length - back)));
-    if (length! > 0 && start! + length! > this.#body.length) throw damaged();
-    const buffer = this.#decompressed(this.#body.subarray(start, start! + length!));
-    if (!(bytesMin >= 0 && buffer.length >= bytesMin)) throw damaged();
-    return buffer;
+  /** Checks the next buffer, and returns a function that decompresses it. */
+  #buffer(bytesMin: number): () => Uint8Array {
+    const [body, codec] = [this.#body, this.#codec];
+    if (this.#hasPageIds) this.#buffers.next();
+    const start = this.#buffers.next();
+    const end = start + this.#buffers.next();
+    if (end !== start && (start < 0 || end < start || end > body.length)) throw damaged();
+    const hasPrefix = codec !== undefined && end > start;
+    const from = hasPrefix ? start + 8 : start;
+    const stated = hasPrefix ? Number(body.readBigInt64LE(start)) : notCompressed;
+    const length = stated === notCompressed ? end - from : stated;
+    if (!(bytesMin >= 0 && length >= bytesMin && length <= (end - from) * ratioMax)) throw damaged();
+    return () => {
+      const stored = body.subarray(from, end);
+      return stated === notCompressed
+        ? stored
+        : this.#library.getCompressionCodec(codec as 0 | 1)!.decode(stored, length);
+    };
   }
-
-  #decompressed(stored: Buffer): BodyBuffer {
-    const codec = this.#codec;
-    if (codec === undefined || stored.length === 0) return { length: stored.length, bytes: () => stored };
-    const [length, data] = [Number(stored.readBigInt64LE(0)), stored.subarray(8)];
-    if (length === notCompressed) return { length: data.length, bytes: () => data };
-    if (length > data.length * ratioMax) throw damaged();
-    return { length, bytes: () => this.#library.getCompressionCodec(codec as 0 | 1)!.decode(data, length) };
-  }
-}
-
-function next(entries: Iterator<Buffer, undefined>): Buffer {
-  const { value } = entries.next();
-  if (value === undefined) throw damaged();
-  return value;
 }
 
 function damaged(): Error {

@@ -37,6 +37,15 @@ export function dateOfNanos(nanos: bigint, onCut: () => void): Date {
   return date;
 }
 
+/** The same, and faster. Far from 1970, a double would round the last microsecond of a day up to the next day. */
+export function dateOfMicros(micros: bigint, onCut: () => void): Date {
+  const value = Number(micros);
+  if (Math.abs(value) >= 2 ** 51) return dateOfNanos(micros * 1000n, onCut);
+  const ms = Math.floor(value / 1000);
+  if (ms * 1000 !== value) onCut();
+  return dateAt(ms);
+}
+
 export function uuidText(raw: unknown): string {
   return Buffer.from(raw as Uint8Array)
     .toString("hex")

@@ -19,6 +19,7 @@ import type { Conversion } from "../columns/stored-values.js";
 import {
   converted,
   dateAt,
+  dateOfMicros,
   dateOfNanos,
   decimalText,
   floorDivided,
@@ -253,15 +254,6 @@ function rebased(element: SchemaElement, calendar: Calendar, conversion: Convers
 /** Whether a column, or a part of it, has decimals that are read as strings. */
 export function hasDecimals(tree: SchemaTree): boolean {
   return !isVariant(tree) && (meaningOf(tree.element) === "decimal" || tree.children.some(hasDecimals));
-}
-
-/** Far from 1970, a double would round the last microsecond of a day up to the next day. */
-function dateOfMicros(micros: bigint, onCut: () => void): Date {
-  const value = Number(micros);
-  if (Math.abs(value) >= 2 ** 51) return dateOfNanos(micros * 1000n, onCut);
-  const ms = Math.floor(value / 1000);
-  if (ms * 1000 !== value) onCut();
-  return dateAt(ms);
 }
 
 /** Months, days and milliseconds, as a duration of ISO 8601. */
