@@ -232,16 +232,21 @@ export function readIso(text: string, onCut?: () => void): number | undefined {
   return timeOf(
     {
       year: Number(found[1]),
-      month: Number(found[2]),
-      day: Number(found[3]),
-      hour: Number(found[4] ?? 0),
-      minute: Number(found[5] ?? 0),
-      second: Number(found[6] ?? 0),
+      month: twoDigits(found[2]),
+      day: twoDigits(found[3]),
+      hour: twoDigits(found[4]),
+      minute: twoDigits(found[5]),
+      second: twoDigits(found[6]),
       fraction: found[7],
       zoneSeconds: found[8] === undefined ? 0 : secondsOfZone(found[8]),
     },
     onCut,
   );
+}
+
+/** Faster than `Number`. Returns 0 for a part that is absent. */
+function twoDigits(text: string | undefined): number {
+  return text === undefined ? 0 : (text.charCodeAt(0) - 48) * 10 + text.charCodeAt(1) - 48;
 }
 
 const daysOfMonths: readonly number[] = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
