@@ -5,7 +5,6 @@
  * and is never stored or sent.
  */
 import {
-  type Aggregator,
   type AnyJob,
   type Exchange,
   type InputSpec,
@@ -20,6 +19,8 @@ import {
 import type { SideValues, StepOf } from "@fanfold/planner";
 import type { KeyRange } from "./calls/call-keys.js";
 import type { Observer } from "./checks/observer.js";
+import type { PartialGroups } from "./collect/partial-groups.js";
+import type { GroupFold } from "./fold/fold-group.js";
 import type { Column, ColumnBatch } from "./columns.js";
 import type { EmitFunction } from "./task/emitter.js";
 
@@ -69,6 +70,8 @@ export interface ProgramOutputs {
 export interface RunningTask {
   /** One per exchange; without exchanges, that of the main output. */
   readonly emits: readonly EmitFunction[];
+  /** By exchange: the table behind its `emit`, if code may add to it directly. */
+  readonly partialGroups: readonly (PartialGroups | undefined)[];
   readonly context: MapContext<unknown>;
   readonly observer: Observer;
   /** For temporary files. */
@@ -179,7 +182,7 @@ export type Program = MapProgram | ReduceProgram;
 
 /** Makes one value of all values of a key, on one side of a join. */
 export interface JoinFold {
-  readonly by: Aggregator<unknown, unknown>;
+  readonly fold: GroupFold;
   /** Maps the aggregate. */
   readonly finish: (value: unknown) => unknown;
 }

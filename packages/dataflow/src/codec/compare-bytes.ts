@@ -2,7 +2,7 @@
 
 /** From this length on, the native routine wins over a loop. */
 const nativeFrom = 64;
-const loopedCopyMax = 40;
+const loopedCopyMax = 24;
 const wordCopyMax = 256;
 
 /** Negative, zero or positive as `a[aStart, aEnd)` sorts before, equal to or after `b[bStart, bEnd)`. */
@@ -44,17 +44,17 @@ export function equalBytes(
   return true;
 }
 
-/**
- * Views for copying four bytes at a time; of the buffers last copied between, since making one costs as much as a copy.
- * Copies mostly follow others between the same two.
- */
-let targetOfView: Buffer = Buffer.alloc(0);
-let sourceOfView: Buffer = targetOfView;
-let targetView: DataView = viewOf(targetOfView);
-let sourceView: DataView = targetView;
+/** Views for copying four bytes at a time. Making one costs as much as a copy, and copies mostly go between the same few buffers. */
+const viewed: Buffer[] = Array.from({ length: 4 }, () => Buffer.alloc(0));
+const views: DataView[] = viewed.map(({ buffer }) => new DataView(buffer));
+let nextView = 0;
 
 function viewOf(bytes: Buffer): DataView {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  for (let i = 0; i < viewed.length; i++) if (viewed[i] === bytes) return views[i]!;
+  nextView = (nextView + 1) % viewed.length;
+  viewed[nextView] = bytes;
+  views[nextView] = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  return views[nextView]!;
 }
 
 /** Copies `source[start, end)` to `target` at `at`. Loops beat the call, and make no garbage, for all but long ranges. */
@@ -71,20 +71,12 @@ export function copyBytes(target: Buffer, at: number, source: Buffer, start: num
 }
 
 function copyWords(target: Buffer, at: number, source: Buffer, start: number, end: number): void {
-  if (target !== targetOfView) {
-    targetOfView = target;
-    targetView = viewOf(target);
-  }
-  if (source !== sourceOfView) {
-    sourceOfView = source;
-    sourceView = viewOf(source);
-  }
-  const to = targetView;
-  const from = sourceView;
+  const to = viewOf(target);
+  const from = viewOf(source);
   const wordsEnd = end - 3;
   let i = start;
   let j = at;
-  for (; i < wordsEnd; i += 4, j += 4) to.setInt32(j, from.getInt32(i));
+  for (; i < wordsEnd; i += 4, j += 4) to.setInt32(j, from.getInt32(i, true), true);
   for (; i < end; i++, j++) target[j] = source[i]!;
 }
 

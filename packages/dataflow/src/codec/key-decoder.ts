@@ -54,6 +54,12 @@ function readElement(bytes: Buffer, start: number, end: number, depth: number): 
     case tagBigint:
       return readBigint(bytes, end);
     case tagString: {
+      let stop = position;
+      while (stop < end && bytes[stop] !== 0) stop += 1;
+      if (stop + 1 < end && bytes[stop + 1] !== escapedZero) {
+        position = stop + 1;
+        return readText(bytes, start + 1, stop);
+      }
       const plain = readEscaped(bytes, end);
       return readText(plain, 0, plain.length);
     }

@@ -44,8 +44,8 @@ export class KeyEncoder {
   /** The last key, in `[0, length)`. Replaced when a key outgrows it. */
   bytes: Buffer = Buffer.from(new ArrayBuffer(scratchBytes));
   length = 0;
-  /** The first 16 bytes as words; zeros after the end of a shorter key. */
-  words: Int32Array<ArrayBufferLike> = new Int32Array(this.bytes.buffer, 0, 4);
+  /** The same as words. The first four have zeros after the end of a shorter key. */
+  words: Int32Array<ArrayBufferLike> = new Int32Array(this.bytes.buffer);
 
   /**
    * Encodes `key` and returns its length in bytes.
@@ -90,7 +90,7 @@ export class KeyEncoder {
   #encodeAny(key: unknown): number {
     this.length = Array.isArray(key) ? writeFlatTuple(this.bytes, 0, key, scratchBytes) : 0;
     if (this.length > 0) return this.length;
-    this.words.fill(0);
+    this.words.fill(0, 0, 4);
     this.#write(key, 0, []);
     return this.length;
   }
@@ -241,16 +241,16 @@ export class KeyEncoder {
     }
     if (needed <= this.bytes.length) return;
     const grown = Buffer.from(
-      new ArrayBuffer(Math.min(keyBytesMax, Math.max(needed, this.bytes.length * 2))),
+      new ArrayBuffer(Math.min(keyBytesMax, Math.max((needed + 3) & ~3, this.bytes.length * 2))),
     );
     this.bytes.copy(grown, 0, 0, this.length);
     this.bytes = grown;
-    this.words = new Int32Array(grown.buffer, 0, 4);
+    this.words = new Int32Array(grown.buffer);
   }
 }
 
 /**
- * Writes the usual tuple, of short ASCII strings and numbers, to `bytes[start, limit)`, and returns its end. Returns 0 for any other
+ * Writes the usual tuple, of short ASCII strings, numbers, dates, booleans and nulls, to `bytes[start, limit)`, and returns its end. Returns 0 for any other
  * tuple, and for one that does not fit.
  */
 export function writeFlatTuple(
@@ -268,7 +268,11 @@ export function writeFlatTuple(
       at = writeNumber(bytes, at, element);
       continue;
     }
-    if (typeof element !== "string") return 0;
+    if (typeof element !== "string") {
+      at = at + numberBytes < limit ? writeOther(bytes, at, element) : 0;
+      if (at === 0) return 0;
+      continue;
+    }
     const { length } = element;
     if (length > loopedStringMax || at + length + 2 >= limit) return 0;
     bytes[at++] = tagString;
@@ -285,6 +289,18 @@ export function writeFlatTuple(
   }
   bytes[at] = tagEnd;
   return at + 1;
+}
+
+/** Returns the end of a null, a boolean or a valid date; 0 for anything else. */
+function writeOther(bytes: Buffer, at: number, element: unknown): number {
+  if (element === null || typeof element === "boolean") {
+    bytes[at] = element === null ? tagNull : element ? tagTrue : tagFalse;
+    return at + 1;
+  }
+  if (!(element instanceof Date) || Number.isNaN(element.getTime())) return 0;
+  writeNumber(bytes, at, element.getTime());
+  bytes[at] = tagDate;
+  return at + numberBytes;
 }
 
 /** The tag of numbers, then big-endian IEEE 754 with the sign flipped, and all bits of negatives, so that bytes sort like numbers. */

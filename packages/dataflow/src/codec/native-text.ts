@@ -12,11 +12,31 @@ interface NativeText {
 }
 
 export function latin1Slice(bytes: Buffer, start: number, end: number): string {
-  // Codes of countries, currencies and the like: a native call costs several times as much.
-  if (end - start === 1) return String.fromCharCode(bytes[start]!);
-  if (end - start === 2) return String.fromCharCode(bytes[start]!, bytes[start + 1]!);
-  if (end - start === 3) return String.fromCharCode(bytes[start]!, bytes[start + 1]!, bytes[start + 2]!);
-  return (bytes as unknown as NativeText).latin1Slice(start, end);
+  if (end - start > shortTextMax) return (bytes as unknown as NativeText).latin1Slice(start, end);
+  return shortText(bytes, start, end - start);
+}
+
+/** A native call costs several times as much as making such a text of its characters. */
+const shortTextMax = 12;
+
+// biome-ignore format: one line per length
+function shortText(b: Buffer, i: number, length: number): string {
+  const of = String.fromCharCode;
+  switch (length) {
+    case 1: return of(b[i]!);
+    case 2: return of(b[i]!, b[i + 1]!);
+    case 3: return of(b[i]!, b[i + 1]!, b[i + 2]!);
+    case 4: return of(b[i]!, b[i + 1]!, b[i + 2]!, b[i + 3]!);
+    case 5: return of(b[i]!, b[i + 1]!, b[i + 2]!, b[i + 3]!, b[i + 4]!);
+    case 6: return of(b[i]!, b[i + 1]!, b[i + 2]!, b[i + 3]!, b[i + 4]!, b[i + 5]!);
+    case 7: return of(b[i]!, b[i + 1]!, b[i + 2]!, b[i + 3]!, b[i + 4]!, b[i + 5]!, b[i + 6]!);
+    case 8: return of(b[i]!, b[i + 1]!, b[i + 2]!, b[i + 3]!, b[i + 4]!, b[i + 5]!, b[i + 6]!, b[i + 7]!);
+    case 9: return of(b[i]!, b[i + 1]!, b[i + 2]!, b[i + 3]!, b[i + 4]!, b[i + 5]!, b[i + 6]!, b[i + 7]!, b[i + 8]!);
+    case 10: return of(b[i]!, b[i + 1]!, b[i + 2]!, b[i + 3]!, b[i + 4]!, b[i + 5]!, b[i + 6]!, b[i + 7]!, b[i + 8]!, b[i + 9]!);
+    case 11: return of(b[i]!, b[i + 1]!, b[i + 2]!, b[i + 3]!, b[i + 4]!, b[i + 5]!, b[i + 6]!, b[i + 7]!, b[i + 8]!, b[i + 9]!, b[i + 10]!);
+    case 12: return of(b[i]!, b[i + 1]!, b[i + 2]!, b[i + 3]!, b[i + 4]!, b[i + 5]!, b[i + 6]!, b[i + 7]!, b[i + 8]!, b[i + 9]!, b[i + 10]!, b[i + 11]!);
+    default: return "";
+  }
 }
 
 export function utf8Slice(bytes: Buffer, start: number, end: number): string {

@@ -33,6 +33,23 @@ export function decodeValueAt(bytes: Buffer, start: number, end: number): unknow
   return value;
 }
 
+/** Starts to read `[start, end)` in parts, with `nextValue` and `nextArrayLength`. Decoding anything else in between loses the place. */
+export function seekValue(start: number, end: number): void {
+  position = start;
+  limit = end;
+}
+
+/** @throws `SEGMENT_CORRUPT` */
+export function nextValue(bytes: Buffer): unknown {
+  return read(bytes, 0);
+}
+
+/** Reads the head of an array, whose elements are the next values. @throws `SEGMENT_CORRUPT` */
+export function nextArrayLength(bytes: Buffer): number {
+  if (readByte(bytes) !== tag.valueArray) throw corrupt();
+  return readCount(bytes);
+}
+
 /** Whether the value that starts with this byte is a number. */
 export function isNumberHead(head: number): boolean {
   return head >= tag.valueSmallInt || (head >= tag.valueInt && head <= tag.valueDouble);

@@ -82,6 +82,20 @@ export class ValueEncoder {
     return this.length - at;
   }
 
+  /** Appends a value to those since `length` was 0. Together with `appendArrayHead`, it encodes an array that was never made. */
+  append(value: unknown): void {
+    this.#write(value, 0);
+  }
+
+  appendNumber(value: number): void {
+    this.#writeNumber(value);
+  }
+
+  appendArrayHead(length: number): void {
+    this.#put(tag.valueArray);
+    this.#writeVarint(length);
+  }
+
   /** What comes before `length` plain bytes when they are encoded as a value. */
   headOfBytes(length: number): Buffer {
     this.length = 0;
@@ -227,8 +241,7 @@ export class ValueEncoder {
   }
 
   #writeArray(array: readonly unknown[], depth: number): void {
-    this.#put(tag.valueArray);
-    this.#writeVarint(array.length);
+    this.appendArrayHead(array.length);
     for (let i = 0; i < array.length; i++) {
       const item = array[i];
       if (typeof item === "number") this.#writeNumber(item);

@@ -310,6 +310,11 @@ export class Collector {
     }
   }
 
+  /** Takes an encoded key, and the last value of `values`. Only for shuffles without a combiner, whose partitions depend on the bytes alone. */
+  appendEncoded(keys: Buffer, keyStart: number, keyEnd: number, values: ValueEncoder): void {
+    this.#append(0, keys, keyStart, keyEnd, values.length, values);
+  }
+
   /** Checks the key of a pair as `emit` does, without taking it. @throws as `emit` */
   check(key: unknown): void {
     const length = this.#keys.encode(key);
@@ -360,11 +365,11 @@ export class Collector {
   }
 
   /** Appends a record whose value was just encoded. If there is no room, it spills first. */
-  #append(partition: number, keys: Buffer, keyStart: number, keyEnd: number, valueLength: number): void {
+  #append(partition: number, keys: Buffer, keyStart: number, keyEnd: number, valueLength: number, { bytes }: ValueEncoder = this.#values): void {
     const buffer = this.#buffer;
-    if (buffer.append(partition, keys, keyStart, keyEnd, this.#values.bytes, valueLength)) return;
+    if (buffer.append(partition, keys, keyStart, keyEnd, bytes, valueLength)) return;
     this.#spill();
-    buffer.append(partition, keys, keyStart, keyEnd, this.#values.bytes, valueLength);
+    buffer.append(partition, keys, keyStart, keyEnd, bytes, valueLength);
   }
 
   /** Empties a full table into the buffer, which has room for several tables before it is spilled. */

@@ -2,7 +2,7 @@ import { type Aggregator, fieldCode, generated, isComposition, thrownInField } f
 
 type AnyAggregator = Aggregator<unknown, unknown>;
 
-const methods = ["initial", "add", "finish", "save", "merge"] as const;
+const methods = ["initial", "add", "finish"] as const;
 
 /** Returns an aggregator of several with its loops over the parts unrolled, so that each call has one callee and can be inlined. */
 export function compiledAggregator(by: AnyAggregator): AnyAggregator {
@@ -18,9 +18,6 @@ export function compiledAggregator(by: AnyAggregator): AnyAggregator {
     const taken = `value === null || value === undefined ? undefined : ${fieldCode("value", field)}`;
     return `field = ${JSON.stringify(field)}; states[${n}] = add${n}(states[${n}], ${taken});`;
   };
-  const merging = `
-    save: (states) => [${each((n) => (parts[n]!.by.save ? `save${n}(states[${n}])` : `states[${n}]`))}],
-    merge(states, saved) { ${each((n) => `states[${n}] = merge${n}(states[${n}], saved[${n}]);`, " ")} return states; },`;
   const source = `${each((n) => `const [of${n}, ${methods.map((name) => name + n).join()}] = functions[${n}];`, " ")}
     return {
       initial: (room) => [${each((n) => `initial${n}(room)`)}],
@@ -30,7 +27,6 @@ export function compiledAggregator(by: AnyAggregator): AnyAggregator {
         return states;
       },
       finish: (states) => resultOf([${each((n) => `finish${n}(states[${n}])`)}]),
-      ${by.merge === undefined ? "" : merging}
     };`;
   return { ...by, ...generated<Partial<AnyAggregator>>(source, { functions, resultOf, thrownInField }) };
 }

@@ -2,9 +2,10 @@
  * Runs a built-in aggregator over the current group. Numbers are read directly from the bytes, without objects or
  * iterators. `min` and `max` continue with JavaScript values at the first one that is not a number.
  */
-import type { Aggregator } from "@fanfold/job";
+import type { Aggregator, AggregatorRoom } from "@fanfold/job";
 import { decodeValueAt, isNumberHead } from "../codec/value-decoder.js";
 import type { GroupStream } from "../group/group-stream.js";
+import { Accumulators } from "./accumulators.js";
 import {
   CountedSum,
   extremeOfNumbers,
@@ -14,6 +15,20 @@ import {
 } from "./partial-aggregation.js";
 
 type AnyAggregator = Aggregator<unknown, unknown>;
+
+/** Consumes the rest of a group and returns its aggregate. */
+export type GroupFold = (groups: GroupStream) => unknown;
+
+/** Returns the fold of groups whose values are the saved states of an aggregator. */
+export function foldOfStates(by: AnyAggregator, room: AggregatorRoom): GroupFold {
+  const states = new Accumulators(by, room);
+  return (groups) => {
+    const { view } = groups;
+    states.start(0);
+    for (; groups.isInGroup; groups.advance()) states.merge(0, view.bytes, view.valueStart, view.valueEnd);
+    return states.finish(0);
+  };
+}
 
 /** Consumes the rest of the group and returns the aggregator's result. The values may be partially aggregated. */
 export function foldGroup(groups: GroupStream, aggregator: AnyAggregator): unknown {

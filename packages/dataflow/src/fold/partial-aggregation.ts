@@ -29,6 +29,7 @@ const kinds: readonly Aggregator<unknown, unknown>["kind"][] = ["sum", "count", 
 export function partialAggregatorOf(shuffle: Shuffle): PartialAggregator | undefined {
   const { combine, groupBy } = shuffle;
   const reduce: unknown = shuffle.reduce;
+  if (shuffle.merges === true) return undefined;
   // Keys of such jobs hardly repeat.
   if (typeof reduce !== "object" || combine !== undefined || groupBy !== undefined) return undefined;
   const aggregator = reduce as Aggregator<unknown, unknown>;

@@ -9,7 +9,6 @@ import type { JoinOnKind } from "@fanfold/job";
 import type { KeyCheck } from "../checks/key-check.js";
 import { compareBytes } from "../codec/compare-bytes.js";
 import { decodeValueAt } from "../codec/value-decoder.js";
-import { foldGroup } from "../fold/fold-group.js";
 import type { GroupStream } from "../group/group-stream.js";
 import type { JoinFold } from "../program.js";
 import { RepeatedValues } from "./repeated-values.js";
@@ -129,7 +128,7 @@ export class JoinedGroups {
 /** The next value of the group, which has one; all of them as one where they are folded. */
 function nextValue({ groups, fold }: JoinSide): unknown {
   if (fold !== undefined) {
-    const value = foldGroup(groups, fold.by);
+    const value = fold.fold(groups);
     // `first()` leaves the others.
     while (groups.isInGroup) groups.advance();
     return fold.finish(value);

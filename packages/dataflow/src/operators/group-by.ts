@@ -14,10 +14,11 @@ import {
   thrownInField,
 } from "@fanfold/job";
 import { fieldsOfAggregators, type StepOf } from "@fanfold/planner";
+import { type PartialGroups, takenCode } from "../collect/partial-groups.js";
 import { checkKeyField, checkOfFields } from "./named-fields.js";
 import type { OperatorKind, Place } from "./operator.js";
 import { checkingKeys, onlyResult, shuffleOfAggregator } from "./reduce.js";
-import { rowPusher } from "./row-code.js";
+import { type Code, type RowCode, rowPusher } from "./row-code.js";
 import { type FieldValues, flatRow, getterOf } from "./row-literal.js";
 
 type Step = StepOf<"groupBy">;
@@ -25,9 +26,8 @@ type AnyAggregator = Aggregator<unknown, unknown>;
 
 export const groupBy: OperatorKind<Step> = {
   shuffle(step, at) {
-    const { by, project, field } = aggregationOf(step, at);
+    const { by, project, field, merges = false } = aggregationOf(step, at);
     const { checks, ...shuffle } = shuffleOfAggregator(step, by, at);
-    const merges = shuffle.merges === true && !aggregatesNumbers(by);
     return {
       ...shuffle,
       merges,
@@ -38,15 +38,16 @@ export const groupBy: OperatorKind<Step> = {
     };
   },
   mapper(step, at) {
-    const { by, hasMissingKeys, project, field } = aggregationOf(step, at);
-    if (hasMissingKeys || step.fields.length === 0 || !aggregatesNumbers(by)) return undefined;
+    const { by, hasMissingKeys, project, field, merges } = aggregationOf(step, at);
+    if (merges || hasMissingKeys || step.fields.length === 0 || !aggregatesNumbers(by)) return undefined;
     const key = (step.fields.length === 1 ? step.fields[0]! : step.fields) as string;
     if (project === undefined || by.kind === "count") return keyBy(key) as unknown as AnyJob["map"];
     return field === undefined ? undefined : (keyBy(key, pick(field)) as unknown as AnyJob["map"]);
   },
-  write(step, emit, at) {
+  write(step, emit, at, exchange) {
     const label = `"${step.name}"`;
     const { project, hasMissingKeys } = aggregationOf(step, at);
+    const groups = at.task.partialGroups[at.stage.exchanges.indexOf(exchange)];
     const taken = step.aggregators.flatMap(fieldsTakenBy);
     const check = checkOfFields(at, label, step.of, [...step.fields, ...taken]);
     const getters = step.fields.map((field) => {
@@ -71,6 +72,7 @@ export const groupBy: OperatorKind<Step> = {
           return `${isScalar ? value : `${code.bind(checkKeyField)}(${value}, ${given})`} ?? null`;
         });
         const key = code.compute(parts.length > 1 ? `[${parts.join(", ")}]` : (parts[0] ?? "null"));
+        if (groups !== undefined) return addCode(step, groups, { key, hasMissingKeys, row, code });
         const used = fieldsOfAggregators(step.aggregators);
         const value = code.part(row, used && hasMissingKeys ? new Set([...used, ...step.fields]) : used);
         code.line(`${code.bind(emit)}(${key}, ${project ? `${code.bind(project)}(${value})` : value});`);
@@ -101,11 +103,34 @@ export const groupBy: OperatorKind<Step> = {
   },
 };
 
+/** Writes the code that adds a row to its group, without making the row. */
+function addCode(
+  { fields, aggregators }: Step,
+  groups: PartialGroups,
+  { key, hasMissingKeys, row, code }: { readonly key: string; readonly hasMissingKeys: boolean; readonly row: RowCode; readonly code: Code },
+): void {
+  const parts = aggregators.flatMap(partsOf);
+  const table = code.bind(groups);
+  const nulls = fields.map((field, index) => `(${row.cell(field).code} === null ? ${1 << index} : 0)`);
+  code.check(row, groups.fields);
+  const place = code.compute(`${table}.stage(${key})`);
+  const nullBits = code.compute(nulls.join(" | ") || "0");
+  for (const [index, part] of parts.entries()) {
+    const { field, of } = part;
+    const taken = (): string => (of ? code.call(of, row) : field === undefined ? code.whole(row) : row.cell(field).code);
+    code.line(`${table}.put(${index}, ${place}, ${takenCode(part, taken)});`);
+  }
+  if (hasMissingKeys) code.line(`${table}.put(${parts.length}, ${place}, ${nullBits});`);
+  code.line(`${table}.directValues += 1;`);
+}
+
 interface Aggregation {
   /** Gives a list of all results, or else it is the only aggregator. */
   readonly by: AnyAggregator;
   /** Then the last result has a bit for each key field that was `null`, and not `undefined`, in some row of the group. */
   readonly hasMissingKeys: boolean;
+  /** Map tasks send the states of `by`. */
+  readonly merges?: boolean;
   /** The field that `project` returns, if it returns one. */
   readonly field?: string | undefined;
   /** Returns the part of a row that `by` takes, if that is not the row. */
@@ -116,9 +141,12 @@ interface Aggregation {
 function aggregationOf({ of, fields, aggregators }: Step, { id, pipeline, stage }: Place): Aggregation {
   const { schema } = pipeline.steps[of]!;
   const hasMissingKeys = fields.some((field) => schema?.get(field)?.isOptional !== false);
-  if (!hasMissingKeys && aggregators.every(({ kind }) => kind === "count") && aggregators.length <= 1)
+  const canMerge = stage.merges?.includes(id) === true;
+  // Sums of one number have a form of their own, which only pays if a kernel reads the input.
+  const prefersNumbers = !hasMissingKeys && (!canMerge || isReadByKernel(pipeline, of));
+  if (prefersNumbers && aggregators.every(({ kind }) => kind === "count") && aggregators.length <= 1)
     return { by: count(), hasMissingKeys, project: () => 1 };
-  const plain = hasMissingKeys ? undefined : plainSumOf(aggregators);
+  const plain = prefersNumbers ? plainSumOf(aggregators) : undefined;
   if (plain !== undefined) return { ...plain, hasMissingKeys };
   const all = hasMissingKeys ? [...aggregators, nullsOf(fields)] : aggregators;
   const parts = all.flatMap(partsOf);
@@ -135,8 +163,10 @@ function aggregationOf({ of, fields, aggregators }: Step, { id, pipeline, stage 
     }
     return own;
   };
-  const by = composed(parts, resultOf);
-  if (aggregatesNumbers(by) || stage.merges?.includes(id) === true) return { by, hasMissingKeys };
+  const isOwnResult = (by: AnyAggregator): boolean => !isComposition(by) || (by.parts.length === 1 && by.resultOf([0]) === 0);
+  const by = composed(parts, all.every(isOwnResult) ? (results) => results : resultOf);
+  if (prefersNumbers && aggregatesNumbers(by)) return { by, hasMissingKeys };
+  if (canMerge) return { by, hasMissingKeys, merges: true };
   // The rows travel, so each is cut down to the values that the aggregators take.
   const project = (row: unknown): unknown =>
     parts.map(({ field, of, by }) =>
@@ -147,7 +177,14 @@ function aggregationOf({ of, fields, aggregators }: Step, { id, pipeline, stage 
     field: undefined,
     of: (values: unknown) => (values as readonly unknown[])[index],
   }));
-  return { by: composed(projected, resultOf), hasMissingKeys, project };
+  return { by: composed(projected, by.resultOf), hasMissingKeys, project };
+}
+
+/** Whether the rows are those of a text file with declared fields, perhaps filtered. */
+function isReadByKernel({ steps, sources }: Place["pipeline"], id: number): boolean {
+  let step = steps[id]!;
+  while (step.type === "filter") step = steps[step.of]!;
+  return step.type === "input" && ["csv", "jsonLines"].includes(sources[step.source]!.reader.kind);
 }
 
 /** Kernels add up the values of a key on both sides of the shuffle, if a sum is all that is asked for. */

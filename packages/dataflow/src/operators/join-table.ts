@@ -7,7 +7,7 @@ import { decodeKeyAt } from "../codec/key-decoder.js";
 import { KeyEncoder } from "../codec/key-encoder.js";
 import { decodeValueAt } from "../codec/value-decoder.js";
 import { keyHash } from "../group/key-hash.js";
-import { KeyIndex } from "../group/key-index.js";
+import { KeyTable } from "../group/key-table.js";
 import { writeError } from "../segment/disk-error.js";
 import { recordsIn } from "../segment/read-pairs.js";
 import type { RecordView } from "../segment/record-view.js";
@@ -67,7 +67,7 @@ export function joinTableAt(at: RunningPlace, step: string, keys: KeyCheck): Joi
 class MemoryTable implements JoinTable {
   isUnique = true;
   readonly #bytesMax: number;
-  readonly #index = new KeyIndex();
+  readonly #index = new KeyTable();
   /** By key. */
   readonly #firsts: number[] = [];
   readonly #lasts: number[] = [];
@@ -99,7 +99,7 @@ class MemoryTable implements JoinTable {
       this.#nexts[this.#lasts[known]!] = entry;
       this.isUnique = false;
     }
-    this.#lasts[known < 0 ? this.#index.add(key) : known] = entry;
+    this.#lasts[known < 0 ? this.#index.addStaged(0) : known] = entry;
     return true;
   }
 

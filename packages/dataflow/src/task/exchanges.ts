@@ -8,9 +8,9 @@ import type { Observer } from "../checks/observer.js";
 import { ValueEncoder } from "../codec/value-encoder.js";
 import { isPlainScalar } from "../codec/value-tags.js";
 import { Collector } from "../collect/collector.js";
+import { PartialGroups } from "../collect/partial-groups.js";
 import { combineOf, numericFoldOf } from "../fold/combine-groups.js";
 import { partialAggregatorOf } from "../fold/partial-aggregation.js";
-import { StateTable } from "../fold/state-table.js";
 import type { Pace } from "../pace.js";
 import type { Shuffle } from "../program.js";
 import { joinSegments } from "../segment/joined-segment.js";
@@ -41,7 +41,7 @@ export class Exchanges {
   readonly targets: readonly EmitTarget[];
   readonly #collectors: readonly Collector[];
   readonly #shuffles: readonly Shuffle[];
-  readonly #tables: (StateTable | HashedKeys)[] = [];
+  readonly #tables: (PartialGroups | HashedKeys)[] = [];
   readonly #observer: Observer;
   readonly #workDir: string;
 
@@ -146,13 +146,9 @@ export class Exchanges {
       };
       return { emit, check: (key) => collector.check(key) };
     }
-    const table = new StateTable(shuffle.reduce as Aggregator<unknown, unknown>, collector, tableBytes);
+    const table = new PartialGroups(shuffle.reduce as Aggregator<unknown, unknown>, check, collector, tableBytes);
     this.#tables.push(table);
-    const emit = (key: unknown, value: unknown): void => {
-      if (check.isOpen) check.see(value);
-      table.emit(key, value);
-    };
-    return { emit, check: (key, value) => table.check(key, value) };
+    return table;
   }
 }
 

@@ -19,7 +19,7 @@ export class JoinFeed extends PartitionFeed {
       const groups = new GroupStream(stream);
       sides.push({
         groups,
-        fold: fold && { by: this.aggregatorFor(fold.shuffle), finish: fold.open(this.attempt) },
+        fold: fold && { fold: this.foldFor(fold.shuffle), finish: fold.open(this.attempt) },
       });
     }
     const heldBytesMax = Math.floor(budgetOf(this.options) * heldShare);

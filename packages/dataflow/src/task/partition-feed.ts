@@ -4,6 +4,7 @@ import { join } from "node:path";
 import type { Aggregator, FanfoldError } from "@fanfold/job";
 import { budgetOf, type ReduceAttemptOptions } from "../attempt-options.js";
 import { checkOfShuffle } from "../checks/field-check.js";
+import { foldGroup, foldOfStates, type GroupFold } from "../fold/fold-group.js";
 import { isPartial } from "../fold/partial-aggregation.js";
 import { SpillingSet } from "../fold/spilling-set.js";
 import type { ReduceChain, Shuffle } from "../program.js";
@@ -85,18 +86,20 @@ export abstract class PartitionFeed implements Feed {
     return side;
   }
 
-  /** Returns the aggregator of a shuffle, with room on disk. It checks the values, unless the map tasks have seen them. */
-  protected aggregatorFor(shuffle: Shuffle): Aggregator<unknown, unknown> {
-    const by = aggregatorOf(shuffle);
-    if (isPartial(by) || (by.kind !== "all" && by.addNumbers !== undefined)) return by;
+  /** Returns the fold of a shuffle's aggregator, with room on disk. It checks the values, unless the map tasks have seen them. */
+  protected foldFor(shuffle: Shuffle): GroupFold {
     const { workDir } = this.options;
     const room = { set: () => new SpillingSet(workDir, budgetOf(this.options) * setShare) };
-    const check = checkOfShuffle(this.attempt.observer, shuffle.merges === true ? {} : shuffle);
+    if (shuffle.merges === true) return foldOfStates(shuffle.reduce as Aggregator<unknown, unknown>, room);
+    const by = aggregatorOf(shuffle);
+    if (isPartial(by) || (by.kind !== "all" && by.addNumbers !== undefined)) return (groups) => foldGroup(groups, by);
+    const check = checkOfShuffle(this.attempt.observer, shuffle);
     const add: typeof by.add = (state, value) => {
       if (check.isOpen) check.see(value);
       return by.add(state, value);
     };
-    return { ...by, initial: () => by.initial(room), add: check.isOpen ? add : by.add };
+    const checking = { ...by, initial: () => by.initial(room), add: check.isOpen ? add : by.add };
+    return (groups) => foldGroup(groups, checking);
   }
 
   /** Sets the groups that errors and metrics refer to. */

@@ -69,16 +69,13 @@ function reducePathOf({ shuffle, outputs }: ReduceProgram): RecordPath["reduce"]
   if (groupBy !== undefined) return "groups";
   const takesBytes = outputs.main?.kind === "textLines" || outputs.main?.kind === "fixedRecords";
   if (isIdentity(reduce)) return takesBytes ? "undecoded" : "groups";
-  if (typeof reduce !== "object" || getsSums(shuffle)) return "groups";
+  if (typeof reduce !== "object" || shuffle.merges === true || getsSums(shuffle)) return "groups";
   return foldOf(aggregatorOf(shuffle)) === undefined ? "groups" : "numbers";
 }
 
-/** Returns the aggregator that takes the values of a shuffle as they arrive: as values, partial results or states. */
+/** Returns the aggregator that takes the values or partial results of a shuffle. */
 export function aggregatorOf(shuffle: Shuffle): Aggregator<unknown, unknown> {
-  const by = shuffle.reduce as unknown as Aggregator<unknown, unknown>;
-  if (shuffle.merges !== true) return partialAggregatorOf(shuffle) ?? compiledAggregator(by);
-  const { initial, merge, finish } = compiledAggregator(by);
-  return { kind: "own", initial, add: merge as typeof by.add, finish };
+  return partialAggregatorOf(shuffle) ?? compiledAggregator(shuffle.reduce as Aggregator<unknown, unknown>);
 }
 
 /** Returns whether map tasks add values up, but the reducer does something else. */

@@ -3,7 +3,6 @@ import type { Aggregator } from "@fanfold/job";
 import { budgetOf } from "../attempt-options.js";
 import { decodeKeyAt } from "../codec/key-decoder.js";
 import { decodeValueAt } from "../codec/value-decoder.js";
-import { foldGroup } from "../fold/fold-group.js";
 import { HashAggregation } from "../fold/hash-aggregation.js";
 import { SummedStream } from "../fold/summed-stream.js";
 import { type GroupBy, GroupStream } from "../group/group-stream.js";
@@ -212,10 +211,10 @@ export class ShuffleFeed extends PartitionFeed {
   }
 
   #foldStep(groups: GroupStream): () => undefined {
-    const aggregator = this.aggregatorFor(this.options.program.shuffle);
+    const fold = this.foldFor(this.options.program.shuffle);
     const take = this.chain.take!;
     return () => {
-      const result = foldGroup(groups, aggregator);
+      const result = fold(groups);
       take(groups.keyOfGroup(), result);
     };
   }

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { keyHash } from "../src/group/key-hash.js";
-import { KeyIndex } from "../src/group/key-index.js";
+import { KeyTable } from "../src/group/key-table.js";
 import { encodeKey } from "../src/index.js";
 
 const part = fc.oneof(
@@ -31,12 +31,12 @@ const key = fc.oneof(
 it("numbers keys as their encodings tell them apart, and equal keys have one hash", () => {
   fc.assert(
     fc.property(fc.array(key, { maxLength: 600, size: "max" }), (keys) => {
-      const index = new KeyIndex();
+      const index = new KeyTable();
       const known = new Map<string, readonly [number, number]>();
       for (const each of keys) {
         const text = Buffer.from(encodeKey(each as never)).toString("hex");
         expect(index.find(each)).toBe(known.get(text)?.[0] ?? -1);
-        if (!known.has(text)) known.set(text, [index.add(each), keyHash(each)]);
+        if (!known.has(text)) known.set(text, [index.addStaged(0), keyHash(each)]);
         expect(keyHash(each)).toBe(known.get(text)![1]);
       }
       expect([...known.values()].map(([number]) => number)).toEqual([...Array(known.size).keys()]);
