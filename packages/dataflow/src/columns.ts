@@ -10,6 +10,8 @@ export interface Column {
   readonly holds: "scalars" | "times" | "any";
   /** A missing value is `null`, and not `undefined`. */
   readonly hasNulls?: boolean;
+  /** Many rows share each value, and the array `values` is never changed. */
+  readonly isDictionary?: boolean;
 }
 
 export interface ColumnBatch {
@@ -20,7 +22,13 @@ export interface ColumnBatch {
 /** Returns a text that is equal for batches that the same code can read. */
 export function layoutOf({ columns }: ColumnBatch): string {
   return JSON.stringify(
-    columns.map(({ name, indices, holds, hasNulls }) => [name, !indices, holds, hasNulls]),
+    columns.map(({ name, indices, holds, hasNulls, isDictionary }) => [
+      name,
+      !indices,
+      holds,
+      hasNulls,
+      isDictionary,
+    ]),
   );
 }
 
@@ -28,17 +36,22 @@ export function layoutOf({ columns }: ColumnBatch): string {
 export function columnsCode({ columns }: ColumnBatch): {
   readonly head: string;
   readonly cells: readonly string[];
+  readonly places: readonly { readonly values: string; readonly index: string }[];
 } {
   const variables = columns.map(
     (_, n) => `const values${n} = columns[${n}].values, indices${n} = columns[${n}].indices;`,
   );
-  const cells = columns.map(({ indices, holds, hasNulls }, n) => {
-    const stored = `values${n}[${indices === undefined ? "i" : `indices${n}[i]`}]`;
+  const places = columns.map(({ indices }, n) => ({
+    values: `values${n}`,
+    index: indices === undefined ? "i" : `indices${n}[i]`,
+  }));
+  const cells = columns.map(({ holds, hasNulls }, n) => {
+    const stored = `${places[n]!.values}[${places[n]!.index}]`;
     const value =
       holds === "times" ? `((time = ${stored}) === undefined ? undefined : new Date(time))` : stored;
     return hasNulls === true ? `(${value} ?? null)` : value;
   });
-  return { head: `${variables.join("\n")} let time;`, cells };
+  return { head: `${variables.join("\n")} let time;`, cells, places };
 }
 
 type RowsMaker = (columns: readonly Column[], count: number) => unknown[];

@@ -20,8 +20,8 @@ import type { SideValues, StepOf } from "@fanfold/planner";
 import type { KeyRange } from "./calls/call-keys.js";
 import type { Observer } from "./checks/observer.js";
 import type { PartialGroups } from "./collect/partial-groups.js";
+import type { ColumnBatch } from "./columns.js";
 import type { GroupFold } from "./fold/fold-group.js";
-import type { Column, ColumnBatch } from "./columns.js";
 import type { EmitFunction } from "./task/emitter.js";
 
 /** How the pairs of one shuffle are combined, partitioned, grouped and reduced. Its writers and its readers get the same. */
@@ -66,6 +66,13 @@ export interface ProgramOutputs {
   readonly sinks: readonly string[];
 }
 
+/** An output of a pipeline. Its functions do not use `this`. */
+export interface RowOutput {
+  readonly write: (value: unknown) => void;
+  /** As `RecordSink.writeColumns`. */
+  readonly writeColumns?: (batch: ColumnBatch) => boolean;
+}
+
 /** The parts of a running attempt that a program's code uses. */
 export interface RunningTask {
   /** One per exchange; without exchanges, that of the main output. */
@@ -78,7 +85,7 @@ export interface RunningTask {
   readonly workDir: string;
   /** Calls `release` when the attempt has ended in any way. */
   atClose(release: () => void): void;
-  output(name: string): { write(value: unknown): void };
+  output(name: string): RowOutput;
   /** Whether every exchange has as many pairs as its limit allows. */
   isFull(): boolean;
   /** Returns a function that user code may be given: what it throws fails the attempt even if user code catches it. */
@@ -93,12 +100,7 @@ interface ChainParts {
 }
 
 /** Does the work of `map` for the rows `[from, to)` of some columns, and keeps `position` at the current row. */
-export type ColumnLoop = (
-  columns: readonly Column[],
-  from: number,
-  to: number,
-  position: { index: number },
-) => void;
+export type ColumnLoop = (batch: ColumnBatch, from: number, to: number, position: { index: number }) => void;
 
 /** The filters before a built-in mapper. All batches must have the same layout. */
 export interface Selection {

@@ -20,6 +20,7 @@ const doubleView = new Float64Array(1);
 const doubleBytes = new Uint8Array(doubleView.buffer);
 /** Up to this length a loop over the characters beats a native call. */
 const loopedStringMax = 24;
+const numberBytesMax = 9;
 
 /** Encodes one value at a time into `bytes`, which it reuses. Not re-entrant. */
 export class ValueEncoder {
@@ -125,31 +126,8 @@ export class ValueEncoder {
   }
 
   #writeNumber(value: number): void {
-    if ((value | 0) !== value || isMinusZero(value)) {
-      this.#put(tag.valueDouble);
-      this.#writeDouble(value);
-      return;
-    }
-    if (value >= 0 && value < 128) {
-      this.#put(tag.valueSmallInt | value);
-      return;
-    }
-    this.#reserve(6);
-    const { bytes } = this;
-    let at = this.length;
-    let rest = (value < 0 ? -1 - value : value) | 0;
-    bytes[at++] = value < 0 ? tag.valueNegativeInt : tag.valueInt;
-    for (; rest > 0x7f; rest >>= 7) bytes[at++] = (rest & 0x7f) | 0x80;
-    bytes[at++] = rest;
-    this.length = at;
-  }
-
-  #writeDouble(value: number): void {
-    this.#reserve(8);
-    doubleView[0] = Number.isNaN(value) ? Number.NaN : value;
-    const { bytes, length } = this;
-    for (let i = 0; i < 8; i++) bytes[length + i] = doubleBytes[i]!;
-    this.length = length + 8;
+    if (this.length + numberBytesMax > this.bytes.length) this.#reserve(numberBytesMax);
+    this.length = putNumber(this.bytes, this.length, value);
   }
 
   #writeVarint(value: number): void {
@@ -242,7 +220,7 @@ export class ValueEncoder {
 
   #writeArray(array: readonly unknown[], depth: number): void {
     this.appendArrayHead(array.length);
-    for (let i = 0; i < array.length; i++) {
+    for (let i = this.#writeShortItems(array); i < array.length; i++) {
       const item = array[i];
       if (typeof item === "number") this.#writeNumber(item);
       else {
@@ -250,6 +228,31 @@ export class ValueEncoder {
         this.#write(item, depth + 1);
       }
     }
+  }
+
+  /** Writes the leading numbers and short Latin-1 strings of an array, which is all of most rows, in one loop. Returns their count. */
+  #writeShortItems(array: readonly unknown[]): number {
+    const { bytes } = this;
+    let at = this.length;
+    let count = 0;
+    for (; count < array.length && at + loopedStringMax + 1 < bytes.length; count++) {
+      const item = array[count];
+      if (typeof item === "number") at = putNumber(bytes, at, item);
+      else if (typeof item !== "string" || item.length > loopedStringMax) break;
+      else {
+        let units = 0;
+        for (let i = 0; i < item.length; i++) {
+          const unit = item.charCodeAt(i);
+          units |= unit;
+          bytes[at + 1 + i] = unit;
+        }
+        if (units > 0xff) break;
+        bytes[at] = tag.valueShortString + item.length;
+        at += 1 + item.length;
+      }
+    }
+    this.length = at;
+    return count;
   }
 
   #writeFields(kind: number, value: object, depth: number): void {
@@ -265,8 +268,8 @@ export class ValueEncoder {
 
   #writeBuiltIn(value: object, prototype: unknown, depth: number): void {
     if (prototype === Date.prototype) {
-      this.#put(tag.valueDate);
-      this.#writeDouble((value as Date).getTime());
+      this.#reserve(numberBytesMax);
+      this.length = putDouble(this.bytes, this.length, tag.valueDate, (value as Date).getTime());
     } else if (prototype === Map.prototype || prototype === KeyMap.prototype) {
       this.#writeMap(value as ReadonlyMap<unknown, unknown>, depth);
     } else if (prototype === Set.prototype) {
@@ -364,6 +367,27 @@ export class ValueEncoder {
       : "values must be plain, structured-cloneable data";
     return new FanfoldError("VALUE_UNSUPPORTED", `${subject}: ${advice}`, { details: { what, where } });
   }
+}
+
+/** Returns the end of the number. */
+function putNumber(bytes: Buffer, start: number, value: number): number {
+  if ((value | 0) !== value || isMinusZero(value)) return putDouble(bytes, start, tag.valueDouble, value);
+  let at = start;
+  let rest = value < 0 ? ~value : value | 0;
+  if (value >= 0 && value < 128) rest |= tag.valueSmallInt;
+  else {
+    bytes[at++] = value < 0 ? tag.valueNegativeInt : tag.valueInt;
+    for (; rest > 0x7f; rest >>= 7) bytes[at++] = (rest & 0x7f) | 0x80;
+  }
+  bytes[at] = rest;
+  return at + 1;
+}
+
+function putDouble(bytes: Buffer, at: number, head: number, value: number): number {
+  doubleView[0] = Number.isNaN(value) ? Number.NaN : value;
+  bytes[at] = head;
+  for (let i = 0; i < 8; i++) bytes[at + 1 + i] = doubleBytes[i]!;
+  return at + numberBytesMax;
 }
 
 function isMinusZero(value: number): boolean {

@@ -231,6 +231,8 @@ export class Collector {
         return;
       }
     }
+    // Grouping does not pay for rows, which are long compared with their keys.
+    if (Array.isArray(value) && this.#groupedBuffer === undefined) this.#records ??= this.#buffer;
     const grouped = this.#groupedBufferIfAny();
     if (grouped !== undefined) {
       this.#emitGrouped(grouped, key, value);
@@ -262,8 +264,8 @@ export class Collector {
     // If only bytes decide the partition, the buffer chooses the partitions of all its records at once.
     const partition = chooser.looksAtBytes ? 0 : chooser.choose(key, this.#keys.bytes, keyLength);
     if (this.#buffer.appendString(partition, this.#keys, value, this.#values)) return;
-    const valueLength = this.#values.encode(value);
-    this.#append(partition, this.#keys.bytes, 0, keyLength, valueLength);
+    this.#values.encode(value);
+    this.append(partition, this.#keys.bytes, 0, keyLength, this.#values);
   }
 
   #emitGrouped(grouped: GroupedBuffer, key: unknown, value: unknown): void {
@@ -293,8 +295,8 @@ export class Collector {
   #leaveGroupedBuffer(grouped: GroupedBuffer): void {
     this.#groupedBuffer = undefined;
     this.#records = new RecordBuffer(this.#bufferOptions);
-    grouped.forEach((partition, keys, start, end, valueLength) => {
-      this.#append(partition, keys, start, end, valueLength);
+    grouped.forEach((partition, keys, start, end) => {
+      this.append(partition, keys, start, end, this.#values);
     });
     grouped.release();
   }
@@ -308,11 +310,6 @@ export class Collector {
       if (taken === 0) this.#spill();
       done += taken;
     }
-  }
-
-  /** Takes an encoded key, and the last value of `values`. Only for shuffles without a combiner, whose partitions depend on the bytes alone. */
-  appendEncoded(keys: Buffer, keyStart: number, keyEnd: number, values: ValueEncoder): void {
-    this.#append(0, keys, keyStart, keyEnd, values.length, values);
   }
 
   /** Checks the key of a pair as `emit` does, without taking it. @throws as `emit` */
@@ -364,12 +361,12 @@ export class Collector {
     table.add(key, this.#keys, value);
   }
 
-  /** Appends a record whose value was just encoded. If there is no room, it spills first. */
-  #append(partition: number, keys: Buffer, keyStart: number, keyEnd: number, valueLength: number, { bytes }: ValueEncoder = this.#values): void {
+  /** Appends an encoded key and the last value of `values`. If there is no room, it spills first. */
+  append(partition: number, keys: Buffer, keyStart: number, keyEnd: number, values: ValueEncoder): void {
     const buffer = this.#buffer;
-    if (buffer.append(partition, keys, keyStart, keyEnd, bytes, valueLength)) return;
+    if (buffer.append(partition, keys, keyStart, keyEnd, values.bytes, values.length)) return;
     this.#spill();
-    buffer.append(partition, keys, keyStart, keyEnd, bytes, valueLength);
+    buffer.append(partition, keys, keyStart, keyEnd, values.bytes, values.length);
   }
 
   /** Empties a full table into the buffer, which has room for several tables before it is spilled. */
@@ -384,8 +381,8 @@ export class Collector {
   }
 
   #moveToBuffer(table: NumericTable): void {
-    table.forEach(this.#values, (partition, keys, start, end, valueLength) => {
-      this.#append(partition, keys, start, end, valueLength);
+    table.forEach(this.#values, (partition, keys, start, end) => {
+      this.append(partition, keys, start, end, this.#values);
     });
     table.clear();
   }

@@ -264,26 +264,25 @@ export class GroupedBuffer {
   }
 
   /** Passes every record to `take` in the order of emission, with its value encoded in `values[0, valueLength)`. */
-  forEach(
-    take: (partition: number, keys: Buffer, start: number, end: number, valueLength: number) => void,
-  ): void {
+  forEach(take: (partition: number, keys: Buffer, start: number, end: number) => void): void {
     const { values } = this.#options;
     const { keys, rows } = this.#table;
     for (let i = 0; i < this.count; i++) {
       const row = rowWords * this.#groups[i]!;
       const start = rows[row]!;
-      const length = this.#arena === undefined ? values.encode(this.#values[i]) : this.#loadValue(i);
-      take(rows[row + 3]!, keys, start, start + rows[row + 1]!, length);
+      if (this.#arena === undefined) values.encode(this.#values[i]);
+      else this.#loadValue(i);
+      take(rows[row + 3]!, keys, start, start + rows[row + 1]!);
     }
   }
 
-  #loadValue(index: number): number {
+  #loadValue(index: number): void {
     const start = this.#values[index]!;
     const end = this.#values[index + 1]!;
     const { values } = this.#options;
     if (values.bytes.length < end - start) values.bytes = Buffer.allocUnsafeSlow(end - start);
     copyBytes(values.bytes, 0, this.#arena!, start, end);
-    return end - start;
+    values.length = end - start;
   }
 
   /**

@@ -36,6 +36,8 @@ export class PartialGroups {
   directValues = 0;
   /** Such code shows the value to this check, calls `stage`, and then `put` for each part of the aggregator. */
   readonly fields: FieldCheck;
+  /** They hold group numbers, so they are cleared with the table. */
+  readonly memos: { clear(): void }[] = [];
   readonly emit: (key: unknown, value: unknown) => void;
   readonly #by: Aggregator<unknown, unknown>;
   readonly #collector: Collector;
@@ -81,6 +83,23 @@ export class PartialGroups {
     if (this.#staged === stagedKeysMax || this.#keys.stagedSize > stagedWordsMax) this.#endBatch();
     this.#keys.stage(this.#staged, key);
     return this.#staged++;
+  }
+
+  /** Begins a row whose group `remember` has put into a slot, and returns its place; -1 if `stage` must be called instead. */
+  stageKnown(slots: Int32Array, slot: number): number {
+    if (this.#staged === stagedKeysMax || this.#found < this.#staged) this.#endBatch();
+    const group = slots[slot]! - 1;
+    if (group < 0 || ++this.#added >= this.#nextLook) return -1;
+    this.#returns += 1;
+    this.#groups[this.#staged] = group;
+    this.#found += 1;
+    return this.#staged++;
+  }
+
+  /** Puts the group of the current row into a slot, which must be one of `memos`. */
+  remember(slots: Int32Array, slot: number): void {
+    this.#findGroups();
+    slots[slot] = this.#groups[this.#staged - 1]! + 1;
   }
 
   /** Gives a part of the aggregator its value of the current row. */
@@ -140,9 +159,11 @@ export class PartialGroups {
     const [keys, encoder] = [this.#keys, this.#encoder];
     for (let group = 0; group < keys.size; group++) {
       this.#states.write(group, encoder);
-      this.#collector.appendEncoded(keys.bytes, keys.startOf(group), keys.endOf(group), encoder);
+      // The buffer chooses the partitions later, from the bytes of the keys.
+      this.#collector.append(0, keys.bytes, keys.startOf(group), keys.endOf(group), encoder);
     }
     keys.clear();
+    for (const memo of this.memos) memo.clear();
     this.#added = 0;
     this.#returns = 0;
     this.#nextLook = this.#smallLeft > 0 ? 16 * valuesToFirstLook : valuesToFirstLook;

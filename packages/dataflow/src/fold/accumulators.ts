@@ -51,7 +51,9 @@ export class Accumulators {
       const { kind } = part.by;
       if (kind === "sum" || kind === "mean") return new Totals(part, this.#cells);
       if (kind === "count" || kind === "countWhere") return new Counts(this.#cells);
-      return kind === "own" || part.by.rank !== undefined ? new States(part, room) : new BuiltInStates(part, room);
+      return kind === "own" || part.by.rank !== undefined
+        ? new States(part, room)
+        : new BuiltInStates(part, room);
     });
     this.hasObjects = this.parts.some((part) => part instanceof States);
     this.#resultOf = isComposition(by) ? by.resultOf : undefined;

@@ -125,7 +125,8 @@ export class KeyTable {
     const given = this.#encoder.words;
     const from = this.stagedSize;
     const count = (length + 3) >> 2;
-    if (from + count > this.#stagedWords.length) this.#stagedWords = grown(this.#stagedWords, 2 * (from + count));
+    if (from + count > this.#stagedWords.length)
+      this.#stagedWords = grown(this.#stagedWords, 2 * (from + count));
     const words = this.#stagedWords;
     given[count - 1]! &= -1 >>> (8 * (4 * count - length));
     let hash = length;

@@ -15,6 +15,7 @@ import {
 } from "@fanfold/job";
 import { fieldsOfAggregators, type StepOf } from "@fanfold/planner";
 import { type PartialGroups, takenCode } from "../collect/partial-groups.js";
+import { memoCode } from "./dictionary-memo.js";
 import { checkKeyField, checkOfFields } from "./named-fields.js";
 import type { OperatorKind, Place } from "./operator.js";
 import { checkingKeys, onlyResult, shuffleOfAggregator } from "./reduce.js";
@@ -71,8 +72,9 @@ export const groupBy: OperatorKind<Step> = {
           const given = [label, field].map((name) => code.bind(name)).join();
           return `${isScalar ? value : `${code.bind(checkKeyField)}(${value}, ${given})`} ?? null`;
         });
-        const key = code.compute(parts.length > 1 ? `[${parts.join(", ")}]` : (parts[0] ?? "null"));
-        if (groups !== undefined) return addCode(step, groups, { key, hasMissingKeys, row, code });
+        const keyCode = parts.length > 1 ? `[${parts.join(", ")}]` : (parts[0] ?? "null");
+        if (groups !== undefined) return addCode(step, groups, { key: keyCode, hasMissingKeys, row, code });
+        const key = code.compute(keyCode);
         const used = fieldsOfAggregators(step.aggregators);
         const value = code.part(row, used && hasMissingKeys ? new Set([...used, ...step.fields]) : used);
         code.line(`${code.bind(emit)}(${key}, ${project ? `${code.bind(project)}(${value})` : value});`);
@@ -94,10 +96,14 @@ export const groupBy: OperatorKind<Step> = {
     const push = rowPusher(sources, next);
     if (fields.length === 0) return onlyResult(by, (result) => push(null, result));
     const pushMissing = (key: unknown, result: unknown): void => {
-      const nulls = (result as readonly number[])[results.length]!;
       const restored = (part: unknown, index: number): unknown =>
-        part === null && (nulls & (1 << index)) === 0 ? undefined : part;
-      push(fields.length > 1 ? (key as readonly unknown[]).map(restored) : restored(key, 0), result);
+        part === null && (result as readonly unknown[])[results.length + index] === 0 ? undefined : part;
+      if (fields.length === 1) push(restored(key, 0), result);
+      else
+        push(
+          (key as readonly unknown[]).includes(null) ? (key as readonly unknown[]).map(restored) : key,
+          result,
+        );
     };
     return { take: checkingKeys(step.name, at, hasMissingKeys ? pushMissing : push) };
   },
@@ -107,27 +113,49 @@ export const groupBy: OperatorKind<Step> = {
 function addCode(
   { fields, aggregators }: Step,
   groups: PartialGroups,
-  { key, hasMissingKeys, row, code }: { readonly key: string; readonly hasMissingKeys: boolean; readonly row: RowCode; readonly code: Code },
+  {
+    key,
+    hasMissingKeys,
+    row,
+    code,
+  }: { readonly key: string; readonly hasMissingKeys: boolean; readonly row: RowCode; readonly code: Code },
 ): void {
   const parts = aggregators.flatMap(partsOf);
   const table = code.bind(groups);
-  const nulls = fields.map((field, index) => `(${row.cell(field).code} === null ? ${1 << index} : 0)`);
   code.check(row, groups.fields);
-  const place = code.compute(`${table}.stage(${key})`);
-  const nullBits = code.compute(nulls.join(" | ") || "0");
+  const known = memoCode(
+    fields.map((field) => row.cell(field)),
+    code,
+  );
+  let staging = `${table}.stage(${key})`;
+  if (known !== undefined) {
+    const { memo, slots, slot } = known;
+    groups.memos.push(memo);
+    staging = code.compute(`${slot} < 0 ? -1 : ${table}.stageKnown(${slots}, ${slot})`);
+    code.block(`if (${staging} < 0)`, () => {
+      code.line(`${staging} = ${table}.stage(${key});`);
+      code.line(`if (${slot} >= 0) ${table}.remember(${slots}, ${slot});`);
+    });
+  }
+  const place = code.compute(staging);
+  const nulls = (hasMissingKeys ? fields : []).map((field) =>
+    code.compute(`${row.cell(field).code} === null ? 1 : 0`),
+  );
   for (const [index, part] of parts.entries()) {
     const { field, of } = part;
-    const taken = (): string => (of ? code.call(of, row) : field === undefined ? code.whole(row) : row.cell(field).code);
+    const taken = (): string =>
+      of ? code.call(of, row) : field === undefined ? code.whole(row) : row.cell(field).code;
     code.line(`${table}.put(${index}, ${place}, ${takenCode(part, taken)});`);
   }
-  if (hasMissingKeys) code.line(`${table}.put(${parts.length}, ${place}, ${nullBits});`);
+  for (const [index, isNull] of nulls.entries())
+    code.line(`${table}.put(${parts.length + index}, ${place}, ${isNull});`);
   code.line(`${table}.directValues += 1;`);
 }
 
 interface Aggregation {
   /** Gives a list of all results, or else it is the only aggregator. */
   readonly by: AnyAggregator;
-  /** Then the last result has a bit for each key field that was `null`, and not `undefined`, in some row of the group. */
+  /** Then the results end with a count for each key field: the rows of the group in which it is `null`, and not `undefined`. */
   readonly hasMissingKeys: boolean;
   /** Map tasks send the states of `by`. */
   readonly merges?: boolean;
@@ -148,7 +176,7 @@ function aggregationOf({ of, fields, aggregators }: Step, { id, pipeline, stage 
     return { by: count(), hasMissingKeys, project: () => 1 };
   const plain = prefersNumbers ? plainSumOf(aggregators) : undefined;
   if (plain !== undefined) return { ...plain, hasMissingKeys };
-  const all = hasMissingKeys ? [...aggregators, nullsOf(fields)] : aggregators;
+  const all = hasMissingKeys ? [...aggregators, ...fields.map(nullsOf)] : aggregators;
   const parts = all.flatMap(partsOf);
   const resultOf = (results: readonly unknown[]): readonly unknown[] => {
     const own: unknown[] = [];
@@ -163,7 +191,8 @@ function aggregationOf({ of, fields, aggregators }: Step, { id, pipeline, stage 
     }
     return own;
   };
-  const isOwnResult = (by: AnyAggregator): boolean => !isComposition(by) || (by.parts.length === 1 && by.resultOf([0]) === 0);
+  const isOwnResult = (by: AnyAggregator): boolean =>
+    !isComposition(by) || (by.parts.length === 1 && by.resultOf([0]) === 0);
   const by = composed(parts, all.every(isOwnResult) ? (results) => results : resultOf);
   if (prefersNumbers && aggregatesNumbers(by)) return { by, hasMissingKeys };
   if (canMerge) return { by, hasMissingKeys, merges: true };
@@ -210,15 +239,8 @@ function plainSumOf([only, ...others]: readonly AnyAggregator[]):
   return { by, project, field };
 }
 
-function nullsOf(fields: readonly string[]): AnyAggregator {
-  const getters = fields.map(getterOf);
-  const of = (row: unknown): number => {
-    let bits = 0;
-    for (let i = 0; i < getters.length; i++)
-      if (getters[i]!(row as Readonly<Record<string, unknown>>) === null) bits |= 1 << i;
-    return bits;
-  };
-  const or = (bits: number, more: unknown): number => bits | (more as number);
-  const by: AnyAggregator = { kind: "own", initial: () => 0, add: or, merge: or, finish: (bits) => bits };
-  return composed([{ field: undefined, of, by }], ([bits]) => bits);
+/** Counts the rows in which a field is `null`. */
+function nullsOf(field: string): AnyAggregator {
+  const get = getterOf(field);
+  return count((row: unknown) => get(row as FieldValues) === null);
 }

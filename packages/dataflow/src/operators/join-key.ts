@@ -1,6 +1,7 @@
 /** The key of a row on one side of `joinOn`. */
 import type { StepOf } from "@fanfold/planner";
 import type { FieldCheck } from "../checks/field-check.js";
+import { memoCode } from "./dictionary-memo.js";
 import { checkKeyField, checkOfFields } from "./named-fields.js";
 import type { RunningPlace } from "./operator.js";
 import type { Code, RowCode } from "./row-code.js";
@@ -31,6 +32,24 @@ export class JoinKey {
   /** Returns the variable of the same. */
   generate(row: RowCode, code: Code): string {
     code.flat(row, this.#label, this.#check);
+    return this.#keyCode(row, code);
+  }
+
+  /** Returns the variable of a number of at least -1 that depends only on the key, such as its entry in a table. */
+  lookUp(row: RowCode, code: Code, numberOf: (key: string) => string, canRemember: boolean): string {
+    code.flat(row, this.#label, this.#check);
+    const known = memoCode(canRemember ? this.#fields.map((field) => row.cell(field)) : [], code);
+    if (known === undefined) return code.compute(numberOf(this.#keyCode(row, code)));
+    const { slots, slot } = known;
+    const number = code.compute(`${slot} < 0 ? -2 : ${slots}[${slot}] - 2`);
+    code.block(`if (${number} === -2)`, () => {
+      code.line(`${number} = ${numberOf(this.#keyCode(row, code))};`);
+      code.line(`if (${slot} >= 0) ${slots}[${slot}] = ${number} + 2;`);
+    });
+    return number;
+  }
+
+  #keyCode(row: RowCode, code: Code): string {
     const parts = this.#fields.map((field) =>
       code.compute(
         `${code.bind(keyPart)}(${row.cell(field).code}, ${code.bind(this.#label)}, ${code.bind(field)})`,

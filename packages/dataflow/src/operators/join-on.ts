@@ -2,7 +2,7 @@
 import { isFilter, keepsUnmatched, type StepOf } from "@fanfold/planner";
 import { KeyCheck } from "../checks/key-check.js";
 import { JoinKey, unmatchedKey } from "./join-key.js";
-import { holdsScalars, joinTableAt } from "./join-table.js";
+import { holdsScalars, type JoinTable, joinTableAt } from "./join-table.js";
 import { absent, carriedAt, joinedRows, sourcesOf } from "./joined-rows.js";
 import { keyFilterAt, shuffleOfJoin } from "./key-filter.js";
 import type { Operator, OperatorKind, Place } from "./operator.js";
@@ -61,7 +61,7 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
       return table.first(own);
     };
     const firstCode = (row: RowCode, code: Code): string =>
-      code.compute(`${code.bind(first)}(${key.generate(row, code)})`);
+      key.lookUp(row, code, (own) => `${code.bind(first)}(${own})`, table.isInMemory);
     if (isFilter(kind))
       return {
         push(row) {
@@ -88,19 +88,16 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
       generate(row, code) {
         const [entry, rows] = [firstCode(row, code), code.bind(table)];
         const body = (): void => {
-          const match = code.compute(
-            `${entry} < 0 ? ${carried ? code.bind(absent) : "undefined"} : ${rows}.row(${entry})`,
-          );
           if (carried === undefined) {
-            code.line(`${code.bind(give)}(${row.code}, ${match});`);
+            code.line(`${code.bind(give)}(${row.code}, ${entry} < 0 ? undefined : ${rows}.row(${entry}));`);
             return;
           }
+          const matched = matchedCells(table, carried[small]!.length, entry, code);
           const cells = sourcesOf(carried, 1 - small).map(({ name, from, field }): [string, Cell] => [
             name,
-            from === small ? { code: `${match}[${field}]` } : row.cell(name),
+            from === small ? matched[field as number]! : row.cell(name),
           ]);
-          const to = row.isScalar ? given : next;
-          code.pass(to, new RowCode({ cells: new Map(cells) }));
+          code.pass(row.isScalar ? given : next, new RowCode({ cells: new Map(cells) }));
         };
         const more = `while (${entry} >= 0 && (${entry} = ${rows}.next(${entry})) >= 0);`;
         code.block(
@@ -114,6 +111,25 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
 };
 
 type Pair = readonly unknown[];
+
+/** Returns the fields of the table's row at `entry`. They are missing if that is negative. */
+function matchedCells(table: JoinTable, width: number, entry: string, code: Code): readonly Cell[] {
+  const columns = table.columns?.(width);
+  if (columns === undefined) {
+    const match = code.compute(`${entry} < 0 ? ${code.bind(absent)} : ${code.bind(table)}.row(${entry})`);
+    return Array.from({ length: width }, (_, field) => ({ code: `${match}[${field}]` }));
+  }
+  const index = code.compute(`${entry} < 0 ? ${code.bind(columns[0]?.length ?? 0)} : ${entry}`);
+  return columns.map((column): Cell => {
+    const values = code.bind(column);
+    const source = { values, index, kind: { holds: "scalars", isDictionary: true } } as const;
+    return {
+      code: `(${entry} < 0 ? undefined : ${values}[${entry}])`,
+      isScalar: true,
+      ...(code.batchEnd && { source }),
+    };
+  });
+}
 
 function copying({ push }: Operator, { id, pipeline }: Place): Operator {
   const shared = sharedAmong("matches", pipeline.steps[id]!.isPlain);

@@ -18,10 +18,14 @@ import { sharedTable } from "./shared-tables.js";
 export interface JoinTable {
   /** Whether no key has several rows. */
   readonly isUnique: boolean;
+  /** Then `next` and `row` work for any entry, at any time. */
+  readonly isInMemory: boolean;
   first(key: unknown): number;
   /** Returns the next entry of the key that `first` was given last. */
   next(entry: number): number;
   row(entry: number): unknown;
+  /** Returns the values of each of `width` fields by entry, if the rows are arrays of scalars. */
+  columns?(width: number): readonly (readonly unknown[])[] | undefined;
 }
 
 /** The memory that an entry takes besides its bytes. Like those, it is measured against the limit for values. */
@@ -66,6 +70,7 @@ export function joinTableAt(at: RunningPlace, step: string, keys: KeyCheck): Joi
 /** Rows are decoded when they first match. */
 class MemoryTable implements JoinTable {
   isUnique = true;
+  readonly isInMemory = true;
   readonly #bytesMax: number;
   readonly #index = new KeyTable();
   /** By key. */
@@ -75,6 +80,8 @@ class MemoryTable implements JoinTable {
   readonly #nexts: number[] = [];
   readonly #starts: number[] = [0];
   readonly #rows: unknown[] = [];
+  /** `null` until it is asked for. */
+  #columns: readonly (readonly unknown[])[] | undefined | null = null;
   #bytes = Buffer.allocUnsafeSlow(4096);
   #used = 0;
 
@@ -116,6 +123,23 @@ class MemoryTable implements JoinTable {
     return this.#rows[entry] ?? this.#decode(entry);
   }
 
+  columns(width: number): readonly (readonly unknown[])[] | undefined {
+    if (this.#columns !== null) return this.#columns;
+    this.#columns = undefined;
+    const columns = Array.from({ length: width }, (): unknown[] => []);
+    for (let entry = 0; entry < this.#nexts.length && width > 0; entry++) {
+      const row = decodeValueAt(
+        this.#bytes,
+        this.#starts[entry]!,
+        this.#starts[entry + 1]!,
+      ) as readonly unknown[];
+      if (!holdsScalars(row)) return undefined;
+      for (let field = 0; field < width; field++) columns[field]!.push(row[field]);
+    }
+    this.#columns = columns;
+    return columns;
+  }
+
   /** A row that holds objects is decoded for each match, because a function may modify them. */
   #decode(entry: number): unknown {
     const row = decodeValueAt(this.#bytes, this.#starts[entry]!, this.#starts[entry + 1]!);
@@ -139,6 +163,7 @@ const pendingBytesMax = 2 ** 20;
 /** A hash table whose buckets are chains of records in a file. An entry is a position there. */
 class FileTable implements JoinTable {
   readonly isUnique = false;
+  readonly isInMemory = false;
   readonly #path: string;
   readonly #file: number;
   /** The last record of each bucket. */

@@ -5,7 +5,7 @@
 
 import { fieldCode, generated, literalCode } from "@fanfold/job";
 import { type Fields, fieldsReadBy } from "@fanfold/planner";
-import { type ColumnBatch, columnsCode } from "../columns.js";
+import { type Column, type ColumnBatch, columnsCode } from "../columns.js";
 import { areKernelsOn } from "../kernel/kernel.js";
 import type { ColumnLoop } from "../program.js";
 import type { Operator } from "./operator.js";
@@ -18,6 +18,15 @@ export interface Cell {
   readonly code: string;
   /** It is known not to be an object, so no function can modify it. */
   readonly isScalar?: boolean;
+  /** Set in a loop over columns, if its value is an element of an array that lasts as long as the batch. */
+  readonly source?: {
+    /** The code of the array and of the index. */
+    readonly values: string;
+    readonly index: string;
+    readonly kind: Pick<Column, "holds" | "hasNulls" | "isDictionary">;
+    /** The code of a condition under which the value may have been modified since. */
+    readonly unless?: string;
+  };
 }
 
 /** A row in generated code: a variable, the cells of its fields, or a key and a value. */
@@ -57,6 +66,8 @@ export class RowCode {
 export class Code {
   readonly #lines: string[] = [];
   readonly #values: Record<string, unknown> = {};
+  /** Set for a loop over columns: the lines that run after the last row of a batch. */
+  batchEnd: string[] | undefined;
   #names = 0;
   #operators = 0;
 
@@ -71,6 +82,13 @@ export class Code {
   compute(expression: string): string {
     const name = `value${this.#names++}`;
     this.line(`let ${name} = ${expression};`);
+    return name;
+  }
+
+  /** In a loop over columns: computes an expression once before the loop, and returns its variable. */
+  beforeLoop(expression: string): string {
+    const name = `value${this.#names++}`;
+    this.#lines[0] += `\nconst ${name} = ${expression};`;
     return name;
   }
 
@@ -167,18 +185,26 @@ export function rowPusher(sources: readonly FieldSource[], next: Operator): (a: 
 export function columnLoop(batch: ColumnBatch, operator: Operator): ColumnLoop | undefined {
   if (!areKernelsOn()) return undefined;
   const code = new Code();
-  const { head, cells } = columnsCode(batch);
+  const { head, cells, places } = columnsCode(batch);
+  code.batchEnd = [];
   code.line(head);
   code.block("for (let i = from; i < to; i++)", () => {
     code.line("position.index = i;");
-    const fields = batch.columns.map(({ name, holds }, n): [string, Cell] => [
-      name,
-      // All steps must get the same `Date`, in case one modifies it.
-      holds === "times"
-        ? { code: `(${code.compute("undefined")} ??= ${cells[n]})` }
-        : { code: cells[n]!, isScalar: holds === "scalars" },
-    ]);
+    const fields = batch.columns.map(
+      ({ name, holds, hasNulls = false, isDictionary = false }, n): [string, Cell] => {
+        const source = { ...places[n]!, kind: { holds, hasNulls, isDictionary } };
+        if (holds !== "times")
+          return [name, holds === "any" ? { code: cells[n]! } : { code: cells[n]!, isScalar: true, source }];
+        // All steps must get the same `Date`, in case one modifies it.
+        const date = code.compute("undefined");
+        return [
+          name,
+          { code: `(${date} ??= ${cells[n]})`, source: { ...source, unless: `${date} !== undefined` } },
+        ];
+      },
+    );
     code.pass(operator, new RowCode({ cells: new Map(fields) }));
   });
-  return code.toFunction<ColumnLoop>("columns, from, to, position");
+  code.line(`if (to === count) { ${code.batchEnd.join("\n")} }`);
+  return code.toFunction<ColumnLoop>("{ columns, count }, from, to, position");
 }

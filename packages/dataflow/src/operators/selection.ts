@@ -34,7 +34,7 @@ export function selectionOf(places: readonly RunningPlace[]): Selection {
             batch,
             places.reduceRight((next, at) => filter.run!(stepAt(at), next, at), last),
           ) ?? null;
-        loop?.(batch.columns, 0, batch.count, position);
+        loop?.(batch, 0, batch.count, position);
         if (loop !== null) position.index = batch.count;
       } catch {
         // The JavaScript path meets the same error at this row, and names its place.

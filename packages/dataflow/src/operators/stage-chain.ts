@@ -5,6 +5,7 @@ import { ValueEncoder } from "../codec/value-encoder.js";
 import { type ColumnBatch, layoutOf } from "../columns.js";
 import type { ColumnLoop, MapChain, ReduceChain, RunningTask } from "../program.js";
 import type { EmitFunction } from "../task/emitter.js";
+import { columnOutput } from "./column-output.js";
 import { operatorOf } from "./known-operators.js";
 import { isObject } from "./object-parts.js";
 import {
@@ -149,13 +150,13 @@ export class StageChain {
   }
 
   #outputOf(name: string): Operator {
-    const { write } = this.#task.output(name);
+    const output = this.#task.output(name);
     let left = this.#place.stage.shows;
-    if (left === undefined) return { push: write };
+    if (left === undefined) return columnOutput(output);
     return {
       push(row) {
         left! -= 1;
-        if (left! >= 0) write(row);
+        if (left! >= 0) output.write(row);
       },
     };
   }

@@ -4,6 +4,7 @@
 import { join } from "node:path";
 import { FanfoldError, isOutputName, jsonLines, writerFacts } from "@fanfold/job";
 import type { OutputFile } from "../attempt-options.js";
+import type { ColumnBatch } from "../columns.js";
 import { namedOutputsMax } from "../limits.js";
 import type { Pace } from "../pace.js";
 import type {
@@ -14,7 +15,7 @@ import type {
   RecordSink,
   SinkFactory,
 } from "../ports.js";
-import type { ProgramOutputs } from "../program.js";
+import type { ProgramOutputs, RowOutput } from "../program.js";
 
 /** Name of the output of bad records; no user's output may begin with a sign. */
 export const skippedOutputName = "_skipped";
@@ -57,7 +58,7 @@ export class AttemptOutputs {
   readonly #sinks: SinkFactory;
   readonly #outputDir: string;
   readonly #open: OpenOutput[] = [];
-  readonly #named: Map<string, { write(value: unknown): void }> = new Map();
+  readonly #named: Map<string, RowOutput> = new Map();
   #main: RecordSink | undefined;
   #records: RecordSink | undefined;
   #skipped: RecordSink | undefined;
@@ -97,7 +98,13 @@ export class AttemptOutputs {
       else sink.writeValue(row);
       records?.writeValue(row);
     };
-    this.#named.set(name, { write });
+    const writeColumns = (batch: ColumnBatch): boolean => {
+      const isWritten = sink.writeColumns!(batch);
+      if (isWritten) this.records += batch.count;
+      return isWritten;
+    };
+    const takesColumns = sink.writeColumns !== undefined && records === undefined;
+    this.#named.set(name, takesColumns ? { write, writeColumns } : { write });
   }
 
   writePair(key: unknown, value: unknown): void {
@@ -145,7 +152,7 @@ export class AttemptOutputs {
    *
    * @throws `OUTPUT_NAME_INVALID`, `LIMIT_EXCEEDED`
    */
-  named(name: string): { write(value: unknown): void } {
+  named(name: string): RowOutput {
     const known = this.#named.get(name);
     if (known !== undefined) return known;
     const spec = this.#writerOf(name);

@@ -15,7 +15,7 @@ import { Observer } from "../checks/observer.js";
 import { PartialGroups } from "../collect/partial-groups.js";
 import { type LateCalls, untilNothingIsLate } from "../late-calls.js";
 import { isThenable, Pace } from "../pace.js";
-import type { RunningTask } from "../program.js";
+import type { RowOutput, RunningTask } from "../program.js";
 import {
   Counters,
   createMapContext,
@@ -122,7 +122,9 @@ export class Attempt implements RunningTask {
     this.emits = this.#emitters.map(
       ({ emit }, index) => trial?.emitterTo(emit, (key, value) => targets[index]!.check(key, value)) ?? emit,
     );
-    this.partialGroups = targets.map((target) => (target instanceof PartialGroups && trial === undefined ? target : undefined));
+    this.partialGroups = targets.map((target) =>
+      target instanceof PartialGroups && trial === undefined ? target : undefined,
+    );
     const seen = trial === undefined ? parts : { ...trial, guard };
     this.#written = seen.outputs;
     this.context =
@@ -133,7 +135,7 @@ export class Attempt implements RunningTask {
     this.returned = new ReturnedValues(options, { name: program.kind, effects });
   }
 
-  output(name: string): { write(value: unknown): void } {
+  output(name: string): RowOutput {
     return this.#written.named(name);
   }
 

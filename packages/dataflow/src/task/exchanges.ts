@@ -146,7 +146,12 @@ export class Exchanges {
       };
       return { emit, check: (key) => collector.check(key) };
     }
-    const table = new PartialGroups(shuffle.reduce as Aggregator<unknown, unknown>, check, collector, tableBytes);
+    const table = new PartialGroups(
+      shuffle.reduce as Aggregator<unknown, unknown>,
+      check,
+      collector,
+      tableBytes,
+    );
     this.#tables.push(table);
     return table;
   }

@@ -191,11 +191,12 @@ export class Mapper {
   }
 
   /** Maps rows until the time is up or the batch ends. */
-  #mapColumns(loop: ColumnLoop, { columns, count }: ColumnBatch): undefined {
+  #mapColumns(loop: ColumnLoop, batch: ColumnBatch): undefined {
+    const { count } = batch;
     const { position, guard } = this.#parts;
     while (this.#next < count && !guard.hasFailed) {
       const end = Math.min(count, this.#next + this.#rowsAtOnce);
-      loop(columns, this.#next, end, position);
+      loop(batch, this.#next, end, position);
       this.#next = end;
       const isDue = this.#pace.isDue();
       this.#rowsAtOnce = isDue && this.#pace.isOverdue() ? 1 : Math.min(2 * this.#rowsAtOnce, rowsAtOnceMax);

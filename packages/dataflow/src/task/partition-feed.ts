@@ -92,7 +92,8 @@ export abstract class PartitionFeed implements Feed {
     const room = { set: () => new SpillingSet(workDir, budgetOf(this.options) * setShare) };
     if (shuffle.merges === true) return foldOfStates(shuffle.reduce as Aggregator<unknown, unknown>, room);
     const by = aggregatorOf(shuffle);
-    if (isPartial(by) || (by.kind !== "all" && by.addNumbers !== undefined)) return (groups) => foldGroup(groups, by);
+    if (isPartial(by) || (by.kind !== "all" && by.addNumbers !== undefined))
+      return (groups) => foldGroup(groups, by);
     const check = checkOfShuffle(this.attempt.observer, shuffle);
     const add: typeof by.add = (state, value) => {
       if (check.isOpen) check.see(value);

@@ -12,6 +12,8 @@ export interface StoredCells {
   readonly indices?: Int32Array | undefined;
   /** Whether an index may stand for null. */
   readonly hasNulls?: boolean;
+  /** As in `Column`. */
+  readonly isDictionary?: boolean;
 }
 
 /** Does the work of a conversion and of the check of the declared type, on many values. */
@@ -48,11 +50,12 @@ export class TableColumn {
   /** Returns the column of `count` rows. `onError` is called for each row whose value is not as declared. */
   of(cells: StoredCells, count: number, onError: (row: number, error: unknown) => void): Column {
     const { name } = this;
-    const { values: stored, indices } = cells;
+    const { values: stored, indices, isDictionary = false } = cells;
     const isComplete =
       this.#field?.isOptional !== false || !cells.hasNulls || !indices?.includes(stored.length);
     const shared = indices !== undefined && isComplete ? this.#shared(stored) : undefined;
-    if (shared !== undefined) return { name, ...shared, indices, hasNulls: this.#field === undefined };
+    if (shared !== undefined)
+      return { name, ...shared, indices, isDictionary, hasNulls: this.#field === undefined };
     const values: unknown[] = [];
     for (let row = 0; row < count; row += 1) {
       try {

@@ -71,7 +71,10 @@ export class FlatPages implements PageDecoder<FlatPage> {
     if (count > 0 && greatest >= values.length) throw new Error("a page refers to a value that it lacks");
     if (isThere !== undefined) spread(indices, isThere, values.length);
     const [all, hasNulls] = [isThere ?? indices, isThere !== undefined];
-    return { rows, take: (from, to) => ({ values, indices: all.subarray(from, to), hasNulls }) };
+    return {
+      rows,
+      take: (from, to) => ({ values, indices: all.subarray(from, to), hasNulls, isDictionary: isIndexed }),
+    };
   }
 
   #isPlainText(encoding: DataPageHeader["encoding"]): boolean {
