@@ -90,7 +90,7 @@ export class PartialGroups {
     if (this.#staged === stagedKeysMax || this.#found < this.#staged) this.#endBatch();
     const group = slots[slot]! - 1;
     if (group < 0 || ++this.#added >= this.#nextLook) return -1;
-    this.#returns += 1;
+    if (group < this.#keys.size - smallTableKeys) this.#returns += 1;
     this.#groups[this.#staged] = group;
     this.#found += 1;
     return this.#staged++;
@@ -107,6 +107,13 @@ export class PartialGroups {
     if (typeof value === "number" && !Number.isNaN(value) && this.#takesNumbers[part] === true)
       this.#numbers[part * stagedKeysMax + place] = value;
     else this.#putOther(part, place, value);
+  }
+
+  /** Returns code that does the same as `put`, with the variables `place` and `value`. A call would put each number on the heap. */
+  putCode(part: number, place: string, value: string, bind: (value: unknown) => string): string {
+    const call = `${bind(this)}.put(${part}, ${place}, ${value});`;
+    if (this.#takesNumbers[part] !== true) return call;
+    return `if (typeof ${value} === "number" && ${value} === ${value}) ${bind(this.#columns[part])}[${place}] = ${value}; else ${call}`;
   }
 
   check(key: unknown, value: unknown): void {
@@ -150,6 +157,7 @@ export class PartialGroups {
 
   #apply(to: number): void {
     const { parts } = this.#states;
+    this.#states.prefetch(this.#groups, this.#applied, to);
     for (let n = 0; n < parts.length && to > this.#applied; n++)
       parts[n]!.addNumbers?.(this.#groups, this.#columns[n]!, this.#applied, to);
     this.#applied = to;
@@ -219,19 +227,25 @@ export function takenCode({ by }: AggregatorPart, taken: () => string): string {
 function emitterOf(by: Aggregator<unknown, unknown>, groups: PartialGroups): PartialGroups["emit"] {
   const { fields } = groups;
   const parts = partsOf(by);
+  const given: Record<string, unknown> = { fields, groups };
+  const bind = (value: unknown): string => {
+    const name = `given${Object.keys(given).length}`;
+    given[name] = value;
+    return name;
+  };
   const puts = parts.map((part, n) => {
     const { field, of } = part;
     const taken = field === undefined ? "value" : `value == null ? undefined : ${fieldCode("value", field)}`;
-    return `groups.put(${n}, place, ${takenCode(part, () => (of === undefined ? taken : `of${n}(value)`))});`;
+    const own = takenCode(part, () => (of === undefined ? taken : `${bind(of)}(value)`));
+    return `const taken${n} = ${own}; ${groups.putCode(n, "place", `taken${n}`, bind)}`;
   });
   const source = `return (key, value) => {
     if (fields.isOpen) fields.see(value);
     const place = groups.stage(key);
     ${puts.join("\n")}
   };`;
-  const functions = Object.fromEntries(parts.map(({ of }, n) => [`of${n}`, of]));
   return (
-    generated<PartialGroups["emit"]>(source, { fields, groups, ...functions }) ??
+    generated<PartialGroups["emit"]>(source, given) ??
     ((key, value) => {
       if (fields.isOpen) fields.see(value);
       const place = groups.stage(key);

@@ -38,11 +38,16 @@ interface Cells {
   width: number;
 }
 
+/** Fewer numbers stay in the processor's cache. */
+const prefetchedCellsMin = 2 ** 15;
+
 export class Accumulators {
   /** One for each part of the aggregator. */
   readonly parts: readonly Accumulator[];
   /** Whether some states are objects, whose size is not known. */
   readonly hasObjects: boolean;
+  /** Keeps the compiler from dropping the loads of `prefetch`. */
+  touched = 0;
   readonly #cells: Cells = { numbers: new Float64Array(0), width: 0 };
   readonly #resultOf: ((results: readonly unknown[]) => unknown) | undefined;
 
@@ -73,6 +78,16 @@ export class Accumulators {
     }
     const { parts } = this;
     for (let i = 0; i < parts.length; i++) parts[i]!.start(group);
+  }
+
+  /** Loads some groups into the cache. This loop has no branch that waits for memory, so its cache misses overlap. */
+  prefetch(groups: Int32Array, from: number, to: number): void {
+    const { numbers, width } = this.#cells;
+    if (numbers.length < prefetchedCellsMin) return;
+    let sum = 0;
+    for (let i = from; i < to; i++)
+      sum += numbers[groups[i]! * width]! + numbers[(groups[i]! + 1) * width - 1]!;
+    this.touched = sum;
   }
 
   /** Encodes the state of a group, and returns its length. */
@@ -172,14 +187,10 @@ class Totals implements Accumulator {
   addNumbers(groups: Int32Array, given: Float64Array, from: number, to: number): void {
     const { numbers, width } = this.#cells;
     const offset = this.#offset;
-    // The counts come first: that loop has no branches that wait for memory, so its cache misses overlap.
-    for (let i = from; i < to; i++) if (!Number.isNaN(given[i])) numbers[groups[i]! * width + offset]! += 1;
     for (let i = from; i < to; i++) {
-      const value = given[i]!;
-      const at = groups[i]! * width + offset;
-      if (Number.isNaN(value) || addExactly(numbers, at + 1, value)) continue;
-      numbers[at]! -= 1;
-      this.#addOther(groups[i]!, value);
+      const at = (Math.imul(groups[i]!, width) + offset) | 0;
+      if (addExactlyFrom(numbers, at + 1, given, i)) numbers[at]! += 1;
+      else if (!Number.isNaN(given[i])) this.#addOther(groups[i]!, given[i]);
     }
   }
 
@@ -244,8 +255,19 @@ class Totals implements Accumulator {
   }
 }
 
-/** Adds a value to the two doubles at `at`, by Knuth's TwoSum. Returns false, and changes nothing, if that would lose a bit or overflow. */
+const single = new Float64Array(1);
+
 function addExactly(numbers: Float64Array, at: number, value: number): boolean {
+  single[0] = value;
+  return addExactlyFrom(numbers, at, single, 0);
+}
+
+/**
+ * Adds a value to the two doubles at `at`, by Knuth's TwoSum. Returns false, and changes nothing, if that would lose a bit or overflow. The
+ * value is passed in an array, because V8 puts a double on the heap for a call that it does not inline.
+ */
+function addExactlyFrom(numbers: Float64Array, at: number, values: Float64Array, index: number): boolean {
+  const value = values[index]!;
   const high = numbers[at]!;
   const sum = high + value;
   const added = sum - high;

@@ -141,14 +141,15 @@ function addCode(
   const nulls = (hasMissingKeys ? fields : []).map((field) =>
     code.compute(`${row.cell(field).code} === null ? 1 : 0`),
   );
+  const put = (part: number, value: string): void =>
+    code.line(groups.putCode(part, place, value, (each) => code.bind(each)));
   for (const [index, part] of parts.entries()) {
     const { field, of } = part;
     const taken = (): string =>
       of ? code.call(of, row) : field === undefined ? code.whole(row) : row.cell(field).code;
-    code.line(`${table}.put(${index}, ${place}, ${takenCode(part, taken)});`);
+    put(index, code.compute(takenCode(part, taken)));
   }
-  for (const [index, isNull] of nulls.entries())
-    code.line(`${table}.put(${parts.length + index}, ${place}, ${isNull});`);
+  for (const [index, isNull] of nulls.entries()) put(parts.length + index, isNull);
   code.line(`${table}.directValues += 1;`);
 }
 
