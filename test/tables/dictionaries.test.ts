@@ -65,8 +65,10 @@ describe.skipIf(!hasPython(["duckdb"], "dictionary columns"))("a pipeline on dic
         [0, true],
       ]);
     }
-    const [on, off] = ["on", "off"].map(
-      (out) => JSON.parse(readFileSync(join(dir, out, "_SUCCESS"), "utf8")).files,
+    const [on, off] = ["on", "off"].map((out) =>
+      JSON.parse(readFileSync(join(dir, out, "_SUCCESS"), "utf8")).files.map(
+        ({ sha256 }: { sha256: string }) => sha256,
+      ),
     );
     expect(on).toEqual(off);
   });
