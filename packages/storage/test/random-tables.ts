@@ -1,6 +1,7 @@
 /** Random tables for the writers, as column batches, and the ways in which a sink can get their rows. */
 import { type Column, type ColumnBatch, type RecordSink, rowsOf } from "@fanfold/dataflow";
 import type { Writer } from "@fanfold/job";
+import { vi } from "vitest";
 import { createSinkFactory } from "../src/index.js";
 
 export type Below = (limit: number) => number;
@@ -106,12 +107,14 @@ export function randomTable(below: Below, rows: number, types: readonly Kind[]):
   return { fields: Object.fromEntries(types.map((kind, n) => [names[n]!, `${kind}?` as const])), batches };
 }
 
-/** Generated code takes only plain objects. */
-class Instance {}
-
 export const ways = {
-  instances(sink: RecordSink, batch: ColumnBatch): void {
-    for (const row of rowsOf(batch)) sink.writeValue(Object.setPrototypeOf(row, Instance.prototype));
+  plainly(sink: RecordSink, batch: ColumnBatch): void {
+    vi.stubEnv("FANFOLD_KERNELS", "off");
+    try {
+      ways.objects(sink, batch);
+    } finally {
+      vi.unstubAllEnvs();
+    }
   },
   objects(sink: RecordSink, batch: ColumnBatch): void {
     for (const row of rowsOf(batch)) sink.writeValue(row);

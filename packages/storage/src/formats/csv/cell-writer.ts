@@ -1,6 +1,6 @@
 /** Values as cells of CSV, which Fanfold and other programs read back as the same text. */
 
-import { type CsvWriterSpec, FanfoldError } from "@fanfold/job";
+import { type CsvWriterSpec, FanfoldError, isSwitchedOff } from "@fanfold/job";
 import { jsonTextOf, scalarText, simpleTextOf } from "../columns/json-text.js";
 import type { LineFormat } from "../columns/line-writer.js";
 import { quotedStart } from "../quoted-start.js";
@@ -52,6 +52,7 @@ export class CellWriter {
   lineFormat(names: readonly string[], path: string): LineFormat | undefined {
     const { delimiter, decimal, isForSpreadsheets, dates } = this.#spec;
     const special = `${delimiter.charAt(0)}${this.#quote ?? ""}\\`;
+    if (isSwitchedOff("FANFOLD_KERNELS")) return undefined;
     if (decimal === "," || isForSpreadsheets === true || dates !== undefined) return undefined;
     if (names.length === 0 || /[\d.-]|\P{ASCII}/u.test(special)) return undefined;
     return {

@@ -1,7 +1,7 @@
 /** The writer of `jsonLines()`. */
 import { isDeepStrictEqual } from "node:util";
 import type { ColumnBatch, RecordSink, SinkSummary } from "@fanfold/dataflow";
-import type { DateColumns } from "@fanfold/job";
+import { type DateColumns, isSwitchedOff } from "@fanfold/job";
 import { OutputFile } from "../../bytes/output-file.js";
 import { DateWriter } from "../columns/date-writer.js";
 import { isFields, jsonTextOf } from "../columns/json-text.js";
@@ -52,7 +52,7 @@ export class JsonLinesSink implements RecordSink {
   }
 
   #writerFor(names: readonly string[]): LineWriter | undefined {
-    if (this.#dates !== undefined || names.length === 0) return undefined;
+    if (this.#dates !== undefined || names.length === 0 || isSwitchedOff("FANFOLD_KERNELS")) return undefined;
     if (!isDeepStrictEqual(this.#lines?.names, names)) {
       this.#lines?.writer.flush();
       this.#lines = { names, writer: new LineWriter(this.#file, lineFormat(names)) };

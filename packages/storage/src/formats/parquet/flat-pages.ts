@@ -48,11 +48,9 @@ export class FlatPages implements PageDecoder<FlatPage> {
   }
 
   dictionary(bytes: Uint8Array, header: PageHeader): void {
-    const plain = this.#unpacked(
-      bytes,
-      header.uncompressed_page_size,
-      this.#isCopied("PLAIN") ? "dictionary" : undefined,
-    );
+    // Strings are made at once, and integers of 64 bits are converted while their pages are read.
+    const use = this.#isPlainText("PLAIN") ? "page" : this.#isCopied("PLAIN") ? "dictionary" : undefined;
+    const plain = this.#unpacked(bytes, header.uncompressed_page_size, use);
     this.#dictionary = this.#values(plain, header.dictionary_page_header?.num_values ?? 0, "PLAIN");
   }
 
