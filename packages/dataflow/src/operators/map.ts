@@ -71,14 +71,12 @@ export function settled(result: unknown, step: string): unknown {
 
 /** Returns the function that passes on the rows that one call of a step's function has returned. */
 export function returnedRows(step: string, { push }: Operator, at: RunningPlace): (rows: unknown) => void {
-  const shared = at.mayBeModified ? sharedInCall(step) : undefined;
+  const shared = at.mayBeModified ? sharedInCall(step, at.pipeline.steps[at.id]!.isPlain) : undefined;
+  const pushSettled = (row: unknown): void => push(settled(row, step));
   return (rows) => {
-    const isAlone = shared === undefined || (Array.isArray(rows) && rows.length === 1);
-    if (Array.isArray(rows)) shared?.forget();
-    for (const row of iterable(rows, step)) {
-      if (isAlone) push(settled(row, step));
-      else shared.pass(settled(row, step), push);
-    }
+    if (shared === undefined) for (const row of iterable(rows, step)) pushSettled(row);
+    else if (Array.isArray(rows)) shared.passEach(rows, pushSettled);
+    else for (const row of iterable(rows, step)) shared.pass(row, pushSettled);
   };
 }
 

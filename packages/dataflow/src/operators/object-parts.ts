@@ -12,8 +12,13 @@ export function isObject(value: unknown): value is object {
   return typeof value === "object" && value !== null;
 }
 
-/** Returns the first `most` parts. A getter stands for its value. */
-export function partsOf(target: object, most: number = Number.POSITIVE_INFINITY): Parts {
+/** Returns the first `most` parts. A getter stands for its value. `isPlain`: there is none, which saves looking for them. */
+export function partsOf(target: object, isPlain: boolean, most: number = Number.POSITIVE_INFINITY): Parts {
+  if (isPlain && isLiteral(target)) {
+    const parts: unknown[] = [];
+    for (const name in target) parts.push(name, target[name]);
+    return parts;
+  }
   if (Array.isArray(target)) return Array.prototype.slice.call(target, 0, most);
   if (ArrayBuffer.isView(target)) return bytesOf(target).slice(0, most);
   if (target instanceof Date) return [target.getTime()];
@@ -28,6 +33,51 @@ export function partsOf(target: object, most: number = Number.POSITIVE_INFINITY)
   return parts;
 }
 
+export function isLiteral(target: object): target is Record<string, unknown> {
+  return Object.getPrototypeOf(target) === Object.prototype;
+}
+
+/** Whether an object still has these parts. For plain records and arrays, it allocates nothing. */
+export function hasParts(target: object, isPlain: boolean, parts: Parts): boolean {
+  if (Array.isArray(target)) return areEqual(target, parts);
+  if (!isPlain || !isLiteral(target)) return areEqual(partsOf(target, isPlain), parts);
+  let at = 0;
+  for (const name in target) if (name !== parts[at++] || !Object.is(target[name], parts[at++])) return false;
+  return at === parts.length;
+}
+
+/** Up to this many objects, searching a list is faster than a map. */
+export const listedMax = 16;
+/** An object is large if it has this many parts, or comes after this many others in its row. */
+export const largeParts = 128;
+
+/** Copies a small tree of plain records, arrays and dates quickly. Returns `undefined` for anything else. */
+export function copyOfTree(target: object, seen: object[] = []): object | undefined {
+  if (seen.includes(target) || seen.push(target) > listedMax) return undefined;
+  if (target instanceof Date) return new Date(target.getTime());
+  if (Array.isArray(target)) {
+    if (target.length >= largeParts || "index" in target) return undefined;
+    const copy = target.slice();
+    for (let i = 0; i < copy.length; i++) {
+      if (!isObject(copy[i])) continue;
+      copy[i] = copyOfTree(copy[i], seen);
+      if (copy[i] === undefined) return undefined;
+    }
+    return copy;
+  }
+  if (!isLiteral(target)) return undefined;
+  const copy = { ...target };
+  let count = 0;
+  for (const name in copy) {
+    const part = copy[name];
+    if (++count === largeParts) return undefined;
+    if (!isObject(part)) continue;
+    copy[name] = copyOfTree(part, seen);
+    if (copy[name] === undefined) return undefined;
+  }
+  return copy;
+}
+
 export function areEqual(a: Parts, b: Parts): boolean {
   if (a.length !== b.length) return false;
   for (let i = 0; i < a.length; i++) if (!Object.is(a[i], b[i])) return false;
@@ -38,7 +88,10 @@ export function areEqual(a: Parts, b: Parts): boolean {
 export function natureOf(target: object, parts: Parts): "record" | "container" | "opaque" {
   const kind: unknown = Object.getPrototypeOf(target)?.constructor ?? Object;
   if (Object.isFrozen(target) && !ArrayBuffer.isView(target)) return "opaque";
-  if (kind === Object) return Array.prototype.some.call(parts, isFunction) ? "opaque" : "record";
+  if (kind === Object) {
+    const hasHidden = 2 * Object.getOwnPropertyNames(target).length !== parts.length;
+    return hasHidden || (parts as readonly unknown[]).some(isFunction) ? "opaque" : "record";
+  }
   return containers.includes(kind) || ArrayBuffer.isView(target) ? "container" : "opaque";
 }
 

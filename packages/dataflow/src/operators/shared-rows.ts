@@ -7,14 +7,23 @@
  * modifies one, it keeps that object, and later consumers get a copy of the saved parts.
  */
 import { warnJob } from "@fanfold/job";
-import { areEqual, emptyLike, fill, isObject, natureOf, type Parts, partsOf } from "./object-parts.js";
+import {
+  areEqual,
+  copyOfTree,
+  emptyLike,
+  fill,
+  hasParts,
+  isLiteral,
+  isObject,
+  largeParts,
+  listedMax,
+  natureOf,
+  type Parts,
+  partsOf,
+} from "./object-parts.js";
 
-/** An object is large if it has this many parts, or comes after this many others in its row. */
-const largeParts = 128;
 /** A large object that more rows share, such as a lookup table, is not saved for each again, which would take quadratic time. */
 const largeRowsMax = 4;
-/** Up to this many objects, searching a list is faster than a map. */
-const listedMax = 16;
 
 /** The objects that are copied in advance. `outer` leaves out the records within a record, which may be constants. */
 type Copied = "all" | "outer" | "containers" | "none";
@@ -30,13 +39,23 @@ interface Saved {
   readonly copies: Copied | undefined;
   /** A consumer has modified it, or an object in it. */
   isModified: boolean;
+  /** It occurs more than once. */
+  isRepeated: boolean;
   /** A consumer that may keep it has got it. */
   isHeld: boolean;
   copy: object | undefined;
 }
 
+/** One of those that get a row. */
+export interface Consumer {
+  readonly push: (row: unknown) => void;
+  /** It may modify the row, or keep it. */
+  readonly mayModify: boolean;
+}
+
 export class SharedRows {
   readonly #copied: Copied;
+  readonly #isPlain: boolean;
   readonly #warning: string;
   #rowsOfLarge: WeakMap<object, number> | undefined;
   /** The lent objects that consumers have modified, with their parts before and after. */
@@ -47,52 +66,91 @@ export class SharedRows {
   #byTarget: Map<object, Saved> | undefined;
 
   /** @param warning is given if a modified object is one that other consumers have too */
-  constructor(copied: Copied, warning: string) {
+  constructor(copied: Copied, isPlain: boolean, warning: string) {
+    this.#isPlain = isPlain;
     this.#copied = copied;
     this.#warning = warning;
   }
 
-  /** Later rows get the objects that were modified so far as they are now, unless rows have been seen to share one. */
-  forget(): void {
-    if (!this.#hasWarned) this.#modified = undefined;
-  }
-
   /** Passes a row to its only consumer, which may modify it. */
   pass(row: unknown, push: (row: unknown) => void): void {
-    if (isObject(row)) {
-      this.begin(row);
-      this.give(push, true);
-    } else push(row);
+    if (isObject(row)) this.passToAll(row, [{ push, mayModify: true }]);
+    else push(row);
   }
 
-  /** Sets the row that `give` passes on. */
-  begin(row: object): void {
+  passToAll(row: unknown, consumers: readonly Consumer[]): void {
+    let isSaved = false;
+    for (const { push, mayModify } of consumers) {
+      const isLent = isObject(row) && (mayModify || isSaved || this.#modified !== undefined);
+      const own = !isLent ? row : this.#copied === "all" && !isSaved ? copyOfTree(row) : undefined;
+      if (!isLent || own !== undefined) {
+        push(own);
+        continue;
+      }
+      if (!isSaved) this.#begin(row);
+      isSaved = true;
+      try {
+        push(this.#rowFor(mayModify));
+      } finally {
+        if (mayModify) this.#findChanges(this.#saved);
+      }
+    }
+  }
+
+  /** Passes on the rows of an array. Until one is modified, only the objects that occur twice in it need to be watched. */
+  passEach(rows: readonly unknown[], push: (row: unknown) => void): void {
+    // An object that only different calls share is left to them, as it is for `map`.
+    if (!this.#hasWarned) this.#modified = undefined;
+    const repeated = this.#hasWarned ? undefined : this.#repeatedIn(rows);
+    for (const row of rows) {
+      if (repeated === undefined || this.#modified !== undefined) this.pass(row, push);
+      else {
+        push(row);
+        this.#findChanges(repeated, false);
+      }
+    }
+  }
+
+  /** Returns the objects that occur twice, with those in them; `undefined` if comparing them after each row would take too long. */
+  #repeatedIn(rows: readonly unknown[]): readonly Saved[] | undefined {
+    if (rows.length < 2 || !rows.some(isObject)) return [];
+    if (rows.length >= largeParts) return undefined;
+    this.#begin(rows);
+    const repeated = this.#saved.filter(({ isRepeated }) => isRepeated);
+    let count = 0;
+    for (const { parts, isPartial } of repeated) {
+      count += parts.length;
+      if (isPartial || count > largeParts) return undefined;
+      for (let i = 0; i < parts.length; i++) {
+        const inner = this.#find(parts[i]);
+        if (inner !== undefined && !repeated.includes(inner)) repeated.push(inner);
+      }
+    }
+    return repeated;
+  }
+
+  #begin(row: object): void {
     this.#row = row;
     this.#saved = [];
     this.#byTarget = undefined;
     this.#save(row, this.#copied);
-    for (const { parts, copies, isPartial, target } of this.#saved) {
-      if (isPartial || ArrayBuffer.isView(target)) continue;
+    for (const { parts, copies, isPartial } of this.#saved) {
+      if (isPartial || !Array.isArray(parts)) continue;
       for (let i = 0; i < parts.length; i++) {
-        const part = parts[i];
-        if (isObject(part) && this.#find(part) === undefined) this.#save(part, copies ?? "none");
+        const part: unknown = parts[i];
+        if (!isObject(part)) continue;
+        const known = this.#find(part);
+        if (known === undefined) this.#save(part, copies ?? "none");
+        else known.isRepeated = true;
       }
     }
     if (this.#modified !== undefined) this.#markHolders();
   }
 
-  give(push: (row: unknown) => void, mayModify: boolean): void {
-    try {
-      push(this.#rowFor(mayModify));
-    } finally {
-      if (mayModify) this.#findChanges();
-    }
-  }
-
   #save(target: object, copied: Copied): void {
     const rows = this.#rowsOfLarge?.get(target) ?? 0;
     const isPartial = rows >= largeRowsMax;
-    let parts = isPartial ? firstPartsOf(target) : partsOf(target);
+    let parts = isPartial ? firstPartsOf(target) : partsOf(target, this.#isPlain);
     if (parts.length >= largeParts || this.#saved.length >= largeParts) {
       this.#rowsOfLarge ??= new WeakMap();
       this.#rowsOfLarge.set(target, rows + 1);
@@ -103,7 +161,16 @@ export class SharedRows {
     const isModified = change !== undefined && !isPartial && areEqual(change[1], parts);
     if (isModified) parts = change[0];
     const copies = copied === "none" || isPartial ? undefined : copiesIn(natureOf(target, parts), copied);
-    const saved = { target, parts, isPartial, copies, isModified, isHeld: false, copy: undefined };
+    const saved = {
+      target,
+      parts,
+      isPartial,
+      copies,
+      isModified,
+      isRepeated: false,
+      isHeld: false,
+      copy: undefined,
+    };
     if (this.#saved.push(saved) === listedMax)
       this.#byTarget = new Map(this.#saved.map((each) => [each.target, each]));
     this.#byTarget?.set(target, saved);
@@ -122,6 +189,12 @@ export class SharedRows {
   }
 
   #rowFor(mayModify: boolean): unknown {
+    const root = this.#saved[0]!;
+    const isFlat = this.#saved.length === 1 && !root.isRepeated && !root.isModified && isLiteral(root.target);
+    if (isFlat && mayModify && root.copies !== undefined) {
+      root.copy = { ...root.target };
+      return root.copy;
+    }
     let hasCopies = false;
     for (const saved of this.#saved) {
       const isCopied = saved.isModified || (mayModify && saved.copies !== undefined);
@@ -135,19 +208,19 @@ export class SharedRows {
     return own(this.#row);
   }
 
-  #findChanges(): void {
+  #findChanges(watched: readonly Saved[], holds = true): void {
     let hasChanges = false;
-    for (const saved of this.#saved) {
+    for (const saved of watched) {
       if (saved.copy !== undefined) continue;
       const { target, parts, isPartial, isHeld } = saved;
-      const after = isPartial ? firstPartsOf(target) : partsOf(target);
-      saved.isHeld = true;
-      if (areEqual(parts, after)) continue;
+      saved.isHeld = holds;
+      if (isPartial ? areEqual(firstPartsOf(target), parts) : hasParts(target, this.#isPlain, parts))
+        continue;
       if (isPartial) warnJob(tooLarge);
       else {
         if (isHeld) this.#warn();
         this.#modified ??= new WeakMap();
-        this.#modified.set(target, [parts, after]);
+        this.#modified.set(target, [parts, partsOf(target, this.#isPlain)]);
         saved.isModified = hasChanges = true;
       }
     }
@@ -181,21 +254,25 @@ function copiesIn(nature: ReturnType<typeof natureOf>, copied: Copied): Saved["c
 function firstPartsOf(target: object): Parts {
   const { length, size } = target as { readonly length?: unknown; readonly size?: unknown };
   const isCounted = Array.isArray(target) || target instanceof Map || target instanceof Set;
-  return isCounted || ArrayBuffer.isView(target) ? [length ?? size, ...Array.from(partsOf(target, 8))] : [];
+  return isCounted || ArrayBuffer.isView(target)
+    ? [length ?? size, ...Array.from(partsOf(target, false, 8))]
+    : [];
 }
 
 /** Returns the keeper for branches, or for the matches of a join. `isPlain`: the rows are plain data. */
 export function sharedAmong(consumers: "branches" | "matches", isPlain: boolean | undefined): SharedRows {
   return new SharedRows(
     isPlain === true ? "all" : "outer",
+    isPlain === true,
     `A function has modified a class instance or a nested object that an earlier function returned. Other ${consumers} share that object, and those that have kept it see the change. Copy it before you modify it.`,
   );
 }
 
 /** Returns the keeper for the rows from one call of a function. They share their objects until one is modified. */
-export function sharedInCall(step: string): SharedRows {
+export function sharedInCall(step: string, isPlain: boolean | undefined): SharedRows {
   return new SharedRows(
     "none",
+    isPlain === true,
     `The rows from one call of "${step}" share an object, and a later function has modified it. The later rows got a copy without the change. Copy the object for each row, or keep the shared state in a variable.`,
   );
 }

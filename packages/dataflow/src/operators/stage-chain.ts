@@ -7,7 +7,6 @@ import type { ColumnLoop, MapChain, ReduceChain, RunningTask } from "../program.
 import type { EmitFunction } from "../task/emitter.js";
 import { columnOutput } from "./column-output.js";
 import { operatorOf } from "./known-operators.js";
-import { isObject } from "./object-parts.js";
 import {
   contextAt,
   type Given,
@@ -218,12 +217,10 @@ function toAll(consumers: readonly Consumer[], { isPlain }: Step): Operator {
   if (consumers.length === 1) return consumers[0]!.operator;
   const operators = consumers.map(({ operator }) => operator);
   const shared = consumers.some(({ mayModify }) => mayModify) ? sharedAmong("branches", isPlain) : undefined;
+  const takers = consumers.map(({ operator: { push }, mayModify }) => ({ push, mayModify }));
   const push = (row: unknown): void => {
-    if (shared === undefined || !isObject(row)) for (const operator of operators) operator.push(row);
-    else {
-      shared.begin(row);
-      for (const { operator, mayModify } of consumers) shared.give(operator.push, mayModify);
-    }
+    if (shared === undefined) for (const taker of takers) taker.push(row);
+    else shared.passToAll(row, takers);
   };
   const generate: Operator["generate"] = (row, code) => {
     // Each consumer can make a row of its own from fields that are not objects.

@@ -20,7 +20,7 @@ export const through: OperatorKind<StepOf<"through">> = {
     const take = pairsTo(next);
     if (typeof reduce !== "function") return { take: task.guarded(take), reduce: undefined };
     // The function may emit an object again.
-    const shared = sharedInCall(name);
+    const shared = sharedInCall(name, false);
     const takeApart: typeof take = (key, value) =>
       isObject(key) || isObject(value) ? shared.pass([key, value], next.push) : take(key, value);
     const own = reduce as NonNullable<ReduceChain["reduce"]>;
