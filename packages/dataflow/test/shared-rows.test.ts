@@ -85,7 +85,7 @@ describe("a function that modifies its row", () => {
       const plan: Plan<number> = (rows) => ({
         used: rows.flatMap((n) => Array<number[]>(n).fill(range(500))).map(use),
       });
-      return (await run([100], plan)).warnings;
+      return (await run([200], plan)).warnings;
     };
     expect(await warningsOf((list) => list.pop())).toContainEqual(
       expect.stringMatching(/modified a large array.*share.*Copy/),
@@ -203,11 +203,30 @@ describe.each(["on", "off"])("with the analysis %s", (analysis) => {
 
   it("a large table that every row refers to is reported if it is modified", async () => {
     const table = range(500);
-    const { warnings } = await inOneTask(range(9), (rows) => {
+    const { warnings } = await inOneTask(range(200), (rows) => {
       const made = rows.map((n) => ({ n, table }));
       return { a: made.map((row) => row.table.push(1)), b: made.map((row) => row.table.length) };
     });
     expect(warnings).toEqual([expect.stringContaining("modified a large array")]);
+  });
+
+  it("a wide row with a long list is copied for each of its matches", async () => {
+    const wide = { ...Object.fromEntries(range(200).map((n) => [`c${n}`, n])), left: 5, list: range(300) };
+    const { outputs, warnings } = await inOneTask(range(50), (rows) => ({
+      left: rows
+        .keyBy(() => 1)
+        .join(
+          "with stock",
+          rows
+            .filter((n) => n === 0)
+            .keyBy(
+              () => 1,
+              () => wide,
+            ),
+        )
+        .map(([, [, own]]) => --own.left + ++own.list[299]!),
+    }));
+    expect([outputs["left"], warnings]).toEqual([Array(50).fill(304), []]);
   });
 
   it("the functions of aggregators neither change other branches nor see their changes", async () => {

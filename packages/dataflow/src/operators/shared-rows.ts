@@ -22,8 +22,13 @@ import {
   partsOf,
 } from "./object-parts.js";
 
-/** A large object that more rows share, such as a lookup table, is not saved for each again, which would take quadratic time. */
-const largeRowsMax = 4;
+/**
+ * A large object that many rows share, such as a lookup table, would take quadratic time. So it is saved only until that has cost this many
+ * parts, and for at least four rows.
+ */
+const savedPartsMax = 2 ** 16;
+/** A record with fewer parts is a wide row rather than a table, and is always saved. */
+const wideParts = 1024;
 
 /** The objects that are copied in advance. `outer` leaves out the records within a record, which may be constants. */
 type Copied = "all" | "outer" | "containers" | "none";
@@ -57,7 +62,7 @@ export class SharedRows {
   readonly #copied: Copied;
   readonly #isPlain: boolean;
   readonly #warning: string;
-  #rowsOfLarge: WeakMap<object, number> | undefined;
+  #costOfLarge: WeakMap<object, number> | undefined;
   /** The lent objects that consumers have modified, with their parts before and after. */
   #modified: WeakMap<object, readonly [before: Parts, after: Parts]> | undefined;
   #hasWarned = false;
@@ -81,10 +86,13 @@ export class SharedRows {
   passToAll(row: unknown, consumers: readonly Consumer[]): void {
     let isSaved = false;
     for (const { push, mayModify } of consumers) {
-      const isLent = isObject(row) && (mayModify || isSaved || this.#modified !== undefined);
-      const own = !isLent ? row : this.#copied === "all" && !isSaved ? copyOfTree(row) : undefined;
-      if (!isLent || own !== undefined) {
-        push(own);
+      if (!isObject(row) || !(mayModify || isSaved || this.#modified !== undefined)) {
+        push(row);
+        continue;
+      }
+      const copy = this.#copied === "all" && !isSaved ? copyOfTree(row) : undefined;
+      if (copy !== undefined) {
+        push(copy);
         continue;
       }
       if (!isSaved) this.#begin(row);
@@ -148,12 +156,16 @@ export class SharedRows {
   }
 
   #save(target: object, copied: Copied): void {
-    const rows = this.#rowsOfLarge?.get(target) ?? 0;
-    const isPartial = rows >= largeRowsMax;
+    const cost = this.#costOfLarge?.get(target) ?? 0;
+    const isPartial = cost >= savedPartsMax;
     let parts = isPartial ? firstPartsOf(target) : partsOf(target, this.#isPlain);
-    if (parts.length >= largeParts || this.#saved.length >= largeParts) {
-      this.#rowsOfLarge ??= new WeakMap();
-      this.#rowsOfLarge.set(target, rows + 1);
+    const isDeep = this.#saved.length >= largeParts;
+    if (isDeep || parts.length >= (isLiteral(target) ? wideParts : largeParts)) {
+      this.#costOfLarge ??= new WeakMap();
+      this.#costOfLarge.set(
+        target,
+        cost + Math.min(isDeep ? savedPartsMax : parts.length, savedPartsMax / 4),
+      );
     }
     const change = this.#modified?.get(target);
     if (change !== undefined) this.#warn();
@@ -255,7 +267,7 @@ function firstPartsOf(target: object): Parts {
   const { length, size } = target as { readonly length?: unknown; readonly size?: unknown };
   const isCounted = Array.isArray(target) || target instanceof Map || target instanceof Set;
   return isCounted || ArrayBuffer.isView(target)
-    ? [length ?? size, ...Array.from(partsOf(target, false, 8))]
+    ? [length ?? size, ...Array.from(partsOf(target, false, 64))]
     : [];
 }
 
