@@ -59,7 +59,7 @@ function dataOf({ dir, rows, seed }: BenchOptions, python: string, onRun: (text:
 }
 
 /** The tolerance allows for rounding, and is far below the share of one row among 100 million. */
-function isSame(answer: Digest, expected: Digest): boolean {
+export function isSame(answer: Digest, expected: Digest): boolean {
   return (
     answer.exact === expected.exact &&
     expected.sums.every((sum, n) => Math.abs(answer.sums[n]! - sum) <= 1e-11 * Math.abs(sum))
