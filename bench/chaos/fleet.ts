@@ -8,7 +8,6 @@ import { type ClientOptions, CoordinatorClient, FanfoldError } from "fanfold";
 import { type NetworkHost, PrivateNetwork } from "./private-network.js";
 
 export const root: string = fileURLToPath(new URL("../../../", import.meta.url));
-const command = join(root, "packages/cli/bin/fanfold.js");
 
 export interface FleetOptions {
   /** Data folders and logs; the caller removes it. */
@@ -18,6 +17,10 @@ export interface FleetOptions {
   readonly slots: number;
   /** Segments are fetched over the network, as between machines; default false. */
   readonly networkShuffle?: boolean;
+  /** Further options of the workers. */
+  readonly workerFlags?: readonly string[];
+  /** The built checkout whose daemons run; default: this one. */
+  readonly checkout?: string;
 }
 
 /** Set in the environment of every process of a fleet, and so of all that they start: its folder. */
@@ -34,11 +37,12 @@ export class Member {
   readonly host: NetworkHost | undefined;
   readonly #args: readonly string[];
   readonly #dir: string;
+  readonly #command: string;
   #process: ChildProcess | undefined;
   #ended: Promise<void> = Promise.resolve();
 
-  /** `dir` is the fleet's. */
-  constructor(name: string, args: readonly string[], dir: string, host?: NetworkHost) {
+  constructor(name: string, args: readonly string[], { dir, checkout }: FleetOptions, host?: NetworkHost) {
+    this.#command = commandOf(checkout);
     this.host = host;
     this.name = name;
     this.#args = args;
@@ -62,7 +66,7 @@ export class Member {
   start(): void {
     if (this.#process !== undefined) return;
     const [file = "", ...before] = [...(this.host?.through ?? []), process.execPath];
-    const child = spawn(file, [...before, command, ...this.#args, "--data-dir", this.dataDir], {
+    const child = spawn(file, [...before, this.#command, ...this.#args, "--data-dir", this.dataDir], {
       env: { ...process.env, FANFOLD_TOKEN: token, TMPDIR: tempDirOf(this.#dir), [fleetMark]: this.#dir },
       stdio: ["ignore", "ignore", "pipe"],
     });
@@ -76,14 +80,18 @@ export class Member {
     this.#process = child;
   }
 
-  /** SIGKILL; resolves when it is gone. */
-  async kill(): Promise<void> {
-    this.#process?.kill("SIGKILL");
+  /** Resolves when it is gone. */
+  async kill(signal: "SIGKILL" | "SIGTERM" = "SIGKILL"): Promise<void> {
+    this.#process?.kill(signal);
     await this.#ended;
   }
 }
 
 const token = "a-token-for-chaos-only";
+
+export function commandOf(checkout: string = root): string {
+  return join(checkout, "packages/cli/bin/fanfold.js");
+}
 
 /** Where the processes of a fleet put what is temporary. */
 export function tempDirOf(dir: string): string {
@@ -106,7 +114,7 @@ export class Fleet {
     const addresses = ports.map((port, index) => `${hosts[index]?.address ?? "127.0.0.1"}:${port}`);
     const peers = ids.map((id, index) => `${id}=${addresses[index]}`).join(",");
     mkdirSync(tempDirOf(dir), { recursive: true });
-    const member = (name: string, args: readonly string[]): Member => new Member(name, args, dir);
+    const member = (name: string, args: readonly string[]): Member => new Member(name, args, options);
     const more = options.networkShuffle === true ? ["--network-shuffle"] : [];
     const urls = addresses.map((address) => `ws://${address}`);
     const coordinators = ids.map(
@@ -114,7 +122,7 @@ export class Fleet {
         new Member(
           id,
           ["coordinator", "--id", id, "--listen", addresses[index] ?? "", "--peers", peers, "--insecure"],
-          dir,
+          options,
           hosts[index],
         ),
     );
@@ -122,7 +130,7 @@ export class Fleet {
       const name = `w${index + 1}`;
       const slots = String(options.slots);
       const args = ["worker", "--name", name, "--slots", slots, "--coordinators", urls.join(",")];
-      return member(name, [...args, "--pass-env", fleetMark, ...more]);
+      return member(name, [...args, "--pass-env", fleetMark, ...more, ...(options.workerFlags ?? [])]);
     });
     const fleet = new Fleet(coordinators, workers, { coordinators: urls, token }, network);
     for (const each of [...coordinators, ...workers]) each.start();

@@ -48,8 +48,19 @@ export function openFilesOf(pid: number): OpenFiles {
   return { files: targets.length - sockets, sockets };
 }
 
-/** Resident memory in MiB. */
-export function residentMiB(pid: number): number {
-  const match = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, "latin1"));
+/** Resident memory in MiB: now, or the most so far. */
+export function residentMiB(pid: number, when: "now" | "peak" = "now"): number {
+  const pattern = when === "now" ? /^VmRSS:\s+(\d+) kB$/m : /^VmHWM:\s+(\d+) kB$/m;
+  const match = pattern.exec(readFileSync(`/proc/${pid}/status`, "latin1"));
   return Math.round(Number(match?.[1] ?? 0) / 1_024);
+}
+
+/** The CPU seconds of a process, and of the children that it has waited for. */
+export function cpuSecondsOf(pid: number): number {
+  const stat = readFileSync(`/proc/${pid}/stat`, "latin1");
+  const ticks = stat
+    .slice(stat.lastIndexOf(")") + 2)
+    .split(" ")
+    .slice(11, 15);
+  return ticks.reduce((sum, each) => sum + Number(each), 0) / 100;
 }
