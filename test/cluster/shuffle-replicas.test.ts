@@ -1,9 +1,17 @@
 /** Map outputs that are held twice: a worker is killed in the middle of the reduces, and no map is run again. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { submitJob } from "fanfold";
+import { CoordinatorClient, submitJob } from "fanfold";
 import { beforeEach, describe, expect, it } from "vitest";
-import { fanfold, jobs, startCoordinator, startWorker, tempFolder, token } from "./fanfold-process.js";
+import {
+  fanfold,
+  jobs,
+  outputLines,
+  startCoordinator,
+  startWorker,
+  tempFolder,
+  token,
+} from "./fanfold-process.js";
 
 const job = join(jobs, "slow-stages.ts");
 let dir: string;
@@ -63,5 +71,59 @@ describe("a job with --shuffle-replicas 2", () => {
       const held = join(dir, name, "jobs");
       expect(existsSync(held) ? readdirSync(held) : []).toEqual([]);
     }
+  });
+});
+
+describe("workers that are replaced one after the other", () => {
+  it.each([
+    ["SIGTERM", 1],
+    ["SIGKILL", 2],
+  ] as const)("by %s cost no finished map of a job with %i copies", async (signal, shuffleReplicas) => {
+    const { url } = await startCoordinator(join(dir, "c"));
+    const start = (name: string) =>
+      startWorker(name, url, join(dir, name), ["--slots", "1", "--network-shuffle"]);
+    const copiesOn = (name: string): string[] =>
+      readdirSync(join(dir, name, "jobs"), { recursive: true, encoding: "utf8" }).filter((path) =>
+        path.endsWith("/segment"),
+      );
+    let worker = await start("w0");
+    writeFileSync(input, "a\nb\na\nc\n");
+    const out = join(dir, "out");
+    const options = {
+      coordinators: [url],
+      token,
+      inputs: input,
+      out,
+      reducers: 1,
+      splitBytes: 2,
+      shuffleReplicas,
+    };
+    const run = await submitJob(join(jobs, "late-reduce.ts"), options);
+    for await (const event of run.events()) if ("job" in event && event.job.stages[0]?.done === 4) break;
+    const logIndex = async (): Promise<number | null | undefined> =>
+      (await CoordinatorClient.describe({ coordinators: [url], token })).replicas[0]?.decidedIndex;
+    for (const name of ["w1", "w2"]) {
+      const before = (await logIndex()) ?? 0;
+      const next = await start(name);
+      // The log gets two entries: the new worker, and its copies.
+      if (signal === "SIGKILL")
+        await expect
+          .poll(async () => copiesOn(name).length === 4 && ((await logIndex()) ?? 0) >= before + 2, {
+            timeout: 60_000,
+          })
+          .toBe(true);
+      worker.child.kill(signal);
+      await worker.finished;
+      await expect
+        .poll(async () => (await CoordinatorClient.describe({ coordinators: [url], token })).workers.length, {
+          timeout: 60_000,
+        })
+        .toBe(1);
+      worker = next;
+    }
+    await startWorker("last", url, join(dir, "last"), ["--slots", "1", "--network-shuffle", "--has", "last"]);
+    const { stages } = await run.result();
+    expect(outputLines(join(out, "counts"))).toEqual(['["a",2]', '["b",1]', '["c",1]']);
+    expect(stages[0]).toMatchObject({ done: 4, remade: 0 });
   });
 });

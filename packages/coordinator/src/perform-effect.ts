@@ -29,6 +29,7 @@ export function performEffect(
     case "stopAttempt":
     case "settleAttempt":
     case "leaseCalls":
+    case "copyOutputs":
     case "sendMapOutputs":
     case "sendBoundaries":
     case "releaseWorker":

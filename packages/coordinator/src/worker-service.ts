@@ -402,6 +402,10 @@ export class WorkerService {
       case "storageChecked":
         handle({ ...message, workerId });
         return;
+      case "outputsCopied":
+        // Each term counts its orders from 1.
+        if (message.epoch === this.#dependencies.epoch()) handle({ ...message, workerId });
+        return;
       case "answered":
         this.#dependencies.onAnswered(workerId, message);
         return;

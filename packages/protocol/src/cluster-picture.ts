@@ -63,7 +63,7 @@ export interface FetchState {
 
 /** The traffic of one shuffle link. Records are counted with the message that announces their segment. */
 export interface LinkCount {
-  /** `<attempt>#<number>` for a fetch, `<attempt>~copy` for a copy; the same at both ends. */
+  /** `<attempt>#<number>` for a fetch, `<attempt>~copy-<worker>-<number>` for copies; the same at both ends. */
   readonly link: string;
   readonly segments: number;
   readonly records: number;

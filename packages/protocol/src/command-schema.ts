@@ -73,6 +73,15 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     outputs: s.mapOutputRefs,
     workerId: s.name,
   }),
+  outputsCopied: s.record<Kind<"outputsCopied">>({
+    type: s.literal("outputsCopied"),
+    jobId,
+    atMs,
+    from: s.name,
+    to: s.name,
+    copies: s.outputCopies,
+    isHandOver: s.flag,
+  }),
   jobPaused: s.record<Extract<Command, { type: "jobPaused" }>>({
     type: s.literal("jobPaused"),
     jobId,

@@ -101,6 +101,7 @@ export {
   holderCodec,
   type ShuffleReply,
   type ShuffleRequest,
+  type StoredSegment,
 } from "./shuffle-messages.js";
 export type { CheckedWorker, ClusterCheck, Probe, Probed } from "./storage-probe.js";
 export {

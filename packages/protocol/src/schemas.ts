@@ -29,6 +29,8 @@ import type {
   ManifestSummary,
   MapOutputEntry,
   MapOutputHolder,
+  MapOutputRef,
+  OutputCopy,
   PublicationWinner,
   ReplicaTarget,
   RunningAttempt,
@@ -36,6 +38,7 @@ import type {
   SpecOptions,
   TaskAssignment,
   TaskResult,
+  WorkerAddress,
   WorkerInfo,
 } from "@fanfold/scheduler";
 import * as v from "valibot";
@@ -349,16 +352,15 @@ export const taskResult: SchemaOf<TaskResult> = record<TaskResult>({
   warnings: optional(list(record<JobWarning>({ topic: text, text }), warningsMax)),
 });
 
-const mapOutputRef = record<{ stage: number; task: number; attempt: number; epoch: number }>({
-  stage: whole,
-  task: whole,
-  attempt: whole,
-  epoch: whole,
+const outputFields = { stage: whole, task: whole, attempt: whole, epoch: whole };
+export const mapOutputRefs: SchemaOf<readonly MapOutputRef[]> = list(record<MapOutputRef>(outputFields));
+export const outputCopies: SchemaOf<readonly OutputCopy[]> = list(
+  record<OutputCopy>({ ...outputFields, path }),
+);
+export const workerAddress: SchemaOf<WorkerAddress> = record<WorkerAddress>({
+  workerId: name,
+  shuffleUrl: path,
 });
-
-export const mapOutputRefs: SchemaOf<
-  readonly { stage: number; task: number; attempt: number; epoch: number }[]
-> = list(mapOutputRef);
 
 export const attemptReport: SchemaOf<AttemptReport> = variant<AttemptReport>("type", [
   record<Extract<AttemptReport, { type: "finished" }>>({
@@ -423,7 +425,12 @@ export const taskAssignment: SchemaOf<TaskAssignment> = record<TaskAssignment>({
   reads: optional(list(record<AssignedRead>({ stage: whole, tasks: whole, partition: whole }), readsMax)),
   sampleRecordsMax: optional(whole),
   replica: optional(
-    record<ReplicaTarget>({ workerId: name, shuffleUrl: path, isOnlyCopy: optional(literalTrue) }),
+    record<ReplicaTarget>({
+      workerId: name,
+      shuffleUrl: path,
+      isOnlyCopy: optional(literalTrue),
+      second: optional(workerAddress),
+    }),
   ),
   boundaryCount: optional(whole),
   winner: optional(attemptId),

@@ -15,6 +15,11 @@ interface Dialled {
   readonly node: string;
 }
 
+export interface StoredSegment {
+  readonly attempt: AttemptId;
+  readonly bytes: number;
+}
+
 export type ShuffleRequest =
   | SignalMessage
   /** The partition's part of these segments, in this order. One request a link at a time. */
@@ -23,8 +28,8 @@ export type ShuffleRequest =
       readonly partition: number;
       readonly attempts: readonly AttemptId[];
     })
-  /** Keep a second copy of this segment, which follows in `part`s. Answered by `stored`, or `missing` where refused. */
-  | (Dialled & { readonly type: "store"; readonly attempt: AttemptId; readonly bytes: number })
+  /** Keep copies of these segments, whose bytes follow in `part`s, one segment after the other. The answer is `stored` or `refused`. */
+  | (Dialled & { readonly type: "store"; readonly segments: readonly StoredSegment[] })
   | { readonly type: "part"; readonly data: Uint8Array };
 
 export type ShuffleReply =
@@ -43,8 +48,9 @@ export type ShuffleReply =
   | { readonly type: "missing"; readonly attempt: AttemptId; readonly error: ErrorReport }
   /** That was all of the request. */
   | { readonly type: "done" }
-  /** The copy is held, in this file. */
-  | { readonly type: "stored"; readonly path: string };
+  /** All copies are held, in these files. */
+  | { readonly type: "stored"; readonly paths: readonly string[] }
+  | { readonly type: "refused"; readonly error: ErrorReport };
 
 type Reply<T extends ShuffleReply["type"]> = Extract<ShuffleReply, { type: T }>;
 
@@ -63,8 +69,7 @@ const request: s.SchemaOf<ShuffleRequest> = s.variant<ShuffleRequest>("type", [
     type: s.literal("store"),
     link: s.path,
     node: s.path,
-    attempt: s.attemptId,
-    bytes: s.whole,
+    segments: s.list(s.record<StoredSegment>({ attempt: s.attemptId, bytes: s.whole })),
   }),
   s.record<Request<"part">>({ type: s.literal("part"), data: s.bytes }),
 ]);
@@ -81,7 +86,8 @@ const reply = s.variant<ShuffleReply>("type", [
   s.record<Reply<"chunk">>({ type: s.literal("chunk"), data: s.bytes }),
   s.record<Reply<"missing">>({ type: s.literal("missing"), attempt: s.attemptId, error: s.errorReport }),
   s.record<Reply<"done">>({ type: s.literal("done") }),
-  s.record<Reply<"stored">>({ type: s.literal("stored"), path: s.path }),
+  s.record<Reply<"stored">>({ type: s.literal("stored"), paths: s.list(s.path) }),
+  s.record<Reply<"refused">>({ type: s.literal("refused"), error: s.errorReport }),
 ]);
 
 /** The fetching end. */

@@ -9,8 +9,10 @@ import type {
   AttemptProgress,
   AttemptReport,
   CheckStorage,
+  CopyOutputs,
   ListInputs,
   ManifestSummary,
+  OutputCopy,
   PublicationStep,
   PublishOutput,
   RunningAttempt,
@@ -85,6 +87,13 @@ export type WorkerToCoordinator =
       readonly check: number;
       readonly view: StorageView;
     }
+  /** Answers `copyOutputs` of the term `epoch`. */
+  | {
+      readonly type: "outputsCopied";
+      readonly epoch: number;
+      readonly order: number;
+      readonly copies: readonly OutputCopy[];
+    }
   | Probed
   | QuestionAnswered
   | CallsRequested
@@ -125,6 +134,7 @@ export type WorkerOrder =
   | { readonly type: "assignTask"; readonly assignment: TaskAssignment; readonly segmentsToken?: string }
   | { readonly type: "stopAttempt"; readonly attempt: AttemptId; readonly reason: StopReason }
   | { readonly type: "settleAttempt"; readonly attempt: AttemptId; readonly hasWon: boolean }
+  | Omit<CopyOutputs, "workerId">
   | Omit<SendMapOutputs, "workerId">
   | Omit<SendBoundaries, "workerId">
   /** Drain, as after a SIGTERM. */
@@ -195,6 +205,12 @@ const workerToCoordinator = s.variant<WorkerToCoordinator>("type", [
     jobId: s.name,
     check: s.whole,
     view: storageView,
+  }),
+  s.record<FromWorker<"outputsCopied">>({
+    type: s.literal("outputsCopied"),
+    epoch: s.whole,
+    order: s.whole,
+    copies: s.outputCopies,
   }),
   probed as s.SchemaOf<WorkerToCoordinator>,
   callsRequested,
@@ -300,6 +316,14 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
     epoch: s.whole,
     attempt: s.attemptId,
     hasWon: s.flag,
+  }),
+  s.record<FromCoordinator<"copyOutputs">>({
+    type: s.literal("copyOutputs"),
+    epoch: s.whole,
+    order: s.whole,
+    jobId: s.name,
+    outputs: s.mapOutputRefs,
+    target: s.workerAddress,
   }),
   s.record<FromCoordinator<"sendMapOutputs">>({
     type: s.literal("sendMapOutputs"),

@@ -6,6 +6,7 @@ export { splitBatches } from "./leader/split-batches.js";
 export { failedAttemptsMax, stallTimeoutMs, tasksPerStageMax } from "./limits.js";
 export type {
   CheckStorage,
+  CopyOutputs,
   Effect,
   ListInputs,
   MapOutputEntry,
@@ -25,7 +26,12 @@ export type {
   SchedulerInput,
   WorkerInfo,
 } from "./messages/scheduler-input.js";
-export type { AssignedRead, ReplicaTarget, TaskAssignment } from "./messages/task-assignment.js";
+export type {
+  AssignedRead,
+  ReplicaTarget,
+  TaskAssignment,
+  WorkerAddress,
+} from "./messages/task-assignment.js";
 export {
   type AccessChange,
   type AccessList,
@@ -66,6 +72,7 @@ export type {
   FailedAttempt,
   FinishedAttempt,
   MapOutputRef,
+  OutputCopy,
   OutputFile,
   SegmentReplica,
   SegmentSummary,

@@ -24,6 +24,17 @@ export const stallTimeoutMs = 600_000;
 /** After this many reports, a map output counts as lost. A single report may come from a reader with a bad network. */
 export const fetchFailuresMax = 3;
 
+/** Limits of one order to copy map outputs. The sender opens all its files, and the copies count only when all have arrived. */
+export const copyOutputsMax = 128;
+export const copyBytesMax: number = 64 * 1024 * 1024;
+
+/** The pause after a failed copy between two workers. It doubles with each further failure, up to the maximum. */
+export const copyRetryMs = 500;
+export const copyRetryMaxMs = 60_000;
+
+/** How long a worker stays after a hand-over, so that running readers learn the new locations before the old ones fail. */
+export const handOverLingerMs = 1_000;
+
 /** How long a failed fetch counts against the reader and the holder. */
 export const unreachedWindowMs = 60_000;
 

@@ -50,6 +50,8 @@ export interface DriverOptions {
   readonly ticksAhead?: () => boolean;
   /** Reports arrive at once (the default), or when `deliver` is called. */
   readonly areReportsManual?: boolean;
+  /** Whether an order to copy outputs succeeds; `undefined` leaves it unanswered. Default: all succeed. */
+  readonly copy?: (effect: EffectOf<"copyOutputs">) => boolean | undefined;
   /** Answer `listInputs` with this; default: as many splits as the job's only input says. */
   readonly list?: (
     effect: EffectOf<"listInputs">,
@@ -370,6 +372,13 @@ export class Driver {
       case "sendMapOutputs":
         learnOutputs(worker, effect);
         break;
+      case "copyOutputs": {
+        const isStored = this.options.copy ? this.options.copy(effect) : true;
+        const copies = isStored ? effect.outputs.map((output) => ({ ...output, path: "/copy" })) : [];
+        if (isStored !== undefined)
+          this.#inputs.push({ type: "outputsCopied", workerId, order: effect.order, copies });
+        break;
+      }
       case "sendBoundaries":
         worker.boundaries.set(`${effect.jobId}/${effect.stage}`, effect.boundaries);
         break;

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { JobTable } from "../src/index.js";
-import { Driver } from "./driver.js";
+import { Driver, type DriverOptions } from "./driver.js";
 import { spec } from "./specs.js";
 
 /** A job whose maps are done and held twice, by three workers of two slots. */
-function mapped(): Driver {
-  const driver = new Driver();
+function mapped(options: DriverOptions = {}): Driver {
+  const driver = new Driver(options);
   for (const workerId of ["w1", "w2", "w3"]) driver.join(workerId, 2);
   driver.submit(spec(12, 5, { options: { shuffleReplicas: 2 } }));
   driver.finishAll(() => driver.job().stages[0]!.isDone);
@@ -46,10 +46,11 @@ describe("map outputs that are held twice", () => {
     }
   });
 
-  it("let a draining holder go as soon as it runs nothing", () => {
+  it("let a draining holder go soon after it runs nothing", () => {
     const driver = mapped();
     driver.send({ type: "workerDraining", workerId: "w1" });
     for (const running of driver.running("w1")) driver.finish(running);
+    driver.tick(1_000);
     expect(driver.job().state).toBe("running");
     expect(driver.workers.get("w1")!.isReleased).toBe(true);
     driver.kill("w1");
@@ -57,8 +58,8 @@ describe("map outputs that are held twice", () => {
     expect(mapsStarted(driver)).toBe(12);
   });
 
-  it("are made again, those alone, when both holders die", () => {
-    const driver = mapped();
+  it("are made again, those alone, when both holders die before a new copy is made", () => {
+    const driver = mapped({ copy: () => undefined });
     const stage = driver.job().stages[0]!;
     const dead = new Set(["w1", "w2"]);
     const lost = Array.from({ length: 12 }, (_, task) => task).filter(

@@ -236,8 +236,8 @@ describe("boundaries of ranges", () => {
 });
 
 describe("a draining worker", () => {
-  it("serves its outputs until their last reader has finished, and may go then", () => {
-    const driver = new Driver();
+  it("serves its outputs until their last reader has finished, if no other worker takes them", () => {
+    const driver = new Driver({ copy: () => false });
     const leaving = driver.join("w1", 1);
     driver.submit(spec(3, 2));
     for (let n = 0; n < 2; n += 1) driver.finish(driver.running("w1")[0]!);

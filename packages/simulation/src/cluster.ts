@@ -67,6 +67,9 @@ export class Cluster {
   readonly #code: UserCode;
   readonly #chance: Chance;
   readonly #crashChance: Chance;
+  /** The workers that are leaving. */
+  readonly draining: Set<Host> = new Set();
+  readonly #daemons = new Map<Host, WorkerDaemon>();
   #leader: CoordinatorHost | undefined;
 
   constructor(world: World, options: ClusterOptions, code: UserCode) {
@@ -212,6 +215,26 @@ export class Cluster {
       },
     );
     daemon.start().catch((error: unknown) => this.world.fail(error as Error));
+    this.#daemons.set(host, daemon);
+  }
+
+  /** Stops a worker as SIGTERM does, and calls `onGone` when it has left by itself. */
+  drain(host: Host, timeoutMs: number, onGone: () => void): void {
+    const { process } = host;
+    const daemon = this.#daemons.get(host);
+    if (process === undefined || daemon === undefined) return;
+    this.world.note(`drain ${process.name} within ${timeoutMs.toFixed(0)} ms`);
+    this.draining.add(host);
+    process.onEnd(() => this.draining.delete(host));
+    const leave = async (): Promise<void> => {
+      await daemon.drain(timeoutMs);
+      if (!process.isAlive) return;
+      await this.world.work(() => daemon.close());
+      this.world.note(`${process.name} has left`);
+      process.end();
+      onGone();
+    };
+    process.enter(() => void leave().catch((error: unknown) => this.world.fail(error as Error)));
   }
 
   /** `isPower`: the host goes with it, without a word to anybody. */

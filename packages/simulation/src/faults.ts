@@ -3,7 +3,7 @@ import type { Chance } from "./chance.js";
 
 /** The faults that the caller wants. Every seed gets its own mixture. */
 export interface Faults {
-  /** Workers are killed, with their host or alone, or frozen; they come back. */
+  /** Workers are killed, with their host or alone, or frozen, or drained; they come back. */
   readonly killWorkers: boolean;
   /** The leading coordinator likewise; what its disk had not synced may be lost. */
   readonly killLeader: boolean;
@@ -36,7 +36,7 @@ export const noFaults: Faults = {
 
 /** The faults of one seed. */
 export interface FaultPlan {
-  /** Only one coordinator at a time fails, mostly by going silent. No task may run twice then. */
+  /** Only one coordinator at a time fails, mostly by going silent, and workers only drain. No task may run twice then. */
   readonly sparesWorkers: boolean;
   /** The mean time between two changes of the members; `undefined` for none. */
   readonly changeEveryMs: number | undefined;
@@ -45,6 +45,8 @@ export interface FaultPlan {
   /** The mean time between two faults of a kind; `undefined` for none. */
   readonly killWorkerEveryMs: number | undefined;
   readonly killLeaderEveryMs: number | undefined;
+  /** In a plan that spares the workers, each drain gets all the time that it needs. */
+  readonly drainEveryMs: number | undefined;
   readonly cutEveryMs: number | undefined;
   readonly slowEveryMs: number | undefined;
   readonly lossRate: number;
@@ -80,15 +82,20 @@ const presence = 0.9;
 /** The fraction of seeds with faults of the leader in which nothing else fails, and of all seeds in which members change. */
 const sparingShare = 0.3;
 const changingShare = 0.5;
+/** The fraction of seeds with faults of workers in which they also drain. */
+const drainingShare = 0.6;
 
 export function planFaults(faults: Faults, coordinators: number, chance: Chance): FaultPlan {
   const mixed = mixedFaults(faults, chance);
   const changeEveryMs =
     chance.happens(changingShare) && faults.changeMembers === true ? chance.between(200, 1_500) : undefined;
-  if (!chance.happens(sparingShare) || !faults.killLeader || coordinators < 3)
-    return { ...mixed, changeEveryMs, sparesWorkers: false };
+  const isSparing = chance.happens(sparingShare) && faults.killLeader && coordinators >= 3;
+  const drainEveryMs =
+    chance.happens(drainingShare) && faults.killWorkers ? chance.between(100, 1_200) : undefined;
+  if (!isSparing) return { ...mixed, changeEveryMs, drainEveryMs, sparesWorkers: false };
   return {
     ...mixedFaults(noFaults, chance),
+    drainEveryMs,
     sparesWorkers: true,
     changeEveryMs,
     untilMs: chance.between(2_000, 12_000),
@@ -98,7 +105,10 @@ export function planFaults(faults: Faults, coordinators: number, chance: Chance)
   };
 }
 
-function mixedFaults(faults: Faults, chance: Chance): Omit<FaultPlan, "sparesWorkers" | "changeEveryMs"> {
+function mixedFaults(
+  faults: Faults,
+  chance: Chance,
+): Omit<FaultPlan, "sparesWorkers" | "changeEveryMs" | "drainEveryMs"> {
   const every = (isWanted: boolean, least: number, most: number): number | undefined => {
     const meanMs = chance.between(least, most);
     return chance.happens(presence) && isWanted ? meanMs : undefined;

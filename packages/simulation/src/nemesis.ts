@@ -14,6 +14,9 @@ const slowMs = { least: 300, most: 3_000 } as const;
 const powerCutShare = 0.2;
 /** The time that a silenced coordinator gets to reconnect, before the next one fails. */
 const recoveryMs = 1_000;
+/** A drain that may be too short for the running tasks or the hand-over, and one that is long enough for both. */
+const shortDrainMs = { least: 5, most: 2_000 } as const;
+const longDrainMs = 60_000;
 const slownessMax = 25;
 const slowLinkFactor = 40;
 
@@ -44,6 +47,7 @@ export class Nemesis {
     for (const { disk } of this.#cluster.coordinators) disk.slowness = this.#plan.diskSlowness;
     this.#again(killWorkerEveryMs, () => this.#strike(this.#chance.pick(this.#cluster.workers)));
     this.#again(killLeaderEveryMs, () => this.#whenCommitted(() => this.#strikeCoordinators()));
+    this.#again(this.#plan.drainEveryMs, () => this.#drain());
     this.#again(cutEveryMs, () => this.#cut());
     this.#again(slowEveryMs, () => this.#slowDown());
     this.#cluster.world.after(untilMs, () => this.heal());
@@ -130,6 +134,33 @@ export class Nemesis {
       network.heal(anyHost, name);
       this.#cluster.restart(leader);
     });
+  }
+
+  /** Drains a worker while another one stays. Unless workers are spared, either end of a hand-over may die in the middle of it. */
+  #drain(): void {
+    const { world, workers, draining, network } = this.#cluster;
+    const staying = workers.filter((host) => host.process?.isAlive === true && !draining.has(host));
+    if (staying.length < 2) return;
+    const host = this.#chance.pick(staying);
+    const { sparesWorkers } = this.#plan;
+    const timeoutMs = sparesWorkers
+      ? longDrainMs
+      : this.#chance.between(shortDrainMs.least, shortDrainMs.most);
+    const downMs = this.#chance.between(restartMs.least, restartMs.most);
+    this.#cluster.drain(host, timeoutMs, () =>
+      world.after(this.#isOver ? 0 : downMs, () => this.#cluster.restart(host)),
+    );
+    if (sparesWorkers) return;
+    this.blows.push([host.name]);
+    if (!this.#chance.happens(0.5)) return;
+    const moment = this.#chance.pick(["store", "part", "stored", "outputsCopied"]);
+    network.onSent = (_host, message) => {
+      if ((message as { readonly type?: string }).type !== moment) return;
+      network.onSent = undefined;
+      world.after(0, () => {
+        if (!this.#isOver) this.#strike(this.#chance.pick([...staying, this.#leader()]));
+      });
+    };
   }
 
   #killForAWhile(host: Host, isPower: boolean): void {

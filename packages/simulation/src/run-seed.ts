@@ -246,8 +246,11 @@ class Life {
     const { code, spec } = this.#job;
     await client.request({ type: "putBundle", digest: code.digest, code: code.token });
     const { shuffleReplicas, executorCrashes } = this.#plan;
-    // Backups of slow tasks would count as repetitions.
-    const once = this.#plan.sparesWorkers ? { backups: false } : {};
+    // Backups of slow tasks would count as repetitions, and so would the prefetching attempts that a drain ends.
+    const { sparesWorkers, drainEveryMs } = this.#plan;
+    const once = sparesWorkers
+      ? { backups: false, ...(drainEveryMs !== undefined && { earlyFetch: false }) }
+      : {};
     const options = { shuffleReplicas, ...spec.options, ...once, ...(executorCrashes > 0 ? resumable : {}) };
     const submitted = { ...spec, bundle: code.digest, out: this.#out, options };
     const answer = await client.request({ type: "submit", key: "simulated", spec: submitted });
@@ -288,7 +291,7 @@ class Life {
   }
 
   /**
-   * A silent leader may cost no work. Any other fault may cost the attempts that run meanwhile, and one that hits a worker
+   * A silent leader may cost no work, and neither may a drain with enough time. Any other fault may cost the attempts that run meanwhile, and one that hits a worker
    * also the tasks of that worker.
    */
   #repeatedTooMuch(): string | undefined {

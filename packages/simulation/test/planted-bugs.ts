@@ -115,7 +115,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     mistake: "a worker removes the segment of an attempt that has won",
     edits: [
       {
-        file: "worker/dist/daemon/daemon.js",
+        file: "worker/dist/daemon/attempt-runner.js",
         find: "        if (!hasWon)\n",
         replace: "        if (hasWon)\n",
       },
@@ -196,7 +196,7 @@ export const plantedBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: "worker/dist/daemon/daemon.js",
-        find: "        for (const report of states.reportsDue(this.#announced, this.#live, this.#unsettled))\n",
+        find: "        for (const report of states.reportsDue(this.#announced, this.#attempts.live, this.#attempts.unsettled))\n",
         replace: "        for (const report of [])\n",
       },
     ],

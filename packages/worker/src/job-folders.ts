@@ -41,6 +41,12 @@ export class JobFolders {
     return dir;
   }
 
+  /** Returns the path for a copy of another worker's segment. An earlier copy there is left alone. @throws `PATH_ESCAPES` */
+  createCopyPath(attempt: AttemptId): string {
+    mkdirSync(this.#inside(this.workDir(attempt)), { recursive: true });
+    return this.segmentOf(attempt);
+  }
+
   /** A link is removed, and what it leads to is left alone. */
   removeWorkDir(attempt: AttemptId): void {
     const dir = this.workDir(attempt);

@@ -83,7 +83,12 @@ describe("a token of one job", () => {
   });
 
   test("leaves no copies, which a worker's own does", async () => {
-    const store = { type: "store", link: "l1", node: "n1", attempt: ofJob("job-1"), bytes: 0 } as const;
+    const store = {
+      type: "store",
+      link: "l1",
+      node: "n1",
+      segments: [{ attempt: ofJob("job-1"), bytes: 0 }],
+    } as const;
     expect(await answerTo(token, store)).toMatch(/UNAUTHORIZED/);
     const own = signer.create({ role: "segments", name: "w2-1", ttlMs: 60_000, nowMs: Date.now() });
     expect(await answerTo(own, store)).toMatchObject({ type: "stored" });

@@ -264,7 +264,7 @@ describe("a daemon", () => {
     stage.order({ type: "stopAttempt", attempt });
     expect(stage.reports).toEqual([{ type: "stopped", attempt }]);
     expect(existsSync(folderOf(attempt))).toBe(false);
-    stage.holders[0]?.say({ type: "stored", path: "/copy" });
+    stage.holders[0]?.say({ type: "stored", paths: ["/copy"] });
     await settled();
     expect(stage.reports).toHaveLength(1);
   });
@@ -276,7 +276,7 @@ describe("a daemon", () => {
     await until(() => stage.holders.length === 1);
     expect(stage.reports).toEqual([]);
     stage.pass(1_500);
-    stage.holders[0]?.say({ type: "stored", path: "/copy" });
+    stage.holders[0]?.say({ type: "stored", paths: ["/copy"] });
     await until(() => stage.reports.length === 1);
     expect(stage.reports).toMatchObject([
       { type: "finished", result: { segment: { replica: { workerId: "w2", path: "/copy" } } } },

@@ -59,7 +59,7 @@ export const taskOptions: readonly Option[] = [
   ofWorker(
     option(
       "--drain-timeout <time>",
-      "time limit for running tasks when the worker drains (default: 5m)",
+      "time limit for finishing tasks and handing over outputs when the worker drains (default: 5m)",
       parseDuration,
     ),
   ),

@@ -9,7 +9,7 @@ import { type AttemptId, formatAttemptId, isSameAttempt } from "../attempt-id.js
 import type { PoolWorker, WorkerPool } from "../health/worker-pool.js";
 import type { StopReason } from "../messages/effect.js";
 import type { Outbox } from "../messages/outbox.js";
-import type { ReplicaTarget } from "../messages/task-assignment.js";
+import { addressOf, type ReplicaTarget } from "../messages/task-assignment.js";
 import { assignmentOf, boundariesFor } from "./assignment.js";
 import { type AttemptRun, type JobRun, type StageRun, taskHash } from "./job-run.js";
 import { outputsFor } from "./output-locations.js";
@@ -71,7 +71,7 @@ export class AttemptRegistry {
     const { workerId } = worker;
     const { input } = stage.table.stage;
     const isPrefetching = input.type === "shuffle" && !run.stages[input.from]!.areOutputsKnown;
-    this.#register(run, stage, {
+    const attempt = this.#register(run, stage, {
       id,
       workerId,
       inputsVersion: assignment.inputsVersion,
@@ -79,28 +79,31 @@ export class AttemptRegistry {
       isPrefetching,
       hasReported: false,
     });
-    for (const { stage: source } of run.job.sourcesOf(stage.table)) {
-      const outputs = outputsFor(worker, run.job, run.stages[source.id]!, this.#pool, isPrefetching);
-      if (outputs !== undefined) this.#outbox.add(outputs);
-    }
+    this.sendLocations(attempt, worker);
     const boundaries = boundariesFor(worker, run.job, stage);
     if (boundaries !== undefined) this.#outbox.add(boundaries);
     this.#outbox.add({ type: "assignTask", workerId: worker.workerId, assignment });
     this.#outbox.changed(run.job.id);
   }
 
+  /** Sends a worker the locations of the attempt's inputs that it does not know yet. */
+  sendLocations({ job: run, stage, isPrefetching }: AttemptRun, worker: PoolWorker): void {
+    for (const { stage: source } of run.job.sourcesOf(stage.table)) {
+      const outputs = outputsFor(worker, run.job, run.stages[source.id]!, this.#pool, isPrefetching);
+      if (outputs !== undefined) this.#outbox.add(outputs);
+    }
+  }
+
   /** Chooses the worker that gets a copy of a map output; `undefined` if it stays only where it is made. */
   #replicaOf(run: JobRun, stage: StageRun, task: number, worker: PoolWorker): ReplicaTarget | undefined {
-    const isPushed = stage.table.feedsShuffle && worker.reach !== "open";
-    const keeper = isPushed ? this.#pool.keeperFor(taskHash(run.job, stage.table, task), worker) : undefined;
-    if (keeper !== undefined)
-      return { workerId: keeper.workerId, shuffleUrl: keeper.shuffleUrl, isOnlyCopy: true };
-    const copies = run.job.spec.options.shuffleReplicas ?? (stage.table.stage.isKeptTwice ? 2 : 1);
-    const isKeptTwice = copies > 1 && stage.table.feedsShuffle;
-    const info = isKeptTwice
-      ? this.#pool.replicaFor(taskHash(run.job, stage.table, task), worker)
-      : undefined;
-    return info === undefined ? undefined : { workerId: info.workerId, shuffleUrl: info.shuffleUrl };
+    const copies = run.copiesOf(stage);
+    if (copies === 0 || (copies === 1 && worker.reach === "open")) return undefined;
+    const hash = taskHash(run.job, stage.table, task);
+    const keeper = this.#pool.keeperFor(hash, worker);
+    const isOther = (other: PoolWorker): boolean => other !== worker;
+    const second = copies > 1 ? this.#pool.replicaFor(hash, keeper ?? worker.info, isOther) : undefined;
+    if (keeper === undefined) return second && addressOf(second);
+    return { ...addressOf(keeper), isOnlyCopy: true, ...(second && { second: addressOf(second) }) };
   }
 
   /** Takes over an attempt that another leader started, or one that has ended in the meantime. */
@@ -211,6 +214,7 @@ export class AttemptRegistry {
       sinceMs: this.#clock.nowMs,
       fractionThen: 0,
       fraction: 0,
+      hasMovedInputs: false,
       progress: emptyProgress(),
     };
     const { task } = known.id;

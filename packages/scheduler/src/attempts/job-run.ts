@@ -36,6 +36,8 @@ export interface AttemptRun {
   /** An earlier leader started it, so its running time is unknown. */
   readonly isAdopted: boolean;
   hasReported: boolean;
+  /** An output that it reads has moved since it began, so a failed fetch may have asked the former holder. */
+  hasMovedInputs: boolean;
   progress: Progress;
   /** The last reported metrics. */
   metrics?: Readonly<Record<string, number>>;
@@ -129,6 +131,20 @@ export class JobRun {
       const records = (table.metrics.get("recordsIn") ?? 0) + live.recordsIn;
       rates.sample(nowMs, records, (table.metrics.get("bytesIn") ?? 0) + live.bytesIn);
     }
+  }
+
+  /** Returns how many workers should hold each output of a stage; 0 if it writes no shuffle. */
+  copiesOf({ table }: StageRun): number {
+    if (!table.feedsShuffle) return 0;
+    return Math.min(2, this.job.spec.options.shuffleReplicas ?? (table.stage.isKeptTwice ? 2 : 1));
+  }
+
+  /** Returns the attempts that read a stage's outputs and have not ended. */
+  readersOf({ table }: StageRun): AttemptRun[] {
+    return this.job
+      .consumersOf(table)
+      .flatMap(({ stage }) => this.stages[stage.id]!.allAttempts())
+      .filter(({ hasReported }) => !hasReported);
   }
 
   canStart(stage: StageRun): boolean {

@@ -40,12 +40,23 @@ export class OutputHolders {
     this.#holder[task] = undefined;
   }
 
+  holderOf(task: number): string | undefined {
+    return this.#holder[task];
+  }
+
   /** Ascending. */
   tasksOf(workerId: string): number[] {
     const tasks: number[] = [];
     for (let task = this.#first.get(workerId) ?? none; task !== none; task = this.#next[task]!)
       tasks.push(task);
     return tasks.sort((a, b) => a - b);
+  }
+
+  /** Returns whether the worker holds an output whose task passes the test. */
+  some(workerId: string, test: (task: number) => boolean): boolean {
+    for (let task = this.#first.get(workerId) ?? none; task !== none; task = this.#next[task]!)
+      if (test(task)) return true;
+    return false;
   }
 
   /** How many the worker holds. */

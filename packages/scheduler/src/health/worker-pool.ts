@@ -25,6 +25,8 @@ export class PoolWorker implements Taker {
   isQuarantined = false;
   /** The worker has been told that it may leave. */
   isReleased = false;
+  /** Attempts that may still read outputs which this worker has handed over, and until when it waits for each. */
+  readonly formerReaders: Map<AttemptRun, number> = new Map();
   /** Running attempts by the text of their id; more than slots only until a new leader has the reports of ended ones. */
   readonly running: Map<string, AttemptRun> = new Map();
   /** The version of each stage's output locations that was sent to it. */
@@ -46,6 +48,11 @@ export class PoolWorker implements Taker {
 
   get hasRoom(): boolean {
     return !this.isDraining && !this.isQuarantined && this.running.size < this.info.slots;
+  }
+
+  /** Whether map outputs on this worker can be fetched, now and later. */
+  get keepsOutputs(): boolean {
+    return !this.isDraining && this.reach !== "edge";
   }
 
   get ranges(): readonly HashRange[] {
@@ -141,16 +148,22 @@ export class WorkerPool {
   }
 
   /**
-   * Chooses the worker for the second copy of a map output: the next one on the ring, on another machine if possible.
-   * Returns `undefined` if there is no other worker.
+   * Chooses the worker for another copy of a map output: the next one on the ring that `fits`, on another machine than `holder` if
+   * possible. Returns `undefined` if there is none.
    */
-  replicaFor(hash: number, worker: PoolWorker): WorkerInfo | undefined {
-    const others = this.ring
+  replicaFor(
+    hash: number,
+    holder: WorkerInfo,
+    fits: (worker: PoolWorker) => boolean = () => true,
+  ): WorkerInfo | undefined {
+    const isOther = (worker: PoolWorker): boolean =>
+      worker.workerId !== holder.workerId && worker.reach !== "edge" && fits(worker);
+    const near = this.ring
       .successors(hash, replicaCandidatesMax)
-      .filter((id) => id !== worker.workerId && this.#workers.get(id)?.reach !== "edge")
-      .map((id) => this.#workers.get(id)?.info)
-      .filter((info) => info !== undefined);
-    return others.find((info) => info.hostId !== worker.info.hostId) ?? others[0];
+      .map((id) => this.#workers.get(id)!)
+      .filter(isOther);
+    return (near.find(({ info }) => info.hostId !== holder.hostId) ?? near[0] ?? this.reachable.find(isOther))
+      ?.info;
   }
 
   /** Adds a worker or updates its description. */

@@ -1,10 +1,12 @@
 /**
- * Decides when a draining worker may leave: when it runs nothing, has no background work, and no job will read its
- * map outputs. It serves them until their last reader has finished, unless other workers have copies. So no work is
- * lost when it leaves.
+ * Decides when a draining worker may leave: when it runs nothing, has no background work, and workers that stay have all its map
+ * outputs that are still needed. `OutputCopies` hands them over. If no worker can take them, it serves them until their last reader
+ * has finished. So no work is lost when it leaves.
  */
 import type { JobRun, StageRun } from "../attempts/job-run.js";
+import type { PoolWorker } from "../health/worker-pool.js";
 import type { LeaderState } from "./leader-state.js";
+import { holdersOf } from "./output-copies.js";
 
 export class Departures {
   readonly #leader: LeaderState;
@@ -16,32 +18,32 @@ export class Departures {
   /** Releases workers that may leave. Call it at the end of each step; it costs nothing while no worker drains. */
   flush(): void {
     for (const worker of this.#leader.pool.draining) {
-      if (worker.isReleased || worker.running.size > 0 || this.#isNeeded(worker.workerId)) continue;
+      if (worker.isReleased || worker.running.size > 0 || this.#isNeeded(worker)) continue;
       worker.isReleased = true;
       this.#leader.outbox.add({ type: "releaseWorker", workerId: worker.workerId });
     }
   }
 
-  #isNeeded(workerId: string): boolean {
+  #isNeeded({ workerId, formerReaders }: PoolWorker): boolean {
+    for (const [reader, untilMs] of formerReaders)
+      if (reader.hasReported || untilMs <= this.#leader.nowMs) formerReaders.delete(reader);
+    if (formerReaders.size > 0) return true;
     for (const run of this.#leader.runs.values()) {
       if (run.listerId === workerId) return true;
-      // Reported results that are not yet logged would be lost with the worker.
       for (const stage of run.stages) {
-        const { table, holders, current } = stage;
-        if (holders === undefined || !run.job.isNeeded(table)) continue;
-        if (holders.has(workerId) && !this.#areReplicated(run, stage, workerId)) return true;
-        for (const attempt of current.values()) if (attempt.workerId === workerId) return true;
+        if (!stage.table.feedsShuffle || !run.job.isNeeded(stage.table)) continue;
+        if (this.#hasLastCopy(run, stage, workerId)) return true;
+        // Reported results that are not yet logged would be lost with the worker.
+        if (stage.allAttempts().some((attempt) => attempt.workerId === workerId)) return true;
       }
     }
     return false;
   }
 
-  /** Returns whether other workers that stay have a copy of each of its outputs. */
-  #areReplicated({ job }: JobRun, { table, holders, replicas }: StageRun, workerId: string): boolean {
-    if (holders === undefined || replicas === undefined) return false;
-    return holders.tasksOf(workerId).every((task) => {
-      const other = this.#leader.pool.get(job.replicaOf(table, task) ?? "");
-      return other !== undefined && !other.isDraining;
-    });
+  /** Returns whether the worker holds an output that no worker that stays has. */
+  #hasLastCopy(run: JobRun, stage: StageRun, workerId: string): boolean {
+    const isKept = (task: number): boolean =>
+      holdersOf(run, stage, task, this.#leader.pool).some(({ keepsOutputs }) => keepsOutputs);
+    return [stage.holders, stage.replicas].some((held) => held?.some(workerId, (task) => !isKept(task)));
   }
 }

@@ -11,6 +11,7 @@ import { BackgroundWork } from "./background-work.js";
 import { Fleet } from "./fleet.js";
 import { KeptJobs } from "./kept-jobs.js";
 import { LostOutputs } from "./lost-outputs.js";
+import { OutputCopies } from "./output-copies.js";
 import { PeerReach } from "./peer-reach.js";
 import { Prefetcher } from "./prefetcher.js";
 import { ReportBatch } from "./report-batch.js";
@@ -33,6 +34,7 @@ export class LeaderState {
   readonly backgroundWork: BackgroundWork;
   readonly requests: Requests;
   readonly lostOutputs: LostOutputs;
+  readonly copies: OutputCopies = new OutputCopies(this);
   readonly health: WorkerHealth;
   readonly peerReach: PeerReach;
   readonly slowWorkers: SlowWorkers;
@@ -61,6 +63,7 @@ export class LeaderState {
     for (const job of table.jobs()) {
       if (!job.isFinished) this.runs.set(job.id, new JobRun(job, job.isPlanned));
     }
+    this.copies.check(this.runs.values());
     this.isGraceOver = [...this.runs.values()].every((run) => !run.isRecovering);
   }
 

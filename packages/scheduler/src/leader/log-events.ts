@@ -4,9 +4,9 @@
  */
 
 import { type AttemptId, isSameAttempt } from "../attempt-id.js";
-import { JobRun, StageRun } from "../attempts/job-run.js";
+import { type AttemptRun, JobRun, StageRun } from "../attempts/job-run.js";
 import { outputsFor } from "../attempts/output-locations.js";
-import type { PoolWorker } from "../health/worker-pool.js";
+import { handOverLingerMs } from "../limits.js";
 import type { SchedulerInput } from "../messages/scheduler-input.js";
 import type { TableEvent } from "../table/table-event.js";
 import type { LeaderState } from "./leader-state.js";
@@ -17,6 +17,8 @@ export class LogEvents {
   readonly #leader: LeaderState;
   /** Stages with outputs that were made again, or moved, in this step. */
   readonly #remade: Map<StageRun, JobRun> = new Map();
+  /** The workers that outputs of a stage have moved away from in this step. */
+  readonly #formerHolders: Map<StageRun, Set<string>> = new Map();
 
   constructor(leader: LeaderState) {
     this.#leader = leader;
@@ -30,8 +32,11 @@ export class LogEvents {
       const { backgroundWork, runs, nowMs } = this.#leader;
       backgroundWork.proposeSplits(runs.get(command.jobId), command.from + command.splits.length, nowMs);
     }
-    if ("jobId" in command)
-      this.#leader.lostOutputs.noteDecided(command, this.#leader.runs.get(command.jobId));
+    if ("jobId" in command) {
+      const run = this.#leader.runs.get(command.jobId);
+      this.#leader.lostOutputs.noteDecided(command, run);
+      this.#leader.copies.noteDecided(command, run);
+    }
     this.#leader.requests.noteDecided(command, events);
   }
 
@@ -194,6 +199,7 @@ export class LogEvents {
     const { runs, keptJobs, isGraceOver, lostOutputs } = this.#leader;
     const run = keptJobs.resume(jobId, !isGraceOver);
     runs.set(jobId, run);
+    this.#leader.copies.check([run]);
     if (isGraceOver) lostOutputs.sweepLater(run);
     return run;
   }
@@ -248,12 +254,17 @@ export class LogEvents {
       if (isElsewhere) this.#remade.set(stage, run);
     }
     if (this.#leader.isGraceOver) this.#leader.lostOutputs.outputMade(run, stage, task);
+    this.#leader.copies.outputChanged(run, stage, task);
   }
 
   #outputMoved({ jobId, stage: id, task }: Extract<TableEvent, { type: "outputMoved" }>): void {
     const run = this.#leader.runs.get(jobId);
     const stage = run?.stages[id];
-    if (run !== undefined && stage !== undefined) this.#outputMade(run, stage, task, true);
+    if (run === undefined || stage === undefined) return;
+    const former = stage.holders?.holderOf(task);
+    this.#outputMade(run, stage, task, true);
+    if (former !== undefined && former !== stage.holders?.holderOf(task))
+      this.#formerHolders.set(stage, (this.#formerHolders.get(stage) ?? new Set()).add(former));
   }
 
   #outputFound({ jobId, stage: id, task }: Extract<TableEvent, { type: "outputFound" }>): void {
@@ -332,21 +343,32 @@ export class LogEvents {
     }
   }
 
-  /** Tells attempts that read a stage where outputs are that were made again. */
+  /** Tells attempts that read a stage where outputs are that were made again or have moved. */
   sendRemade(): void {
+    const { pool, outbox } = this.#leader;
     for (const [stage, run] of this.#remade) {
-      const readers = new Set<PoolWorker>();
-      for (const { stage: reader } of run.job.consumersOf(stage.table)) {
-        for (const attempt of run.stages[reader.id]!.allAttempts()) {
-          const worker = attempt.hasReported ? undefined : this.#leader.pool.get(attempt.workerId);
-          if (worker !== undefined) readers.add(worker);
-        }
-      }
-      for (const worker of readers) {
-        const outputs = outputsFor(worker, run.job, stage, this.#leader.pool);
-        if (outputs !== undefined) this.#leader.outbox.add(outputs);
+      const readers = run.readersOf(stage);
+      for (const former of this.#formerHolders.get(stage) ?? []) this.#noteMove(former, readers);
+      for (const worker of new Set(readers.map(({ workerId }) => pool.get(workerId)))) {
+        const outputs = worker && outputsFor(worker, run.job, stage, pool);
+        if (outputs !== undefined) outbox.add(outputs);
       }
     }
     this.#remade.clear();
+    this.#formerHolders.clear();
+  }
+
+  #noteMove(formerId: string, readers: readonly AttemptRun[]): void {
+    const { pool } = this.#leader;
+    const former = pool.get(formerId);
+    for (const reader of readers) {
+      reader.hasMovedInputs = true;
+      // A reader on the same machine reads the files in place until it ends. Others only have to learn the new location.
+      const isLocal = pool.get(reader.workerId)?.info.hostId === former?.info.hostId;
+      former?.formerReaders.set(
+        reader,
+        isLocal ? Number.POSITIVE_INFINITY : this.#leader.nowMs + handOverLingerMs,
+      );
+    }
   }
 }

@@ -79,6 +79,7 @@ export class Scheduler {
     this.#dispatcher.dispatch();
     if (input.type === "tick") this.#backups.start(this.#leader.runs.values(), this.#leader.nowMs);
     this.#log.sendRemade();
+    this.#leader.copies.flush();
     this.#departures.flush();
     return outbox.drain();
   }
@@ -152,6 +153,9 @@ export class Scheduler {
         break;
       case "inputsListed":
         backgroundWork.inputsListed(input, runs.get(input.jobId), nowMs);
+        break;
+      case "outputsCopied":
+        this.#leader.copies.answered(input);
         break;
       case "storageChecked":
         this.#leader.storageChecks.answered(input, runs.get(input.jobId), nowMs);

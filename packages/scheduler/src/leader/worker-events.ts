@@ -31,10 +31,13 @@ export class WorkerEvents {
     worker.boundariesSent.clear();
     if (known !== undefined) {
       this.#loseUnreported(worker, running);
+      this.#leader.copies.linkLost(info.workerId);
       this.#leader.backgroundWork.workerLost(info.workerId, this.#leader.runs.values(), this.#leader.nowMs);
     } else
       this.#leader.lostOutputs.offered(info.workerId, heldOutputs, this.#leader.runs, this.#leader.nowMs);
     for (const attempt of running) this.#adoptRunning(worker, attempt);
+    // Outputs may have moved while the worker had no leader.
+    for (const attempt of worker.running.values()) this.#leader.registry.sendLocations(attempt, worker);
     for (const jobId of heldJobs) {
       const job = this.#leader.table.job(jobId);
       if (job !== undefined && (!job.isFinished || job.isKept)) continue;
@@ -107,6 +110,7 @@ export class WorkerEvents {
     for (const attempt of [...worker.running.values()]) this.#lose(attempt);
     for (const run of this.#leader.runs.values()) this.#leader.lostOutputs.workerLost(run, workerId);
     this.#leader.backgroundWork.workerLost(workerId, this.#leader.runs.values(), this.#leader.nowMs);
+    this.#leader.copies.linkLost(workerId);
     this.#leader.health.workerLost(workerId);
     this.#leader.peerReach.workerLost(workerId, this.#leader.nowMs);
     this.#leader.shownRows.workerLost(workerId);
@@ -130,6 +134,7 @@ export class WorkerEvents {
     const worker = this.#leader.pool.get(workerId);
     if (worker === undefined) return;
     this.#leader.pool.drain(worker);
+    this.#leader.copies.draining(worker);
     // A draining worker finishes its tasks, and prefetching attempts could not end soon.
     for (const attempt of [...worker.running.values()]) {
       if (attempt.isPrefetching) this.#leader.registry.preempt(attempt);
@@ -175,7 +180,8 @@ export class WorkerEvents {
         result: report.result,
       });
     } else if (report.type === "fetchFailed") {
-      const { error, missing } = report;
+      const { error } = report;
+      const missing = attempt.hasMovedInputs ? [] : report.missing;
       if (this.#leader.isGraceOver) this.#leader.lostOutputs.noteUnfetched(attempt.job, missing);
       const counted = this.#leader.peerReach.noteUnfetched(
         workerId,

@@ -9,8 +9,8 @@ import type { Quarantine } from "../health/worker-summary.js";
 import type { Command } from "../table/command.js";
 import type { JobSource, JobState } from "../table/job-spec.js";
 import type { PublicationStep } from "../table/participants.js";
-import type { OutputFile } from "../table/task-result.js";
-import type { TaskAssignment } from "./task-assignment.js";
+import type { MapOutputRef, OutputFile } from "../table/task-result.js";
+import type { TaskAssignment, WorkerAddress } from "./task-assignment.js";
 
 export type Effect =
   /** Append the command to the log. When it is decided, apply it to the table, then pass it in as `decided`. */
@@ -40,6 +40,7 @@ export type Effect =
       readonly attempt: AttemptId;
       readonly lease: CallLease;
     }
+  | CopyOutputs
   | SendMapOutputs
   | SendBoundaries
   | ListInputs
@@ -54,7 +55,7 @@ export type Effect =
   | WorkerQuarantined
   /** The quarantine is over. */
   | { readonly type: "quarantineEnded"; readonly workerId: string }
-  /** A draining worker may leave: it runs nothing, and nobody will read its outputs. */
+  /** A draining worker may leave: it runs nothing, and other workers have the outputs that are still needed. */
   | { readonly type: "releaseWorker"; readonly workerId: string }
   /**
    * The job is over. These workers stop what they still do for it, delete its segments and remove its staging folder.
@@ -75,6 +76,17 @@ export type Effect =
   /** Something that `describeJob` shows has changed. Sent at most once per job and step, and not for progress alone. */
   | { readonly type: "jobChanged"; readonly jobId: string }
   | { readonly type: "reply"; readonly requestId: string; readonly outcome: RequestOutcome };
+
+/** Send these map outputs of one job to another worker. The worker answers with `outputsCopied`, also if that fails. */
+export interface CopyOutputs {
+  readonly type: "copyOutputs";
+  readonly workerId: string;
+  /** Identifies the order within this term; the answer repeats it. */
+  readonly order: number;
+  readonly jobId: string;
+  readonly outputs: readonly MapOutputRef[];
+  readonly target: WorkerAddress;
+}
 
 export interface WorkerQuarantined {
   readonly type: "workerQuarantined";

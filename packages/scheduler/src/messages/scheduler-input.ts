@@ -6,7 +6,7 @@ import type { JobSpec } from "../table/job-spec.js";
 import type { PublicationStep } from "../table/participants.js";
 import type { StorageView } from "../table/storage-view.js";
 import type { TableEvent } from "../table/table-event.js";
-import type { MapOutputRef, TaskResult } from "../table/task-result.js";
+import type { MapOutputRef, OutputCopy, TaskResult } from "../table/task-result.js";
 
 export type SchedulerInput =
   /**
@@ -75,6 +75,13 @@ export type SchedulerInput =
       readonly outcome: { readonly splits: readonly Split[] } | { readonly error: ErrorReport };
       /** Absent if the outcome is the same for every worker, as for files in object stores. */
       readonly view?: StorageView | undefined;
+    }
+  /** Answer to `copyOutputs`, with the copies that were stored. */
+  | {
+      readonly type: "outputsCopied";
+      readonly workerId: string;
+      readonly order: number;
+      readonly copies: readonly OutputCopy[];
     }
   /** Answer to `checkStorage`. */
   | {

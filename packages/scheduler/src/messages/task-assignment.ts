@@ -63,10 +63,19 @@ export interface AssignedRead {
   readonly partition: number;
 }
 
-/** The worker that is to hold a second copy of a task's segment. */
-export interface ReplicaTarget {
-  /** Others cannot fetch from this worker, so the output counts only when it has arrived there. */
-  readonly isOnlyCopy?: true;
+export interface WorkerAddress {
   readonly workerId: string;
   readonly shuffleUrl: string;
+}
+
+export function addressOf({ workerId, shuffleUrl }: WorkerAddress): WorkerAddress {
+  return { workerId, shuffleUrl };
+}
+
+/** The worker that is to hold a copy of a task's segment. */
+export interface ReplicaTarget extends WorkerAddress {
+  /** Others cannot fetch from the task's own worker, so the output counts only when a copy has arrived. */
+  readonly isOnlyCopy?: true;
+  /** With `isOnlyCopy`: the holder of the second copy, if the stage keeps two. */
+  readonly second?: WorkerAddress;
 }

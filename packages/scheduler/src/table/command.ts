@@ -8,7 +8,7 @@ import type { AccessChange } from "./access-list.js";
 import type { JobSpec } from "./job-spec.js";
 import type { Roster } from "./roster.js";
 import type { JobStorage } from "./storage-view.js";
-import type { FailedAttempt, FinishedAttempt, MapOutputRef } from "./task-result.js";
+import type { FailedAttempt, FinishedAttempt, MapOutputRef, OutputCopy } from "./task-result.js";
 
 export type Command =
   | JobSubmitted
@@ -17,6 +17,7 @@ export type Command =
   | AttemptsFailed
   | OutputsLost
   | OutputsFound
+  | OutputsCopied
   | JobPaused
   | JobResumed
   | JobCancelRequested
@@ -96,6 +97,19 @@ export interface OutputsFound extends JobCommand {
   readonly type: "outputsFound";
   readonly outputs: readonly MapOutputRef[];
   readonly workerId: string;
+}
+
+/**
+ * Worker `from` has copied these outputs to worker `to`, so these two hold them now. An output that `from` no longer holds, or that
+ * was made again, stays as it is.
+ */
+export interface OutputsCopied extends JobCommand {
+  readonly type: "outputsCopied";
+  readonly from: string;
+  readonly to: string;
+  readonly copies: readonly OutputCopy[];
+  /** Worker `from` is leaving, so readers ask `to` first. */
+  readonly isHandOver: boolean;
 }
 
 export interface JobPaused extends JobRequest {
@@ -235,6 +249,7 @@ const commandTypes: { readonly [K in Command["type"]]: true } = {
   attemptsFailed: true,
   outputsLost: true,
   outputsFound: true,
+  outputsCopied: true,
   jobPaused: true,
   jobResumed: true,
   jobCancelRequested: true,

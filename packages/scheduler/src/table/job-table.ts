@@ -32,7 +32,7 @@ import { isFinalState, type JobSpec, type JobState } from "./job-spec.js";
 import { foldersOf, type ParticipantState } from "./participants.js";
 import { listChecksum, plainBytes, plainChecksum } from "./plain-checksum.js";
 import { checkPlan, createStages, openStages } from "./plan-rules.js";
-import { loseCopies } from "./replica-rules.js";
+import { addCopies, loseCopies } from "./replica-rules.js";
 import { applyResult } from "./result-rules.js";
 import { fallBack, publicationRefusal, resumeFailed } from "./resume-rules.js";
 import type { Roster } from "./roster.js";
@@ -352,6 +352,9 @@ function applyToJob(job: JobRecord, command: JobCommand, events: TableEvent[]): 
     case "outputsFound":
       findOutputs(job, command, events);
       break;
+    case "outputsCopied":
+      addCopies(job, command, events);
+      break;
     case "participantPrepared":
     case "participantCommitted":
       noteParticipant(job, command, events);
@@ -377,6 +380,7 @@ type StateCommand = Exclude<
   | { type: "jobPlanned" }
   | { type: "outputsLost" }
   | { type: "outputsFound" }
+  | { type: "outputsCopied" }
   | { type: "jobFailed" }
   | { type: "participantPrepared" }
   | { type: "participantCommitted" }

@@ -1,8 +1,8 @@
 /**
- * Decides what becomes of map outputs when a worker that held them is gone: one that is held twice (`--shuffle-replicas
- * 2`) moves to its second holder, and nothing is run again; only what nobody holds is lost.
+ * Keeps track of the one or two workers that hold each map output. When the first is gone, the output moves to the second, and nothing
+ * runs again. Only an output that no worker holds is lost.
  */
-import type { OutputsLost } from "./command.js";
+import type { OutputsCopied, OutputsLost } from "./command.js";
 import { loseOutputs } from "./failure-rules.js";
 import type { JobRecord } from "./job-record.js";
 import type { StageTable } from "./stage-table.js";
@@ -21,6 +21,29 @@ export function loseCopies(job: JobRecord, command: OutputsLost, events: TableEv
     }
   }
   loseOutputs(job, stage, lost, events);
+}
+
+export function addCopies(job: JobRecord, command: OutputsCopied, events: TableEvent[]): void {
+  const { from, to, isHandOver } = command;
+  if (!job.takesResults || from === to) return;
+  for (const copy of command.copies) {
+    const { task } = copy;
+    const stage = job.stages[copy.stage];
+    if (stage?.feedsShuffle !== true || stage.isDropped) continue;
+    const { columns } = stage;
+    if (columns.state[task] !== taskDone || !columns.isWinner(copy)) continue;
+    const isFirst = job.workerOf(stage, task) === from;
+    if (!isFirst && job.replicaOf(stage, task) !== from) continue;
+    const source = { workerId: from, path: (isFirst ? columns.segmentPath : columns.replicaPath)[task] };
+    const target = { workerId: to, path: copy.path };
+    const [first, second] = isHandOver ? [target, source] : [source, target];
+    columns.worker[task] = job.workerIndex(first.workerId);
+    columns.segmentPath[task] = first.path;
+    columns.replica[task] = job.workerIndex(second.workerId);
+    columns.replicaPath[task] = second.path;
+    stage.fetchFailures.delete(task);
+    events.push({ type: "outputMoved", jobId: job.id, stage: copy.stage, task, workerId: first.workerId });
+  }
 }
 
 function moveToReplica(job: JobRecord, stage: StageTable, task: number, events: TableEvent[]): boolean {

@@ -64,7 +64,7 @@ export type TableEvent =
       readonly avoidWorkerId: string | undefined;
       readonly mayPass?: true;
     }
-  /** The output is no longer where it was, but a second copy of it is with this worker. */
+  /** The holders of the output have changed. Readers ask this worker first. */
   | {
       readonly type: "outputMoved";
       readonly jobId: string;

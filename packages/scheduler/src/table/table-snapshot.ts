@@ -19,13 +19,13 @@ import type { OutputFile, SkippedRecords } from "./task-result.js";
  * The format of the table and its commands, stored and sent. Raise it when a command or a snapshot gets another
  * shape, or a command another effect: replicas with different formats would build different tables from one log.
  */
-export const tableFormat = 5;
+export const tableFormat = 6;
 /**
  * Formats that are read. What format 4 has besides is optional, and its absence means what format 3 meant: plans of pipelines, and stages
  * that were skipped, whose outputs were dropped, or whose partitions were cut. Format 5 adds the roster, former clusters, the access list, and a job's
- * storage and owner, also as optional fields.
+ * storage and owner, also as optional fields. Format 6 adds the command `outputsCopied`.
  */
-export const tableFormatsRead: readonly number[] = [3, 4, tableFormat];
+export const tableFormatsRead: readonly number[] = [3, 4, 5, tableFormat];
 
 export interface TableSnapshot {
   /** One of `tableFormatsRead`. */

@@ -86,6 +86,11 @@ export interface MapOutputRef {
   readonly epoch: number;
 }
 
+/** A copy of a map output, and its file on the worker that has received it. */
+export interface OutputCopy extends MapOutputRef {
+  readonly path: string;
+}
+
 /** An attempt that ended without a result, as logged. */
 export interface FailedAttempt {
   readonly attempt: AttemptId;

@@ -16,11 +16,6 @@ export interface AttemptInputsOptions {
 
 type Assigned = Pick<LiveAttempt, "assignment" | "segmentsToken">;
 
-interface Waiting {
-  readonly assignment: TaskAssignment;
-  readonly segmentsToken: string;
-}
-
 /** What an attempt that runs is to be told. */
 export interface MoreSources {
   readonly assignment: TaskAssignment;
@@ -34,7 +29,7 @@ export interface MoreSources {
 export class AttemptInputs {
   readonly #options: AttemptInputsOptions;
   /** Attempts that were given less than all that they read, by name. */
-  readonly #waiting = new Map<string, Waiting>();
+  readonly #waiting = new Set<string>();
   readonly mapOutputs: MapOutputs = new MapOutputs();
   readonly boundaries: JobBoundaries = new JobBoundaries();
 
@@ -63,9 +58,9 @@ export class AttemptInputs {
    * Notes an assigned attempt, which starts when its code is here. From now on it counts as waiting for missing
    * locations, also for a leader that takes over meanwhile.
    */
-  expect({ assignment, segmentsToken }: Assigned): void {
+  expect({ assignment }: Assigned): void {
     if (this.#knowsAll(assignment)) return;
-    this.#waiting.set(formatAttemptId(assignment.attempt), { assignment, segmentsToken });
+    this.#waiting.add(formatAttemptId(assignment.attempt));
   }
 
   #knowsAll({ attempt, reads = [] }: TaskAssignment): boolean {
@@ -77,22 +72,19 @@ export class AttemptInputs {
     return this.#waiting.has(attempt);
   }
 
-  /** Stores new locations, and returns those for `live` attempts that wait for them. */
+  /** Stores new locations, and returns them for the `live` attempts that read that stage. Those may still be fetching. */
   learn(
     update: Omit<SendMapOutputs, "workerId" | "type">,
-    live: { has(attempt: string): boolean },
+    live: ReadonlyMap<string, Assigned>,
   ): readonly MoreSources[] {
     this.mapOutputs.apply(update);
     const { jobId, stage, entries } = update;
     const told: MoreSources[] = [];
     const which = { jobId, stage, tasks: entries.map(({ task }) => task) };
-    for (const [name, { assignment, segmentsToken }] of this.#waiting) {
-      if (!live.has(name)) {
-        this.#waiting.delete(name);
-        continue;
-      }
+    for (const name of this.#waiting) if (!live.has(name)) this.#waiting.delete(name);
+    for (const [name, { assignment, segmentsToken }] of live) {
       const { attempt, reads = [] } = assignment;
-      const isLast = this.#knowsAll(assignment);
+      const isLast = this.#waiting.has(name) && this.#knowsAll(assignment);
       if (isLast) this.#waiting.delete(name);
       for (const [read, { stage: source }] of reads.entries()) {
         if (attempt.jobId !== jobId || source !== stage) continue;
@@ -106,8 +98,7 @@ export class AttemptInputs {
     this.mapOutputs.forget(jobId, stage);
     if (stage !== undefined) return;
     this.boundaries.forget(jobId);
-    for (const [name, { assignment }] of this.#waiting)
-      if (assignment.attempt.jobId === jobId) this.#waiting.delete(name);
+    for (const name of this.#waiting) if (name.startsWith(`${jobId}-`)) this.#waiting.delete(name);
   }
 
   #sourcesOf(which: Parameters<MapOutputs["sourcesOf"]>[0], token: string): SegmentSources {

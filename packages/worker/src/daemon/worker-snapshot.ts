@@ -45,6 +45,7 @@ export class WorkerSnapshot {
   /** Work that serves several orders is answered once. */
   readonly #tracked = new WeakSet<Promise<unknown>>();
   #accepted = 0;
+  #copyLinks = 0;
 
   constructor(workerId: string, dependencies: WorkerSnapshotDependencies) {
     this.#workerId = workerId;
@@ -143,9 +144,10 @@ export class WorkerSnapshot {
     return new AcceptedLink(channel, this.#channels, this.#sent, this.#received);
   }
 
-  /** Opens a link over which this worker sends a copy of a segment. */
+  /** Opens a link over which this worker sends copies of segments; `attempt` made the first of them. */
   copyTo(holder: string, attempt: AttemptId): CopyLink {
-    const name = `${formatAttemptId(attempt)}~copy`;
+    this.#copyLinks += 1;
+    const name = `${formatAttemptId(attempt)}~copy-${this.#workerId}-${this.#copyLinks}`;
     return new CopyLink({ name, node: this.#workerId, holder }, this.#channels, this.#sent);
   }
 

@@ -28,21 +28,22 @@ export class KnownSegments {
   /** A later place of the same output counts: it was lost, and has been made again, or has moved. */
   add({ holders, entries }: SegmentSources): void {
     for (const entry of entries) {
-      if (this.#isKnown(entry)) continue;
       const { replica } = entry;
       const replicaHolder = replica === undefined ? undefined : holders[replica.holder];
-      this.#places.set(entry.task, { entry, holder: holders[entry.holder], replicaHolder });
+      const place = { entry, holder: holders[entry.holder], replicaHolder };
+      if (isSamePlace(this.#places.get(entry.task), place)) continue;
+      this.#places.set(entry.task, place);
       this.#fresh.add(entry.task);
     }
     if (this.#fresh.size > 0) this.#wake?.();
   }
 
-  /** The place of a task's output, as it was told last. */
-  entryOf(task: number): MapOutputEntry | undefined {
-    return this.#places.get(task)?.entry;
+  /** Returns whether a task's output has got another place since it was taken. */
+  isFresh(task: number): boolean {
+    return this.#fresh.has(task);
   }
 
-  /** The same, when it was taken to be fetched. */
+  /** The place of a task's output when it was taken to be fetched. */
   takenOf(task: number): MapOutputEntry | undefined {
     return this.#taken.get(task);
   }
@@ -86,10 +87,18 @@ export class KnownSegments {
       };
     });
   }
+}
 
-  #isKnown({ task, attempt, epoch, path, replica }: MapOutputEntry): boolean {
-    const known = this.#places.get(task)?.entry;
-    if (known === undefined || known.attempt !== attempt || known.epoch !== epoch) return false;
-    return known.path === path && known.replica?.path === replica?.path;
-  }
+/** Workers in containers have the same paths, so their addresses count too. */
+function isSamePlace(known: Place | undefined, place: Place): boolean {
+  const textOf = ({ entry, holder, replicaHolder }: Place): string =>
+    [
+      entry.attempt,
+      entry.epoch,
+      entry.path,
+      entry.replica?.path,
+      holder?.shuffleUrl,
+      replicaHolder?.shuffleUrl,
+    ].join("\n");
+  return known !== undefined && textOf(known) === textOf(place);
 }

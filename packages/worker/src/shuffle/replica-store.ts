@@ -1,15 +1,15 @@
 /**
- * Second copies of other workers' segments (`--shuffle-replicas 2`): where they lie, and whether there is room for one
- * more. They go with their job, as this worker's own segments do.
+ * Stores copies of other workers' segments: second copies, and those that a leaving worker hands over. They are removed with their
+ * job, like this worker's own segments.
  *
- * A copy is written under another name until it is whole, so that half a segment is never served.
+ * A copy is written under another name until it is whole, so that half a segment is never served. A repeated copy that breaks off
+ * therefore does no harm to the earlier one, which readers may rely on.
  */
 import { closeSync, openSync, renameSync, rmSync, statfsSync, writeSync } from "node:fs";
-import { join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
-import type { ShuffleReply } from "@fanfold/protocol";
+import type { StoredSegment } from "@fanfold/protocol";
 import type { AttemptId } from "@fanfold/scheduler";
-import { type JobFolders, segmentFileName } from "../job-folders.js";
+import type { JobFolders } from "../job-folders.js";
 
 /** Room that copies of others leave on the disk: this worker's own spills and segments come first. */
 const reservedBytesDefault: number = 256 * 1024 * 1024;
@@ -19,63 +19,57 @@ const discardedJobsMax = 1_000;
 export interface ReplicaStoreOptions {
   readonly dataDir: string;
   readonly reservedBytes?: number;
+  /** Whether this worker ran the attempt and may still remove its folder. */
+  isUnsettled?(attempt: AttemptId): boolean;
 }
 
 export class ReplicaStore {
   readonly #options: ReplicaStoreOptions;
   readonly #folders: JobFolders;
-  /** Bytes of copies that are held, by job and stage. */
-  readonly #bytesOfJob = new Map<string, Map<number, number>>();
   readonly #discarded = new Set<string>();
   #expectedBytes = 0;
+  #opened = 0;
 
   constructor(options: ReplicaStoreOptions, folders: JobFolders) {
     this.#options = options;
     this.#folders = folders;
   }
 
-  /** Of all copies held, in bytes. */
-  get bytes(): number {
-    const stages = [...this.#bytesOfJob.values()].flatMap((bytesOfStage) => [...bytesOfStage.values()]);
-    return stages.reduce((sum, bytes) => sum + bytes, 0);
-  }
-
-  /** Room for a copy that is to come. @throws `DISK_FULL`, `JOB_UNKNOWN` when its job is over. */
-  open(attempt: AttemptId, bytes: number): IncomingReplica {
-    if (this.#discarded.has(attempt.jobId))
-      throw new FanfoldError("JOB_UNKNOWN", `job ${attempt.jobId} is over`);
+  /** Reserves room for copies that are to come. @throws `DISK_FULL`, `JOB_UNKNOWN` when their job is over. */
+  open(segments: readonly StoredSegment[]): IncomingCopies {
+    for (const { attempt } of segments) this.#check(attempt);
+    const bytes = segments.reduce((sum, segment) => sum + segment.bytes, 0);
     this.#checkRoom(bytes);
     this.#expectedBytes += bytes;
-    let isCounted = false;
-    const end = (isWhole: boolean): void => {
-      if (isCounted) return;
-      isCounted = true;
-      this.#expectedBytes -= bytes;
-      if (isWhole) this.#count(attempt, bytes);
-    };
-    try {
-      return new IncomingReplica(attempt, bytes, this.#folders.createWorkDir(attempt), end);
-    } catch (error) {
-      end(false);
-      throw error;
-    }
+    this.#opened += 1;
+    return new IncomingCopies(segments, {
+      suffix: `.partial-${this.#opened}`,
+      pathOf: (attempt) => {
+        this.#check(attempt);
+        return this.#folders.createCopyPath(attempt);
+      },
+      onEnd: () => {
+        this.#expectedBytes -= bytes;
+      },
+    });
   }
 
-  #count({ jobId, stage }: AttemptId, bytes: number): void {
-    const bytesOfStage = this.#bytesOfJob.get(jobId) ?? new Map<number, number>();
-    this.#bytesOfJob.set(jobId, bytesOfStage.set(stage, (bytesOfStage.get(stage) ?? 0) + bytes));
-  }
-
-  /** The copies of a job, or of one stage of it, are removed. When the job is over, what still comes is refused. */
+  /** Refuses further copies of a job that is over. */
   forget(jobId: string, stage?: number): void {
-    if (stage !== undefined) {
-      this.#bytesOfJob.get(jobId)?.delete(stage);
-      return;
-    }
-    this.#bytesOfJob.delete(jobId);
+    if (stage !== undefined) return;
     this.#discarded.add(jobId);
     const [oldest] = this.#discarded;
     if (this.#discarded.size > discardedJobsMax && oldest !== undefined) this.#discarded.delete(oldest);
+  }
+
+  #check(attempt: AttemptId): void {
+    if (this.#discarded.has(attempt.jobId))
+      throw new FanfoldError("JOB_UNKNOWN", `job ${attempt.jobId} is over`);
+    if (this.#options.isUnsettled?.(attempt) === true)
+      throw new FanfoldError(
+        "SEGMENT_UNAVAILABLE",
+        "the receiver ran this task, and is about to remove its files",
+      );
   }
 
   #checkRoom(bytes: number): void {
@@ -86,49 +80,62 @@ export class ReplicaStore {
   }
 }
 
-/** A copy on its way. */
-export class IncomingReplica {
-  readonly attempt: AttemptId;
-  readonly #path: string;
-  readonly #partial: string;
-  readonly #end: (isWhole: boolean) => void;
-  #missing: number;
-  #file: number | undefined;
+interface CopyPlaces {
+  /** Ends the name of a file that is not whole yet. */
+  readonly suffix: string;
+  pathOf(attempt: AttemptId): string;
+  onEnd(): void;
+}
 
-  constructor(attempt: AttemptId, bytes: number, folder: string, end: (isWhole: boolean) => void) {
-    this.attempt = attempt;
-    this.#path = join(folder, segmentFileName);
-    this.#partial = `${this.#path}.partial`;
-    this.#end = end;
-    this.#missing = bytes;
-    this.#file = openSync(this.#partial, "wx");
+/** Divides the bytes that arrive among the files of the announced segments. */
+export class IncomingCopies {
+  readonly #segments: readonly StoredSegment[];
+  readonly #places: CopyPlaces;
+  readonly #paths: string[] = [];
+  #open: { readonly path: string; readonly file: number; missing: number } | undefined;
+  #hasEnded = false;
+
+  constructor(segments: readonly StoredSegment[], places: CopyPlaces) {
+    this.#segments = segments;
+    this.#places = places;
   }
 
-  /** The answer when nothing is missing. @throws when the copy cannot be written. */
-  stored(): ShuffleReply | undefined {
-    if (this.#missing > 0 || this.#file === undefined) return undefined;
-    closeSync(this.#file);
-    this.#file = undefined;
-    renameSync(this.#partial, this.#path);
-    this.#end(true);
-    return { type: "stored", path: this.#path };
+  /**
+   * Writes the next bytes. Returns the paths of all copies once they are whole.
+   *
+   * @throws `SEGMENT_CORRUPT` for more than was announced, and what writing throws. Call `close` then.
+   */
+  take(data: Uint8Array): readonly string[] | undefined {
+    let position = 0;
+    for (const { attempt, bytes } of this.#segments.slice(this.#paths.length)) {
+      if (this.#open === undefined) {
+        const path = this.#places.pathOf(attempt);
+        this.#open = { path, file: openSync(path + this.#places.suffix, "wx"), missing: bytes };
+      }
+      const open = this.#open;
+      while (open.missing > 0 && position < data.length) {
+        const written = writeSync(open.file, data, position, Math.min(open.missing, data.length - position));
+        position += written;
+        open.missing -= written;
+      }
+      if (open.missing > 0) return undefined;
+      this.#open = undefined;
+      closeSync(open.file);
+      renameSync(open.path + this.#places.suffix, open.path);
+      this.#paths.push(open.path);
+    }
+    if (position < data.length)
+      throw new FanfoldError("SEGMENT_CORRUPT", "A replica was longer than announced.");
+    return this.#paths;
   }
 
-  /** @throws `SEGMENT_CORRUPT` for more than was announced, and what writing throws. */
-  take(data: Uint8Array): ShuffleReply | undefined {
-    if (this.#file === undefined) return undefined;
-    this.#missing -= data.length;
-    if (this.#missing < 0) throw new FanfoldError("SEGMENT_CORRUPT", "A replica was longer than announced.");
-    for (let written = 0; written < data.length; ) written += writeSync(this.#file, data, written);
-    return this.stored();
-  }
-
-  /** Half a copy is none. */
-  abort(): void {
-    if (this.#file === undefined) return;
-    closeSync(this.#file);
-    this.#file = undefined;
-    rmSync(this.#partial, { force: true });
-    this.#end(false);
+  /** Gives back the reserved room, and removes a copy that is not whole. */
+  close(): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    this.#places.onEnd();
+    if (this.#open === undefined) return;
+    closeSync(this.#open.file);
+    rmSync(this.#open.path + this.#places.suffix, { force: true });
   }
 }

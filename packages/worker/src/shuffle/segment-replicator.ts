@@ -1,9 +1,10 @@
 /**
- * Sends a second copy of this worker's segments to the worker that the scheduler has chosen.
+ * Sends copies of this worker's segments to the workers that the scheduler has chosen: of a result before it is reported, and of
+ * earlier results when the leader orders it.
  *
  * A result is reported when the copy is stored, so the log never claims a copy that does not exist. If the copy is
  * refused or makes no progress, the result is reported without it: a late result is worse than a missing copy.
- * A worker at the edge sends the only copy that counts, so its attempt fails in that case.
+ * A worker at the edge sends the only copies that count, so its attempt fails if none arrives.
  */
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { FanfoldError } from "@fanfold/job";
@@ -13,14 +14,15 @@ import {
   frameBytesMax,
   type ShuffleReply,
   type ShuffleRequest,
+  type StoredSegment,
 } from "@fanfold/protocol";
 import type {
   AttemptId,
   AttemptReport,
-  ReplicaTarget,
   SegmentReplica,
   TaskAssignment,
   TaskResult,
+  WorkerAddress,
 } from "@fanfold/scheduler";
 import type { Link, Surroundings } from "@fanfold/transport";
 import PQueue from "p-queue";
@@ -37,10 +39,13 @@ const unsentBytesMax: number = 2 * chunkBytesMax;
 /** The copy is given up when the receiver takes nothing for this long. */
 const copySilenceMs = 5_000;
 
-export interface CopyRequest {
+export interface LocalSegment {
   readonly attempt: AttemptId;
   readonly path: string;
-  readonly target: ReplicaTarget;
+}
+
+interface OpenSegment extends StoredSegment {
+  readonly file: number;
 }
 
 export class SegmentReplicator {
@@ -67,9 +72,16 @@ export class SegmentReplicator {
     const { segment } = result;
     const { replica: target, attempt, inputsVersion } = assignment;
     if (segment === undefined || target === undefined) return undefined;
-    return this.copy({ attempt, path: segment.path, target }).then((replica): AttemptReport => {
+    const targets = target.second === undefined ? [target] : [target, target.second];
+    const copyTo = async (to: WorkerAddress): Promise<SegmentReplica[]> =>
+      (await this.copy([{ attempt, path: segment.path }], to)).map(({ path }) => ({
+        workerId: to.workerId,
+        path,
+      }));
+    return Promise.all(targets.map(copyTo)).then((copies): AttemptReport => {
+      const [first, second] = copies.flat();
       const finished = { type: "finished", attempt, inputsVersion } as const;
-      if (replica === undefined) {
+      if (first === undefined) {
         const error = {
           code: "SEGMENT_UNAVAILABLE",
           message: `the output could not be sent to worker ${target.workerId}`,
@@ -78,34 +90,47 @@ export class SegmentReplicator {
           ? { type: "fetchFailed", attempt, error, missing: [] }
           : { ...finished, result };
       }
-      const place = target.isOnlyCopy ? { holder: replica.workerId, path: replica.path } : { replica };
+      const place = target.isOnlyCopy
+        ? { holder: first.workerId, path: first.path, ...(second && { replica: second }) }
+        : { replica: first };
       return { ...finished, result: { ...result, segment: { ...segment, ...place } } };
     });
   }
 
-  /** Resolves with the location of the copy, or with nothing if it failed. Never rejects. */
-  async copy(request: CopyRequest): Promise<SegmentReplica | undefined> {
-    try {
-      return await this.#queue.add(() => this.#send(request));
-    } catch (error) {
-      const { workerId } = request.target;
+  /** Resolves with the segments that were stored, and their paths on the target. Never rejects. */
+  copy(segments: readonly LocalSegment[], target: WorkerAddress): Promise<readonly LocalSegment[]> {
+    const warn = (error: unknown): [] => {
       this.#log.warn(
-        { to: workerId },
-        `no ${request.target.isOnlyCopy ? "" : "second "}copy of a segment: ${FanfoldError.from(error).message}`,
+        { to: target.workerId },
+        `map outputs were not copied: ${FanfoldError.from(error).message}`,
       );
-      return undefined;
-    }
+      return [];
+    };
+    return this.#queue.add(async () => {
+      // The files are opened first, because an attempt may be stopped and its files removed before the receiver answers.
+      const opened = segments.flatMap(({ attempt, path }) => {
+        try {
+          const file = openSync(path, "r");
+          return [{ attempt, file, bytes: fstatSync(file).size }];
+        } catch (error) {
+          return warn(error);
+        }
+      });
+      const paths = opened.length === 0 ? [] : await this.#send(opened, target).catch(warn);
+      for (const { file } of opened) closeSync(file);
+      return paths.length === opened.length
+        ? opened.map(({ attempt }, index) => ({ attempt, path: paths[index]! }))
+        : [];
+    });
   }
 
-  async #send({ attempt, path, target }: CopyRequest): Promise<SegmentReplica> {
+  async #send(segments: readonly OpenSegment[], target: WorkerAddress): Promise<readonly string[]> {
     const { clock, network } = this.#surroundings;
     const silence = new Silence(clock, copySilenceMs);
-    const copy = this.#snapshot.copyTo(target.workerId, attempt);
-    const file = openSync(path, "r");
+    const copy = this.#snapshot.copyTo(target.workerId, segments[0]!.attempt);
+    const ended = new AbortController();
     try {
-      // Uses the open file, because the attempt may be stopped and its files removed before the receiver answers.
-      const bytes = fstatSync(file).size;
-      const copyPath = await new Promise<string>((resolve, reject) => {
+      return await new Promise<readonly string[]>((resolve, reject) => {
         let link: Link<ShuffleRequest> | undefined;
         /** Messages that arrive before `link` is set. */
         const queued: ShuffleReply[] = [];
@@ -116,13 +141,15 @@ export class SegmentReplicator {
         const take = (reply: ShuffleReply, from: Link<ShuffleRequest>): void => {
           if (reply.type === "holderHello") {
             copy.opened(reply, from);
-            sendFile(file, bytes, attempt, from, silence, copy).catch(reject);
+            sendFiles(segments, from, { silence, copy, signal: ended.signal }).catch((error: unknown) =>
+              settle(() => reject(error)),
+            );
             return;
           }
           if (copy.heard(reply)) return;
-          if (reply.type === "stored" || reply.type === "missing") copy.closed(true, "done");
-          if (reply.type === "stored") settle(() => resolve(reply.path));
-          else if (reply.type === "missing") settle(() => reject(FanfoldError.fromReport(reply.error)));
+          if (reply.type === "stored" || reply.type === "refused") copy.closed(true, "done");
+          if (reply.type === "stored") settle(() => resolve(reply.paths));
+          else if (reply.type === "refused") settle(() => reject(FanfoldError.fromReport(reply.error)));
         };
         const onMessage = (reply: ShuffleReply): void => {
           if (link === undefined) queued.push(reply);
@@ -138,44 +165,61 @@ export class SegmentReplicator {
           token: this.#token(),
           frameBytesMax,
           believedRole: "worker" as const,
+          signal: ended.signal,
         };
+        silence.watch({
+          onSilent: () => settle(() => reject(new FanfoldError("CONNECTION_LOST", "it accepts no data"))),
+        });
         network
           .dial<ShuffleReply, ShuffleRequest>(address, fetcherCodec, { onMessage, onClose })
           .then((opened) => {
             link = opened;
-            silence.watch({
-              onSilent: () => settle(() => reject(new FanfoldError("CONNECTION_LOST", "it accepts no data"))),
-            });
+            if (ended.signal.aborted) opened.close("given up");
             for (const reply of queued) take(reply, opened);
           })
           .catch(reject);
       });
-      return { workerId: target.workerId, path: copyPath };
     } finally {
       silence.end();
-      closeSync(file);
+      ended.abort();
     }
   }
 }
 
-async function sendFile(
-  file: number,
-  bytes: number,
-  attempt: AttemptId,
+/** Sends the segments as one stream, so that many small ones share a message. */
+async function sendFiles(
+  segments: readonly OpenSegment[],
   link: Link<ShuffleRequest>,
-  silence: Silence,
-  copy: CopyLink,
+  {
+    silence,
+    copy,
+    signal,
+  }: { readonly silence: Silence; readonly copy: CopyLink; readonly signal: AbortSignal },
 ): Promise<void> {
-  link.send({ type: "store", link: copy.name, node: copy.node, attempt, bytes });
-  for (let position = 0; position < bytes && link.isOpen; ) {
-    const data = Buffer.allocUnsafe(Math.min(chunkBytesMax, bytes - position));
-    const read = readSync(file, data, 0, data.length, position);
-    if (read === 0) throw new FanfoldError("SEGMENT_CORRUPT", "The segment is truncated.");
-    const part = { type: "part", data: data.subarray(0, read) } as const;
+  const announced = segments.map(({ attempt, bytes }) => ({ attempt, bytes }));
+  link.send({ type: "store", link: copy.name, node: copy.node, segments: announced });
+  for (const data of chunksOf(segments)) {
+    const part = { type: "part", data } as const;
     if (link.isOpen) copy.sent(part);
     link.send(part);
-    position += read;
     await link.drained(unsentBytesMax);
     silence.heard();
+    // The files are closed once the copy has ended.
+    if (signal.aborted || !link.isOpen) return;
+  }
+}
+
+function* chunksOf(segments: readonly OpenSegment[]): Iterable<Uint8Array> {
+  let left = segments.reduce((sum, { bytes }) => sum + bytes, 0);
+  let [chunk, filled] = [Buffer.allocUnsafe(Math.min(chunkBytesMax, left)), 0];
+  for (const { file, bytes } of segments) {
+    for (let position = 0; position < bytes; ) {
+      const read = readSync(file, chunk, filled, Math.min(chunk.length - filled, bytes - position), position);
+      if (read === 0) throw new FanfoldError("SEGMENT_CORRUPT", "The segment is truncated.");
+      [position, filled, left] = [position + read, filled + read, left - read];
+      if (filled < chunk.length) continue;
+      yield chunk;
+      [chunk, filled] = [Buffer.allocUnsafe(Math.min(chunkBytesMax, left)), 0];
+    }
   }
 }

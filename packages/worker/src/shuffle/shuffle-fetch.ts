@@ -124,11 +124,8 @@ async function fetchRound(request: RoundRequest, had: Map<number, SegmentSlice>)
   const failures = unfetched.filter(({ entry }) => entry.replica === undefined);
   if (second.length > 0) failures.push(...(await fetchAll(request, second, slices, `replica-${round}`)));
   for (const slice of slices) had.set(slice.order, slice);
-  // Outputs that were made again meanwhile are fetched in the next round.
-  const lost = failures.filter(({ entry: { task, attempt, epoch } }) => {
-    const latest = known.entryOf(task);
-    return latest?.attempt === attempt && latest.epoch === epoch;
-  });
+  // Outputs that were made again or have moved meanwhile are fetched in the next round.
+  const lost = failures.filter(({ entry }) => !known.isFresh(entry.task));
   const [first] = lost;
   if (first === undefined) return;
   const refs = lost.map(({ entry }) => refOf(entry, read.stage));
@@ -340,6 +337,7 @@ class SegmentReceiver {
       case "snapshotSignal":
         return;
       case "stored":
+      case "refused":
         throw new FanfoldError("MESSAGE_INVALID", "A fetch was answered as a store.");
     }
   }

@@ -11,7 +11,7 @@ import type { Link, Route } from "@fanfold/transport";
 import type { AcceptedLink, WorkerSnapshot } from "../daemon/worker-snapshot.js";
 import type { JobFolders } from "../job-folders.js";
 import type { WorkerEvent } from "../watcher.js";
-import type { IncomingReplica, ReplicaStore } from "./replica-store.js";
+import type { IncomingCopies, ReplicaStore } from "./replica-store.js";
 
 export const shufflePath = "/v1/shuffle";
 /** What may wait in memory for a slow reader, besides the chunk being sent. */
@@ -33,21 +33,8 @@ export function createShuffleRoute(
       upgrade<ShuffleRequest, ShuffleReply>(holderCodec, (link) => {
         let isServing = false;
         const accepted = snapshot.accept(link);
-        let incoming: IncomingReplica | undefined;
-        const answer = (action: () => ShuffleReply | undefined, attempt: AttemptId): void => {
-          try {
-            const reply = action();
-            if (reply === undefined) return;
-            accepted.sent(reply);
-            link.send(reply);
-          } catch (error) {
-            incoming?.abort();
-            incoming = undefined;
-            const reply = { type: "missing", attempt, error: FanfoldError.from(error).toReport() } as const;
-            accepted.sent(reply);
-            link.send(reply);
-          }
-        };
+        const replies = countedLink(link, accepted, notice);
+        const copies = copyReceiver(replicas, replies);
         return {
           onMessage: (request) => {
             accepted.heard(request);
@@ -56,20 +43,9 @@ export function createShuffleRoute(
               link.close(`UNAUTHORIZED: the token is valid only for segments of job ${job ?? ""}`);
               return;
             }
-            if (request.type === "store") {
-              incoming?.abort();
-              answer(() => {
-                incoming = replicas.open(request.attempt, request.bytes);
-                return incoming.stored();
-              }, request.attempt);
-              return;
-            }
-            if (request.type === "part") {
-              const current = incoming;
-              // Of a copy that was refused, the rest is still on its way.
-              if (current === undefined) return;
-              answer(() => current.take(request.data), current.attempt);
-              notice({ type: "stored", bytes: request.data.length });
+            if (request.type !== "fetch") {
+              copies.take(request);
+              if (request.type === "part") notice({ type: "stored", bytes: request.data.length });
               return;
             }
             if (isServing) {
@@ -77,7 +53,7 @@ export function createShuffleRoute(
               return;
             }
             isServing = true;
-            serve(request, countedLink(link, accepted, notice), folders).then(
+            serve(request, replies, folders).then(
               () => {
                 isServing = false;
               },
@@ -86,13 +62,41 @@ export function createShuffleRoute(
           },
           onClose: () => {
             // `serve` sees that the link is closed.
-            incoming?.abort();
+            copies.close();
             accepted.closed();
           },
         };
       });
     },
   };
+}
+
+/** Takes in the copies that arrive over one link, and answers when they are stored or refused. */
+function copyReceiver(
+  replicas: ReplicaStore,
+  link: Replies,
+): { take(request: Extract<ShuffleRequest, { type: "store" | "part" }>): void; close(): void } {
+  let incoming: IncomingCopies | undefined;
+  const close = (): void => {
+    incoming?.close();
+    incoming = undefined;
+  };
+  const take = (request: Extract<ShuffleRequest, { type: "store" | "part" }>): void => {
+    try {
+      if (request.type === "store") {
+        close();
+        incoming = replicas.open(request.segments);
+      }
+      // After a refusal, the rest of the copies is still on its way.
+      const paths = incoming?.take(request.type === "part" ? request.data : new Uint8Array());
+      if (paths === undefined) return;
+      link.send({ type: "stored", paths });
+    } catch (error) {
+      link.send({ type: "refused", error: FanfoldError.from(error).toReport() });
+    }
+    close();
+  };
+  return { take, close };
 }
 
 /** A token of one job, which is in the memory of the job's own code, fetches what is the job's and leaves nothing. */

@@ -47,7 +47,7 @@ export class AcceptedLink {
   /** Together with the sending. */
   sent(reply: ShuffleReply): void {
     if (this.#fetch !== undefined) this.#sent.count(this.#fetch, reply);
-    const isCopyOver = reply.type === "stored" || (reply.type === "missing" && this.#copy !== undefined);
+    const isCopyOver = reply.type === "stored" || reply.type === "refused";
     if (isCopyOver && this.#copy !== undefined)
       this.#received.end(this.#copy, reply.type === "stored" ? "done" : "broken");
     this.#isDone ||= reply.type === "done" || isCopyOver;

@@ -1,0 +1,153 @@
+import { describe, expect, it } from "vitest";
+import { JobTable, type SpecOptions, type WorkerInfo } from "../src/index.js";
+import { Driver, type DriverOptions } from "./driver.js";
+import { spec } from "./specs.js";
+
+const maps = 12;
+
+/** A job whose maps are done, on three workers with one slot each. Two of them run a reduce. */
+function mapped(
+  driverOptions: DriverOptions = {},
+  options: Partial<SpecOptions> = {},
+  info: Partial<WorkerInfo> = {},
+): Driver {
+  const driver = new Driver(driverOptions);
+  for (const workerId of ["w1", "w2", "w3"]) driver.join(workerId, 1, info);
+  driver.submit(spec(maps, 2, { options: { earlyFetch: false, backups: false, ...options } }));
+  while (driver.runningTasks(0).length > 0)
+    for (const each of driver.running()) if (each.kind === "map") driver.finish(each);
+  return driver;
+}
+
+const idleOf = (driver: Driver): string =>
+  [...driver.workers.keys()].find((id) => driver.running(id).length === 0)!;
+const mapRuns = (driver: Driver): number =>
+  driver.effectsOf("assignTask").filter(({ assignment }) => assignment.kind === "map").length;
+const drain = (driver: Driver, workerId: string): unknown =>
+  driver.send({ type: "workerDraining", workerId });
+
+function expectNoMapRepeated(driver: Driver): void {
+  driver.finishAll();
+  expect([driver.job().state, mapRuns(driver)]).toEqual(["succeeded", maps]);
+}
+
+describe("a draining worker", () => {
+  it("hands over its outputs, and leaves once the running readers have had time to learn that", () => {
+    const driver = mapped();
+    const leaver = idleOf(driver);
+    drain(driver, leaver);
+    for (const { attempt } of driver.running()) {
+      const known = driver.workers.get(driver.workerOf(attempt))!.outputs.get("job-1/0")!;
+      expect([...known.values()].map(({ workerId }) => workerId)).not.toContain(leaver);
+    }
+    expect(driver.workers.get(leaver)!.isReleased).toBe(false);
+    driver.tick(1_000);
+    expect(driver.workers.get(leaver)!.isReleased).toBe(true);
+    driver.kill(leaver);
+    expectNoMapRepeated(driver);
+  });
+
+  it("stays for readers on its own machine, which read its files in place", () => {
+    const driver = mapped({}, {}, { hostId: "shared" });
+    const leaver = idleOf(driver);
+    drain(driver, leaver);
+    driver.tick(60_000);
+    expect(driver.workers.get(leaver)!.isReleased).toBe(false);
+  });
+
+  it("tries another receiver after a refusal, and stays while all refuse", () => {
+    let accepts = false;
+    const driver = mapped({ copy: () => accepts });
+    const leaver = idleOf(driver);
+    drain(driver, leaver);
+    expect(new Set(driver.effectsOf("copyOutputs").map(({ target }) => target.workerId)).size).toBe(2);
+    for (let ticks = 0; ticks < 100; ticks += 1) driver.tick(100);
+    expect(driver.effectsOf("copyOutputs").length).toBeLessThan(12);
+    expect(driver.workers.get(leaver)!.isReleased).toBe(false);
+    accepts = true;
+    for (const elapsedMs of [10_000, 1_000]) driver.tick(elapsedMs);
+    expect(driver.workers.get(leaver)!.isReleased).toBe(true);
+  });
+
+  it("hands over again if the receiver dies first", () => {
+    const driver = mapped();
+    const leaver = idleOf(driver);
+    drain(driver, leaver);
+    const [first] = driver.effectsOf("copyOutputs");
+    const stage = driver.job().stages[0]!;
+    const ownOfReceiver =
+      stage.columns.state.filter((_, task) => driver.job().workerOf(stage, task) === first!.target.workerId)
+        .length - first!.outputs.length;
+    driver.kill(first!.target.workerId);
+    driver.tick(1_000);
+    driver.kill(leaver);
+    driver.finishAll();
+    expect([driver.job().state, mapRuns(driver)]).toEqual(["succeeded", maps + ownOfReceiver]);
+  });
+
+  it("goes on under a new leader, whose table has the finished copies", () => {
+    let isAnswering: true | undefined;
+    const driver = mapped({ copy: () => isAnswering });
+    const leaver = idleOf(driver);
+    drain(driver, leaver);
+    isAnswering = true;
+    for (let terms = 0; terms < 2; terms += 1) {
+      driver.table = JobTable.fromSnapshot(driver.table.toSnapshot());
+      driver.changeLeader();
+      for (const workerId of driver.workers.keys()) driver.join(workerId);
+      drain(driver, leaver);
+      driver.tick(1_000);
+    }
+    expect(driver.effectsOf("copyOutputs")).toHaveLength(2);
+    expect(driver.workers.get(leaver)!.isReleased).toBe(true);
+    driver.kill(leaver);
+    expectNoMapRepeated(driver);
+  });
+
+  it("is not replaced by a receiver that is blamed for fetches from the old location", () => {
+    const driver = mapped();
+    drain(driver, idleOf(driver));
+    const [{ task } = { task: -1 }] = driver.effectsOf("copyOutputs")[0]!.outputs;
+    for (const reader of driver.running()) driver.fetchFail(reader, task);
+    expect(driver.job().stages[0]!.fetchFailures.size).toBe(0);
+  });
+});
+
+describe("a second copy", () => {
+  it("is made again after each loss, so that workers can die one after the other", () => {
+    const driver = mapped({}, { shuffleReplicas: 2 });
+    for (const [index, workerId] of ["w1", "w2", "w3"].entries()) {
+      driver.kill(workerId);
+      driver.join(`new${index}`);
+      driver.tick(500);
+    }
+    expectNoMapRepeated(driver);
+  });
+
+  it("is made when a second worker joins", () => {
+    const driver = new Driver();
+    driver.join("w1");
+    driver.submit(spec(maps, 1, { options: { shuffleReplicas: 2 } }));
+    driver.finishAll(() => driver.job().stages[0]!.isDone);
+    driver.join("w2");
+    driver.tick(500);
+    driver.kill("w1");
+    expectNoMapRepeated(driver);
+  });
+
+  it("is not made for a job that keeps one copy", () => {
+    const driver = mapped();
+    driver.kill("w1");
+    driver.tick(500);
+    expect(driver.effectsOf("copyOutputs")).toEqual([]);
+  });
+
+  it("of an edge worker's output goes to another reachable worker", () => {
+    const driver = new Driver();
+    for (const workerId of ["laptop", "a", "b"]) driver.join(workerId);
+    driver.send({ type: "reachChanged", workerId: "laptop", reach: "edge" });
+    driver.submit(spec(maps, 1, { options: { shuffleReplicas: 2 } }));
+    const { replica } = driver.running("laptop")[0]!;
+    expect([replica?.workerId, replica?.second?.workerId].sort()).toEqual(["a", "b"]);
+  });
+});

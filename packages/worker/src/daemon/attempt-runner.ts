@@ -1,0 +1,261 @@
+/** Runs the assigned attempts in the worker's executors, and keeps the report of each until the leader has settled it. */
+import { type ErrorReport, FanfoldError } from "@fanfold/job";
+import type { WorkerToCoordinator } from "@fanfold/protocol";
+import {
+  type AttemptId,
+  type AttemptReport,
+  formatAttemptId,
+  type TaskAssignment,
+  type TaskResult,
+} from "@fanfold/scheduler";
+import type { Cancel } from "@fanfold/transport";
+import type { JobFolders } from "../job-folders.js";
+import { executorEnded } from "../pool/executor-end.js";
+import { type AttemptMessage, ExecutorPool, type PoolDependencies } from "../pool/executor-pool.js";
+import type { NodeLog } from "../ports.js";
+import { readRecordTrace } from "../record-trace.js";
+import type { WorkerEvent } from "../watcher.js";
+import { poolOptionsOf, type WorkerOptions } from "../worker-options.js";
+import { AttemptFiles } from "./attempt-files.js";
+import { AttemptInputs } from "./attempt-inputs.js";
+import * as states from "./attempt-states.js";
+import type { BundleCache } from "./bundle-cache.js";
+import type { JobLogBuffer } from "./job-log-buffer.js";
+import { type LaunchMeans, launchMeansOf } from "./launch-means.js";
+import type { ShuffleService } from "./shuffle-service.js";
+import { StallWatch, stallCheckMs } from "./stall-watch.js";
+import type { WorkerSnapshot } from "./worker-snapshot.js";
+
+interface AttemptRunnerDependencies extends PoolDependencies {
+  readonly folders: JobFolders;
+  readonly bundles: BundleCache;
+  readonly lines: JobLogBuffer;
+  readonly snapshot: WorkerSnapshot;
+  readonly shuffle: ShuffleService;
+  readonly log: NodeLog;
+  notice(event: WorkerEvent): void;
+  send(message: WorkerToCoordinator): void;
+  /** Called when an attempt has ended or was forgotten. */
+  onEnded(): void;
+}
+
+export class AttemptRunner {
+  readonly pool: ExecutorPool;
+  readonly inputs: AttemptInputs;
+  /** Attempts that are assigned and have not ended. */
+  readonly live: Map<string, states.LiveAttempt> = new Map();
+  /** Ended attempts whose report is not settled. */
+  readonly unsettled: Map<string, states.EndedAttempt> = new Map();
+  readonly #with: AttemptRunnerDependencies;
+  /** Attempts that have ended and whose segment is being copied to another worker. */
+  readonly #copying = new Set<string>();
+  readonly #files: AttemptFiles;
+  readonly #stalls = new StallWatch();
+  #stopStallTimer: Cancel | undefined;
+
+  constructor(options: WorkerOptions & { readonly hostId: string }, dependencies: AttemptRunnerDependencies) {
+    this.#with = dependencies;
+    this.pool = new ExecutorPool(
+      poolOptionsOf(options),
+      {
+        onBegun: (assignment) => this.#mustGetOn(assignment),
+        onMessage: (message) => this.#heard(message),
+        onDeath: (attempt, how, printed, wasStopped) => this.#died(attempt, how, printed, wasStopped),
+        onStopped: (attempt) => this.#stopped(attempt),
+        onPrinted: (attempt, stream, line) =>
+          attempt === undefined
+            ? this.#with.log.warn({ stream }, `an idle executor printed: ${line}`)
+            : this.#with.lines.addPrinted(attempt, stream, line),
+        fetchNode: (attempt, send) => this.#with.snapshot.fetchBegins(attempt, send),
+      },
+      { clock: dependencies.clock, startExecutor: dependencies.startExecutor },
+    );
+    this.#files = new AttemptFiles(this.#with.folders);
+    const { readsLocalSegments = true, isAlone = false } = options;
+    this.inputs = new AttemptInputs({ hostId: options.hostId, readsLocalSegments, isAlone });
+  }
+
+  /** Starts the executors, which connect to the daemon at `url`. */
+  start(url: string): void {
+    this.pool.start(url);
+    this.#stopStallTimer = this.#with.clock.every(stallCheckMs, () => this.#endStalled(), true);
+  }
+
+  close(): void {
+    this.#stopStallTimer?.();
+    this.pool.close();
+  }
+
+  assign(assignment: TaskAssignment, segmentsToken = ""): void {
+    const { attempt } = assignment;
+    const key = formatAttemptId(attempt);
+    if (this.live.has(key) || this.unsettled.has(key)) return;
+    const live = { assignment, segmentsToken, isStopping: false, metrics: {} };
+    this.live.set(key, live);
+    this.inputs.expect(live);
+    launchMeansOf(assignment, this.#with.bundles.pathOf(assignment.bundle)).then(
+      (means) => this.#launch(key, assignment, means),
+      (error: unknown) => this.#failed(attempt, FanfoldError.from(error).toReport()),
+    );
+  }
+
+  /** Passes new locations to reduce attempts. With the last one, they stop waiting and must make progress. */
+  learn(order: Parameters<AttemptInputs["learn"]>[0]): void {
+    for (const { assignment, read, sources, isLast } of this.inputs.learn(order, this.live)) {
+      const isRunning = this.pool.tell({ type: "sources", attempt: assignment.attempt, read, sources });
+      if (isLast && isRunning) this.#mustGetOn(assignment);
+    }
+  }
+
+  #mustGetOn(assignment: TaskAssignment): void {
+    if (this.inputs.isWaiting(formatAttemptId(assignment.attempt))) return;
+    this.#stalls.begin(assignment, this.#with.clock.elapsedMs());
+  }
+
+  #launch(key: string, assignment: TaskAssignment, means: LaunchMeans): void {
+    const live = this.live.get(key);
+    if (live === undefined) return;
+    try {
+      this.pool.run({ type: "run", ...means, ...this.#files.create(assignment), ...this.inputs.of(live) });
+    } catch (error) {
+      this.#failed(assignment.attempt, FanfoldError.from(error, "OUTPUT_UNWRITABLE").toReport());
+    }
+  }
+
+  #heard(message: AttemptMessage): void {
+    const key = formatAttemptId(message.attempt);
+    const live = this.live.get(key);
+    if (live === undefined) return;
+    // An attempt renews its lease even while its calls hang, so that is no progress.
+    if (message.type === "callsRequested") return void this.#with.send(message);
+    this.#stalls.heard(key, this.#with.clock.elapsedMs());
+    switch (message.type) {
+      case "snapshotSignal":
+      case "snapshotPart":
+      case "fetched":
+        this.#with.snapshot.heardFetch(message);
+        return;
+      case "progress":
+        live.metrics = message.metrics;
+        return;
+      case "log":
+        this.#with.lines.addLogged(message);
+        return;
+      case "finished":
+        void this.#finished(key, live, message.result);
+        return;
+      case "failed":
+        this.#failed(message.attempt, message.error);
+        return;
+      case "fetchFailed":
+        this.#with.lines.addFailure(message.attempt, message.error);
+        this.#files.remove(live.assignment);
+        this.#report(live.assignment, message);
+        return;
+    }
+  }
+
+  /** Reports a result. If a map output needs a second copy, it is reported when the copy is stored. */
+  async #finished(key: string, live: states.LiveAttempt, result: TaskResult): Promise<void> {
+    const { assignment } = live;
+    if (result.segment !== undefined) this.#with.snapshot.holds(key);
+    const copying = this.#with.shuffle.reportAfterCopy(assignment, result);
+    if (copying !== undefined) {
+      this.#stalls.end(key);
+      this.#copying.add(key);
+    }
+    const { attempt, inputsVersion } = assignment;
+    const report = copying && (await copying);
+    this.#copying.delete(key);
+    // The attempt may have been stopped meanwhile.
+    if (this.live.get(key) !== live) return;
+    this.#report(assignment, report ?? { type: "finished", attempt, inputsVersion, result });
+  }
+
+  #failed(attempt: AttemptId, error: ErrorReport): void {
+    const live = this.live.get(formatAttemptId(attempt));
+    if (live === undefined) return;
+    this.#with.lines.addFailure(attempt, error);
+    this.#files.remove(live.assignment);
+    this.#report(live.assignment, { type: "failed", attempt, error });
+  }
+
+  /** Kills the process of user code that hangs, because it cannot be asked to stop. `#died` reports the attempt. */
+  #endStalled(): void {
+    for (const key of this.#stalls.takeStalled(this.#with.clock.elapsedMs())) {
+      const live = this.live.get(key);
+      if (live === undefined) continue;
+      this.#with.log.warn({ attempt: key }, "the attempt shows no progress: its executor is killed");
+      this.pool.kill(live.assignment.attempt);
+    }
+  }
+
+  #died(attempt: AttemptId, how: string, printed: string, wasStopped: boolean): void {
+    this.#with.snapshot.fetchBroke(attempt, how);
+    if (wasStopped) this.#stopped(attempt);
+    const key = formatAttemptId(attempt);
+    const live = this.live.get(key);
+    if (live === undefined) return;
+    const { assignment } = live;
+    const details = readRecordTrace(this.#with.folders.workDir(attempt));
+    const silentMs = this.#stalls.timeoutOf(key);
+    const report = executorEnded(assignment, { how, printed, details, silentMs });
+    this.#with.lines.addFailure(attempt, report.error);
+    this.#files.remove(assignment);
+    this.#report(assignment, report);
+  }
+
+  #report(assignment: TaskAssignment, ended: AttemptReport): void {
+    const report = { ...ended, inputsVersion: assignment.inputsVersion };
+    const key = formatAttemptId(report.attempt);
+    this.live.delete(key);
+    this.#stalls.end(key);
+    this.unsettled.set(key, { report, assignment });
+    this.#with.notice({ type: "ended", report });
+    this.#with.lines.flush();
+    this.#with.send({ type: "attemptReported", report });
+    this.#with.onEnded();
+  }
+
+  stop(attempt: AttemptId, isUrgent = false): void {
+    const key = formatAttemptId(attempt);
+    const live = this.live.get(key);
+    if (live !== undefined) live.isStopping = true;
+    if (this.#copying.delete(key)) this.#stopped(attempt);
+    else if (!this.live.has(key) || !this.pool.stop(attempt, isUrgent)) this.#forget(attempt);
+  }
+
+  /** Removes the files of an attempt that does not count. */
+  #forget(attempt: AttemptId): void {
+    const key = formatAttemptId(attempt);
+    const known = this.live.get(key) ?? this.unsettled.get(key);
+    this.#with.snapshot.drops(key);
+    this.live.delete(key);
+    this.unsettled.delete(key);
+    this.#stalls.end(key);
+    if (known === undefined) this.#with.folders.removeWorkDir(attempt);
+    else this.#files.remove(known.assignment);
+    this.#with.onEnded();
+  }
+
+  #stopped(attempt: AttemptId): void {
+    this.#forget(attempt);
+    const report = { type: "stopped", attempt } as const;
+    this.#with.notice({ type: "ended", report });
+    this.#with.send({ type: "attemptReported", report });
+  }
+
+  stopAll(why: string): void {
+    if (this.live.size > 0)
+      this.#with.log.warn({ attempts: this.live.size }, `stopping all attempts: ${why}`);
+    for (const { assignment } of [...this.live.values()]) this.stop(assignment.attempt);
+  }
+
+  settle(attempt: AttemptId, hasWon: boolean): void {
+    const key = formatAttemptId(attempt);
+    if (!hasWon) this.#forget(attempt);
+    const ended = this.unsettled.get(key);
+    this.unsettled.delete(key);
+    if (ended !== undefined && !states.keepsSegment(ended)) this.#with.folders.removeWorkDir(attempt);
+  }
+}

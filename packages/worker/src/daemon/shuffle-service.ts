@@ -1,0 +1,72 @@
+/** The daemon's part of the shuffle: it serves this worker's segments, stores copies of other workers' segments, and sends copies. */
+import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
+import {
+  type AttemptReport,
+  formatAttemptId,
+  type TaskAssignment,
+  type TaskResult,
+} from "@fanfold/scheduler";
+import type { Route, Surroundings } from "@fanfold/transport";
+import type { JobFolders } from "../job-folders.js";
+import type { NodeLog } from "../ports.js";
+import { ReplicaStore } from "../shuffle/replica-store.js";
+import { SegmentReplicator } from "../shuffle/segment-replicator.js";
+import { createShuffleRoute } from "../shuffle/shuffle-holder.js";
+import type { WorkerOptions } from "../worker-options.js";
+import type { WorkerListener } from "./worker-listener.js";
+import type { WorkerSnapshot } from "./worker-snapshot.js";
+
+interface ShuffleServiceDependencies {
+  readonly folders: JobFolders;
+  readonly listener: WorkerListener;
+  readonly snapshot: WorkerSnapshot;
+  readonly surroundings: Surroundings;
+  readonly log: NodeLog;
+  /** Whether the attempt runs on this worker, or its report is not settled. */
+  isUnsettled(attempt: string): boolean;
+}
+
+type CopyOrder = Extract<WorkerOrder, { type: "copyOutputs" }> & { readonly epoch: number };
+
+export class ShuffleService {
+  readonly route: Route;
+  readonly #folders: JobFolders;
+  readonly #replicas: ReplicaStore;
+  readonly #replicator: SegmentReplicator;
+
+  constructor({ token, dataDir }: WorkerOptions, dependencies: ShuffleServiceDependencies) {
+    const { folders, listener, snapshot, surroundings, log, isUnsettled } = dependencies;
+    this.#folders = folders;
+    this.#replicas = new ReplicaStore(
+      { dataDir, isUnsettled: (attempt) => isUnsettled(formatAttemptId(attempt)) },
+      folders,
+    );
+    this.#replicator = new SegmentReplicator(listener.token, surroundings, log, snapshot);
+    this.route = createShuffleRoute(token, folders, this.#replicas, snapshot, listener.notice);
+  }
+
+  /** See `SegmentReplicator`. */
+  reportAfterCopy(assignment: TaskAssignment, result: TaskResult): Promise<AttemptReport> | undefined {
+    return this.#replicator.reportAfterCopy(assignment, result);
+  }
+
+  /** Resolves with the answer for the leader. Never rejects. */
+  async copy({ jobId, outputs, target, order, epoch }: CopyOrder): Promise<WorkerToCoordinator> {
+    const segments = outputs.flatMap((output) => {
+      const attempt = { jobId, ...output };
+      try {
+        return [{ attempt, path: this.#folders.segmentOf(attempt) }];
+      } catch {
+        // Job code has put a link in its place. Readers are refused too, so the output is made again.
+        return [];
+      }
+    });
+    const stored = await this.#replicator.copy(segments, target);
+    const copies = stored.map(({ attempt: { jobId: _jobId, ...output }, path }) => ({ ...output, path }));
+    return { type: "outputsCopied", epoch, order, copies };
+  }
+
+  forget(jobId: string, stage?: number): void {
+    this.#replicas.forget(jobId, stage);
+  }
+}
