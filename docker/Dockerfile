@@ -14,7 +14,7 @@ USER node
 WORKDIR /data
 ENV NODE_ENV=production
 EXPOSE 7101 7200
-# Says what the process in this container listens on; each role sets FANFOLD_HEALTH_URL.
-HEALTHCHECK --interval=5s --timeout=3s --start-period=10s --retries=3 CMD ["fanfold", "health"]
+# A daemon records its address in its data folder. FANFOLD_HEALTH_URL overrides that.
+HEALTHCHECK --interval=5s --timeout=3s --start-period=10s --retries=3 CMD ["fanfold", "health", "--data-dir", "/var/lib/fanfold"]
 ENTRYPOINT ["fanfold"]
 CMD ["--help"]

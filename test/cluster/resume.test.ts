@@ -1,7 +1,7 @@
 /** A pipeline fails, its code is mended, and it goes on: with the output of a run in which nothing had failed. */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type AnyPipeline, type JobResult, resumeJob, submitJob } from "fanfold";
+import { type AnyPipeline, fetchJob, type JobResult, resumeJob, submitJob } from "fanfold";
 import { beforeEach, expect, it } from "vitest";
 import { fanfold, jobs, startCoordinator, startWorker, tempFolder, token } from "./fanfold-process.js";
 import { patiently, Replicas } from "./replicas.js";
@@ -117,4 +117,16 @@ it("skips only the bad match of a broadcast join when it goes on with skipBadRec
     .split("\n")
     .map((line) => JSON.parse(line).tag);
   expect(tags.sort((a, b) => a - b)).toEqual(Array.from({ length: 300 }, (_, n) => n).filter((n) => n !== 7));
+});
+
+it("keeps the options that the command does not give", async () => {
+  const { url } = await startCoordinator(at("c"));
+  await startWorker("w", url, at("w"), ["--slots", "1"]);
+  const cluster = ["--coordinators", url];
+  const submit = ["submit", at("broken.ts"), at("words"), "--out", at("out"), "--reducers", "1", "--detach"];
+  const id = (await fanfold([...submit, "--no-backups", "--no-early-fetch", ...cluster])).stdout.trim();
+  await fanfold(["wait", id, ...cluster]);
+  expect(await fanfold(["resume", id, "--max-attempts", "2", ...cluster])).toMatchObject({ exitCode: 0 });
+  const { spec } = await fetchJob(id, { coordinators: [url], token });
+  expect(spec.options).toMatchObject({ backups: false, earlyFetch: false, maxAttempts: 2 });
 });

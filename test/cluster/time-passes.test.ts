@@ -3,6 +3,7 @@ import { X509Certificate } from "node:crypto";
 import { copyFileSync, cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "node:tls";
+import { fileURLToPath } from "node:url";
 import { TokenSigner } from "@fanfold/transport";
 import { expect, it, vi } from "vitest";
 import {
@@ -215,3 +216,22 @@ it("a new secret and a new authority are taken without a restart, and the old on
   expect(JSON.parse(stdout).stages).toMatchObject([{ failedAttempts: 0 }, { failedAttempts: 0 }]);
   expect(outputLines(join(dir, "after")).sort()).toEqual(["x\t8", "y\t4"]);
 });
+
+it.each([3_600_000, -40 * 24 * 3_600_000])(
+  "workers fetch from each other while the leader's clock is off by %i ms",
+  async (shiftMs) => {
+    const dir = tempFolder();
+    const preload = fileURLToPath(new URL("fixtures/shifted-clock.mjs", import.meta.url));
+    const env = { NODE_OPTIONS: `--import=${preload}`, CLOCK_SHIFT_MS: String(shiftMs) };
+    const coordinator = new FanfoldProcess(
+      ["coordinator", "--listen", "127.0.0.1:0", "--data-dir", join(dir, "c")],
+      { env },
+    );
+    const [, url = ""] = await coordinator.printed(/"url":"(ws:[^"]+)"/);
+    await startWorker("w", url, join(dir, "w"), ["--slots", "1", "--network-shuffle"]);
+    writeFileSync(join(dir, "in.txt"), "x y x\n");
+    const job = [join(jobs, "word-count.ts"), join(dir, "in.txt"), "--out", join(dir, "out")];
+    expect(await fanfold(["submit", ...job, "--coordinators", url])).toMatchObject({ exitCode: 0 });
+    expect(outputLines(join(dir, "out")).sort()).toEqual(["x\t2", "y\t1"]);
+  },
+);

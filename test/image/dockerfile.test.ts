@@ -11,6 +11,8 @@ describe("the Dockerfile", () => {
     expect(last.findIndex((line) => line.startsWith("USER"))).toBeLessThan(
       last.findIndex((line) => line.startsWith("ENTRYPOINT")),
     );
-    expect(last.join("\n")).toMatch(/HEALTHCHECK .*CMD \["fanfold", "health"\]/);
+    expect(last.join("\n")).toMatch(
+      /HEALTHCHECK .*CMD \["fanfold", "health", "--data-dir", "\/var\/lib\/fanfold"\]/,
+    );
   });
 });

@@ -21,6 +21,17 @@ const chart = join(docker, "helm", "fanfold");
 // biome-ignore lint/suspicious/noExplicitAny: Kubernetes objects of all kinds
 type Kubernetes = any;
 
+const cloudValues = [
+  "imagePullSecrets[0].name=registry",
+  "coordinators.nodeSelector.pool=steady,coordinators.tolerations[0].operator=Exists",
+  "workers.dataClaim=,workers.serviceAccountName=jobs,workers.scratch=20Gi",
+  "workers.env[0].name=AWS_REGION,workers.env[0].value=eu-west-1,workers.envFrom[0].secretRef.name=database",
+  "workers.passEnv[0]=PGPASSWORD,workers.extraArgs[0]=--has=note=a: b",
+  "workers.extraVolumes[0].name=ca,workers.extraVolumes[0].configMap.name=ca",
+  "workers.extraVolumeMounts[0].name=ca,workers.extraVolumeMounts[0].mountPath=/ca",
+  "workers.nodeSelector.pool=spot,workers.tolerations[0].key=spot,workers.tolerations[0].operator=Exists",
+].join();
+
 const variants = [
   { name: "the defaults", release: "fanfold", values: "" },
   {
@@ -33,6 +44,11 @@ const variants = [
     release: "on",
     values:
       "coordinators.replicas=1,coordinators.separateHosts=false,workers.resources=null,workers.dataClaim=no,doorSecret=y",
+  },
+  {
+    name: "S3 without a shared volume, credentials and placement",
+    release: "cloud",
+    values: cloudValues,
   },
 ];
 
@@ -97,7 +113,7 @@ describe.skipIf(!hasHelm)("the chart, rendered by Helm", () => {
     expect(kind(together, "StatefulSet").spec.template.spec).not.toHaveProperty("affinity");
   });
 
-  it("lets workers drain, and grows by the tasks that wait", () => {
+  it("lets workers drain, and grows by the slots that jobs want", () => {
     const fixed = rendered("workers.yaml");
     const { spec } = kind(fixed, "Deployment");
     expect(spec.replicas).toBe(4);
@@ -113,8 +129,37 @@ describe.skipIf(!hasHelm)("the chart, rendered by Helm", () => {
     const scaler = kind(growing, "HorizontalPodAutoscaler");
     expect(scaler.spec.scaleTargetRef.name).toBe(kind(growing, "Deployment").metadata.name);
     const metrics = readFileSync(join(docker, "../packages/monitor/src/metrics-list.ts"), "utf8");
+    expect(scaler.spec.metrics[0].external).toMatchObject({
+      metric: { name: "fanfold_slots_wanted" },
+      target: { averageValue: "2" },
+    });
     const { name } = scaler.spec.metrics[0].external.metric;
     expect(metrics).toContain(`"${name.replace(/^fanfold_/, "")}"`);
+  });
+
+  it("gives workers credentials, a place and their disk limit, and needs no shared volume", () => {
+    const deployment = kind(rendered("workers.yaml", cloudValues), "Deployment");
+    const pod = deployment.spec.template.spec;
+    expect(pod).toMatchObject({
+      imagePullSecrets: [{ name: "registry" }],
+      serviceAccountName: "jobs",
+      nodeSelector: { pool: "spot" },
+      tolerations: [{ key: "spot" }],
+    });
+    expect(pod.volumes.map(({ name }: Kubernetes) => name)).toEqual(["scratch", "ca", "door"]);
+    const { args, env, envFrom, resources, volumeMounts } = containerOf(deployment);
+    checkArguments(args);
+    expect(args).toEqual(
+      expect.arrayContaining(["--pass-env=PGPASSWORD", "--has=note=a: b", "--disk-limit=$(SCRATCH_BYTES)"]),
+    );
+    expect(env).toContainEqual({ name: "AWS_REGION", value: "eu-west-1" });
+    expect(envFrom).toEqual([{ secretRef: { name: "database" } }]);
+    expect(resources.requests).toEqual({ cpu: "2", memory: "4Gi", "ephemeral-storage": "20Gi" });
+    expect(volumeMounts.map(({ mountPath }: Kubernetes) => mountPath)).toEqual([
+      "/var/lib/fanfold",
+      "/door",
+      "/ca",
+    ]);
   });
 
   it("mounts what each container reads, and no secret that only coordinators need at workers", () => {
@@ -183,6 +228,7 @@ describe.skipIf(!hasHelm || !hasApiServer)("the chart, on a real API server", ()
     server = new ApiServer();
     await server.start();
     succeed("kubectl", ["create", "namespace", "restricted"]);
+    succeed("kubectl", ["create", "serviceaccount", "jobs"]);
     succeed("kubectl", ["label", "namespace", "restricted", "pod-security.kubernetes.io/enforce=restricted"]);
   });
   afterAll(() => server?.stop());

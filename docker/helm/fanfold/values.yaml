@@ -2,6 +2,8 @@ image:
   repository: fanfold
   tag: "0.1.0"
   pullPolicy: IfNotPresent
+# For a private registry: [{ name: SECRET }]
+imagePullSecrets: []
 
 # A Secret with `secret` (the cluster's), `ca.pem`, `tls.pem` and `tls-key.pem`:
 #   fanfold certs create tls --secret --host '*.RELEASE-coordinators.NAMESPACE.svc.cluster.local'
@@ -27,22 +29,40 @@ coordinators:
   resources:
     requests: { cpu: 500m, memory: 512Mi }
     limits: { memory: 2Gi }
+  nodeSelector: {}
+  tolerations: []
 
 workers:
   replicas: 4
   slots: 2
   executorMemory: 2G
+  # Space for map outputs and temporary files, on the node's disk. It is also requested as ephemeral-storage.
   scratch: 50Gi
-  # A claim (ReadWriteMany) that holds inputs and outputs, mounted by all workers at /data.
+  # A claim (ReadWriteMany) that holds inputs and outputs, mounted by all workers at /data. Set it to "" if they are on S3.
   dataClaim: fanfold-data
-  # How long a worker may drain: as long as the longest task, and until nobody reads what it holds. The pod gets 30 s more.
+  # How long a worker may drain: as long as the longest task and the hand-over of its map outputs. The pod gets 30 s more.
   terminationGracePeriodSeconds: 600
   resources:
     requests: { cpu: "2", memory: 4Gi }
     limits: { memory: 6Gi }
+  # For credentials from the cloud's workload identity. Empty: the namespace's default.
+  serviceAccountName: ""
+  # Variables of the worker, as in a container's spec. The worker itself reads those for S3.
+  env: []
+  envFrom: []
+  # The names of the variables that job code may read, such as PGPASSWORD or an API key.
+  passEnv: []
+  # Further options of fanfold worker, such as --has=gpu=1.
+  extraArgs: []
+  extraVolumes: []
+  extraVolumeMounts: []
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
   autoscaling:
     enabled: false
     minReplicas: 2
     maxReplicas: 40
-    # Waiting tasks per worker, by the metric fanfold_tasks_pending (through the Prometheus adapter).
+    # fanfold_slots_wanted gives each running or runnable task a slot. fanfold_tasks_pending gives each worker pendingTasksPerWorker.
+    metric: fanfold_slots_wanted
     pendingTasksPerWorker: 8

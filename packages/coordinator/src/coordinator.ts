@@ -5,7 +5,6 @@ import {
   type ClientResult,
   type ClusterPicture,
   type ClusterSummary,
-  type CoordinatorState,
   frameBytesMax,
   type JobLogEntry,
   type ReplicaMessage,
@@ -16,7 +15,6 @@ import {
   type Command,
   describeJob,
   type SchedulerInput,
-  shownState,
   type TableEvent,
 } from "@fanfold/scheduler";
 import {
@@ -41,6 +39,7 @@ import { ClusterSnapshot } from "./cluster-snapshot.js";
 import { clusterView, leaderText } from "./cluster-view.js";
 import { clusterWorkers } from "./cluster-workers.js";
 import type { CoordinatorDependencies, CoordinatorOptions } from "./coordinator-options.js";
+import { coordinatorState } from "./coordinator-state.js";
 import { Engine } from "./engine.js";
 import { Enrolment } from "./enrolment.js";
 import { EventHistory } from "./event-history.js";
@@ -170,7 +169,7 @@ export class Coordinator implements CommandLogEvents {
     const life = this.#surroundings.randomBytes(4).toString("hex");
     this.#snapshot = new ClusterSnapshot(this.#log.describe().id, life, {
       clock: this.#surroundings.clock,
-      recordState: () => this.#recordState(),
+      recordState: () => coordinatorState(this.#log, this.#engine, this.#workers),
       sendPart: (initiator, part) =>
         this.#network?.send(initiator, { type: "snapshotPart", initiator, part }),
     });
@@ -319,7 +318,7 @@ export class Coordinator implements CommandLogEvents {
 
   #tick(): void {
     this.#dependencies.watcher?.notice({ type: "beat" });
-    this.#replicated?.tick();
+    this.#replicated?.tick(this.#workers.contacts);
     this.#refuseRevoked();
     this.#noteHostNames();
     this.#snapshot.tick();
@@ -365,29 +364,6 @@ export class Coordinator implements CommandLogEvents {
       log.warn({}, (error as Error).message);
       throw error;
     }
-  }
-
-  #recordState(): CoordinatorState {
-    const { role, ballot, decidedIndex } = this.#log.describe();
-    const { table } = this.#log;
-    const jobs = [...table.jobs()].filter((job) => !job.isFinished);
-    return {
-      kind: "coordinator",
-      role,
-      epoch: this.#engine?.epoch ?? 0,
-      ballot,
-      decidedIndex,
-      tableDigest: table.checksum(),
-      jobs: jobs.map(({ id, state, stages }) => {
-        return {
-          jobId: id,
-          state: shownState(state),
-          stages: stages.map(({ tasks, done }) => ({ tasks, done })),
-        };
-      }),
-      attempts: this.#engine?.attempts() ?? [],
-      connected: this.#workers.connected(),
-    };
   }
 
   #createWorkerService(): WorkerService {

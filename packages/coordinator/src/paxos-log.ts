@@ -28,6 +28,8 @@ const tickMs = 20;
 const splitsPerTick = 5_000;
 /** Two seconds: a dead leader must still be replaced while clients wait for one. */
 const busyTicksMax = 100;
+/** Several times as long as an election takes. */
+const abstentionMs = 3_000;
 
 export interface PaxosLogOptions {
   readonly id: string;
@@ -152,6 +154,11 @@ export class PaxosLog implements CommandLog {
   /** Resolves when the change is decided. @throws `NOT_LEADER` */
   changeVoters(change: MembershipChange): Promise<void> {
     return this.#asked((done) => this.#node.changeMembership(change, done));
+  }
+
+  /** Ends the term, and lets the others elect one of themselves. If they do not, this replica may lead again. */
+  resign(): void {
+    this.#unlessStuck(() => this.#node.resign(abstentionMs / tickMs));
   }
 
   /** Stops voting and leading at once. */

@@ -50,7 +50,10 @@ export class PeerHealth {
   /** A try to reach it has failed. */
   failed(reason: string, nowMs: number): PeerNews {
     const state = this.#state;
-    if (state.type === "unreachable") return undefined;
+    if (state.type === "unreachable") {
+      this.#state = { type: "unreachable", reason };
+      return undefined;
+    }
     const sinceMs = state.type === "trying" ? state.sinceMs : nowMs;
     if (nowMs - sinceMs < unreachableAfterMs) {
       this.#state = { type: "trying", sinceMs, reason };

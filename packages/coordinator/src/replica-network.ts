@@ -94,9 +94,12 @@ export interface PeerStatus {
   readonly decidedIndex: number;
   /** Whether the peer hears this replica. */
   readonly hearsUs: boolean;
+  readonly searchingWorkers: number;
   /** As in `ClusterReplica`. */
   readonly clockSkewMs?: number;
 }
+
+export type OwnStatus = Omit<PeerStatus, "hearsUs" | "clockSkewMs">;
 
 interface HeardStatus extends PeerStatus {
   readonly heardMs: number;
@@ -241,11 +244,11 @@ export class ReplicaNetwork {
    * Sends this replica's state, and which peers it hears, at every heartbeat. Links to peers that do not hear it are
    * replaced.
    */
-  tellStatus(role: ReplicaRole, decidedIndex: number): void {
+  tellStatus(own: OwnStatus): void {
     this.#beats += 1;
     const hears = [...this.#diallers.keys()].filter((id) => this.statusOf(id) !== undefined);
     const clockMs = this.#options.surroundings.clock.nowMs();
-    this.broadcast({ type: "replicaStatus", role, decidedIndex, hears, clockMs });
+    this.broadcast({ type: "replicaStatus", ...own, hears, clockMs });
     for (const [id, dialler] of this.#diallers) dialler.noteHearsUs(this.statusOf(id)?.hearsUs === true);
   }
 
@@ -314,7 +317,7 @@ export class ReplicaNetwork {
   #take(from: string, message: ReplicaMessage, link: Link<ReplicaMessage>): void {
     switch (message.type) {
       case "replicaStatus": {
-        const { role, decidedIndex, hears } = message;
+        const { role, decidedIndex, searchingWorkers, hears } = message;
         const hearsUs = hears.includes(this.#options.id);
         const skew =
           this.#statuses.get(from)?.skew ??
@@ -325,6 +328,7 @@ export class ReplicaNetwork {
           ...skew.field,
           role,
           decidedIndex,
+          searchingWorkers,
           hearsUs,
           heardMs: this.#options.surroundings.clock.elapsedMs(),
           heardBeat: this.#beats,

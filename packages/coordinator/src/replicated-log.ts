@@ -7,7 +7,9 @@ import type { Members } from "./members.js";
 import type { PaxosLog } from "./paxos-log.js";
 import type { NodeLog } from "./ports.js";
 import type { ReplicaNetwork } from "./replica-network.js";
+import { Resignation } from "./resignation.js";
 import { fenced, type ReplicaPlace } from "./starting-members.js";
+import type { WorkerContacts } from "./worker-service.js";
 
 interface ReplicaParts {
   readonly place: ReplicaPlace;
@@ -41,6 +43,7 @@ export class ReplicatedLog {
   readonly #with: ReplicatedLogDependencies;
   #file: MemberFile;
   #storing: Promise<void> = Promise.resolve();
+  readonly #resignation = new Resignation();
   #isOver = false;
   #fencedMs = Number.NEGATIVE_INFINITY;
 
@@ -68,14 +71,27 @@ export class ReplicatedLog {
   }
 
   /** Call it at every heartbeat. */
-  tick(): void {
+  tick(workers: WorkerContacts): void {
     const { role, decidedIndex } = this.log.describe();
-    this.network.tellStatus(role, decidedIndex);
+    this.network.tellStatus({ role, decidedIndex, searchingWorkers: workers.searching });
     const leadersIndex = this.network.leaderStatus?.decidedIndex;
     if (this.log.isLeading || (leadersIndex !== undefined && decidedIndex >= leadersIndex)) this.#upToDate();
     this.refresh();
     if (this.log.isLeading) this.changes.reconcile();
     this.#fenceFormerMembers();
+    this.#resignIfUnreached(workers);
+  }
+
+  #resignIfUnreached({ heard, searching: here }: WorkerContacts): void {
+    const counts = [...this.peers.keys()].map((id) => this.network.statusOf(id)?.searchingWorkers ?? 0);
+    // A worker that is refused asks every coordinator, this one too.
+    const searching = this.log.isLeading ? Math.max(0, ...counts) - here : 0;
+    if (!this.#resignation.isDue({ heard, searching }, this.#with.clock.elapsedMs())) return;
+    this.#with.nodeLog.warn(
+      { heard, searching },
+      "giving up the leadership: more workers can reach another coordinator than this one",
+    );
+    this.log.resign();
   }
 
   /** An old majority may come back at any time, and may not know or reach this replica's address. */

@@ -48,7 +48,13 @@ export class SegmentTokens {
     });
     const revoked = this.#authenticator?.revoked ?? [];
     const tokenKey = this.#signer.publicKey;
-    return { type: "credentials", tokenKey, segmentsToken, ...(revoked.length === 0 ? {} : { revoked }) };
+    return {
+      type: "credentials",
+      tokenKey,
+      segmentsToken,
+      clockMs: this.#clock.nowMs(),
+      ...(revoked.length === 0 ? {} : { revoked }),
+    };
   }
 
   /** Returns a token for the map outputs of this job only. */

@@ -18,6 +18,7 @@ import type { ClusterSnapshot } from "./cluster-snapshot.js";
 import type { NodeLog } from "./ports.js";
 import { ReachChecks } from "./reach-checks.js";
 import { SegmentTokens } from "./segment-tokens.js";
+import { schedulerInputOf } from "./worker-inputs.js";
 
 export const workerPath = "/v1/worker";
 
@@ -31,6 +32,9 @@ const patienceShare = 0.5;
  * workers.
  */
 const frozenIntervals = 4;
+/** A worker is late after this many heartbeat intervals of silence. */
+const lateIntervals = 3;
+const searchLinkMs = 4_000;
 
 export interface WorkerServiceOptions {
   readonly token: string;
@@ -66,6 +70,13 @@ export interface WorkerServiceDependencies {
   readonly authenticator?: Authenticator;
 }
 
+export interface WorkerContacts {
+  /** Workers whose heartbeats arrive in time. */
+  readonly heard: number;
+  /** Workers that ask this coordinator for a leader. */
+  readonly searching: number;
+}
+
 type Hello = Extract<WorkerToCoordinator, { type: "workerHello" }>;
 
 interface Session {
@@ -90,8 +101,8 @@ export class WorkerService {
   readonly #options: WorkerServiceOptions;
   readonly #dependencies: WorkerServiceDependencies;
   readonly #sessions = new Map<string, Session>();
-  /** Links on which workers wait for this coordinator to lead. */
-  readonly #awaiting = new Set<Link<CoordinatorToWorker>>();
+  /** Links on which workers wait for this coordinator to lead, and since when. */
+  readonly #awaiting = new Map<Link<CoordinatorToWorker>, number>();
   readonly #tokens: SegmentTokens;
   readonly reach: ReachChecks;
   #beatMs = Number.NEGATIVE_INFINITY;
@@ -145,6 +156,17 @@ export class WorkerService {
   /** Returns the workers with a link. */
   connected(): readonly string[] {
     return [...this.#sessions].flatMap(([workerId, { link }]) => (link === undefined ? [] : [workerId]));
+  }
+
+  get contacts(): WorkerContacts {
+    const sinceMs = this.#dependencies.clock.elapsedMs() - lateIntervals * this.#options.heartbeatIntervalMs;
+    const heard = [...this.#sessions.values()].filter(({ heardMs }) => heardMs >= sinceMs).length;
+    // A worker that searches opens a new link every few seconds. An older one may lead to a machine that is gone.
+    const askedSinceMs = this.#dependencies.clock.elapsedMs() - searchLinkMs;
+    return {
+      heard,
+      searching: [...this.#awaiting.values()].filter((askedMs) => askedMs >= askedSinceMs).length,
+    };
   }
 
   workers(): readonly WorkerInfo[] {
@@ -219,7 +241,7 @@ export class WorkerService {
 
   /** Sends the members to all workers, also to those that wait for a leader. Call it when they change or a term begins. */
   announce(): void {
-    for (const link of this.#awaiting) this.#announceTo(link);
+    for (const link of this.#awaiting.keys()) this.#announceTo(link);
     for (const { link } of this.#sessions.values()) if (link !== undefined) this.#announceTo(link);
   }
 
@@ -251,7 +273,7 @@ export class WorkerService {
     return {
       onMessage: (message) => {
         if (message.type === "awaitLeader") {
-          this.#awaiting.add(link);
+          this.#awaiting.set(link, this.#dependencies.clock.elapsedMs());
           this.#announceTo(link);
           return;
         }
@@ -370,75 +392,36 @@ export class WorkerService {
     return session;
   }
 
-  #take(
-    workerId: string,
-    message: Exclude<WorkerToCoordinator, { type: "workerHello" | "awaitLeader" }>,
-    link: Link<CoordinatorToWorker>,
-  ): void {
-    const { handle } = this.#dependencies;
+  #take(workerId: string, message: WorkerToCoordinator, link: Link<CoordinatorToWorker>): void {
+    const epoch = this.#dependencies.epoch() ?? 0;
     switch (message.type) {
-      case "snapshotSignal":
-      case "snapshotPart":
-        return;
       case "heartbeat":
         if (message.load !== undefined) this.#dependencies.onHostLoad(workerId, message.load);
-        handle({ type: "heartbeat", workerId, progress: message.progress });
-        return;
-      case "attemptReported":
-        handle({ type: "attemptReported", workerId, report: message.report });
-        return;
-      case "inputsListed": {
-        const { jobId, splits, error, view } = message;
-        handle({
-          type: "inputsListed",
-          workerId,
-          jobId,
-          outcome: error ? { error } : { splits: splits ?? [] },
-          view,
-        });
-        return;
-      }
-      case "callsRequested":
-      case "storageChecked":
-        handle({ ...message, workerId });
-        return;
-      case "outputsCopied":
-        // Each term counts its orders from 1.
-        if (message.epoch === this.#dependencies.epoch()) handle({ ...message, workerId });
-        return;
+        break;
       case "answered":
         this.#dependencies.onAnswered(workerId, message);
-        return;
+        break;
       case "probed":
         if (message.step === "reach") this.reach.answered(workerId, message);
         else this.#dependencies.onProbed(workerId, message);
-        return;
-      case "outputPublished": {
-        const { jobId, step, participant, round, manifest, error } = message;
-        const answer = { type: "outputPublished" as const, workerId, jobId, step, participant, round };
-        if (error !== undefined) handle({ ...answer, outcome: { error } });
-        else if (manifest !== undefined) handle({ ...answer, outcome: { manifest } });
-        return;
-      }
-      case "draining":
-        handle({ type: "workerDraining", workerId });
-        return;
+        break;
       case "leaving":
         this.#leave(workerId);
-        return;
+        break;
       case "getBundle": {
         const { digest } = message;
-        const epoch = this.#dependencies.epoch() ?? 0;
         void this.#dependencies.bundleOf(digest).then((code) => {
           const bundle = { type: "bundle" as const, epoch, digest };
           link.send(code === undefined ? bundle : { ...bundle, code });
         });
-        return;
+        break;
       }
       case "jobLog":
         this.#dependencies.onJobLog(message.entries);
-        return;
+        break;
     }
+    const input = schedulerInputOf(workerId, message, epoch);
+    if (input !== undefined) this.#dependencies.handle(input);
   }
 
   #detector(): PhiAccrual {

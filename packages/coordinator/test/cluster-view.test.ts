@@ -8,6 +8,7 @@ const heard = (hearsUs: boolean, role: ReplicaRole = "follower"): PeerStatus => 
   role,
   decidedIndex: 7,
   hearsUs,
+  searchingWorkers: 0,
 });
 
 function viewOf(

@@ -115,6 +115,8 @@ function sizeOf(message: PeerMessage): number | undefined {
   return message.type === "storeBundle" ? message.code.length : undefined;
 }
 
+const status = (role: "leader" | "follower") => ({ role, decidedIndex: 3, searchingWorkers: 0 });
+
 describe("coordinators that dial each other", () => {
   it("hear each other, and know whether they are heard", async () => {
     const { all, peers } = await place("a", "b");
@@ -123,10 +125,10 @@ describe("coordinators that dial each other", () => {
     await talk(a, b);
     await talk(b, a);
     expect([a.received[0]?.[0], b.received[0]?.[0]]).toEqual(["b", "a"]);
-    b.network?.tellStatus("leader", 3);
+    b.network?.tellStatus(status("leader"));
     const tell = setInterval(() => {
-      a.network?.tellStatus("follower", 3);
-      b.network?.tellStatus("leader", 3);
+      a.network?.tellStatus(status("follower"));
+      b.network?.tellStatus(status("leader"));
     }, 5);
     while (!a.network?.statusOf("b")?.hearsUs) await new Promise((resolve) => setImmediate(resolve));
     clearInterval(tell);
@@ -140,11 +142,11 @@ describe("coordinators that dial each other", () => {
     a.start(peers, { stoppedMs: () => stoppedMs });
     b.start(peers);
     await talk(b, a);
-    b.network?.tellStatus("leader", 3);
+    b.network?.tellStatus(status("leader"));
     while (a.network?.statusOf("b") === undefined) await new Promise((resolve) => setImmediate(resolve));
     stoppedMs = 60_000;
     expect(a.network?.statusOf("b")).toMatchObject({ decidedIndex: 3 });
-    for (let beat = 0; beat < 3; beat++) a.network?.tellStatus("follower", 3);
+    for (let beat = 0; beat < 3; beat++) a.network?.tellStatus(status("follower"));
     expect(a.network?.statusOf("b")).toBeUndefined();
   });
 

@@ -190,6 +190,12 @@ function setbacks(job: JobSummary, { lastFailure }: ReasonSources): Reason[] {
       lost === 1 ? "1 attempt was lost with its worker" : `${lost} attempts were lost with their workers`;
     reasons.push({ code: "losses", text: `${what} and run again` });
   }
+  const outputs = job.stages.reduce((sum, stage) => sum + (stage.outputsLost ?? 0), 0);
+  if (outputs > 0) {
+    const what =
+      outputs === 1 ? "the output of 1 finished task was" : `the outputs of ${outputs} finished tasks were`;
+    reasons.push({ code: "losses", text: `${what} lost, and must be computed twice` });
+  }
   return reasons;
 }
 

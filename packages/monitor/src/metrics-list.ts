@@ -64,6 +64,13 @@ export const metrics: readonly Metric[] = [
     "short",
     "Tasks of unfinished jobs that are waiting for a slot or an earlier stage.",
   ),
+  metric(
+    "Jobs",
+    "gauge",
+    "slots_wanted",
+    "short",
+    "Running tasks plus those that could start now, within each job's `--max-slots`. Scale workers on this. Only the leader reports it.",
+  ),
   metric("Jobs", "gauge", "tasks_running", "short", "Running attempts, as known to the leader."),
   metric("Jobs", "gauge", "tasks_done", "short", "Completed tasks of unfinished jobs."),
   metric("Attempts", "counter", "attempts_total", "short", "Attempts that have ended, by outcome.", [

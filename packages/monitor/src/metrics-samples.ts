@@ -56,7 +56,13 @@ function jobSamples({ jobs, counts, cluster }: MetricsSources): Sample[] {
     ),
     // Other replicas do not know which tasks run, and would count those as waiting.
     ...(cluster.isLeader
-      ? [{ name: "tasks_pending" as const, value: sum((stage) => waitingTasks(stage)) }]
+      ? [
+          { name: "tasks_pending" as const, value: sum((stage) => waitingTasks(stage)) },
+          {
+            name: "slots_wanted" as const,
+            value: jobs.reduce((total, { slotsWanted = 0 }) => total + slotsWanted, 0),
+          },
+        ]
       : []),
     { name: "tasks_running", value: sum(({ running }) => running) },
     { name: "tasks_done", value: sum(({ done }) => done) },

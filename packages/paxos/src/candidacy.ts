@@ -43,6 +43,8 @@ export class Candidacy {
   #ballotToBe: Ballot | undefined;
   /** Whether it should campaign as soon as the lease that it granted is over. */
   #isWaiting = false;
+  /** After a resignation, it does not campaign before this tick. */
+  #abstainsUntil = 0;
 
   constructor(stored: DurableState, dependencies: CandidacyDependencies) {
     this.#with = dependencies;
@@ -72,7 +74,7 @@ export class Candidacy {
     // A replica that was stopped has not read its messages of that time, and must not take this for silence.
     const lived = Math.min(count, heartbeatTicks(this.#with.settings));
     if (this.#election.tick(lived, this.#round.ticks(now) + this.#with.busyTicks())) this.#endRound(now);
-    if (this.#isWaiting) this.#campaignWhenFree(now);
+    if (this.#isWaiting && now >= this.#abstainsUntil) this.#campaignWhenFree(now);
     this.#leader?.tick(now);
   }
 
@@ -115,6 +117,11 @@ export class Candidacy {
     this.#lease = new Lease();
     this.#leader = new Leader(ballot, now, this.#with);
     this.#leader.begin(this.#with.promiseOf(ballot), now);
+  }
+
+  resign(until: number): void {
+    this.#abstainsUntil = until;
+    this.stepDown();
   }
 
   stepDown(): void {

@@ -33,6 +33,8 @@ export type Input =
     }
   /** A client asks for a session; `request` names the question in the reply. */
   | { readonly type: "openSession"; readonly request: string }
+  /** Stop leading, and do not campaign for so many ticks, so that another replica takes over. */
+  | { readonly type: "resign"; readonly ticks: number }
   /** A linearizable read; answered by `readReady` with this id. */
   | { readonly type: "read"; readonly id: string }
   | { readonly type: "changeMembership"; readonly id: string; readonly change: MembershipChange };

@@ -126,6 +126,11 @@ export class PaxosNode<Command, Result, State> {
     this.#give({ type: "read", id });
   }
 
+  /** Stops leading, and does not campaign for `ticks`, so that another replica takes over. */
+  resign(ticks: number): void {
+    this.#give({ type: "resign", ticks });
+  }
+
   /** Adds, removes or replaces a replica. */
   changeMembership(change: MembershipChange, done: (answer: Answer<readonly ReplicaId[]>) => void): void {
     const id = `${++this.#asked}`;

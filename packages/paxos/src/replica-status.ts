@@ -1,5 +1,5 @@
 /** Decides nothing: what a replica tells of itself. */
-import type { Ballot, ReplicaId } from "./ballot.js";
+import { type Ballot, compareBallots, type ReplicaId } from "./ballot.js";
 import type { PeerStatus } from "./peers.js";
 
 /** What a replica believes, for people and for dashboards. */
@@ -27,4 +27,12 @@ export interface Announced {
   readonly ballot: Ballot;
   readonly isLeader: boolean;
   readonly believedLeader: ReplicaId | undefined;
+}
+
+export function isSameAnnouncement(a: Announced, b: Announced): boolean {
+  return (
+    compareBallots(a.ballot, b.ballot) === 0 &&
+    a.isLeader === b.isLeader &&
+    a.believedLeader === b.believedLeader
+  );
 }

@@ -35,7 +35,7 @@ import { Outbox } from "./outbox.js";
 import { Peers } from "./peers.js";
 import { Random } from "./random.js";
 import { Rejoin } from "./rejoin.js";
-import type { Announced, ReplicaStatus } from "./replica-status.js";
+import { type Announced, isSameAnnouncement, type ReplicaStatus } from "./replica-status.js";
 import { RollCall } from "./roll-call.js";
 import { paxosRules, type Rules } from "./rules.js";
 import type { AnyStateMachine } from "./state-machine.js";
@@ -171,6 +171,9 @@ export class Replica {
         break;
       case "openSession":
         this.#intake.openSession(input.request);
+        break;
+      case "resign":
+        this.#candidacy.resign(this.#now + input.ticks);
         break;
       case "read":
         this.#intake.read(input.id);
@@ -480,12 +483,7 @@ export class Replica {
   #announceLeader(): void {
     const { election, leader, believedLeader } = this.#candidacy;
     const now: Announced = { ballot: election.leader, isLeader: leader?.isLeading === true, believedLeader };
-    const last = this.#announced;
-    const isSame =
-      compareBallots(last.ballot, now.ballot) === 0 &&
-      last.isLeader === now.isLeader &&
-      last.believedLeader === believedLeader;
-    if (isSame) return;
+    if (isSameAnnouncement(this.#announced, now)) return;
     this.#announced = now;
     this.#outbox.emit({ type: "leaderChanged", ...now });
   }

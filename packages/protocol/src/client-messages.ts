@@ -292,7 +292,7 @@ type Result<T extends ClientResult["type"]> = Extract<ClientResult, { type: T }>
 type ToClient<T extends CoordinatorToClient["type"]> = Extract<CoordinatorToClient, { type: T }>;
 
 const quarantine = s.record<Quarantine>({
-  why: s.oneOf(["failures", "cutOff"]),
+  why: s.oneOf(["failures", "cutOff", "unfit"]),
   text: s.text,
   untilMs: s.amount,
   failedTasks: s.whole,

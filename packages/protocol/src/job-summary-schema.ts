@@ -16,7 +16,7 @@ const stage = s.record<Stage>({
   share: s.amount,
   heldUp: s.optional(
     s.record<NonNullable<Stage["heldUp"]>>({
-      code: s.oneOf(["unmetNeed", "resourcesBusy", "maxSlots", "noReachableWorker"]),
+      code: s.oneOf(["unmetNeed", "resourcesBusy", "maxSlots", "noReachableWorker", "waitsForStage"]),
       text: s.text,
     }),
   ),
@@ -24,6 +24,7 @@ const stage = s.record<Stage>({
   failed: s.whole,
   lost: s.whole,
   remade: s.whole,
+  outputsLost: s.optional(s.whole),
   backups: s.whole,
   backupsWon: s.whole,
   slowWorkers: s.list(s.record<Stage["slowWorkers"][number]>({ workerId: s.name, slowness: s.amount })),
@@ -52,6 +53,7 @@ export const jobSummary: s.SchemaOf<JobSummary> = s.record<JobSummary>({
   out: s.orNull(s.path),
   stages: s.list(stage),
   counters: s.numbersByName,
+  slotsWanted: s.optional(s.whole),
   skippedRecords: s.whole,
   warnings: s.optional(s.list(s.text)),
   outputs: s.manifestFiles,

@@ -54,6 +54,8 @@ export type ReplicaMessage =
       readonly role: ReplicaRole;
       readonly decidedIndex: number;
       readonly hears: readonly string[];
+      /** How many workers ask the sender for a leader, because they hear none. */
+      readonly searchingWorkers: number;
       /** The sender's clock, in milliseconds since 1970. */
       readonly clockMs: number;
     }
@@ -116,6 +118,7 @@ const replicaMessage = s.variant<ReplicaMessage>("type", [
     role: replicaRole,
     decidedIndex: s.whole,
     hears: s.list(s.name, peersMax),
+    searchingWorkers: s.whole,
     clockMs: s.amount,
   }),
   s.record<Kind<"storeBundle">>({ type: s.literal("storeBundle"), digest: s.digest, code: s.bytes }),

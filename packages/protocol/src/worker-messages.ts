@@ -67,6 +67,8 @@ export type WorkerToCoordinator =
       readonly progress: readonly AttemptProgress[];
       /** The machine's load, sent now and then. */
       readonly load?: HostLoad;
+      /** Why the worker cannot run tasks, such as a full disk. */
+      readonly problem?: string;
       /** The worker's clock, in milliseconds since 1970. */
       readonly clockMs?: number;
     }
@@ -129,6 +131,8 @@ export type WorkerOrder =
       readonly tokenKey: string;
       readonly segmentsToken: string;
       readonly revoked?: readonly string[];
+      /** The leader's clock, in milliseconds since 1970. */
+      readonly clockMs?: number;
     }
   /** `segmentsToken`: with it, a reduce attempt fetches the map outputs of its job from other workers. */
   | { readonly type: "assignTask"; readonly assignment: TaskAssignment; readonly segmentsToken?: string }
@@ -219,6 +223,7 @@ const workerToCoordinator = s.variant<WorkerToCoordinator>("type", [
     type: s.literal("heartbeat"),
     progress: s.list(s.attemptProgress),
     load: s.optional(hostLoad),
+    problem: s.optional(s.text),
     clockMs: s.optional(s.amount),
   }),
   s.record<FromWorker<"attemptReported">>({ type: s.literal("attemptReported"), report: s.attemptReport }),
@@ -298,6 +303,7 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
     tokenKey: s.key,
     segmentsToken: s.text,
     revoked: s.optional(s.list(s.name)),
+    clockMs: s.optional(s.amount),
   }),
   s.record<FromCoordinator<"assignTask">>({
     type: s.literal("assignTask"),

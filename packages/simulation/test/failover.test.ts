@@ -64,3 +64,28 @@ it.each(long > 1 ? [3, 5] : [3])(
   },
   600_000,
 );
+
+it.each([1, 2, 3])(
+  "a leader that no worker can reach makes way before the workers' lease ends (seed %i)",
+  async (seed) => {
+    const dir = mkdtempSync(join(tmpdir(), "fanfold-failover-"));
+    onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
+    const trace = new Trace(true);
+    const world = new World(seed, trace);
+    const plan = { ...planFaults(noFaults, 3, world.chance("plan")), leaseMs: 5_000 };
+    const options = { ...plan, coordinators: 3, workers, slots: 0, dir, inputs: [] };
+    const cluster = new Cluster(world, options, { jobFile: join(dir, "none.ts") } as UserCode);
+    cluster.start();
+    await world.run(() => false, 3_000);
+    const first = cluster.believedLeader!.name;
+    for (const { name } of cluster.workers) cluster.network.cut(name, first);
+    const before = trace.lines.length;
+    const said = (text: string): number =>
+      trace.lines.slice(before).filter((line) => line.endsWith(text)).length;
+    await world.run(() => false, 3_000 + plan.leaseMs);
+    expect(said("says worker joined")).toBe(workers);
+    await world.run(() => false, 60_000);
+    expect(said("says leading")).toBe(1);
+    for (const host of cluster.hosts) host.process?.end();
+  },
+);

@@ -29,6 +29,7 @@ export class Authenticator {
   readonly #listeners = new Set<() => void>();
   #secret = unguessable;
   #revoked: ReadonlySet<string> = new Set();
+  #leaderAheadMs = 0;
   #signer: TokenSigner | undefined;
   #key: KeyObject | undefined;
   #formerKey: { readonly key: KeyObject; readonly untilMs: number } | undefined;
@@ -83,6 +84,11 @@ export class Authenticator {
     for (const listener of this.#listeners) listener();
   }
 
+  /** Notes the leader's time of day, by which the tokens for map outputs expire. */
+  learnLeaderTime(clockMs: number): void {
+    this.#leaderAheadMs = clockMs - this.#options.nowMs();
+  }
+
   /**
    * Returns who sent the request; `undefined` if it proves nothing. `secret`: the route's own secret, if it has one.
    */
@@ -99,7 +105,8 @@ export class Authenticator {
     if (isSameToken(shown, own)) return { role: "admin", name: undefined, expiresMs: undefined };
     // A route with its own secret accepts nothing else.
     if (secret !== undefined || this.#key === undefined) return undefined;
-    const claims = verifyToken(shown, this.#key, this.#options.nowMs()) ?? this.#byFormerKey(shown);
+    const claims =
+      verifyToken(shown, this.#key, this.#options.nowMs(), this.#leaderAheadMs) ?? this.#byFormerKey(shown);
     if (claims === undefined || this.#revoked.has(claims.grant ?? "")) return undefined;
     const { role, name, job, grant, expiresMs } = claims;
     return { role, name, job, grant, expiresMs };
@@ -108,7 +115,8 @@ export class Authenticator {
   #byFormerKey(shown: string): TokenClaims | undefined {
     const nowMs = this.#options.nowMs();
     const { key, untilMs = 0 } = this.#formerKey ?? {};
-    const claims = key !== undefined && nowMs < untilMs ? verifyToken(shown, key, nowMs) : undefined;
+    const claims =
+      key !== undefined && nowMs < untilMs ? verifyToken(shown, key, nowMs, this.#leaderAheadMs) : undefined;
     if (claims?.role !== "segments") return undefined;
     return { ...claims, expiresMs: Math.min(claims.expiresMs, untilMs) };
   }

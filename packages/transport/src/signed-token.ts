@@ -132,8 +132,16 @@ function isNameOrNone(claim: unknown): claim is string | undefined {
   return claim === undefined || (typeof claim === "string" && claim.length <= 100);
 }
 
-/** Returns the claims of a valid token, `undefined` for any other text. Never throws. */
-export function verifyToken(token: string, publicKey: KeyObject, nowMs: number): TokenClaims | undefined {
+/**
+ * Returns the claims of a valid token, `undefined` for any other text. Never throws. Leaders make the tokens for map outputs, so those
+ * expire by the leader's clock, and may have been issued at any time.
+ */
+export function verifyToken(
+  token: string,
+  publicKey: KeyObject,
+  nowMs: number,
+  leaderAheadMs = 0,
+): TokenClaims | undefined {
   const parts = token.length > tokenCharsMax ? [] : token.split(".");
   const [header, payload, signature] = parts;
   // Any other header would name another algorithm.
@@ -142,6 +150,10 @@ export function verifyToken(token: string, publicKey: KeyObject, nowMs: number):
   if (!verify(null, Buffer.from(`${header}.${payload}`), publicKey, bytes)) return undefined;
   try {
     const claims = readToken(token);
+    if (claims.role === "segments") {
+      const expiresMs = claims.expiresMs - leaderAheadMs;
+      return nowMs < expiresMs ? { ...claims, expiresMs } : undefined;
+    }
     const holds = claims.issuedMs <= nowMs + clockSkewMs && nowMs < claims.expiresMs;
     return holds ? claims : undefined;
   } catch {

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import type { Resources } from "@fanfold/job";
 import type { HostLoad } from "@fanfold/protocol";
 import type { Surroundings } from "@fanfold/transport";
+import type { DiskState } from "./daemon/disk-watch.js";
 import type { OutputService } from "./daemon/output-service.js";
 import { withoutOwnVariables } from "./executor-environment.js";
 import type { PoolDependencies, PoolOptions } from "./pool/executor-pool.js";
@@ -61,6 +62,8 @@ export interface WorkerDependencies {
   readonly outputs?: OutputService;
   /** How the machine fares, told to the coordinator; default: not told. */
   readonly hostLoad?: (executorPids: readonly number[]) => HostLoad;
+  /** The state of the data folder's disk. Default: it is not watched. */
+  readonly disk?: DiskState;
   /** Default none: requests that are no links are answered by 404. */
   readonly watcher?: WorkerWatcher;
 }

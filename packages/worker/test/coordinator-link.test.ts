@@ -66,6 +66,7 @@ class Stage {
         onOrder: (order) => this.#note(() => this.orders.push(order)),
         onSignal: () => undefined,
         onLost: () => undefined,
+        onRefused: () => undefined,
         onLeaseLost: () => this.#note(() => (this.leasesLost += 1)),
       },
       { debug: () => undefined, info: say, warn: say, error: say },

@@ -1,3 +1,4 @@
+import { getEventListeners } from "node:events";
 import {
   existsSync,
   mkdirSync,
@@ -114,6 +115,7 @@ describe("a second copy of a segment", () => {
     const fetching = fetchSegments({ ...request, known });
     known.add({ holders: [secondHolder()], entries: [entry] });
     expect((await fetching).map(({ order }) => order)).toEqual([3]);
+    expect(getEventListeners(request.signal, "abort")).toEqual([]);
   });
 
   test("is whole, or none, when the attempt is stopped and its files go before the holder answers", async () => {

@@ -48,6 +48,15 @@ spec:
               labelSelector:
                 matchLabels: { app: {{ quote .Release.Name }}, role: coordinator }
 {{- end }}
+{{- with .Values.imagePullSecrets }}
+      imagePullSecrets: {{ toJson . }}
+{{- end }}
+{{- with .Values.coordinators.nodeSelector }}
+      nodeSelector: {{ toJson . }}
+{{- end }}
+{{- with .Values.coordinators.tolerations }}
+      tolerations: {{ toJson . }}
+{{- end }}
       securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000, seccompProfile: { type: RuntimeDefault } }
       terminationGracePeriodSeconds: 30
       containers:

@@ -1,3 +1,6 @@
+{{- $resources := deepCopy (default dict .Values.workers.resources) -}}
+{{- $requests := merge (default dict $resources.requests) (dict "ephemeral-storage" .Values.workers.scratch) -}}
+{{- $_ := set $resources "requests" $requests -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -13,8 +16,23 @@ spec:
     metadata:
       labels: { app: {{ quote .Release.Name }}, role: worker }
     spec:
+{{- with .Values.imagePullSecrets }}
+      imagePullSecrets: {{ toJson . }}
+{{- end }}
+{{- with .Values.workers.serviceAccountName }}
+      serviceAccountName: {{ toJson . }}
+{{- end }}
+{{- with .Values.workers.nodeSelector }}
+      nodeSelector: {{ toJson . }}
+{{- end }}
+{{- with .Values.workers.tolerations }}
+      tolerations: {{ toJson . }}
+{{- end }}
+{{- with .Values.workers.affinity }}
+      affinity: {{ toJson . }}
+{{- end }}
       securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000, seccompProfile: { type: RuntimeDefault } }
-      # SIGTERM drains: what runs is finished, what is held is served until its last reader has ended. Then it needs a moment to end.
+      # SIGTERM drains: the worker finishes its tasks and hands over its map outputs. Then it needs a moment to end.
       terminationGracePeriodSeconds: {{ add (int .Values.workers.terminationGracePeriodSeconds) 30 }}
       containers:
         - name: worker
@@ -26,6 +44,8 @@ spec:
             - --slots={{ .Values.workers.slots }}
             - --executor-memory={{ .Values.workers.executorMemory }}
             - --data-dir=/var/lib/fanfold
+            # The file system of an emptyDir does not show its size limit.
+            - --disk-limit=$(SCRATCH_BYTES)
             - --drain-timeout={{ int .Values.workers.terminationGracePeriodSeconds }}s
             # IPv4 and IPv6; the port is the one listened on, since an IPv6 address would need brackets before it.
             - --listen=[::]:7200
@@ -35,13 +55,27 @@ spec:
             - --tls-ca=/door/ca.pem
             - --tls-cert=/door/tls.pem
             - --tls-key=/door/tls-key.pem
+{{- range .Values.workers.passEnv }}
+            - {{ printf "--pass-env=%s" . | toJson }}
+{{- end }}
+{{- range .Values.workers.extraArgs }}
+            - {{ toJson . }}
+{{- end }}
+{{- with .Values.workers.envFrom }}
+          envFrom: {{ toJson . }}
+{{- end }}
           env:
             - name: POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             - name: POD_IP
               valueFrom: { fieldRef: { fieldPath: status.podIP } }
+            - name: SCRATCH_BYTES
+              valueFrom: { resourceFieldRef: { resource: requests.ephemeral-storage } }
             - { name: FANFOLD_HEALTH_URL, value: "https://127.0.0.1:7200/healthz" }
             - { name: FANFOLD_TLS_CA, value: /door/ca.pem }
+{{- range .Values.workers.env }}
+            - {{ toJson . }}
+{{- end }}
           ports:
             - { name: segments, containerPort: 7200 }
           livenessProbe:
@@ -54,17 +88,27 @@ spec:
             exec: { command: [fanfold, health, "https://127.0.0.1:7200/readyz"] }
             periodSeconds: 5
             timeoutSeconds: 5
-          resources: {{ toJson .Values.workers.resources }}
+          resources: {{ toJson $resources }}
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           volumeMounts:
             - { name: scratch, mountPath: /var/lib/fanfold }
+{{- if .Values.workers.dataClaim }}
             - { name: data, mountPath: /data }
+{{- end }}
             - { name: door, mountPath: /door, readOnly: true }
+{{- range .Values.workers.extraVolumeMounts }}
+            - {{ toJson . }}
+{{- end }}
       volumes:
         - name: scratch
           emptyDir: { sizeLimit: {{ .Values.workers.scratch }} }
+{{- if .Values.workers.dataClaim }}
         - name: data
           persistentVolumeClaim: { claimName: {{ quote .Values.workers.dataClaim }} }
+{{- end }}
+{{- range .Values.workers.extraVolumes }}
+        - {{ toJson . }}
+{{- end }}
         - name: door
           secret: { secretName: {{ quote .Values.workerSecret }}, defaultMode: 0440 }
 {{- if .Values.workers.autoscaling.enabled }}
@@ -78,12 +122,17 @@ spec:
   minReplicas: {{ .Values.workers.autoscaling.minReplicas }}
   maxReplicas: {{ .Values.workers.autoscaling.maxReplicas }}
   behavior:
-    # A worker that goes takes its map outputs along once nobody needs them: better later than too soon.
+    # Demand drops for a moment at the end of each stage.
     scaleDown: { stabilizationWindowSeconds: 600 }
   metrics:
     - type: External
       external:
         metric:
+{{- if eq (default "" .Values.workers.autoscaling.metric) "fanfold_tasks_pending" }}
           name: fanfold_tasks_pending
         target: { type: AverageValue, averageValue: "{{ .Values.workers.autoscaling.pendingTasksPerWorker }}" }
+{{- else }}
+          name: fanfold_slots_wanted
+        target: { type: AverageValue, averageValue: "{{ .Values.workers.slots }}" }
+{{- end }}
 {{- end }}

@@ -11,6 +11,8 @@ import { CoordinatorClient } from "fanfold";
 import { ask, clusterOf } from "../ask-leader.js";
 import { Credentials } from "../credentials.js";
 import { createLog, untilSignalled } from "../daemon-process.js";
+import { recordHealthAddress } from "../health-address.js";
+import { currentLogin, logInOnCoordinator } from "../joining/current-login.js";
 import { issuerIn } from "../joining/issuer.js";
 import { chosenOptions, type Joined, joinedIn, listenerFor } from "../joining/joined-daemon.js";
 import { keepRenewed, renew } from "../joining/renewal.js";
@@ -60,6 +62,8 @@ async function optionsOfJoined(
     urls: () => [],
     onFailure: ({ message }) => process.emitWarning(message, "FanfoldWarning"),
   });
+  // After a restore, the login may name a folder that no longer exists.
+  if (currentLogin() === undefined) logInOnCoordinator(folder);
   // A coordinator whose log is lost must not found a second cluster.
   const hasOthers = identity.isNewcomer !== undefined || identity.coordinators.length > 1;
   const entry = hasOthers && !hasMembers(given.dataDir) ? { join: identity.coordinators } : {};
@@ -172,7 +176,11 @@ async function run(options: CoordinatorCommandOptions, joined: Joined | undefine
     },
   );
   credentials.onRenewed(() => started.renewSecret(credentials.token));
-  log.info({ url: started.url, page: `${started.url.replace(/^ws/, "http")}/` }, "coordinator is listening");
+  recordHealthAddress(replica.dataDir, started.url, options);
+  log.info(
+    { url: started.url, page: `${(url ?? started.url).replace(/^ws/, "http")}/` },
+    "coordinator is listening",
+  );
   if (joined !== undefined) void settleIn(joined, options, log);
   const signal = await Promise.race([signalled, failed, removed]);
   if (signal === "removed")

@@ -17,6 +17,7 @@ import { isWildcardUrl, lockFolder } from "@fanfold/transport";
 import { type ClusterSummary, CoordinatorClient } from "fanfold";
 import { readBackup } from "../backup-file.js";
 import { ExitError } from "../exit-codes.js";
+import { IdentityFolder } from "../joining/identity-folder.js";
 import { printJson } from "../json-answer.js";
 import { targetOf } from "../target.js";
 import { terminalSafe } from "../terminal-safe.js";
@@ -25,6 +26,8 @@ import type { JobCommandOptions } from "./jobs.js";
 interface RestoreOptions {
   readonly dataDir: string;
   readonly id: string;
+  /** A copy of the folder `credentials` of the lost coordinator. */
+  readonly credentials?: string;
   readonly json: boolean;
 }
 
@@ -33,8 +36,10 @@ interface RecoverOptions extends JobCommandOptions {
   readonly yes: boolean;
 }
 
-export async function restore(file: string, { dataDir: given, id, json }: RestoreOptions): Promise<void> {
-  const dataDir = resolve(given);
+export async function restore(file: string, options: RestoreOptions): Promise<void> {
+  const { id, json } = options;
+  const dataDir = resolve(options.dataDir);
+  const credentials = options.credentials === undefined ? undefined : credentialsOf(id, options.credentials);
   // The whole file is checked before anything is written.
   const { header, table: compressed } = await readBackup(file, () => undefined);
   const table = tableOfBackup(compressed);
@@ -42,6 +47,7 @@ export async function restore(file: string, { dataDir: given, id, json }: Restor
   await whileLocked(dataDir, async () => {
     if (hasLog(dataDir))
       throw new FanfoldError("USAGE", `${dataDir} already contains a log. Restore into an empty --data-dir.`);
+    credentials?.copyTo(IdentityFolder.of(dataDir));
     const bundles = new BundleStore(join(dataDir, "bundles"));
     await readBackup(file, (digest, code) => bundles.put(digest, code));
     const successor = await writeSuccessor(dataDir, { id, url: "" }, { table, index: header.index });
@@ -51,6 +57,20 @@ export async function restore(file: string, { dataDir: given, id, json }: Restor
       );
     report(successor, { id, dataDir, json });
   });
+}
+
+/** @throws `USAGE` unless the folder has the credentials of this coordinator */
+function credentialsOf(id: string, dir: string): IdentityFolder {
+  const folder = new IdentityFolder(dir);
+  const { role, name } = folder.identity ?? {};
+  if (role !== "coordinator")
+    throw new FanfoldError(
+      "USAGE",
+      `${dir} is not a copy of the folder credentials in a coordinator's --data-dir.`,
+    );
+  if (name !== id)
+    throw new FanfoldError("USAGE", `${dir} has the credentials of coordinator ${name}. Add --id ${name}.`);
+  return folder;
 }
 
 export async function recover(options: RecoverOptions): Promise<void> {
@@ -154,9 +174,12 @@ function report(table: JobTable, { id, dataDir, json }: RestoreOptions): void {
     say(
       `Paused jobs: ${paused.join(", ")}. They may have written their output since; check it, then use fanfold resume or cancel.`,
     );
-  say(
-    `Start it without --peers, at an address that the workers know: fanfold coordinator --id ${id} --data-dir ${shellWord(dataDir)} --listen HOST:PORT`,
-  );
+  if (IdentityFolder.of(dataDir).has("identity.json"))
+    say(`Start it with: fanfold join --data-dir ${shellWord(dataDir)}`);
+  else
+    say(
+      `Start it without --peers, at an address that the workers know: fanfold coordinator --id ${id} --data-dir ${shellWord(dataDir)} --listen HOST:PORT`,
+    );
 }
 
 function say(line: string): void {

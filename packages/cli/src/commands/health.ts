@@ -2,6 +2,9 @@
 import { request as httpRequest } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { FanfoldError } from "@fanfold/job";
+import { hostOfUrl, isLoopback } from "@fanfold/transport";
+import { healthAddressIn } from "../health-address.js";
+import { currentLogin, knownCoordinators } from "../joining/current-login.js";
 import { printJson } from "../json-answer.js";
 import { type TlsOptions, tlsIdentityOf } from "../tls-options.js";
 
@@ -12,16 +15,27 @@ const defaultUrl = "http://127.0.0.1:7101/healthz";
 /** @throws `NO_COORDINATOR` if nothing answers, or the daemon says that it is not ready */
 export async function health(
   given: string | undefined,
-  options: TlsOptions & { readonly json: boolean },
+  options: TlsOptions & { readonly dataDir?: string; readonly json: boolean },
 ): Promise<void> {
-  const url = given ?? (process.env["FANFOLD_HEALTH_URL"] || defaultUrl);
+  const recorded = options.dataDir === undefined ? undefined : healthAddressIn(options.dataDir);
+  const url = given ?? (process.env["FANFOLD_HEALTH_URL"] || recorded?.url || defaultUrl);
   if (!/^https?:\/\//.test(url))
     throw new FanfoldError("USAGE", `${url} is not an http:// or https:// address.`);
-  const status = await statusOf(url, tlsIdentityOf(options)?.ca);
+  const tlsCa = options.tlsCa ?? recorded?.tlsCa;
+  const ca = tlsIdentityOf({ ...options, ...(tlsCa !== undefined && { tlsCa }) })?.ca;
+  const status = await statusOf(url, ca ?? loginAuthorityFor(url));
   const isWell = status >= 200 && status < 300;
   if (options.json) printJson({ url, status, isWell });
   else process.stdout.write(isWell ? "ok\n" : `unhealthy: HTTP ${status}\n`);
   if (!isWell) throw new FanfoldError("NO_COORDINATOR", `${url} answered HTTP ${status}.`);
+}
+
+/** Returns the authority of the user's login, if the address is this machine or one of that cluster's coordinators. */
+function loginAuthorityFor(url: string): string | undefined {
+  const login = url.startsWith("https:") && URL.canParse(url) ? currentLogin() : undefined;
+  if (login === undefined) return undefined;
+  const isOfCluster = knownCoordinators(login).some((each) => hostOfUrl(each) === hostOfUrl(url));
+  return isOfCluster || isLoopback(hostOfUrl(url)) ? login.read("ca.pem") : undefined;
 }
 
 function statusOf(url: string, ca: string | undefined): Promise<number> {

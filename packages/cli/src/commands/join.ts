@@ -9,12 +9,12 @@ import { FanfoldError } from "@fanfold/job";
 import { enrolmentPaths, type JoinAnswer, type JoinRequest } from "@fanfold/protocol";
 import { createToken, isWildcardUrl, webSocketUrl } from "@fanfold/transport";
 import { createAuthority, createKey } from "../certificates.js";
-import { currentLogin, logInWith, loginFile } from "../joining/current-login.js";
+import { currentLogin, logInOnCoordinator, logInWith, loginFile } from "../joining/current-login.js";
 import { enquire, fetchAuthority } from "../joining/enrolment-client.js";
 import { IdentityFolder } from "../joining/identity-folder.js";
 import { fingerprintOf, type InvitationText, parseInvitation } from "../joining/invitation-text.js";
 import { addressTowards, chosenOptions } from "../joining/joined-daemon.js";
-import { hasExpired, renew } from "../joining/renewal.js";
+import { hasExpired } from "../joining/renewal.js";
 import { printJson } from "../json-answer.js";
 import { type Address, defaultListen, parseListen, urlOf } from "../option-values.js";
 import { schemed } from "../tls-options.js";
@@ -75,7 +75,6 @@ export async function initCluster({ certTtl, protectJobs, ...options }: InitOpti
     });
     logInOnCoordinator(folder);
   }
-  if (!folder.has("cert.pem")) await renew(folder, []);
   await runDaemon(dataDir, options);
 }
 
@@ -240,15 +239,6 @@ function assertNoWorkerOptions(options: DaemonOptions): void {
   const flag = name?.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
   if (flag !== undefined)
     process.stderr.write(`warning: --${flag} is for workers, and this invitation is for a coordinator\n`);
-}
-
-/** A service's user may have no home folder, and the daemon does not need the login. */
-function logInOnCoordinator(folder: IdentityFolder): void {
-  try {
-    logInWith(folder);
-  } catch (error) {
-    process.stderr.write(`warning: this user was not logged in: ${(error as Error).message}\n`);
-  }
 }
 
 async function readInvitation(file: string | undefined): Promise<InvitationText> {

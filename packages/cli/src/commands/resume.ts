@@ -37,9 +37,10 @@ export async function resume(
   process.stderr.write(`Follow it: fanfold status ${job.id} --follow\n`);
 }
 
-/** The options of the job itself, which have other names as flags. */
+/** Returns the job's own options that the user has given. They have other names as flags. */
 function howToGoOn(options: object): JobOptions {
-  const given = new Map(Object.entries(options));
+  // A flag such as --no-backups is true when it is not given.
+  const given = new Map(Object.entries(options).filter(([, value]) => value !== true));
   const names = Object.keys(jobOptions).filter((name) => given.has(settingName(name)));
   return Object.fromEntries(names.map((name) => [name, given.get(settingName(name))]));
 }

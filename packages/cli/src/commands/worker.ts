@@ -17,6 +17,7 @@ import {
 import { CoordinatorClient } from "fanfold";
 import { Credentials } from "../credentials.js";
 import { createLog, untilSignalled } from "../daemon-process.js";
+import { recordHealthAddress } from "../health-address.js";
 import {
   addressTowards,
   chosenOptions,
@@ -47,6 +48,8 @@ export interface WorkerCommandOptions extends ClusterOptions {
   readonly passEnv: readonly string[];
   /** In bytes. */
   readonly executorMemory?: number;
+  /** In bytes. */
+  readonly diskLimit?: number;
   /** Milliseconds. */
   readonly drainTimeout?: number;
   /** The name or id of another worker that should drain. */
@@ -68,7 +71,7 @@ async function optionsOfJoined(
   if (hasExpired(folder))
     throw new FanfoldError(
       "UNAUTHORIZED",
-      `The certificate in ${folder.dir} has expired. Run fanfold join again, with a new invitation.`,
+      `The certificate in ${folder.dir} has expired or cannot be read. Run fanfold join again, with a new invitation.`,
     );
   const { name, coordinators } = identity;
   const chosen = { ...(identity.options as Partial<WorkerCommandOptions>), ...chosenOptions(given) };
@@ -102,7 +105,7 @@ async function run(options: WorkerCommandOptions, joined: Joined | undefined): P
   const credentials = new Credentials(options, token, log);
   credentials.watch();
   const surroundings = { ...credentials.surroundings, members: memberMemoryIn(join(dataDir, "members")) };
-  const disk = new DiskWatch(dataDir, log);
+  const disk = new DiskWatch(dataDir, log, options.diskLimit);
   const versions = { fanfold: version, node: process.versions.node };
   const signalled = untilSignalled();
   let onDrainOrdered = (): void => undefined;
@@ -131,6 +134,7 @@ async function run(options: WorkerCommandOptions, joined: Joined | undefined): P
     {
       log,
       hostLoad: (pids) => ({ ...readHostLoad(pids), ...disk.space, versions }),
+      disk,
       startExecutor: startProfilableExecutor,
       watcher: new WorkerMonitor({
         rssOf,
@@ -141,7 +145,7 @@ async function run(options: WorkerCommandOptions, joined: Joined | undefined): P
       surroundings,
     },
   );
-  await daemon.start();
+  recordHealthAddress(dataDir, await daemon.start(), options);
   credentials.onRenewed(() => daemon.renew(credentials.token, credentials.tls()?.ca));
   disk.start(surroundings.clock);
   log.info(place(), `worker is connecting to ${coordinators.join(", ")}`);

@@ -19,6 +19,15 @@ export function logInWith(folder: IdentityFolder): void {
   writeFileSync(loginFile(), `${folder.dir}\n`);
 }
 
+/** A service's user may have no home folder, and the daemon does not need the login. */
+export function logInOnCoordinator(folder: IdentityFolder): void {
+  try {
+    logInWith(folder);
+  } catch (error) {
+    process.stderr.write(`warning: this user was not logged in: ${(error as Error).message}\n`);
+  }
+}
+
 export function currentLogin(): IdentityFolder | undefined {
   const folder = existsSync(loginFile())
     ? new IdentityFolder(readFileSync(loginFile(), "utf8").trim())

@@ -19,10 +19,18 @@ export interface Identity {
   readonly isNewcomer?: boolean;
 }
 
-type FileName =
-  | "identity.json"
-  | "secret"
-  | `${"ca" | "ca-key" | "cert" | "key" | "signer" | "signer-key"}.pem`;
+/** In the order in which they are written. */
+const fileNames = [
+  "ca.pem",
+  "ca-key.pem",
+  "key.pem",
+  "cert.pem",
+  "signer.pem",
+  "signer-key.pem",
+  "secret",
+  "identity.json",
+] as const;
+type FileName = (typeof fileNames)[number];
 
 const identityFormat = 1;
 
@@ -94,6 +102,11 @@ export class IdentityFolder {
   update(change: Partial<Identity>): void {
     const { identity } = this;
     if (identity !== undefined) this.store({ ...identity, ...change });
+  }
+
+  /** @throws `USAGE` */
+  copyTo(other: IdentityFolder): void {
+    for (const name of fileNames) if (this.has(name)) other.write(name, this.read(name));
   }
 
   storeSecrets({ secret, signer, signerKey }: CoordinatorSecrets): void {

@@ -15,22 +15,27 @@ export interface Renewer {
   onFailure(error: Error): void;
 }
 
+/** A coordinator checks this often, so that it recovers soon after its clock is corrected. */
+const pauseMaxMs = { coordinator: 5_000, others: 600_000 } as const;
+
+/** Also true for a certificate that is missing or damaged. */
 export function hasExpired(folder: IdentityFolder): boolean {
-  return lifeOf(folder).untilMs <= Date.now();
+  return storedLife(folder).untilMs <= Date.now();
 }
 
 /** Renews now if it is due, and again until the process ends. A failure is reported, and tried again. */
 export async function keepRenewed(folder: IdentityFolder, renewer: Renewer): Promise<void> {
-  const { fromMs, untilMs } = lifeOf(folder);
+  const signsItself = folder.identity?.settings !== undefined;
   const renewIfDue = async (): Promise<void> => {
-    try {
-      const life = lifeOf(folder);
-      if (Date.now() >= life.fromMs + (life.untilMs - life.fromMs) / 3) await renew(folder, renewer.urls());
-    } catch (error) {
-      renewer.onFailure(error as Error);
-    }
+    const { fromMs, untilMs } = storedLife(folder);
+    // It was made with a clock that was ahead. Only a coordinator can replace it: others would have to show it.
+    const isEarly = signsItself && Date.now() < fromMs - backdatedMs;
+    if (isEarly || Date.now() >= fromMs + (untilMs - fromMs) / 3)
+      await renew(folder, renewer.urls()).catch((error: Error) => renewer.onFailure(error));
+    const life = storedLife(folder);
+    const mostMs = signsItself ? pauseMaxMs.coordinator : pauseMaxMs.others;
     // Short pauses, not one long timer, because timers stand still while a laptop sleeps.
-    setTimeout(renewIfDue, Math.min(Math.max((untilMs - fromMs) / 30, 500), 600_000)).unref();
+    setTimeout(renewIfDue, Math.min(Math.max((life.untilMs - life.fromMs) / 30, 500), mostMs)).unref();
   };
   await renewIfDue();
 }
@@ -54,11 +59,27 @@ export async function renew(folder: IdentityFolder, urls: readonly string[]): Pr
     tls: tlsIdentityOf(folder.options) ?? {},
     patienceMs: 0,
   });
+  const { fromMs, untilMs } = lifeOf(certificate);
+  if (Date.now() < fromMs - backdatedMs || Date.now() >= untilMs)
+    throw new Error("the new one is not valid now: the coordinator's clock differs from this machine's");
   folder.write("cert.pem", certificate);
   folder.update({ coordinators: members });
 }
 
-function lifeOf(folder: IdentityFolder): { readonly fromMs: number; readonly untilMs: number } {
-  const { validFrom, validTo } = new X509Certificate(folder.read("cert.pem"));
+interface Life {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+function storedLife(folder: IdentityFolder): Life {
+  try {
+    return lifeOf(folder.read("cert.pem"));
+  } catch {
+    return { fromMs: 0, untilMs: 0 };
+  }
+}
+
+function lifeOf(certificate: string): Life {
+  const { validFrom, validTo } = new X509Certificate(certificate);
   return { fromMs: Date.parse(validFrom) + backdatedMs, untilMs: Date.parse(validTo) };
 }

@@ -70,6 +70,13 @@ export const taskOptions: readonly Option[] = [
       parseBytes,
     ),
   ),
+  ofWorker(
+    option(
+      "--disk-limit <bytes>",
+      "space that the data folder may use, if that is less than its file system has",
+      parseBytes,
+    ),
+  ),
   new Option(
     "--pass-env <name>",
     "environment variable to pass to jobs, besides PATH, HOME and the like; may be repeated",
@@ -171,7 +178,15 @@ export const clusterVerbs: readonly Verb[] = [
     summary: "create a coordinator's data folder from a backup",
     group,
     args: [["<file>", "a file written by fanfold cluster backup"]],
-    options: [coordinatorId, coordinatorDir, json],
+    options: [
+      coordinatorId,
+      coordinatorDir,
+      option(
+        "--credentials <dir>",
+        "copy of the coordinator's credentials folder, for a cluster with invitations",
+      ),
+      json,
+    ],
     examples: ["fanfold cluster restore cluster.backup --id a --data-dir /var/lib/fanfold"],
     load: async () => (await import("../commands/disaster.js")).restore,
   },
@@ -229,9 +244,18 @@ export const clusterVerbs: readonly Verb[] = [
     name: "health",
     summary: "check that a daemon is healthy, for container health checks",
     group,
-    args: [["[url]", "default: FANFOLD_HEALTH_URL, else http://127.0.0.1:7101/healthz"]],
-    options: [...tlsOptions, json],
-    examples: ["fanfold health http://127.0.0.1:7101/readyz"],
+    args: [
+      [
+        "[url]",
+        "default: FANFOLD_HEALTH_URL, else the daemon of --data-dir, else http://127.0.0.1:7101/healthz",
+      ],
+    ],
+    options: [
+      option("--data-dir <dir>", "data folder of the daemon, where it records its address and authority"),
+      ...tlsOptions,
+      json,
+    ],
+    examples: ["fanfold health http://127.0.0.1:7101/readyz", "fanfold health --data-dir /var/lib/fanfold"],
     load: async () => (await import("../commands/health.js")).health,
   },
   {

@@ -1,6 +1,7 @@
 /** Decides whether a worker has the resources that the tasks of a stage need. */
 import { resourceText } from "@fanfold/job";
 import type { PoolWorker, WorkerPool } from "../health/worker-pool.js";
+import { stageLabel } from "../table/stage-table.js";
 import type { AttemptRun, JobRun, StageRun } from "./job-run.js";
 import type { Taker } from "./pending-tasks.js";
 
@@ -42,9 +43,21 @@ export function holdUpOf(
   stage: StageRun,
   pool: WorkerPool,
 ):
-  | { readonly code: "unmetNeed" | "resourcesBusy" | "maxSlots" | "noReachableWorker"; readonly text: string }
+  | {
+      readonly code: "unmetNeed" | "resourcesBusy" | "maxSlots" | "noReachableWorker" | "waitsForStage";
+      readonly text: string;
+    }
   | undefined {
-  if (!run.canStart(stage)) return undefined;
+  if (!run.canStart(stage)) {
+    const reopened = run.job.sourcesOf(stage.table).find(({ isDone }) => !isDone);
+    if (reopened === undefined || stage.table.startedMs === null || stage.pending.size === 0)
+      return undefined;
+    const { done, tasks } = reopened;
+    return {
+      code: "waitsForStage",
+      text: `lost outputs of ${stageLabel(reopened.stage)} are being recomputed: ${done} of ${tasks} tasks done`,
+    };
+  }
   if (run.isCapped)
     return { code: "maxSlots", text: `the job has reached its limit of --max-slots ${run.running}` };
   const unreachable =
@@ -68,6 +81,30 @@ export function holdUpOf(
   const unmet = stage.needs.filter((need) => !workers.some((worker) => has(worker, need, 0)));
   const missing = textOf(unmet.length === 0 ? stage.needs : unmet);
   return { code: "unmetNeed", text: `no worker has ${missing}; start one with --has ${missing}` };
+}
+
+/**
+ * Returns the slots that a job could use now, for autoscalers. Backups and prefetching attempts only fill idle slots, so they do not
+ * count. Neither do tasks that need a resource that none of the workers has, because more such workers would stay idle.
+ */
+export function slotsWantedBy(run: JobRun, pool: WorkerPool): number {
+  const { state, spec } = run.job;
+  // A worker lists the input and publishes the output.
+  if (state !== "running" && state !== "paused") return 1;
+  const canRun = ({ needs }: StageRun): boolean =>
+    needs.length === 0 ||
+    pool.size === 0 ||
+    [...pool.all()].some((worker) => needs.every((need) => has(worker, need, 0)));
+  let slots = 0;
+  for (const stage of run.stages) {
+    for (const { hasReported, isPrefetching } of stage.current.values())
+      if (!hasReported && !isPrefetching) slots += 1;
+    if (state === "running" && run.canStart(stage) && canRun(stage)) slots += stage.pending.size;
+  }
+  return Math.min(
+    Math.max(slots, state === "running" ? 1 : 0),
+    spec.options.maxSlots ?? Number.POSITIVE_INFINITY,
+  );
 }
 
 function has({ info }: PoolWorker, [name, amount]: readonly [string, number], used: number): boolean {

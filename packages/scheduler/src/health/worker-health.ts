@@ -11,7 +11,7 @@
 import { quarantineFailures, quarantineMaxMs, quarantineMs, quarantineWindowMs } from "../limits.js";
 import type { Outbox } from "../messages/outbox.js";
 import type { WorkerPool } from "./worker-pool.js";
-import { type Quarantine, quarantineText } from "./worker-summary.js";
+import type { Quarantine } from "./worker-summary.js";
 
 export interface FailedTask {
   readonly jobId: string;
@@ -28,10 +28,11 @@ interface Conduct {
   untilMs: number;
   /** Quarantines so far. */
   times: number;
-  /** Of the latest one. */
-  why: Quarantine["why"];
-  failedTasks: number;
+  /** The reason for the latest one. */
+  reason: Reason;
 }
+
+type Reason = Pick<Quarantine, "why" | "text" | "failedTasks">;
 
 export class WorkerHealth {
   readonly #pool: WorkerPool;
@@ -108,8 +109,8 @@ export class WorkerHealth {
   quarantineOf(workerId: string): Quarantine | undefined {
     const conduct = this.#quarantined.has(workerId) ? this.#conducts.get(workerId) : undefined;
     if (conduct === undefined) return undefined;
-    const { why, untilMs, failedTasks, times } = conduct;
-    return { why, text: quarantineText(conduct), untilMs, failedTasks, times };
+    const { reason, untilMs, times } = conduct;
+    return { ...reason, untilMs, times };
   }
 
   #judge(workerId: string, conduct: Conduct, nowMs: number): void {
@@ -125,13 +126,33 @@ export class WorkerHealth {
     else this.#suspects.delete(workerId);
     if (failedTasks < quarantineFailures || failedTasks <= conduct.wins) return;
     if (!this.#doOthersWell(workerId, Math.min(...conduct.failures.values()))) return;
-    this.#quarantine(workerId, conduct, nowMs, failedTasks);
+    const text = `${failedTasks} tasks failed there and nowhere else`;
+    this.#quarantine(workerId, conduct, nowMs, { why: "failures", text, failedTasks });
+  }
+
+  /** Leaves out a worker for as long as its heartbeats report a problem. */
+  noteProblem(workerId: string, problem: string | undefined, nowMs: number): void {
+    const quarantine = this.quarantineOf(workerId);
+    if (problem === undefined) {
+      if (quarantine?.why === "unfit") this.endQuarantine(workerId);
+    } else if (quarantine === undefined)
+      this.#quarantine(workerId, this.#conductOf(workerId), nowMs, {
+        why: "unfit",
+        text: problem,
+        failedTasks: 0,
+      });
+    else this.#conductOf(workerId).untilMs = Math.max(quarantine.untilMs, nowMs + quarantineMs);
   }
 
   /** Leaves out a worker whose peers cannot be reached by it; false when most are out already. */
   quarantineCutOff(workerId: string, nowMs: number): boolean {
     if (this.#pool.get(workerId) === undefined || this.#quarantined.has(workerId)) return false;
-    return this.#quarantine(workerId, this.#conductOf(workerId), nowMs, 0);
+    const text = "it and its peers cannot fetch from each other";
+    return this.#quarantine(workerId, this.#conductOf(workerId), nowMs, {
+      why: "cutOff",
+      text,
+      failedTasks: 0,
+    });
   }
 
   /** It has turned out not to be to blame. */
@@ -143,24 +164,22 @@ export class WorkerHealth {
     this.release(0);
   }
 
-  #quarantine(workerId: string, conduct: Conduct, nowMs: number, failedTasks: number): boolean {
+  #quarantine(workerId: string, conduct: Conduct, nowMs: number, reason: Reason): boolean {
     const worker = this.#pool.get(workerId);
     if (worker === undefined || 2 * (this.#quarantined.size + 1) > this.#poolSize()) return false;
     // Long without a quarantine, and it starts from the beginning.
     if (nowMs - conduct.untilMs > quarantineMaxMs) conduct.times = 0;
     conduct.times += 1;
     conduct.untilMs = nowMs + Math.min(quarantineMaxMs, quarantineMs * 2 ** (conduct.times - 1));
-    conduct.why = failedTasks === 0 ? "cutOff" : "failures";
-    conduct.failedTasks = failedTasks;
+    conduct.reason = reason;
     this.#quarantined.add(workerId);
     this.#clear(workerId);
     this.#pool.quarantine(worker, true);
-    const { untilMs, times, why } = conduct;
-    const text = quarantineText(conduct);
+    const { untilMs, times } = conduct;
     this.#outbox.add({
       type: "workerQuarantined",
       workerId,
-      quarantine: { why, text, untilMs, failedTasks, times },
+      quarantine: { ...reason, untilMs, times },
     });
     return true;
   }
@@ -194,8 +213,7 @@ export class WorkerHealth {
         lastWinMs: -1,
         untilMs: 0,
         times: 0,
-        why: "failures",
-        failedTasks: 0,
+        reason: { why: "failures", text: "", failedTasks: 0 },
       };
       this.#conducts.set(workerId, conduct);
     }

@@ -7,8 +7,8 @@ export type WorkerState = "active" | "draining" | "quarantined";
 
 /** Why a worker gets no tasks, and until when. */
 export interface Quarantine {
-  /** `cutOff`: it and its peers cannot fetch from each other. */
-  readonly why: "failures" | "cutOff";
+  /** `cutOff`: it and its peers cannot fetch from each other. `unfit`: it reports a problem itself, such as a full disk. */
+  readonly why: "failures" | "cutOff" | "unfit";
   /** The same in words, without a full stop. */
   readonly text: string;
   /** Milliseconds since 1970; then it is tried again. */
@@ -34,9 +34,4 @@ export function describeWorker({ workerId, isDraining }: PoolWorker, health: Wor
     state: quarantine === undefined ? "active" : "quarantined",
     quarantine: quarantine ?? null,
   };
-}
-
-export function quarantineText({ why, failedTasks }: Pick<Quarantine, "why" | "failedTasks">): string {
-  if (why === "cutOff") return "it and its peers cannot fetch from each other";
-  return `${failedTasks} tasks failed there and nowhere else`;
 }

@@ -10,7 +10,7 @@
  */
 
 import type { AttemptRun } from "../attempts/job-run.js";
-import { holdUpOf } from "../attempts/task-needs.js";
+import { holdUpOf, slotsWantedBy } from "../attempts/task-needs.js";
 import { describeWorker, type WorkerSummary } from "../health/worker-summary.js";
 import { adoptionGraceMs } from "../limits.js";
 import type { Effect } from "../messages/effect.js";
@@ -101,7 +101,7 @@ export class Scheduler {
       const heldUp = run.stages[id] && holdUpOf(run, run.stages[id], this.#leader.pool);
       return heldUp === undefined ? shown : { ...shown, heldUp };
     });
-    return { ...summary, stages };
+    return { ...summary, stages, slotsWanted: slotsWantedBy(run, this.#leader.pool) };
   }
 
   /** Returns the connected workers and the leader's view of them. */

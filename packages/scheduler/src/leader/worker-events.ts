@@ -141,8 +141,9 @@ export class WorkerEvents {
     }
   }
 
-  heartbeat({ workerId, progress }: Input<"heartbeat">): void {
+  heartbeat({ workerId, progress, problem }: Input<"heartbeat">): void {
     if (this.#leader.pool.get(workerId) === undefined) return;
+    this.#leader.health.noteProblem(workerId, problem, this.#leader.nowMs);
     for (const { attempt: id, metrics } of progress) {
       const run = this.#leader.runs.get(id.jobId);
       const attempt = this.#leader.registry.current(id, run);

@@ -21,7 +21,13 @@ export type SchedulerInput =
   /** The worker finishes what it runs and takes nothing new. */
   | { readonly type: "workerDraining"; readonly workerId: string }
   /** `progress` names every attempt that the worker runs; those that it should not be running are stopped. */
-  | { readonly type: "heartbeat"; readonly workerId: string; readonly progress: readonly AttemptProgress[] }
+  | {
+      readonly type: "heartbeat";
+      readonly workerId: string;
+      readonly progress: readonly AttemptProgress[];
+      /** Why the worker cannot run tasks. */
+      readonly problem?: string | undefined;
+    }
   /** An attempt of an async step asks for a share of the step's limits. The answer is `leaseCalls`. */
   | {
       readonly type: "callsRequested";

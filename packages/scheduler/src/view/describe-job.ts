@@ -11,7 +11,6 @@ import type { CommitStep, JobSummary, ShownJobState, SlowWorker, StageSummary } 
 
 /** `live[stage]` is what this leader knows of the stage beyond the table; a follower has nothing to add. */
 export function describeJob(job: JobRecord, live: readonly StageRun[] = []): JobSummary {
-  const { submittedMs, plannedMs, committedMs, finishedMs } = job;
   const warnings = [...(job.spec.warnings ?? []), ...job.warnings.values()];
   return {
     id: job.id,
@@ -21,16 +20,33 @@ export function describeJob(job: JobRecord, live: readonly StageRun[] = []): Job
     state: shownState(job.state),
     commit: commitStep(job.state),
     out: job.spec.out,
-    stages: job.stages.map((stage, id) => describeStage(stage, live[id])),
+    stages: job.stages.map((stage, id) => describeStage(job, stage, live[id])),
     skippedRecords: skippedCount(job.skips),
     ...(warnings.length === 0 ? {} : { warnings }),
     counters: Object.fromEntries(job.counters),
     outputs: job.manifest?.files ?? [],
     manifest: job.manifest ?? null,
     error: job.error === undefined ? null : withNeed(job.error, job.stages),
-    ...(job.isKept ? { keptUntilMs: (finishedMs ?? 0) + keepMsOf(job.spec) } : {}),
-    times: { submittedMs, plannedMs, committedMs, finishedMs },
+    ...(job.isKept ? { keptUntilMs: (job.finishedMs ?? 0) + keepMsOf(job.spec) } : {}),
+    times: timesOf(job),
   };
+}
+
+/** The times may come from leaders with different clocks. They are shown in order, so that no duration is negative. */
+function timesOf(job: JobRecord): JobSummary["times"] {
+  const { submittedMs } = job;
+  const plannedMs = notBefore(job.plannedMs, submittedMs);
+  const committedMs = notBefore(job.committedMs, plannedMs ?? submittedMs);
+  return {
+    submittedMs,
+    plannedMs,
+    committedMs,
+    finishedMs: notBefore(job.finishedMs, committedMs ?? plannedMs ?? submittedMs),
+  };
+}
+
+function notBefore(atMs: number | null, earliestMs: number | null): number | null {
+  return atMs === null ? null : Math.max(atMs, earliestMs ?? atMs);
 }
 
 /** A full disk is told with what the stage needs there. Not kept in the table: it follows from the rest. */
@@ -54,7 +70,11 @@ function commitStep(state: JobState): CommitStep | null {
   return state === "committing" ? "decided" : null;
 }
 
-function describeStage(table: StageTable, run: StageRun | undefined): StageSummary {
+function describeStage(job: JobRecord, table: StageTable, run: StageRun | undefined): StageSummary {
+  // An output that was lost after its last reader had fetched it is not made again.
+  const isOver = job.state === "succeeded" || commitStep(job.state) !== null;
+  const done = isOver && !table.isSkipped ? table.won : table.done;
+  const outputsLost = table.remade + table.won - table.done;
   const metrics = Object.fromEntries(table.metrics);
   const progress = progressOf(metrics);
   addProgress(progress, run?.live ?? emptyProgress(), 1);
@@ -66,12 +86,13 @@ function describeStage(table: StageTable, run: StageRun | undefined): StageSumma
     ...(table.isSkipped ? { isSkipped: true as const } : {}),
     tasks: table.isSkipped ? 0 : table.tasks,
     ...(table.pieces === undefined ? {} : { pieces: table.pieces }),
-    done: table.done,
-    share: shareDone(table, run),
+    done,
+    share: shareDone({ tasks: table.tasks, done }, run),
     running: run?.running ?? 0,
     failed: table.failedAttempts,
     lost: table.lostAttempts,
     remade: table.remade,
+    ...(outputsLost > 0 && { outputsLost }),
     backups: run?.backups.size ?? 0,
     backupsWon: table.backupsWon,
     slowWorkers: run === undefined || table.isDone ? [] : slowestOf(run),
@@ -81,7 +102,7 @@ function describeStage(table: StageTable, run: StageRun | undefined): StageSumma
     ...waitsOf(table, run),
     metrics,
     startedMs: table.startedMs,
-    finishedMs: table.finishedMs,
+    finishedMs: notBefore(table.finishedMs, table.startedMs),
   };
 }
 
@@ -97,7 +118,7 @@ function waitsOf(table: StageTable, run: StageRun | undefined): Pick<StageSummar
   return sum("awaitMs") > Math.max(awaitMsMin, 2 * sum("activeMs")) ? { mostlyWaits: true } : {};
 }
 
-function shareDone({ tasks, done }: StageTable, run: StageRun | undefined): number {
+function shareDone({ tasks, done }: Pick<StageTable, "tasks" | "done">, run: StageRun | undefined): number {
   let underWay = 0;
   for (const { fraction } of run?.current.values() ?? []) underWay += fraction;
   return tasks === 0 ? 0 : Math.min(1, (done + underWay) / tasks);

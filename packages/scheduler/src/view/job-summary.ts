@@ -22,6 +22,8 @@ export interface JobSummary {
   readonly out: string | null;
   /** Empty until the input is listed. */
   readonly stages: readonly StageSummary[];
+  /** The slots that the job could use now: its running tasks and those that could start. Absent once it has ended. */
+  readonly slotsWanted?: number;
   /** The job's counters. Only the winning attempt of each task counts. */
   readonly counters: Readonly<Record<string, number>>;
   /** Bad records that winning attempts have skipped. */
@@ -69,7 +71,7 @@ export interface StageSummary {
   readonly share: number;
   /** Why its waiting tasks cannot start, if the reason is not a lack of free slots. */
   readonly heldUp?: {
-    readonly code: "unmetNeed" | "resourcesBusy" | "maxSlots" | "noReachableWorker";
+    readonly code: "unmetNeed" | "resourcesBusy" | "maxSlots" | "noReachableWorker" | "waitsForStage";
     readonly text: string;
   };
   /** Attempts running now, as far as this leader knows. */
@@ -80,6 +82,8 @@ export interface StageSummary {
   readonly lost: number;
   /** Outputs that were lost and have been recomputed. */
   readonly remade: number;
+  /** Outputs of finished tasks that were lost, whether or not they have been recomputed. Absent if there are none. */
+  readonly outputsLost?: number;
   /** Backup attempts of slow tasks that are running, or that finished before the original attempt. */
   readonly backups: number;
   readonly backupsWon: number;

@@ -50,6 +50,8 @@ export interface CoordinatorLinkHandlers {
   onSignal(signal: SnapshotSignal): void;
   /** The link to a coordinator that had welcomed this worker is lost. */
   onLost(reason: string): void;
+  /** All coordinators that answer refuse this worker. Called after each round of dialling. */
+  onRefused(): void;
   onLeaseLost(): void;
 }
 
@@ -59,6 +61,8 @@ interface Visit {
   /** The epoch of the leader that the search has found there; 0 for a coordinator whose turn it was. */
   readonly epoch: number;
   readonly giveUp: AbortController;
+  /** Resolves when the link is over, with `true` if the coordinator had welcomed this worker. */
+  readonly ended: Promise<boolean>;
   readonly end: (wasWelcome: boolean) => void;
   news: MembersNews | undefined;
 }
@@ -70,6 +74,10 @@ export class CoordinatorLink {
   readonly #book: AddressBook;
   readonly #search: LeaderSearch;
   #visit: Visit | undefined;
+  /** A second connection to the leader that is being opened, to replace the current one. */
+  #successor: Visit | undefined;
+  /** Whether a coordinator has accepted this worker's credentials in the current round of dialling. */
+  #isAccepted = false;
   /** The coordinator to dial next, out of turn. */
   #next: Pick<Visit, "url" | "epoch"> | undefined;
   #forgetting: Promise<unknown> | undefined;
@@ -128,7 +136,18 @@ export class CoordinatorLink {
     if (this.#isWelcome) this.#link?.send(message);
   }
 
+  /**
+   * Replaces the link to the leader by one with the current credentials, because the leader cuts it when the old ones expire. The old
+   * link stays in use until the new one is open.
+   */
+  reconnect(): void {
+    if (!this.#isWelcome || this.#visit === undefined) return;
+    this.#successor?.giveUp.abort();
+    this.#successor = this.#dial(this.#visit.url, this.#epoch);
+  }
+
   close(): void {
+    this.#successor?.giveUp.abort();
     this.#isClosed = true;
     this.#stopBeating?.();
     this.#search.stop();
@@ -145,12 +164,17 @@ export class CoordinatorLink {
       this.#next = undefined;
       const { url, epoch } = target;
       if (url === undefined) {
+        if (this.#problem !== undefined && !this.#isAccepted) this.#handlers.onRefused();
+        this.#isAccepted = false;
         await this.#pause(pauseMs);
         pauseMs = Math.min(pauseMs * 2, redialMaxMs);
         round = [...this.#book.urls];
         continue;
       }
-      const wasWelcome = await this.#dialOnce(url, epoch);
+      this.#visit = this.#dial(url, epoch);
+      let wasWelcome = false;
+      for (let visit: Visit | undefined = this.#visit; visit !== undefined; visit = this.#visit)
+        wasWelcome = await visit.ended;
       if (this.#forgetting !== undefined) await this.#forgetting;
       this.#forgetting = undefined;
       if (!wasWelcome || this.#isClosed) continue;
@@ -163,29 +187,46 @@ export class CoordinatorLink {
     }
   }
 
-  /** Resolves when the link is over, with `true` if the coordinator had welcomed this worker. */
-  #dialOnce(url: string, epoch: number): Promise<boolean> {
-    return new Promise((end) => {
-      const { token, surroundings } = this.#options;
-      const visit: Visit = { url, epoch, end, giveUp: new AbortController(), news: undefined };
-      this.#visit = visit;
-      const isCurrent = (): boolean => this.#visit === visit;
-      const { signal } = visit.giveUp;
-      surroundings.network
-        .dial<CoordinatorToWorker, WorkerToCoordinator>(
-          { url, path: workerPath, token, frameBytesMax, signal },
-          workerCodec,
-          {
-            onMessage: (order) => (isCurrent() ? this.#receive(order, visit) : undefined),
-            onClose: (reason) => (isCurrent() ? this.#leave(reason) : undefined),
-          },
-        )
-        .then(
-          (link) =>
-            isCurrent() && !this.#isClosed ? this.#greet(link) : link.close("the worker is shutting down"),
-          (error: unknown) => (isCurrent() ? this.#failed(visit, FanfoldError.from(error)) : undefined),
-        );
+  #dial(url: string, epoch: number): Visit {
+    const { token, surroundings } = this.#options;
+    let end: Visit["end"] = () => undefined;
+    const ended = new Promise<boolean>((resolve) => {
+      end = resolve;
     });
+    const visit: Visit = { url, epoch, ended, end, giveUp: new AbortController(), news: undefined };
+    const isCurrent = (): boolean => this.#visit === visit;
+    const { signal } = visit.giveUp;
+    surroundings.network
+      .dial<CoordinatorToWorker, WorkerToCoordinator>(
+        { url, path: workerPath, token, frameBytesMax, signal },
+        workerCodec,
+        {
+          onMessage: (order) => (isCurrent() ? this.#receive(order, visit) : undefined),
+          onClose: (reason) => (isCurrent() ? this.#leave(reason) : undefined),
+        },
+      )
+      .then(
+        (link) => {
+          if (this.#successor === visit && this.#isWelcome && this.#visit?.url === url) this.#changeTo(visit);
+          if (isCurrent() && !this.#isClosed) this.#greet(link);
+          else link.close("the worker is shutting down");
+        },
+        (error: unknown) => (isCurrent() ? this.#failed(visit, FanfoldError.from(error)) : undefined),
+      );
+    return visit;
+  }
+
+  /** The leader closes the old link when it gets the hello on the new one. */
+  #changeTo(successor: Visit): void {
+    const [visit, link] = [this.#visit, this.#link];
+    [this.#visit, this.#successor, this.#isWelcome] = [successor, undefined, false];
+    this.#handlers.onLost("the connection was replaced");
+    this.#options.surroundings.clock.after(
+      this.#leaseMs,
+      () => link?.close("replaced by a newer connection"),
+      true,
+    );
+    visit?.end(true);
   }
 
   #greet(link: Link<WorkerToCoordinator>): void {
@@ -239,6 +280,7 @@ export class CoordinatorLink {
     const { cluster, epoch } = news;
     visit.news = news;
     this.#problem = undefined;
+    this.#isAccepted = true;
     if (this.#book.isFormer(cluster))
       this.#leave(`its cluster ${cluster.clusterId} was replaced in a restore or a recovery`);
     else if (!this.#book.trusts(visit.url, cluster))

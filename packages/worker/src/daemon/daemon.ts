@@ -11,6 +11,7 @@ import { AttemptRunner } from "./attempt-runner.js";
 import * as states from "./attempt-states.js";
 import { BundleCache } from "./bundle-cache.js";
 import { CoordinatorLink, type Welcome } from "./coordinator-link.js";
+import type { DiskState } from "./disk-watch.js";
 import { Drain, drainTimeoutMsDefault } from "./drain.js";
 import { currentHostId } from "./host-id.js";
 import { JobDiscards } from "./job-discards.js";
@@ -40,12 +41,14 @@ export class WorkerDaemon {
   #announced: readonly RunningAttempt[] = [];
   readonly #lines: JobLogBuffer;
   readonly #snapshot: WorkerSnapshot;
+  readonly #disk: DiskState | undefined;
   #lock: FolderLock | undefined;
   readonly #drain = new Drain();
 
   constructor(options: WorkerOptions, dependencies: WorkerDependencies) {
     this.#options = options;
     this.#log = dependencies.log;
+    this.#disk = dependencies.disk;
     this.#hostLoad = everyFewBeats(dependencies.hostLoad);
     const { surroundings = systemSurroundings, startExecutor = startExecutorProcess } = dependencies;
     this.#surroundings = surroundings;
@@ -72,6 +75,7 @@ export class WorkerDaemon {
         surroundings,
         log: this.#log,
       },
+      disk: dependencies.disk,
       isUnsettled: (key) => this.#attempts.live.has(key) || this.#attempts.unsettled.has(key),
     });
     this.#bundles = new BundleCache(`${options.dataDir}/bundles`, (digest) =>
@@ -114,25 +118,30 @@ export class WorkerDaemon {
         onOrder: (order) => this.#obey(order),
         onSignal: (signal) => this.#snapshot.signal(signal),
         onLost: (reason) => this.#snapshot.coordinatorLost(reason),
+        // No leader will release a worker that is refused, and no other worker accepts its outputs.
+        onRefused: () => this.#drain.finish(),
         onLeaseLost: () => this.#attempts.stopAll("the lease expired"),
       },
       this.#log,
     );
   }
 
-  /** Starts the listener, the executors and the link. Resolves when the worker listens. */
-  async start(): Promise<void> {
+  /** Starts the listener, the executors and the link. Resolves with the address that the worker listens on. */
+  async start(): Promise<string> {
     this.#lock = await this.#surroundings.lockFolder(this.#options.dataDir);
     if (this.#lock.gap !== undefined) this.#log.warn({}, this.#lock.gap);
     const routes = [this.#attempts.pool.route(), this.#shuffle.route];
-    this.#attempts.start(await this.#listener.open(routes, () => this.status));
+    const url = await this.#listener.open(routes, () => this.status);
+    this.#attempts.start(url);
     this.#link.start();
+    return url;
   }
 
   /** Takes a new token and authority. The surroundings must use them from now on. */
   renew(token: string, tlsCa: string | undefined): void {
     this.#listener.renewSecret(token);
     this.#attempts.pool.trust(tlsCa);
+    this.#link.reconnect();
   }
 
   get workerId(): string {
@@ -202,7 +211,14 @@ export class WorkerDaemon {
     renewS3Access(this.#attempts.live.values(), this.#attempts.pool);
     this.#snapshot.tick();
     const [progress, clockMs] = [states.progressOf(this.#attempts.live), this.#surroundings.clock.nowMs()];
-    return { type: "heartbeat", progress, clockMs, ...this.#hostLoad(this.#attempts.pool.pids) };
+    const problem = this.#disk?.problem;
+    return {
+      type: "heartbeat",
+      progress,
+      clockMs,
+      ...(problem !== undefined && { problem }),
+      ...this.#hostLoad(this.#attempts.pool.pids),
+    };
   }
 
   #welcomed(isNewTerm: boolean, welcome: Welcome): void {

@@ -1,5 +1,5 @@
 /** Tests now and then whether the worker can write to its data folder, and logs when that changes. */
-import { rm, statfs, writeFile } from "node:fs/promises";
+import { lstat, opendir, rm, statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { HostLoad } from "@fanfold/protocol";
 import type { Cancel, Clock } from "@fanfold/transport";
@@ -9,33 +9,47 @@ const intervalMs = 2_000;
 /** With less than this free, hardly any task can write its output. */
 const freeBytesMin: number = 1024 * 1024;
 
-export class DiskWatch {
+/** Adding up the files' sizes takes at most this fraction of the time. */
+const measuringShare = 0.05;
+
+export interface DiskState {
+  /** Why the folder is of no use; `undefined` while it is. */
+  readonly problem: string | undefined;
+  /** The size of the file system, or the limit of the folder, at the last test. */
+  readonly space: Pick<HostLoad, "disk">;
+}
+
+export class DiskWatch implements DiskState {
   readonly #dir: string;
   readonly #log: NodeLog;
+  readonly #limitBytes: number | undefined;
+  #usedBytes = 0;
+  #measureAtMs = 0;
   #isTesting = false;
   #stopTimer: Cancel | undefined;
-  /** Why the folder is of no use; `undefined` while it is. */
   problem: string | undefined;
-  /** The size of the file system at the last test, as a heartbeat carries it. */
   space: Pick<HostLoad, "disk"> = {};
 
-  constructor(dir: string, log: NodeLog) {
+  /** `limitBytes` is a quota that the file system does not show, such as the size limit of a Kubernetes `emptyDir`. */
+  constructor(dir: string, log: NodeLog, limitBytes?: number) {
+    this.#limitBytes = limitBytes;
     this.#dir = dir;
     this.#log = log;
   }
 
   start(clock: Clock): void {
-    this.#stopTimer = clock.every(intervalMs, () => void this.#test(), true);
-    void this.#test();
+    this.#stopTimer = clock.every(intervalMs, () => void this.#test(clock), true);
+    void this.#test(clock);
   }
 
   close(): void {
     this.#stopTimer?.();
   }
 
-  async #test(): Promise<void> {
+  async #test(clock: Clock): Promise<void> {
     if (this.#isTesting) return;
     this.#isTesting = true;
+    await this.#measure(clock);
     const problem = await this.#problem();
     this.#isTesting = false;
     if (problem === this.problem) return;
@@ -44,13 +58,28 @@ export class DiskWatch {
     else this.#log.error({ dataDir: this.#dir }, `this worker cannot run tasks: ${problem}`);
   }
 
+  async #measure(clock: Clock): Promise<void> {
+    const beganMs = clock.elapsedMs();
+    if (this.#limitBytes === undefined || beganMs < this.#measureAtMs) return;
+    this.#usedBytes = await usedBytesIn(this.#dir);
+    this.#measureAtMs = beganMs + (clock.elapsedMs() - beganMs) / measuringShare;
+  }
+
+  #withinLimit(disk: HostLoad["disk"]): HostLoad["disk"] {
+    const bytes = this.#limitBytes;
+    if (bytes === undefined) return disk;
+    const freeBytes = Math.min(Math.max(0, bytes - this.#usedBytes), disk?.freeBytes ?? bytes);
+    return { bytes: Math.min(bytes, disk?.bytes ?? bytes), freeBytes };
+  }
+
   async #problem(): Promise<string | undefined> {
     const stats = await statfs(this.#dir).catch(() => undefined);
     // Some file systems do not report a size.
-    const disk =
+    const disk = this.#withinLimit(
       stats === undefined || stats.blocks === 0
         ? undefined
-        : { bytes: bytesOf(stats.blocks, stats.bsize), freeBytes: bytesOf(stats.bavail, stats.bsize) };
+        : { bytes: bytesOf(stats.blocks, stats.bsize), freeBytes: bytesOf(stats.bavail, stats.bsize) },
+    );
     this.space = disk === undefined ? {} : { disk };
     const path = join(this.#dir, "write-test");
     try {
@@ -61,6 +90,17 @@ export class DiskWatch {
     }
     return disk !== undefined && disk.freeBytes < freeBytesMin ? fullText : undefined;
   }
+}
+
+/** Adds up the blocks of all files, like `du`. Files that are removed meanwhile are left out. */
+async function usedBytesIn(dir: string): Promise<number> {
+  let bytes = 0;
+  for await (const entry of (await opendir(dir).catch(() => undefined)) ?? []) {
+    const path = join(dir, entry.name);
+    const stats = await lstat(path).catch(() => undefined);
+    bytes += (stats?.blocks ?? 0) * 512 + (entry.isDirectory() ? await usedBytesIn(path).catch(() => 0) : 0);
+  }
+  return bytes;
 }
 
 /** Network file systems report exabytes, which the schema of a heartbeat would refuse. */

@@ -13,6 +13,7 @@ import { ReplicaStore } from "../shuffle/replica-store.js";
 import { SegmentReplicator } from "../shuffle/segment-replicator.js";
 import { createShuffleRoute } from "../shuffle/shuffle-holder.js";
 import type { WorkerOptions } from "../worker-options.js";
+import type { DiskState } from "./disk-watch.js";
 import type { WorkerListener } from "./worker-listener.js";
 import type { WorkerSnapshot } from "./worker-snapshot.js";
 
@@ -22,6 +23,7 @@ interface ShuffleServiceDependencies {
   readonly snapshot: WorkerSnapshot;
   readonly surroundings: Surroundings;
   readonly log: NodeLog;
+  readonly disk: DiskState | undefined;
   /** Whether the attempt runs on this worker, or its report is not settled. */
   isUnsettled(attempt: string): boolean;
 }
@@ -35,10 +37,14 @@ export class ShuffleService {
   readonly #replicator: SegmentReplicator;
 
   constructor({ token, dataDir }: WorkerOptions, dependencies: ShuffleServiceDependencies) {
-    const { folders, listener, snapshot, surroundings, log, isUnsettled } = dependencies;
+    const { folders, listener, snapshot, surroundings, log, disk, isUnsettled } = dependencies;
     this.#folders = folders;
     this.#replicas = new ReplicaStore(
-      { dataDir, isUnsettled: (attempt) => isUnsettled(formatAttemptId(attempt)) },
+      {
+        dataDir,
+        freeBytes: () => disk?.space.disk?.freeBytes,
+        isUnsettled: (attempt) => isUnsettled(formatAttemptId(attempt)),
+      },
       folders,
     );
     this.#replicator = new SegmentReplicator(listener.token, surroundings, log, snapshot);

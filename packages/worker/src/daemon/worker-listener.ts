@@ -49,10 +49,12 @@ export class WorkerListener {
     readonly tokenKey: string;
     readonly segmentsToken: string;
     readonly revoked?: readonly string[];
+    readonly clockMs?: number;
   }): void {
     this.#authenticator.revoke(credentials.revoked ?? []);
     this.#authenticator.learnKey(credentials.tokenKey);
     this.#segmentsToken = credentials.segmentsToken;
+    if (credentials.clockMs !== undefined) this.#authenticator.learnLeaderTime(credentials.clockMs);
   }
 
   /**

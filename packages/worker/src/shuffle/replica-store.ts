@@ -19,6 +19,8 @@ const discardedJobsMax = 1_000;
 export interface ReplicaStoreOptions {
   readonly dataDir: string;
   readonly reservedBytes?: number;
+  /** The free bytes within a limit that the file system does not know of. */
+  freeBytes?(): number | undefined;
   /** Whether this worker ran the attempt and may still remove its folder. */
   isUnsettled?(attempt: AttemptId): boolean;
 }
@@ -75,7 +77,8 @@ export class ReplicaStore {
   #checkRoom(bytes: number): void {
     const { dataDir, reservedBytes = reservedBytesDefault } = this.#options;
     const { bavail, bsize } = statfsSync(dataDir);
-    if (bavail * bsize - this.#expectedBytes - bytes >= reservedBytes) return;
+    const freeBytes = Math.min(bavail * bsize, this.#options.freeBytes?.() ?? Number.POSITIVE_INFINITY);
+    if (freeBytes - this.#expectedBytes - bytes >= reservedBytes) return;
     throw new FanfoldError("DISK_FULL", `no room for a copy of ${bytes} bytes in ${dataDir}`);
   }
 }

@@ -221,6 +221,9 @@ async function receive(
   );
   const silence = new Silence(request.clock ?? systemSurroundings.clock, silenceMs);
   const givenUp = new AbortController();
+  const giveUp = (): void => givenUp.abort();
+  if (signal.aborted) giveUp();
+  signal.addEventListener("abort", giveUp);
   try {
     return await new Promise<ErrorReport | undefined>((resolve, reject) => {
       const receiver = new SegmentReceiver(entries, target, resolve);
@@ -258,7 +261,7 @@ async function receive(
           givenUp.abort();
         },
       });
-      const ended = AbortSignal.any([signal, givenUp.signal]);
+      const ended = givenUp.signal;
       request.network
         .dial<ShuffleReply, ShuffleRequest>(
           { url, path: shufflePath, token, frameBytesMax, believedRole: "worker" as const, signal: ended },
@@ -277,12 +280,13 @@ async function receive(
             opened.close("aborted");
             return;
           }
-          signal.addEventListener("abort", () => opened.close("aborted"), { once: true });
+          ended.addEventListener("abort", () => opened.close("aborted"), { once: true });
           for (const reply of queued) take(reply, opened);
         }, reject);
     });
   } finally {
     silence.end();
+    signal.removeEventListener("abort", giveUp);
   }
 }
 

@@ -1,0 +1,34 @@
+/** A running daemon records in its data folder where `fanfold health` finds it. Its port may be random, and it may use TLS. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import type { TlsOptions } from "./tls-options.js";
+
+export interface HealthAddress {
+  readonly url: string;
+  /** The file with the authority of the daemon's certificate. */
+  readonly tlsCa?: string;
+}
+
+const fileName = "health.json";
+
+/** `listenerUrl` is the address that the daemon listens on. */
+export function recordHealthAddress(dataDir: string, listenerUrl: string, { tlsCa }: TlsOptions): void {
+  const url = new URL("/healthz", listenerUrl.replace(/^ws/, "http"));
+  if (url.hostname === "0.0.0.0" || url.hostname === "[::]") url.hostname = "127.0.0.1";
+  const address: HealthAddress = { url: url.href, ...(tlsCa !== undefined && { tlsCa: resolve(tlsCa) }) };
+  try {
+    writeFileSync(join(dataDir, fileName), `${JSON.stringify(address)}\n`);
+  } catch {
+    // The daemon reports a full disk itself, and must start in order to do so.
+  }
+}
+
+/** Returns `undefined` if no daemon has recorded an address there. */
+export function healthAddressIn(dataDir: string): HealthAddress | undefined {
+  try {
+    const address = JSON.parse(readFileSync(join(dataDir, fileName), "utf8")) as HealthAddress;
+    return typeof address.url === "string" ? address : undefined;
+  } catch {
+    return undefined;
+  }
+}

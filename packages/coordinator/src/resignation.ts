@@ -1,0 +1,28 @@
+/**
+ * Decides when a leader should make way, because the workers cannot reach it although they can reach another coordinator. Paxos sees
+ * only the links between coordinators, so it would keep such a leader for ever.
+ */
+
+/** The imbalance must last this long. Workers that have just found a new leader are still counted as searching. */
+const confirmMs = 1_000;
+/** If the next leader is no better, leadership does not go round in circles faster than this. */
+const pauseMs = 30_000;
+
+export class Resignation {
+  #sinceMs: number | undefined;
+  #notBeforeMs = 0;
+
+  /**
+   * Call it at every heartbeat. `heard` counts the workers that this leader hears, and `searching` those that ask one of the
+   * followers for a leader.
+   */
+  isDue(
+    { heard, searching }: { readonly heard: number; readonly searching: number },
+    nowMs: number,
+  ): boolean {
+    this.#sinceMs = searching > heard ? (this.#sinceMs ?? nowMs) : undefined;
+    if (nowMs < this.#notBeforeMs || nowMs - (this.#sinceMs ?? nowMs) < confirmMs) return false;
+    this.#notBeforeMs = nowMs + pauseMs;
+    return true;
+  }
+}
