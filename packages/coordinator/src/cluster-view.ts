@@ -13,6 +13,7 @@ export interface ClusterViewSources {
   /** Undefined where this coordinator does not lead. */
   readonly epoch: number | undefined;
   readonly url: string;
+  readonly slackMs?: number;
   /** Where each member can be reached. */
   readonly peers: ReadonlyMap<string, string>;
   readonly workers: readonly ClusterWorker[];
@@ -21,7 +22,7 @@ export interface ClusterViewSources {
 }
 
 export function clusterView(sources: ClusterViewSources): ClusterSummary {
-  const { log, epoch, clusterId, formerClusters = [] } = sources;
+  const { log, epoch, clusterId, formerClusters = [], slackMs = 0 } = sources;
   const replicas = log.members.map((id) => replicaView(id, sources));
   const voting = replicas.filter(
     ({ reachable, role }) => reachable && role !== "rejoining" && role !== "halted",
@@ -39,6 +40,7 @@ export function clusterView(sources: ClusterViewSources): ClusterSummary {
     replicas,
     toleratedFailures: voting.length - quorum,
     workers: sources.workers,
+    ...(slackMs > 0 && { slackMs }),
   };
 }
 

@@ -22,6 +22,7 @@ import {
   type Cancel,
   type FolderLock,
   hostNameOf,
+  Lateness,
   type Listener,
   type ListenOptions,
   type Route,
@@ -72,6 +73,7 @@ export class Coordinator implements CommandLogEvents {
   readonly #workers: WorkerService;
   readonly #clients: ClientService;
   readonly #events = new EventHistory();
+  readonly #lateness = new Lateness();
   readonly #authenticator: Authenticator;
   /** The list whose revocations the authenticator has. */
   #access: AccessList | undefined;
@@ -205,6 +207,7 @@ export class Coordinator implements CommandLogEvents {
       log: this.#log,
       epoch,
       clock,
+      slackMs: () => Math.max(this.#ownSlackMs, this.#workers.slackMs),
       perform: (effect) => {
         watcher?.notice({ type: "ordered", effect });
         performEffect(effect, epoch, targets);
@@ -316,15 +319,21 @@ export class Coordinator implements CommandLogEvents {
     this.#stopTimer = this.#surroundings.clock.every(interval, () => this.#tick());
   }
 
+  get #ownSlackMs(): number {
+    return this.#network?.slackMs ?? this.#lateness.slackMs;
+  }
+
   #tick(): void {
     this.#dependencies.watcher?.notice({ type: "beat" });
-    this.#replicated?.tick(this.#workers.contacts);
+    const nowMs = this.#surroundings.clock.elapsedMs();
+    this.#lateness.note(nowMs, this.#options.heartbeatIntervalMs ?? defaultHeartbeatIntervalMs);
+    this.#replicated?.tick(this.#workers.contacts, this.#lateness.slackMs);
     this.#refuseRevoked();
     this.#noteHostNames();
     this.#snapshot.tick();
     if (this.#engine === undefined) return;
     this.#engine.handle();
-    this.#workers.beat(this.#surroundings.clock.elapsedMs());
+    this.#workers.beat(nowMs, this.#ownSlackMs);
     for (const jobId of this.#clients.watchedJobs()) this.#clients.jobChanged(jobId);
   }
 
@@ -347,6 +356,7 @@ export class Coordinator implements CommandLogEvents {
         this.#engine?.describeWorkers() ?? [],
         this.#surroundings.clock.elapsedMs(),
       ),
+      slackMs: this.#ownSlackMs,
       clusterId: this.#log.clusterId,
       formerClusters: this.#log.table.formerClusters,
       statusOf: (id) => this.#network?.statusOf(id),

@@ -22,6 +22,8 @@ export interface EngineDependencies {
   readonly log: CommandLog;
   readonly epoch: number;
   readonly clock: Pick<Clock, "nowMs" | "elapsedMs">;
+  /** The time to add to timeouts because the cluster is overloaded. */
+  slackMs?(): number;
   perform(effect: OutwardEffect): void;
 }
 
@@ -40,6 +42,7 @@ export class Engine {
   /** How far the system's clock has been set ahead since. Times for people and for the log include it. */
   #stepMs = 0;
   readonly #perform: (effect: OutwardEffect) => void;
+  readonly #slackMs: () => number;
   readonly #queue: SchedulerInput[] = [];
   #isDraining = false;
   #toldMs = 0;
@@ -50,6 +53,7 @@ export class Engine {
     this.#clock = dependencies.clock;
     this.#originMs = this.#clock.nowMs() - Math.floor(this.#clock.elapsedMs());
     this.#perform = (effect) => dependencies.perform(effect);
+    this.#slackMs = () => dependencies.slackMs?.() ?? 0;
     this.#scheduler = new Scheduler({ table: dependencies.log.table, epoch: dependencies.epoch });
   }
 
@@ -81,7 +85,7 @@ export class Engine {
     this.#toldMs = nowMs;
     const stepMs = this.#clock.nowMs() - nowMs;
     if (Math.abs(stepMs - this.#stepMs) >= stepMinMs) this.#stepMs = stepMs;
-    this.#queue.push({ type: "tick", nowMs, stepMs: this.#stepMs });
+    this.#queue.push({ type: "tick", nowMs, stepMs: this.#stepMs, slackMs: this.#slackMs() });
   }
 
   #shown(quarantine: Quarantine): Quarantine {

@@ -28,6 +28,8 @@ const tickMs = 20;
 const splitsPerTick = 5_000;
 /** Two seconds: a dead leader must still be replaced while clients wait for one. */
 const busyTicksMax = 100;
+/** A leader is replaced after two silent rounds of the election, so each gets this fraction of the slack. */
+const slackShare = 0.5;
 /** Several times as long as an election takes. */
 const abstentionMs = 3_000;
 
@@ -74,6 +76,8 @@ export class PaxosLog implements CommandLog {
   #clusterId: string | null = null;
   #tickedMs = 0;
   #ballot = "";
+  /** The time that the coordinators add to timeouts because they are late. */
+  slackMs = 0;
   /** Why this replica cannot apply a decided command. It does nothing after that. */
   #stuck: FanfoldError | undefined;
 
@@ -214,7 +218,7 @@ export class PaxosLog implements CommandLog {
         this.#learnName();
       },
       checksum: () => Number.parseInt(this.#table.checksum().slice(0, 8), 16),
-      busyTicks: () => busyTicksOf(this.#table),
+      busyTicks: () => busyTicksOf(this.#table) + Math.ceil((slackShare * this.slackMs) / tickMs),
     };
   }
 

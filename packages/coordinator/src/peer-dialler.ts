@@ -122,9 +122,10 @@ export class PeerDialler {
    * Notes at every heartbeat whether the peer hears this replica. If it has not for long, the link is useless and is
    * replaced.
    */
-  noteHearsUs(hearsUs: boolean): void {
+  noteHearsUs(hearsUs: boolean, slackMs: number): void {
     if (hearsUs) this.#heardUsMs = this.#now();
-    else if (this.#now() - this.#heardUsMs > unheardMaxMs) this.link?.cut("it does not receive our messages");
+    else if (this.#now() - this.#heardUsMs > unheardMaxMs + slackMs)
+      this.link?.cut("it does not receive our messages");
   }
 
   close(): void {

@@ -24,6 +24,7 @@ import {
   type LinkHandlers,
   type Route,
   type Surroundings,
+  slackMaxMs,
 } from "@fanfold/transport";
 import { ClockSkew } from "./clock-skew.js";
 import { PeerDialler } from "./peer-dialler.js";
@@ -95,6 +96,7 @@ export interface PeerStatus {
   /** Whether the peer hears this replica. */
   readonly hearsUs: boolean;
   readonly searchingWorkers: number;
+  readonly slackMs: number;
   /** As in `ClusterReplica`. */
   readonly clockSkewMs?: number;
 }
@@ -115,6 +117,7 @@ export class ReplicaNetwork {
   readonly #statuses = new Map<string, HeardStatus>();
   /** Heartbeats of this replica so far. */
   #beats = 0;
+  #slackMs = 0;
   /** Accepted links that peers have dialled, with their greetings. */
   readonly #accepted = new Map<Link<ReplicaMessage>, ReplicaHello>();
   #plan: PeerPlan;
@@ -246,10 +249,18 @@ export class ReplicaNetwork {
    */
   tellStatus(own: OwnStatus): void {
     this.#beats += 1;
+    const told = [...this.#diallers.keys()].map((id) => this.statusOf(id)?.slackMs ?? 0);
+    this.#slackMs = Math.min(slackMaxMs, Math.max(own.slackMs, ...told));
     const hears = [...this.#diallers.keys()].filter((id) => this.statusOf(id) !== undefined);
     const clockMs = this.#options.surroundings.clock.nowMs();
     this.broadcast({ type: "replicaStatus", ...own, hears, clockMs });
-    for (const [id, dialler] of this.#diallers) dialler.noteHearsUs(this.statusOf(id)?.hearsUs === true);
+    for (const [id, dialler] of this.#diallers)
+      dialler.noteHearsUs(this.statusOf(id)?.hearsUs === true, this.#slackMs);
+  }
+
+  /** The largest slack of this replica and its peers. */
+  get slackMs(): number {
+    return this.#slackMs;
   }
 
   /** Returns the latest state of a peer; `undefined` if it is too old. */
@@ -257,7 +268,8 @@ export class ReplicaNetwork {
     const status = this.#statuses.get(id);
     if (status === undefined) return undefined;
     const silentMs = this.#options.surroundings.clock.elapsedMs() - status.heardMs;
-    const isOld = silentMs >= statusAgeMaxMs && this.#beats - status.heardBeat >= silentBeatsMax;
+    const isOld =
+      silentMs >= statusAgeMaxMs + this.#slackMs && this.#beats - status.heardBeat >= silentBeatsMax;
     return isOld ? undefined : status;
   }
 
@@ -317,7 +329,7 @@ export class ReplicaNetwork {
   #take(from: string, message: ReplicaMessage, link: Link<ReplicaMessage>): void {
     switch (message.type) {
       case "replicaStatus": {
-        const { role, decidedIndex, searchingWorkers, hears } = message;
+        const { role, decidedIndex, searchingWorkers, slackMs, hears } = message;
         const hearsUs = hears.includes(this.#options.id);
         const skew =
           this.#statuses.get(from)?.skew ??
@@ -329,6 +341,7 @@ export class ReplicaNetwork {
           role,
           decidedIndex,
           searchingWorkers,
+          slackMs,
           hearsUs,
           heardMs: this.#options.surroundings.clock.elapsedMs(),
           heardBeat: this.#beats,

@@ -71,9 +71,10 @@ export class ReplicatedLog {
   }
 
   /** Call it at every heartbeat. */
-  tick(workers: WorkerContacts): void {
+  tick(workers: WorkerContacts, slackMs: number): void {
     const { role, decidedIndex } = this.log.describe();
-    this.network.tellStatus({ role, decidedIndex, searchingWorkers: workers.searching });
+    this.network.tellStatus({ role, decidedIndex, searchingWorkers: workers.searching, slackMs });
+    this.log.slackMs = this.network.slackMs;
     const leadersIndex = this.network.leaderStatus?.decidedIndex;
     if (this.log.isLeading || (leadersIndex !== undefined && decidedIndex >= leadersIndex)) this.#upToDate();
     this.refresh();
@@ -84,8 +85,8 @@ export class ReplicatedLog {
 
   #resignIfUnreached({ heard, searching: here }: WorkerContacts): void {
     const counts = [...this.peers.keys()].map((id) => this.network.statusOf(id)?.searchingWorkers ?? 0);
-    // A worker that is refused asks every coordinator, this one too.
-    const searching = this.log.isLeading ? Math.max(0, ...counts) - here : 0;
+    // A worker that is refused asks every coordinator, this one too. Under overload, late workers say nothing about the network.
+    const searching = this.log.isLeading && this.network.slackMs === 0 ? Math.max(0, ...counts) - here : 0;
     if (!this.#resignation.isDue({ heard, searching }, this.#with.clock.elapsedMs())) return;
     this.#with.nodeLog.warn(
       { heard, searching },

@@ -1,6 +1,20 @@
-/** Translates the messages of workers into inputs of the scheduler. */
-import type { WorkerToCoordinator } from "@fanfold/protocol";
-import type { SchedulerInput } from "@fanfold/scheduler";
+/** Checks the messages of workers, and translates them into inputs of the scheduler. */
+import { protocolVersion, type WorkerToCoordinator } from "@fanfold/protocol";
+import type { SchedulerInput, WorkerInfo } from "@fanfold/scheduler";
+import type { Peer } from "@fanfold/transport";
+
+export type Hello = Extract<WorkerToCoordinator, { type: "workerHello" }>;
+
+/** Returns why a worker is not accepted. `known` is the connected worker with the same id. */
+export function helloRefusal(hello: Hello, peer: Peer, known: WorkerInfo | undefined): string | undefined {
+  const { name } = hello.worker;
+  if (hello.protocolVersion !== protocolVersion)
+    return `this coordinator uses protocol ${protocolVersion}, not ${hello.protocolVersion}`;
+  // A worker's token does not allow it to speak for another worker.
+  if (peer.name !== undefined && peer.name !== name)
+    return `the token was issued to ${peer.name}, not to ${name}`;
+  return known !== undefined && known.name !== name ? "another worker has this id" : undefined;
+}
 
 /** Returns `undefined` for a message that does not concern the scheduler of the term `epoch`. */
 export function schedulerInputOf(

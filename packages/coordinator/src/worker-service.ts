@@ -7,18 +7,27 @@ import {
   type JobLogEntry,
   ListingJoiner,
   type Probed,
-  protocolVersion,
   type QuestionAnswered,
   type WorkerToCoordinator,
 } from "@fanfold/protocol";
 import { PhiAccrual, type SchedulerInput, type WorkerInfo } from "@fanfold/scheduler";
-import type { Authenticator, Cancel, Clock, Link, LinkHandlers, Peer, Route } from "@fanfold/transport";
+import {
+  type Authenticator,
+  type Cancel,
+  type Clock,
+  Lateness,
+  type Link,
+  type LinkHandlers,
+  type Peer,
+  type Route,
+} from "@fanfold/transport";
 import { ClockSkew } from "./clock-skew.js";
 import type { ClusterSnapshot } from "./cluster-snapshot.js";
 import type { NodeLog } from "./ports.js";
 import { ReachChecks } from "./reach-checks.js";
 import { SegmentTokens } from "./segment-tokens.js";
-import { schedulerInputOf } from "./worker-inputs.js";
+import { type Hello, helloRefusal, schedulerInputOf } from "./worker-inputs.js";
+import { WorkerPatience } from "./worker-patience.js";
 
 export const workerPath = "/v1/worker";
 
@@ -77,8 +86,6 @@ export interface WorkerContacts {
   readonly searching: number;
 }
 
-type Hello = Extract<WorkerToCoordinator, { type: "workerHello" }>;
-
 interface Session {
   /** When the worker got its latest token. */
   credentialsMs: number;
@@ -87,6 +94,7 @@ interface Session {
   link: Link<CoordinatorToWorker> | undefined;
   /** Updated by heartbeats only, because other messages are not regular. */
   detector: PhiAccrual;
+  readonly lateness: Lateness;
   readonly skew: ClockSkew;
   heardMs: number;
   /** Bytes received over the link until the last heartbeat, including those of incomplete messages. */
@@ -104,6 +112,7 @@ export class WorkerService {
   /** Links on which workers wait for this coordinator to lead, and since when. */
   readonly #awaiting = new Map<Link<CoordinatorToWorker>, number>();
   readonly #tokens: SegmentTokens;
+  readonly #patience: WorkerPatience;
   readonly reach: ReachChecks;
   #beatMs = Number.NEGATIVE_INFINITY;
 
@@ -111,6 +120,7 @@ export class WorkerService {
     this.#options = options;
     this.#dependencies = dependencies;
     this.#tokens = new SegmentTokens(dependencies.authenticator, dependencies.clock);
+    this.#patience = new WorkerPatience(options.leaseMs);
     this.reach = new ReachChecks({
       clock: dependencies.clock,
       workers: () => this.workers(),
@@ -159,10 +169,10 @@ export class WorkerService {
   }
 
   get contacts(): WorkerContacts {
-    const sinceMs = this.#dependencies.clock.elapsedMs() - lateIntervals * this.#options.heartbeatIntervalMs;
-    const heard = [...this.#sessions.values()].filter(({ heardMs }) => heardMs >= sinceMs).length;
+    const nowMs = this.#dependencies.clock.elapsedMs();
+    const heard = [...this.#sessions.values()].filter((session) => !this.#isLate(session, nowMs)).length;
     // A worker that searches opens a new link every few seconds. An older one may lead to a machine that is gone.
-    const askedSinceMs = this.#dependencies.clock.elapsedMs() - searchLinkMs;
+    const askedSinceMs = nowMs - searchLinkMs;
     return {
       heard,
       searching: [...this.#awaiting.values()].filter((askedMs) => askedMs >= askedSinceMs).length,
@@ -197,26 +207,44 @@ export class WorkerService {
     return chosen.map(({ info }) => info.workerId);
   }
 
-  /** Takes any message as a sign of life, whether it was due or not. */
-  #phiOf({ detector, heardMs }: Session, nowMs: number): number {
-    const silentMs = nowMs - heardMs;
-    return silentMs < this.#options.leaseMs * patienceShare ? 0 : detector.phi(nowMs);
+  /** The time that is added to timeouts because the cluster is overloaded. */
+  get slackMs(): number {
+    return this.#patience.slackMs;
   }
 
-  /** Checks all workers. Called once per heartbeat interval. */
-  beat(nowMs: number): void {
+  #isLate({ heardMs }: Session, nowMs: number): boolean {
+    return nowMs - heardMs > lateIntervals * this.#options.heartbeatIntervalMs;
+  }
+
+  /** Takes any message as a sign of life, whether it was due or not. */
+  #phiOf({ detector, heardMs }: Session, nowMs: number): number {
+    const atMs = nowMs - this.slackMs;
+    return atMs - heardMs < this.#options.leaseMs * patienceShare ? 0 : detector.phi(atMs);
+  }
+
+  /** Checks all workers. Called once per heartbeat interval, with the slack that the coordinators' own lateness calls for. */
+  beat(nowMs: number, ownSlackMs = 0): void {
     const epoch = this.#dependencies.epoch();
     // If this process was stopped, it has heard no one, and reads the messages of that time only after this check.
     const wasFrozen = nowMs - this.#beatMs > frozenIntervals * this.#options.heartbeatIntervalMs;
     this.#beatMs = nowMs;
-    for (const session of this.#sessions.values()) {
+    const sessions = [...this.#sessions.values()];
+    for (const session of sessions) {
       const heardBytes = session.link?.receivedBytes ?? session.heardBytes;
       if (heardBytes !== session.heardBytes) session.heardMs = nowMs;
       session.heardBytes = heardBytes;
+    }
+    const late = new Set(sessions.filter((each) => each.link !== undefined && this.#isLate(each, nowMs)));
+    const workers = sessions.map((each) => ({ slackMs: each.lateness.slackMs, isLate: late.has(each) }));
+    this.#patience.update(workers, ownSlackMs, nowMs);
+    // If most are silent while the coordinators are in time, the way to this one may be broken.
+    const isCutOff = !wasFrozen && ownSlackMs === 0 && 2 * late.size > sessions.length;
+    for (const session of sessions) {
       const isDead = !wasFrozen && this.#phiOf(session, nowMs) >= deadPhi;
       if (isDead) this.#giveUp(session, "it has been silent for too long");
       else if (epoch !== undefined) {
-        session.link?.send({ type: "heartbeat", epoch });
+        const unheard = isCutOff && late.has(session) && { isUnheard: true };
+        session.link?.send({ type: "heartbeat", epoch, slackMs: this.slackMs, ...unheard });
         this.#giveCredentials(session, epoch);
       }
     }
@@ -292,6 +320,7 @@ export class WorkerService {
         if (message.type === "heartbeat") {
           session.running = message.progress.length;
           session.detector = session.detector.heard(session.heardMs);
+          session.lateness.note(session.heardMs, this.#options.heartbeatIntervalMs);
           if (message.clockMs !== undefined) session.skew.heard(message.clockMs);
         }
         const whole = listings.add(message);
@@ -310,17 +339,9 @@ export class WorkerService {
     peer: Peer,
     welcome: (isRolledBack: boolean) => void,
   ): void {
-    if (hello.protocolVersion !== protocolVersion) {
-      link.close(`this coordinator uses protocol ${protocolVersion}, not ${hello.protocolVersion}`);
-      return;
-    }
-    // A worker's token does not allow it to speak for another worker.
-    if (peer.name !== undefined && peer.name !== hello.worker.name) {
-      link.close(`the token was issued to ${peer.name}, not to ${hello.worker.name}`);
-      return;
-    }
-    if ((this.#sessions.get(hello.worker.workerId)?.info.name ?? hello.worker.name) !== hello.worker.name) {
-      link.close("another worker has this id");
+    const refusal = helloRefusal(hello, peer, this.#sessions.get(hello.worker.workerId)?.info);
+    if (refusal !== undefined) {
+      link.close(refusal);
       return;
     }
     const { followed } = hello;
@@ -374,6 +395,7 @@ export class WorkerService {
       grant,
       link,
       detector: this.#detector(),
+      lateness: known?.lateness ?? new Lateness(),
       skew:
         known?.skew ?? new ClockSkew(`worker ${workerId}`, this.#dependencies.clock, this.#dependencies.log),
       heardMs: this.#dependencies.clock.elapsedMs(),
@@ -455,7 +477,8 @@ export class WorkerService {
     if (this.#sessions.get(session.info.workerId) !== session) return;
     this.#dependencies.snapshot.workerLost(session.info.workerId, reason);
     this.#dependencies.log.warn({ worker: session.info.workerId }, `link lost: ${reason}`);
-    session.endGrace = this.#dependencies.clock.after(this.#options.reconnectGraceMs, () =>
+    const graceMs = this.#options.reconnectGraceMs + this.slackMs;
+    session.endGrace = this.#dependencies.clock.after(graceMs, () =>
       this.#giveUp(session, "it did not reconnect"),
     );
   }

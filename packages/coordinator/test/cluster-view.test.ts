@@ -9,6 +9,7 @@ const heard = (hearsUs: boolean, role: ReplicaRole = "follower"): PeerStatus => 
   decidedIndex: 7,
   hearsUs,
   searchingWorkers: 0,
+  slackMs: 0,
 });
 
 function viewOf(

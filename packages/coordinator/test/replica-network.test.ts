@@ -115,7 +115,7 @@ function sizeOf(message: PeerMessage): number | undefined {
   return message.type === "storeBundle" ? message.code.length : undefined;
 }
 
-const status = (role: "leader" | "follower") => ({ role, decidedIndex: 3, searchingWorkers: 0 });
+const status = (role: "leader" | "follower") => ({ role, decidedIndex: 3, searchingWorkers: 0, slackMs: 0 });
 
 describe("coordinators that dial each other", () => {
   it("hear each other, and know whether they are heard", async () => {

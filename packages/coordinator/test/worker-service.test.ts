@@ -219,3 +219,50 @@ describe("a worker's link", () => {
     expect(bench.isLost).toBe(true);
   });
 });
+
+describe("a leader under overload", () => {
+  /** Eight workers. Returns the function that runs the leader while those are heard for which `isHeard` holds. */
+  function crowd(bench: Bench): (forMs: number, isHeard: (worker: number, atMs: number) => boolean) => void {
+    const others = Array.from({ length: 7 }, (_, index) => {
+      const end = bench.dial();
+      end.handlers.onMessage({ ...hello, worker: { ...hello.worker, workerId: `other${index}` } });
+      return end;
+    });
+    return (forMs, isHeard) =>
+      bench.run(forMs, (atMs) => {
+        for (const [index, end] of others.entries())
+          if (isHeard(index + 1, atMs)) end.handlers.onMessage({ type: "heartbeat", progress: [] });
+        return isHeard(0, atMs);
+      });
+  }
+  const lostBy = ({ inputs }: Bench): number => inputs.filter(({ type }) => type === "workerLost").length;
+
+  it("gives up one silent worker of many in the usual time", () => {
+    const bench = new Bench();
+    const run = crowd(bench);
+    run(30_000, () => true);
+    run(3_500, (worker) => worker !== 0);
+    expect(lostBy(bench)).toBe(1);
+  });
+
+  it("waits longer when many are silent at once, tells them so, and gives them up in the end", () => {
+    const bench = new Bench();
+    const run = crowd(bench);
+    run(30_000, () => true);
+    run(15_000, (worker) => worker >= 3);
+    expect(lostBy(bench)).toBe(0);
+    expect(bench.sent.at(-1)).toMatchObject({ type: "heartbeat", slackMs: 15_000 });
+    run(5_000, (worker) => worker >= 3);
+    expect(lostBy(bench)).toBe(3);
+  });
+
+  it("waits longer for each worker while many are often late, and as usual once they are regular again", () => {
+    const bench = new Bench();
+    const run = crowd(bench);
+    run(30_000, (_worker, atMs) => atMs % 1_500 === 0);
+    run(10_000, (worker, atMs) => worker !== 0 && atMs % 1_500 === 0);
+    expect(lostBy(bench)).toBe(0);
+    run(30_000, () => true);
+    expect(bench.service.slackMs).toBe(0);
+  });
+});

@@ -88,7 +88,7 @@ export class Candidacy {
       votes: votes(),
     });
     const isUnheard = !this.#election.happy && rules.stepsDownUnheard();
-    if (isUnheard || this.#leader?.isStuck(now)) this.stepDown();
+    if (isUnheard || this.#leader?.isStuck(now, this.#with.busyTicks())) this.stepDown();
     this.#isWaiting = shouldCampaign || (votes() && rules.campaignsUnasked());
   }
 

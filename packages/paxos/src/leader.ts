@@ -97,9 +97,9 @@ export class Leader {
   }
 
   /** Returns whether phase 1 has taken too long, including the time for leases to end. */
-  isStuck(now: number): boolean {
+  isStuck(now: number, busyTicks: number): boolean {
     const { electionTimeoutTicks, leaseTicks } = this.#with.settings;
-    return this.isPreparing && now - this.#begunAt > leaseTicks + 4 * electionTimeoutTicks;
+    return this.isPreparing && now - this.#begunAt > leaseTicks + 4 * (electionTimeoutTicks + busyTicks);
   }
 
   onPromise(from: ReplicaId, message: Promised): void {

@@ -113,6 +113,8 @@ export interface ClusterSummary {
    * there is no quorum.
    */
   readonly toleratedFailures: number;
+  /** The time that is added to timeouts because the coordinators are overloaded. Absent while they are not. */
+  readonly slackMs?: number;
   /** Only the leader knows the workers. */
   readonly workers: readonly ClusterWorker[];
 }
@@ -317,6 +319,7 @@ const clusterSummary = s.record<ClusterSummary>({
       clockSkewMs: s.optional(s.amount),
     }),
   ),
+  slackMs: s.optional(s.whole),
   toleratedFailures: s.amount,
   workers: s.list(
     s.record<ClusterWorker>({

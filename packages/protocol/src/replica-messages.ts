@@ -56,6 +56,8 @@ export type ReplicaMessage =
       readonly hears: readonly string[];
       /** How many workers ask the sender for a leader, because they hear none. */
       readonly searchingWorkers: number;
+      /** The time that the sender adds to timeouts because it is late itself. */
+      readonly slackMs: number;
       /** The sender's clock, in milliseconds since 1970. */
       readonly clockMs: number;
     }
@@ -119,6 +121,7 @@ const replicaMessage = s.variant<ReplicaMessage>("type", [
     decidedIndex: s.whole,
     hears: s.list(s.name, peersMax),
     searchingWorkers: s.whole,
+    slackMs: s.whole,
     clockMs: s.amount,
   }),
   s.record<Kind<"storeBundle">>({ type: s.literal("storeBundle"), digest: s.digest, code: s.bytes }),

@@ -432,6 +432,7 @@ export const taskAssignment: SchemaOf<TaskAssignment> = record<TaskAssignment>({
       second: optional(workerAddress),
     }),
   ),
+  slackMs: optional(whole),
   boundaryCount: optional(whole),
   winner: optional(attemptId),
   pipeline: optional(

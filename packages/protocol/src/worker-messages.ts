@@ -121,7 +121,13 @@ export type WorkerToCoordinator =
  * does not know it was replaced does no harm.
  */
 export type WorkerOrder =
-  | { readonly type: "heartbeat" }
+  | {
+      readonly type: "heartbeat";
+      /** The cluster is overloaded, so the lease lasts this much longer. */
+      readonly slackMs?: number;
+      /** The leader does not hear this worker, which should look for another one. */
+      readonly isUnheard?: boolean;
+    }
   /**
    * Sent after each welcome, and again long before the token expires: the key for checking tokens of other nodes, and
    * the token with which this worker sends copies of its segments. `revoked` has the grants to refuse.
@@ -296,7 +302,12 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
     check: s.whole,
     mark: s.name,
   }),
-  s.record<FromCoordinator<"heartbeat">>({ type: s.literal("heartbeat"), epoch: s.whole }),
+  s.record<FromCoordinator<"heartbeat">>({
+    type: s.literal("heartbeat"),
+    epoch: s.whole,
+    slackMs: s.optional(s.whole),
+    isUnheard: s.optional(s.flag),
+  }),
   s.record<FromCoordinator<"credentials">>({
     type: s.literal("credentials"),
     epoch: s.whole,

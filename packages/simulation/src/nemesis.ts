@@ -17,6 +17,9 @@ const recoveryMs = 1_000;
 /** A drain that may be too short for the running tasks or the hand-over, and one that is long enough for both. */
 const shortDrainMs = { least: 5, most: 2_000 } as const;
 const longDrainMs = 60_000;
+/** The fraction of slow-downs in which the leader also stalls again and again, and the length of each stall. */
+const starvedShare = 0.25;
+const stallMs = { least: 50, most: 900 } as const;
 const slownessMax = 25;
 const slowLinkFactor = 40;
 
@@ -204,6 +207,16 @@ export class Nemesis {
     });
   }
 
+  /** Lets a process run only now and then, as on an overloaded machine. */
+  #starve(host: Host, untilMs: number): void {
+    const { world } = this.#cluster;
+    if (this.#isOver || world.nowMs >= untilMs) return;
+    const forMs = this.#chance.between(stallMs.least, stallMs.most);
+    world.note(`starve ${host.name} for ${forMs.toFixed(0)} ms`);
+    host.process?.freeze(forMs);
+    world.after(forMs + this.#chance.between(1, stallMs.least), () => this.#starve(host, untilMs));
+  }
+
   #slowDown(): void {
     const { network, world, hosts, coordinators } = this.#cluster;
     const host = this.#chance.pick(hosts);
@@ -212,6 +225,8 @@ export class Nemesis {
     disk.slowness = this.#chance.between(2, slownessMax);
     network.faults.delayFactor = this.#chance.between(1, slowLinkFactor);
     world.note(`slow ${host.name}`);
+    if (this.#chance.happens(starvedShare))
+      this.#starve(this.#leader(), world.nowMs + this.#chance.between(freezeMs.least, freezeMs.most));
     this.blows.push([]);
     world.after(this.#chance.between(slowMs.least, slowMs.most), () => {
       host.slowness = 1;

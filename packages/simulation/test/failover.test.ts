@@ -89,3 +89,36 @@ it.each([1, 2, 3])(
     for (const host of cluster.hosts) host.process?.end();
   },
 );
+
+it.each([1, 2, 3])(
+  "a cluster whose processes all stall for seconds loses no worker once it has adapted (seed %i)",
+  async (seed) => {
+    const dir = mkdtempSync(join(tmpdir(), "fanfold-failover-"));
+    onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
+    const trace = new Trace(true);
+    const world = new World(seed, trace);
+    const plan = { ...planFaults(noFaults, 3, world.chance("plan")), leaseMs: 5_000 };
+    const options = { ...plan, coordinators: 3, workers: 8, slots: 0, dir, inputs: [] };
+    const cluster = new Cluster(world, options, { jobFile: join(dir, "none.ts") } as UserCode);
+    cluster.start();
+    await world.run(() => false, 3_000);
+    const chance = world.chance("stalls");
+    for (const { process } of cluster.hosts) {
+      const stall = (): void => {
+        // Mostly about a second, and now and then longer than a lease.
+        const forMs = chance.happens(0.03) ? chance.between(3_000, 6_000) : chance.between(500, 1_500);
+        process?.freeze(forMs);
+        world.after(forMs + 50, stall);
+      };
+      stall();
+    }
+    await world.run(() => false, 40_000);
+    const before = trace.lines.length;
+    await world.run(() => false, 160_000);
+    const setbacks = trace.lines
+      .slice(before)
+      .filter((line) => /considered lost|says leading|lost the coordinator/.test(line));
+    expect(setbacks).toEqual([]);
+    for (const host of cluster.hosts) host.process?.end();
+  },
+);

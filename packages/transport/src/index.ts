@@ -6,6 +6,7 @@ export { type FolderLock, lockFolder } from "./folder-lock.js";
 export { hostNameOf, isLoopback, isOwnHost } from "./host-header.js";
 export { afterIdle } from "./idle-timeout.js";
 export { connectInMemory } from "./in-memory-link.js";
+export { Lateness, slackMaxMs } from "./lateness.js";
 export { type LinkCut, type Listener, type ListenOptions, listen, type Route } from "./listener.js";
 export { linkRates, MessageRate, type RateLimit } from "./message-rate.js";
 export { nearNetwork } from "./near-network.js";

@@ -135,6 +135,9 @@ type Waiting = { readonly resolve: (result: ClientResult) => void; readonly reje
 /** Where a link to the leader notes the members, which may all change while it is open. */
 const books = new WeakMap<CoordinatorClient, AddressBook>();
 
+/** How much longer than usual a link waits for answers, because its coordinator is overloaded. */
+const slacks = new WeakMap<CoordinatorClient, number>();
+
 export class CoordinatorClient {
   readonly #waiting = new Map<number, Waiting>();
   readonly #handlers: ClientHandlers;
@@ -160,8 +163,10 @@ export class CoordinatorClient {
     const { clock } = options.surroundings ?? systemSurroundings;
     const beganMs = clock.elapsedMs();
     const book = bookOf(options);
-    for (;;) {
-      const survey = await surveyCoordinators(options, handlers, book);
+    for (let slackMs = 0; ; ) {
+      const survey = await surveyCoordinators(options, handlers, book, slackMs);
+      // The followers of an overloaded leader answer first, and say how long to wait for it.
+      slackMs = Math.max(0, ...survey.views.map((view) => view.slackMs ?? 0));
       if (survey.leader !== undefined) return survey.leader;
       if (survey.views.length === 0) throw noCoordinator(survey.reasons);
       const isElecting = survey.views.some(({ toleratedFailures }) => toleratedFailures >= 0);
@@ -225,13 +230,14 @@ export class CoordinatorClient {
     this.#lastId += 1;
     const requestId = this.#lastId;
     const timeoutMs = timeoutOf(request);
+    const slackMs = slacks.get(this) ?? 0;
     const movedBytes = (): number =>
       request.type === "describeCluster" ? link.receivedBytes : link.transferredBytes;
     return new Promise((resolve, reject) => {
       const giveUp = (): void => link.cut("the coordinator does not answer");
       const { clock } = this.#surroundings;
       const settled =
-        timeoutMs === undefined ? () => undefined : afterIdle(clock, timeoutMs, movedBytes, giveUp);
+        timeoutMs === undefined ? () => undefined : afterIdle(clock, timeoutMs + slackMs, movedBytes, giveUp);
       this.#waiting.set(requestId, {
         resolve: (result) => {
           settled();
@@ -297,6 +303,7 @@ export class CoordinatorClient {
 
   #described(view: ClusterSummary): void {
     this.#clusterId = view.clusterId;
+    slacks.set(this, view.slackMs ?? 0);
     if (view.isLeader) books.get(this)?.learn(membersOf(view), true);
   }
 
@@ -324,6 +331,7 @@ interface SurveyOptions extends ClientOptions {
   readonly book: AddressBook;
   /** There are further addresses to try, so silent coordinators are not waited for. */
   readonly hasFallback: boolean;
+  readonly slackMs: number;
 }
 
 /** Asks the given coordinators. If none of them leads, it asks all that they name or have named before. So one address is enough. */
@@ -331,11 +339,15 @@ async function surveyCoordinators(
   options: ClientOptions,
   handlers: Partial<ClientHandlers>,
   book: AddressBook,
+  slackMs = 0,
 ): Promise<Survey> {
   const given = options.coordinators;
   const known = new Set(given).size;
   const ask = async (coordinators: readonly string[], hasFallback: boolean): Promise<Survey> => {
-    const survey = await surveyNamed({ ...options, coordinators, given, book, hasFallback }, handlers);
+    const survey = await surveyNamed(
+      { ...options, coordinators, given, book, hasFallback, slackMs },
+      handlers,
+    );
     const view = survey.views.find(({ isLeader }) => isLeader) ?? survey.views[0];
     if (view !== undefined) book.learn(membersOf(view), view.isLeader);
     return survey;
@@ -377,9 +389,10 @@ function surveyNamed(options: SurveyOptions, handlers: Partial<ClientHandlers>):
     const heard = (): void => {
       open -= 1;
       if (open === 0) end(undefined);
-      else stopWaiting ??= clock.after(stragglerTimeoutMs, () => end(undefined));
+      else stopWaiting ??= clock.after(stragglerTimeoutMs + options.slackMs, () => end(undefined));
     };
-    if (options.hasFallback) stopWaiting = clock.after(stragglerTimeoutMs, () => end(undefined));
+    if (options.hasFallback)
+      stopWaiting = clock.after(stragglerTimeoutMs + options.slackMs, () => end(undefined));
     for (const url of options.coordinators) {
       askCoordinator(url, options, handlers, giveUp.signal).then(
         ({ client, view }) => {
@@ -408,7 +421,7 @@ function surveyNamed(options: SurveyOptions, handlers: Partial<ClientHandlers>):
 /** The answer of one coordinator, with a link to it if it leads. */
 async function askCoordinator(
   url: string,
-  { token, surroundings, book }: SurveyOptions,
+  { token, surroundings, book, slackMs }: SurveyOptions,
   handlers: Partial<ClientHandlers>,
   signal: AbortSignal,
 ): Promise<{ readonly client: CoordinatorClient | undefined; readonly view: ClusterSummary | undefined }> {
@@ -416,6 +429,7 @@ async function askCoordinator(
   let isChosen = false;
   const onLost = (reason: string): void => (isChosen ? handlers.onLost?.(reason) : undefined);
   const client = await CoordinatorClient.dial(url, token, { ...handlers, onLost }, surroundings, signal);
+  slacks.set(client, slackMs);
   const close = (): void => client.close();
   signal.addEventListener("abort", close, { once: true });
   try {

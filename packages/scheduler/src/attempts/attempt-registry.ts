@@ -15,11 +15,16 @@ import { type AttemptRun, type JobRun, type StageRun, taskHash } from "./job-run
 import { outputsFor } from "./output-locations.js";
 import { addProgress, emptyProgress, fractionOf, progressOf } from "./stage-rates.js";
 
+interface LeaderClock {
+  readonly nowMs: number;
+  readonly slackMs: number;
+}
+
 export class AttemptRegistry {
   readonly #pool: WorkerPool;
   readonly #outbox: Outbox;
   readonly #epoch: number;
-  readonly #clock: { readonly nowMs: number };
+  readonly #clock: LeaderClock;
   readonly #runningByOwner: Map<string, number> = new Map();
   /** Slots in use by backups. */
   backupsRunning = 0;
@@ -30,7 +35,7 @@ export class AttemptRegistry {
   /** Attempts that prefetch, oldest first. */
   readonly prefetching: Set<AttemptRun> = new Set();
 
-  constructor(epoch: number, clock: { readonly nowMs: number }, pool: WorkerPool, outbox: Outbox) {
+  constructor(epoch: number, clock: LeaderClock, pool: WorkerPool, outbox: Outbox) {
     this.#epoch = epoch;
     this.#clock = clock;
     this.#pool = pool;
@@ -80,9 +85,14 @@ export class AttemptRegistry {
       hasReported: false,
     });
     this.sendLocations(attempt, worker);
+    const { slackMs } = this.#clock;
     const boundaries = boundariesFor(worker, run.job, stage);
     if (boundaries !== undefined) this.#outbox.add(boundaries);
-    this.#outbox.add({ type: "assignTask", workerId: worker.workerId, assignment });
+    this.#outbox.add({
+      type: "assignTask",
+      workerId,
+      assignment: slackMs > 0 ? { ...assignment, slackMs } : assignment,
+    });
     this.#outbox.changed(run.job.id);
   }
 

@@ -43,6 +43,8 @@ export class LeaderState {
   readonly keptJobs: KeptJobs;
   readonly shownRows: ShownRows;
   nowMs = 0;
+  /** As in the latest tick. */
+  slackMs = 0;
   /** Whether workers that have not connected are lost. Before, they may still be on their way to this leader. */
   isGraceOver: boolean;
 

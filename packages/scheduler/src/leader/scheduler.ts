@@ -114,6 +114,7 @@ export class Scheduler {
     const { requests, backgroundWork, runs, nowMs } = this.#leader;
     switch (input.type) {
       case "tick":
+        this.#leader.slackMs = input.slackMs ?? 0;
         this.#tick(input.nowMs, input.stepMs ?? 0);
         break;
       case "workerJoined":
@@ -185,7 +186,8 @@ export class Scheduler {
   /** Ends the grace period when all workers of the previous leader have joined, or when it has lasted long enough. */
   #endGraceInTime(): void {
     if (this.#leader.isGraceOver || this.#graceEndsMs === undefined) return;
-    if (this.#leader.nowMs >= this.#graceEndsMs || this.#leader.fleet.isComplete) this.#endGrace();
+    if (this.#leader.nowMs >= this.#graceEndsMs + this.#leader.slackMs || this.#leader.fleet.isComplete)
+      this.#endGrace();
   }
 
   /** Workers that have not joined by now are lost, with their outputs. */

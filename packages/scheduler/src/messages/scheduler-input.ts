@@ -11,9 +11,9 @@ import type { MapOutputRef, OutputCopy, TaskResult } from "../table/task-result.
 export type SchedulerInput =
   /**
    * The time, a few times a second; rates and grace periods go by it, and commands are stamped with the latest. It never
-   * jumps. `stepMs` is how far the system's clock has been set ahead of it during this term.
+   * jumps. `stepMs` is how far the system's clock has been set ahead of it during this term. `slackMs` is added to timeouts while the cluster is overloaded.
    */
-  | { readonly type: "tick"; readonly nowMs: number; readonly stepMs?: number }
+  | { readonly type: "tick"; readonly nowMs: number; readonly stepMs?: number; readonly slackMs?: number }
   | WorkerJoined
   /** The worker is given up: silent for too long, or it has drained and announced its exit (`isDrained`). */
   | { readonly type: "workerLost"; readonly workerId: string; readonly isDrained?: true }

@@ -21,6 +21,8 @@ export interface TaskAssignment {
   readonly inputsVersion: number;
   /** An attempt that shows no progress for so long is ended, and counts as failed. */
   readonly stallTimeoutMs: number;
+  /** The cluster is overloaded, so the attempt waits this much longer for other workers. */
+  readonly slackMs?: number;
   /**
    * Note each record before user code gets it, where the daemon can read it after the executor's death: an earlier
    * attempt ended without telling where it was. Costs a system call a record.

@@ -13,7 +13,7 @@ import {
   workerCodec,
 } from "@fanfold/protocol";
 import type { SnapshotSignal } from "@fanfold/snapshot";
-import { AddressBook, type Cancel, type Link, type Surroundings } from "@fanfold/transport";
+import { AddressBook, type Cancel, Lateness, type Link, type Surroundings } from "@fanfold/transport";
 import type { NodeLog } from "../ports.js";
 import { LeaderSearch, type MembersNews, workerPath } from "./leader-search.js";
 
@@ -25,6 +25,8 @@ const defaultHeartbeatMs = 1_000;
 const defaultLeaseMs = 10_000;
 /** After this many heartbeat intervals of silence, the search for another leader starts. A false alarm costs only a few connections. */
 const suspectIntervals = 1.2;
+/** Those connections add to an overload, so the search then waits for this fraction of the slack. */
+const suspectSlackShare = 0.1;
 
 export interface CoordinatorLinkOptions {
   readonly coordinators: readonly string[];
@@ -98,6 +100,11 @@ export class CoordinatorLink {
   #orderedMs = 0;
   #leaseMs = defaultLeaseMs;
   #hasLease = false;
+  readonly #lateness = new Lateness();
+  /** As in the leader's latest heartbeat. */
+  #leaderSlackMs = 0;
+  #isUnheard = false;
+  #wasStopped = false;
   #stopBeating: Cancel | undefined;
   #wake: (() => void) | undefined;
 
@@ -260,7 +267,9 @@ export class CoordinatorLink {
 
   #lookAround(): void {
     const { urls } = this.#book;
-    if (urls.length > 1) this.#search.ask(urls.filter((url) => !this.#isWelcome || url !== this.#visit?.url));
+    // A leader that does not hear this worker is asked too. If it gets the question, it knows that it can be reached.
+    const own = this.#isWelcome && !this.#isUnheard ? this.#visit?.url : undefined;
+    if (urls.length > 1) this.#search.ask(urls.filter((url) => url !== own));
   }
 
   /** Moves to a leader that the search has found, unless the one that this worker has or dials is as good. */
@@ -305,6 +314,8 @@ export class CoordinatorLink {
     }
     // A coordinator that was refused may have sent orders before it knew.
     if (!this.#isWelcome || !this.#isOfPresentTerm(message.epoch)) return;
+    if (message.type === "heartbeat")
+      [this.#leaderSlackMs, this.#isUnheard] = [message.slackMs ?? 0, message.isUnheard ?? false];
     this.#heard();
     this.#handlers.onOrder(message);
   }
@@ -333,6 +344,7 @@ export class CoordinatorLink {
     this.#epoch = epoch;
     this.#isWelcome = true;
     this.#told.clear();
+    this.#isUnheard = false;
     this.#heard();
     this.#leaseMs = leaseMs;
     this.#beatEvery(heartbeatIntervalMs);
@@ -356,7 +368,7 @@ export class CoordinatorLink {
     this.#heardMs = this.#options.surroundings.clock.elapsedMs();
     this.#orderedMs = this.#heardMs;
     this.#hasLease = true;
-    this.#search.stop();
+    if (!this.#isUnheard) this.#search.stop();
   }
 
   #tellLost(url: string, reason: string, wasWelcome: boolean): void {
@@ -388,8 +400,17 @@ export class CoordinatorLink {
       this.#hasLease = true;
     }
     this.#heardBytes = heardBytes;
-    if (!this.#isWelcome || nowMs - this.#orderedMs > suspectIntervals * this.#intervalMs) this.#lookAround();
-    if (nowMs - this.#heardMs < this.#leaseMs) return;
+    // A process that was stopped reads the messages of that time only after this check.
+    if (this.#lateness.note(nowMs, this.#intervalMs) > this.#intervalMs && !this.#wasStopped) {
+      this.#wasStopped = true;
+      return;
+    }
+    this.#wasStopped = false;
+    const slackMs = Math.max(this.#leaderSlackMs, this.#lateness.slackMs);
+    const isSuspect =
+      nowMs - this.#orderedMs > suspectIntervals * this.#intervalMs + suspectSlackShare * slackMs;
+    if (!this.#isWelcome || this.#isUnheard || isSuspect) this.#lookAround();
+    if (nowMs - this.#heardMs < this.#leaseMs + slackMs) return;
     // If an open link is silent, the network drops its packets. Only a new connection can show that.
     this.#link?.cut("silent for too long");
     if (!this.#hasLease) return;

@@ -350,6 +350,7 @@ export class Executor {
     const workDir = index === 0 ? run.workDir : join(run.workDir, `read-${index}`);
     if (index > 0) mkdirSync(workDir);
     return fetchSegments({
+      slackMs: run.assignment.slackMs,
       jobId: assignment.attempt.jobId,
       read,
       known,

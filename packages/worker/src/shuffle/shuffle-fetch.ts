@@ -41,6 +41,8 @@ export interface FetchRequest {
    * matter.
    */
   readonly stallTimeoutMs?: number;
+  /** As in the assignment. */
+  readonly slackMs?: number | undefined;
   /** Called now and then while data arrives, even slowly, and when a worker has sent everything. */
   onProgress?(): void;
 }
@@ -216,8 +218,8 @@ async function receive(
   const { snapshot, signal } = request;
   const { partition } = request.read;
   const silenceMs = Math.min(
-    fetchSilenceMs,
-    stallShare * (request.stallTimeoutMs ?? fetchSilenceMs / stallShare),
+    fetchSilenceMs + (request.slackMs ?? 0),
+    stallShare * (request.stallTimeoutMs ?? Number.POSITIVE_INFINITY),
   );
   const silence = new Silence(request.clock ?? systemSurroundings.clock, silenceMs);
   const givenUp = new AbortController();

@@ -1,0 +1,37 @@
+/**
+ * Decides how much longer than usual the leader waits for silent workers. Workers die one at a time, but overload makes many of them
+ * late at once. Declaring those lost would repeat their work, which adds to the load.
+ */
+
+export interface WorkerLateness {
+  /** From the regularity of its heartbeats so far. */
+  readonly slackMs: number;
+  /** Whether its link is open, and silent for longer than it should be. */
+  readonly isLate: boolean;
+}
+
+/** This fraction of the workers is many, but never a single one. */
+const manyShare = 0.25;
+/** How many further leases are granted while many workers are silent. They may all have lost power. */
+const leasesWhileManySilent = 3;
+
+export class WorkerPatience {
+  readonly #leaseMs: number;
+  #manyLateUntilMs = 0;
+  /** The time that is added to the timeouts of all workers. */
+  slackMs = 0;
+
+  constructor(leaseMs: number) {
+    this.#leaseMs = leaseMs;
+  }
+
+  /** Call it at every heartbeat. `ownSlackMs` comes from the lateness of the coordinators themselves. */
+  update(workers: readonly WorkerLateness[], ownSlackMs: number, nowMs: number): void {
+    const many = Math.max(2, Math.ceil(manyShare * workers.length));
+    const usualMs = workers.map(({ slackMs }) => slackMs).sort((a, b) => b - a)[many - 1] ?? 0;
+    // The last of them need some time to come back too.
+    if (workers.filter(({ isLate }) => isLate).length >= many) this.#manyLateUntilMs = nowMs + this.#leaseMs;
+    const burstMs = nowMs < this.#manyLateUntilMs ? leasesWhileManySilent * this.#leaseMs : 0;
+    this.slackMs = Math.max(ownSlackMs, usualMs, burstMs);
+  }
+}
