@@ -128,3 +128,23 @@ export const flatRows: TestJob = {
     });`,
   inputs: shares.inputs,
 };
+
+/** Halves numbers until their sum is below 10, which takes three of at most eight rounds, and then doubles them twice. */
+export const loops: TestJob = {
+  code: `
+    import { definePipeline, max, sum, textLines, tsv } from ${api};
+    export default definePipeline({
+      name: "loops",
+      inputs: { lines: textLines() },
+      plan({ lines }, { repeat }) {
+        const start = lines.map((line) => [line, Number(line)]).keyBy(([line]) => line, ([, n]) => n).reduce("start", sum());
+        const halved = repeat("halve", start, 8, (rows) => {
+          const next = rows.mapValues((n) => n / 2).reduce("half", max());
+          return { next, done: next.map(([, n]) => n).total("all", sum()).map((all) => all < 10) };
+        });
+        const doubled = repeat("double", halved, 2, (rows) => rows.mapValues((n) => 2 * n).reduce("twice", max()));
+        return { numbers: doubled.write(tsv()) };
+      },
+    });`,
+  inputs: { "numbers.txt": "8\n16\n32\n" },
+};

@@ -12,7 +12,7 @@ import {
   processesWith,
   tempFolder,
 } from "../cluster/fanfold-process.js";
-import { asyncSteps, flatRows, numbers, shares, sorted, type TestJob, words } from "./engine-jobs.js";
+import { asyncSteps, flatRows, loops, numbers, shares, sorted, type TestJob, words } from "./engine-jobs.js";
 
 export interface EngineCommand extends ProcessOptions {
   /** The end of the command line, from `--runner` on. */
@@ -115,6 +115,11 @@ export async function expectSamePipeline(engine: EngineCommand): Promise<void> {
   expect(Object.values(await sameFiles(flatRows, engine, 2)).join("")).toBe("DE 7 of 2, 4\nFR 1 of 1, 1\n");
   const doubled = Object.values(await sameFiles(asyncSteps, engine, 2)).join("");
   expect(doubled.trim().split("\n").sort()).toEqual(["DE 14", "FR 2"]);
+}
+
+export async function expectSameLoops(engine: EngineCommand): Promise<void> {
+  const text = Object.values(await sameFiles(loops, engine, 2)).join("");
+  expect(text.trim().split("\n").sort()).toEqual(["16\t8", "32\t16", "8\t4"]);
 }
 
 export async function expectErrorOfUserCode(engine: EngineCommand): Promise<void> {

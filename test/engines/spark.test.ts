@@ -11,6 +11,7 @@ import {
   type EngineCommand,
   expectEndWithCommand,
   expectErrorOfUserCode,
+  expectSameLoops,
   expectSamePipeline,
   expectSameThoughKilled,
   expectTotalOrder,
@@ -78,6 +79,8 @@ describe.skipIf(!hasSpark)("a job on Spark", { timeout: 600_000 }, () => {
   it("sorts in total order", () => expectTotalOrder(spark()));
 
   it("runs a pipeline", () => expectSamePipeline(spark()));
+
+  it("runs loops, one of which ends early", () => expectSameLoops(spark()));
 
   it("names the line of code and the record of an error", () => expectErrorOfUserCode(spark()));
 

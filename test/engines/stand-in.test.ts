@@ -1,7 +1,7 @@
 /** The command with `--runner`, on a stand-in for Hadoop: fast enough for every run of CI. */
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { words } from "./engine-jobs.js";
+import { loops, words } from "./engine-jobs.js";
 import {
   expectEndWithCommand,
   expectErrorOfUserCode,
@@ -17,6 +17,15 @@ describe("a job on an engine", () => {
     "is refused before any task if the machines cannot see its %s",
     (unseen) => expectUnseenRefused(standIn(), unseen),
   );
+
+  it("is refused on Hadoop if it has a loop", async () => {
+    const { exitCode, stdout, stderr } = await new JobPlace(loops).start(["in", "--out", "out"], standIn())
+      .finished;
+    expect([exitCode, stdout + stderr]).toEqual([
+      2,
+      expect.stringContaining("Hadoop cannot run a pipeline with repeat()"),
+    ]);
+  });
 
   it("ends when the command is killed or interrupted", async () => {
     await expectEndWithCommand(standIn(), "SIGKILL");

@@ -17,6 +17,7 @@ import urllib.parse
 from pyspark import SparkConf, SparkContext, SparkFiles, StorageLevel, TaskContext
 
 KEY_BYTES = 24
+LOOP_END_ROUTE = 0xFFFFFFFF
 
 
 def read_exactly(stream, count):
@@ -114,11 +115,18 @@ class Job:
             self.order = json.load(file)
         self.stages = {}
 
+    def place_of(self, read):
+        """Returns the last round of a loop that a read names and that has run."""
+        places = read["earlier"] + [read]
+        return next((place for place in reversed(places) if place["stage"] in self.stages), places[0])
+
     def blocks_for(self, read, index, tasks):
         """The blocks that answer a read, by task."""
-        first = read["first"]
-        last = first + (read["routes"] if read["isForAll"] else min(read["routes"], tasks))
-        blocks = self.stages[read["stage"]].filter(lambda block: first <= block[0] < last)
+        place = self.place_of(read)
+        first = place["first"]
+        last = first + (place["routes"] if read["isForAll"] else min(place["routes"], tasks))
+        written = self.stages[place["stage"]] if place["stage"] in self.stages else self.context.emptyRDD()
+        blocks = written.filter(lambda block: first <= block[0] < last)
         return blocks.map(lambda block: (block[0] - first, (index, block[1])))
 
     def define(self, stage):
@@ -155,7 +163,36 @@ class Job:
         refusals = self.refusals()
         if refusals:
             print(refusals[0], flush=True)
-            return
+        elif any("unless" in stage for stage in self.order["stages"]):
+            self.run_in_steps()
+        else:
+            self.run_lazily()
+
+    def run_in_steps(self):
+        """Runs one stage after the other, because the result of one decides whether later ones run."""
+        stages = self.order["stages"]
+        ended = set()
+        stored = set()
+        for stage in stages:
+            number = stage["id"]
+            if stage.get("unless") in ended:
+                ended.add(number)
+                continue
+            if stage["tasks"] == 0:
+                self.stages[number] = self.context.emptyRDD()
+                continue
+            self.context.setJobDescription(stage["name"])
+            output = self.stages[number] = self.define(stage).persist(StorageLevel.DISK_ONLY)
+            stored.add(number)
+            if output.filter(lambda block: block[0] == LOOP_END_ROUTE).count() > 0:
+                ended.add(number)
+            needed = {self.place_of(read)["stage"] for later in stages[number + 1 :] for read in later["reads"]}
+            for old in stored - needed:
+                self.stages[old].unpersist()
+            stored &= needed
+
+    def run_lazily(self):
+        """Leaves the order of the stages to Spark, which then runs independent ones at the same time."""
         stages = [stage for stage in self.order["stages"] if stage["tasks"] > 0]
         readers = {}
         for stage in stages:

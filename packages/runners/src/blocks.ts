@@ -19,6 +19,9 @@ export interface Block {
 
 export type WrittenBlock = Omit<Block, "read">;
 
+/** The route of an empty block by which a task tells the engine that its loop has ended. No task reads it. */
+export const loopEndRoute = 0xffff_ffff;
+
 /** Where a block goes that Hadoop's partitioner is to move. */
 export interface Address {
   readonly read: number;

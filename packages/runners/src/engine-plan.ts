@@ -3,8 +3,8 @@
  * which task. It never looks into a block.
  */
 import {
+  type ExchangePlace,
   exchangeStart,
-  FanfoldError,
   type Plan,
   type PlannedInput,
   partitionsOf,
@@ -15,10 +15,15 @@ import {
 } from "@fanfold/job";
 
 /** Blocks with the routes `[first, first + routes)` of the stage. */
-export interface EngineRead {
+export interface EngineRoutes {
   readonly stage: number;
   readonly first: number;
   readonly routes: number;
+}
+
+export interface EngineRead extends EngineRoutes {
+  /** The earlier rounds of a loop, in order. If `stage` is skipped, the blocks come from the last of these that is not. */
+  readonly earlier: readonly EngineRoutes[];
   /** Every task gets all of them; otherwise task n gets those with the route `first + n`. */
   readonly isForAll: boolean;
 }
@@ -32,12 +37,11 @@ export interface EngineStage {
   readonly reads: readonly EngineRead[];
   /** All its tasks must have ended before a task of the next stage begins, which needs what they report. */
   readonly isAwaited: boolean;
+  /** This stage is skipped if that one is, or if a task of that one writes a block with the route `loopEndRoute`. */
+  readonly unless?: number;
 }
 
-/** @throws `USAGE` for a pipeline with a loop, whose end is decided while it runs */
 export function enginePlan(plan: Plan, planned: PlannedInput): readonly EngineStage[] {
-  if (plan.stages.some(({ unless }) => unless !== undefined))
-    throw new FanfoldError("USAGE", "A pipeline with repeat() runs on Fanfold's own workers only.");
   return plan.stages.map((stage) => ({
     id: stage.id,
     name: stage.name ?? stage.kind,
@@ -46,6 +50,7 @@ export function enginePlan(plan: Plan, planned: PlannedInput): readonly EngineSt
       engineRead(read, plan, planned.partitions, index < (stage.values?.length ?? 0)),
     ),
     isAwaited: stage.output.type === "boundaries",
+    ...(stage.unless !== undefined && { unless: stage.unless }),
   }));
 }
 
@@ -55,14 +60,20 @@ function engineRead(
   partitions: number,
   isForAll: boolean,
 ): EngineRead {
-  const { stage, exchange } = from.at(-1)!;
-  const source = stages[stage]!;
-  return {
+  const routesAt = ({ stage, exchange }: ExchangePlace): EngineRoutes => ({
     stage,
-    first: exchangeStart(source, exchange, partitions),
-    routes: routesOf(source, exchange, partitions),
-    isForAll,
-  };
+    first: exchangeStart(stages[stage]!, exchange, partitions),
+    routes: routesOf(stages[stage]!, exchange, partitions),
+  });
+  return { ...routesAt(from.at(-1)!), earlier: from.slice(0, -1).map(routesAt), isForAll };
+}
+
+/** Returns the stages that are skipped, given those that have ended their loop. */
+export function skippedStages(stages: readonly EngineStage[], loopEnds: ReadonlySet<number>): Set<number> {
+  const skipped = new Set<number>();
+  for (const { id, unless } of stages)
+    if (unless !== undefined && (loopEnds.has(unless) || skipped.has(unless))) skipped.add(id);
+  return skipped;
 }
 
 function routesOf({ output }: Stage, exchange: number, partitions: number): number {

@@ -2,6 +2,8 @@
 export interface Engine {
   /** For messages. */
   readonly name: string;
+  /** Whether it can skip stages while the job runs, which a loop needs. */
+  readonly runsLoops?: boolean;
   /** Refuses what cannot work, before anything is done. @throws `USAGE` */
   check(): void;
   /**

@@ -84,6 +84,11 @@ async function runFrom(
   const bundle = await bundleJob(jobFile, options);
   const prepared = await prepareRun(bundle, options, { dir, collectRecords: false });
   const { spec } = prepared;
+  if (engine.runsLoops !== true && spec.plan.stages.some(({ unless }) => unless !== undefined))
+    throw new FanfoldError(
+      "USAGE",
+      `${engine.name} cannot run a pipeline with repeat(). Use Spark, or Fanfold's own workers.`,
+    );
   for (const folder of foldersOf(spec)) await checkDestination(folder, spec.options);
   const jobId = randomUUID();
   const bundlePath = join(dir, `${jobId}.mjs`);

@@ -24,6 +24,7 @@ export function spark({ args, env = process.env }: SparkOptions): Engine {
   };
   return {
     name: "Spark",
+    runsLoops: true,
     check: () => {
       const defaults = defaultsOf(submit(), args, env);
       const [, mode = defaults.get("spark.submit.deployMode")] =

@@ -2,7 +2,7 @@
 import type { OutputFile } from "@fanfold/dataflow";
 import { type ErrorReport, errorOfStage, type ObservedStage, warningsOfStage } from "@fanfold/job";
 import { type JobSummary, noteSkipped, type Skips, skipError } from "@fanfold/scheduler";
-import type { EngineStage } from "./engine-plan.js";
+import { type EngineStage, skippedStages } from "./engine-plan.js";
 import type { EngineJob } from "./job-folder.js";
 import type { AttemptReport } from "./report-box.js";
 
@@ -24,6 +24,9 @@ export class TaskReports {
   readonly #finishedMs = new Map<number, number>();
   readonly #skips: Skips = new Map();
   readonly #observed: ObservedStage[] = [];
+  /** The stages that have ended their loop, and those that are skipped because of that. */
+  readonly #loopEnds = new Set<number>();
+  #skipped: ReadonlySet<number> = new Set();
   /** Texts by topic. */
   readonly warnings: Map<string, string> = new Map();
   /** Why the job cannot succeed any more. */
@@ -47,6 +50,7 @@ export class TaskReports {
     if (earlier === undefined) this.#done.set(name, { report, outcome });
     else if (fingerprintOf(earlier.outcome) !== fingerprintOf(outcome))
       this.error ??= differs(this.#nameOf(report));
+    if (outcome.endsLoop === true) this.#skipped = skippedStages(this.#stages, this.#loopEnds.add(stage));
     noteSkipped(this.#skips, report, outcome.skipped);
     // Each task keeps to the limit by itself, and it is one for the whole job.
     this.error ??= skipError(this.#skips, this.#job.options.skipBadRecords ?? 0);
@@ -69,7 +73,7 @@ export class TaskReports {
 
   /** Whether each task has ended well. */
   get areAllDone(): boolean {
-    return this.#stages.every(({ id, tasks }) => this.#doneOf(id).length === tasks);
+    return this.#stages.every(({ id }) => this.#doneOf(id).length === this.#tasksOf(id));
   }
 
   /** The first error of a task that has not ended well since. */
@@ -107,7 +111,8 @@ export class TaskReports {
     };
   }
 
-  #stageSummary({ id, tasks }: EngineStage): StageSummary {
+  #stageSummary({ id }: EngineStage): StageSummary {
+    const tasks = this.#tasksOf(id);
     const { kind, name } = this.#job.plan.stages[id]!;
     const done = this.#doneOf(id);
     const metrics = summed(done.map(({ outcome }) => outcome.metrics));
@@ -116,6 +121,7 @@ export class TaskReports {
       id,
       kind,
       ...(name === undefined ? {} : { name }),
+      ...(this.#skipped.has(id) && { isSkipped: true as const }),
       tasks,
       done: done.length,
       share: tasks === 0 ? 1 : done.length / tasks,
@@ -154,7 +160,7 @@ export class TaskReports {
   }
 
   #tasksOf(stage: number): number {
-    return this.#stages.find(({ id }) => id === stage)?.tasks ?? 0;
+    return this.#skipped.has(stage) ? 0 : (this.#stages[stage]?.tasks ?? 0);
   }
 
   #nameOf({ stage, task }: AttemptReport): string {
@@ -164,8 +170,8 @@ export class TaskReports {
 }
 
 /** What must be the same whenever the task runs: others may have read what either attempt has written. */
-function fingerprintOf({ digest, outputs }: DoneTask["outcome"]): string {
-  return JSON.stringify([digest, outputs.map(({ name, sha256 }: OutputFile) => [name, sha256])]);
+function fingerprintOf({ digest, outputs, endsLoop }: DoneTask["outcome"]): string {
+  return JSON.stringify([digest, endsLoop, outputs.map(({ name, sha256 }: OutputFile) => [name, sha256])]);
 }
 
 function differs(task: string): ErrorReport {

@@ -11,7 +11,7 @@ const dir = mkdtempSync(join(tmpdir(), "fanfold-hadoop-"));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 function stage(id: number, ...from: readonly number[]): EngineStage {
-  const reads = from.map((source) => ({ stage: source, first: 0, routes: 2, isForAll: false }));
+  const reads = from.map((source) => ({ stage: source, first: 0, routes: 2, earlier: [], isForAll: false }));
   return { id, name: `stage ${id}`, tasks: 2, reads, isAwaited: false };
 }
 

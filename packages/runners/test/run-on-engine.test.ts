@@ -301,3 +301,24 @@ it("tells a warning of the tasks once, and calls map as the release did where ba
   expect(told).toEqual(["low tide"]);
   expect(Object.values(contentOf(out))).toEqual(["warning\ttide\n", "warning\ttide\n"]);
 });
+
+it("skips the rounds after the end of a loop, and reads the last one that ran", async () => {
+  const job = jobFile(
+    "halving",
+    `import { definePipeline, sum, textLines } from "fanfold";
+     export default definePipeline({
+       name: "halving",
+       inputs: { lines: textLines() },
+       plan: ({ lines }, { repeat }) => ({
+         last: repeat("halve", lines.map(Number).total("start", sum()), 9, (last) => {
+           const next = last.map((n) => n / 2);
+           return { next, done: next.map((n) => n < 10) };
+         }),
+       }),
+     });`,
+  );
+  const inputs = inputOf("halving", { "a.txt": "10\n20\n" });
+  const { files, result } = await bothOf(job, { inputs, reducers: 1 }, standInEngine());
+  expect(Object.values(files)).toEqual(["7.5\n"]);
+  expect(result.stages.some(({ isSkipped }) => isSkipped)).toBe(true);
+});

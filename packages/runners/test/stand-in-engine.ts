@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { encodeBlock, readBlocks } from "../src/blocks.js";
+import { encodeBlock, loopEndRoute, readBlocks } from "../src/blocks.js";
 import type { Engine, EngineEnd } from "../src/index.js";
 import { JobFolder } from "../src/job-folder.js";
 
@@ -34,6 +34,7 @@ export function standInEngine({
 }: Accidents = {}): Engine {
   return {
     name: "The stand-in",
+    runsLoops: true,
     check: () => undefined,
     start: (folder) => {
       let isStopped = false;
@@ -60,7 +61,16 @@ async function runAll(
 ): Promise<void> {
   const { program, stages } = new JobFolder(folder).order;
   const written = new Map<number, Moved[]>();
-  for (const { id, tasks, reads } of stages) {
+  const ended = new Set<number | undefined>();
+  for (const { id, tasks, unless, ...stage } of stages) {
+    if (ended.has(unless)) {
+      ended.add(id);
+      continue;
+    }
+    const reads = stage.reads.map((read) => ({
+      ...read,
+      ...[...read.earlier, read].findLast((place) => written.has(place.stage)),
+    }));
     const own: Moved[] = [];
     for (let task = 0; task < tasks; task += 1) {
       const given = reads.flatMap(({ stage, first, routes, isForAll }, read) =>
@@ -78,6 +88,7 @@ async function runAll(
       own.push(...(await tried(runOnce, loses(id, task) ? 2 : 1, isStopped)));
     }
     written.set(id, own);
+    if (own.some(({ route }) => route === loopEndRoute)) ended.add(id);
   }
 }
 

@@ -34,7 +34,7 @@ import {
   taskPorts,
 } from "@fanfold/storage";
 import { loadDefinition, reportOf, resolveParams, strayError } from "@fanfold/worker";
-import { type Block, blockBytesMax, type WrittenBlock } from "../blocks.js";
+import { type Block, blockBytesMax, loopEndRoute, type WrittenBlock } from "../blocks.js";
 import { type EngineJob, JobFolder } from "../job-folder.js";
 import { ReportBox } from "../report-box.js";
 import { spoolBlocks } from "./spooled-blocks.js";
@@ -166,6 +166,8 @@ async function run(job: EngineJob, order: TaskOrder, links: TaskSetting): Promis
   const outcome = await runTask(options, { ...taskPorts(options), calls });
   if (outcome.segment !== undefined)
     await sendSegment(outcome.segment.path, segmentPartitions(stage, job.partitions), order.task, links);
+  if (outcome.endsLoop === true)
+    await links.send({ route: loopEndRoute, task: order.task, offset: 0, total: 0, bytes: Buffer.alloc(0) });
   const { sinks } = options.program.outputs;
   return { ...outcome, outputs: await uploaded({ ...outcome, sinks }, job, order, links) };
 }
