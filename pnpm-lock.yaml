@@ -330,6 +330,9 @@ importers:
       esbuild:
         specifier: ^0.28.2
         version: 0.28.2
+      p-queue:
+        specifier: ^9.0.0
+        version: 9.3.5
     devDependencies:
       fanfold:
         specifier: workspace:@fanfold/api@^

@@ -13,6 +13,7 @@ import { type Prepared, prepareRun, type SubmitOptions } from "../submission/sub
 import { type ClientOptions, CoordinatorClient, whileLeadersChange } from "./coordinator-client.js";
 import { JobRun, outputFactsOf } from "./job-run.js";
 import { LocalCluster, type LocalClusterOptions } from "./local-cluster.js";
+import { inTurn, sharedBundle } from "./submission-burst.js";
 import { forCluster } from "./unshared-files.js";
 
 export interface RunOptions extends SubmitOptions {
@@ -204,11 +205,11 @@ export async function submitJob<J extends AnyJob | AnyPipeline = AnyJob>(
   options: RemoteOptions,
 ): Promise<JobRun<J>> {
   checkCall("submitJob", options);
-  const bundle = await bundleJob(pathOf(module), options);
+  const bundle = await sharedBundle(pathOf(module), options);
   const dir = makeTemporaryFolder("fanfold-submit-");
   try {
     const { collectRecords = options.out === undefined } = options;
-    const prepared = await prepareRun(bundle, options, { dir, collectRecords });
+    const prepared = await inTurn(() => prepareRun(bundle, options, { dir, collectRecords }));
     const held = (collectRecords || options.out === undefined) && { holdsOutput: true as const };
     const spec = { ...prepared.spec, options: { ...prepared.spec.options, ...held } };
     const { coordinators, token, surroundings } = options;

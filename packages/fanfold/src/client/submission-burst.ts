@@ -1,0 +1,27 @@
+/**
+ * Lets a program submit hundreds of jobs at once. Bundling and loading each of them at the same time would keep the process so busy
+ * that its connections time out.
+ */
+import { resolve } from "node:path";
+import PQueue from "p-queue";
+import { type Bundle, type BundleOptions, bundleJob } from "../submission/bundle-job.js";
+
+/** More than one, so that a module that awaits something at its top level does not hold up all others. */
+const queue = new PQueue({ concurrency: 4 });
+/** Bundles that are being built. A finished one is not kept, because its files may change. */
+const building = new Map<string, Promise<Bundle>>();
+
+/** Bundles a job file, or joins a build of it that is under way. @throws as `bundleJob` */
+export function sharedBundle(file: string, options: BundleOptions): Promise<Bundle> {
+  const jobFile = resolve(file);
+  const key = JSON.stringify([jobFile, options.external]);
+  const bundle =
+    building.get(key) ?? inTurn(() => bundleJob(jobFile, options)).finally(() => building.delete(key));
+  building.set(key, bundle);
+  return bundle;
+}
+
+/** Runs a step that needs this process's CPU, when few others do. */
+export function inTurn<T>(step: () => Promise<T>): Promise<T> {
+  return queue.add(step);
+}
