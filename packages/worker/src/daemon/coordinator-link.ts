@@ -25,7 +25,7 @@ const defaultHeartbeatMs = 1_000;
 const defaultLeaseMs = 10_000;
 /** After this many heartbeat intervals of silence, the search for another leader starts. A false alarm costs only a few connections. */
 const suspectIntervals = 1.2;
-/** Those connections add to an overload, so the search then waits for this fraction of the slack. */
+/** Those connections add to an overload, so after repeatedly late heartbeats the search waits for this fraction of their slack. */
 const suspectSlackShare = 0.1;
 
 export interface CoordinatorLinkOptions {
@@ -103,6 +103,7 @@ export class CoordinatorLink {
   readonly #lateness = new Lateness();
   /** As in the leader's latest heartbeat. */
   #leaderSlackMs = 0;
+  #leaderLateness = new Lateness();
   #isUnheard = false;
   #wasStopped = false;
   #stopBeating: Cancel | undefined;
@@ -314,8 +315,10 @@ export class CoordinatorLink {
     }
     // A coordinator that was refused may have sent orders before it knew.
     if (!this.#isWelcome || !this.#isOfPresentTerm(message.epoch)) return;
-    if (message.type === "heartbeat")
+    if (message.type === "heartbeat") {
       [this.#leaderSlackMs, this.#isUnheard] = [message.slackMs ?? 0, message.isUnheard ?? false];
+      this.#leaderLateness.note(this.#options.surroundings.clock.elapsedMs(), this.#intervalMs);
+    }
     this.#heard();
     this.#handlers.onOrder(message);
   }
@@ -344,6 +347,7 @@ export class CoordinatorLink {
     this.#epoch = epoch;
     this.#isWelcome = true;
     this.#told.clear();
+    this.#leaderLateness = new Lateness();
     this.#isUnheard = false;
     this.#heard();
     this.#leaseMs = leaseMs;
@@ -408,7 +412,8 @@ export class CoordinatorLink {
     this.#wasStopped = false;
     const slackMs = Math.max(this.#leaderSlackMs, this.#lateness.slackMs);
     const isSuspect =
-      nowMs - this.#orderedMs > suspectIntervals * this.#intervalMs + suspectSlackShare * slackMs;
+      nowMs - this.#orderedMs >
+      suspectIntervals * this.#intervalMs + suspectSlackShare * this.#leaderLateness.slackMs;
     if (!this.#isWelcome || this.#isUnheard || isSuspect) this.#lookAround();
     if (nowMs - this.#heardMs < this.#leaseMs + slackMs) return;
     // If an open link is silent, the network drops its packets. Only a new connection can show that.
