@@ -56,7 +56,7 @@ export {
 export type { SegmentSlice } from "./segment/block-reader.js";
 export { returnBytes, takeBuffer } from "./segment/buffer-pool.js";
 export { type DiskUse, diskFullError, isDiskFull } from "./segment/full-disk.js";
-export { readSegmentIndex } from "./segment/segment-index.js";
+export { readSegmentIndex, type SegmentIndex } from "./segment/segment-index.js";
 export type { Compression, SegmentSummary } from "./segment/segment-writer.js";
 export { placeholderOf, skippedOutputName, twinOf } from "./task/attempt-outputs.js";
 export { FallbackLines } from "./task/fallback-lines.js";

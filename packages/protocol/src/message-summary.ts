@@ -29,8 +29,8 @@ export function summarize(message: NodeMessage): MessageSummary {
     case "failed":
     case "fetchFailed":
       return { type, attempt: formatAttemptId(message.attempt) };
-    case "segment":
-      return { type, attempt: formatAttemptId(message.attempt), segments: 1, records: message.records };
+    case "segments":
+      return { type, segments: message.sizes.length, records: message.records };
     case "fetched":
       return { type, attempt: formatAttemptId(message.attempt), counts: message.counts };
     case "chunk":

@@ -2,6 +2,7 @@
 import type { ErrorReport } from "@fanfold/job";
 import type { AttemptId } from "@fanfold/scheduler";
 import type { SnapshotName } from "@fanfold/snapshot";
+import * as v from "valibot";
 import { type SignalMessage, signalMessage, snapshotNames } from "./cluster-picture.js";
 import { createCodec, type MessageCodec } from "./codec.js";
 import * as s from "./schemas.js";
@@ -26,7 +27,10 @@ export type ShuffleRequest =
   | (Dialled & {
       readonly type: "fetch";
       readonly partition: number;
-      readonly attempts: readonly AttemptId[];
+      readonly jobId: string;
+      readonly stage: number;
+      /** A wide shuffle asks for millions of these, so they are tuples. */
+      readonly outputs: readonly (readonly [task: number, attempt: number, epoch: number])[];
     })
   /** Keep copies of these segments, whose bytes follow in `part`s, one segment after the other. The answer is `stored` or `refused`. */
   | (Dialled & { readonly type: "store"; readonly segments: readonly StoredSegment[] })
@@ -36,13 +40,8 @@ export type ShuffleReply =
   | SignalMessage
   /** First on a link, before which nothing is asked: the snapshots after whose cut it opens. */
   | { readonly type: "holderHello"; readonly snapshots: readonly SnapshotName[] }
-  /** The next segment has this many bytes and records of the partition, and follows in chunks. */
-  | {
-      readonly type: "segment";
-      readonly attempt: AttemptId;
-      readonly bytes: number;
-      readonly records: number;
-    }
+  /** The next segments have these many bytes of the partition, and `records` in all. Their bytes follow in chunks, as one stream. */
+  | { readonly type: "segments"; readonly sizes: readonly number[]; readonly records: number }
   | { readonly type: "chunk"; readonly data: Uint8Array }
   /** This segment cannot be had here; the others still come. */
   | { readonly type: "missing"; readonly attempt: AttemptId; readonly error: ErrorReport }
@@ -63,7 +62,9 @@ const request: s.SchemaOf<ShuffleRequest> = s.variant<ShuffleRequest>("type", [
     link: s.path,
     node: s.path,
     partition: s.whole,
-    attempts: s.list(s.attemptId),
+    jobId: s.name,
+    stage: s.whole,
+    outputs: v.array(v.strictTuple([s.whole, s.whole, s.whole])),
   }),
   s.record<Request<"store">>({
     type: s.literal("store"),
@@ -77,12 +78,7 @@ const request: s.SchemaOf<ShuffleRequest> = s.variant<ShuffleRequest>("type", [
 const reply = s.variant<ShuffleReply>("type", [
   signalMessage as s.SchemaOf<ShuffleReply>,
   s.record<Reply<"holderHello">>({ type: s.literal("holderHello"), snapshots: snapshotNames }),
-  s.record<Reply<"segment">>({
-    type: s.literal("segment"),
-    attempt: s.attemptId,
-    bytes: s.whole,
-    records: s.whole,
-  }),
+  s.record<Reply<"segments">>({ type: s.literal("segments"), sizes: s.list(s.whole), records: s.whole }),
   s.record<Reply<"chunk">>({ type: s.literal("chunk"), data: s.bytes }),
   s.record<Reply<"missing">>({ type: s.literal("missing"), attempt: s.attemptId, error: s.errorReport }),
   s.record<Reply<"done">>({ type: s.literal("done") }),

@@ -170,7 +170,7 @@ describe("a name that would be a path", () => {
     { type: "stopAttempt", epoch: 1, attempt: { ...attempt, jobId: odd }, reason: "jobOver" },
   ];
   const toHolder = (odd: string): object[] => [
-    { type: "fetch", link: "l", node: "n", partition: 0, attempts: [{ ...attempt, jobId: odd }] },
+    { type: "fetch", link: "l", node: "n", jobId: odd, stage: 0, partition: 0, outputs: [] },
   ];
   const ask = (request: object): object => ({ requestId: 1, protocolVersion, request });
 

@@ -21,6 +21,7 @@ import { BundleCache } from "../src/daemon/bundle-cache.js";
 import { WorkerSnapshot } from "../src/daemon/worker-snapshot.js";
 import { JobFolders } from "../src/job-folders.js";
 import { ReplicaStore } from "../src/shuffle/replica-store.js";
+import { SegmentCache } from "../src/shuffle/segment-cache.js";
 import { createShuffleRoute, shufflePath } from "../src/shuffle/shuffle-holder.js";
 
 const secret = "the-secret-of-this-cluster";
@@ -38,7 +39,12 @@ beforeEach(async () => {
   const unseen = new WorkerSnapshot("w1", { epoch: () => 7, attempts: () => [], send: () => undefined });
   const authenticator = new Authenticator({ secret, nowMs: () => Date.now() });
   holder = await listen({ frameBytesMax, authenticator }, [
-    createShuffleRoute(secret, folders, store, unseen),
+    createShuffleRoute(
+      secret,
+      { folders, cache: new SegmentCache(), nextTurn: () => new Promise((resolve) => setImmediate(resolve)) },
+      store,
+      unseen,
+    ),
   ]);
 });
 
@@ -69,8 +75,17 @@ function answerTo(token: string, request: ShuffleRequest): Promise<ShuffleReply 
   });
 }
 
-function fetchOf(...jobIds: string[]): ShuffleRequest {
-  return { type: "fetch", link: "l1", node: "n1", partition: 0, attempts: jobIds.map(ofJob) };
+function fetchOf(jobId: string): ShuffleRequest {
+  const { stage, task, attempt, epoch } = ofJob(jobId);
+  return {
+    type: "fetch",
+    link: "l1",
+    node: "n1",
+    jobId,
+    stage,
+    partition: 0,
+    outputs: [[task, attempt, epoch]],
+  };
 }
 
 describe("a token of one job", () => {
@@ -78,8 +93,9 @@ describe("a token of one job", () => {
 
   test("fetches what that job's maps have left, and nothing of another", async () => {
     expect(await answerTo(token, fetchOf("job-1"))).toMatchObject({ type: "missing" });
-    for (const others of [fetchOf("job-2"), fetchOf("job-1", "job-2")])
-      expect(await answerTo(token, others)).toMatch(/UNAUTHORIZED: .* only for segments of job job-1/);
+    expect(await answerTo(token, fetchOf("job-2"))).toMatch(
+      /UNAUTHORIZED: .* only for segments of job job-1/,
+    );
   });
 
   test("leaves no copies, which a worker's own does", async () => {

@@ -40,6 +40,7 @@ import { FetchSnapshot } from "../src/executor/fetch-snapshot.js";
 import { KnownSegments } from "../src/executor/known-segments.js";
 import { JobFolders } from "../src/job-folders.js";
 import { ReplicaStore } from "../src/shuffle/replica-store.js";
+import { SegmentCache } from "../src/shuffle/segment-cache.js";
 import { SegmentReplicator } from "../src/shuffle/segment-replicator.js";
 import { FetchFailure, fetchSegments } from "../src/shuffle/shuffle-fetch.js";
 import { createShuffleRoute, shufflePath } from "../src/shuffle/shuffle-holder.js";
@@ -62,7 +63,14 @@ beforeEach(async () => {
   dir = mkdtempSync(join(tmpdir(), "fanfold-replicas-"));
   folders = new JobFolders(join(dir, "holder"));
   store = new ReplicaStore({ dataDir: dir }, folders);
-  holder = await listen({ frameBytesMax }, [createShuffleRoute(token, folders, store, unseen("w2"))]);
+  holder = await listen({ frameBytesMax }, [
+    createShuffleRoute(
+      token,
+      { folders, cache: new SegmentCache(), nextTurn: () => new Promise((resolve) => setImmediate(resolve)) },
+      store,
+      unseen("w2"),
+    ),
+  ]);
 });
 
 afterEach(async () => {
@@ -396,6 +404,7 @@ async function heldTwice() {
   const request = {
     jobId: "job-1",
     read: { stage: 0, tasks: 1, partition: 0 },
+    cache: new SegmentCache(),
     workDir: join(dir, "reader"),
     signal,
     network: systemSurroundings.network,
@@ -426,7 +435,7 @@ async function frozenHolder(moment: "before a word" | "in the middle of a segmen
         return {
           onMessage: (request) => {
             if (request.type !== "fetch") return;
-            link.send({ type: "segment", attempt, bytes: 1_000, records: 10 });
+            link.send({ type: "segments", sizes: [1_000], records: 10 });
             link.send({ type: "chunk", data: new Uint8Array(400) });
             froze();
           },

@@ -9,6 +9,7 @@ import { type Listener, listen, type Route, systemSurroundings } from "@fanfold/
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { FetchSnapshot } from "../src/executor/fetch-snapshot.js";
 import { KnownSegments } from "../src/executor/known-segments.js";
+import { SegmentCache } from "../src/shuffle/segment-cache.js";
 import { asFetchFailure, type FetchRequest, fetchSegments } from "../src/shuffle/shuffle-fetch.js";
 import { shufflePath } from "../src/shuffle/shuffle-holder.js";
 
@@ -26,7 +27,7 @@ beforeEach(() => {
   const snapshot = new FetchSnapshot({ id: "w1/r", worker: "w1", bornAfter: [] }, attempt, () => undefined);
   const { signal } = new AbortController();
   const { network } = systemSurroundings;
-  request = { jobId: "job-1", read, workDir, signal, network, snapshot };
+  request = { jobId: "job-1", cache: new SegmentCache(), read, workDir, signal, network, snapshot };
 });
 
 afterEach(() => rmSync(workDir, { recursive: true, force: true }));
@@ -52,7 +53,7 @@ async function playedHolder(replies: readonly ShuffleReply[]): Promise<Listener>
 }
 
 describe("segments that one holder sends", () => {
-  const segment = (bytes: number): ShuffleReply => ({ type: "segment", attempt, bytes, records: 1 });
+  const segment = (bytes: number): ShuffleReply => ({ type: "segments", sizes: [bytes], records: 1 });
   const chunk = (text: string): ShuffleReply => ({ type: "chunk", data: Buffer.from(text) });
 
   test("are told apart by the order they were asked for, empty ones too", async () => {

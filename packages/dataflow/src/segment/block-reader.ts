@@ -31,6 +31,8 @@ export interface SegmentSlice {
   readonly mapTask?: number;
   /** Of some blocks of a partition: the number of the first one. The last of them need not be the partition's. */
   readonly firstBlock?: number;
+  /** The file's bytes from `start` on, at least to the end of the slice, if they are in memory. The file is not opened then. */
+  readonly cached?: { readonly start: number; readonly bytes: Buffer };
 }
 
 export interface BlockReaderOptions {
@@ -193,6 +195,9 @@ export class BlockReader {
   }
 
   #read(from: number, into: Buffer, at: number, wanted: number): number {
+    const { cached } = this.#slice;
+    if (cached !== undefined)
+      return cached.bytes.copy(into, at, from - cached.start, from - cached.start + wanted);
     try {
       const file = this.#file ?? openSync(this.#slice.path, "r");
       this.#file = file;

@@ -10,6 +10,7 @@ import type { Route, Surroundings } from "@fanfold/transport";
 import type { JobFolders } from "../job-folders.js";
 import type { NodeLog } from "../ports.js";
 import { ReplicaStore } from "../shuffle/replica-store.js";
+import { SegmentCache } from "../shuffle/segment-cache.js";
 import { SegmentReplicator } from "../shuffle/segment-replicator.js";
 import { createShuffleRoute } from "../shuffle/shuffle-holder.js";
 import type { WorkerOptions } from "../worker-options.js";
@@ -33,6 +34,7 @@ type CopyOrder = Extract<WorkerOrder, { type: "copyOutputs" }> & { readonly epoc
 export class ShuffleService {
   readonly route: Route;
   readonly #folders: JobFolders;
+  readonly #cache = new SegmentCache();
   readonly #replicas: ReplicaStore;
   readonly #replicator: SegmentReplicator;
 
@@ -48,7 +50,14 @@ export class ShuffleService {
       folders,
     );
     this.#replicator = new SegmentReplicator(listener.token, surroundings, log, snapshot);
-    this.route = createShuffleRoute(token, folders, this.#replicas, snapshot, listener.notice);
+    const nextTurn = (): Promise<void> => new Promise((resolve) => surroundings.clock.after(0, resolve));
+    this.route = createShuffleRoute(
+      token,
+      { folders, cache: this.#cache, nextTurn },
+      this.#replicas,
+      snapshot,
+      listener.notice,
+    );
   }
 
   /** See `SegmentReplicator`. */
@@ -74,5 +83,6 @@ export class ShuffleService {
 
   forget(jobId: string, stage?: number): void {
     this.#replicas.forget(jobId, stage);
+    this.#cache.forget(jobId, stage);
   }
 }

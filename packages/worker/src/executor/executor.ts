@@ -39,6 +39,7 @@ import { acceptS3Access, holdFiles, isAttached, taskPorts, useAttachedFiles } fr
 import { type Clock, type Link, type Network, systemSurroundings } from "@fanfold/transport";
 import type { PrintedBytes } from "../printed-lines.js";
 import { traced } from "../record-trace.js";
+import { SegmentCache, segmentCacheBytesMax } from "../shuffle/segment-cache.js";
 import { asFetchFailure, FetchFailure, fetchSegments } from "../shuffle/shuffle-fetch.js";
 import { awaitWatchOf } from "./await-watch.js";
 import { compiledHere } from "./compiled-here.js";
@@ -140,6 +141,7 @@ export class Executor {
   readonly #onSpoilt: () => void;
   readonly #means: ExecutorMeans;
   readonly #calls = new ExecutorCalls((message) => this.#link.send(message));
+  #cached: { readonly jobId: string; readonly cache: SegmentCache } | undefined;
   #running: Running | undefined;
 
   /** `onSpoilt` is called when stray code of an attempt may still be running, and the process should be replaced. */
@@ -350,6 +352,7 @@ export class Executor {
     const workDir = index === 0 ? run.workDir : join(run.workDir, `read-${index}`);
     if (index > 0) mkdirSync(workDir);
     return fetchSegments({
+      cache: this.#cacheFor(run.assignment),
       slackMs: run.assignment.slackMs,
       jobId: assignment.attempt.jobId,
       read,
@@ -367,6 +370,16 @@ export class Executor {
   /** Of an attempt that does something else than to read records. */
   #showLife({ attempt }: Run["assignment"]): void {
     this.#link.send({ type: "progress", attempt, metrics: {} });
+  }
+
+  /** The cache serves one job at a time, and takes a fraction of the memory that the job may use. */
+  #cacheFor({ attempt: { jobId }, options }: Run["assignment"]): SegmentCache {
+    if (this.#cached?.jobId !== jobId)
+      this.#cached = {
+        jobId,
+        cache: new SegmentCache(Math.min(segmentCacheBytesMax, options.memoryBytes / 4)),
+      };
+    return this.#cached.cache;
   }
 
   #settingsOf(run: Run, params: unknown, signal: AbortSignal, waited: () => object): AttemptSettings {

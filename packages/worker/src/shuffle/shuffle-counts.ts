@@ -17,9 +17,13 @@ export class ShuffleCounts {
   count(link: string, message: ShuffleReply | ShuffleRequest): void {
     const known = this.#links.get(link);
     if (known === undefined) return;
-    if (message.type === "segment") {
+    if (message.type === "segments") {
       const { segments, records } = known;
-      this.#links.set(link, { ...known, segments: segments + 1, records: records + message.records });
+      this.#links.set(link, {
+        ...known,
+        segments: segments + message.sizes.length,
+        records: records + message.records,
+      });
     } else if (message.type === "chunk" || message.type === "part") {
       this.#links.set(link, { ...known, bytes: known.bytes + message.data.length });
     } else if (message.type === "done") this.end(link, "done");

@@ -2,7 +2,7 @@
  * Fetches a partition's part of every map output for the merge, as slices of files. Segments on this machine are read
  * in place. The rest is streamed from other workers, over one link each.
  */
-import { closeSync, openSync, writeSync } from "node:fs";
+import { closeSync, openSync } from "node:fs";
 import { join } from "node:path";
 import type { SegmentSlice } from "@fanfold/dataflow";
 import { type ErrorReport, FanfoldError } from "@fanfold/job";
@@ -14,21 +14,27 @@ import {
   type ShuffleReply,
   type ShuffleRequest,
 } from "@fanfold/protocol";
-import type { AssignedRead, AttemptId, MapOutputEntry, MapOutputRef } from "@fanfold/scheduler";
+import type { AssignedRead, MapOutputEntry, MapOutputRef } from "@fanfold/scheduler";
 import { type Clock, type Link, type Network, systemSurroundings } from "@fanfold/transport";
 import PQueue from "p-queue";
 import type { FetchSnapshot } from "../executor/fetch-snapshot.js";
 import type { KnownSegments } from "../executor/known-segments.js";
-import { rangeOf, shufflePath } from "./shuffle-holder.js";
+import type { SegmentCache } from "./segment-cache.js";
+import { type ReceptionTarget, SegmentReceiver, type Unfetched } from "./segment-receiver.js";
+import { shufflePath } from "./shuffle-holder.js";
 import { Silence } from "./silence.js";
 
 /** How many workers a reduce attempt fetches from at the same time; the same as in Hadoop. */
 const fetchesMax = 5;
+/** Small fetched parts stay in memory up to this total, so that the merge need not read each from the disk. */
+const fetchedInMemoryBytesMax: number = 8 * 1024 * 1024;
 
 export interface FetchRequest {
   readonly jobId: string;
   readonly read: AssignedRead;
   readonly known: KnownSegments;
+  /** For the segments on this machine. */
+  readonly cache: SegmentCache;
   readonly workDir: string;
   readonly signal: AbortSignal;
   readonly network: Network;
@@ -70,11 +76,6 @@ export class FetchFailure extends Error {
   }
 }
 
-interface Unfetched {
-  readonly entry: MapOutputEntry;
-  readonly error: ErrorReport;
-}
-
 /**
  * Returns the error of a reduce attempt as a failed fetch if it comes from a fetched segment. Its data was damaged in
  * transfer or on its disk, so the task is not to blame.
@@ -103,10 +104,11 @@ export function asFetchFailure(
 export async function fetchSegments(request: FetchRequest): Promise<readonly SegmentSlice[]> {
   const { known, signal } = request;
   const slices = new Map<number, SegmentSlice>();
+  const memory = { freeBytes: fetchedInMemoryBytesMax };
   for (let round = 1; slices.size < known.tasks; round += 1) {
     const sources = known.take(slices);
     if (sources.entries.length === 0) await known.more(signal);
-    else await fetchRound({ ...request, sources, round }, slices);
+    else await fetchRound({ ...request, sources, round, memory }, slices);
   }
   return [...slices.values()];
 }
@@ -114,6 +116,7 @@ export async function fetchSegments(request: FetchRequest): Promise<readonly Seg
 interface RoundRequest extends FetchRequest {
   readonly sources: SegmentSources;
   readonly round: number;
+  readonly memory: ReceptionTarget["memory"];
 }
 
 async function fetchRound(request: RoundRequest, had: Map<number, SegmentSlice>): Promise<void> {
@@ -142,10 +145,11 @@ async function fetchAll(
   prefix: string,
 ): Promise<Unfetched[]> {
   const failures: Unfetched[] = [];
+  const partOf = request.cache.partsOf(request.jobId, request.read.stage, request.read.partition);
   const remote = new Map<number, MapOutputEntry[]>();
   for (const entry of wanted) {
     const holder = request.sources.holders[entry.holder];
-    const slice = holder?.isLocal === true ? localSlice(entry, request.read.partition) : undefined;
+    const slice = holder?.isLocal === true ? localSlice(entry, partOf) : undefined;
     if (slice !== undefined) slices.push(slice);
     else appendTo(remote, entry.holder, entry);
   }
@@ -154,7 +158,7 @@ async function fetchAll(
     const holder = request.sources.holders[index];
     const path = join(request.workDir, `${prefix}-${index}`);
     void queue.add(async () => {
-      const target = { path, slices, failures };
+      const target = { path, slices, failures, memory: request.memory };
       const error = await fetchFrom(holder, entries, request, target).catch((thrown: unknown) =>
         FanfoldError.from(thrown, "SEGMENT_UNAVAILABLE").toReport(),
       );
@@ -179,10 +183,14 @@ function appendTo<K, V>(map: Map<K, V[]>, key: K, value: V): void {
 }
 
 /** Returns the segment's slice on this machine; `undefined` if it must be fetched. */
-function localSlice(entry: MapOutputEntry, partition: number): SegmentSlice | undefined {
+function localSlice(
+  { path, task }: MapOutputEntry,
+  partOf: ReturnType<SegmentCache["partsOf"]>,
+): SegmentSlice | undefined {
   try {
-    const range = rangeOf(entry.path, partition);
-    return { path: entry.path, start: range.start, end: range.end, order: entry.task };
+    const { start, end, bytes } = partOf(path, () => path);
+    const slice = { path, start, end, order: task };
+    return bytes === undefined ? slice : { ...slice, cached: { start: 0, bytes } };
   } catch {
     return undefined;
   }
@@ -215,8 +223,8 @@ async function receive(
   target: ReceptionTarget,
 ): Promise<ErrorReport | undefined> {
   const { shuffleUrl: url, token } = holder;
-  const { snapshot, signal } = request;
-  const { partition } = request.read;
+  const { jobId, snapshot, signal } = request;
+  const { stage, partition } = request.read;
   const silenceMs = Math.min(
     fetchSilenceMs + (request.slackMs ?? 0),
     stallShare * (request.stallTimeoutMs ?? Number.POSITIVE_INFINITY),
@@ -237,8 +245,8 @@ async function receive(
         silence.heard();
         if (reply.type === "holderHello") {
           snapshot.opened(name, reply, from);
-          const attempts = entries.map((entry) => attemptOf(entry, request));
-          from.send({ type: "fetch", link: name, node: snapshot.node.id, partition, attempts });
+          const outputs = entries.map(({ task, attempt, epoch }) => [task, attempt, epoch] as const);
+          from.send({ type: "fetch", link: name, node: snapshot.node.id, jobId, stage, partition, outputs });
           return;
         }
         if (snapshot.heard(name, reply)) return;
@@ -290,88 +298,6 @@ async function receive(
     silence.end();
     signal.removeEventListener("abort", giveUp);
   }
-}
-
-interface ReceptionTarget {
-  readonly path: string;
-  readonly file: number;
-  readonly slices: SegmentSlice[];
-  readonly failures: Unfetched[];
-}
-
-/** Writes the segments of one worker into one file, in the order of the request. */
-class SegmentReceiver {
-  readonly #entries: readonly MapOutputEntry[];
-  readonly #target: ReceptionTarget;
-  readonly #resolve: (error: ErrorReport | undefined) => void;
-  #next = 0;
-  #position = 0;
-  #expected = 0;
-
-  constructor(
-    entries: readonly MapOutputEntry[],
-    target: ReceptionTarget,
-    resolve: (error: ErrorReport | undefined) => void,
-  ) {
-    this.#entries = entries;
-    this.#target = target;
-    this.#resolve = resolve;
-  }
-
-  take(reply: ShuffleReply): void {
-    switch (reply.type) {
-      case "segment":
-        this.#expected = reply.bytes;
-        if (reply.bytes === 0) this.#complete(this.#position);
-        return;
-      case "chunk":
-        this.#write(reply.data);
-        return;
-      case "missing": {
-        const entry = this.#entries[this.#next];
-        if (entry !== undefined) this.#target.failures.push({ entry, error: reply.error });
-        this.#next += 1;
-        return;
-      }
-      case "done": {
-        const missing = this.#entries.length - this.#next;
-        const message = `The holder ended ${missing} segment(s) early.`;
-        this.#resolve(missing === 0 ? undefined : { code: "SEGMENT_UNAVAILABLE", message });
-        return;
-      }
-      case "holderHello":
-      case "snapshotSignal":
-        return;
-      case "stored":
-      case "refused":
-        throw new FanfoldError("MESSAGE_INVALID", "A fetch was answered as a store.");
-    }
-  }
-
-  #write(data: Uint8Array): void {
-    for (let written = 0; written < data.length; ) written += writeSync(this.#target.file, data, written);
-    this.#position += data.length;
-    this.#expected -= data.length;
-    if (this.#expected < 0) throw new FanfoldError("SEGMENT_CORRUPT", "A segment was longer than announced.");
-    if (this.#expected === 0) this.#complete(this.#position);
-  }
-
-  #complete(end: number): void {
-    const entry = this.#entries[this.#next];
-    const start = this.#start;
-    this.#start = end;
-    this.#next += 1;
-    if (entry !== undefined) {
-      this.#target.slices.push({ path: this.#target.path, start, end, order: entry.task });
-    }
-  }
-
-  #start = 0;
-}
-
-function attemptOf(entry: MapOutputEntry, request: FetchRequest): AttemptId {
-  const { task, attempt, epoch } = entry;
-  return { jobId: request.jobId, stage: request.read.stage, task, attempt, epoch };
 }
 
 function refOf(entry: MapOutputEntry, stage: number): MapOutputRef {

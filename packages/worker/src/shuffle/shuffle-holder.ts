@@ -2,25 +2,20 @@
  * The serving side of the shuffle: streams a partition's part of the segments that this worker holds, and takes in
  * second copies of those of others.
  */
-import { closeSync, openSync, readSync } from "node:fs";
-import { readSegmentIndex } from "@fanfold/dataflow";
 import { FanfoldError } from "@fanfold/job";
-import { chunkBytesMax, holderCodec, type ShuffleReply, type ShuffleRequest } from "@fanfold/protocol";
-import type { AttemptId } from "@fanfold/scheduler";
+import { holderCodec, type ShuffleReply, type ShuffleRequest } from "@fanfold/protocol";
 import type { Link, Route } from "@fanfold/transport";
 import type { AcceptedLink, WorkerSnapshot } from "../daemon/worker-snapshot.js";
-import type { JobFolders } from "../job-folders.js";
 import type { WorkerEvent } from "../watcher.js";
+import { PartitionSender, type Replies, type SegmentShelf } from "./partition-sender.js";
 import type { IncomingCopies, ReplicaStore } from "./replica-store.js";
 
 export const shufflePath = "/v1/shuffle";
-/** What may wait in memory for a slow reader, besides the chunk being sent. */
-const unsentBytesMax: number = 2 * chunkBytesMax;
 
 /** The route by which other workers fetch. */
 export function createShuffleRoute(
   token: string,
-  folders: JobFolders,
+  shelf: SegmentShelf,
   replicas: ReplicaStore,
   snapshot: WorkerSnapshot,
   notice: (event: WorkerEvent) => void = () => undefined,
@@ -53,7 +48,7 @@ export function createShuffleRoute(
               return;
             }
             isServing = true;
-            serve(request, replies, folders).then(
+            new PartitionSender(replies, shelf).send(request).then(
               () => {
                 isServing = false;
               },
@@ -61,7 +56,7 @@ export function createShuffleRoute(
             );
           },
           onClose: () => {
-            // `serve` sees that the link is closed.
+            // The sender sees that the link is closed.
             copies.close();
             accepted.closed();
           },
@@ -105,11 +100,8 @@ function isWithin(
   request: Exclude<ShuffleRequest, { type: "snapshotSignal" }>,
 ): boolean {
   if (job === undefined) return true;
-  return request.type === "fetch" && request.attempts.every(({ jobId }) => jobId === job);
+  return request.type === "fetch" && request.jobId === job;
 }
-
-/** What `serve` needs of a link. */
-type Replies = Pick<Link<ShuffleReply>, "send" | "drained" | "isOpen">;
 
 /** Counts whatever is sent. */
 function countedLink(
@@ -129,67 +121,4 @@ function countedLink(
       return link.isOpen;
     },
   };
-}
-
-async function serve(
-  request: Extract<ShuffleRequest, { type: "fetch" }>,
-  link: Replies,
-  folders: JobFolders,
-): Promise<void> {
-  for (const attempt of request.attempts) {
-    if (!link.isOpen) return;
-    await sendSegment(attempt, request.partition, link, folders);
-  }
-  link.send({ type: "done" });
-}
-
-async function sendSegment(
-  attempt: AttemptId,
-  partition: number,
-  link: Replies,
-  folders: JobFolders,
-): Promise<void> {
-  let file: number;
-  let path: string;
-  let range: PartitionPlace;
-  try {
-    path = folders.segmentOf(attempt);
-    range = rangeOf(path, partition);
-    file = openSync(path, "r");
-  } catch (error) {
-    const report = FanfoldError.from(error, "SEGMENT_UNAVAILABLE").toReport();
-    link.send({ type: "missing", attempt, error: report });
-    return;
-  }
-  try {
-    link.send({ type: "segment", attempt, bytes: range.end - range.start, records: range.records });
-    for (let position = range.start; position < range.end && link.isOpen; ) {
-      const data = Buffer.allocUnsafe(Math.min(chunkBytesMax, range.end - position));
-      const read = readSync(file, data, 0, data.length, position);
-      if (read === 0) throw new FanfoldError("SEGMENT_CORRUPT", `${path} is truncated.`);
-      link.send({ type: "chunk", data: data.subarray(0, read) });
-      position += read;
-      await link.drained(unsentBytesMax);
-    }
-  } finally {
-    closeSync(file);
-  }
-}
-
-export interface PartitionPlace {
-  readonly start: number;
-  readonly end: number;
-  readonly records: number;
-}
-
-/** Where a partition lies in a segment file. @throws `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE` */
-export function rangeOf(path: string, partition: number): PartitionPlace {
-  const index = readSegmentIndex(path);
-  if (partition >= index.partitions) {
-    throw new FanfoldError("SEGMENT_CORRUPT", `${path} has no partition ${partition}.`, {
-      details: { path },
-    });
-  }
-  const entry = index.partition(partition);
-  return { start: entry.offset, end: entry.offset + entry.bytes, records: entry.records };
 }

@@ -1,0 +1,117 @@
+/**
+ * Keeps the indexes of segments in memory, and whole segments whose partitions are tiny. Every reduce task needs a part of every
+ * segment, so in a wide shuffle, opening the files and reading their indexes would cost far more than the records do. A segment never
+ * changes under its path.
+ */
+import { closeSync, fstatSync, openSync, readFileSync, statSync } from "node:fs";
+import { readSegmentIndex, type SegmentIndex } from "@fanfold/dataflow";
+import { FanfoldError } from "@fanfold/job";
+
+/** A part up to this size costs less to read than the system calls for it do. */
+export const smallPartBytesMax = 4_096;
+export const segmentCacheBytesMax: number = 64 * 1024 * 1024;
+/** Whole segments may take this fraction of the cache. The rest is left to indexes, which save more per byte. */
+const wholeShare = 0.75;
+const indexBytesPerPartition = 16;
+const entryBytes = 512;
+
+/** The part of a segment that one reduce task reads. */
+export interface SegmentPart {
+  readonly path: string;
+  readonly start: number;
+  readonly end: number;
+  readonly records: number;
+  /** The whole segment, if it is in memory. */
+  readonly bytes: Buffer | undefined;
+  readonly inode: number;
+}
+
+interface Entry extends Pick<SegmentPart, "path" | "bytes" | "inode"> {
+  readonly index: SegmentIndex;
+}
+
+interface StageEntries {
+  readonly entries: Map<string, Entry>;
+  bytes: number;
+}
+
+export class SegmentCache {
+  readonly #bytesMax: number;
+  /** By job and stage, the least recently used first. */
+  readonly #stages = new Map<string, StageEntries>();
+  #bytes = 0;
+
+  constructor(bytesMax: number = segmentCacheBytesMax) {
+    this.#bytesMax = bytesMax;
+  }
+
+  /**
+   * Returns a function that finds a partition in the stage's segments. `name` identifies a segment, and `pathOf` is called only if it
+   * is not cached. The function throws `SEGMENT_CORRUPT` and `SEGMENT_UNAVAILABLE`.
+   */
+  partsOf(
+    jobId: string,
+    stage: number,
+    partition: number,
+  ): (name: string, pathOf: () => string) => SegmentPart {
+    const key = `${jobId}/${stage}`;
+    const own = this.#stages.get(key) ?? { entries: new Map(), bytes: 0 };
+    this.#stages.delete(key);
+    this.#stages.set(key, own);
+    return (name, pathOf) => {
+      const { path, index, bytes, inode } = own.entries.get(name) ?? this.#load(key, name, pathOf());
+      if (partition >= index.partitions)
+        throw new FanfoldError("SEGMENT_CORRUPT", `${path} has no partition ${partition}.`, {
+          details: { path },
+        });
+      const range = index.partition(partition);
+      return {
+        path,
+        start: range.offset,
+        end: range.offset + range.bytes,
+        records: range.records,
+        bytes,
+        inode,
+      };
+    };
+  }
+
+  /** Forgets a job, or one stage of it. */
+  forget(jobId: string, stage?: number): void {
+    for (const key of this.#stages.keys())
+      if (stage === undefined ? key.startsWith(`${jobId}/`) : key === `${jobId}/${stage}`) this.#drop(key);
+  }
+
+  /** A stage never evicts its own segments: readers go through all of them in turn, so none would be left when it is needed again. */
+  #load(key: string, name: string, path: string): Entry {
+    const index = readSegmentIndex(path);
+    const { size, ino: inode } = statSync(path);
+    const indexBytes = entryBytes + index.partitions * indexBytesPerPartition;
+    const isSmall = index.partitions > 1 && size <= index.partitions * smallPartBytesMax;
+    const wantedBytes = indexBytes + (isSmall ? size : 0);
+    for (const other of this.#stages.keys())
+      if (other !== key && this.#bytes + wantedBytes > wholeShare * this.#bytesMax) this.#drop(other);
+    const isWhole = isSmall && this.#bytes + wantedBytes <= wholeShare * this.#bytesMax;
+    const entry = { path, index, inode, bytes: isWhole ? readFileSync(path) : undefined };
+    const bytes = isWhole ? wantedBytes : indexBytes;
+    const own = this.#stages.get(key);
+    if (own === undefined || this.#bytes + bytes > this.#bytesMax) return entry;
+    own.entries.set(name, entry);
+    own.bytes += bytes;
+    this.#bytes += bytes;
+    return entry;
+  }
+
+  #drop(key: string): void {
+    this.#bytes -= this.#stages.get(key)?.bytes ?? 0;
+    this.#stages.delete(key);
+  }
+}
+
+/** Opens the file of a part. Job code may have put a link in its place since its path was checked. @throws `SEGMENT_UNAVAILABLE` */
+export function openPart({ path, inode }: SegmentPart): number {
+  const file = openSync(path, "r");
+  if (fstatSync(file).ino === inode) return file;
+  closeSync(file);
+  throw new FanfoldError("SEGMENT_UNAVAILABLE", `${path} was replaced.`);
+}
