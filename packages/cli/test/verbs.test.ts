@@ -247,6 +247,7 @@ const workerSettings: Readonly<Record<keyof WorkerConfig, true>> = {
   slots: true,
   has: true,
   executorMemory: true,
+  diskLimit: true,
   drainTimeout: true,
   networkShuffle: true,
 };

@@ -53,6 +53,7 @@ export interface WorkerConfig extends DaemonConfig {
   readonly has?: readonly string[] | string;
   readonly advertise?: string;
   readonly executorMemory?: number | string;
+  readonly diskLimit?: number | string;
   readonly drainTimeout?: number | string;
   readonly networkShuffle?: boolean | string;
 }

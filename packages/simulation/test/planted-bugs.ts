@@ -73,7 +73,7 @@ export const plantedBugs: readonly PlantedBug[] = [
       {
         file: "worker/dist/shuffle/shuffle-fetch.js",
         find: "    const [first] = lost;\n",
-        replace: "    const [first] = [];\n",
+        replace: "    known.tasks -= lost.length;\n    const [first] = [];\n",
       },
     ],
   },
