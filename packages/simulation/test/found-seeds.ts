@@ -2,7 +2,7 @@
 export const foundSeeds: Readonly<Record<string, number>> = {
   "superseded-result-counts": 17,
   "remade-result-adds-up": 9,
-  "partial-map-set": 1,
+  "partial-map-set": 13,
   "both-copies-read": 8,
   "lost-output-kept": 9,
   "report-said-once": 4,
