@@ -143,7 +143,8 @@ class PlainRows {
     const compare = (a: Row, b: Row, name: string): number => {
       const [x, y] = [a, b].map((row) => row[name.replace(/^-/, "")]);
       if (isMissing(x) || isMissing(y)) return Number(isMissing(x)) - Number(isMissing(y));
-      if (Number.isNaN(x) || Number.isNaN(y)) return Number(Number.isNaN(x)) - Number(Number.isNaN(y));
+      if (name.startsWith("-") && (Number.isNaN(x) || Number.isNaN(y)))
+        return Number(Number.isNaN(x)) - Number(Number.isNaN(y));
       return (name.startsWith("-") ? -1 : 1) * compareValues(x, y);
     };
     return new PlainRows(

@@ -78,6 +78,7 @@ export type {
   SegmentSummary,
   TaskResult,
 } from "./table/task-result.js";
+export { segmentLayoutMark } from "./table/task-result.js";
 export { assertRetriable } from "./view/assert-retriable.js";
 export { describeJob, shownState } from "./view/describe-job.js";
 export type { CommitStep, JobSummary, ShownJobState, StageSummary } from "./view/job-summary.js";

@@ -330,6 +330,20 @@ describe("a map that gives other data when it is run again", () => {
     expect(theJob(table).error?.message).toContain("map task 0 is not deterministic");
   });
 
+  it("starts the job over, and does not fail it, if an earlier release made the first data", () => {
+    const [changed, same] = [tableOf(1, 2), tableOf(1, 2)];
+    for (const table of [changed, same]) {
+      table.apply(finished(0, 0));
+      table.apply(finished(1, 0));
+    }
+    expect(typesOf(remade(changed, "layout2:other"))).toContain("jobFellBack");
+    expect([theJob(changed).state, theJob(changed).stages.map(({ won }) => won)]).toEqual([
+      "running",
+      [0, 0],
+    ]);
+    expect(typesOf(remade(same, "layout2:d0"))).toEqual(["attemptWon", "stageDone"]);
+  });
+
   it("goes on if the data are the same", () => {
     const table = tableOf(1, 2);
     table.apply(finished(0, 0));

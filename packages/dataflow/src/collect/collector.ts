@@ -231,8 +231,6 @@ export class Collector {
         return;
       }
     }
-    // Grouping does not pay for rows, which are long compared with their keys.
-    if (Array.isArray(value) && this.#groupedBuffer === undefined) this.#records ??= this.#buffer;
     const grouped = this.#groupedBufferIfAny();
     if (grouped !== undefined) {
       this.#emitGrouped(grouped, key, value);

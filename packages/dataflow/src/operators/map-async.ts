@@ -8,6 +8,11 @@ import type { OperatorKind } from "./operator.js";
 /** Keeps a task's place from being rounded into the partition before its own. */
 const nudge = 1 / 1024;
 
+/** A segment must not depend on whether these bytes happen to be a `Buffer`, as those from a journal are. */
+function plain({ buffer, byteOffset, byteLength }: Uint8Array): Uint8Array {
+  return new Uint8Array(buffer, byteOffset, byteLength);
+}
+
 export const mapAsync: OperatorKind<StepOf<"mapAsync">> = {
   shuffle: () => ({
     partitioner: (key: unknown, partitions: number) => partitionOfKey(key as string, partitions),
@@ -18,7 +23,11 @@ export const mapAsync: OperatorKind<StepOf<"mapAsync">> = {
     return {
       push(row) {
         const bytes = encodeValue(row);
-        emit(digestOf(bytes.includes(bufferClass) ? encodeForHash(row) : bytes), [place, index++, bytes]);
+        emit(digestOf(bytes.includes(bufferClass) ? encodeForHash(row) : bytes), [
+          place,
+          index++,
+          plain(bytes),
+        ]);
       },
     };
   },
@@ -30,7 +39,7 @@ export const mapAsync: OperatorKind<StepOf<"mapAsync">> = {
         step,
         range: rangeOfPartition(at.taskIndex, at.tasks),
         sides: () => at.sides(step.side),
-        take: (place, index, result) => push(isShown ? decodeValue(result) : [[place, index], result]),
+        take: (place, index, result) => push(isShown ? decodeValue(result) : [[place, index], plain(result)]),
       },
     };
   },

@@ -38,13 +38,14 @@ export const orderBy: OperatorKind<StepOf<"orderBy">> = {
         const key: unknown[] = [];
         for (let i = 0; i < getters.length; i++) {
           const value = getters[i]!(row);
-          // In the order of keys, `false` comes before `true`, and both come before numbers.
-          key.push(isMissing(value) ? 0 : Number.isNaN(value));
-          if (isMissing(value) || Number.isNaN(value)) continue;
+          // `false` sorts before `true`.
+          key.push(isMissing(value));
+          if (isMissing(value)) continue;
           if (typeof value === "object") checkKeyField(value, step, fields[i]!);
           keys.seePart(typeof value === "bigint" ? 0 : value, getters.length === 1 ? -1 : i);
           const parts = partsOf(value);
-          if (descending[i]) key.push(descendingKey(parts));
+          // A tuple sorts after the bytes of all other values, so `NaN` comes last, as it does in ascending order.
+          if (descending[i]) key.push(Number.isNaN(value) ? [] : descendingKey(parts));
           else key.push(...parts);
         }
         emit(key, row);

@@ -33,8 +33,8 @@ import { foldersOf, type ParticipantState } from "./participants.js";
 import { listChecksum, plainBytes, plainChecksum } from "./plain-checksum.js";
 import { checkPlan, createStages, openStages } from "./plan-rules.js";
 import { addCopies, loseCopies } from "./replica-rules.js";
-import { applyResult } from "./result-rules.js";
-import { fallBack, publicationRefusal, resumeFailed } from "./resume-rules.js";
+import { applyResult, changesLayout } from "./result-rules.js";
+import { fallBack, publicationRefusal, resumeFailed, startOver } from "./resume-rules.js";
 import type { Roster } from "./roster.js";
 import { checkSnapshot } from "./snapshot-fields.js";
 import type { TableEvent } from "./table-event.js";
@@ -211,7 +211,9 @@ export class JobTable {
         break;
       case "tasksFinished":
         for (const result of command.results) {
-          applyResult(this.#jobs.get(result.attempt.jobId), result, command.atMs, events);
+          const job = this.#jobs.get(result.attempt.jobId);
+          if (job !== undefined && changesLayout(job, result)) startOver(job, command.atMs, events);
+          applyResult(job, result, command.atMs, events);
         }
         break;
       case "attemptsFailed":

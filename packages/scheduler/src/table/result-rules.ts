@@ -4,6 +4,7 @@
  * A map that is run again may give other data than before, when user code is not deterministic. Then what reduce
  * tasks made of the old data does not fit the new. If none of them has finished, all that run are started over (their
  * results carry the version of the inputs, and older versions are refused here); if one has, the job fails.
+ * But if an earlier release made the old data, the code is not to blame, and the whole job starts over.
  */
 
 import { counterNamesMax } from "../limits.js";
@@ -14,7 +15,7 @@ import { noteSkipped, skipError } from "./skip-rules.js";
 import { type StageTable, taskLabel } from "./stage-table.js";
 import type { TableEvent } from "./table-event.js";
 import { taskDone } from "./task-columns.js";
-import type { FinishedAttempt } from "./task-result.js";
+import { type FinishedAttempt, segmentLayoutMark } from "./task-result.js";
 import { addTotals } from "./totals.js";
 
 /** Distinct metrics of a stage; the executor has about a dozen. */
@@ -46,6 +47,22 @@ export function applyResult(
   }
 }
 
+/** Whether a result replaces an earlier release's output with other bytes, after some tasks have read the old ones. */
+export function changesLayout(job: JobRecord, { attempt, result, inputsVersion }: FinishedAttempt): boolean {
+  const stage = job.stages[attempt.stage];
+  if (!job.takesResults || stage?.hasTask(attempt.task) !== true || stage.isSkipped) return false;
+  const [before, now] = [stage.columns.segmentDigest[attempt.task], result.segment?.digest];
+  if (before === undefined || before.startsWith(segmentLayoutMark) || !now?.startsWith(segmentLayoutMark))
+    return false;
+  const counts =
+    stage.columns.state[attempt.task] !== taskDone && inputsVersion === job.inputsVersionOf(stage);
+  return counts && contentOf(before) !== contentOf(now) && job.consumersOf(stage).some(({ won }) => won > 0);
+}
+
+function contentOf(digest: string | undefined): string | undefined {
+  return digest?.slice(digest.indexOf(":") + 1);
+}
+
 function refuseStale(job: JobRecord, { attempt, workerId }: FinishedAttempt, events: TableEvent[]): void {
   const { stage, task } = attempt;
   events.push(
@@ -72,7 +89,8 @@ function acceptWinner(
   const { columns } = stage;
   const task = attempt.task;
   const isRemade = columns.hasWinner(task);
-  const isDifferent = isRemade && columns.segmentDigest[task] !== result.segment?.digest;
+  const isDifferent =
+    isRemade && contentOf(columns.segmentDigest[task]) !== contentOf(result.segment?.digest);
   if (isDifferent && job.consumersOf(stage).some((consumer) => consumer.won > 0)) {
     job.fail(notDeterministic(stage, task), atMs, events);
     events.push({ type: "attemptRefused", attempt, workerId, reason: "jobOver" });

@@ -67,8 +67,21 @@ export function fallBack(job: JobRecord, why: string, atMs: number, events: Tabl
   // Several tasks report the same side.
   if (plan.fallback === undefined) return;
   job.warn(why);
+  changeRunning(job, withoutBroadcasts(job, { bundle, options, plan, anew: [] }), atMs, events);
+}
+
+/** Runs all stages of a running job again, because its finished tasks have read segments that this version lays out differently. */
+export function startOver(job: JobRecord, atMs: number, events: TableEvent[]): void {
+  const { bundle, options, plan } = job.spec;
+  job.warn(
+    "An earlier version of Fanfold began this job, and its intermediate data has another layout, so the job starts over.",
+  );
+  changeRunning(job, { bundle, options, plan, anew: plan.stages.map(({ id }) => id) }, atMs, events);
+}
+
+function changeRunning(job: JobRecord, change: JobChange, atMs: number, events: TableEvent[]): void {
   const restarted: TableEvent[] = [];
-  restart(job, withoutBroadcasts(job, { bundle, options, plan, anew: [] }), atMs, restarted);
+  restart(job, change, atMs, restarted);
   // The leader takes the job up after the old outputs are dropped, and before the job can end.
   const isDrop = ({ type }: TableEvent): boolean => type === "outputsDropped";
   events.push(...restarted.filter(isDrop), { type: "jobFellBack", jobId: job.id });

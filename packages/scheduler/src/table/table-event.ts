@@ -27,7 +27,7 @@ export type TableEvent =
   | { readonly type: "stageCut"; readonly jobId: string; readonly stage: number }
   /** A failed job has given up the results that it had kept. */
   | { readonly type: "jobReleased"; readonly jobId: string; readonly out: string | null }
-  /** The job has changed to the stages of its `Plan.fallback`. No attempt that was begun before counts. */
+  /** The job has changed to the stages of its `Plan.fallback`, or starts over. No attempt that was begun before counts. */
   | { readonly type: "jobFellBack"; readonly jobId: string }
   /** The stages exist now. */
   | { readonly type: "jobPlanned"; readonly jobId: string }

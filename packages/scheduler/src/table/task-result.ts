@@ -13,6 +13,12 @@ export interface OutputFile {
   readonly sha256: string;
 }
 
+/**
+ * Begins each digest of a segment. Change it when a task writes other bytes for the same rows than the last release did. Releases up to
+ * 1a45e431 have no mark.
+ */
+export const segmentLayoutMark = "layout2:";
+
 /** Where a map attempt left the data of the shuffle, on its own worker. */
 export interface SegmentSummary {
   readonly path: string;

@@ -33,6 +33,7 @@ import {
   isSameAttempt,
   type OutputFile,
   type SegmentSummary,
+  segmentLayoutMark,
   type TaskResult,
 } from "@fanfold/scheduler";
 import { acceptS3Access, holdFiles, isAttached, taskPorts, useAttachedFiles } from "@fanfold/storage";
@@ -333,7 +334,12 @@ export class Executor {
 
   #segmentOf(segment: DataflowSegment, isShared: boolean): SegmentSummary {
     const { path, bytes, digest } = segment;
-    return { path, bytes, digest, ...(isShared ? {} : this.#means.partitionSizes?.(segment)) };
+    return {
+      path,
+      bytes,
+      digest: segmentLayoutMark + digest,
+      ...(isShared ? {} : this.#means.partitionSizes?.(segment)),
+    };
   }
 
   #fetch(
