@@ -27,6 +27,16 @@ describe("a batch", () => {
     await expect(batched((batch) => batch.reverse().map((n) => -n))).rejects.toThrow(/order of its batch/);
   });
 
+  it("whose results are by chance its own values gives a warning", async () => {
+    const { outputs, warnings } = await batched((batch) =>
+      Object.assign(
+        batch,
+        batch.map((n) => 6 - n),
+      ),
+    );
+    expect([outputs["r"], warnings]).toEqual([[3, 5, 4, 1, 2], [expect.stringContaining("another order")]]);
+  });
+
   it("may be emptied, or overwritten with its results", async () => {
     const expected = { outputs: { r: [-3, -1, -2, -5, -4] } };
     expect(await batched((batch) => batch.splice(0).map((n) => -n))).toMatchObject(expected);

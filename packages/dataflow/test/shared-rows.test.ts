@@ -144,11 +144,12 @@ describe.each(["on", "off"])("with the analysis %s", (analysis) => {
     ]);
   });
 
-  it("constants keep their identity, instances their private state, and getters stay getters", async () => {
+  it("constants keep their identity, instances their class, and getters stay getters", async () => {
     class Badge {
-      readonly #name = "crew";
       uses = 0;
-      name = () => this.#name;
+      name() {
+        return "crew";
+      }
     }
     const [gold, frozen] = [{ rank: 1 }, Object.freeze({ rank: 2 })];
     const isFrozen = (row: object) => row === frozen;
@@ -208,6 +209,61 @@ describe.each(["on", "off"])("with the analysis %s", (analysis) => {
       return { a: made.map((row) => row.table.push(1)), b: made.map((row) => row.table.length) };
     });
     expect(warnings).toEqual([expect.stringContaining("modified a large array")]);
+  });
+
+  it("a generator keeps the rows that it has yielded, while a later step modifies them", async () => {
+    const { outputs } = await inOneTask(trips, (rows) => ({
+      miles: rows
+        .keyBy(() => 1)
+        .groups("totals", function* (_key, all) {
+          let previous: Trip | undefined;
+          for (const trip of all) {
+            trip.total = (previous?.total ?? 0) + trip.km;
+            yield trip;
+            previous = trip;
+          }
+        })
+        .map((trip) => (trip.total! *= 10)),
+    }));
+    expect(outputs["miles"]).toEqual([30, 70, 120]);
+  });
+
+  it("branches and aggregators find rows and constants by their identity", async () => {
+    const gold = { rank: 1 };
+    const golden = defineAggregator({
+      initial: () => 0,
+      add: (n, row: { tier: object }) => n + (row.tier === gold ? 1 : 0),
+      merge: (a, b) => a + b,
+    });
+    const { outputs } = await inOneTask([1, 2], (rows) => {
+      const notes = new WeakMap<object, number>();
+      const made = rows.map(() => ({ tier: gold })).filter((row, _side) => Boolean(notes.set(row, 7)));
+      return {
+        a: made.map((row) => notes.get(row)),
+        b: made.map((row) => notes.has(row)),
+        n: made.total("n", golden),
+      };
+    });
+    expect(outputs).toEqual({ a: [7, 7], b: [true, true], n: [2] });
+  });
+
+  it("an instance with private members and an iterator keep working in all branches", async () => {
+    class Account {
+      readonly #owner = "ada";
+      balance = 1;
+      get owner() {
+        return this.#owner;
+      }
+    }
+    const { outputs, warnings } = await inOneTask([1], (rows) => {
+      const made = rows.map(() => ({ account: new Account(), days: [4, 5].values() }));
+      return {
+        paid: made.map(({ account }) => [++account.balance, account.owner]),
+        kept: made.map(({ account, days }) => [account.balance, account.owner, ...days]),
+      };
+    });
+    expect(outputs).toEqual({ paid: [[2, "ada"]], kept: [[1, "ada", 4, 5]] });
+    expect(warnings).toEqual([expect.stringContaining("private members")]);
   });
 
   it("a wide row with a long list is copied for each of its matches", async () => {

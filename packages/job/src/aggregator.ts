@@ -120,6 +120,7 @@ export function defineAggregator<V, S, R = S>(definition: AggregatorDefinition<V
     initial: () => initial(),
     // It may keep or modify the value, which other aggregators get too, and which an earlier function may reuse.
     add: (state: S, value) => returned("add", state, add(state, copyOf(value))),
+    ...{ addUncopied: (state: S, value: V) => returned("add", state, add(state, value)) },
     finish: (state: S) => finish(state),
     ...(merge && { merge: (state: S, later: S) => returned("merge", state, merge(state, later)) }),
   };

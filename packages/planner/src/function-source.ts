@@ -1,4 +1,4 @@
-/** Facts about the source of a user's function that lead to warnings and errors. Unlike the analysis, they are never switched off. */
+/** Facts about the source of a user's function that lead to warnings, errors and ways of copying. Unlike the analysis, they are never switched off. */
 import type { UserFunction } from "./step-kind.js";
 import { type AnyNode, declarationsOf, nodesOf, perFunction } from "./syntax-tree.js";
 
@@ -40,6 +40,39 @@ export function usesParameter(f: UserFunction, from: number): boolean {
       return node.type === "Identifier" && ["arguments", "eval"].includes(node.name);
     return declared !== node && declared.start >= start && declared.start < tree.body.start;
   });
+}
+
+const lookups = ["get", "has", "includes", "indexOf", "lastIndexOf", "set", "add", "delete", "is"];
+
+const identityUses = perFunction((tree) => {
+  const declarations = tree && declarationsOf(tree);
+  const isOutside = (node: AnyNode): boolean =>
+    node.type === "MemberExpression"
+      ? isOutside(node.object)
+      : node.type === "Identifier" && node.name !== "undefined" && !declarations!.has(node);
+  const isOfParameter = (node: AnyNode): boolean =>
+    node.type === "MemberExpression"
+      ? isOfParameter(node.object)
+      : (declarations!.get(node)?.end ?? Number.NaN) <= tree!.body.start;
+  return (tree === undefined ? [] : nodesOf(tree as AnyNode))
+    .flatMap((node): readonly AnyNode[] => {
+      if (node.type === "BinaryExpression" && /^[=!]==?$/.test(node.operator))
+        return [node.left, node.right].some(isOutside) ? [node.left, node.right] : [];
+      if (node.type !== "CallExpression" || node.callee.type !== "MemberExpression") return [];
+      return isOutside(node.callee) && lookups.includes(calledName(node.callee.property))
+        ? node.arguments
+        : [];
+    })
+    .filter(isOfParameter)
+    .map(({ type }) => type);
+});
+
+/**
+ * Whether a function visibly compares one of its parameters with an outside object, or looks it up there, as in `names.get(row)`. A copy
+ * would then not do. With `inFields`, a field such as `row.tier` counts too.
+ */
+export function usesIdentity(f: UserFunction, inFields = false): boolean {
+  return identityUses(f).some((type) => type === "Identifier" || (inFields && type === "MemberExpression"));
 }
 
 export function hasDefaultAt(f: UserFunction, position: number): boolean {

@@ -13,6 +13,7 @@ import {
   savedOf,
   thrownInField,
 } from "@fanfold/job";
+import { usesIdentity } from "@fanfold/planner";
 import { nextArrayLength, nextValue, seekValue } from "../codec/value-decoder.js";
 import type { ValueEncoder } from "../codec/value-encoder.js";
 import { methodOf } from "./compiled-aggregator.js";
@@ -283,6 +284,15 @@ function addExactlyFrom(numbers: Float64Array, at: number, values: Float64Array,
   return true;
 }
 
+/** An aggregator of the user's gets a deep copy of each value, unless it may compare a constant in it by identity. */
+function addOf(by: AnyAggregator & { readonly addUncopied?: AnyAggregator["add"] }): AnyAggregator["add"] {
+  const { addUncopied: add, args } = by;
+  if (add === undefined || !usesIdentity(args![1] as () => unknown, true)) return methodOf(by, "add");
+  if (usesIdentity(args![1] as () => unknown)) return add;
+  return (state, value) =>
+    add(state, (value as object | undefined)?.constructor === Object ? { ...(value as object) } : value);
+}
+
 class States implements Accumulator {
   readonly #part: AggregatorPart;
   readonly #room: AggregatorRoom | undefined;
@@ -292,7 +302,7 @@ class States implements Accumulator {
   constructor(part: AggregatorPart, room: AggregatorRoom | undefined) {
     this.#part = part;
     this.#room = room;
-    this.#add = methodOf(part.by, "add");
+    this.#add = addOf(part.by);
   }
 
   start(group: number): void {

@@ -71,12 +71,15 @@ export function settled(result: unknown, step: string): unknown {
 
 /** Returns the function that passes on the rows that one call of a step's function has returned. */
 export function returnedRows(step: string, { push }: Operator, at: RunningPlace): (rows: unknown) => void {
-  const shared = at.mayBeModified ? sharedInCall(step, at.pipeline.steps[at.id]!.isPlain) : undefined;
+  const { isPlain } = at.pipeline.steps[at.id]!;
+  const shared = sharedInCall(step, isPlain);
   const pushSettled = (row: unknown): void => push(settled(row, step));
   return (rows) => {
-    if (shared === undefined) for (const row of iterable(rows, step)) pushSettled(row);
+    if (!at.mayBeModified) for (const row of iterable(rows, step)) pushSettled(row);
     else if (Array.isArray(rows)) shared.passEach(rows, pushSettled);
-    else for (const row of iterable(rows, step)) shared.pass(row, pushSettled);
+    else
+      for (const row of iterable(rows, step))
+        shared.passYielded(row, { push: pushSettled, mayModify: true, usesIdentity: at.usesIdentity });
   };
 }
 

@@ -86,7 +86,9 @@ export function areEqual(a: Parts, b: Parts): boolean {
 
 /** Says whether a copy would behave like the original. An `opaque` object may have private state, or functions that refer to it. */
 export function natureOf(target: object, parts: Parts): "record" | "container" | "opaque" {
-  const kind: unknown = Object.getPrototypeOf(target)?.constructor ?? Object;
+  const prototype = (Object.getPrototypeOf(target) ?? Object.prototype) as object;
+  // An iterator inherits `Object` as its constructor.
+  const kind: unknown = Object.hasOwn(prototype, "constructor") && prototype.constructor;
   if (Object.isFrozen(target) && !ArrayBuffer.isView(target)) return "opaque";
   if (kind === Object) {
     const hasHidden = 2 * Object.getOwnPropertyNames(target).length !== parts.length;
@@ -97,6 +99,14 @@ export function natureOf(target: object, parts: Parts): "record" | "container" |
 
 const containers: readonly unknown[] = [Array, Date, Map, Set, KeyMap];
 const isFunction = (part: unknown): boolean => typeof part === "function";
+
+/** Whether the methods of an object would fail on a copy, because its class has private members, perhaps compiled to a `WeakMap`. */
+export function hasPrivateMembers(target: object): boolean {
+  if (isLiteral(target) || target instanceof KeyMap || target instanceof URL) return false;
+  for (let own = Object.getPrototypeOf(target); own !== null; own = Object.getPrototypeOf(own))
+    if (/\.#[\w$]|__(classP|p)rivate/.test(String(own.constructor))) return true;
+  return false;
+}
 
 /** Returns an object of the same class, for `fill`. */
 export function emptyLike(target: object): object {

@@ -47,6 +47,8 @@ export interface RunningPlace extends Place {
   table(): Given | undefined;
   /** Whether a later function of this stage may modify the step's rows. */
   readonly mayBeModified: boolean;
+  /** Whether such a function visibly looks them up by their identity. */
+  readonly usesIdentity: boolean;
 }
 
 /** A step that runs in the tasks of its input has `run`; one that begins a stage has `read`; a value has `value` or `compute`. */

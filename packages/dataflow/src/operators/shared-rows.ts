@@ -1,10 +1,10 @@
 /**
- * Keeps apart the consumers of one row: branches, the matches of a join, and rows from one call that share an object. Nothing is ever undone,
- * so a function may keep any row that it gets.
+ * Keeps apart the consumers of one row: branches, the matches of a join, and rows from one call that share an object. Changes are not undone,
+ * so a function may keep the rows that it gets.
  *
  * A consumer that may modify the row gets a copy. But some objects cannot be copied in advance: an instance may have private state, and a
  * constant may be compared by identity, as in `row.tier === tiers.gold`. Those are *lent*. Their parts are saved first, and if a consumer
- * modifies one, it keeps that object, and later consumers get a copy of the saved parts.
+ * modifies one, it keeps that object, and later consumers get a copy of the saved parts. So are the rows of an array that a function returns.
  */
 import { warnJob } from "@fanfold/job";
 import {
@@ -13,6 +13,7 @@ import {
   emptyLike,
   fill,
   hasParts,
+  hasPrivateMembers,
   isLiteral,
   isObject,
   largeParts,
@@ -56,6 +57,8 @@ export interface Consumer {
   readonly push: (row: unknown) => void;
   /** It may modify the row, or keep it. */
   readonly mayModify: boolean;
+  /** It looks up the row by its identity, so it is lent the row itself. */
+  readonly usesIdentity?: boolean;
 }
 
 export class SharedRows {
@@ -85,7 +88,7 @@ export class SharedRows {
 
   passToAll(row: unknown, consumers: readonly Consumer[]): void {
     let isSaved = false;
-    for (const { push, mayModify } of consumers) {
+    for (const { push, mayModify, usesIdentity = false } of consumers) {
       if (!isObject(row) || !(mayModify || isSaved || this.#modified !== undefined)) {
         push(row);
         continue;
@@ -95,14 +98,26 @@ export class SharedRows {
         push(copy);
         continue;
       }
-      if (!isSaved) this.#begin(row);
+      const isLent = usesIdentity && this.#copied !== "all";
+      if (!isSaved) this.#begin(row, isLent && consumers.length === 1 ? "none" : this.#copied);
       isSaved = true;
       try {
-        push(this.#rowFor(mayModify));
+        push(this.#rowFor(mayModify && !isLent));
       } finally {
         if (mayModify) this.#findChanges(this.#saved);
       }
     }
+  }
+
+  /** Passes on a row while the function that made it is still running. That function may keep the row, so the consumer gets a copy. */
+  passYielded(row: unknown, consumer: Consumer): void {
+    const last = this.#saved[0];
+    if (last?.copy !== undefined && last.target === row && !this.#hasWarned) {
+      const now = partsOf(last.copy, this.#isPlain);
+      if (Array.from(last.parts).some((part, i) => !isObject(part) && !Object.is(part, now[i]))) this.#warn();
+    }
+    if (isObject(row)) this.passToAll(row, [consumer]);
+    else consumer.push(row);
   }
 
   /** Passes on the rows of an array. Until one is modified, only the objects that occur twice in it need to be watched. */
@@ -110,8 +125,9 @@ export class SharedRows {
     // An object that only different calls share is left to them, as it is for `map`.
     if (!this.#hasWarned) this.#modified = undefined;
     const repeated = this.#hasWarned ? undefined : this.#repeatedIn(rows);
+    const lentTo = [{ push, mayModify: true, usesIdentity: true }];
     for (const row of rows) {
-      if (repeated === undefined || this.#modified !== undefined) this.pass(row, push);
+      if (repeated === undefined || this.#modified !== undefined) this.passToAll(row, lentTo);
       else {
         push(row);
         this.#findChanges(repeated, false);
@@ -123,7 +139,7 @@ export class SharedRows {
   #repeatedIn(rows: readonly unknown[]): readonly Saved[] | undefined {
     if (rows.length < 2 || !rows.some(isObject)) return [];
     if (rows.length >= largeParts) return undefined;
-    this.#begin(rows);
+    this.#begin(rows, "none");
     const repeated = this.#saved.filter(({ isRepeated }) => isRepeated);
     let count = 0;
     for (const { parts, isPartial } of repeated) {
@@ -137,11 +153,11 @@ export class SharedRows {
     return repeated;
   }
 
-  #begin(row: object): void {
+  #begin(row: object, copied: Copied): void {
     this.#row = row;
     this.#saved = [];
     this.#byTarget = undefined;
-    this.#save(row, this.#copied);
+    this.#save(row, copied);
     for (const { parts, copies, isPartial } of this.#saved) {
       if (isPartial || !Array.isArray(parts)) continue;
       for (let i = 0; i < parts.length; i++) {
@@ -200,24 +216,36 @@ export class SharedRows {
     return undefined;
   }
 
-  #rowFor(mayModify: boolean): unknown {
+  #rowFor(isCopy: boolean): unknown {
     const root = this.#saved[0]!;
     const isFlat = this.#saved.length === 1 && !root.isRepeated && !root.isModified && isLiteral(root.target);
-    if (isFlat && mayModify && root.copies !== undefined) {
+    if (isFlat && isCopy && root.copies !== undefined) {
       root.copy = { ...root.target };
       return root.copy;
     }
     let hasCopies = false;
     for (const saved of this.#saved) {
-      const isCopied = saved.isModified || (mayModify && saved.copies !== undefined);
-      saved.copy = isCopied ? emptyLike(saved.target) : undefined;
+      const isCopied = saved.isModified || (isCopy && saved.copies !== undefined);
+      saved.copy = isCopied ? this.#emptyFor(saved) : undefined;
       hasCopies ||= isCopied;
     }
     if (!hasCopies) return this.#row;
     const own = (part: unknown): unknown => this.#find(part)?.copy ?? part;
     for (const { copy, parts, target } of this.#saved)
       if (copy !== undefined) fill(copy, Array.isArray(parts) ? parts.map(own) : parts, target);
-    return own(this.#row);
+    const row = own(this.#row);
+    for (const saved of this.#saved)
+      if (saved.copy === saved.target) Object.assign(saved, { copy: undefined, isModified: false });
+    return row;
+  }
+
+  /** An instance with private members cannot be copied at all. It is the one exception: its own fields are reset. */
+  #emptyFor({ target, isModified }: Saved): object {
+    if (!isModified || !hasPrivateMembers(target)) return emptyLike(target);
+    warnJob(uncopyable);
+    this.#modified?.delete(target);
+    for (const name of Object.keys(target)) Reflect.deleteProperty(target, name);
+    return target;
   }
 
   #findChanges(watched: readonly Saved[], holds = true): void {
@@ -253,6 +281,9 @@ export class SharedRows {
   }
 }
 
+const uncopyable =
+  "A function has modified an instance with private members that other branches or rows share. It cannot be copied, so its public fields were reset for them, also for a function that has kept it. Use plain objects for rows that you modify.";
+
 const tooLarge =
   "A function has modified a large array or object that many rows share, so other rows and branches see the change. Copy it before you modify it.";
 
@@ -280,10 +311,10 @@ export function sharedAmong(consumers: "branches" | "matches", isPlain: boolean 
   );
 }
 
-/** Returns the keeper for the rows from one call of a function. They share their objects until one is modified. */
+/** Returns the keeper for the rows from one call of a function. They share their nested objects until one is modified. */
 export function sharedInCall(step: string, isPlain: boolean | undefined): SharedRows {
   return new SharedRows(
-    "none",
+    "outer",
     isPlain === true,
     `The rows from one call of "${step}" share an object, and a later function has modified it. The later rows got a copy without the change. Copy the object for each row, or keep the shared state in a variable.`,
   );

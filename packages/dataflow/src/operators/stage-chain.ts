@@ -1,6 +1,6 @@
 /** Connects the operators of a stage's steps for one attempt, from the last to the first. */
 import { FanfoldError, hashOf, type StepExchange } from "@fanfold/job";
-import { kindOf, nameOf, type StageWork, type Step } from "@fanfold/planner";
+import { functionsOf, kindOf, nameOf, type StageWork, type Step, usesIdentity } from "@fanfold/planner";
 import { ValueEncoder } from "../codec/value-encoder.js";
 import { type ColumnBatch, layoutOf } from "../columns.js";
 import type { ColumnLoop, MapChain, ReduceChain, RunningTask } from "../program.js";
@@ -35,6 +35,7 @@ export interface GivenValues {
 interface Consumer {
   readonly operator: Operator;
   readonly mayModify: boolean;
+  readonly usesIdentity?: boolean;
 }
 
 /** A digest covers the first rows of a task, and then every n-th; a power of two. */
@@ -70,7 +71,11 @@ export class StageChain {
     for (const [id, parent] of [...work.parents].reverse()) {
       const [step, at] = [pipeline.steps[id]!, this.#at(id)];
       const operator = operatorOf(step).run!(step, this.#nextOf(id), at);
-      this.#consumers.get(parent)!.unshift({ operator, mayModify: at.mayBeModified || !step.isHarmless });
+      this.#consumers.get(parent)!.unshift({
+        operator,
+        mayModify: at.mayBeModified || !step.isHarmless,
+        usesIdentity: at.usesIdentity || functionsOf(step).some((f) => usesIdentity(f)),
+      });
     }
   }
 
@@ -125,6 +130,7 @@ export class StageChain {
       sides: (side) => Object.fromEntries(Object.entries(side).map(([name, of]) => [name, value(of)])),
       table: () => this.#tables.get(id),
       mayBeModified: this.#mayBeModified(id),
+      usesIdentity: this.#consumers.get(id)?.some((consumer) => consumer.usesIdentity) ?? false,
     };
   }
 
@@ -217,7 +223,7 @@ function toAll(consumers: readonly Consumer[], { isPlain }: Step): Operator {
   if (consumers.length === 1) return consumers[0]!.operator;
   const operators = consumers.map(({ operator }) => operator);
   const shared = consumers.some(({ mayModify }) => mayModify) ? sharedAmong("branches", isPlain) : undefined;
-  const takers = consumers.map(({ operator: { push }, mayModify }) => ({ push, mayModify }));
+  const takers = consumers.map(({ operator: { push }, ...traits }) => ({ push, ...traits }));
   const push = (row: unknown): void => {
     if (shared === undefined) for (const taker of takers) taker.push(row);
     else shared.passToAll(row, takers);

@@ -16,13 +16,15 @@ export const through: OperatorKind<StepOf<"through">> = {
       },
     };
   },
-  read({ name, job: { reduce } }, next, { task, context, mayBeModified }) {
+  read({ name, job: { reduce } }, next, { task, context, mayBeModified, usesIdentity }) {
     const take = pairsTo(next);
     if (typeof reduce !== "function") return { take: task.guarded(take), reduce: undefined };
     // The function may emit an object again.
     const shared = sharedInCall(name, false);
     const takeApart: typeof take = (key, value) =>
-      isObject(key) || isObject(value) ? shared.pass([key, value], next.push) : take(key, value);
+      isObject(key) || isObject(value)
+        ? shared.passYielded([key, value], { push: next.push, mayModify: true, usesIdentity })
+        : take(key, value);
     const own = reduce as NonNullable<ReduceChain["reduce"]>;
     return {
       take: task.guarded(mayBeModified ? takeApart : take),
