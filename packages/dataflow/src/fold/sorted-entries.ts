@@ -110,7 +110,8 @@ export class SortedEntries {
     const { buffer, byteOffset } = kernel.bytes;
     let texts = "";
     for (const value of new Float64Array(buffer, byteOffset + valuesAt, to - from)) {
-      texts += Number.isSafeInteger(value) || !Number.isFinite(value) ? "\n" : `${value}\n`;
+      // The kernel leaves integers from 2^53 on to the sink, because their text depends on the format.
+      texts += Number.isInteger(value) || !Number.isFinite(value) ? "\n" : `${value}\n`;
     }
     this.#hasFractions = texts.length > to - from;
     const textsAt = valuesAt + 8 * textsAtOnce;
