@@ -34,7 +34,7 @@ const inferredKinds = ["string", "number", "boolean", "timestamp", "bytes", "big
 
 /** The greatest distance of a `Date` from 1970. */
 const timeMsMax = 8.64e15;
-/** What a value counts toward the size of a row group, unless it is text, bytes or an object. */
+/** The assumed size of a value in a row group, except for text, bytes and objects. */
 export const scalarBytes = 8;
 export const objectBytes = 32;
 
