@@ -12,14 +12,18 @@ const dir = join(root, ".fanfold", `programs-${process.pid}`);
 beforeAll(() => void mkdirSync(dir, { recursive: true }));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
-it("aggregators that are chosen from a table compile, and so do results with and without warnings", () => {
+it("aggregators that are chosen from a table compile, and so do results that are extended, or have no warnings", () => {
   const tables = ["sum, mean", "sum, count", "min, max", "max, count", "mean, count"];
   const program = `
     import { count, type JobResult, type Keyed, max, mean, min, sum } from "fanfold";
     ${tables.map((names, n) => `export const by${n} = (rows: Keyed<string, number>, how: "${names.replace(", ", '" | "')}") => rows.reduce("r", { ${names} }[how]());`).join("\n")}
     export const byField = (rows: Keyed<string, { n: number }>, how: "sum" | "mean") => rows.reduce("r", { sum, mean }[how]("n"));
     export const stub = ({ warnings: _left, ...rest }: JobResult): JobResult => rest;
-    export const lengths = (result: JobResult): number[] => result.warnings.map((text) => text.length);`;
+    export const lengths = (result: JobResult): number[] => result.warnings.map((text) => text.length);
+    export interface Timed extends JobResult { readonly seconds: number }
+    export const timed = (result: JobResult): Timed => ({ ...result, seconds: result.warnings.length });
+    export const warned = (result: Timed, warnings: string[]): JobResult => ({ ...result, warnings });
+    export const texts = ({ warnings }: Timed): readonly string[] => warnings;`;
   writeFileSync(join(dir, "types.ts"), program);
   const compilerOptions = {
     composite: false,

@@ -26,15 +26,23 @@ export type JobEvent =
   /** The link to the coordinator is gone, and is being made again. The job goes on. */
   | { readonly type: "linkLost"; readonly reason: string };
 
+/**
+ * Members that a stub may leave out, but that code reads without a check; released programs do both. A type that is inferred from a
+ * mapped type keeps the `?` of its members, but not their `undefined`.
+ */
+type AlwaysPresent<S> = S extends OrUndefined<infer T> ? T : never;
+type OrUndefined<T> = { [N in keyof T]: T[N] | undefined };
+
+type Warnings = AlwaysPresent<{
+  /**
+   * Warnings that the result may be wrong, each with its cause and fix. If `events()` was not called, they are also
+   * printed as process warnings.
+   */
+  readonly warnings?: readonly string[];
+}>;
+
 /** The result of a successful job. Fanfold's results always have `warnings`; one that you build for a test may leave them out. */
-export type JobResult = FullResult | ResultOfTest;
-
-/** An optional member would no longer compile where it is read, and a required one where it is left out. An index signature allows both. */
-type ResultOfTest = Omit<FullResult, "warnings"> & {
-  readonly [name: `warnings${string}`]: readonly string[];
-};
-
-interface FullResult {
+export interface JobResult extends Warnings {
   readonly jobId: string;
   readonly name: string;
   /** The output folder, or null when nothing was published. */
@@ -44,11 +52,6 @@ interface FullResult {
   readonly counters: Readonly<Record<string, number>>;
   /** Bad records that were skipped; they are in `_skipped` of the output. */
   readonly skippedRecords: number;
-  /**
-   * Warnings that the result may be wrong, each with its cause and fix. If `events()` was not called, they are also
-   * printed as process warnings.
-   */
-  readonly warnings: readonly string[];
   readonly stages: JobSummary["stages"];
   readonly times: JobSummary["times"];
 }
