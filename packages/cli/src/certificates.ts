@@ -8,7 +8,6 @@ import {
 } from "node:crypto";
 import { isIP } from "node:net";
 import { domainToASCII } from "node:url";
-import { FanfoldError } from "@fanfold/job";
 import type { Extension, X509CertificateCreateParams } from "@peculiar/x509";
 
 /** A certificate that may sign others, and its key, as PEM. */
@@ -81,17 +80,15 @@ function normalizedHost(host: string): string {
   return /^\p{ASCII}*$/u.test(host) ? host : domainToASCII(host) || host;
 }
 
-/** @throws `USAGE` unless `host` is a host name or an IP address */
+/** Warns unless `host` is a host name or an IP address. The certificate is still good for its other hosts. */
 export function checkHost(host: string): void {
   const normalized = normalizedHost(host);
   if (isIP(normalized) !== 0 || /^(?:\*\.)?[\w-]+(?:\.[\w-]+)*\.?$/.test(normalized)) return;
   const advice = /[:/]/.test(host)
     ? "leave out the scheme, the port and the path"
     : "repeat --host for each name";
-  throw new FanfoldError(
-    "USAGE",
-    `--host ${JSON.stringify(host)} is not a host name or an IP address; ${advice}`,
-  );
+  const text = `--host ${JSON.stringify(host)} is not a host name or an IP address, so no client will match it; ${advice}`;
+  process.emitWarning(text, "FanfoldWarning");
 }
 
 interface Content extends Pick<Holder, "publicKey" | "ttlMs"> {

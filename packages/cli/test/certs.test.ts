@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -81,12 +81,17 @@ describe("--host", () => {
   });
 
   it.each(["w.example:7101", "[::1]:7101", "https://w.example", "a.example,b.example", ""])(
-    "refuses %j before anything is written",
+    "warns about %j, and keeps the other hosts",
     async (host) => {
-      await expect(
-        createCertificates(["node"], { ...options, dir: at("none"), host: [host] }),
-      ).rejects.toMatchObject({ code: "USAGE" });
-      expect(existsSync(at("none"))).toBe(false);
+      const warned = once(process, "warning");
+      await createCertificates(["node"], {
+        ...options,
+        force: true,
+        dir: at("odd"),
+        host: [host, "c.example"],
+      });
+      expect(String(await warned)).toContain(`${JSON.stringify(host)} is not a host name`);
+      expect(new X509Certificate(read("odd/node.pem")).checkHost("c.example")).toBe("c.example");
     },
   );
 });

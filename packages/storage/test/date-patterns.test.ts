@@ -65,6 +65,16 @@ it("warns if ISO 8601 is read beside a pattern of another shape that has the day
   });
 });
 
+it("warns if ISO 8601 is read beside a similar pattern that another field may need", async () => {
+  const { reader } = csv({ fields: { a: "timestamp", b: "timestamp" }, dateFormat: "yyyy-dd-MM HH:mm" });
+  const path = fileOf(folder, "shared.csv", "a,b\n2031-04-07 10:00,2031-07-04 10:00:00\n");
+  const at = new Date("2031-07-04T10:00Z");
+  expect(await withWarnings(() => rowsIn(reader, path))).toEqual({
+    result: [{ a: at, b: at }],
+    warnings: expect.stringContaining("month before the day"),
+  });
+});
+
 it.each([
   ["%d.%m.%Y at %H:%M:%S.%f%z", `use "dd.MM.yyyy 'at' HH:mm:ss.SSSSSSXX"`],
   ["ddd M/d/yyyy h:mm tt", 'use "EEE M/d/yyyy h:mm a"'],

@@ -72,6 +72,24 @@ for _ in range(2): table.append(rows)`,
   });
 });
 
+it("an Iceberg table with delete files is refused as a whole, and a part of it is read with a warning", async () => {
+  const sinks = createSinkFactory();
+  await sinks.load?.([parquet().writer]);
+  const table = join(folder, "deletes");
+  for (const name of ["data/a", "data/b", "metadata"]) mkdirSync(join(table, name), { recursive: true });
+  for (const name of ["a", "b"]) {
+    const sink = sinks.open(parquet().writer, join(table, "data", name, "part"));
+    sink.writeValue({ n: 1 });
+    await sink.settled?.();
+    sink.close();
+  }
+  const summary = { "total-data-files": "2", "total-delete-files": "1" };
+  const metadata = { "current-snapshot-id": 1, snapshots: [{ "snapshot-id": 1, summary }] };
+  fileOf(join(table, "metadata"), "v1.metadata.json", JSON.stringify(metadata));
+  await expect(read(`${table}/data`)).rejects.toMatchObject(refusal(/list deleted rows/));
+  expect(await read(`${table}/data/a`)).toEqual({ result: 1, warnings: expect.stringContaining("Iceberg") });
+});
+
 it("two versions of a file group of Hudi are refused, and a folder that is merely called metadata is not noticed", async () => {
   const sinks = createSinkFactory();
   await sinks.load?.([parquet().writer]);

@@ -42,21 +42,29 @@ async function written(writer: WriterSpec, rows: readonly object[]) {
   return table;
 }
 
-it.each([
-  csv(),
-  csv({ columns: ["shop"] }),
-  parquet(),
-  parquet({ fields: { shop: "string" } }),
-  arrow(),
-  arrow({ fields: { shop: "string" } }),
-])("refuses to write files without columns: %#", async (format) => {
-  await expect(
-    written(inFolders(["shop"], format as ReturnType<typeof csv>).writer, [{ shop: "a" }]),
-  ).rejects.toMatchObject({
-    code: "VALUE_UNSUPPORTED",
-    message: expect.stringContaining("all columns are partition columns (shop)"),
-  });
-});
+it.each([csv(), csv({ columns: ["shop"] })])(
+  "gives CSV files without columns an empty one: %#",
+  async (format) => {
+    const rows = [{ shop: "a" }, { shop: "a" }, { shop: "b" }];
+    const { result, warnings } = await withWarnings(() => written(inFolders(["shop"], format).writer, rows));
+    expect(warnings).toContain("all columns are partition columns (shop)");
+    expect(await rowsIn(inFolders(["shop"], csv()).reader, result)).toEqual(
+      rows.map((row) => ({ ...row, column0: "" })),
+    );
+  },
+);
+
+it.each([parquet(), parquet({ fields: { shop: "string" } }), arrow(), arrow({ fields: { shop: "string" } })])(
+  "refuses to write files without columns: %#",
+  async (format) => {
+    await expect(
+      written(inFolders(["shop"], format as ReturnType<typeof parquet>).writer, [{ shop: "a" }]),
+    ).rejects.toMatchObject({
+      code: "VALUE_UNSUPPORTED",
+      message: expect.stringContaining("all columns are partition columns (shop)"),
+    });
+  },
+);
 
 it.each([jsonLines, parquet, arrow, csv])("gives each row its own partition Date: %#", async (format) => {
   const day = new Date("2031-07-04");

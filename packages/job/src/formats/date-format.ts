@@ -162,8 +162,12 @@ export function datedFields(
     ...column,
     ...formatOf(column.name),
   }));
+  const isShared = declared.length > 1 && /[yYu].*[dD].*M/.test(general.dateFormat ?? "");
+  const sharing = isShared ? ({ sharesDateFormat: true } as const) : {};
   return {
-    fields: fields?.map((field) => (isDateType(field.type) ? { ...field, ...formatOf(field.name) } : field)),
+    fields: fields?.map((field) =>
+      isDateType(field.type) ? { ...field, ...formatOf(field.name), ...sharing } : field,
+    ),
     dates: columns.length === 0 && dateFormat === undefined ? undefined : { ...general, columns },
     warnings: [],
   };

@@ -106,6 +106,8 @@ export interface FieldSpec {
   readonly isOptional: boolean;
   /** The pattern of a date or timestamp that is not written in ISO 8601. */
   readonly dateFormat?: string;
+  /** The pattern has the day before the month, and may be meant for another field only. */
+  readonly sharesDateFormat?: true;
 }
 
 /** @throws `JOB_INVALID` for an unknown type, or too few or too many fields */

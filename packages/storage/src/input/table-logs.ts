@@ -111,8 +111,10 @@ async function icebergMismatch({ metadata, files }: FoundTable): Promise<string 
     table.snapshots ?? [];
   const { summary = {} } =
     snapshots.find((each) => each["snapshot-id"] === table["current-snapshot-id"]) ?? {};
-  if (Number(summary["total-delete-files"]) > 0) return "it has files that list deleted rows";
   const [found, current] = [files.length, Number(summary["total-data-files"])];
+  // The deleted rows may all be in a part of the table that the job does not read.
+  if (Number(summary["total-delete-files"]) > 0 && found >= current)
+    return "it has files that list deleted rows";
   return found > current ? `its current snapshot has only ${current} of these ${found} files` : undefined;
 }
 

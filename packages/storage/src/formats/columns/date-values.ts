@@ -24,7 +24,8 @@ function timeIn(text: string, field: FieldSpec, onCut?: () => void): number | un
   // Writers keep a timestamp in this form if the pattern has no hours.
   if (!pattern.hasTime && /T\d\d:\d\d:\d\d\.\d{3}Z$/.test(text)) return readIso(text);
   // A text that begins like the pattern probably has its day first too.
-  if (/^\d{4}(-?)\d/.exec(text)?.[1] === pattern.yearDaySeparator) return undefined;
+  if (!field.sharesDateFormat && /^\d{4}(-?)\d/.exec(text)?.[1] === pattern.yearDaySeparator)
+    return undefined;
   const iso = readIso(text, onCut);
   if (iso !== undefined && isFirstWarning(field, "order"))
     warnJob(

@@ -38,9 +38,14 @@ function typedColumnsOf(writer: WriterSpec): readonly ColumnSpec[] {
   return dates.flatMap(({ name, type }) => (type === undefined ? [] : { name, type, isOptional: true }));
 }
 
+/** A CSV file needs a column to have a header. DuckDB gives this name to one that has none. */
+const blankRow = { column0: "" } as const;
+
 export class FolderSink implements RecordSink {
   readonly #open: OpenSink;
   readonly #writer: WriterSpec;
+  /** All declared columns of a CSV table are those of its folders. */
+  readonly #hasNoColumns: boolean;
   readonly #names: readonly string[];
   /** Those of the folders' columns that have a type. The files' sinks never see them. */
   readonly #declared: readonly ColumnSpec[];
@@ -65,7 +70,9 @@ export class FolderSink implements RecordSink {
     const fields = typedColumnsOf(writer);
     this.#declared = fields.filter(({ name }) => this.#names.includes(name));
     this.#unseen = new Set(this.#names);
-    this.#writer = fileWriter(writer);
+    const own = fileWriter(writer);
+    this.#hasNoColumns = own.kind === "csv" && own.columns?.length === 0;
+    this.#writer = this.#hasNoColumns ? ({ ...own, columns: Object.keys(blankRow) } as WriterSpec) : own;
     this.#timestamps = new Set(
       this.#declared.filter(({ type }) => type === "timestamp").map(({ name }) => name),
     );
@@ -107,7 +114,7 @@ export class FolderSink implements RecordSink {
       for (const group of groups) {
         for (const row of group.values()) {
           first ??= this.#checkedFirst(row, columnTypes);
-          sink.writeValue(row);
+          sink.writeValue(first === blankRow ? { ...blankRow, ...row } : row);
         }
         await rest?.();
       }
@@ -155,14 +162,20 @@ export class FolderSink implements RecordSink {
     }
   }
 
-  /** Returns the first row of a file. @throws `VALUE_UNSUPPORTED` if the file would have no columns, and so could not hold rows */
+  /** Returns the first row of a file, or `blankRow` in its place. @throws `VALUE_UNSUPPORTED` if the file would have no columns, and so could not hold rows */
   #checkedFirst(row: object, inferred: readonly unknown[] | undefined): object {
     const writer = this.#writer;
     if (writer.kind !== "csv" && writer.kind !== "parquet" && writer.kind !== "arrow") return row;
     const declared = writer.kind === "csv" ? writer.columns : writer.fields;
-    if ((declared ?? inferred ?? Object.keys(row)).length > 0) return row;
-    const message = `inFolders: all columns are partition columns (${this.#names.join(", ")}), so the files of ${writer.kind}() would have none; add a column, partition by fewer, or use jsonLines()`;
-    throw new FanfoldError("VALUE_UNSUPPORTED", message, { details: { retry: "never" } });
+    if (!this.#hasNoColumns && (declared ?? inferred ?? Object.keys(row)).length > 0) return row;
+    const message = (outcome: string): string =>
+      `inFolders: all columns are partition columns (${this.#names.join(", ")}), so the files of ${writer.kind}() ${outcome}; add a column, partition by fewer, or use jsonLines()`;
+    if (writer.kind !== "csv")
+      throw new FanfoldError("VALUE_UNSUPPORTED", message("would have none"), {
+        details: { retry: "never" },
+      });
+    warnJob(message('get an empty column "column0"'));
+    return blankRow;
   }
 
   #seeHeader(names: readonly string[]): void {

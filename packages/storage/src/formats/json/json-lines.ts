@@ -87,6 +87,8 @@ export function jsonLineBatch(
   let lineOfRecord: number[] | undefined;
   const recordOf = (value: unknown, line: number): unknown =>
     project === undefined ? value : project(value, (reason) => malformed(path, lines.offsetOf(line), reason));
+  // A closure within the loop would make V8 allocate a context for every line.
+  const offsetAt = (line: number) => (): number => lines.offsetOf(line);
   for (let i = 0; i < lines.lines.length; i += 1) {
     const line = lines.lines[i]!;
     const value = isBlank(line) ? noValue : parsed(line, isPlain, bigints);
@@ -96,7 +98,7 @@ export function jsonLineBatch(
       continue;
     }
     lineOfRecord ??= Array.from(records, (_, index) => index);
-    for (const each of severalOf(line, bigints, path, () => lines.offsetOf(i))) {
+    for (const each of severalOf(line, bigints, path, offsetAt(i))) {
       records.push(recordOf(each, i));
       lineOfRecord.push(i);
     }
