@@ -23,8 +23,23 @@ describe("a batch", () => {
   const batched = (f: (batch: number[]) => number[]) =>
     run([3, 1, 2, 5, 4], (rows) => ({ r: rows.mapBatches("f", f, { size: 9 }) }), { partitions: 1 });
 
-  it("that is reordered in place is refused", async () => {
-    await expect(batched((batch) => batch.reverse().map((n) => -n))).rejects.toThrow(/order of its batch/);
+  it("that is sorted in place gives each row its own result", async () => {
+    expect(await batched((batch) => batch.sort((a, b) => a - b).map((n) => -n))).toMatchObject({
+      outputs: { r: [-3, -1, -2, -5, -4] },
+      warnings: [],
+    });
+  });
+
+  it("whose original order was noted before it was sorted gives its results, with a warning", async () => {
+    const { outputs, warnings } = await batched((batch) => {
+      const given = [...batch];
+      const [least] = batch.sort((a, b) => a - b);
+      return given.map((n) => n - least!);
+    });
+    expect([outputs["r"], warnings]).toEqual([
+      [2, 0, 1, 4, 3],
+      [expect.stringContaining("order of its batch")],
+    ]);
   });
 
   it("whose results are by chance its own values gives a warning", async () => {
@@ -34,7 +49,10 @@ describe("a batch", () => {
         batch.map((n) => 6 - n),
       ),
     );
-    expect([outputs["r"], warnings]).toEqual([[3, 5, 4, 1, 2], [expect.stringContaining("another order")]]);
+    expect([outputs["r"], warnings]).toEqual([
+      [3, 5, 4, 1, 2],
+      [expect.stringContaining("order of its batch")],
+    ]);
   });
 
   it("may be emptied, or overwritten with its results", async () => {

@@ -247,6 +247,31 @@ describe.each(["on", "off"])("with the analysis %s", (analysis) => {
     expect(outputs).toEqual({ a: [7, 7], b: [true, true], n: [2] });
   });
 
+  it("helpers find rows by their identity, also after another branch has modified them", async () => {
+    type Row = { n: number; inner: { n: number }; note?: number | undefined };
+    const notes = new WeakMap<Row, number>();
+    const noteOf = (row: Row) => notes.get(row);
+    const noted = (rows: Input<number>) =>
+      rows.map((n): Row => ({ n, inner: { n } })).filter((row) => Boolean(notes.set(row, row.n * 7)));
+    const reading = await inOneTask([1, 2], (rows) => {
+      const made = noted(rows);
+      return {
+        a: made.map((row) => ++row.n * ++row.inner.n),
+        b: made.map((row) => [row.n * row.inner.n, noteOf(row)].join()),
+      };
+    });
+    expect(reading).toMatchObject({ outputs: { a: [4, 9], b: ["1,7", "4,14"] }, warnings: [] });
+    const modifying = await inOneTask([1, 2], (rows) => {
+      const made = noted(rows);
+      const a = made.map((row) => Object.assign(row, { note: noteOf(row) }));
+      return { a: a.map(({ note }) => note), b: made.map((row) => [row.note, noteOf(row)].join()) };
+    });
+    expect(modifying).toMatchObject({
+      outputs: { a: [7, 14], b: [",7", ",14"] },
+      warnings: [expect.stringContaining("look up by its identity")],
+    });
+  });
+
   it("an instance with private members and an iterator keep working in all branches", async () => {
     class Account {
       readonly #owner = "ada";

@@ -88,6 +88,8 @@ export interface StageSteps {
   readonly joins?: readonly { readonly step: number; readonly fields: readonly (readonly string[])[] }[];
   /** Steps whose rows another stage computes too. Both report a digest of them. */
   readonly compares?: readonly number[];
+  /** Steps whose functions may look up their rows by identity in a helper. They get the rows themselves, and not copies. */
+  readonly lends?: readonly number[];
   /** Steps whose functions have added to the counters in an earlier stage. */
   readonly repeats?: readonly number[];
   /** For people who look at the stage: it writes so many rows of `head`, and nothing else. */

@@ -1,6 +1,6 @@
 /** Facts about the source of a user's function that lead to warnings, errors and ways of copying. Unlike the analysis, they are never switched off. */
 import type { UserFunction } from "./step-kind.js";
-import { type AnyNode, declarationsOf, nodesOf, perFunction } from "./syntax-tree.js";
+import { type AnyNode, declarationsOf, type FunctionNode, nodesOf, perFunction } from "./syntax-tree.js";
 
 const randomPattern =
   /^(Math\.random|Date\.now|performance\.now|(.*\.)?(hrtime|random[A-Z]\w*|getRandomValues|uuid\w*|nanoid))$/;
@@ -18,7 +18,8 @@ export function isRandom(f: UserFunction): boolean {
   return (f as unknown) === Math["random"] || callsRandom(f);
 }
 
-function calledName(node: AnyNode): string {
+/** Returns the last two parts of a name such as `a.b.c`; empty for another expression. */
+export function calledName(node: AnyNode): string {
   // Bundlers call an import as `(0, module.name)()`.
   if (node.type === "SequenceExpression") return calledName(node.expressions.at(-1)!);
   if (node.type !== "MemberExpression") return node.type === "Identifier" ? node.name : "";
@@ -26,7 +27,7 @@ function calledName(node: AnyNode): string {
 }
 
 /** Returns the syntax tree of a function; `undefined` if it has no source. */
-const treeOf = perFunction((tree) => tree);
+export const treeOf: (f: UserFunction) => FunctionNode | undefined = perFunction((tree) => tree);
 
 /** Whether a function may use any of its parameters from this position on. */
 export function usesParameter(f: UserFunction, from: number): boolean {
@@ -42,7 +43,18 @@ export function usesParameter(f: UserFunction, from: number): boolean {
   });
 }
 
-const lookups = ["get", "has", "includes", "indexOf", "lastIndexOf", "set", "add", "delete", "is"];
+/** Built-in methods that compare their argument by its identity. */
+export const lookups: readonly string[] = [
+  "get",
+  "has",
+  "includes",
+  "indexOf",
+  "lastIndexOf",
+  "set",
+  "add",
+  "delete",
+  "is",
+];
 
 const identityUses = perFunction((tree) => {
   const declarations = tree && declarationsOf(tree);
@@ -73,6 +85,19 @@ const identityUses = perFunction((tree) => {
  */
 export function usesIdentity(f: UserFunction, inFields = false): boolean {
   return identityUses(f).some((type) => type === "Identifier" || (inFields && type === "MemberExpression"));
+}
+
+/** Whether the first thing that a function does with its first argument is to sort it in place, so that it cannot know the order that it had. */
+export function sortsFirst(f: UserFunction): boolean {
+  const tree = treeOf(f);
+  if (tree === undefined) return false;
+  const [declarations, nodes] = [declarationsOf(tree), nodesOf(tree.body)];
+  const uses = nodes.filter((node) => declarations.has(node) && declarations.get(node) === tree.params[0]);
+  const first = uses.toSorted((a, b) => a.start - b.start)[0];
+  return nodes.some(
+    (node) =>
+      node.type === "MemberExpression" && node.object === first && calledName(node.property) === "sort",
+  );
 }
 
 export function hasDefaultAt(f: UserFunction, position: number): boolean {

@@ -5,7 +5,7 @@ export { checkRounds } from "./check-rounds.js";
 export { type Fingerprint, fingerprintsOf, plainText, shapeOf } from "./fingerprint.js";
 export { isHarmless } from "./function-effects.js";
 export { type Fields, fieldsOfAggregators, fieldsReadBy } from "./function-fields.js";
-export { canonicalSource, usesIdentity, usesParameter } from "./function-source.js";
+export { canonicalSource, sortsFirst, usesIdentity, usesParameter } from "./function-source.js";
 export { nameOf, type PipelineSteps, type Step, type StepOutput } from "./pipeline-steps.js";
 export { planOf } from "./plan-of.js";
 export { knownRules } from "./rules/known-rules.js";

@@ -1,6 +1,7 @@
 /** The steps that a pipeline's outputs need, and who reads each. */
 import type { SourceBytes } from "@fanfold/job";
 import type { BundledFunctions } from "./function-fields.js";
+import { HelperLookups } from "./helper-lookups.js";
 import type { PipelineSteps, Step } from "./pipeline-steps.js";
 import { usedBy } from "./steps/known-steps.js";
 import { TopFunctions } from "./syntax-tree.js";
@@ -23,6 +24,7 @@ export class StepGraph {
   readonly shufflesAll: boolean;
   readonly recomputesAll: boolean;
   readonly top: BundledFunctions;
+  readonly helpers: Pick<HelperLookups, "mayLookUp">;
   /** In ascending order. */
   readonly needed: readonly number[];
   /** By step: its only reader, or `null` if it has several or is an output. */
@@ -35,6 +37,7 @@ export class StepGraph {
     this.shufflesAll = shufflesAll;
     this.recomputesAll = recomputesAll;
     this.top = new TopFunctions(bundle);
+    this.helpers = new HelperLookups(bundle);
     this.sourceBytes = sourceBytes;
     this.pipeline = pipeline;
     this.steps = pipeline.steps;

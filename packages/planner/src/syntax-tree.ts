@@ -96,7 +96,7 @@ function namesIn(pattern: AnyNode): Extract<AnyNode, { type: "Identifier" }>[] {
 }
 
 /** Parsing more would delay the start of a job. */
-const sourceCharsMax = 1_000_000;
+export const sourceCharsMax = 1_000_000;
 /** Places where a name is certainly neither declared nor assigned. */
 const plainUses: ReadonlySet<string> = new Set([
   "CallExpression.callee",

@@ -1,8 +1,9 @@
 /** Calls the function of an async step for rows: in batches, within the limits, with timeouts and retries. */
 import { inspect } from "node:util";
-import { describeThrown, FanfoldError, mayPass, missingModuleAdvice, warnJob } from "@fanfold/job";
+import { describeThrown, FanfoldError, mayPass, missingModuleAdvice } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
 import { decodeValue, encodeValue } from "../codec/codec.js";
+import { inOrderOfRows } from "./batch-order.js";
 import { type StepFacts, TryContext } from "./call-context.js";
 import { CallGate } from "./call-gate.js";
 import type { CallLink } from "./call-ports.js";
@@ -176,10 +177,7 @@ export class Caller<Row extends CallRow> {
     const batch = [...rows];
     this.#tries.add(context);
     new Promise((resolve) => resolve(run(policy.size === undefined ? rows[0] : batch, context))).then(
-      (returned) =>
-        end(() =>
-          isReordered(batch, rows, returned) ? this.#refuse(reordered) : this.#returned(call, returned),
-        ),
+      (returned) => end(() => this.#returned(call, inOrderOfRows(returned, batch, rows, run))),
       (thrown: unknown) => end(() => this.#failed(call, thrown)),
     );
   }
@@ -272,22 +270,6 @@ export class Caller<Row extends CallRow> {
     clearTimeout(timer);
     this.#timers.delete(timer);
   }
-}
-
-const reordered =
-  "the function has changed the order of its batch, so its results cannot be matched with the rows. Return them in the original order, and sort a copy if you need to";
-
-/** Whether a batch holds the same rows in another order. One whose rows were replaced by their results, or taken out, does not. */
-function isReordered(batch: readonly unknown[], rows: readonly unknown[], returned: unknown): boolean {
-  if (batch.length !== rows.length || batch.every((row, index) => Object.is(row, rows[index]))) return false;
-  const given = new Set(rows);
-  if (!batch.every((row) => given.has(row)) || new Set(batch).size !== given.size) return false;
-  // Results that were written over numbers or texts may be the same values by chance.
-  if (returned !== batch || rows.some((row) => typeof row === "object" && row !== null)) return true;
-  warnJob(
-    "The function of mapBatches() returned its own batch with the same values in another order. They were taken as the results of the rows in their original order; if it sorts the batch, sort a copy instead.",
-  );
-  return false;
 }
 
 /** Returns the beginning of a row, for messages. */

@@ -47,7 +47,7 @@ export interface RunningPlace extends Place {
   table(): Given | undefined;
   /** Whether a later function of this stage may modify the step's rows. */
   readonly mayBeModified: boolean;
-  /** Whether such a function visibly looks them up by their identity. */
+  /** Whether such a function may look them up by their identity. */
   readonly usesIdentity: boolean;
 }
 

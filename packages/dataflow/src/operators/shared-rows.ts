@@ -101,12 +101,23 @@ export class SharedRows {
       const isLent = usesIdentity && this.#copied !== "all";
       if (!isSaved) this.#begin(row, isLent && consumers.length === 1 ? "none" : this.#copied);
       isSaved = true;
+      // An earlier branch may have modified an object in the row.
+      if (isLent && consumers.length > 1) this.#resetRow();
       try {
         push(this.#rowFor(mayModify && !isLent));
       } finally {
         if (mayModify) this.#findChanges(this.#saved);
+        if (isLent && isNeededAgain(consumers) && this.#resetRow()) warnJob(lookedUp);
       }
     }
+  }
+
+  /** Gives a modified row its saved parts again, for consumers that need that very object. Returns whether it did. */
+  #resetRow(): boolean {
+    const { target, isModified } = this.#saved[0]!;
+    const isReset = isModified && isLiteral(target) && Object.isExtensible(target);
+    if (isReset) this.#rowFor(false, target);
+    return isReset;
   }
 
   /** Passes on a row while the function that made it is still running. That function may keep the row, so the consumer gets a copy. */
@@ -216,7 +227,8 @@ export class SharedRows {
     return undefined;
   }
 
-  #rowFor(isCopy: boolean): unknown {
+  /** @param kept is reset in place instead of being copied */
+  #rowFor(isCopy: boolean, kept?: object): unknown {
     const root = this.#saved[0]!;
     const isFlat = this.#saved.length === 1 && !root.isRepeated && !root.isModified && isLiteral(root.target);
     if (isFlat && isCopy && root.copies !== undefined) {
@@ -226,7 +238,7 @@ export class SharedRows {
     let hasCopies = false;
     for (const saved of this.#saved) {
       const isCopied = saved.isModified || (isCopy && saved.copies !== undefined);
-      saved.copy = isCopied ? this.#emptyFor(saved) : undefined;
+      saved.copy = isCopied ? this.#emptyFor(saved, kept) : undefined;
       hasCopies ||= isCopied;
     }
     if (!hasCopies) return this.#row;
@@ -239,10 +251,10 @@ export class SharedRows {
     return row;
   }
 
-  /** An instance with private members cannot be copied at all. It is the one exception: its own fields are reset. */
-  #emptyFor({ target, isModified }: Saved): object {
-    if (!isModified || !hasPrivateMembers(target)) return emptyLike(target);
-    warnJob(uncopyable);
+  /** An instance with private members cannot be copied at all, so its own fields are reset, like those of `kept`. */
+  #emptyFor({ target, isModified }: Saved, kept: object | undefined): object {
+    if (target !== kept && !(isModified && hasPrivateMembers(target))) return emptyLike(target);
+    if (target !== kept) warnJob(uncopyable);
     this.#modified?.delete(target);
     for (const name of Object.keys(target)) Reflect.deleteProperty(target, name);
     return target;
@@ -281,8 +293,17 @@ export class SharedRows {
   }
 }
 
+function isNeededAgain(consumers: readonly Consumer[]): boolean {
+  let lookups = 0;
+  for (const { usesIdentity } of consumers) if (usesIdentity) lookups += 1;
+  return lookups > 1;
+}
+
 const uncopyable =
   "A function has modified an instance with private members that other branches or rows share. It cannot be copied, so its public fields were reset for them, also for a function that has kept it. Use plain objects for rows that you modify.";
+
+const lookedUp =
+  "A function has modified a row that several branches may look up by its identity. The row was reset for the other branches, also for a function that has kept it. Modify a copy, such as { ...row }.";
 
 const tooLarge =
   "A function has modified a large array or object that many rows share, so other rows and branches see the change. Copy it before you modify it.";

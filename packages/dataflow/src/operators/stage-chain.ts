@@ -74,7 +74,10 @@ export class StageChain {
       this.#consumers.get(parent)!.unshift({
         operator,
         mayModify: at.mayBeModified || !step.isHarmless,
-        usesIdentity: at.usesIdentity || functionsOf(step).some((f) => usesIdentity(f)),
+        usesIdentity:
+          at.usesIdentity ||
+          stage.lends?.includes(id) === true ||
+          functionsOf(step).some((f) => usesIdentity(f)),
       });
     }
   }

@@ -12,6 +12,7 @@ import { nameIn, nameOf } from "../pipeline-steps.js";
 import type { Decisions } from "../rules/rule.js";
 import type { StepGraph } from "../step-graph.js";
 import type { Wanted } from "../step-kind.js";
+import { functionsOf, usedBy } from "../steps/known-steps.js";
 import { type Draft, Layout, storeOf } from "./layout.js";
 
 /** Keys that are sampled to cut a total order into ranges, in all. */
@@ -121,6 +122,14 @@ class StageList {
     return draft !== (stages.find(({ unless }) => unless === this.#graph.steps[id]!.unless) ?? stages[0]);
   }
 
+  /** Plain rows are known to no function, so there is nothing to look them up in. */
+  #mayLookUpRows(id: number): boolean {
+    const { steps, helpers } = this.#graph;
+    const step = steps[id]!;
+    const getsPlain = usedBy(step).every((of) => steps[of]!.isPlain);
+    return !getsPlain && !step.isHarmless && functionsOf(step).some((f) => helpers.mayLookUp(f));
+  }
+
   #stepsOf(draft: Draft): StageSteps {
     const { head, isStored, exchanges, outputs, within } = draft;
     const { merges, broadcasts, compared, folded, joins, reads } = this.#decided;
@@ -139,6 +148,7 @@ class StageList {
         joins.has(step) ? [{ step, fields: joins.get(step)! }] : [],
       ),
       compares: within.filter((id) => compared.has(id)).slice(-comparesMax),
+      lends: within.filter((id) => this.#mayLookUpRows(id)),
       repeats: within.filter((id) => this.#isRepeated(id, draft)),
     };
     return {

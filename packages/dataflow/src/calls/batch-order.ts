@@ -1,0 +1,27 @@
+/** Matches the results of `mapBatches` with their rows if the function has reordered its batch in place. */
+import { warnJob } from "@fanfold/job";
+import { sortsFirst } from "@fanfold/planner";
+
+const unsureOrder =
+  "The function of mapBatches() has changed the order of its batch. Its results were taken to be in the original order; if they are not, they belong to other rows, also in the cache. Reorder a copy, and return the results in the original order.";
+
+/**
+ * Returns the results in the order of `rows`. A function that sorts its batch before it looks at it can answer only in the new order. Any
+ * other may have noted the original order.
+ */
+export function inOrderOfRows(
+  returned: unknown,
+  batch: readonly unknown[],
+  rows: readonly unknown[],
+  f: (...given: never[]) => unknown,
+): unknown {
+  if (rows.length < 2 || !Array.isArray(returned) || returned.length !== rows.length) return returned;
+  if (rows.every((row, index) => Object.is(row, batch[index]))) return returned;
+  const places = new Map(batch.map((row, index) => [row, index]));
+  // Otherwise its rows were taken out, or replaced by their results.
+  const hasAllRows = rows.every((row) => places.has(row));
+  const isSorted = sortsFirst(f);
+  if (hasAllRows && isSorted) return rows.map((row) => returned[places.get(row)!]);
+  if (hasAllRows || isSorted) warnJob(unsureOrder);
+  return returned;
+}
