@@ -11,6 +11,7 @@ import { publicNames } from "../../scripts/api-reference/public-names.js";
 import { referencePage } from "../../scripts/api-reference/reference-page.js";
 import { docstringSamples } from "./docstring-samples.js";
 import { blocksOf, guideText } from "./guide-reader.js";
+import { recipeCode } from "./recipe-code.js";
 import { tableCode } from "./table-code.js";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
@@ -128,6 +129,7 @@ beforeAll(() => {
   for (const [index, sample] of samples.entries()) writeFileSync(fileOf(index, sample), sample.text);
   const tables = readFileSync(join(root, "docs/coming-from.md"), "utf8");
   writeFileSync(join(dir, "tables.ts"), tableCode(tables, Object.keys(fanfold)));
+  writeFileSync(join(dir, "recipes.ts"), recipeCode(Object.keys(fanfold)));
   for (const [index, { text }] of guidePrograms.entries())
     writeFileSync(join(dir, `guide-${index}.ts`), text);
   const wordCount = samples.find((sample) => sample.kind === "job");

@@ -3,17 +3,24 @@ import {
   all,
   approxDistinct,
   collect,
+  corr,
   count,
   countDistinct,
   defineAggregator,
   distinct,
   first,
   max,
+  maxBy,
   mean,
+  median,
   min,
+  minBy,
+  pivot,
   quantiles,
+  stddev,
   sum,
   topK,
+  variance,
 } from "fanfold";
 import type { Draws } from "./draws.js";
 import type { Column, ColumnType, Row } from "./random-tables.js";
@@ -29,8 +36,13 @@ export interface Aggregate {
 const isPresent = (value: unknown): boolean => value !== null && value !== undefined;
 const orNull = (value: number): number | null => (Number.isNaN(value) ? null : value + 0);
 
+/** Rounds to quarters at an irrational boundary, which no result lies on. DuckDB's last digits depend on the order of the rows. */
+const rounded = (value: number): number | null => orNull(Math.floor(4 * value + Math.SQRT1_2) / 4);
+const roundedSql = (sql: string): string => `floor(4 * ${sql} + sqrt(0.5)) / 4`;
+
 function ofAnyColumn({ name, type }: Column): Aggregate[] {
   const read = (row: Row) => row[name] as number;
+  const fieldOf = (row: Row | undefined): unknown => row?.[name];
   const present = (list: unknown[]): number => list.filter(isPresent).length;
   const presentCount = defineAggregator({
     initial: () => 0,
@@ -49,10 +61,12 @@ function ofAnyColumn({ name, type }: Column): Aggregate[] {
     { aggregator: collect(name), sql: `count(${name})`, type: "number", finish: present },
     { aggregator: distinct(name), sql: `count(DISTINCT ${name})`, type: "number", finish: present },
     { aggregator: first(), sql: "count(*) > 0", type: "boolean", finish: isPresent },
+    { aggregator: maxBy<Row>(read), sql: `max(${name})`, type, finish: fieldOf },
+    { aggregator: minBy<Row>(name as never), sql: `min(${name})`, type, finish: fieldOf },
   ];
 }
 
-function ofNumbers({ name }: Column, share: number): Aggregate[] {
+function ofNumbers({ name }: Column, other: string, share: number): Aggregate[] {
   // Rounding removes the error of 1 % from whole numbers below 40.
   const small = (row: Row) => (isPresent(row[name]) ? Math.floor(row[name] as number) % 40 : undefined);
   const total = `coalesce(sum(${name}), 0)`;
@@ -74,6 +88,18 @@ function ofNumbers({ name }: Column, share: number): Aggregate[] {
       sql: `max(${name}, 2)[2]`,
       finish: (rows: Row[]) => rows[1]?.[name],
     },
+    { aggregator: median(name), sql: `median(${name})`, finish: orNull },
+    { aggregator: variance(name), sql: roundedSql(`var_samp(${name})`), finish: rounded },
+    { aggregator: stddev(name), sql: roundedSql(`stddev_samp(${name})`), finish: rounded },
+    {
+      aggregator: corr(name, other),
+      sql: roundedSql(`nullif(corr(${name}, ${other}), 'NaN')`),
+      finish: rounded,
+    },
+    {
+      aggregator: pivot(other, [1, 2], sum(name))[2],
+      sql: `coalesce(sum(CASE ${other} WHEN 2 THEN ${name} END), 0)`,
+    },
     {
       aggregator: all([sum(name), count()]),
       sql: `${total} + count(*)`,
@@ -83,7 +109,9 @@ function ofNumbers({ name }: Column, share: number): Aggregate[] {
   return aggregates.map((aggregate) => ({ ...aggregate, type: "number" }));
 }
 
-export function randomAggregate(draws: Draws, column: Column): Aggregate {
-  const isNumeric = column.type === "number" && !draws.oneIn(3);
-  return draws.pick(isNumeric ? ofNumbers(column, draws.pick([0, 0.25, 0.5, 1])) : ofAnyColumn(column));
+export function randomAggregate(draws: Draws, columns: readonly Column[]): Aggregate {
+  const column = draws.pick(columns);
+  if (column.type !== "number" || draws.oneIn(3)) return draws.pick(ofAnyColumn(column));
+  const other = draws.pick(columns.filter(({ type }) => type === "number"));
+  return draws.pick(ofNumbers(column, other.name, draws.pick([0, 0.25, 0.5, 1])));
 }

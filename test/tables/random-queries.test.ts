@@ -18,7 +18,7 @@ const range = (from: number, length: number): number[] => Array.from({ length },
 
 const askDuckDb = pythonAnswers<{ schemas: object; tables: Tables; sql: string }, Row[]>(`
 import duckdb, json
-db = duckdb.connect(config={"threads": 1})
+db = duckdb.connect(config={"threads": 1, "autoinstall_known_extensions": False})
 types = {"number": "double", "string": "text", "boolean": "boolean"}
 loaded = None
 def answer(request):

@@ -2,6 +2,7 @@
 import { count, max } from "fanfold";
 import { Draws } from "./draws.js";
 import { randomAggregate } from "./random-aggregates.js";
+import { randomAsOf, randomDistinctOn, randomWindow, type Step } from "./random-ordered-steps.js";
 import { type Column, type ColumnType, type Row, schemas, values } from "./random-tables.js";
 
 type StepName =
@@ -16,6 +17,11 @@ type StepName =
   | "limit"
   | "union"
   | "distinct"
+  | "rename"
+  | "drop"
+  | "window"
+  | "distinctOn"
+  | "joinAsOf"
   | "persist"
   | "total";
 /** Rows whose fields are known only when the test runs. */
@@ -70,6 +76,14 @@ class Builder {
       this.#union,
       this.#distinct,
       this.#rare,
+      this.#rename,
+      this.#window,
+      this.#window,
+      this.#window,
+      this.#distinctOn,
+      this.#asOf,
+      this.#asOf,
+      this.#byName,
     ];
     let query = this.#draws.pick(this.#queries);
     for (let left = 1 + this.#draws.below(7); left > 0; left--) {
@@ -227,7 +241,7 @@ class Builder {
     const keys = this.#draws.some(columns, 0, 2);
     const results = Array.from({ length: 1 + this.#draws.below(3) }, () => ({
       name: this.#field(),
-      ...randomAggregate(this.#draws, this.#draws.pick(columns)),
+      ...randomAggregate(this.#draws, columns),
     }));
     const aggregators = Object.fromEntries(results.map(({ name, aggregator }) => [name, aggregator]));
     const finishers = results.flatMap(({ name, finish }) =>
@@ -277,6 +291,71 @@ class Builder {
 
   #distinct({ rows, columns, view }: Query): Query {
     return this.#query(rows.distinct(this.#stepName()), columns, `SELECT DISTINCT * FROM ${view}`);
+  }
+
+  #rename({ rows, columns, view }: Query): Query {
+    const [first, second = first] = this.#draws.some(columns, 2, 2) as [Column, Column?];
+    if (first !== second && this.#draws.oneIn(2)) {
+      const kept = columns.filter((column) => column !== first);
+      return this.#query(rows.drop(first.name), kept, `SELECT ${namesOf(kept)} FROM ${view}`);
+    }
+    // The second field takes the name that the first gives up.
+    const names = { [second.name]: first.name, [first.name]: this.#field() };
+    const renamed = columns.map(({ name, type }) => ({ name: names[name] ?? name, type }));
+    const list = columns.map(({ name }, n) => `${name} AS ${renamed[n]!.name}`);
+    return this.#query(rows.rename(names), renamed, `SELECT ${list} FROM ${view}`);
+  }
+
+  #step({ rows, columns, sql }: Step): Query {
+    return this.#query(rows, columns, sql);
+  }
+
+  #window(query: Query): Query {
+    return this.#step(randomWindow(this.#draws, query, this.#stepName().name, () => this.#field()));
+  }
+
+  #distinctOn(query: Query): Query {
+    return this.#step(randomDistinctOn(this.#draws, query, this.#stepName().name));
+  }
+
+  #asOf(left: Query): Query {
+    const other = this.#draws.pick(this.#queries);
+    const step = randomAsOf(this.#draws, [left, other], this.#stepName().name, `${this.#field()}_`);
+    return step === undefined ? left : this.#step(step);
+  }
+
+  /** Steps that take tables with other fields as they are. */
+  #byName(left: Query): Query {
+    const other = this.#draws.pick(this.#queries);
+    const namesakes = other.columns.filter(({ name }) => namesOf(left.columns).includes(name));
+    const fits = ({ name, type }: Column): boolean =>
+      left.columns.some((own) => own.name === name && own.type === type);
+    if (!namesakes.every(fits)) return left;
+    const added = other.columns.filter((column) => !namesakes.includes(column));
+    const [own, others] = [left, other].map(({ rows, columns }) => rows.select(...namesOf(columns))) as [
+      Rows,
+      Rows,
+    ];
+    if (namesakes.length === 0 || this.#draws.oneIn(2))
+      return this.#query(
+        own.union(others),
+        [...left.columns, ...added],
+        `FROM ${left.view} UNION ALL BY NAME FROM ${other.view}`,
+      );
+    const [key, prefix] = [this.#draws.pick(namesakes).name, `${this.#field()}_`];
+    const kind = this.#draws.pick(["inner", "left", "right", "full"]);
+    const clashing = namesakes.filter(({ name }) => name !== key);
+    const list = [
+      key,
+      ...other.columns
+        .filter(({ name }) => name !== key)
+        .map((column) => `${column.name} AS ${added.includes(column) ? "" : prefix}${column.name}`),
+    ];
+    return this.#query(
+      own.joinOn(other.rows, key, kind, { prefix, ...this.#stepName() }),
+      [...left.columns, ...added, ...clashing.map(({ name, type }) => ({ name: prefix + name, type }))],
+      `FROM ${left.view} ${kind} JOIN (SELECT ${list} FROM ${other.view}) USING (${key})`,
+    );
   }
 
   #rare(query: Query): Query {

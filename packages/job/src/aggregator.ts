@@ -30,6 +30,8 @@ export interface Aggregator<in V, out R> {
 export interface AggregatorRoom {
   /** Returns a set of primitives that spills to disk. Its size may be read once. */
   set(): { add(value: unknown): void; readonly size: number };
+  /** Returns a list of numbers that spills to disk. `atRanks` gives those at some places in ascending order, and may be called once. */
+  numbers(): { add(value: number): void; atRanks(ranks: readonly number[]): readonly number[] };
 }
 
 /** All that some aggregators need to know of numbers. */
@@ -56,11 +58,18 @@ export type AggregatorKind =
   | "min"
   | "max"
   | "mean"
+  | "median"
+  | "variance"
+  | "stddev"
+  | "corr"
   | "quantiles"
   | "first"
   | "collect"
   | "distinct"
   | "topK"
+  | "maxBy"
+  | "minBy"
+  | "pivot"
   | "all"
   | "own";
 

@@ -13,7 +13,7 @@ export type Taken = string | ((value: never) => unknown);
 export interface AggregatorPart {
   readonly field: string | undefined;
   readonly of?: ((value: unknown) => unknown) | undefined;
-  readonly by: Aggregator<unknown, unknown>;
+  readonly by: RowAggregator<unknown>;
 }
 
 export interface Composition<in V, out R> extends Aggregator<V, R> {
@@ -21,6 +21,13 @@ export interface Composition<in V, out R> extends Aggregator<V, R> {
   readonly parts: readonly AggregatorPart[];
   /** Makes the result of what the parts have come to. */
   readonly resultOf: (results: readonly unknown[]) => R;
+}
+
+/** A plain aggregator that takes whole rows, and says which of their fields it reads. */
+export interface RowAggregator<out R> extends Aggregator<unknown, R> {
+  readonly fields?: readonly string[];
+  /** Gets some of the rows. */
+  readonly inner?: Aggregator<unknown, unknown>;
 }
 
 type AnyAggregator = Aggregator<never, unknown>;
@@ -167,9 +174,15 @@ export function partsOf(by: AnyAggregator): readonly AggregatorPart[] {
 
 /** Returns the fields that an aggregator takes of each value, or ranks the values by. */
 export function fieldsTakenBy(aggregator: AnyAggregator): readonly string[] {
-  return partsOf(aggregator).flatMap(
-    ({ field, of, by: { rank } }) => field ?? (of === undefined && typeof rank === "string" ? rank : []),
-  );
+  return partsWithin(aggregator).flatMap(({ field, of, by: { rank, fields = [] } }) => {
+    if (field !== undefined || of !== undefined) return field ?? [];
+    return typeof rank === "string" ? rank : fields;
+  });
+}
+
+/** Returns the parts of an aggregator, and the parts that they hand rows to. */
+export function partsWithin(by: AnyAggregator): readonly AggregatorPart[] {
+  return partsOf(by).flatMap((part) => [part, ...(part.by.inner ? partsWithin(part.by.inner) : [])]);
 }
 
 function resultOf(by: AnyAggregator, results: readonly unknown[]): unknown {

@@ -34,6 +34,7 @@ export {
   isComposition,
   mergesStates,
   partsOf,
+  partsWithin,
   savedOf,
   summaryOf,
   type TakenByAll,
@@ -158,7 +159,7 @@ export {
 export { collectWarnings, type JobWarning, warningCharsMax, warningsMax, warnJob } from "./job-warnings.js";
 export type { Emit, Key } from "./key.js";
 export { KeyMap } from "./key-map.js";
-export { compareKeys, identityOf, isMissing, type KeyType, keyTypeOf } from "./key-order.js";
+export { compareKeys, identityOf, isMissing, isNumeric, type KeyType, keyTypeOf } from "./key-order.js";
 export {
   type AnyBuiltInMapper,
   type BuiltIn,
@@ -178,6 +179,8 @@ export {
   type ReducerSpec,
   type ValueEmitted,
 } from "./mappers.js";
+export { median } from "./median.js";
+export { corr, stddev, variance } from "./moments.js";
 export {
   type AnyOptionNames,
   checkOptions,
@@ -219,6 +222,17 @@ export type {
   Written,
 } from "./pipeline/rows.js";
 export {
+  lag,
+  lead,
+  rank,
+  rolling,
+  rowNumber,
+  running,
+  type WindowCall,
+  type WindowFunction,
+} from "./pipeline/window-functions.js";
+export { pivot } from "./pivot.js";
+export {
   compilePlan,
   type Exchange,
   type ExchangePlace,
@@ -248,7 +262,7 @@ export {
   taskPlace,
 } from "./plan.js";
 export { quantiles } from "./quantiles.js";
-export { max, min, type Ordered, topK } from "./ranking.js";
+export { max, maxBy, min, minBy, type Ordered, topK } from "./ranking.js";
 export {
   labelAmount,
   mergedResources,

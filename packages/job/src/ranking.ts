@@ -1,6 +1,6 @@
-/** Aggregators that compare values: `min`, `max` and `topK`. All of them use the order of keys. */
+/** Aggregators that compare values: `min`, `max`, `topK`, `minBy` and `maxBy`. All of them use the order of keys. */
 import type { Aggregator, Combiner, FieldOf, Missing, WithField } from "./aggregator.js";
-import { checkTaken, ofField, type Taken } from "./composition.js";
+import { checkTaken, ofField, type Taken, takenOf } from "./composition.js";
 import { copyOf } from "./copy-of.js";
 import { FanfoldError } from "./fanfold-error.js";
 import { warnJob } from "./job-warnings.js";
@@ -138,4 +138,40 @@ function insertRanked(top: Ranked[], entry: Ranked, k: number): void {
   }
   top.splice(low, 0, entry);
   if (top.length > k) top.pop();
+}
+
+/** Finds the row with the largest key, which is a field or a function. Missing keys are skipped, and the earlier row wins a tie. */
+export function maxBy<V>(
+  key: NoInfer<FieldOf<V, Key>> | ((value: V) => Key | Missing),
+): Aggregator<V, V | undefined> {
+  return extremeBy("maxBy", key);
+}
+
+/** Finds the row with the smallest key, which is a field or a function. Missing keys are skipped, and the earlier row wins a tie. */
+export function minBy<V>(
+  key: NoInfer<FieldOf<V, Key>> | ((value: V) => Key | Missing),
+): Aggregator<V, V | undefined> {
+  return extremeBy("minBy", key);
+}
+
+function extremeBy<V>(kind: "minBy" | "maxBy", key: Taken): Aggregator<V, V | undefined> {
+  checkTaken(kind, key ?? null);
+  const sign = kind === "minBy" ? -1 : 1;
+  const wins = (rank: Key, best: Ranked | undefined): boolean =>
+    best === undefined || beats(rank, best[0], kind, sign);
+  return {
+    kind,
+    args: [key],
+    rank: key,
+    initial: () => undefined,
+    add: (best: Ranked | undefined, value) => {
+      const rank = (typeof key === "string" ? takenOf(value, key) : key(value as never)) as Key | undefined;
+      if (isMissing(rank)) return best;
+      if (typeof rank === "object" || typeof rank === "function") checkOrdered(rank, kind);
+      return wins(rank, best) ? [copyOf(rank), copyOf(value)] : best;
+    },
+    merge: (best: Ranked | undefined, later: Ranked | undefined) =>
+      later !== undefined && wins(later[0], best) ? later : best,
+    finish: (best: Ranked | undefined) => best?.[1] as V | undefined,
+  };
 }

@@ -4,7 +4,7 @@
  * Only the syntax and the built-in functions that are listed here are known to be harmless. A function that has anything else is assumed to
  * modify its arguments, to keep them, and to have state. The name of a method counts only if its receiver is known to be plain data.
  */
-import { type Aggregator, isSwitchedOff, partsOf } from "@fanfold/job";
+import { type Aggregator, isSwitchedOff, partsWithin } from "@fanfold/job";
 import type { UserFunction } from "./step-kind.js";
 import { type AnyNode, declarationsOf, type FunctionNode, forEachChild, perFunction } from "./syntax-tree.js";
 
@@ -13,7 +13,7 @@ export const opaque: UserFunction = (() => undefined).bind(undefined);
 
 /** Returns the user's functions within an aggregator. */
 export function functionsOfAggregator(by: Aggregator<never, unknown>): readonly UserFunction[] {
-  return partsOf(by).flatMap(({ of, by: { kind, rank } }) =>
+  return partsWithin(by).flatMap(({ of, by: { kind, rank } }) =>
     [of, rank, kind === "own" && opaque].filter((f) => typeof f === "function"),
   );
 }

@@ -2,7 +2,7 @@
  * Finds the fields of a row that a user's function reads, and those of the row that it returns, in its syntax tree. Where the tree does not
  * prove the answer, there is none, and the function gets whole rows.
  */
-import { type Aggregator, isSwitchedOff, partsOf } from "@fanfold/job";
+import { type Aggregator, isSwitchedOff, partsWithin } from "@fanfold/job";
 import type { UserFunction } from "./step-kind.js";
 import { type AnyNode, type FunctionNode, forEachChild, perFunction } from "./syntax-tree.js";
 
@@ -40,14 +40,21 @@ export function fieldsMadeBy(f: UserFunction): readonly string[] | undefined {
   return tree && literalOf(tree);
 }
 
+/** Returns the same as `fieldsMadeBy`, also if the analysis is switched off, because the answer leads to errors and to names. */
+export function fieldsWrittenIn(f: UserFunction): readonly string[] | undefined {
+  const { tree } = factsOfSource(f);
+  return tree && literalOf(tree);
+}
+
 export function fieldsOfAggregators(
   aggregators: readonly Aggregator<never, unknown>[],
   top?: BundledFunctions,
 ): Fields {
   return unionOf(
-    ...aggregators.flatMap(partsOf).map(({ field, of, by }) => {
+    ...aggregators.flatMap(partsWithin).map(({ field, of, by }) => {
       if (of !== undefined) return fieldsReadBy(of, top);
-      return field !== undefined ? new Set([field]) : by.kind === "count" ? new Set<string>() : undefined;
+      if (field !== undefined) return new Set([field]);
+      return by.kind === "count" ? new Set<string>() : by.fields && new Set(by.fields);
     }),
   );
 }

@@ -1,6 +1,6 @@
 export { adviceOn } from "./advice.js";
 export { stepsOfPipeline } from "./builder/builder.js";
-export { promiseRefused } from "./builder/planned-rows.js";
+export { promiseRefused } from "./builder/job-pairs.js";
 export { checkRounds } from "./check-rounds.js";
 export { type Fingerprint, fingerprintsOf, plainText, shapeOf } from "./fingerprint.js";
 export { isHarmless } from "./function-effects.js";
@@ -15,5 +15,9 @@ export type { Schema } from "./schema.js";
 export { foldedChain, type StageWork, workOf } from "./stage-work.js";
 export type { PlanHints } from "./step-graph.js";
 export type { SideSteps, SideValues } from "./step-kind.js";
+export type { Distance } from "./step-options.js";
 export { clashOf, isFilter, keepsUnmatched } from "./steps/join-on.js";
 export { functionsOf, kindOf, type StepOf, sidesOf, usedBy } from "./steps/known-steps.js";
+export { renamedFields } from "./steps/rename.js";
+export { isInInputOrder, type SortedGroups } from "./steps/sorted-groups.js";
+export { fieldsOfWindow, type WindowField } from "./steps/window.js";

@@ -9,7 +9,7 @@ import {
   fieldOf,
   fieldsShownMax,
   nearestField,
-  partsOf,
+  partsWithin,
   warnJob,
 } from "@fanfold/job";
 import type { Shuffle } from "../program.js";
@@ -99,8 +99,10 @@ const lenient: readonly AggregatorKind[] = ["min", "max", "first", "collect", "d
 /** Returns the check of the values that the aggregator of a shuffle takes. */
 export function checkOfShuffle(observer: Observer, { reduce, checks }: Shuffle): FieldCheck {
   if (checks === undefined || typeof reduce !== "object") return new FieldCheck(observer, "", []);
-  const probes = partsOf(reduce as Aggregator<unknown, unknown>).flatMap((part, index): Probe[] => {
-    const { kind, rank } = part.by;
+  const probes = partsWithin(reduce as Aggregator<unknown, unknown>).flatMap((part, index): Probe[] => {
+    const { kind, rank, fields } = part.by;
+    if (fields !== undefined)
+      return checks.knowsFields ? [] : fields.map((field) => ({ field, isError: !checks.isSparse }));
     const field = part.field ?? (typeof rank === "string" ? rank : undefined);
     if (field !== undefined)
       return checks.knowsFields ? [] : [{ field, isError: !checks.isSparse && !lenient.includes(kind) }];

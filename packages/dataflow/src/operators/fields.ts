@@ -4,7 +4,7 @@ import { settled } from "./map.js";
 import { checkOfFields } from "./named-fields.js";
 import type { OperatorKind } from "./operator.js";
 import { RowCode } from "./row-code.js";
-import { ByFields, copied, flatRow, rowMaker } from "./row-literal.js";
+import { copied, extenderOf, flatRow, rowMaker } from "./row-literal.js";
 
 export const select: OperatorKind<StepOf<"select">> = {
   run({ of, fields }, next, at) {
@@ -26,15 +26,7 @@ export const select: OperatorKind<StepOf<"select">> = {
 export const withFields: OperatorKind<StepOf<"withFields">> = {
   run({ fields, runs, side }, next, at) {
     const [sides, { context }] = [at.sides(side), at];
-    const makers = new ByFields("withFields()", (names) =>
-      rowMaker(
-        [...new Set([...names, ...fields])].map((name) =>
-          fields.includes(name)
-            ? { name, from: 1, field: fields.indexOf(name) }
-            : { name, from: 0, field: name },
-        ),
-      ),
-    );
+    const makers = extenderOf("withFields()", fields);
     const values: unknown[] = [];
     const push = (row: unknown): void => {
       const make = makers.of(row);

@@ -61,7 +61,8 @@ export class JoinKey {
   }
 }
 
-function keyPart(value: unknown, step: string, field: string): unknown {
+/** Returns the value of a field as a part of a key; `undefined` if it is missing. */
+export function keyPart(value: unknown, step: string, field: string): unknown {
   if (typeof value === "object") return value === null ? undefined : checkKeyField(value, step, field);
   return typeof value === "bigint" ? narrowed(value) : value;
 }

@@ -36,7 +36,8 @@ export function joinedRows(step: Step, next: Operator, at: Place): (left: unknow
     left === undefined ? withoutLeft!(absent, right) : withLeft!(left, right ?? absent);
 }
 
-function merger(step: Step, { pipeline }: Place): RowMaker {
+/** Returns a function that makes one row of two whole rows. */
+export function merger(step: Omit<Step, "type">, { pipeline }: Place): RowMaker {
   if (isFilter(step.kind)) return (left) => left as Record<string, unknown>;
   const label = `"${step.name}"`;
   const [leftFields = [], rightFields = []] = [step.of, step.other].map((id) => [

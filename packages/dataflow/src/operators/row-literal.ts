@@ -65,6 +65,19 @@ export class ByFields<T> {
   }
 }
 
+/** Returns the makers that add or replace these fields of a row. Their second argument is a list of the values. */
+export function extenderOf(step: string, fields: readonly string[]): ByFields<RowMaker> {
+  return new ByFields(step, (names) =>
+    rowMaker(
+      [...new Set([...names, ...fields])].map((name) =>
+        fields.includes(name)
+          ? { name, from: 1, field: fields.indexOf(name) }
+          : { name, from: 0, field: name },
+      ),
+    ),
+  );
+}
+
 /** @throws `USER_CODE_FAILED` for a row without fields */
 export function flatRow(row: unknown, step: string): FieldValues {
   if (typeof row === "object" && row !== null) return row as FieldValues;

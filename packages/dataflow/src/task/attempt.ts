@@ -88,6 +88,7 @@ export class Attempt implements RunningTask {
   /** Set where bad records are skipped. */
   readonly skips: Skips | undefined;
   readonly trial: Trial | undefined;
+  tried: RunningTask["tried"];
   readonly exchanges: Exchanges | undefined;
   /** Takes the place of the exchange. A sample's outputs, counters and skips are discarded, because its records will be read again. */
   readonly sample: KeySample | undefined;

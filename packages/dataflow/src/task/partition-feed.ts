@@ -6,6 +6,7 @@ import { budgetOf, type ReduceAttemptOptions } from "../attempt-options.js";
 import { checkOfShuffle } from "../checks/field-check.js";
 import { foldGroup, foldOfStates, type GroupFold } from "../fold/fold-group.js";
 import { isPartial } from "../fold/partial-aggregation.js";
+import { SpillingNumbers } from "../fold/spilling-numbers.js";
 import { SpillingSet } from "../fold/spilling-set.js";
 import type { ReduceChain, Shuffle } from "../program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
@@ -89,7 +90,10 @@ export abstract class PartitionFeed implements Feed {
   /** Returns the fold of a shuffle's aggregator, with room on disk. It checks the values, unless the map tasks have seen them. */
   protected foldFor(shuffle: Shuffle): GroupFold {
     const { workDir } = this.options;
-    const room = { set: () => new SpillingSet(workDir, budgetOf(this.options) * setShare) };
+    const room = {
+      set: () => new SpillingSet(workDir, budgetOf(this.options) * setShare),
+      numbers: () => new SpillingNumbers(workDir),
+    };
     if (shuffle.merges === true) return foldOfStates(shuffle.reduce as Aggregator<unknown, unknown>, room);
     const by = aggregatorOf(shuffle);
     if (isPartial(by) || (by.kind !== "all" && by.addNumbers !== undefined))
@@ -120,6 +124,7 @@ export abstract class PartitionFeed implements Feed {
       hasAttemptsLeft: attempt < Math.min(maxAttempts, skippingAttempt),
       blame: (thrown) => this.blame(thrown),
     });
+    this.attempt.tried = this.tried;
   }
 
   /** Calls `step` for each group. */

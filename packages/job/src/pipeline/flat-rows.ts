@@ -1,4 +1,9 @@
-/** The types of steps on rows with named fields. */
+/**
+ * The types of steps on rows with named fields.
+ *
+ * To compare two types of rows, the compiler replaces the type parameters of their methods with `any`. A conditional type of the row would
+ * then stop `Rows<Sale>` from being assignable to `Rows<unknown>`, so such types begin with `unknown extends …`, which holds for `any`.
+ */
 import type { FieldOf, Missing } from "../aggregator.js";
 import type { Key } from "../key.js";
 
@@ -29,3 +34,87 @@ export type JoinedRow<T, U, H extends JoinOnKind> = H extends "semi" | "anti"
         Own<T, U, H extends "right" | "full" ? true : false> &
         Own<U, T, H extends "left" | "full" ? true : false>
     >;
+
+/** One field whose values can be keys, or several. */
+export type KeyFields<T> = FieldOf<T, Key> | readonly FieldOf<T, Key>[];
+
+/** The fields to sort by. A leading `-` means descending. */
+export type Order<T> =
+  | FieldOf<T, Key>
+  | `-${FieldOf<T, Key>}`
+  | readonly (FieldOf<T, Key> | `-${FieldOf<T, Key>}`)[];
+
+/** The fields that every row is known to have. An index signature names none. */
+type Named<T> = keyof {
+  [N in keyof T as string extends N ? never : Record<never, never> extends Pick<T, N> ? never : N]: 1;
+} &
+  string;
+
+/** The fields that both sides join by. If `O` is not a literal, these are all that it may name. */
+type SharedKeys<O> = O extends string
+  ? O
+  : O extends readonly (infer F)[]
+    ? F
+    : { [N in keyof O]-?: N extends O[N] ? N : never }[keyof O];
+
+/** The fields that both sides have, apart from those that they join by. */
+type Clashing<T, U, O> = Exclude<Named<T> & Named<U>, SharedKeys<O>>;
+
+/** `Given` itself, or else a text that the compiler shows as the reason for refusing it. */
+export type UnlessClashing<Given, T, U, O, Prefix> = [Prefix] extends [never]
+  ? [Clashing<T, U, O>] extends [never]
+    ? Given
+    : `both sides have the field ${Clashing<T, U, O>}: pass a prefix, or use rename() or drop()`
+  : Given;
+
+/** The right side of a join, after `prefix` has renamed the fields that the left side has too. */
+export type Prefixed<T, U, O, Prefix extends string> = unknown extends Prefix
+  ? U
+  : [Prefix] extends [never]
+    ? U
+    : { [N in keyof U as N extends Exclude<keyof T & string, SharedKeys<O>> ? `${Prefix}${N}` : N]: U[N] };
+
+type NoSuchField<N> = `the rows have no field ${N & string}`;
+
+/** `O`, unless it is an object that names a field which `T` lacks. The compiler does not check that for an inferred type. */
+export type OfKnownFields<O, T> = unknown extends O
+  ? O
+  : O extends string | readonly unknown[]
+    ? O
+    : keyof O extends keyof T
+      ? O
+      : NoSuchField<Exclude<keyof O, keyof T>>;
+
+export type NewNames<T, M> = { readonly [N in keyof M]: N extends keyof T ? string : NoSuchField<N> };
+
+export type Renamed<T, M> = unknown extends M
+  ? NoInfer<T>
+  : Flat<{ [N in keyof T as N extends keyof M ? M[N] & string : N]: T[N] }>;
+
+type FieldOfAny<T> = T extends unknown ? keyof T : never;
+type ValueOfAny<T, N> = T extends unknown ? (N extends keyof T ? T[N] : never) : never;
+
+/** The rows of a union. A field that only some of them have is optional. */
+export type United<T, U> = unknown extends U ? NoInfer<T> : AllFields<T | U>;
+
+type AllFields<T> = Flat<
+  Pick<T, keyof T> & { readonly [N in Exclude<FieldOfAny<T>, keyof T>]?: ValueOfAny<T, N> | undefined }
+>;
+
+/** `unknown` if the objects `T` and `U` have different fields, and otherwise `never`. */
+export type IfFieldsDiffer<T, U> = unknown extends U
+  ? never
+  : [T | U] extends [object]
+    ? [Exclude<FieldOfAny<T | U>, keyof (T | U)>] extends [never]
+      ? never
+      : true extends IsUnion<T>
+        ? never
+        : unknown
+    : never;
+
+type IsUnion<T, All = T> = T extends unknown ? ([All] extends [T] ? false : true) : never;
+
+/** The key that a field gives. A missing value becomes `null`. */
+export type KeyIn<T, F extends keyof T> =
+  | (T[F] & Key)
+  | (unknown extends F ? never : undefined extends T[F] ? null : never);

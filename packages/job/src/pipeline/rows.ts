@@ -12,8 +12,24 @@ import type { Key } from "../key.js";
 import type { ResourceNeeds } from "../resources.js";
 import type { StandardSchema } from "../standard-schema.js";
 import type { TransactionalSink } from "../transactional-sink.js";
-import type { AsyncOptions, BatchOptions, CallContext } from "./async-steps.js";
-import type { Flat, JoinedRow, JoinFields, JoinOnKind } from "./flat-rows.js";
+import type { AsyncOptions, BatchOptions, CallContext, Duration } from "./async-steps.js";
+import type {
+  Flat,
+  IfFieldsDiffer,
+  JoinedRow,
+  JoinFields,
+  JoinOnKind,
+  KeyFields,
+  KeyIn,
+  NewNames,
+  OfKnownFields,
+  Order,
+  Prefixed,
+  Renamed,
+  United,
+  UnlessClashing,
+} from "./flat-rows.js";
+import type { WindowFunction } from "./window-functions.js";
 
 declare const planned: unique symbol;
 declare const made: unique symbol;
@@ -52,9 +68,9 @@ export type StepContext = Pick<TaskContext<unknown>, "counters" | "log" | "signa
 type StepOptions = { readonly name?: string };
 
 /** Fields of a row whose values can be keys. */
-type KeyField<T> = { [N in keyof T & string]: T[N] extends Key ? N : never }[keyof T & string];
+type KeyField<T> = { [N in keyof T & string]: T[N] extends Key | undefined ? N : never }[keyof T & string];
 type KeysOf<T, F extends readonly KeyField<T>[]> = {
-  readonly [I in keyof F]: F[I] extends keyof T ? T[F[I]] & Key : never;
+  readonly [I in keyof F]: F[I] extends keyof T ? KeyIn<T, F[I]> : never;
 };
 
 /**
@@ -100,13 +116,13 @@ export interface Rows<T> extends Planned {
   /**
    * Gives each row a key: a field, a tuple of fields, or the result of a function. The value is the row, one of its
    * fields, or the result of a second function. Field names are faster than functions directly after an input with
-   * declared fields.
+   * declared fields. A missing field gives the key `null`.
    */
-  keyBy<const F extends KeyField<T>>(field: F): Keyed<T[F] & Key, T>;
+  keyBy<const F extends KeyField<T>>(field: F): Keyed<KeyIn<T, F>, T>;
   keyBy<const F extends KeyField<T>, const W extends keyof T & string>(
     field: F,
     value: W,
-  ): Keyed<T[F] & Key, T[W]>;
+  ): Keyed<KeyIn<T, F>, T[W]>;
   keyBy<const F extends readonly [KeyField<T>, ...KeyField<T>[]]>(fields: F): Keyed<KeysOf<T, F>, T>;
   keyBy<const F extends readonly [KeyField<T>, ...KeyField<T>[]], const W extends keyof T & string>(
     fields: F,
@@ -127,16 +143,58 @@ export interface Rows<T> extends Planned {
     fields: { readonly [N in keyof R]: (row: T, side: Given<S>, context: StepContext) => R[N] },
     side?: S,
   ): Rows<Flat<Omit<T, keyof R> & R>>;
+  /** Renames fields, as in `{ id: "customer" }`. They keep their place in the row. */
+  rename<const M extends NewNames<T, M>>(names: M): Rows<Renamed<T, M>>;
+  /** Removes these fields from each row. */
+  drop<const F extends FieldOf<T>>(...fields: readonly F[]): Rows<Flat<Omit<T, F>>>;
+  /**
+   * Adds fields that depend on the neighbouring rows of a group, like SQL's `OVER (PARTITION BY … ORDER BY …)`. Without `by`, all rows form
+   * one group. Rows that tie in `order` keep a repeatable order.
+   */
+  window<R>(
+    over: { readonly by?: KeyFields<T>; readonly order: Order<T>; readonly name?: string },
+    fields: { readonly [N in keyof R]: WindowFunction<T, R[N]> },
+  ): Rows<Flat<Omit<T, keyof R> & R>>;
+  /** Keeps the first `rows` rows (default 1) of each group, in this order. Each task drops the other rows before the shuffle. */
+  distinctOn(
+    by: KeyFields<T>,
+    options: { readonly order: Order<T>; readonly rows?: number; readonly name?: string },
+  ): Rows<T>;
+  /**
+   * Joins each row with the latest row of `other` that has the same `by` and whose `on` is not after its own, or with the next one if
+   * `direction` is `"forward"`. A row without a match within `tolerance` is kept, as in a left join.
+   */
+  joinAsOf<
+    U,
+    const On extends FieldOf<T, Key> & FieldOf<U, Key>,
+    const By extends FieldOf<T, Key> & FieldOf<U, Key> = never,
+    const Prefix extends string = never,
+  >(
+    other: Rows<U>,
+    options: {
+      readonly by?: By | readonly By[];
+      readonly on: UnlessClashing<On, T, U, By | On, Prefix>;
+      readonly direction?: "backward" | "forward";
+      readonly tolerance?: number | Duration;
+      readonly prefix?: Prefix;
+      readonly name?: string;
+    },
+  ): Rows<JoinedRow<T, Prefixed<T, U, By, Prefix>, "left">>;
   /**
    * Joins by one or more fields, and gives one flat row per match. A row whose key is missing matches nothing, as in SQL. Other fields
-   * must not have the same name on both sides.
+   * may have the same name on both sides only with a `prefix`, which renames those of the right side.
    */
-  joinOn<U, H extends JoinOnKind = "inner">(
+  joinOn<
+    U,
+    H extends JoinOnKind = "inner",
+    const On extends JoinFields<T, U> = JoinFields<T, U>,
+    const Prefix extends string = never,
+  >(
     other: Rows<U>,
-    on: NoInfer<JoinFields<T, U>>,
+    on: UnlessClashing<OfKnownFields<On, T>, T, U, On, Prefix | Extract<H, "semi" | "anti">>,
     kind?: H,
-    options?: StepOptions,
-  ): Rows<JoinedRow<T, U, H>>;
+    options?: StepOptions & { readonly prefix?: Prefix },
+  ): Rows<JoinedRow<T, Prefixed<T, U, On, Prefix>, H>>;
   /** Marks the rows as a small table. A `joinOn` then sends them to every task, and does not shuffle its other side. */
   broadcast(): Rows<T>;
   /** Gives one flat row per distinct combination of the fields, with the result of each aggregator. Missing values form one group. */
@@ -146,13 +204,14 @@ export interface Rows<T> extends Planned {
     options?: StepOptions,
   ): Rows<Flat<Pick<T, F> & R>>;
   /** Sorts over all output files by these fields; `"-price"` is descending. Missing values come last in both directions. */
-  orderBy(
-    fields: FieldOf<T, Key> | `-${FieldOf<T, Key>}` | readonly (FieldOf<T, Key> | `-${FieldOf<T, Key>}`)[],
-    options?: StepOptions,
-  ): Rows<T>;
+  orderBy(fields: Order<T>, options?: StepOptions): Rows<T>;
   /** Keeps the first rows: in sorted order after `orderBy` or `sortBy`, and in input order after an input. */
   limit(rows: number, options?: StepOptions): Rows<T>;
-  /** Gives all rows of all sides, including duplicates (SQL's `UNION ALL`). */
+  /** Gives all rows of all sides, including duplicates (SQL's `UNION ALL`). Fields match by name, and those that only some sides have become optional. */
+  union<U extends readonly unknown[]>(
+    this: NoInfer<IfFieldsDiffer<T, U[number]>>,
+    ...others: { readonly [I in keyof U]: Rows<U[I]> }
+  ): Rows<United<T, U[number]>>;
   union(...others: readonly Rows<T>[]): Rows<T>;
   /** Keeps the first of equal rows. Objects are equal if their fields are, and `null` equals `undefined`. */
   distinct(options?: StepOptions): Rows<T>;

@@ -1,10 +1,10 @@
 /** Checks the options of `mapAsync` and `mapBatches`. A limit that was ignored could cost money, so unknown options are refused. */
-import { type BatchOptions, nearestName, type OptionNames } from "@fanfold/job";
+import type { BatchOptions, OptionNames } from "@fanfold/job";
 import { StepMistake, shown } from "../schema.js";
+import { dayMs, fieldsOf, msOfDuration, whole } from "../step-options.js";
 import type { CallPolicy } from "../steps/map-async.js";
 
 type Options = BatchOptions<unknown>;
-type Unchecked<T> = { readonly [N in keyof T]?: unknown };
 
 const asyncOptions: OptionNames<Omit<Options, "size">> = {
   concurrency: ["parallelism", "maxConcurrency", "limit"],
@@ -20,9 +20,7 @@ const batchOptions: OptionNames<Options> = { ...asyncOptions, size: ["batchSize"
 const rateOptions: OptionNames<Options["rateLimit"] & object> = { limit: [], per: ["interval"], cost: [] };
 
 const retriesDefault = 3;
-const countMax = 1_000_000;
 const versionCharsMax = 1_000;
-const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 /** Timers cannot wait much longer. */
 const durationDaysMax = 24;
 
@@ -47,32 +45,14 @@ export function callPolicyOf(given: unknown, isBatched: boolean): CallPolicy {
   };
 }
 
-function fieldsOf<T>(what: string, given: unknown, names: Partial<OptionNames<T>>): Unchecked<T> {
-  const known = Object.keys(names).join(", ");
-  if (typeof given !== "object" || given === null)
-    throw new StepMistake(`${what} must be an object with ${known}, not ${shown(given)}`);
-  const unknown = Object.keys(given).find((name) => !Object.hasOwn(names, name));
-  if (unknown === undefined) return given;
-  const meant = nearestName(unknown, names as Record<string, readonly string[]>);
-  const advice = meant === undefined ? `the options are ${known}` : `did you mean "${meant}"?`;
-  throw new StepMistake(`${shown(unknown)} is not an option; ${advice}`);
-}
-
-function whole(name: string, value: unknown, least: number): number {
-  if (typeof value === "number" && Number.isInteger(value) && value >= least && value <= countMax)
-    return value;
-  throw new StepMistake(`${name} must be a whole number from ${least} to ${countMax}, not ${shown(value)}`);
-}
-
 function positive(name: string, value: unknown): number {
   if (typeof value === "number" && Number.isFinite(value) && value > 0) return value;
   throw new StepMistake(`${name} must be a number above 0, not ${shown(value)}`);
 }
 
 function durationMs(name: string, value: unknown): number {
-  const [, amount, unit = ""] = (typeof value === "string" && /^([\d.]+) ?([a-z]+)$/.exec(value)) || [];
-  const ms = Number(amount) * Number(unitsMs[unit]);
-  if (ms > 0 && ms <= durationDaysMax * unitsMs["d"]!) return ms;
+  const ms = msOfDuration(value);
+  if (ms > 0 && ms <= durationDaysMax * dayMs) return ms;
   throw new StepMistake(
     `${name} must be a time with a unit, such as "500ms", "30s" or "1m", up to "${durationDaysMax}d", not ${shown(value)}`,
   );

@@ -1,8 +1,6 @@
 /** The methods of rows. Each checks its arguments and records one step. */
 import {
   type AnyJob,
-  copyOf,
-  FanfoldError,
   fieldsTakenBy,
   type Input,
   isSink,
@@ -18,16 +16,28 @@ import {
 import type { StepOutput } from "../pipeline-steps.js";
 import { checkFields, fieldList, StepMistake, shown } from "../schema.js";
 import type { RowFunction } from "../step-kind.js";
+import { fieldsOf, whole } from "../step-options.js";
+import { distinctRowsMax } from "../steps/distinct-on.js";
 import type { GroupsStep } from "../steps/groups.js";
 import { joinKinds } from "../steps/join.js";
+import { asOfArguments } from "../steps/join-as-of.js";
 import { isFilter, joinArguments } from "../steps/join-on.js";
 import type { KindOfStep } from "../steps/known-steps.js";
 import type { MapAsyncStep } from "../steps/map-async.js";
 import { orderOf } from "../steps/order-by.js";
+import { renamedFields } from "../steps/rename.js";
+import { type SortedGroups, sortedGroupsOf } from "../steps/sorted-groups.js";
+import { fieldsOfWindow, windowFieldOf } from "../steps/window.js";
 import { callPolicyOf } from "./call-policy.js";
+import { pairsOf } from "./job-pairs.js";
+import { rightSideOf } from "./joined-side.js";
 import { type MethodsOf, Planned, PlannedValue } from "./planned.js";
 
 type KeyOf = (row: unknown) => Key;
+
+const windowOptions = { by: ["partitionBy"], order: ["orderBy"], name: [] };
+const distinctOptions = { order: ["orderBy"], rows: ["limit"], name: [] };
+const joinOptions = { name: [], prefix: ["suffix"] };
 
 export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
   map(f: unknown, side?: unknown): PlannedRows {
@@ -117,12 +127,82 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     });
   }
 
-  joinOn(given: unknown, on: unknown, kind: unknown = "inner", options?: unknown): PlannedRows {
+  rename(given: unknown): PlannedRows {
+    const entries = this.#entries("rename", given, 'fields with their new names, as in { id: "customer" }');
+    const fields = this.#fields(
+      "rename",
+      entries.map(([field]) => field),
+      0,
+    );
+    const names = this.checked("rename", () =>
+      fieldList(
+        entries.map(([, name]) => name),
+        0,
+      ),
+    );
+    this.checked("rename", () => renamedFields({ fields, names }, this.schema?.keys() ?? []));
+    return this.#then({ type: "rename", of: this.step, fields, names });
+  }
+
+  drop(...given: readonly unknown[]): PlannedRows {
+    return this.#then({ type: "drop", of: this.step, fields: this.#fields("drop", given.flat()), names: [] });
+  }
+
+  window(over: unknown, given: unknown): PlannedRows {
+    const entries = this.#entries("window", given, "window functions, as in { n: rowNumber() }");
+    return this.checked("window", () => {
+      const groups = this.#groups("window", fieldsOf("the first argument", over, windowOptions));
+      const computed = entries.map(([field, call]) => windowFieldOf(field, call, groups));
+      for (const each of computed) if ("by" in each) this.aggregator(groups.name, each.by);
+      checkFields(this.schema, fieldsOfWindow(computed));
+      const fields = entries.map(([field]) => field);
+      return this.#then({ type: "window", of: this.step, ...groups, fields, computed });
+    });
+  }
+
+  distinctOn(by: unknown, given: unknown): PlannedRows {
+    return this.checked("distinctOn", () => {
+      const options = fieldsOf<typeof distinctOptions>("the second argument", given, distinctOptions);
+      const rows = whole("rows", options.rows ?? 1, 1, distinctRowsMax);
+      const groups = this.#groups("distinct", { ...options, by: by ?? null });
+      return this.#then({ type: "distinctOn", of: this.step, ...groups, rows });
+    });
+  }
+
+  joinOn(given: unknown, on: unknown, kind: unknown = "inner", options: unknown = {}): PlannedRows {
     const other = this.#rows("joinOn", given);
-    const keys = this.checked("joinOn", () => joinArguments(on, kind, [this.schema, other.schema]));
-    const whole = this.#name("joinOn", options, `join on ${keys.left.join(", ")}`);
-    const step = { type: "joinOn", name: whole, of: this.step, other: other.step, ...keys } as const;
-    return new PlannedRows(this.list, this.list.add(step, keys.kind !== "inner" && !isFilter(keys.kind)));
+    return this.checked("joinOn", () => {
+      const keys = joinArguments(on, kind, [this.schema, other.schema]);
+      const { name, prefix } = fieldsOf<typeof joinOptions>("the last argument", options, joinOptions);
+      const sides = { of: this.step, other: other.step, ...keys };
+      const step = {
+        type: "joinOn",
+        name: this.#name("joinOn", { name }, `join on ${keys.left.join(", ")}`),
+        ...sides,
+        ...(isFilter(keys.kind) ? {} : rightSideOf(this.list, sides, prefix)),
+      } as const;
+      return new PlannedRows(this.list, this.list.add(step, keys.kind !== "inner" && !isFilter(keys.kind)));
+    });
+  }
+
+  joinAsOf(given: unknown, options: unknown): PlannedRows {
+    const rows = this.#rows("joinAsOf", given);
+    return this.checked("joinAsOf", () => {
+      const match = asOfArguments(options, [this.schema, rows.schema]);
+      const { name: own, prefix } = options as { readonly name?: unknown; readonly prefix?: unknown };
+      const sides = { of: this.step, other: rows.step, left: match.by, right: [...match.by, match.on] };
+      const { other, right } = rightSideOf(this.list, sides, prefix, [match.on]);
+      const name = this.#name("joinAsOf", { name: own }, `join as of ${match.on}`);
+      const step = {
+        type: "joinAsOf",
+        name,
+        of: this.step,
+        other,
+        otherOn: right.at(-1)!,
+        ...match,
+      } as const;
+      return new PlannedRows(this.list, this.list.add(step, true));
+    });
   }
 
   broadcast(): PlannedRows {
@@ -147,8 +227,8 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
       fieldList([...fields, ...results]);
       checkFields(this.schema, aggregators.flatMap(fieldsTakenBy));
     });
-    const whole = this.#name("groupBy", options, fields.length === 0 ? "total" : `by ${fields.join(", ")}`);
-    return this.#then({ type: "groupBy", name: whole, of: this.step, fields, results, aggregators });
+    const name = this.#name("groupBy", options, fields.length === 0 ? "total" : `by ${fields.join(", ")}`);
+    return this.#then({ type: "groupBy", name, of: this.step, fields, results, aggregators });
   }
 
   orderBy(given: unknown, options?: unknown): PlannedRows {
@@ -178,13 +258,6 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
 
   union(...others: readonly unknown[]): PlannedRows {
     const sides = [this, ...others.map((other) => this.#rows("union", other))];
-    const known = sides.flatMap(({ schema }) => schema ?? []);
-    this.checked("union", () => {
-      const required = known.flatMap((schema) =>
-        [...schema].flatMap(([field, { isOptional }]) => (isOptional ? [] : field)),
-      );
-      for (const schema of known) checkFields(schema, required, "on one side, ");
-    });
     return this.#then({
       type: "union",
       name: this.list.freeName("union"),
@@ -260,6 +333,15 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     return name === undefined ? this.list.freeName(fallback) : this.list.name(name);
   }
 
+  #groups(
+    stem: string,
+    options: { readonly by?: unknown; readonly order?: unknown; readonly name?: unknown },
+  ): SortedGroups & { readonly name: string } {
+    const groups = sortedGroupsOf(options, this.list.steps[this.step]!.schema, this.schema);
+    const fallback = groups.by.length === 0 ? stem : `${stem} by ${groups.by.join(", ")}`;
+    return { ...groups, name: this.#name(stem, { name: options.name }, fallback) };
+  }
+
   #rows(method: string, given: unknown): PlannedRows {
     if (given instanceof PlannedRows && given.list === this.list) return given;
     throw this.list.invalid(`${method} takes rows of this plan, not ${shown(given)}`);
@@ -308,27 +390,6 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
 function takesColumnsFromRows(writer: WriterSpec): boolean {
   if (writer.kind === "csv") return writer.columns === undefined;
   return writer.kind === "parquet" && writer.fields === undefined;
-}
-
-/** Returns a function that gives the pairs that a job without `reduce` emits for a row. */
-function pairsOf({ map }: AnyJob, name: string): RowFunction {
-  return (row, _side, context) => {
-    const pairs: unknown[] = [];
-    const returned: unknown = map(
-      row,
-      (key, value) => void pairs.push([copyOf(key), copyOf(value)]),
-      context as never,
-    );
-    if (returned instanceof Promise) throw promiseRefused(name);
-    return pairs;
-  };
-}
-
-export function promiseRefused(name: string): FanfoldError {
-  return new FanfoldError(
-    "USER_CODE_FAILED",
-    `the function of ${name} returned a promise; use mapAsync() for a function that awaits`,
-  );
 }
 
 export class KeyedRows extends PlannedRows implements MethodsOf<Keyed<Key, unknown>> {

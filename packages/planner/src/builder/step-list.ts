@@ -21,6 +21,9 @@ const decodesRows: readonly Step["type"][] = [
   "limit",
   "union",
   "distinct",
+  "window",
+  "distinctOn",
+  "joinAsOf",
   "results",
 ];
 

@@ -57,7 +57,16 @@ function pays(small: Size | undefined, large: Size | undefined): boolean {
 }
 
 /** The mark holds through steps that give no more rows than they get. */
-const keepsMark: readonly Step["type"][] = ["hint", "map", "filter", "select", "withFields", "sample"];
+const keepsMark: readonly Step["type"][] = [
+  "hint",
+  "map",
+  "filter",
+  "select",
+  "withFields",
+  "rename",
+  "drop",
+  "sample",
+];
 
 function isMarked({ steps }: StepGraph, id: number): boolean {
   for (let step = steps[id]!; keepsMark.includes(step.type) && "of" in step; step = steps[step.of]!)

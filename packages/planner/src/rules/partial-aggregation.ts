@@ -9,6 +9,7 @@ export const partialAggregation: Rule = {
 };
 
 function canMerge(step: Step): boolean {
+  if (step.type === "distinctOn") return true;
   if (step.type === "groupBy") return step.aggregators.every(({ merge }) => merge !== undefined);
   return (step.type === "reduce" || step.type === "total") && mergesStates(step.by);
 }

@@ -49,6 +49,11 @@ function sizeOf(step: Step, inputs: readonly Size[]): Size | undefined {
     case "sortBy":
     case "orderBy":
     case "distinct":
+    case "rename":
+    case "drop":
+    case "window":
+    case "distinctOn":
+    case "joinAsOf":
       return own;
     case "filter":
     case "flatMap":

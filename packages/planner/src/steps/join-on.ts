@@ -39,12 +39,7 @@ export function joinArguments(
   const right = isPairs ? Object.values(on).flatMap((field) => fieldList([field])) : left;
   checkFields(own, left, "on the left side, ");
   checkFields(other, right, "on the right side, ");
-  const step = { left, right, kind: known };
-  const clash = isFilter(known)
-    ? undefined
-    : clashOf(step, [...(own?.keys() ?? [])], [...(other?.keys() ?? [])]);
-  if (clash !== undefined) throw new StepMistake(clash);
-  return step;
+  return { left, right, kind: known };
 }
 
 /** Returns a sentence about a field that both sides have and that is not their key. */
@@ -57,8 +52,7 @@ export function clashOf(
     left.some((name, index) => name === field && right[index] === field);
   const clash = leftFields.find((field) => rightFields.includes(field) && !isKey(field));
   return (
-    clash &&
-    `both sides have the field ${shown(clash)}; drop or rename it on one side, with select() or map()`
+    clash && `both sides have the field ${shown(clash)}; pass a prefix, or use rename() or drop() on one side`
   );
 }
 

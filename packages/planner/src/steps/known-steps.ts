@@ -1,11 +1,13 @@
 /** The table of all kinds of steps. A type that is added to the union does not compile until it has an entry here and an operator. */
 import type { SideSteps, StepKind, UserFunction } from "../step-kind.js";
 import { type DistinctStep, distinct } from "./distinct.js";
+import { type DistinctOnStep, distinctOn } from "./distinct-on.js";
 import { type GroupByStep, groupBy } from "./group-by.js";
 import { type GroupsStep, groups } from "./groups.js";
 import { type HintStep, hint } from "./hint.js";
 import { type InputStep, input } from "./input.js";
 import { type JoinStep, join } from "./join.js";
+import { type JoinAsOfStep, joinAsOf } from "./join-as-of.js";
 import { type JoinOnStep, joinOn } from "./join-on.js";
 import { type KeyByStep, keyBy } from "./key-by.js";
 import { type LimitStep, limit } from "./limit.js";
@@ -14,12 +16,14 @@ import { type MapStep, map } from "./map.js";
 import { type MapAsyncStep, mapAsync, type ResultsStep, results } from "./map-async.js";
 import { type OrderByStep, orderBy } from "./order-by.js";
 import { type ReduceStep, reduce, type TotalStep, total } from "./reduce.js";
+import { type RenameStep, rename } from "./rename.js";
 import { type SampleStep, sample } from "./sample.js";
 import { type SelectStep, select } from "./select.js";
 import { type SortByStep, sortBy } from "./sort-by.js";
 import { type ThroughStep, through } from "./through.js";
 import { type UnionStep, union } from "./union.js";
 import { type ConstantStep, constant, type MappedStep, mapped, type ToMapStep, toMap } from "./values.js";
+import { type WindowStep, window } from "./window.js";
 import { type WithFieldsStep, withFields } from "./with-fields.js";
 
 export type KindOfStep =
@@ -48,6 +52,10 @@ export type KindOfStep =
   | LimitStep
   | UnionStep
   | DistinctStep
+  | RenameStep
+  | WindowStep
+  | DistinctOnStep
+  | JoinAsOfStep
   | SampleStep
   | HintStep;
 
@@ -82,6 +90,11 @@ const kinds: { readonly [T in KindOfStep["type"]]: StepKind<StepOf<T>> } = {
   limit,
   union,
   distinct,
+  rename,
+  drop: rename,
+  window,
+  distinctOn,
+  joinAsOf,
   sample,
   hint,
 };

@@ -1,0 +1,59 @@
+/** Turns the values of some fields into parts of a key, whose bytes sort as `orderBy` promises. */
+import { compareKeys, isMissing, type Key } from "@fanfold/job";
+import type { KeyCheck } from "../checks/key-check.js";
+import { descendingKey } from "../codec/descending-key.js";
+import { checkKeyField } from "./named-fields.js";
+import { type FieldValues, getterOf } from "./row-literal.js";
+
+export interface RowOrder {
+  readonly fields: readonly string[];
+  /** For each field. */
+  readonly descending: readonly boolean[];
+}
+
+/** Returns a function that appends the parts for a row to a key. @param step its name in messages */
+export function orderAppender(
+  { fields, descending }: RowOrder,
+  step: string,
+  keys: KeyCheck | undefined,
+): (key: unknown[], row: FieldValues) => void {
+  const getters = fields.map(getterOf);
+  return (key, row) => {
+    for (let i = 0; i < getters.length; i++) {
+      const value = getters[i]!(row);
+      // `false` sorts before `true`.
+      key.push(isMissing(value));
+      if (isMissing(value)) continue;
+      if (typeof value === "object") checkKeyField(value, step, fields[i]!);
+      keys?.seePart(typeof value === "bigint" ? 0 : value, getters.length === 1 ? -1 : i);
+      // A tuple sorts after the bytes of all other values, so `NaN` comes last, as it does in ascending order.
+      if (descending[i]) key.push(Number.isNaN(value) ? [] : descendingKey(partsOf(value)));
+      else if (typeof value === "number" && Math.abs(value) <= Number.MAX_SAFE_INTEGER) key.push(value);
+      else key.push(...partsOf(value));
+    }
+  };
+}
+
+/** Returns parts of a key by which numbers and bigints sort together: the nearest double and, for large values, the rest. */
+function partsOf(value: unknown): readonly Key[] {
+  if (typeof value !== "number" && typeof value !== "bigint") return [value as Key];
+  const nearest = Number(value);
+  if (Math.abs(nearest) <= Number.MAX_SAFE_INTEGER) return [nearest];
+  return [nearest, typeof value === "bigint" && Number.isFinite(nearest) ? value - BigInt(nearest) : 0n];
+}
+
+/** Returns a function that compares two rows in the same order. */
+export function rowComparer({ fields, descending }: RowOrder): (a: FieldValues, b: FieldValues) => number {
+  const getters = fields.map(getterOf);
+  const lateness = (value: unknown): number => (isMissing(value) ? 2 : Number.isNaN(value) ? 1 : 0);
+  return (a, b) => {
+    for (let i = 0; i < getters.length; i++) {
+      const x = getters[i]!(a);
+      const y = getters[i]!(b);
+      if (x === y) continue;
+      const order = lateness(x) - lateness(y) || (descending[i] ? -1 : 1) * compareKeys(x as Key, y as Key);
+      if (order !== 0) return order;
+    }
+    return 0;
+  };
+}

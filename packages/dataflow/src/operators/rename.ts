@@ -1,0 +1,42 @@
+/** `rename` and `drop`. */
+import { FanfoldError } from "@fanfold/job";
+import { renamedFields, type StepOf } from "@fanfold/planner";
+import { checkOfFields } from "./named-fields.js";
+import type { OperatorKind } from "./operator.js";
+import { RowCode } from "./row-code.js";
+import { ByFields, rowMaker } from "./row-literal.js";
+
+export const rename: OperatorKind<StepOf<"rename" | "drop">> = {
+  run(step, next, at) {
+    const label = `${step.type}()`;
+    const check = checkOfFields(at, label, step.of, step.isPrefix ? [] : step.fields);
+    const sourcesOf = (names: Iterable<string>): readonly (readonly [name: string, field: string])[] => {
+      try {
+        return [...renamedFields(step, names)];
+      } catch (thrown) {
+        throw new FanfoldError("USER_CODE_FAILED", `${label}: ${(thrown as Error).message}`, {
+          details: { function: "map", retry: "never" },
+        });
+      }
+    };
+    const makers = new ByFields(label, (names) =>
+      rowMaker(sourcesOf(names).map(([name, field]) => ({ name, from: 0, field }))),
+    );
+    const push = (row: unknown): void => {
+      if (check.isOpen) check.see(row);
+      next.push(makers.of(row)(row));
+    };
+    return {
+      push,
+      generate(row, code) {
+        const { cells } = row;
+        // A clash of names is an error only once a row gets here.
+        if (cells === undefined || step.names.some((name) => cells.has(name) && !step.fields.includes(name)))
+          return code.line(`${code.bind(push)}(${row.code});`);
+        code.check(row, check);
+        const renamed = sourcesOf(cells.keys()).map(([name, field]) => [name, row.cell(field)] as const);
+        code.pass(next, new RowCode({ cells: new Map(renamed) }));
+      },
+    };
+  },
+};

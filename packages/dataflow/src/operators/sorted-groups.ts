@@ -1,0 +1,95 @@
+/**
+ * The common part of `window`, `distinctOn` and `joinAsOf`. The key of a row begins with its group, and only that part chooses the
+ * partition. So a task gets each of its groups whole and in order, one row at a time.
+ */
+import { FanfoldError, hashOf, identity, isNumeric } from "@fanfold/job";
+import type { Distance } from "@fanfold/planner";
+import { KeyCheck } from "../checks/key-check.js";
+import type { Shuffle } from "../program.js";
+import { thrownByUser } from "../user-error.js";
+import { keyPart } from "./join-key.js";
+import type { Operator, RunningPlace } from "./operator.js";
+import { rowComparer } from "./order-key.js";
+import { type FieldValues, getterOf } from "./row-literal.js";
+
+export function shuffleOfGroups(by: readonly string[]): Shuffle {
+  const partitioner = (key: readonly unknown[], partitions: number): number => {
+    let hash = 0;
+    for (let i = 0; i < by.length; i++) hash = hashOf(key[i], hash);
+    return (hash >>> 0) % partitions;
+  };
+  return { reduce: identity(), ...(by.length > 0 && { partitioner: partitioner as never }) };
+}
+
+/** Returns a function that begins a row's key with its group. A missing value becomes `null`. */
+export function groupKeyOf(
+  by: readonly string[],
+  step: string,
+  keys: KeyCheck | undefined,
+): (row: FieldValues) => unknown[] {
+  const getters = by.map(getterOf);
+  return (row) => {
+    const key: unknown[] = [];
+    for (let i = 0; i < getters.length; i++) {
+      const part = keyPart(getters[i]!(row), step, by[i]!) ?? null;
+      keys?.seePart(typeof part === "bigint" ? 0 : part, getters.length === 1 ? -1 : i);
+      key.push(part);
+    }
+    return key;
+  };
+}
+
+/** Returns the checks of the types in a step's groups, and in its order. */
+export function checksOfGroups({ task }: RunningPlace, step: string): readonly [KeyCheck, KeyCheck] {
+  return [
+    new KeyCheck(task.observer, step, "group"),
+    new KeyCheck(task.observer, `the order of ${step}`, "sort"),
+  ];
+}
+
+/** Returns a function that says whether two rows have equal values in these fields. */
+export function sameIn(fields: readonly string[]): (a: FieldValues, b: FieldValues) => boolean {
+  const compare = rowComparer({ fields, descending: [] });
+  return (a, b) => compare(a, b) === 0;
+}
+
+/** Returns 53 bits of a row's hash. They order the rows that tie, if their own order depends on how the job runs. */
+export function tieBreakOf(row: unknown): number {
+  return (hashOf(row, 1) >>> 0) * 2 ** 21 + (hashOf(row, 2) >>> 11);
+}
+
+/** Returns a function that hands on a row as a record of its own: an error names it, and only it is skipped. */
+export function eachAsRecord({ push }: Operator, { task }: RunningPlace): (row: unknown) => void {
+  const give = (row: unknown): void => {
+    try {
+      push(row);
+    } catch (thrown) {
+      throw thrownByUser(thrown, { function: "reduce", subject: "a function", row });
+    }
+  };
+  return (row) => (task.tried === undefined ? give(row) : task.tried.row(() => give(row)));
+}
+
+/** Returns how far apart two values are. Bigints are subtracted before they are rounded. */
+export function gapBetween(a: unknown, b: unknown): number {
+  if (a === b) return 0;
+  return Math.abs(typeof a === "bigint" && typeof b === "bigint" ? Number(a - b) : Number(a) - Number(b));
+}
+
+/** @throws `USER_CODE_FAILED` unless the distance has the unit of the value, which must not be missing */
+export function checkUnit({ option, isTime }: Distance, value: unknown, step: string, field: string): void {
+  if (isTime ? value instanceof Date : isNumeric(value)) return;
+  const [type, advice] =
+    value instanceof Date
+      ? ["dates", `give the ${option} as a time, such as "7d"`]
+      : isNumeric(value)
+        ? ["numbers", `give the ${option} as a number`]
+        : [`a value of type ${typeof value}`, `a ${option} needs dates or numbers`];
+  throw new FanfoldError(
+    "USER_CODE_FAILED",
+    `${step}: the field ${JSON.stringify(field)} has ${type}; ${advice}`,
+    {
+      details: { field },
+    },
+  );
+}

@@ -1,0 +1,151 @@
+/** Computes one field of `window()` for the rows of a group, which it gets in order. */
+import { fieldOf, isMissing } from "@fanfold/job";
+import type { StepOf, WindowField } from "@fanfold/planner";
+import { compiledAggregator } from "../fold/compiled-aggregator.js";
+import { resultSoFar, slidingFrame } from "../fold/sliding-frame.js";
+import type { SpillingDeque } from "../fold/spilling-deque.js";
+import type { FieldValues } from "./row-literal.js";
+import { gapBetween, sameIn } from "./sorted-groups.js";
+
+export interface WindowColumn {
+  /** Forgets the previous group. */
+  start(): void;
+  /** Returns the value for the next row. */
+  next(row: FieldValues): unknown;
+  /** Set if the value depends on later rows. It sees each row before `next` gets it. */
+  readonly ahead?: {
+    see(row: FieldValues): void;
+    /** Whether it has seen enough for the next row. After `end`, it has for all rows. */
+    isReady(): boolean;
+    end?(): void;
+  };
+}
+
+type NewDeque = <T>() => SpillingDeque<T>;
+type Of<T extends WindowField["type"]> = WindowField & { readonly type: T };
+
+export function windowColumn(field: WindowField, { order }: StepOf<"window">, deque: NewDeque): WindowColumn {
+  switch (field.type) {
+    case "rowNumber":
+      return ranks(() => false, false);
+    case "rank":
+      return ranks(sameIn(order), field.isDense);
+    case "lag":
+      return lag(field as Of<"lag">, deque());
+    case "lead":
+      return lead(field as Of<"lead">, deque());
+    case "running":
+      return running(field);
+    case "lastRows":
+      return lastRows(field, deque);
+    case "lastRange":
+      return lastRange(field, order[0]!, deque);
+  }
+}
+
+function ranks(isTie: (a: FieldValues, b: FieldValues) => boolean, isDense: boolean): WindowColumn {
+  let [rows, rank] = [0, 0];
+  let previous: FieldValues;
+  return {
+    start() {
+      rows = rank = 0;
+    },
+    next(row) {
+      if (rows++ === 0 || !isTie(previous, row)) rank = isDense ? rank + 1 : rows;
+      previous = row;
+      return rank;
+    },
+  };
+}
+
+function lag({ field, rows }: Of<"lag">, values: SpillingDeque<unknown>): WindowColumn {
+  return {
+    start: () => values.clear(),
+    next(row) {
+      values.push(fieldOf(row, field));
+      return values.length > rows ? values.shift() : undefined;
+    },
+  };
+}
+
+function lead({ field, rows }: Of<"lead">, values: SpillingDeque<unknown>): WindowColumn {
+  let seen = 0;
+  return {
+    start() {
+      seen = 0;
+    },
+    next: () => (values.length > 0 ? values.shift() : undefined),
+    ahead: {
+      see(row) {
+        if (seen++ >= rows) values.push(fieldOf(row, field));
+      },
+      isReady: () => values.length > 0,
+    },
+  };
+}
+
+function running(field: Of<"running">): WindowColumn {
+  const [by, resultOf] = [compiledAggregator(field.by), resultSoFar(field.by)];
+  let state: unknown;
+  return {
+    start() {
+      state = by.initial();
+    },
+    next(row) {
+      state = by.add(state as never, row);
+      return resultOf(state);
+    },
+  };
+}
+
+function lastRows({ by, rows }: Of<"lastRows">, deque: NewDeque): WindowColumn {
+  const frame = slidingFrame(by, deque);
+  let count = 0;
+  const isOut = (position: unknown): boolean => (position as number) <= count - rows;
+  return {
+    start: () => frame.clear(),
+    next(row) {
+      count += 1;
+      frame.dropWhile(isOut);
+      frame.add(count, row);
+      return frame.result();
+    },
+  };
+}
+
+/** Rows that tie have one frame, so their result is known only after the last of them. Missing values are near no others. */
+function lastRange({ by, range }: Of<"lastRange">, field: string, deque: NewDeque): WindowColumn {
+  const frame = slidingFrame(by, deque);
+  const isTie = sameIn([field]);
+  const results = deque<readonly [rows: number, result: unknown]>();
+  let [ties, left] = [0, 0];
+  let previous: FieldValues;
+  let [position, result]: unknown[] = [];
+  const isOut = (earlier: unknown): boolean =>
+    isMissing(position) || !(gapBetween(position, earlier) < range.amount);
+  const end = (): void => {
+    results.push([ties, frame.result()]);
+    ties = 0;
+  };
+  return {
+    start: () => frame.clear(),
+    next() {
+      if (left === 0) [left, result] = results.shift();
+      left -= 1;
+      return result;
+    },
+    ahead: {
+      see(row) {
+        if (ties > 0 && !isTie(previous, row)) end();
+        if (ties++ === 0) {
+          position = fieldOf(row, field);
+          frame.dropWhile(isOut);
+        }
+        frame.add(position, row);
+        previous = row;
+      },
+      isReady: () => left > 0 || results.length > 0,
+      end,
+    },
+  };
+}

@@ -1,0 +1,100 @@
+import { copyOf, fieldOf, isMissing } from "@fanfold/job";
+import { fieldsOfWindow, isInInputOrder, type StepOf } from "@fanfold/planner";
+import { SpillingDeque } from "../fold/spilling-deque.js";
+import { checkOfFields } from "./named-fields.js";
+import type { OperatorKind } from "./operator.js";
+import { orderAppender } from "./order-key.js";
+import { extenderOf, type FieldValues, flatRow } from "./row-literal.js";
+import {
+  checksOfGroups,
+  checkUnit,
+  eachAsRecord,
+  groupKeyOf,
+  sameIn,
+  shuffleOfGroups,
+  tieBreakOf,
+} from "./sorted-groups.js";
+import { windowColumn } from "./window-columns.js";
+
+export const window: OperatorKind<StepOf<"window">> = {
+  shuffle: ({ by }) => shuffleOfGroups(by),
+  write({ name, of, by, order, descending, computed }, emit, at) {
+    const step = `"${name}"`;
+    const check = checkOfFields(at, step, of, [...by, ...order, ...fieldsOfWindow(computed)]);
+    const [groups, orders] = checksOfGroups(at, step);
+    const keyOf = groupKeyOf(by, step, groups);
+    const appendOrder = orderAppender({ fields: order, descending }, step, orders);
+    const breaksTies = !isInInputOrder(at.pipeline, of);
+    return {
+      push(given) {
+        const row = flatRow(given, step);
+        if (check.isOpen) check.see(row);
+        const key = keyOf(row);
+        appendOrder(key, row);
+        if (breaksTies) key.push(tieBreakOf(row));
+        emit(key, row);
+      },
+    };
+  },
+  read(step, next, at) {
+    const deque = <T>(): SpillingDeque<T> => {
+      const made = new SpillingDeque<T>(at.task.workDir);
+      at.task.atClose(() => made.close());
+      return made;
+    };
+    const columns = step.computed.map((field) => windowColumn(field, step, deque));
+    const aheads = columns.flatMap(({ ahead }) => ahead ?? []);
+    const [isSameGroup, give, check] = [sameIn(step.by), eachAsRecord(next, at), checkerOf(step)];
+    const makers = extenderOf(`"${step.name}"`, step.fields);
+    const values: unknown[] = [];
+    const finish = (row: FieldValues): void => {
+      for (let i = 0; i < columns.length; i++) values[i] = columns[i]!.next(row);
+      const made = makers.of(row)(row, values);
+      // The columns keep the objects in a row for its neighbours.
+      give(at.mayBeModified ? copyOf(made) : made);
+    };
+    const waiting = deque<FieldValues>();
+    let previous: FieldValues | undefined;
+    const endGroup = (): void => {
+      if (previous !== undefined) for (const ahead of aheads) ahead.end?.();
+      while (waiting.length > 0) finish(waiting.shift());
+    };
+    return {
+      push(given) {
+        const row = given as FieldValues;
+        check(row, at.task.tried !== undefined);
+        if (previous === undefined || !isSameGroup(previous, row)) {
+          endGroup();
+          for (const column of columns) column.start();
+        }
+        previous = row;
+        if (aheads.length === 0) return finish(row);
+        waiting.push(row);
+        for (const ahead of aheads) ahead.see(row);
+        while (aheads.every((ahead) => ahead.isReady())) finish(waiting.shift());
+      },
+      end() {
+        endGroup();
+        return false;
+      },
+      hidesKeys: true,
+    };
+  },
+};
+
+/** Returns a function that refuses a bad row before any column has seen it. Aggregators are tried only if the row can be skipped. */
+function checkerOf({
+  name,
+  order,
+  computed,
+}: StepOf<"window">): (row: FieldValues, canSkip: boolean) => void {
+  const ranges = computed.flatMap((field) => ("range" in field ? field.range : []));
+  const aggregators = computed.flatMap((field) => ("by" in field ? field.by : []));
+  return (row, canSkip) => {
+    for (const range of ranges) {
+      const value = fieldOf(row, order[0]!);
+      if (!isMissing(value)) checkUnit(range, value, `"${name}"`, order[0]!);
+    }
+    if (canSkip) for (const by of aggregators) by.add(by.initial() as never, row);
+  };
+}

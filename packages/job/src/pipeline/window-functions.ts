@@ -1,0 +1,65 @@
+/** The functions of `window()`. They are descriptions: the planner checks them, and the step's operator computes them. */
+import type { Aggregator } from "../aggregator.js";
+import type { Duration } from "./async-steps.js";
+
+declare const computes: unique symbol;
+
+/** Computes a field `R` of each row `T` from its neighbours, in `window()`. */
+export interface WindowFunction<in T, out R> {
+  readonly [computes]: (row: T) => R;
+}
+
+/** The unchecked arguments of a window function. */
+export interface WindowCall {
+  readonly windowFunction: "rowNumber" | "rank" | "lag" | "lead" | "running" | "rolling";
+  readonly given: readonly unknown[];
+}
+
+function called<T, R>(
+  windowFunction: WindowCall["windowFunction"],
+  ...given: unknown[]
+): WindowFunction<T, R> {
+  return { windowFunction, given } satisfies WindowCall as unknown as WindowFunction<T, R>;
+}
+
+/** Numbers the rows of each group from 1. */
+export function rowNumber(): WindowFunction<unknown, number> {
+  return called("rowNumber");
+}
+
+/** Numbers the rows of each group from 1, with the same number for rows that tie: 1, 1, 3. With `dense`, there are no gaps: 1, 1, 2. */
+export function rank(options?: { readonly dense?: boolean }): WindowFunction<unknown, number> {
+  return called("rank", options);
+}
+
+/** Returns a field of the row that comes `rows` rows earlier in the group (default 1); `undefined` if there is none. */
+export function lag<T, F extends keyof T & string>(
+  field: F,
+  rows?: number,
+): WindowFunction<T, T[F] | undefined> {
+  return called("lag", field, rows);
+}
+
+/** Returns a field of the row that comes `rows` rows later in the group (default 1); `undefined` if there is none. */
+export function lead<T, F extends keyof T & string>(
+  field: F,
+  rows?: number,
+): WindowFunction<T, T[F] | undefined> {
+  return called("lead", field, rows);
+}
+
+/** Aggregates the rows from the first of the group to this one, like SQL's `ROWS UNBOUNDED PRECEDING`. */
+export function running<T, R>(by: Aggregator<T, R>): WindowFunction<T, R> {
+  return called("running", by);
+}
+
+/**
+ * Aggregates the last `rows` rows, including this one. With `range`, it aggregates the rows whose `order` field is less than that far before
+ * this row's, including all ties: `"7d"` is this day and the six before it. The range of dates is a duration, and that of numbers a number.
+ */
+export function rolling<T, R>(
+  by: Aggregator<T, R>,
+  last: { readonly rows: number } | { readonly range: number | Duration },
+): WindowFunction<T, R> {
+  return called("rolling", by, last);
+}

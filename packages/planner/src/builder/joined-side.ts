@@ -1,0 +1,54 @@
+/** Settles the names that both sides of a join have: a prefix renames those of the right side, and without one they are refused. */
+import { fieldsWrittenIn } from "../function-fields.js";
+import { StepMistake, shown } from "../schema.js";
+import { clashOf, type JoinOnStep } from "../steps/join-on.js";
+import { renamedFields } from "../steps/rename.js";
+import type { StepList } from "./step-list.js";
+
+type Keys = Pick<JoinOnStep, "of" | "other" | "left" | "right">;
+
+/**
+ * Returns the right side's step and key fields after the renaming.
+ *
+ * @param merged more fields that both sides may have without a prefix
+ * @throws {StepMistake}
+ */
+export function rightSideOf(
+  list: StepList,
+  { of, other, left, right }: Keys,
+  prefix: unknown,
+  merged: readonly string[] = [],
+): Pick<Keys, "other" | "right"> {
+  const [own, others] = [of, other].map((id) => fieldsAt(list, id, prefix === undefined));
+  if (prefix === undefined) {
+    const clash = clashOf(
+      { left: [...left, ...merged], right: [...right, ...merged] },
+      own ?? [],
+      others ?? [],
+    );
+    if (clash !== undefined) throw new StepMistake(clash);
+    return { other, right };
+  }
+  if (typeof prefix !== "string" || prefix === "")
+    throw new StepMistake(`prefix must be a string that is not empty, not ${shown(prefix)}`);
+  if (own === undefined)
+    throw new StepMistake(
+      "a prefix needs to know the fields of the left side; declare them in its reader, or list them with select()",
+    );
+  const isKey = (field: string): boolean => left.some((name, n) => name === field && right[n] === field);
+  const fields = own.filter((field) => !isKey(field) && (others?.includes(field) ?? true));
+  if (fields.length === 0) return { other, right };
+  const renaming = { fields, names: fields.map((field) => prefix + field) };
+  const keys = [...renamedFields(renaming, right).keys()];
+  const clash = clashOf({ left, right: keys }, own, [...renamedFields(renaming, others ?? []).keys()]);
+  if (clash !== undefined) throw new StepMistake(clash);
+  return { other: list.add({ type: "rename", of: other, ...renaming, isPrefix: true }), right: keys };
+}
+
+/** Returns the fields of a step's rows, if they are declared or a `map` lists them. With `areSure`, no function may have changed them. */
+function fieldsAt(list: StepList, id: number, areSure: boolean): readonly string[] | undefined {
+  const step = list.steps[id]!;
+  if (step.type === "map") return fieldsWrittenIn(step.run);
+  if (step.type === "hint") return fieldsAt(list, step.of, areSure);
+  return areSure && step.mayHaveMoreFields === true ? undefined : step.schema && [...step.schema.keys()];
+}

@@ -1,0 +1,51 @@
+/** Checks the options of steps. An option that was ignored could change the answer, so unknown ones are refused. */
+import { nearestName, type OptionNames } from "@fanfold/job";
+import { StepMistake, shown } from "./schema.js";
+
+type Unchecked<T> = { readonly [N in keyof T]?: unknown };
+
+const countMax = 1_000_000;
+export const dayMs = 86_400_000;
+const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: dayMs };
+
+/** @throws {StepMistake} */
+export function fieldsOf<T>(what: string, given: unknown, names: Partial<OptionNames<T>>): Unchecked<T> {
+  const known = Object.keys(names).join(", ");
+  if (typeof given !== "object" || given === null)
+    throw new StepMistake(`${what} must be an object with ${known}, not ${shown(given)}`);
+  const unknown = Object.keys(given).find((name) => !Object.hasOwn(names, name));
+  if (unknown === undefined) return given;
+  const meant = nearestName(unknown, names as Record<string, readonly string[]>);
+  const advice = meant === undefined ? `the options are ${known}` : `did you mean "${meant}"?`;
+  throw new StepMistake(`${shown(unknown)} is not an option; ${advice}`);
+}
+
+/** @throws {StepMistake} */
+export function whole(name: string, value: unknown, least: number, most: number = countMax): number {
+  if (typeof value === "number" && Number.isInteger(value) && value >= least && value <= most) return value;
+  throw new StepMistake(`${name} must be a whole number from ${least} to ${most}, not ${shown(value)}`);
+}
+
+/** Returns the milliseconds of a text such as `"30s"`; `NaN` for anything else. */
+export function msOfDuration(value: unknown): number {
+  const [, amount, unit = ""] = (typeof value === "string" && /^([\d.]+) ?([a-z]+)$/.exec(value)) || [];
+  return Number(amount) * Number(unitsMs[unit]);
+}
+
+/** A distance between two values of a field. */
+export interface Distance {
+  /** The name of the option. */
+  readonly option: string;
+  readonly amount: number;
+  /** The values must be dates, and `amount` is in milliseconds. Otherwise they must be numbers or bigints. */
+  readonly isTime: boolean;
+}
+
+/** @throws {StepMistake} */
+export function distanceOf(option: string, value: unknown): Distance {
+  const amount = typeof value === "number" ? value : msOfDuration(value);
+  if (amount >= 0 && Number.isFinite(amount)) return { option, amount, isTime: typeof value !== "number" };
+  throw new StepMistake(
+    `${option} must be a number of at least 0, or a time with a unit such as "30s" or "7d", not ${shown(value)}`,
+  );
+}

@@ -1,0 +1,27 @@
+import { byKey, inOneTask, type StepKind } from "../step-kind.js";
+import type { SortedGroups } from "./sorted-groups.js";
+
+/** The rows that a group keeps are held in memory. */
+export const distinctRowsMax = 10_000;
+
+/** Keeps the first rows of each group. It is an aggregation, so each task sends only its own first rows. */
+export interface DistinctOnStep extends SortedGroups {
+  readonly type: "distinctOn";
+  readonly name: string;
+  readonly of: number;
+  readonly rows: number;
+}
+
+export const distinctOn: StepKind<DistinctOnStep> = {
+  gives: "rows",
+  hashed: ["name", "of", "by", "order", "descending", "rows"],
+  inputs: ({ of }) => [of],
+  needs: ({ of, by }, { id }) =>
+    by.length === 0
+      ? { type: "shuffle", sides: [inOneTask(of, id)], tasks: "one" }
+      : { type: "shuffle", sides: [byKey(of, id)], tasks: "partitions", cut: "keys" },
+  args: ({ by, order, descending, rows }) => [by, order, descending, rows],
+  schema: (_step, [schema]) => schema,
+  describe: ({ rows }) => `keep the first ${rows === 1 ? "row" : `${rows} rows`} of each group`,
+  describeWrite: ({ name }) => `send the first rows of each group to "${name}"`,
+};

@@ -1,0 +1,66 @@
+import { StepMistake, shown } from "../schema.js";
+import type { StepKind } from "../step-kind.js";
+
+interface Renaming<T extends string> {
+  readonly type: T;
+  readonly of: number;
+  readonly fields: readonly string[];
+  /** The new name of each field. For `drop`, it is empty. */
+  readonly names: readonly string[];
+  /** It comes from the prefix of a join, so the rows need not have the fields. */
+  readonly isPrefix?: true;
+}
+
+/** Renames or removes some fields of each row, and keeps the others. */
+export type RenameStep = Renaming<"rename"> | Renaming<"drop">;
+
+/**
+ * Returns the name after the step and the name before it, for each of these fields that is left.
+ *
+ * @throws {StepMistake} if two fields would have one name
+ */
+export function renamedFields(
+  { fields, names }: Pick<RenameStep, "fields" | "names">,
+  given: Iterable<string>,
+): ReadonlyMap<string, string> {
+  const sources = new Map<string, string>();
+  for (const field of given) {
+    const name = fields.includes(field) ? names[fields.indexOf(field)] : field;
+    if (name === undefined) continue;
+    if (sources.has(name))
+      throw new StepMistake(`two fields would be named ${shown(name)}; drop or rename the other one too`);
+    sources.set(name, field);
+  }
+  return sources;
+}
+
+export const rename: StepKind<RenameStep> = {
+  gives: "rows",
+  hashed: ["of", "fields", "names"],
+  inputs: ({ of }) => [of],
+  needs: ({ of }) => ({ type: "sameTask", of }),
+  args: ({ fields, names }) => [fields, names],
+  uses({ of, fields, names }, wanted, { pipeline }) {
+    const { type, schema, mayHaveMoreFields } = pipeline.steps[of]!;
+    // Without a list of all fields, tasks must see those that the step names, to check them.
+    if (schema === undefined || mayHaveMoreFields === true)
+      return wanted && new Set([...wanted, ...fields, ...names]);
+    // Only a reader is sure to give the same rows when it is asked for a list of fields.
+    if (wanted === undefined && type !== "input") return undefined;
+    const left = [...renamedFields({ fields, names }, schema.keys())];
+    return new Set(left.flatMap(([name, field]) => (wanted?.has(name) === false ? [] : field)));
+  },
+  schema(step, [schema]) {
+    if (schema === undefined) return undefined;
+    // The builder has refused a clash among declared fields. One among the fields of a `map` is left to the tasks.
+    const nameOf = (field: string): string | undefined =>
+      step.fields.includes(field) ? step.names[step.fields.indexOf(field)] : field;
+    return new Map(
+      [...schema].flatMap(([field, facts]) =>
+        nameOf(field) === undefined ? [] : [[nameOf(field)!, facts] as const],
+      ),
+    );
+  },
+  describe: ({ type, fields, names }) =>
+    `${type} ${fields.map((field, index) => (type === "drop" ? field : `${field} to ${names[index]}`)).join(", ")}`,
+};

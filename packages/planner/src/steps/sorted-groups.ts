@@ -1,0 +1,59 @@
+/** The common part of `window`, `distinctOn` and `joinAsOf`, which take the rows of each group in an order. */
+import type { PipelineSteps, Step } from "../pipeline-steps.js";
+import { checkFields, fieldList, type Schema, StepMistake } from "../schema.js";
+import type { Needs } from "../step-kind.js";
+import { orderOf } from "./order-by.js";
+
+export interface SortedGroups {
+  /** Without fields, all rows are one group. */
+  readonly by: readonly string[];
+  readonly order: readonly string[];
+  /** For each field of `order`. */
+  readonly descending: readonly boolean[];
+}
+
+/** @param all the same as `schema` if the rows have no other fields @throws {StepMistake} */
+export function sortedGroupsOf(
+  { by: groups = [], order }: { readonly by?: unknown; readonly order?: unknown },
+  schema: Schema | undefined,
+  all: Schema | undefined,
+): SortedGroups {
+  const by = fieldList(groups, 0);
+  checkFields(all, by);
+  if (order === undefined) throw new StepMistake('it needs an order, such as { order: "time" }');
+  const { fields, descending } = orderOf(order, schema, all);
+  return { by, order: fields, descending };
+}
+
+/** One task gets all rows of a group, so a partition is never split. */
+export function inGroups(sides: readonly number[], id: number, by: readonly string[]): Needs {
+  const isOne = by.length === 0;
+  return {
+    type: "shuffle",
+    sides: sides.map((of, side) => [{ of, by: id, side, partitions: isOne ? "one" : "all" }]),
+    tasks: isOne ? "one" : "partitions",
+  };
+}
+
+const keepsOrder: readonly Step["type"][] = [
+  "map",
+  "flatMap",
+  "filter",
+  "mapValues",
+  "keyBy",
+  "select",
+  "withFields",
+  "rename",
+  "drop",
+  "sample",
+  "hint",
+  "mapAsync",
+  "results",
+];
+
+/** Whether the rows of a step are in the order of an input. Any other order depends on the number of partitions, or on the rules. */
+export function isInInputOrder({ steps }: PipelineSteps, id: number): boolean {
+  let step = steps[id]!;
+  while (keepsOrder.includes(step.type) && "of" in step) step = steps[step.of]!;
+  return step.type === "input";
+}

@@ -1,0 +1,105 @@
+import { type Aggregator, aggregatorSignature, fieldsTakenBy, type WindowCall } from "@fanfold/job";
+import { functionsOfAggregator } from "../function-effects.js";
+import { fieldList, StepMistake, schemaOf, shown } from "../schema.js";
+import type { StepKind } from "../step-kind.js";
+import { type Distance, distanceOf, fieldsOf, whole } from "../step-options.js";
+import { inGroups, type SortedGroups } from "./sorted-groups.js";
+
+type AnyAggregator = Aggregator<unknown, unknown>;
+
+/** A checked window function. */
+export type WindowField =
+  | { readonly type: "rowNumber" }
+  | { readonly type: "rank"; readonly isDense: boolean }
+  | { readonly type: "lag" | "lead"; readonly field: string; readonly rows: number }
+  | { readonly type: "running"; readonly by: AnyAggregator }
+  | { readonly type: "lastRows"; readonly by: AnyAggregator; readonly rows: number }
+  | { readonly type: "lastRange"; readonly by: AnyAggregator; readonly range: Distance };
+
+/** Adds or replaces fields that depend on the neighbouring rows of a group. */
+export interface WindowStep extends SortedGroups {
+  readonly type: "window";
+  readonly name: string;
+  readonly of: number;
+  readonly fields: readonly string[];
+  /** For each field. */
+  readonly computed: readonly WindowField[];
+}
+
+/** @throws {StepMistake} */
+export function windowFieldOf(name: string, call: unknown, { order }: SortedGroups): WindowField {
+  const { windowFunction: type, given = [] } = (call ?? {}) as Partial<WindowCall>;
+  const [first, second] = given;
+  switch (type) {
+    case "rowNumber":
+      return { type };
+    case "rank": {
+      const { dense = false } = fieldsOf("the argument of rank()", first ?? {}, { dense: [] }) as {
+        dense?: unknown;
+      };
+      if (typeof dense !== "boolean")
+        throw new StepMistake(`dense must be true or false, not ${shown(dense)}`);
+      return { type, isDense: dense };
+    }
+    case "lag":
+    case "lead":
+      return { type, field: fieldList([first])[0]!, rows: rowCount(`the rows of ${type}()`, second ?? 1, 0) };
+    case "running":
+      return { type, by: aggregatorIn(type, first) };
+    case "rolling":
+      return rollingOf(aggregatorIn(type, first), second, order);
+    default:
+      throw new StepMistake(
+        `the field ${shown(name)} needs a window function such as rowNumber(), lag("price") or running(sum("price"))`,
+      );
+  }
+}
+
+function rowCount(name: string, value: unknown, least: number): number {
+  return whole(name, value, least, 1_000_000_000);
+}
+
+function aggregatorIn(type: string, by: unknown): AnyAggregator {
+  if (typeof (by as Partial<AnyAggregator> | undefined)?.add === "function") return by as AnyAggregator;
+  throw new StepMistake(`${type}() takes an aggregator such as sum("price"), not ${shown(by)}`);
+}
+
+function rollingOf(by: AnyAggregator, last: unknown, order: readonly string[]): WindowField {
+  const { rows, range } = fieldsOf<{ rows: 0; range: 0 }>("the second argument of rolling()", last, {
+    rows: [],
+    range: [],
+  });
+  if ((rows === undefined) === (range === undefined))
+    throw new StepMistake('rolling() takes either rows or a range, as in { rows: 7 } or { range: "7d" }');
+  if (range === undefined) return { type: "lastRows", by, rows: rowCount("the rows of rolling()", rows, 1) };
+  if (order.length > 1) throw new StepMistake("rolling() with a range needs an order of exactly one field");
+  const distance = distanceOf("range", range);
+  if (distance.amount === 0) throw new StepMistake("the range of rolling() must be above 0");
+  return { type: "lastRange", by, range: distance };
+}
+
+/** Returns the fields of the input that the functions name. */
+export function fieldsOfWindow(computed: readonly WindowField[]): readonly string[] {
+  return computed.flatMap((each) =>
+    "by" in each ? fieldsTakenBy(each.by) : "field" in each ? each.field : [],
+  );
+}
+
+export const window: StepKind<WindowStep> = {
+  gives: "rows",
+  hashed: ["name", "of", "by", "order", "descending", "fields"],
+  inputs: ({ of }) => [of],
+  needs: ({ of, by }, { id }) => inGroups([of], id, by),
+  args: ({ by, order, descending, fields, computed }) => [
+    by,
+    order,
+    descending,
+    fields,
+    computed.map((each) => ("by" in each ? { ...each, by: aggregatorSignature(each.by) } : each)),
+  ],
+  functions: ({ computed }) =>
+    computed.flatMap((each) => ("by" in each ? functionsOfAggregator(each.by) : [])),
+  schema: ({ fields }, [schema]) => schema && new Map([...schema, ...schemaOf(fields)]),
+  describe: ({ fields }) => `merge each group in order, and add ${fields.join(", ")}`,
+  describeWrite: ({ name }) => `partition by group for "${name}", sort`,
+};
