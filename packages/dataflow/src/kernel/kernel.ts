@@ -196,6 +196,8 @@ export interface KernelMark {
 export class Kernel implements GrowingMemory {
   readonly calls: KernelCalls;
   bytes: Buffer;
+  /** The most that was ever allocated at once. */
+  usedBytes = 0;
   #next = firstAddress;
   #listeners: (() => void)[] = [];
 
@@ -208,6 +210,7 @@ export class Kernel implements GrowingMemory {
     const at = Math.ceil(this.#next / lineBytes) * lineBytes;
     const missing = at + bytes - this.bytes.length;
     this.#next = at + bytes;
+    this.usedBytes = Math.max(this.usedBytes, this.#next);
     if (missing <= 0) return at;
     this.#grow(Math.ceil(missing / pageBytes));
     this.bytes = Buffer.from(this.calls.memory.buffer);
@@ -282,6 +285,8 @@ export class PlainMemory implements GrowingMemory {
 /** The pool of kernels. New memory would cost a page fault for every page. */
 const kept: Kernel[] = [];
 const keptMax = 2;
+/** More are pooled while those in the pool have used little. V8 counts a new kernel's reserve as memory, and collects all garbage. */
+const smallPool = { kernelsMax: 8, usedBytesMax: 32 * 1024 * 1024 } as const;
 /** Memory never shrinks, so a kernel with more memory than this is not pooled. */
 const keptBytesMax = 1024 * 1024 * 1024;
 
@@ -294,13 +299,19 @@ export function takeKernel(): Kernel | undefined {
 /** Returns a kernel to the pool. It must not be used afterwards. */
 export function returnKernel(kernel: Kernel): void {
   kernel.reset();
-  if (kept.length < keptMax && kernel.bytes.length <= keptBytesMax) kept.push(kernel);
+  const usedBytes = usedBytesOf([...kept, kernel]);
+  const hasRoom = kept.length < (usedBytes <= smallPool.usedBytesMax ? smallPool.kernelsMax : keptMax);
+  if (hasRoom && kernel.bytes.length <= keptBytesMax) kept.push(kernel);
 }
 
-/** Releases a kernel and all pooled ones, so that their memory returns to the system: for work that needs no kernels. */
+/** Releases a kernel and all pooled ones, so that their memory returns to the system, unless it is little: for work that needs no kernels. */
 export function dropKernel(kernel: Kernel): void {
-  kernel.reset();
-  kept.length = 0;
+  returnKernel(kernel);
+  if (usedBytesOf(kept) > smallPool.usedBytesMax) kept.length = 0;
+}
+
+function usedBytesOf(kernels: readonly Kernel[]): number {
+  return kernels.reduce((sum, { usedBytes }) => sum + usedBytes, 0);
 }
 
 /** Returns whether there are kernels. `FANFOLD_KERNELS=off` turns them off, and so does a limit of the address space. */
