@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { posix } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -67,10 +68,29 @@ const withFixedSeed: Plugin = {
   },
 };
 
+/** Mocks reach only the modules that Vite loads. */
+const mockingTest = "/collect-garbage.test.ts";
+
+/**
+ * Tests name a package's sources, and get its built files. Vite would transform the sources for each run and evaluate them for each test
+ * file, and would turn every call between two modules into a lookup.
+ */
+const withBuiltSources: Plugin = {
+  name: "built-sources",
+  enforce: "pre",
+  resolveId: {
+    filter: { id: /^\.\.\/.*\bsrc\/.*\.js$/ },
+    handler(name, importer) {
+      const built = posix.join(importer ?? "", "..", name).replace(/(\/packages\/[^/]+)\/src\//, "$1/dist/");
+      return existsSync(built) && !importer?.endsWith(mockingTest) ? built : undefined;
+    },
+  },
+};
+
 /** A set does not extend the root configuration: the `maxWorkers` that it would inherit overrides the one on the command line. */
 function testSet(name: string, include: string[], exclude: string[]): TestProjectInlineConfiguration {
   return {
-    plugins: [withFixedSeed],
+    plugins: [withFixedSeed, withBuiltSources],
     test: {
       name,
       include,

@@ -18,6 +18,25 @@ export function configureGlobal(parameters: fc.GlobalParameters): void {
 
 configureGlobal({});
 
-const seeded: typeof fc = { ...fc, configureGlobal };
+const surrogates = { first: 0xd800, count: 0x800 } as const;
+
+/**
+ * The same draws as fast-check's unit `"binary"`. That unit keeps a map of all 1.1 million characters, which takes seconds to build and
+ * makes every later garbage collection slow.
+ */
+const anyCharacter = fc.nat({ max: 0x10ffff - surrogates.count }).map(
+  (index) => String.fromCodePoint(index < surrogates.first ? index : index + surrogates.count),
+  (text) => {
+    if (typeof text !== "string" || !/^\P{Cs}$/u.test(text)) throw new Error("not a character");
+    const code = text.codePointAt(0)!;
+    return code < surrogates.first ? code : code - surrogates.count;
+  },
+);
+
+export function string(constraints: fc.StringConstraints = {}): fc.Arbitrary<string> {
+  return fc.string(constraints.unit === "binary" ? { ...constraints, unit: anyCharacter } : constraints);
+}
+
+const seeded: typeof fc = { ...fc, configureGlobal, string };
 // biome-ignore lint/style/noDefaultExport: it stands in for the default export of fast-check
 export default seeded;

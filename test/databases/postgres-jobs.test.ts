@@ -40,9 +40,12 @@ interface Cluster {
 }
 
 /** Starts the job, and resolves when it is held at this moment, with the worker that is there. */
-async function heldAt(moment: string): Promise<Cluster & { readonly worker: FanfoldProcess }> {
+async function heldAt(
+  moment: string,
+  coordinators = 1,
+): Promise<Cluster & { readonly worker: FanfoldProcess }> {
   writeFileSync(at("hold"), moment);
-  const replicas = await Replicas.start(dir);
+  const replicas = await Replicas.start(dir, coordinators);
   await replicas.leader();
   const start = (name: string): Promise<FanfoldProcess> =>
     startWorker(name, replicas.urls, at(name), ["--slots", "1", "--pass-env", "DATABASE_URL"]);
@@ -99,7 +102,10 @@ describe.skipIf(!hasPostgres).each([
     ["before-commit", ["worker", "leader"]],
     ["after-commit", ["worker", "leader", "server"]],
   ] as const)("writes each row once when at %s the %j are killed", async (moment, victims) => {
-    const { replicas, run, worker } = await heldAt(moment);
+    const { replicas, run, worker } = await heldAt(
+      moment,
+      victims.some((victim) => victim === "leader") ? 3 : 1,
+    );
     if (moment !== "after-commit") expect(await totals()).toEqual([]);
     expect(existsSync(at("out"))).toBe(false);
     for (const victim of victims) {
@@ -148,7 +154,7 @@ describe.skipIf(!hasPostgres).each([
     await server.query(
       `DROP TABLE IF EXISTS few, many; CREATE TABLE few (id int); CREATE TABLE many (id int CONSTRAINT low CHECK (id < 2999))`,
     );
-    const replicas = await Replicas.start(dir);
+    const replicas = await Replicas.start(dir, 1);
     await replicas.leader();
     await startWorker("w1", replicas.urls, at("w1"), ["--slots", "2", "--pass-env", "DATABASE_URL"]);
     const target = { coordinators: replicas.urls.split(","), token };

@@ -11,6 +11,8 @@ const tools: string = fileURLToPath(new URL("../node_modules/.bin/", import.meta
 
 let dir = "";
 let packed = "";
+/** The installed command. The first test calls it through `npx`, which takes longer than a small job. */
+let fanfold = "";
 
 /** A command as typed in `cwd`, without the variables that this test's own package manager has set. */
 function type(command: string, cwd: string): string {
@@ -22,6 +24,8 @@ function type(command: string, cwd: string): string {
     NODE_EXTRA_CA_CERTS: process.env["REGISTRY_CA_CERTS"],
     npm_config_audit: "false",
     npm_config_fund: "false",
+    npm_config_update_notifier: "false",
+    npm_config_prefer_offline: "true",
   };
   const { status, stdout, stderr } = spawnSync(command, { cwd, shell: true, encoding: "utf8", env });
   if (status !== 0) throw new Error(`${command} ended with ${status}:\n${stdout}\n${stderr}`);
@@ -33,13 +37,14 @@ beforeAll(() => {
   type(`npm pack --ignore-scripts --pack-destination ${dir}`, root);
   packed = join(dir, readdirSync(dir).find((name) => name.endsWith(".tgz")) ?? "");
   mkdirSync(join(dir, "home"));
-  type(`npm install --prefer-offline ${packed}`, join(dir, "home"));
+  fanfold = join(dir, "home/node_modules/.bin/fanfold");
+  type(`npm install ${packed}`, join(dir, "home"));
 });
 
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 describe("the installed package", () => {
-  it("starts a project whose job runs, and whose types and test pass", () => {
+  it("starts a project whose job runs, whose types and test pass, and which runs the program of the README", () => {
     const home = join(dir, "home");
     expect(type("npx fanfold init words", home)).toContain("npx fanfold run words/word-count.ts");
     const words = join(home, "words");
@@ -53,23 +58,27 @@ describe("the installed package", () => {
       );
     expect(counts).toContain("line\t4");
     type("npx tsc --noEmit --skipLibCheck false", words);
-    type("npm install --prefer-offline", words);
+    type("npm install", words);
     expect(type("npm test", words)).toMatch(/^# pass 2$/m);
+    const readme = readFileSync(join(root, "README.md"), "utf8");
+    const [, program = ""] = /^```ts program\n([\s\S]*?)^```$/m.exec(readme) ?? [];
+    writeFileSync(join(words, "program.ts"), program);
+    expect(type(/^npx .*tsx program\.ts/m.exec(readme)?.[0] ?? "", words)).toContain("line 4");
   });
 
   it("starts a project from a global installation, to which the project links", () => {
-    type(`npm install --global --prefer-offline --omit=peer --prefix prefix ${packed}`, dir);
+    type(`npm install --global --omit=peer --prefix prefix ${packed}`, dir);
     type("prefix/bin/fanfold init linked", dir);
     // npm runs `prepare` of a linked package, which has no sources to build.
-    expect(type("npm install --prefer-offline && npm test", join(dir, "linked"))).toMatch(/^# pass 2$/m);
+    expect(type("npm install && npm test", join(dir, "linked"))).toMatch(/^# pass 2$/m);
   });
 
   it("starts projects from the other templates, whose types and tests pass", () => {
     const home = join(dir, "home");
     for (const template of ["tables", "api-calls"])
-      type(`npx fanfold init ${template} --template ${template}`, home);
+      type(`${fanfold} init ${template} --template ${template}`, home);
     // The other project finds Fanfold in the folder above.
-    type("npm install --prefer-offline", join(home, "tables"));
+    type("npm install", join(home, "tables"));
     const project = { extends: "./tables/tsconfig.json", include: ["tables", "api-calls"] };
     writeFileSync(join(home, "templates.json"), JSON.stringify(project));
     type("npx tsc -p templates.json", home);
@@ -85,20 +94,6 @@ describe("the installed package", () => {
     for (const name of ["esbuild", "vitest", "@fanfold/job"]) expect(notices.has(name), name).toBe(false);
   });
 
-  it("runs the program of the README, in TypeScript and typed", () => {
-    const home = join(dir, "home");
-    const readme = readFileSync(join(root, "README.md"), "utf8");
-    const [, program = ""] = /^```ts program\n([\s\S]*?)^```$/m.exec(readme) ?? [];
-    type("npx fanfold init program", home);
-    const place = join(home, "program");
-    type("npm install --prefer-offline", place);
-    // As the README goes: the command first.
-    type("npx fanfold run word-count.ts input --out counts --quiet", place);
-    writeFileSync(join(place, "program.ts"), program);
-    const command = /^npx .*tsx program\.ts/m.exec(readme)?.[0] ?? "";
-    expect(type(command, place)).toContain("line 4");
-  });
-
   it("writes and reads compressed Arrow files", () => {
     const home = join(dir, "home");
     const job = (
@@ -110,9 +105,9 @@ export default definePipeline({ name: "copy", inputs: { rows: ${input} }, plan: 
     writeFileSync(join(home, "from-arrow.mjs"), job("arrow()", "csv()"));
     for (const compression of ["lz4", "zstd"]) {
       writeFileSync(join(home, "to-arrow.mjs"), job("csv()", `arrow({ compression: "${compression}" })`));
-      type(`npx fanfold run to-arrow.mjs towns.csv --out ${compression} --quiet`, home);
+      type(`${fanfold} run to-arrow.mjs towns.csv --out ${compression} --quiet`, home);
     }
-    expect(type("npx fanfold run from-arrow.mjs lz4 zstd --out - --quiet", home)).toBe(
+    expect(type(`${fanfold} run from-arrow.mjs lz4 zstd --out - --quiet`, home)).toBe(
       "town,size\nUlm,small\nUlm,small\n",
     );
   });
@@ -121,7 +116,7 @@ export default definePipeline({ name: "copy", inputs: { rows: ${input} }, plan: 
     const old = join(dir, "home", "old");
     mkdirSync(old);
     writeFileSync(join(old, "package.json"), '{ "name": "old", "scripts": { "test": "exit 1" } }');
-    const said = type("npx fanfold init", old);
+    const said = type(`${fanfold} init`, old);
     expect(readFileSync(join(old, "package.json"), "utf8")).toContain("exit 1");
     type(/^ {2}(npm install .*)$/m.exec(said)?.[1] ?? "no command", old);
   });
@@ -139,7 +134,7 @@ export default defineJob({ name: "${name}", input: textLines(),
   map(line, emit) ${body},
 });\n`;
       writeFileSync(join(home, `${name}.mjs`), text);
-      return type(`npx fanfold run ${name}.mjs in.txt --out - --quiet 2>&1 || true`, home);
+      return type(`${fanfold} run ${name}.mjs in.txt --out - --quiet 2>&1 || true`, home);
     });
     const [late = "", wrong = ""] = told;
     expect(late).toContain("had returned (late.mjs:4)");
