@@ -1,6 +1,14 @@
 /** Facts about the source of a user's function that lead to warnings, errors and ways of copying. Unlike the analysis, they are never switched off. */
 import type { UserFunction } from "./step-kind.js";
-import { type AnyNode, declarationsOf, type FunctionNode, nodesOf, perFunction } from "./syntax-tree.js";
+import {
+  type AnyNode,
+  calledName,
+  declarationsOf,
+  lookups,
+  nodesOf,
+  perFunction,
+  treeOf,
+} from "./syntax-tree.js";
 
 const randomPattern =
   /^(Math\.random|Date\.now|performance\.now|(.*\.)?(hrtime|random[A-Z]\w*|getRandomValues|uuid\w*|nanoid))$/;
@@ -18,17 +26,6 @@ export function isRandom(f: UserFunction): boolean {
   return (f as unknown) === Math["random"] || callsRandom(f);
 }
 
-/** Returns the last two parts of a name such as `a.b.c`; empty for another expression. */
-export function calledName(node: AnyNode): string {
-  // Bundlers call an import as `(0, module.name)()`.
-  if (node.type === "SequenceExpression") return calledName(node.expressions.at(-1)!);
-  if (node.type !== "MemberExpression") return node.type === "Identifier" ? node.name : "";
-  return `${calledName(node.object).split(".").at(-1)}.${calledName(node.property)}`;
-}
-
-/** Returns the syntax tree of a function; `undefined` if it has no source. */
-export const treeOf: (f: UserFunction) => FunctionNode | undefined = perFunction((tree) => tree);
-
 /** Whether a function may use any of its parameters from this position on. */
 export function usesParameter(f: UserFunction, from: number): boolean {
   const tree = treeOf(f);
@@ -42,19 +39,6 @@ export function usesParameter(f: UserFunction, from: number): boolean {
     return declared !== node && declared.start >= start && declared.start < tree.body.start;
   });
 }
-
-/** Built-in methods that compare their argument by its identity. */
-export const lookups: readonly string[] = [
-  "get",
-  "has",
-  "includes",
-  "indexOf",
-  "lastIndexOf",
-  "set",
-  "add",
-  "delete",
-  "is",
-];
 
 const identityUses = perFunction((tree) => {
   const declarations = tree && declarationsOf(tree);

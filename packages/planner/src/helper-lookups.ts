@@ -1,8 +1,16 @@
 /** Finds the functions that may look up their row by its identity in a helper, as `(row) => noteOf(row)` may. A copy of the row would not do. */
 import { parse } from "acorn";
-import { calledName, lookups, treeOf } from "./function-source.js";
 import type { UserFunction } from "./step-kind.js";
-import { type AnyNode, declarationsOf, type FunctionNode, nodesOf, sourceCharsMax } from "./syntax-tree.js";
+import {
+  type AnyNode,
+  calledName,
+  declarationsOf,
+  type FunctionNode,
+  lookups,
+  nodesOf,
+  sourceCharsMax,
+  treeOf,
+} from "./syntax-tree.js";
 
 /** Built-in functions that do not ask which object they got. */
 const blindPattern =

@@ -14,7 +14,7 @@ export function perFunction<T>(compute: (tree: FunctionNode | undefined) => T): 
   return (f) => {
     const text = Function.prototype.toString.call(f);
     if (trees.size >= textsMax) trees.clear();
-    if (!trees.has(text)) trees.set(text, treeOf(text));
+    if (!trees.has(text)) trees.set(text, parsed(text));
     const tree = trees.get(text);
     if (tree === undefined) return compute(undefined);
     if (!results.has(tree)) results.set(tree, compute(tree));
@@ -22,7 +22,7 @@ export function perFunction<T>(compute: (tree: FunctionNode | undefined) => T): 
   };
 }
 
-function treeOf(text: string): FunctionNode | undefined {
+function parsed(text: string): FunctionNode | undefined {
   const plain = expressionOf(text);
   if (isFunction(plain)) return plain;
   const holder = expressionOf(`{${text}}`);
@@ -53,6 +53,30 @@ export function forEachChild(node: AnyNode, visit: (child: AnyNode, place: strin
       if (typeof child?.type === "string") visit(child, place);
   }
 }
+
+/** Returns the last two parts of a name such as `a.b.c`; empty for another expression. */
+export function calledName(node: AnyNode): string {
+  // Bundlers call an import as `(0, module.name)()`.
+  if (node.type === "SequenceExpression") return calledName(node.expressions.at(-1)!);
+  if (node.type !== "MemberExpression") return node.type === "Identifier" ? node.name : "";
+  return `${calledName(node.object).split(".").at(-1)}.${calledName(node.property)}`;
+}
+
+/** Returns the syntax tree of a function; `undefined` if it has no source. */
+export const treeOf: (f: UserFunction) => FunctionNode | undefined = perFunction((tree) => tree);
+
+/** Built-in methods that compare their argument by its identity. */
+export const lookups: readonly string[] = [
+  "get",
+  "has",
+  "includes",
+  "indexOf",
+  "lastIndexOf",
+  "set",
+  "add",
+  "delete",
+  "is",
+];
 
 /** Returns a node and all nodes below it. */
 export function nodesOf(root: AnyNode): readonly AnyNode[] {
