@@ -25,6 +25,7 @@ const slowUnitTests = Object.entries({
   "examples/{databases,graphs,own-store,sales-lake,tpch}": ["*"],
   "packages/dataflow": [
     "collector",
+    "column-shuffle",
     "exact-sums",
     "full-tables",
     "grouped",

@@ -50,6 +50,7 @@ async function compiled(sources: string): Promise<Uint8Array> {
       "--enable",
       "simd",
       "--noAssert",
+      "--importMemory",
       "--initialMemory",
       "1",
     ],

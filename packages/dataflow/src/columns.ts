@@ -1,13 +1,14 @@
 /** Records as columns. A reader decodes each distinct value once, and a row is made only when a step needs it. */
 import { generated, literalCode } from "@fanfold/job";
+import { AsciiTexts } from "./codec/ascii-texts.js";
 
 export interface Column {
   readonly name: string;
-  readonly values: ArrayLike<unknown>;
+  readonly values: ArrayLike<unknown> | AsciiTexts;
   /** For each row: the index of its value, or one beyond the end for a missing value. Absent: row `i` has value `i`. */
   readonly indices?: Int32Array | undefined;
-  /** `scalars` are not objects. `times` are milliseconds, of which each row gets a `Date` of its own. */
-  readonly holds: "scalars" | "times" | "any";
+  /** `scalars` are not objects. `times` are milliseconds, of which each row gets a `Date` of its own. `texts` are `AsciiTexts`. */
+  readonly holds: "scalars" | "times" | "texts" | "any";
   /** A missing value is `null`, and not `undefined`. */
   readonly hasNulls?: boolean;
   /** Many rows share each value, and the array `values` is never changed. */
@@ -46,7 +47,8 @@ export function columnsCode({ columns }: ColumnBatch): {
     index: indices === undefined ? "i" : `indices${n}[i]`,
   }));
   const cells = columns.map(({ holds, hasNulls }, n) => {
-    const stored = `${places[n]!.values}[${places[n]!.index}]`;
+    const { values, index } = places[n]!;
+    const stored = holds === "texts" ? `${values}.at(${index})` : `${values}[${index}]`;
     const value =
       holds === "times" ? `((time = ${stored}) === undefined ? undefined : new Date(time))` : stored;
     return hasNulls === true ? `(${value} ?? null)` : value;
@@ -76,8 +78,14 @@ export function rowsOf(batch: ColumnBatch, isTuple = false): unknown[] {
   );
 }
 
-function valueAt({ values, indices, holds, hasNulls }: Column, row: number): unknown {
-  const value = values[indices === undefined ? row : indices[row]!];
+/** Returns what a column stores for a row: `undefined` if it is missing, and a time as a number. */
+export function storedAt({ values, indices }: Column, row: number): unknown {
+  const index = indices === undefined ? row : indices[row]!;
+  return values instanceof AsciiTexts ? values.at(index) : values[index];
+}
+
+function valueAt(column: Column, row: number): unknown {
+  const [value, { holds, hasNulls }] = [storedAt(column, row), column];
   if (value === undefined) return hasNulls === true ? null : undefined;
   return holds === "times" ? new Date(value as number) : value;
 }

@@ -7,6 +7,7 @@ import { progressIntervalMs, yieldIntervalMs } from "./limits.js";
 
 /** Times the interval between two turns of the event loop. */
 const overdueFactor = 2;
+const rowsAtOnceMax = 1024;
 
 export interface PaceOptions {
   readonly signal: AbortSignal;
@@ -33,6 +34,11 @@ export class Pace {
   /** Whether the last look was far too late: whoever counts records between two looks should count fewer. */
   isOverdue(): boolean {
     return performance.now() - this.#restedAt >= overdueFactor * yieldIntervalMs;
+  }
+
+  /** Returns how many rows to run before the next look at the clock, after so many. It starts small, in case rows take long. */
+  rowsAfter(rows: number): number {
+    return this.isOverdue() ? 1 : Math.min(2 * rows, rowsAtOnceMax);
   }
 
   /** Lets other work run. @throws the signal's reason when the attempt is to stop. */

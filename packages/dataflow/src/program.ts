@@ -20,8 +20,11 @@ import type { SideValues, StepOf } from "@fanfold/planner";
 import type { KeyRange } from "./calls/call-keys.js";
 import type { Observer } from "./checks/observer.js";
 import type { PartialGroups } from "./collect/partial-groups.js";
+import type { RecordBuffer } from "./collect/record-buffer.js";
 import type { ColumnBatch } from "./columns.js";
 import type { GroupFold } from "./fold/fold-group.js";
+import type { GroupStream } from "./group/group-stream.js";
+import type { RecordView } from "./segment/record-view.js";
 import type { EmitFunction } from "./task/emitter.js";
 
 /** How the pairs of one shuffle are combined, partitioned, grouped and reduced. Its writers and its readers get the same. */
@@ -30,6 +33,8 @@ export type Shuffle = {
 } & {
   /** It carries the saved states of the aggregator `reduce`, and not values. */
   readonly merges?: boolean;
+  /** Its writers encode records themselves, so equal keys are not grouped. */
+  readonly isUngrouped?: boolean;
   /** A writer keeps only this many pairs: its first ones, or with `isTop` those with the least keys. */
   readonly limit?: { readonly rows: number; readonly isTop: boolean };
   /** A writer sends one `KeyHashes` in place of its pairs, without hashes if it has more keys than this. */
@@ -77,8 +82,8 @@ export interface RowOutput {
 export interface RunningTask {
   /** One per exchange; without exchanges, that of the main output. */
   readonly emits: readonly EmitFunction[];
-  /** By exchange: the table behind its `emit`, if code may add to it directly. */
-  readonly partialGroups: readonly (PartialGroups | undefined)[];
+  /** By exchange: what is behind its `emit`, if generated code may add to it directly. */
+  readonly direct: readonly (PartialGroups | RecordBuffer | undefined)[];
   readonly context: MapContext<unknown>;
   readonly observer: Observer;
   /** For temporary files. */
@@ -123,12 +128,36 @@ export interface MapChain extends ChainParts {
   loopFor?(batch: ColumnBatch): ColumnLoop | undefined;
 }
 
+/** Rows from a shuffle that wait as columns. The feed delivers them when they are many, and at the end. */
+export interface PendingRows {
+  readonly isFull: boolean;
+  /** Set when a row has failed. */
+  readonly failedKey: { readonly key: unknown } | undefined;
+  /** Passes on at most so many rows. Returns true if none is left; until then, none may be added. */
+  deliver(rows: number): boolean;
+}
+
+export interface PendingGroups extends PendingRows {
+  /** Takes the current key with its aggregate. If it returns false, no row is waiting, and they must go to `take`. */
+  add(groups: GroupStream, aggregate: unknown): boolean;
+}
+
+export interface PendingJoined extends PendingRows {
+  /** Returns the value of a record of one side, or something that stands for it until the next record of that side. */
+  decode(side: number, record: RecordView): unknown;
+  /** Takes a pair of such values with the current key of `groups`. If it returns the values, no row is waiting, and they must go to `take`. */
+  add(groups: GroupStream, left: unknown, right: unknown): readonly [unknown, unknown] | undefined;
+}
+
 /** Takes what is read from a shuffle. */
 export interface ReduceChain extends ChainParts {
   /** Takes each key with its aggregate or joined pair, or what `reduce` emits. */
   readonly take?: EmitFunction;
   /** Takes joined pairs whose values are in other pairs too. Default: `take`. */
   readonly takeShared?: EmitFunction | undefined;
+  /** Faster ways than `take`, which a feed may use. */
+  readonly pendingGroups?: PendingGroups | undefined;
+  readonly pendingJoined?: PendingJoined | undefined;
   /** Takes each key with all its values, if the shuffle has no aggregator. */
   readonly reduce?:
     | ((key: unknown, values: Iterable<unknown>, emit: EmitFunction, context: unknown) => unknown)

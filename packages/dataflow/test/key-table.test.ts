@@ -36,7 +36,7 @@ it("numbers keys as their encodings tell them apart, and equal keys have one has
       for (const each of keys) {
         const text = Buffer.from(encodeKey(each as never)).toString("hex");
         expect(index.find(each)).toBe(known.get(text)?.[0] ?? -1);
-        if (!known.has(text)) known.set(text, [index.addStaged(0), keyHash(each)]);
+        if (!known.has(text)) known.set(text, [index.add(each), keyHash(each)]);
         expect(keyHash(each)).toBe(known.get(text)![1]);
       }
       expect([...known.values()].map(([number]) => number)).toEqual([...Array(known.size).keys()]);

@@ -15,6 +15,8 @@ export interface PipelineRunOptions {
   readonly skipBadRecords?: number;
   readonly sourceBytes?: readonly number[];
   readonly rules?: readonly Rule[];
+  /** Default: a batch for each record. */
+  readonly batchesOf?: (rows: ModelInputs[string]) => AsyncIterable<RecordBatch>;
   readonly onWarning?: (text: string) => void;
   /** Told how each task has ended. */
   readonly onOutcome?: (outcome: TaskOutcome) => void;
@@ -61,7 +63,9 @@ export async function runPipeline(
           return { ...sink, writeValue, writePair: (...pair) => writeValue(pair) };
         };
         return {
-          source: { batches: () => batchesOf(split === undefined ? [] : records[split]!.rows) },
+          source: {
+            batches: () => (given.batchesOf ?? batchesOf)(split === undefined ? [] : records[split]!.rows),
+          },
           sinks,
         };
       },

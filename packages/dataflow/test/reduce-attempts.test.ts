@@ -56,16 +56,17 @@ describe("a reduce attempt", () => {
     const grown = [takeKernel()!, takeKernel()!];
     for (const kernel of grown) kernel.allocate(64 * 1024 * 1024);
     for (const kernel of grown) returnKernel(kernel);
-    let bytesAtReduce = Number.POSITIVE_INFINITY;
+    const atReduce = new Set<unknown>();
     const reduce = (): void => {
       const kernel = takeKernel()!;
-      bytesAtReduce = Math.min(bytesAtReduce, kernel.bytes.length);
+      atReduce.add(kernel);
       returnKernel(kernel);
     };
     const job = defineJob({ ...base, map: emitWords, reduce }) as AnyJob;
     const lines = Array.from({ length: 30_000 }, (_, i) => `word${i % 100} ${i}`);
     await runJob(job, mkdtempSync(join(folder.path, "run-")), { splits: [lines], partitions: 1 });
-    expect(bytesAtReduce).toBeLessThan(16 * 1024 * 1024);
+    expect(atReduce.size).toBe(1);
+    expect(grown.filter((kernel) => atReduce.has(kernel))).toHaveLength(0);
   });
 
   test("skips the values that reduce does not read", async () => {

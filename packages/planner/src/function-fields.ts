@@ -46,6 +46,35 @@ export function fieldsWrittenIn(f: UserFunction): readonly string[] | undefined 
   return tree && literalOf(tree);
 }
 
+/** If all that a function does is to return some fields of its row, perhaps renamed: returns for each new name the field. */
+export function fieldsCopiedBy(f: UserFunction): ReadonlyMap<string, string> | undefined {
+  const { tree, reads } = factsOf(f);
+  const [own, ...others] = tree?.params ?? [];
+  if (reads === undefined || own === undefined || others.length > 0) return undefined;
+  const { body } = tree!;
+  // An object has names that are numbers first.
+  if (body.type !== "ObjectExpression" || literalOf(tree!)?.every((name) => !/^\d+$/.test(name)) !== true)
+    return undefined;
+  const variables = new Map<string, string | undefined>();
+  for (const each of own.type === "ObjectPattern" ? own.properties : []) {
+    if (each.type !== "Property" || each.value.type !== "Identifier") return undefined;
+    variables.set(each.value.name, nameOf(each.key, each.computed));
+  }
+  const fieldOf = (value: AnyNode): string | undefined => {
+    if (value.type === "Identifier") return variables.get(value.name);
+    if (value.type !== "MemberExpression" || value.object.type !== "Identifier") return undefined;
+    const isRow = own.type === "Identifier" && value.object.name === own.name;
+    return isRow ? nameOf(value.property, value.computed) : undefined;
+  };
+  const copies = new Map<string, string>();
+  for (const each of body.properties) {
+    const field = each.type === "Property" ? fieldOf(each.value) : undefined;
+    if (each.type !== "Property" || field === undefined) return undefined;
+    copies.set(nameOf(each.key, each.computed)!, field);
+  }
+  return copies;
+}
+
 export function fieldsOfAggregators(
   aggregators: readonly Aggregator<never, unknown>[],
   top?: BundledFunctions,

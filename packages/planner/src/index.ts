@@ -4,7 +4,7 @@ export { promiseRefused } from "./builder/job-pairs.js";
 export { checkRounds } from "./check-rounds.js";
 export { type Fingerprint, fingerprintsOf, plainText, shapeOf } from "./fingerprint.js";
 export { isHarmless } from "./function-effects.js";
-export { type Fields, fieldsOfAggregators, fieldsReadBy } from "./function-fields.js";
+export { type Fields, fieldsCopiedBy, fieldsOfAggregators, fieldsReadBy } from "./function-fields.js";
 export { canonicalSource, sortsFirst, usesIdentity, usesParameter } from "./function-source.js";
 export { nameOf, type PipelineSteps, type Step, type StepOutput } from "./pipeline-steps.js";
 export { planOf } from "./plan-of.js";

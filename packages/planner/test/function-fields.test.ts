@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { fieldsMadeBy, fieldsReadBy } from "../src/function-fields.js";
+import { fieldsCopiedBy, fieldsMadeBy, fieldsReadBy } from "../src/function-fields.js";
 import { TopFunctions } from "../src/syntax-tree.js";
 
 const made = (source: string) => new Function(`return ${source}`)() as () => unknown;
@@ -62,6 +62,25 @@ it.each([
   ["function* () { return { a: 1 }; }", undefined],
 ])("knows of %s that it returns the fields %j", (source, fields) => {
   expect(fieldsMadeBy(made(source))).toEqual(fields);
+});
+
+it.each([
+  ["({ a, b: c }) => ({ a, x: c, y: c })", "a=a,x=b,y=b"],
+  ["(row) => ({ x: row.a, 'y z': row['b'] })", "x=a,y z=b"],
+  ["({ a = 1 }) => ({ a })", undefined],
+  ["({ a, b: { c } }) => ({ a })", undefined],
+  ["({ a }) => ({ a, b })", undefined],
+  ["({ a }, side) => ({ a, side })", undefined],
+  ["(row) => ({ a: other.a })", undefined],
+  ["(row) => ({ a: row.a.b })", undefined],
+  ["(row) => ({ a: row[name] })", undefined],
+  ["(row) => ({ a: row.constructor })", undefined],
+  ["(row) => ({ a: row.a, '1': row.b })", undefined],
+  ["(row) => ({ ...row, a: row.b })", undefined],
+  ["(row) => { use(); return { a: row.a }; }", undefined],
+])("knows of %s that it only copies the fields %s", (source, fields) => {
+  const copies = fieldsCopiedBy(made(source));
+  expect(copies && [...copies].map((pair) => pair.join("=")).join()).toBe(fields);
 });
 
 const net = "var net = (item) => item.price * (1 - item.discount);";

@@ -1,5 +1,5 @@
 /** Random tables for the writers, as column batches, and the ways in which a sink can get their rows. */
-import { type Column, type ColumnBatch, type RecordSink, rowsOf } from "@fanfold/dataflow";
+import { AsciiTexts, type Column, type ColumnBatch, type RecordSink, rowsOf } from "@fanfold/dataflow";
 import type { Writer } from "@fanfold/job";
 import { vi } from "vitest";
 import { createSinkFactory } from "../src/index.js";
@@ -87,15 +87,14 @@ export function randomTable(below: Below, rows: number, types: readonly Kind[]):
       const used = [...new Set(numbers)].filter((each) => each >= 0);
       const places = new Map(used.map((each, place) => [each, place]));
       const values = used.map((each) => makers[kind](each));
+      const indices = Int32Array.from(numbers, (each) => places.get(each) ?? used.length);
+      const ascii = kind === "string" && below(2) === 0 ? asciiOf(values as string[]) : undefined;
+      if (ascii !== undefined) return { ...head, holds: "texts", values: ascii, indices };
       const typed =
         below(4) === 0 || typeof values[0] !== "number"
           ? values
           : (kind === "int32" && below(2) === 0 ? Int32Array : Float64Array).from(values as number[]);
-      return {
-        ...head,
-        values: typed,
-        indices: Int32Array.from(numbers, (each) => places.get(each) ?? used.length),
-      };
+      return { ...head, values: typed, indices, isDictionary: below(2) === 0 };
     };
   });
   const batches: ColumnBatch[] = [];
@@ -140,4 +139,15 @@ export async function writtenEachWay(format: Writer, batches: readonly ColumnBat
     files.push(sink.close());
   }
   return files;
+}
+
+function asciiOf(texts: readonly string[]): AsciiTexts | undefined {
+  const bytes = Buffer.from(`${texts.join("")}    `);
+  if (bytes.some((byte) => byte === 0 || byte > 0x7f)) return undefined;
+  let end = 0;
+  const bounds = texts.flatMap(({ length }) => {
+    end += length;
+    return [end - length, end];
+  });
+  return new AsciiTexts(bytes, Int32Array.from(bounds));
 }

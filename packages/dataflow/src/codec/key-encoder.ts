@@ -292,7 +292,7 @@ export function writeFlatTuple(
 }
 
 /** Returns the end of a null, a boolean or a valid date; 0 for anything else. */
-function writeOther(bytes: Buffer, at: number, element: unknown): number {
+export function writeOther(bytes: Buffer, at: number, element: unknown): number {
   if (element === null || typeof element === "boolean") {
     bytes[at] = element === null ? tagNull : element ? tagTrue : tagFalse;
     return at + 1;

@@ -6,7 +6,7 @@ import { emptyShape } from "./object-shape.js";
 import * as tag from "./value-tags.js";
 
 const doubleView = new Float64Array(1);
-const doubleBytes = new Uint8Array(doubleView.buffer);
+const doubleWords = new Int32Array(doubleView.buffer);
 
 /** Where the next part starts and where the value must end; module state, so that decoding allocates only values. */
 let position = 0;
@@ -42,6 +42,26 @@ export function seekValue(start: number, end: number): void {
 /** @throws `SEGMENT_CORRUPT` */
 export function nextValue(bytes: Buffer): unknown {
   return read(bytes, 0);
+}
+
+/** Returns where the next value begins. */
+export function valuePosition(): number {
+  return position;
+}
+
+/** Reads what `appendNumbers` has encoded. Returns false, and reads nothing, if the next value is an array. @throws `SEGMENT_CORRUPT` */
+export function nextNumbers(bytes: Buffer, into: Float64Array, count: number): boolean {
+  if (bytes[position] === tag.valueArray) return false;
+  for (let i = 0; i < count; i++) {
+    const head = readByte(bytes);
+    if (head >= tag.valueSmallInt) into[i] = head & 0x7f;
+    else if (head === tag.valueDouble) {
+      loadDouble(bytes);
+      into[i] = doubleView[0]!;
+    } else if (head === tag.valueUndefined) into[i] = Number.NaN;
+    else into[i] = head === tag.valueInt ? readVarint(bytes) : -1 - readVarint(bytes);
+  }
+  return true;
 }
 
 /** Reads the head of an array, whose elements are the next values. @throws `SEGMENT_CORRUPT` */
@@ -257,11 +277,16 @@ function readBigint(bytes: Buffer): bigint {
 }
 
 function readDouble(bytes: Buffer): number {
-  if (position + 8 > limit) throw corrupt();
-  const at = position;
-  for (let i = 0; i < 8; i++) doubleBytes[i] = bytes[at + i]!;
-  position = at + 8;
+  loadDouble(bytes);
   return doubleView[0]!;
+}
+
+function loadDouble(bytes: Buffer): void {
+  const at = position;
+  if (at + 8 > limit) throw corrupt();
+  doubleWords[0] = bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
+  doubleWords[1] = bytes[at + 4]! | (bytes[at + 5]! << 8) | (bytes[at + 6]! << 16) | (bytes[at + 7]! << 24);
+  position = at + 8;
 }
 
 /** A count of things that take at least a byte each, so that a wrong one cannot ask for endless memory. */

@@ -12,14 +12,15 @@
  */
 import { FanfoldError, KeyMap } from "@fanfold/job";
 import { valueBytesMax, valueDepthMax } from "../limits.js";
+import { copyBytes } from "./compare-bytes.js";
 import { ucs2Write, utf8Write } from "./native-text.js";
 import { isPlainPrototype } from "./plain-prototypes.js";
 import * as tag from "./value-tags.js";
 
 const doubleView = new Float64Array(1);
-const doubleBytes = new Uint8Array(doubleView.buffer);
+const doubleWords = new Int32Array(doubleView.buffer);
 /** Up to this length a loop over the characters beats a native call. */
-const loopedStringMax = 24;
+export const loopedStringMax = 24;
 const numberBytesMax = 9;
 
 /** Encodes one value at a time into `bytes`, which it reuses. Not re-entrant. */
@@ -88,8 +89,28 @@ export class ValueEncoder {
     this.#write(value, 0);
   }
 
-  appendNumber(value: number): void {
-    this.#writeNumber(value);
+  /** Appends `count` numbers, with `undefined` in place of `NaN`. */
+  appendNumbers(numbers: Float64Array, from: number, count: number): void {
+    if (this.length + count * numberBytesMax > this.bytes.length) this.#reserve(count * numberBytesMax);
+    const { bytes } = this;
+    let at = this.length;
+    for (let i = from; i < from + count; i++) {
+      const value = numbers[i]!;
+      if ((value | 0) === value && !isMinusZero(value)) at = putInteger(bytes, at, value | 0);
+      else if (Number.isNaN(value)) bytes[at++] = tag.valueUndefined;
+      else {
+        doubleView[0] = value;
+        at = putDoubleBytes(bytes, at, tag.valueDouble);
+      }
+    }
+    this.length = at;
+  }
+
+  /** Appends values that are encoded already. */
+  appendEncoded(bytes: Buffer, start: number, end: number): void {
+    this.#reserve(end - start);
+    copyBytes(this.bytes, this.length, bytes, start, end);
+    this.length += end - start;
   }
 
   appendArrayHead(length: number): void {
@@ -372,8 +393,13 @@ export class ValueEncoder {
 /** Returns the end of the number. */
 function putNumber(bytes: Buffer, start: number, value: number): number {
   if ((value | 0) !== value || isMinusZero(value)) return putDouble(bytes, start, tag.valueDouble, value);
+  return putInteger(bytes, start, value | 0);
+}
+
+/** Writes a 32-bit integer, and returns its end. */
+export function putInteger(bytes: Buffer, start: number, value: number): number {
   let at = start;
-  let rest = value < 0 ? ~value : value | 0;
+  let rest = value < 0 ? ~value : value;
   if (value >= 0 && value < 128) rest |= tag.valueSmallInt;
   else {
     bytes[at++] = value < 0 ? tag.valueNegativeInt : tag.valueInt;
@@ -385,8 +411,20 @@ function putNumber(bytes: Buffer, start: number, value: number): number {
 
 function putDouble(bytes: Buffer, at: number, head: number, value: number): number {
   doubleView[0] = Number.isNaN(value) ? Number.NaN : value;
+  return putDoubleBytes(bytes, at, head);
+}
+
+function putDoubleBytes(bytes: Buffer, at: number, head: number): number {
+  const [low, high] = [doubleWords[0]!, doubleWords[1]!];
   bytes[at] = head;
-  for (let i = 0; i < 8; i++) bytes[at + 1 + i] = doubleBytes[i]!;
+  bytes[at + 1] = low;
+  bytes[at + 2] = low >> 8;
+  bytes[at + 3] = low >> 16;
+  bytes[at + 4] = low >> 24;
+  bytes[at + 5] = high;
+  bytes[at + 6] = high >> 8;
+  bytes[at + 7] = high >> 16;
+  bytes[at + 8] = high >> 24;
   return at + numberBytesMax;
 }
 

@@ -96,7 +96,8 @@ export class Collector {
     this.#kernel = takeKernel();
     this.#memory = this.#kernel ?? new PlainMemory();
     this.#bufferBytesMax = bytesMax;
-    if (this.#combine !== undefined) this.#records = new RecordBuffer(this.#bufferOptions);
+    const isUngrouped = this.#combine !== undefined || options.shuffle.isUngrouped === true;
+    if (isUngrouped) this.#records = new RecordBuffer(this.#bufferOptions);
     if (this.#kernel !== undefined) this.#gatherer = new BlockGatherer(this.#kernel);
     this.#runs = new SpilledRuns({ ...options, gatherer: this.#gatherer });
     if (fold === undefined) return;
@@ -124,7 +125,7 @@ export class Collector {
     return { partitions, recordsMax, memory, bytesMax: this.#bufferBytesMax, chooser: this.#chooser };
   }
 
-  get #buffer(): RecordBuffer {
+  get buffer(): RecordBuffer {
     this.#records ??= new RecordBuffer(this.#bufferOptions);
     return this.#records;
   }
@@ -165,9 +166,9 @@ export class Collector {
     if (this.#groupedBuffer !== undefined) this.#leaveGroupedBuffer(this.#groupedBuffer);
     let done = 0;
     while (done < count) {
-      const next = this.#buffer.appendColumns(kernel, done, count);
+      const next = this.buffer.appendColumns(kernel, done, count);
       if (next === done) {
-        if (kernel.calls.pairsNeedFallback() !== 0 || this.#buffer.count === 0) break;
+        if (kernel.calls.pairsNeedFallback() !== 0 || this.buffer.count === 0) break;
         this.#spill();
       }
       done = next;
@@ -261,7 +262,7 @@ export class Collector {
     const chooser = this.#chooser;
     // If only bytes decide the partition, the buffer chooses the partitions of all its records at once.
     const partition = chooser.looksAtBytes ? 0 : chooser.choose(key, this.#keys.bytes, keyLength);
-    if (this.#buffer.appendString(partition, this.#keys, value, this.#values)) return;
+    if (this.buffer.appendString(partition, this.#keys, value, this.#values)) return;
     this.#values.encode(value);
     this.append(partition, this.#keys.bytes, 0, keyLength, this.#values);
   }
@@ -304,7 +305,7 @@ export class Collector {
     if (this.#groupedBuffer !== undefined) this.#leaveGroupedBuffer(this.#groupedBuffer);
     const head = this.#values.headOfBytes(block.size - block.keyBytes);
     for (let done = 0; done < block.count; ) {
-      const taken = this.#buffer.appendFixed(block, done, head);
+      const taken = this.buffer.appendFixed(block, done, head);
       if (taken === 0) this.#spill();
       done += taken;
     }
@@ -361,7 +362,7 @@ export class Collector {
 
   /** Appends an encoded key and the last value of `values`. If there is no room, it spills first. */
   append(partition: number, keys: Buffer, keyStart: number, keyEnd: number, values: ValueEncoder): void {
-    const buffer = this.#buffer;
+    const buffer = this.buffer;
     if (buffer.append(partition, keys, keyStart, keyEnd, values.bytes, values.length)) return;
     this.#spill();
     buffer.append(partition, keys, keyStart, keyEnd, values.bytes, values.length);
@@ -374,7 +375,7 @@ export class Collector {
   }
 
   #emptyTable(table: NumericTable): void {
-    if (this.#buffer.count > 0) this.#hasRepeats = true;
+    if (this.buffer.count > 0) this.#hasRepeats = true;
     this.#moveToBuffer(table);
   }
 
@@ -400,7 +401,7 @@ export class Collector {
 
   /** If the very first value is not a number, ends partial aggregation and returns true. Otherwise it does nothing. */
   #leaveAhead(table: NumericTable): boolean {
-    const count = table.count + (this.#shortKeys?.count ?? 0) + this.#buffer.count + this.#runs.count;
+    const count = table.count + (this.#shortKeys?.count ?? 0) + this.buffer.count + this.#runs.count;
     if (count > 0 || !isPartial(this.#combine) || keepsTable(this.#combine)) return false;
     this.#combine = undefined;
     this.#table = undefined;
@@ -415,7 +416,7 @@ export class Collector {
     if (sorted === undefined && this.#table !== undefined) this.#emptyTable(this.#table);
     if (this.#groupedBuffer?.pays === false && !this.#isGroupingSure)
       this.#leaveGroupedBuffer(this.#groupedBuffer);
-    if (this.#runs.count > 0 && (this.#groupedBuffer ?? this.#buffer).count > 0) this.#spill();
+    if (this.#runs.count > 0 && (this.#groupedBuffer ?? this.buffer).count > 0) this.#spill();
     const writer = new SegmentWriter(this.#segmentPath, {
       partitions: this.#options.partitions,
       compression: this.#options.compression,
@@ -443,7 +444,7 @@ export class Collector {
    */
   #sortedSums(): SortedEntries | undefined {
     const { partitions } = this.#options;
-    const isRest = this.#table?.count !== 0 || this.#runs.count > 0 || this.#buffer.count > 0;
+    const isRest = this.#table?.count !== 0 || this.#runs.count > 0 || this.buffer.count > 0;
     const isAll = !isRest && this.#chooser.isByHash;
     const sorted = isAll ? this.#numbered?.sorted(partitions, this.#chooser) : undefined;
     if (sorted === undefined) this.#numbered?.flush();
@@ -455,7 +456,7 @@ export class Collector {
     const table = this.#table;
     const kernel = this.#kernel;
     if (table?.isWritable !== true || kernel === undefined) return undefined;
-    if (this.#runs.count > 0 || this.#buffer.count > 0) return undefined;
+    if (this.#runs.count > 0 || this.buffer.count > 0) return undefined;
     if (!table.settle()) return undefined;
     table.noteSize();
     return new SortedEntries(kernel, table, { partitions: this.#options.partitions, chooser: this.#chooser });
@@ -486,9 +487,9 @@ export class Collector {
       this.#groupedBuffer.writeTo(writer);
       return;
     }
-    const streamOf = this.#buffer.sorted();
+    const streamOf = this.buffer.sorted();
     const combine = this.#hasRepeats ? this.#combine : undefined;
     for (let p = 0; p < this.#options.partitions; p++) writeStream(streamOf(p), p, writer, combine);
-    this.#buffer.clear();
+    this.buffer.clear();
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Aggregates values before the shuffle, by any aggregator that can merge its states. A key table gives each key a group number, and
- * accumulators hold the states by that number. The groups go to the collector when they outgrow their memory. They reach the reducer in
- * input order, so aggregators such as `first()` give the same result as without this table.
+ * Groups values before the shuffle. A key table gives each key a group number, and accumulators hold the states by that number. The groups go
+ * to the collector when they outgrow their memory. They reach the reducer in input order, so aggregators such as `first()` give the same
+ * result as without this table.
  *
  * Rows are staged in batches, as encoded keys and numbers, so that the cache misses of a batch overlap. Any other value is added at once: it
  * may be refused, and the error must name its row.
@@ -10,13 +10,12 @@ import { type Aggregator, type AggregatorPart, fieldCode, generated, partsOf, ta
 import type { FieldCheck } from "../checks/field-check.js";
 import { ValueEncoder } from "../codec/value-encoder.js";
 import { Accumulators } from "../fold/accumulators.js";
+import { ValueLists } from "../fold/value-lists.js";
 import { KeyTable, stagedKeysMax } from "../group/key-table.js";
 import type { Collector } from "./collector.js";
 
 /** How much larger a state is on the heap than encoded. This is rough. */
 const heapFactor = 8;
-/** The size of states that are objects is estimated after this many values, and then each time that their number has doubled. */
-const valuesToFirstLook = 256;
 const statesSampled = 32;
 /** Typed arrays double when they grow, and the old one is freed later. */
 const growthFactor = 2.5;
@@ -24,101 +23,108 @@ const growthFactor = 2.5;
 const trialKeys = 16_384;
 /** With fewer such values per key than this, a large table is not worth its cost. */
 const returnsPerKeyMin = 1 / 128;
-/** A table that does not pay stays this small, so that it stays in the processor's cache. It still joins neighbours with equal keys. */
+/** A table that does not pay is emptied at this size, so that it stays in the processor's cache. It still joins neighbours with equal keys. */
 const smallTableKeys = 256;
 /** After so many small tables, a large one is tried again. */
 const smallTables = 1024;
 /** Long keys end a batch early. */
-const stagedWordsMax = 2 ** 16;
+const stagedBytesMax = 2 ** 18;
+/** A list travels as one value, which must stay far below the limit for values. */
+const listBytesMax = 2 ** 24;
 
 export class PartialGroups {
   /** The values that generated code has added without `emit`. */
-  directValues = 0;
-  /** Such code shows the value to this check, calls `stage`, and then `put` for each part of the aggregator. */
+  directPairs = 0;
+  /** Such code shows the value to this check, calls `begin`, stages the key or sets the group, and runs `putCode` for each part. */
   readonly fields: FieldCheck;
+  readonly keys: KeyTable = new KeyTable();
+  /** By place in the batch: the group. */
+  readonly groups: Int32Array = new Int32Array(stagedKeysMax);
   /** They hold group numbers, so they are cleared with the table. */
   readonly memos: { clear(): void }[] = [];
   readonly emit: (key: unknown, value: unknown) => void;
   readonly #by: Aggregator<unknown, unknown>;
+  readonly #parts: readonly AggregatorPart[];
   readonly #collector: Collector;
   readonly #bytesMax: number;
-  readonly #keys = new KeyTable();
   readonly #states: Accumulators;
+  readonly #lists: readonly ValueLists[];
   readonly #encoder = new ValueEncoder();
-  /** By part and place in the batch: the number to add, or `NaN` for none. */
-  readonly #numbers: Float64Array;
-  /** By part: whether numbers can wait for the batch, and whether missing values change nothing. */
-  readonly #takesNumbers: readonly boolean[];
+  /** By part and place in the batch: the number to add, or `NaN` for none. Absent if the part takes its values at once. */
+  readonly #columns: readonly (Float64Array | undefined)[];
+  /** By part: whether missing values change nothing. */
   readonly #skipsMissing: readonly boolean[];
-  readonly #columns: readonly Float64Array[];
-  readonly #groups = new Int32Array(stagedKeysMax);
-  /** The rows of the batch: all, those whose group is known, and those whose numbers are added. */
+  /** The rows of the batch: all, those whose numbers are added, and the most. */
   #staged = 0;
-  #found = 0;
   #applied = 0;
-  /** The estimated heap of a group's objects. */
+  #stagedMax = stagedKeysMax;
+  /** The estimated heap of a group's objects. It is measured each time that the number of values has doubled. */
   #heapBytes = 0;
   #added = 0;
-  #nextLook = valuesToFirstLook;
+  #nextLook = 0;
+  /** The number of keys before this batch. */
+  #sizeBefore = 0;
   /** Values whose key a small table would have lost. */
   #returns = 0;
   #smallLeft = 0;
 
   constructor(by: Aggregator<unknown, unknown>, fields: FieldCheck, collector: Collector, bytesMax: number) {
     this.#by = by;
+    this.#parts = partsOf(by);
     this.fields = fields;
     this.#collector = collector;
     this.#bytesMax = bytesMax;
     this.#states = new Accumulators(by);
     const { parts } = this.#states;
-    this.#numbers = new Float64Array(parts.length * stagedKeysMax);
-    this.#columns = parts.map((_, n) => this.#numbers.subarray(n * stagedKeysMax, (n + 1) * stagedKeysMax));
-    this.#takesNumbers = parts.map((part) => part.addNumbers !== undefined);
-    this.#skipsMissing = partsOf(by).map((part) => ["sum", "mean", "countWhere"].includes(part.by.kind));
+    this.#lists = parts.filter((part) => part instanceof ValueLists);
+    this.#columns = parts.map((part) => part.addNumbers && new Float64Array(stagedKeysMax).fill(1));
+    this.#skipsMissing = this.#parts.map(({ by }) => ["sum", "mean", "countWhere", "topK"].includes(by.kind));
     this.emit = emitterOf(by, this);
   }
 
-  /** Begins a row, and returns its place in the batch. @throws `KEY_UNSUPPORTED`, and as `flush` */
-  stage(key: unknown): number {
-    if (this.#staged === stagedKeysMax || this.#keys.stagedSize > stagedWordsMax) this.#endBatch();
-    this.#keys.stage(this.#staged, key);
+  /** Begins a row, and returns its place in the batch. @throws as `flush` */
+  begin(): number {
+    if (this.#staged >= this.#stagedMax || this.keys.stagedBytes > stagedBytesMax) this.#endBatch();
     return this.#staged++;
   }
 
-  /** Begins a row whose group `remember` has put into a slot, and returns its place; -1 if `stage` must be called instead. */
-  stageKnown(slots: Int32Array, slot: number): number {
-    if (this.#staged === stagedKeysMax || this.#found < this.#staged) this.#endBatch();
-    const group = slots[slot]! - 1;
-    if (group < 0 || ++this.#added >= this.#nextLook) return -1;
-    if (group < this.#keys.size - smallTableKeys) this.#returns += 1;
-    this.#groups[this.#staged] = group;
-    this.#found += 1;
-    return this.#staged++;
-  }
-
-  /** Puts the group of the current row into a slot, which must be one of `memos`. */
-  remember(slots: Int32Array, slot: number): void {
-    this.#findGroups();
-    slots[slot] = this.#groups[this.#staged - 1]! + 1;
+  /** Finds the groups of all rows so far. */
+  findGroups(): void {
+    this.keys.intern(this.groups);
+    if (this.#states.size < this.keys.size) this.#states.growTo(this.keys.size);
   }
 
   /** Gives a part of the aggregator its value of the current row. */
   put(part: number, place: number, value: unknown): void {
-    if (typeof value === "number" && !Number.isNaN(value) && this.#takesNumbers[part] === true)
-      this.#numbers[part * stagedKeysMax + place] = value;
-    else this.#putOther(part, place, value);
+    const [column, states] = [this.#columns[part], this.#states.parts[part]!];
+    if (column !== undefined) {
+      column[place] = typeof value === "number" ? value : Number.NaN;
+      if (!Number.isNaN(column[place])) return;
+      if ((value === undefined || value === null) && this.#skipsMissing[part] === true) return;
+    } else if (states instanceof ValueLists) {
+      states.append(value);
+      if (states.usedBytes > Math.min(listBytesMax, this.#bytesMax)) this.#stagedMax = 0;
+      return;
+    }
+    this.findGroups();
+    // The earlier values of this part must come first.
+    if (column !== undefined) this.#apply(place);
+    states.add(this.groups[place]!, value);
   }
 
   /** Returns code that does the same as `put`, with the variables `place` and `value`. A call would put each number on the heap. */
   putCode(part: number, place: string, value: string, bind: (value: unknown) => string): string {
+    const column = this.#columns[part];
     const call = `${bind(this)}.put(${part}, ${place}, ${value});`;
-    if (this.#takesNumbers[part] !== true) return call;
-    return `if (typeof ${value} === "number" && ${value} === ${value}) ${bind(this.#columns[part])}[${place}] = ${value}; else ${call}`;
+    if (column === undefined) return call;
+    // Its column holds ones.
+    if (this.#parts[part]!.by.kind === "count") return "";
+    return `if (typeof ${value} === "number" && ${value} === ${value}) ${bind(column)}[${place}] = ${value}; else ${call}`;
   }
 
   check(key: unknown, value: unknown): void {
     this.#collector.check(key);
-    this.#by.add(this.#by.initial() as never, value);
+    if (this.#lists.length === 0) this.#by.add(this.#by.initial() as never, value);
   }
 
   /** Passes all groups on. @throws `VALUE_UNSUPPORTED`, `DISK_FULL`, `OUTPUT_UNWRITABLE` */
@@ -127,93 +133,82 @@ export class PartialGroups {
     this.#passOn();
   }
 
-  #putOther(part: number, place: number, value: unknown): void {
-    this.#numbers[part * stagedKeysMax + place] = Number.NaN;
-    if ((value === undefined || value === null) && this.#skipsMissing[part] === true) return;
-    this.#findGroups();
-    // The earlier values of this part must come first.
-    if (this.#takesNumbers[part] === true) this.#apply(place);
-    this.#states.parts[part]!.add(this.#groups[place]!, value);
-  }
-
   #endBatch(): void {
-    this.#keys.prefetch(this.#found, this.#staged);
-    this.#findGroups();
-    this.#apply(this.#staged);
-    this.#staged = this.#found = this.#applied = 0;
+    const count = this.#staged;
+    this.findGroups();
+    this.#apply(count);
+    for (const list of this.#lists) list.place(this.groups);
+    this.#countReturns(count);
+    this.#added += count;
+    const isOver = this.#stagedMax === 0 || (count > 0 && this.#hasOutgrown(this.groups[count - 1]!));
+    this.#staged = this.#applied = 0;
+    this.#stagedMax = stagedKeysMax;
+    if (this.#isFull() || isOver) this.#passOn();
+    this.#sizeBefore = this.keys.size;
   }
 
-  #findGroups(): void {
-    const keys = this.#keys;
-    for (let place = this.#found; place < this.#staged; place++) {
-      let group = keys.findStaged(place);
-      const hasOutgrown = ++this.#added >= this.#nextLook && this.#hasOutgrown(group, place);
-      if (hasOutgrown || group < 0) group = this.#add(place, hasOutgrown || this.#isFull());
-      else if (group < keys.size - smallTableKeys) this.#returns += 1;
-      this.#groups[place] = group;
-    }
-    this.#found = this.#staged;
+  #countReturns(count: number): void {
+    const [groups, recent] = [this.groups, this.#sizeBefore - smallTableKeys];
+    if (recent <= 0 || this.#returns > this.keys.size) return;
+    let returns = 0;
+    for (let place = 0; place < count; place++) returns += (groups[place]! - recent) >>> 31;
+    this.#returns += returns;
   }
 
   #apply(to: number): void {
-    const { parts } = this.#states;
-    this.#states.prefetch(this.#groups, this.#applied, to);
-    for (let n = 0; n < parts.length && to > this.#applied; n++)
-      parts[n]!.addNumbers?.(this.#groups, this.#columns[n]!, this.#applied, to);
+    const [{ parts }, from] = [this.#states, this.#applied];
+    if (to === from) return;
+    this.#states.prefetch(this.groups, from, to);
+    for (let n = 0; n < parts.length; n++) parts[n]!.addNumbers?.(this.groups, this.#columns[n]!, from, to);
     this.#applied = to;
   }
 
   #passOn(): void {
-    const [keys, encoder] = [this.#keys, this.#encoder];
+    const [keys, encoder] = [this.keys, this.#encoder];
     for (let group = 0; group < keys.size; group++) {
       this.#states.write(group, encoder);
       // The buffer chooses the partitions later, from the bytes of the keys.
-      this.#collector.append(0, keys.bytes, keys.startOf(group), keys.endOf(group), encoder);
+      this.#collector.append(0, keys.entryBytes, keys.startOf(group), keys.endOf(group), encoder);
     }
-    keys.clear();
-    for (const memo of this.memos) memo.clear();
-    this.#added = 0;
-    this.#returns = 0;
-    this.#nextLook = this.#smallLeft > 0 ? 16 * valuesToFirstLook : valuesToFirstLook;
-  }
-
-  #add(place: number, isFull: boolean): number {
-    if (isFull) {
-      this.#apply(place);
-      this.#passOn();
-    }
-    const group = this.#keys.addStaged(place);
-    this.#states.start(group);
-    return group;
+    for (const held of [keys, ...this.#lists, ...this.memos]) held.clear();
+    this.#states.size = this.#added = this.#returns = 0;
+    this.#nextLook = this.#smallLeft > 0 ? 8 * stagedKeysMax : 0;
   }
 
   #isFull(): boolean {
-    const { size, usedBytes } = this.#keys;
-    const bytes = growthFactor * (usedBytes + size * this.#states.groupBytes) + size * this.#heapBytes;
-    const isAtLimit = size > 0 && bytes > this.#bytesMax;
+    const { size, usedBytes } = this.keys;
+    const listBytes = this.#lists.reduce((bytes, list) => bytes + list.usedBytes, 0);
+    const arrayBytes = usedBytes + listBytes + size * this.#states.groupBytes;
+    const isAtLimit = growthFactor * arrayBytes + size * this.#heapBytes > this.#bytesMax;
     if (this.#smallLeft > 0) {
       if (size >= smallTableKeys) this.#smallLeft -= 1;
       return isAtLimit || size >= smallTableKeys;
     }
-    const isWasted =
-      size === trialKeys ? this.#returns < returnsPerKeyMin * size : isAtLimit && this.#returns < size / 2;
+    const endsTrial = this.#sizeBefore < trialKeys && size >= trialKeys;
+    const isWasted = endsTrial
+      ? this.#returns < returnsPerKeyMin * size
+      : isAtLimit && size > smallTableKeys && this.#returns < size / 2;
     if (isWasted) this.#smallLeft = smallTables;
     return isAtLimit || isWasted;
   }
 
   /** The current group counts by itself, because a frequent key has the largest state. */
-  #hasOutgrown(current: number, place: number): boolean {
-    this.#nextLook = Math.min(2 * this.#added, 2 ** 30);
-    if (this.#added >= 2 ** 30) return true;
-    const { size } = this.#keys;
-    if (!this.#states.hasObjects) return false;
-    this.#apply(place);
+  #hasOutgrown(current: number): boolean {
+    if (this.#added < this.#nextLook) return false;
+    this.#nextLook = 2 * this.#added;
+    const parts = this.#states.parts.filter(({ hasObjects }) => hasObjects);
+    if (parts.length === 0) return false;
+    const heapOf = (group: number): number => {
+      this.#encoder.length = 0;
+      for (const part of parts) part.write(group, this.#encoder);
+      return heapFactor * this.#encoder.length;
+    };
+    const { size } = this.keys;
     const sampled = Math.min(size, statesSampled);
-    const heapOf = (group: number): number => heapFactor * this.#states.write(group, this.#encoder);
     let bytes = 0;
     for (let group = 0; group < sampled; group++) bytes += heapOf(group);
-    this.#heapBytes = bytes / Math.max(1, sampled);
-    return size * this.#heapBytes + (current < 0 ? 0 : heapOf(current)) > this.#bytesMax;
+    this.#heapBytes = bytes / sampled;
+    return size * this.#heapBytes + heapOf(current) > this.#bytesMax;
   }
 }
 
@@ -223,11 +218,16 @@ export function takenCode({ by }: AggregatorPart, taken: () => string): string {
   return by.kind === "countWhere" ? `(${taken()} ? 1 : 0)` : taken();
 }
 
+function takenBy({ field, of, by }: AggregatorPart, value: unknown): unknown {
+  const taken = of ? of(value) : field === undefined ? value : takenOf(value, field);
+  return by.kind === "count" ? 1 : taken;
+}
+
 /** Returns the function that gives each part its share of a value. Generated, each call in it has one callee and can be inlined. */
 function emitterOf(by: Aggregator<unknown, unknown>, groups: PartialGroups): PartialGroups["emit"] {
-  const { fields } = groups;
+  const { fields, keys } = groups;
   const parts = partsOf(by);
-  const given: Record<string, unknown> = { fields, groups };
+  const given: Record<string, unknown> = { fields, groups, keys };
   const bind = (value: unknown): string => {
     const name = `given${Object.keys(given).length}`;
     given[name] = value;
@@ -241,18 +241,17 @@ function emitterOf(by: Aggregator<unknown, unknown>, groups: PartialGroups): Par
   });
   const source = `return (key, value) => {
     if (fields.isOpen) fields.see(value);
-    const place = groups.stage(key);
+    const place = groups.begin();
+    keys.stage(place, key);
     ${puts.join("\n")}
   };`;
   return (
     generated<PartialGroups["emit"]>(source, given) ??
     ((key, value) => {
       if (fields.isOpen) fields.see(value);
-      const place = groups.stage(key);
-      for (const [n, { field, of, by: own }] of parts.entries()) {
-        const taken = of ? of(value) : field === undefined ? value : takenOf(value, field);
-        groups.put(n, place, own.kind === "count" ? 1 : taken);
-      }
+      const place = groups.begin();
+      keys.stage(place, key);
+      for (const [n, part] of parts.entries()) groups.put(n, place, takenBy(part, value));
     })
   );
 }

@@ -50,6 +50,11 @@ interface Sorted {
 
 export class RecordBuffer {
   count = 0;
+  /** The records that generated code has encoded in `bytes`, between `reserve` and `commit`. */
+  directPairs = 0;
+  /** The arena. */
+  bytes: Buffer = Buffer.alloc(0);
+  view: DataView = new DataView(new ArrayBuffer(0));
   /** Rows in front that have their partitions. */
   #placed = 0;
   readonly #options: RecordBufferOptions;
@@ -65,7 +70,6 @@ export class RecordBuffer {
   #arenaBytes: number;
   #inputAt: number | undefined;
   #rows: Uint32Array<ArrayBuffer> = new Uint32Array(0);
-  #arena: Buffer = Buffer.alloc(0);
   #used = 0;
   readonly #sorted: Sorted | undefined;
 
@@ -101,12 +105,21 @@ export class RecordBuffer {
       byteOffset + this.#rowsAt,
       this.#recordsMax * rowWords,
     );
-    this.#arena = Buffer.from(buffer as ArrayBuffer, byteOffset + this.#arenaAt, this.#arenaBytes);
+    this.bytes = Buffer.from(buffer as ArrayBuffer, byteOffset + this.#arenaAt, this.#arenaBytes);
+    this.view = new DataView(buffer, byteOffset + this.#arenaAt, this.#arenaBytes);
   }
 
-  /** Bytes of keys and values held. */
-  get bytes(): number {
-    return this.#used;
+  /** Returns the position for a record of at most so many bytes, or -1 if it may not fit. */
+  reserve(bytes: number): number {
+    const needed = this.#used + bytes + (this.count + 1) * overheadBytes;
+    return this.count < this.#recordsMax && needed <= this.#options.bytesMax ? this.#used : -1;
+  }
+
+  /** Appends the record at that position. Its partition must depend only on the bytes of its key. */
+  commit(keyEnd: number, end: number): void {
+    this.#addRow(this.#used, keyEnd - this.#used, end - keyEnd, 0);
+    this.#used = end;
+    this.directPairs += 1;
   }
 
   /** Appends a record; false, and nothing done, when the buffer is full. An empty buffer takes any record. */
@@ -122,7 +135,7 @@ export class RecordBuffer {
     const used = this.#used;
     const needed = used + keyLength + valueLength;
     if (!this.#hasRoom(needed)) return false;
-    const arena = this.#arena;
+    const arena = this.bytes;
     this.#addRow(used, keyLength, valueLength, partition);
     copyBytes(arena, used, keys, keyStart, keyEnd);
     copyBytes(arena, used + keyLength, values, 0, valueLength);
@@ -135,12 +148,12 @@ export class RecordBuffer {
     const index = this.count;
     const valueAt = this.#used + keys.length;
     if (index === this.#recordsMax) return false;
-    const valueLength = values.encodeInto(value, this.#arena, valueAt);
+    const valueLength = values.encodeInto(value, this.bytes, valueAt);
     if (valueLength < 0) return false;
     const needed = valueAt + valueLength;
     if (needed + (index + 1) * overheadBytes > this.#options.bytesMax) return false;
     this.#addRow(this.#used, keys.length, valueLength, partition);
-    copyBytes(this.#arena, this.#used, keys.bytes, 0, keys.length);
+    copyBytes(this.bytes, this.#used, keys.bytes, 0, keys.length);
     this.#used = needed;
     return true;
   }
@@ -224,7 +237,7 @@ export class RecordBuffer {
   }
 
   #appendOne(bytes: Buffer, start: number, size: number, keyBytes: number, head: Buffer): void {
-    const arena = this.#arena;
+    const arena = this.bytes;
     const used = this.#used;
     const valueAt = used + 1 + keyBytes;
     this.#addRow(used, keyBytes + 1, head.length + size - keyBytes, 0);
@@ -259,7 +272,7 @@ export class RecordBuffer {
 
   #sortedHere(): (partition: number) => RecordStream {
     const input: Sortable = {
-      bytes: this.#arena,
+      bytes: this.bytes,
       rows: this.#rows,
       count: this.count,
       partitionCount: this.#options.partitions,
@@ -273,7 +286,7 @@ export class RecordBuffer {
   #placeAll(chooser: PartitionChooser): void {
     const rows = this.#rows;
     for (let at = 0; at < this.count * rowWords; at += rowWords) {
-      rows[at + 3] = chooser.place(this.#arena, rows[at]!, rows[at]! + rows[at + 1]!);
+      rows[at + 3] = chooser.place(this.bytes, rows[at]!, rows[at]! + rows[at + 1]!);
     }
   }
 

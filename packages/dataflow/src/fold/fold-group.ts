@@ -24,7 +24,8 @@ export function foldOfStates(by: AnyAggregator, room: AggregatorRoom): GroupFold
   const states = new Accumulators(by, room);
   return (groups) => {
     const { view } = groups;
-    states.start(0);
+    states.size = 0;
+    states.growTo(1);
     for (; groups.isInGroup; groups.advance()) states.merge(0, view.bytes, view.valueStart, view.valueEnd);
     return states.finish(0);
   };

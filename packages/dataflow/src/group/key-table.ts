@@ -1,15 +1,14 @@
 /**
- * Numbers distinct keys from 0, in the order of their first appearance, and keeps their encoded bytes.
+ * Numbers distinct keys from 0, and keeps their encoded bytes.
  *
- * It is a flat hash table in typed arrays, so a look-up touches one slot and one entry, and creates no object. A 32-bit integer is stored
- * in its slot, and is found without encoding it. In a large table, both are cache misses. So keys can be *staged* in a batch, whose misses
- * `prefetch` lets overlap.
+ * It is a flat hash table in typed arrays, so a look-up touches one slot and one entry, and creates no object. A 32-bit integer is found
+ * without encoding it. In a large table, each look-up is a cache miss or two. So keys can be *staged*, and `intern` lets their misses overlap.
  */
 import { KeyEncoder } from "../codec/key-encoder.js";
+import { grown, IntegerSlots, Slots, slotOf } from "./hash-slots.js";
 
-/** The keys in a batch. */
-export const stagedKeysMax = 256;
-const slotsAtFirst = 256;
+/** The most keys that can be staged. */
+export const stagedKeysMax = 512;
 /** A table with fewer keys is in the processor's cache. */
 const prefetchedKeysMin = 2048;
 /** An entry has the key's number and its length in bytes, and then the bytes, padded with zeros to whole words. */
@@ -18,93 +17,109 @@ const headWords = 2;
 export class KeyTable {
   size = 0;
   /** Holds the entries. */
+  entryBytes: Buffer = Buffer.alloc(0);
+  /** Holds the staged keys. Generated code encodes a key there, between `reserve` and `stageWritten`. */
   bytes: Buffer = Buffer.alloc(0);
+  view: DataView = new DataView(new ArrayBuffer(0));
+  /** The bytes of the staged keys. */
+  stagedBytes = 0;
+  /** Keeps the compiler from dropping the loads of `#prefetch`. */
+  touched = 0;
   #words: Int32Array = new Int32Array(0);
   /** Position 0 stays unused, so that it can mark a free slot. */
   #used = 1;
   /** By number: the position of the entry, in words. */
-  #entries: Int32Array = new Int32Array(slotsAtFirst);
+  #entries: Int32Array = new Int32Array(256);
   /** Pairs of a hash and the position of an entry. */
   readonly #hashes = new Slots();
-  /** Pairs of an integer and its number plus one. */
-  readonly #integers = new Slots();
+  readonly #integers = new IntegerSlots();
   readonly #encoder = new KeyEncoder();
-  /** By place in the batch: the hash or the integer, the length in bytes or 0 for an integer, and the position in `#stagedWords`. */
-  readonly #staged = new Int32Array(3 * stagedKeysMax);
-  #stagedWords: Int32Array = new Int32Array(1024);
-  /** The words of the staged keys. */
-  stagedSize = 0;
-  /** Keeps the compiler from dropping the loads of `prefetch`. */
-  touched = 0;
+  #stagedWords: Int32Array = new Int32Array(0);
+  /** For each encoded key: its place, its first word, its length in bytes, and its hash. */
+  readonly #staged = new Int32Array(4 * stagedKeysMax);
+  #stagedCount = 0;
+  /** For each integer: its place and its value. */
+  readonly #stagedIntegers = new Int32Array(2 * stagedKeysMax);
+  #integerCount = 0;
+  readonly #single = new Int32Array(1);
 
   /** The memory that is in use. */
   get usedBytes(): number {
-    return 4 * (this.#used + this.size + this.#hashes.pairs.length + this.#integers.pairs.length);
+    return 4 * (this.#used + this.size + this.#hashes.pairs.length) + this.#integers.usedBytes;
   }
 
-  /** Returns the number of a key, or -1. The key is then staged at place 0. @throws `KEY_UNSUPPORTED` */
+  /** Returns the number of a key, or -1. No key may be staged. @throws `KEY_UNSUPPORTED` */
   find(key: unknown): number {
+    if (typeof key === "number" && (key | 0) === key) return this.#integers.get(key) - 1;
     this.stage(0, key);
-    return this.findStaged(0);
+    this.#hashStaged();
+    this.#stagedCount = this.stagedBytes = 0;
+    return this.#findEncoded(0);
   }
 
-  /** Puts a key at the next place of the batch, or begins a new batch with place 0. @throws `KEY_UNSUPPORTED` */
+  /** Returns the number of a key, which is added if it is new. No key may be staged. @throws `KEY_UNSUPPORTED` */
+  add(key: unknown): number {
+    this.stage(0, key);
+    this.intern(this.#single);
+    return this.#single[0]!;
+  }
+
+  /** Stages a key, whose number `intern` will put at `place`. @throws `KEY_UNSUPPORTED` */
   stage(place: number, key: unknown): void {
-    if (place === 0) this.stagedSize = 0;
-    if (typeof key !== "number" || (key | 0) !== key) this.#stageEncoded(place, key);
-    else {
-      this.#staged[3 * place] = key;
-      this.#staged[3 * place + 1] = 0;
+    if (typeof key === "number" && (key | 0) === key) {
+      this.stageInteger(place, key);
+      return;
     }
+    const length = this.#encoder.encode(key);
+    const start = this.reserve(length);
+    const [given, words] = [this.#encoder.words, this.#stagedWords];
+    for (let i = 0; 4 * i < length; i++) words[(start >> 2) + i] = given[i]!;
+    this.stageWritten(place, start + length);
   }
 
-  /** Loads the slots and entries of some staged keys into the cache. */
-  prefetch(from: number, to: number): void {
-    if (this.size < prefetchedKeysMin) return;
-    const [staged, words] = [this.#staged, this.#words];
-    const [integers, hashes] = [this.#integers, this.#hashes];
-    let sum = 0;
-    for (let at = 3 * from; at < 3 * to; at += 3) {
-      const { pairs, shift } = staged[at + 1] === 0 ? integers : hashes;
-      sum ^= pairs[slotOf(staged[at]!, shift)]!;
+  stageInteger(place: number, key: number): void {
+    const at = 2 * this.#integerCount++;
+    this.#stagedIntegers[at] = place;
+    this.#stagedIntegers[at + 1] = key;
+  }
+
+  reserve(bytes: number): number {
+    if (this.stagedBytes + bytes > this.bytes.length) this.#growStaged(this.stagedBytes + bytes);
+    return this.stagedBytes;
+  }
+
+  /** Stages the key that ends at `end`. It must not be a 32-bit integer. */
+  stageWritten(place: number, end: number): void {
+    const at = 4 * this.#stagedCount++;
+    const start = this.stagedBytes;
+    this.#staged[at] = place;
+    this.#staged[at + 1] = start >> 2;
+    this.#staged[at + 2] = end - start;
+    this.stagedBytes = (end + 3) & ~3;
+  }
+
+  /** Puts the number of each staged key at its place, and adds those that are new. */
+  intern(numbers: Int32Array): void {
+    if (this.#integerCount > 0) this.#internIntegers(numbers);
+    if (this.#stagedCount === 0) return;
+    this.#hashStaged();
+    if (this.size >= prefetchedKeysMin && this.#stagedCount > 1) this.#prefetch();
+    const staged = this.#staged;
+    for (let at = 0, end = 4 * this.#stagedCount; at < end; at += 4) {
+      let number = this.#findEncoded(at);
+      if (number < 0) {
+        number = this.size;
+        this.#hashes.add(
+          staged[at + 3]!,
+          this.#addEntry(this.#stagedWords, staged[at + 1]!, staged[at + 2]!),
+        );
+      }
+      numbers[staged[at]!] = number;
     }
-    for (let at = 3 * from; at < 3 * to && this.stagedSize > 0; at += 3)
-      sum ^= words[hashes.pairs[slotOf(staged[at]!, hashes.shift) + 1]! + headWords]!;
-    this.touched = sum;
+    this.#stagedCount = this.stagedBytes = 0;
   }
 
-  /** Returns the number of a staged key, or -1. */
-  findStaged(place: number): number {
-    const hash = this.#staged[3 * place]!;
-    if (this.#staged[3 * place + 1] !== 0) return this.#findEncoded(place, hash);
-    const { pairs, shift } = this.#integers;
-    let at = slotOf(hash, shift);
-    while (pairs[at] !== hash && pairs[at + 1] !== 0) at = (at + 2) & (pairs.length - 1);
-    return pairs[at + 1]! - 1;
-  }
-
-  /** Adds a staged key that is not in the table, and returns its number. */
-  addStaged(place: number): number {
-    const hash = this.#staged[3 * place]!;
-    const isInteger = this.#staged[3 * place + 1] === 0;
-    const length = isInteger ? this.#encoder.encode(hash) : this.#staged[3 * place + 1]!;
-    const given = isInteger ? this.#encoder.words : this.#stagedWords;
-    const from = isInteger ? 0 : this.#staged[3 * place + 2]!;
-    const at = this.#used;
-    const count = (length + 3) >> 2;
-    this.#used = at + headWords + count;
-    if (this.#used > this.#words.length || this.size === this.#entries.length) this.#grow();
-    const words = this.#words;
-    words[at] = this.size;
-    words[at + 1] = length;
-    for (let i = 0; i < count; i++) words[at + headWords + i] = given[from + i]!;
-    this.#entries[this.size] = at;
-    if (isInteger) this.#integers.add(hash, this.size + 1);
-    else this.#hashes.add(hash, at);
-    return this.size++;
-  }
-
-  /** Returns where a key begins in `bytes`. */
+  /** Returns where a key begins in `entryBytes`. */
   startOf(number: number): number {
     return 4 * (this.#entries[number]! + headWords);
   }
@@ -120,30 +135,53 @@ export class KeyTable {
     this.#integers.clear();
   }
 
-  #stageEncoded(place: number, key: unknown): void {
-    const length = this.#encoder.encode(key);
-    const given = this.#encoder.words;
-    const from = this.stagedSize;
-    const count = (length + 3) >> 2;
-    if (from + count > this.#stagedWords.length)
-      this.#stagedWords = grown(this.#stagedWords, 2 * (from + count));
-    const words = this.#stagedWords;
-    given[count - 1]! &= -1 >>> (8 * (4 * count - length));
-    let hash = length;
-    for (let i = 0; i < count; i++) {
-      words[from + i] = given[i]!;
-      hash = Math.imul(hash ^ given[i]!, 0x85ebca6b);
-      hash ^= hash >>> 15;
+  #internIntegers(numbers: Int32Array): void {
+    const [staged, integers, end] = [this.#stagedIntegers, this.#integers, 2 * this.#integerCount];
+    if (this.size >= prefetchedKeysMin) this.touched = integers.prefetch(staged, end);
+    for (let at = 0; at < end; at += 2) {
+      const key = staged[at + 1]!;
+      let found = integers.get(key);
+      if (found === 0) {
+        const length = this.#encoder.encode(key);
+        this.#addEntry(this.#encoder.words, 0, length);
+        found = this.size;
+        integers.add(key, found);
+      }
+      numbers[staged[at]!] = found - 1;
     }
-    this.stagedSize = from + count;
-    this.#staged[3 * place] = hash;
-    this.#staged[3 * place + 1] = length;
-    this.#staged[3 * place + 2] = from;
+    this.#integerCount = 0;
   }
 
-  #findEncoded(place: number, hash: number): number {
-    const length = this.#staged[3 * place + 1]!;
-    const from = this.#staged[3 * place + 2]!;
+  #hashStaged(): void {
+    const [staged, words] = [this.#staged, this.#stagedWords];
+    for (let at = 0, end = 4 * this.#stagedCount; at < end; at += 4) {
+      const length = staged[at + 2]!;
+      const last = staged[at + 1]! + ((length - 1) >> 2);
+      words[last]! &= -1 >>> (8 * (-length & 3));
+      let hash = length;
+      for (let i = staged[at + 1]!; i <= last; i++) {
+        hash = Math.imul(hash ^ words[i]!, 0x85ebca6b | 0);
+        hash ^= hash >>> 15;
+      }
+      staged[at + 3] = hash;
+    }
+  }
+
+  /** Loads the slots and entries of the staged keys. These loops have no branch that waits for memory. */
+  #prefetch(): void {
+    const [staged, words, end] = [this.#staged, this.#words, 4 * this.#stagedCount];
+    const { pairs, shift } = this.#hashes;
+    let sum = 0;
+    for (let at = 3; at < end; at += 4) sum ^= pairs[slotOf(staged[at]!, shift)]!;
+    for (let at = 3; at < end; at += 4) sum ^= words[pairs[slotOf(staged[at]!, shift) + 1]! + headWords]!;
+    this.touched = sum;
+  }
+
+  /** @param place of a key in `#staged` */
+  #findEncoded(place: number): number {
+    const from = this.#staged[place + 1]!;
+    const length = this.#staged[place + 2]!;
+    const hash = this.#staged[place + 3]!;
     const count = (length + 3) >> 2;
     const { pairs, shift } = this.#hashes;
     const words = this.#words;
@@ -158,53 +196,30 @@ export class KeyTable {
     return -1;
   }
 
+  /** Returns the position of the entry. */
+  #addEntry(given: Int32Array, from: number, length: number): number {
+    const at = this.#used;
+    const count = (length + 3) >> 2;
+    this.#used = at + headWords + count;
+    if (this.#used > this.#words.length || this.size === this.#entries.length) this.#grow();
+    const words = this.#words;
+    words[at] = this.size;
+    words[at + 1] = length;
+    for (let i = 0; i < count; i++) words[at + headWords + i] = given[from + i]!;
+    this.#entries[this.size++] = at;
+    return at;
+  }
+
   #grow(): void {
     if (this.size === this.#entries.length) this.#entries = grown(this.#entries, 2 * this.size);
     if (this.#used <= this.#words.length) return;
     this.#words = grown(this.#words, 2 * this.#used + 1024);
-    this.bytes = Buffer.from(this.#words.buffer);
-  }
-}
-
-function grown(old: Int32Array, length: number): Int32Array {
-  const words = new Int32Array(length);
-  words.set(old);
-  return words;
-}
-
-/** Fibonacci hashing: the high bits of the product depend on all bits of the hash. */
-function slotOf(hash: number, shift: number): number {
-  return 2 * (Math.imul(hash ^ (hash >>> 16), 0x9e3779b1) >>> shift);
-}
-
-/** Pairs of words, with linear probing. The second word is 0 in a free slot, and at most half of the slots are used. */
-class Slots {
-  pairs: Int32Array = new Int32Array(2 * slotsAtFirst);
-  shift: number = 32 - Math.log2(slotsAtFirst);
-  #size = 0;
-
-  add(hash: number, value: number): void {
-    this.#put(hash, value);
-    if (4 * ++this.#size <= this.pairs.length) return;
-    const old = this.pairs;
-    this.pairs = new Int32Array(2 * old.length);
-    this.shift -= 1;
-    for (let at = 0; at < old.length; at += 2) if (old[at + 1] !== 0) this.#put(old[at]!, old[at + 1]!);
+    this.entryBytes = Buffer.from(this.#words.buffer);
   }
 
-  /** A table that was mostly empty shrinks, so that clearing costs no more than filling. */
-  clear(): void {
-    if (this.#size === 0) return;
-    if (16 * this.#size >= this.pairs.length) this.pairs.fill(0);
-    else [this.pairs, this.shift] = [new Int32Array(2 * slotsAtFirst), 32 - Math.log2(slotsAtFirst)];
-    this.#size = 0;
-  }
-
-  #put(hash: number, value: number): void {
-    const { pairs } = this;
-    let at = slotOf(hash, this.shift);
-    while (pairs[at + 1] !== 0) at = (at + 2) & (pairs.length - 1);
-    pairs[at] = hash;
-    pairs[at + 1] = value;
+  #growStaged(bytes: number): void {
+    this.#stagedWords = grown(this.#stagedWords, (bytes >> 1) + 1024);
+    this.bytes = Buffer.from(this.#stagedWords.buffer);
+    this.view = new DataView(this.#stagedWords.buffer);
   }
 }

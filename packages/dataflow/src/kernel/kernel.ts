@@ -8,6 +8,7 @@
  */
 import { env } from "node:process";
 import { hasRoomForWasm } from "./address-space.js";
+import { instantiate, wasmPageBytes, webAssembly } from "./instantiate.js";
 import { kernelBinary } from "./kernel-binary.js";
 
 /** Addresses are returned as signed numbers; `>>> 0` corrects those beyond 2 GiB. */
@@ -163,7 +164,8 @@ export interface KernelCalls {
   mergeKeys(): number;
 }
 
-const pageBytes = 65536;
+/** Enough for a task with the default `--memory`. */
+const bytesAtFirst = 384 * 1024 * 1024;
 /**
  * Memory grows by this many pages, of which the system provides only those that are used. V8 counts each growth as a
  * large new buffer, so growing by a few megabytes at a time would cause one garbage collection after the other.
@@ -172,12 +174,6 @@ const growthPages = 4096;
 /** Below this address, the binary has its own variables, and scanners may read the bytes before a text. */
 const firstAddress = 32768;
 const lineBytes = 64;
-
-let compiled: Compiled | undefined;
-
-interface Compiled {
-  readonly module: object;
-}
 
 /** A memory that grows at its end, for tables. */
 export interface GrowingMemory {
@@ -202,7 +198,7 @@ export class Kernel implements GrowingMemory {
   #listeners: (() => void)[] = [];
 
   constructor() {
-    this.calls = instance();
+    this.calls = instantiate(kernelBinary, bytesAtFirst) as KernelCalls;
     this.bytes = Buffer.from(this.calls.memory.buffer);
   }
 
@@ -212,7 +208,7 @@ export class Kernel implements GrowingMemory {
     this.#next = at + bytes;
     this.usedBytes = Math.max(this.usedBytes, this.#next);
     if (missing <= 0) return at;
-    this.#grow(Math.ceil(missing / pageBytes));
+    this.#grow(Math.ceil(missing / wasmPageBytes));
     this.bytes = Buffer.from(this.calls.memory.buffer);
     for (const listener of this.#listeners) listener();
     return at;
@@ -317,20 +313,4 @@ function usedBytesOf(kernels: readonly Kernel[]): number {
 /** Returns whether there are kernels. `FANFOLD_KERNELS=off` turns them off, and so does a limit of the address space. */
 export function areKernelsOn(): boolean {
   return typeof webAssembly() === "object" && env["FANFOLD_KERNELS"] !== "off" && hasRoomForWasm();
-}
-
-/** The used part of the platform's `WebAssembly`. Its types exist only for browsers. */
-interface Platform {
-  readonly Module: new (binary: Uint8Array) => object;
-  readonly Instance: new (module: object, imports: object) => { readonly exports: unknown };
-}
-
-function webAssembly(): Platform | undefined {
-  return (globalThis as { WebAssembly?: Platform }).WebAssembly;
-}
-
-function instance(): KernelCalls {
-  const platform = webAssembly()!;
-  compiled ??= { module: new platform.Module(Buffer.from(kernelBinary, "base64")) };
-  return new platform.Instance(compiled.module, {}).exports as KernelCalls;
 }

@@ -11,12 +11,15 @@ import { compareBytes } from "../codec/compare-bytes.js";
 import { decodeValueAt } from "../codec/value-decoder.js";
 import type { GroupStream } from "../group/group-stream.js";
 import type { JoinFold } from "../program.js";
+import type { RecordView } from "../segment/record-view.js";
 import { RepeatedValues } from "./repeated-values.js";
 
 /** One side, and what to make one value of all that a key has there. */
 export interface JoinSide {
   readonly groups: GroupStream;
   readonly fold: JoinFold | undefined;
+  /** Replaces the decoder of values. Keys are then not decoded either. */
+  readonly decode?: ((record: RecordView) => unknown) | undefined;
 }
 
 export interface JoinOptions {
@@ -72,8 +75,17 @@ export class JoinedGroups {
     return true;
   }
 
+  /** A side that has the current key. */
+  get current(): GroupStream {
+    return (this.#order <= 0 ? this.#left : this.#right).groups;
+  }
+
   keyOfGroup(): unknown {
-    return (this.#order <= 0 ? this.#left : this.#right).groups.keyOfGroup();
+    return this.current.keyOfGroup();
+  }
+
+  #givenKey(): unknown {
+    return this.#left.decode === undefined ? this.keyOfGroup() : undefined;
   }
 
   /** Gives the current key with each pair of values that it has. Pairs that share a value or their key with others go to `takeShared`. */
@@ -86,15 +98,15 @@ export class JoinedGroups {
         this.#order < 0
           ? kind === "left" || kind === "full" || kind === "anti"
           : kind === "semi" && this.#order === 0;
-      while (isKept && left.groups.isInGroup) take(this.keyOfGroup(), [nextValue(left), undefined]);
+      while (isKept && left.groups.isInGroup) take(this.#givenKey(), [nextValue(left), undefined]);
       return;
     }
     if (this.#order > 0) {
       if (kind !== "right" && kind !== "full") return;
-      while (right.groups.isInGroup) take(this.keyOfGroup(), [undefined, nextValue(right)]);
+      while (right.groups.isInGroup) take(this.#givenKey(), [undefined, nextValue(right)]);
       return;
     }
-    const key = this.keyOfGroup();
+    const key = this.#givenKey();
     if (typeof key === "object") this.#options.keys.seeMatch(key);
     const first = nextValue(left);
     const other = nextValue(right);
@@ -126,7 +138,7 @@ export class JoinedGroups {
 }
 
 /** The next value of the group, which has one; all of them as one where they are folded. */
-function nextValue({ groups, fold }: JoinSide): unknown {
+function nextValue({ groups, fold, decode }: JoinSide): unknown {
   if (fold !== undefined) {
     const value = fold.fold(groups);
     // `first()` leaves the others.
@@ -134,7 +146,7 @@ function nextValue({ groups, fold }: JoinSide): unknown {
     return fold.finish(value);
   }
   const { view } = groups;
-  const value = decodeValueAt(view.bytes, view.valueStart, view.valueEnd);
+  const value = decode ? decode(view) : decodeValueAt(view.bytes, view.valueStart, view.valueEnd);
   groups.advance();
   return value;
 }

@@ -14,12 +14,16 @@ import {
   thrownInField,
 } from "@fanfold/job";
 import { fieldsOfAggregators, type StepOf } from "@fanfold/planner";
-import { type PartialGroups, takenCode } from "../collect/partial-groups.js";
-import { memoCode } from "./dictionary-memo.js";
+import { KeyCheck } from "../checks/key-check.js";
+import { PartialGroups } from "../collect/partial-groups.js";
+import { areKernelsOn } from "../kernel/kernel.js";
+import { encodedCellsMax } from "./encoding-code.js";
+import { GroupedColumns } from "./grouped-columns.js";
+import { addCode } from "./grouping-code.js";
 import { checkKeyField, checkOfFields } from "./named-fields.js";
 import type { OperatorKind, Place } from "./operator.js";
-import { checkingKeys, onlyResult, shuffleOfAggregator } from "./reduce.js";
-import { type Code, type RowCode, rowPusher } from "./row-code.js";
+import { onlyResult, shuffleOfAggregator } from "./reduce.js";
+import { type Cell, rowPusher } from "./row-code.js";
 import { type FieldValues, flatRow, getterOf } from "./row-literal.js";
 
 type Step = StepOf<"groupBy">;
@@ -48,7 +52,7 @@ export const groupBy: OperatorKind<Step> = {
   write(step, emit, at, exchange) {
     const label = `"${step.name}"`;
     const { project, hasMissingKeys } = aggregationOf(step, at);
-    const groups = at.task.partialGroups[at.stage.exchanges.indexOf(exchange)];
+    const groups = at.task.direct[at.stage.exchanges.indexOf(exchange)];
     const taken = step.aggregators.flatMap(fieldsTakenBy);
     const check = checkOfFields(at, label, step.of, [...step.fields, ...taken]);
     const getters = step.fields.map((field) => {
@@ -67,13 +71,21 @@ export const groupBy: OperatorKind<Step> = {
       },
       generate(row, code) {
         code.flat(row, label, check);
-        const parts = step.fields.map((field) => {
-          const { code: value, isScalar } = row.cell(field);
-          const given = [label, field].map((name) => code.bind(name)).join();
-          return `${isScalar ? value : `${code.bind(checkKeyField)}(${value}, ${given})`} ?? null`;
+        const cells = step.fields.map((field): Cell => {
+          const cell = row.cell(field);
+          if (cell.isScalar === true || cell.source?.kind.isDictionary === true) return cell;
+          const [part, given] = [code.compute(cell.code), [label, field].map((name) => code.bind(name))];
+          code.line(
+            `if (typeof ${part} === "object") ${code.bind(checkKeyField)}(${part}, ${given.join()});`,
+          );
+          return { code: part };
         });
+        const parts = cells.map((cell) => `${cell.code} ?? null`);
         const keyCode = parts.length > 1 ? `[${parts.join(", ")}]` : (parts[0] ?? "null");
-        if (groups !== undefined) return addCode(step, groups, { key: keyCode, hasMissingKeys, row, code });
+        if (groups instanceof PartialGroups) {
+          const own = { parts: step.aggregators.flatMap(partsOf), isProjected: project !== undefined };
+          return addCode(groups, { ...own, cells, key: keyCode, hasMissingKeys, row }, code);
+        }
         const key = code.compute(keyCode);
         const used = fieldsOfAggregators(step.aggregators);
         const value = code.part(row, used && hasMissingKeys ? new Set([...used, ...step.fields]) : used);
@@ -95,70 +107,32 @@ export const groupBy: OperatorKind<Step> = {
     ];
     const push = rowPusher(sources, next);
     if (fields.length === 0) return onlyResult(by, (result) => push(null, result));
-    const pushMissing = (key: unknown, result: unknown): void => {
-      const restored = (part: unknown, index: number): unknown =>
-        part === null && (result as readonly unknown[])[results.length + index] === 0 ? undefined : part;
-      if (fields.length === 1) push(restored(key, 0), result);
-      else
-        push(
-          (key as readonly unknown[]).includes(null) ? (key as readonly unknown[]).map(restored) : key,
-          result,
-        );
+    const restored = (part: unknown, index: number, result: unknown): unknown =>
+      part === null && hasMissingKeys && (result as readonly unknown[])[results.length + index] === 0
+        ? undefined
+        : part;
+    const keys = new KeyCheck(at.task.observer, `"${step.name}"`, "group");
+    const isDecoded = sources.length <= encodedCellsMax && areKernelsOn();
+    return {
+      pendingGroups: isDecoded
+        ? new GroupedColumns({ fields, results, isList, keys, restored }, next)
+        : undefined,
+      take(key, result) {
+        keys.see(key);
+        const parts = key as readonly unknown[];
+        if (fields.length === 1) push(restored(key, 0, result), result);
+        else push(parts.includes(null) ? parts.map((part, n) => restored(part, n, result)) : key, result);
+      },
     };
-    return { take: checkingKeys(step.name, at, hasMissingKeys ? pushMissing : push) };
   },
 };
-
-/** Writes the code that adds a row to its group, without making the row. */
-function addCode(
-  { fields, aggregators }: Step,
-  groups: PartialGroups,
-  {
-    key,
-    hasMissingKeys,
-    row,
-    code,
-  }: { readonly key: string; readonly hasMissingKeys: boolean; readonly row: RowCode; readonly code: Code },
-): void {
-  const parts = aggregators.flatMap(partsOf);
-  const table = code.bind(groups);
-  code.check(row, groups.fields);
-  const known = memoCode(
-    fields.map((field) => row.cell(field)),
-    code,
-  );
-  let staging = `${table}.stage(${key})`;
-  if (known !== undefined) {
-    const { memo, slots, slot } = known;
-    groups.memos.push(memo);
-    staging = code.compute(`${slot} < 0 ? -1 : ${table}.stageKnown(${slots}, ${slot})`);
-    code.block(`if (${staging} < 0)`, () => {
-      code.line(`${staging} = ${table}.stage(${key});`);
-      code.line(`if (${slot} >= 0) ${table}.remember(${slots}, ${slot});`);
-    });
-  }
-  const place = code.compute(staging);
-  const nulls = (hasMissingKeys ? fields : []).map((field) =>
-    code.compute(`${row.cell(field).code} === null ? 1 : 0`),
-  );
-  const put = (part: number, value: string): void =>
-    code.line(groups.putCode(part, place, value, (each) => code.bind(each)));
-  for (const [index, part] of parts.entries()) {
-    const { field, of } = part;
-    const taken = (): string =>
-      of ? code.call(of, row) : field === undefined ? code.whole(row) : row.cell(field).code;
-    put(index, code.compute(takenCode(part, taken)));
-  }
-  for (const [index, isNull] of nulls.entries()) put(parts.length + index, isNull);
-  code.line(`${table}.directValues += 1;`);
-}
 
 interface Aggregation {
   /** Gives a list of all results, or else it is the only aggregator. */
   readonly by: AnyAggregator;
   /** Then the results end with a count for each key field: the rows of the group in which it is `null`, and not `undefined`. */
   readonly hasMissingKeys: boolean;
-  /** Map tasks send the states of `by`. */
+  /** Map tasks send the states of `by`, or the lists of values for its parts that have no `merge`. */
   readonly merges?: boolean;
   /** The field that `project` returns, if it returns one. */
   readonly field?: string | undefined;
@@ -197,17 +171,21 @@ function aggregationOf({ of, fields, aggregators }: Step, { id, pipeline, stage 
   const by = composed(parts, all.every(isOwnResult) ? (results) => results : resultOf);
   if (prefersNumbers && aggregatesNumbers(by)) return { by, hasMissingKeys };
   if (canMerge) return { by, hasMissingKeys, merges: true };
-  // The rows travel, so each is cut down to the values that the aggregators take.
+  // The values that the aggregators take travel, and only reduce tasks call them.
   const project = (row: unknown): unknown =>
     parts.map(({ field, of, by }) =>
       of !== undefined ? of(row) : field !== undefined ? takenOf(row, field) : by.kind === "count" ? 1 : row,
     );
   const projected = parts.map(({ by }, index) => ({
-    by,
+    by: by.kind === "count" || by.kind === "countWhere" ? by : withoutMerge(by),
     field: undefined,
     of: (values: unknown) => (values as readonly unknown[])[index],
   }));
-  return { by: composed(projected, by.resultOf), hasMissingKeys, project };
+  return { by: composed(projected, by.resultOf), hasMissingKeys, project, merges: true };
+}
+
+function withoutMerge({ merge: _merge, ...by }: AnyAggregator): AnyAggregator {
+  return by;
 }
 
 /** Whether the rows are those of a text file with declared fields, perhaps filtered. */

@@ -4,7 +4,7 @@ import type { FieldCheck } from "../checks/field-check.js";
 import { memoCode } from "./dictionary-memo.js";
 import { checkKeyField, checkOfFields } from "./named-fields.js";
 import type { RunningPlace } from "./operator.js";
-import type { Code, RowCode } from "./row-code.js";
+import { type Cell, type Code, type RowCode, textsOf } from "./row-code.js";
 import { type FieldValues, flatRow, getterOf } from "./row-literal.js";
 
 export class JoinKey {
@@ -29,8 +29,8 @@ export class JoinKey {
     return key.includes(undefined) ? undefined : key;
   }
 
-  /** Returns the variable of the same. */
-  generate(row: RowCode, code: Code): string {
+  /** Returns the same in generated code. */
+  generate(row: RowCode, code: Code): KeyCode {
     code.flat(row, this.#label, this.#check);
     return this.#keyCode(row, code);
   }
@@ -39,26 +39,43 @@ export class JoinKey {
   lookUp(row: RowCode, code: Code, numberOf: (key: string) => string, canRemember: boolean): string {
     code.flat(row, this.#label, this.#check);
     const known = memoCode(canRemember ? this.#fields.map((field) => row.cell(field)) : [], code);
-    if (known === undefined) return code.compute(numberOf(this.#keyCode(row, code)));
+    if (known === undefined) return code.compute(numberOf(this.#optionalKey(row, code)));
     const { slots, slot } = known;
     const number = code.compute(`${slot} < 0 ? -2 : ${slots}[${slot}] - 2`);
     code.block(`if (${number} === -2)`, () => {
-      code.line(`${number} = ${numberOf(this.#keyCode(row, code))};`);
+      code.line(`${number} = ${numberOf(this.#optionalKey(row, code))};`);
       code.line(`if (${slot} >= 0) ${slots}[${slot}] = ${number} + 2;`);
     });
     return number;
   }
 
-  #keyCode(row: RowCode, code: Code): string {
-    const parts = this.#fields.map((field) =>
-      code.compute(
-        `${code.bind(keyPart)}(${row.cell(field).code}, ${code.bind(this.#label)}, ${code.bind(field)})`,
-      ),
-    );
-    if (parts.length === 1) return parts[0]!;
-    const lacksPart = parts.map((part) => `${part} === undefined`).join(" || ");
-    return code.compute(`${lacksPart} ? undefined : [${parts.join(", ")}]`);
+  #optionalKey(row: RowCode, code: Code): string {
+    const { isPresent, key } = this.#keyCode(row, code);
+    return `${isPresent} ? ${key} : undefined`;
   }
+
+  #keyCode(row: RowCode, code: Code): KeyCode {
+    const parts = this.#fields.map((field): Cell => {
+      if (textsOf(row.cell(field)) !== undefined) return row.cell(field);
+      const part = code.compute(row.cell(field).code);
+      const checked = `${code.bind(keyPart)}(${part}, ${code.bind(this.#label)}, ${code.bind(field)})`;
+      code.line(`if (typeof ${part} !== "number" && typeof ${part} !== "string") ${part} = ${checked};`);
+      return { code: part };
+    });
+    const tests = parts.map((part) => {
+      const texts = textsOf(part);
+      return texts === undefined ? `${part.code} !== undefined` : `${texts.index} < ${texts.values}.length`;
+    });
+    const key = parts.length === 1 ? parts[0]!.code : `[${parts.map((part) => part.code).join(", ")}]`;
+    return { parts, isPresent: tests.join(" && "), key };
+  }
+}
+
+/** The cells of a key, the code of whether none is missing, and the code of the key in that case. */
+export interface KeyCode {
+  readonly parts: readonly Cell[];
+  readonly isPresent: string;
+  readonly key: string;
 }
 
 /** Returns the value of a field as a part of a key; `undefined` if it is missing. */

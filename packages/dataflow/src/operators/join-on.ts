@@ -1,8 +1,12 @@
 /** `joinOn`: by sorting both sides or, if one side is broadcast, by a table of it in each task of the other. */
 import { isFilter, keepsUnmatched, type StepOf } from "@fanfold/planner";
 import { KeyCheck } from "../checks/key-check.js";
+import { RecordBuffer } from "../collect/record-buffer.js";
+import { areKernelsOn } from "../kernel/kernel.js";
+import { EncodingCode, encodedCellsMax } from "./encoding-code.js";
 import { JoinKey, unmatchedKey } from "./join-key.js";
 import { holdsScalars, type JoinTable, joinTableAt } from "./join-table.js";
+import { JoinedColumns } from "./joined-columns.js";
 import { absent, carriedAt, joinedRows, sourcesOf } from "./joined-rows.js";
 import { keyFilterAt, shuffleOfJoin } from "./key-filter.js";
 import type { Operator, OperatorKind, Place } from "./operator.js";
@@ -13,7 +17,9 @@ import { sharedAmong } from "./shared-rows.js";
 export const joinOn: OperatorKind<StepOf<"joinOn">> = {
   join: ({ name, kind }) => ({ kind, step: `"${name}"`, folds: [] }),
   shuffle: (_step, at, exchange) => shuffleOfJoin(at, exchange),
-  write(step, emit, at, { side = 0, isKeys = false }) {
+  write(step, emit, at, exchange) {
+    const { side = 0, isKeys = false } = exchange;
+    const target = at.task.direct[at.stage.exchanges.indexOf(exchange)];
     const key = new JoinKey(step, side, at);
     const keepsMissing = keepsUnmatched(step.kind, side) && !isKeys;
     const fields = isKeys || (side === 1 && isFilter(step.kind)) ? [] : carriedAt(at)?.[side];
@@ -29,11 +35,27 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
         } else if (filter?.passes(own) !== false) emit(own, carried(row));
       },
       generate(row, code) {
-        const own = key.generate(row, code);
-        const cells = fields?.map((field) => row.cell(field).code);
-        const value = cells === undefined ? row.code : cells.length === 0 ? "null" : `[${cells.join(", ")}]`;
-        const passes = filter === undefined ? "true" : `${code.bind(filter)}.passes(${own})`;
-        code.line(`if (${own} !== undefined) { if (${passes}) ${code.bind(emit)}(${own}, ${value}); }`);
+        const { parts, isPresent, key: own } = key.generate(row, code);
+        const cells = fields?.map((field) => row.cell(field));
+        const list = cells?.map((cell) => cell.code).join(", ");
+        const value = list === undefined ? row.code : list === "" ? "null" : `[${list}]`;
+        const fallback = `${code.bind(emit)}(${own}, ${value});`;
+        code.block(`if (${isPresent})`, () =>
+          code.block(filter === undefined ? "" : `if (${code.bind(filter)}.passes(${own}))`, () => {
+            if (cells === undefined || !(target instanceof RecordBuffer)) code.line(fallback);
+            else
+              EncodingCode.write(
+                code,
+                { target, cells: parts.length + cells.length, fallback },
+                (encoding) => {
+                  encoding.key(parts);
+                  const keyEnd = code.compute(encoding.at);
+                  encoding.values(cells);
+                  code.line(`${code.bind(target)}.commit(${keyEnd}, ${encoding.at});`);
+                },
+              );
+          }),
+        );
         if (keepsMissing) code.line(`else ${code.bind(emitUnmatched)}(${value});`);
       },
     };
@@ -41,7 +63,10 @@ export const joinOn: OperatorKind<StepOf<"joinOn">> = {
   read(step, next, at) {
     const give = joinedRows(step, next, at);
     const giveShared = at.mayBeModified ? joinedRows(step, copying(next, at), at) : give;
+    const carried = carriedAt(at);
+    const isDecoded = carried !== undefined && carried.flat().length <= encodedCellsMax && areKernelsOn();
     return {
+      pendingJoined: isDecoded ? new JoinedColumns(carried, next) : undefined,
       take: (_key, pair) => give((pair as Pair)[0], (pair as Pair)[1]),
       takeShared(_key, pair) {
         const [left, right] = [(pair as Pair)[0], (pair as Pair)[1]];

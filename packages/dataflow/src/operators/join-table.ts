@@ -25,7 +25,7 @@ export interface JoinTable {
   next(entry: number): number;
   row(entry: number): unknown;
   /** Returns the values of each of `width` fields by entry, if the rows are arrays of scalars. */
-  columns?(width: number): readonly (readonly unknown[])[] | undefined;
+  columns?(width: number): readonly ArrayLike<unknown>[] | undefined;
 }
 
 /** The memory that an entry takes besides its bytes. Like those, it is measured against the limit for values. */
@@ -81,7 +81,7 @@ class MemoryTable implements JoinTable {
   readonly #starts: number[] = [0];
   readonly #rows: unknown[] = [];
   /** `null` until it is asked for. */
-  #columns: readonly (readonly unknown[])[] | undefined | null = null;
+  #columns: readonly ArrayLike<unknown>[] | undefined | null = null;
   #bytes = Buffer.allocUnsafeSlow(4096);
   #used = 0;
 
@@ -100,13 +100,13 @@ class MemoryTable implements JoinTable {
     for (let at = valueStart; at < valueEnd; at++) this.#bytes[end++] = bytes[at]!;
     this.#starts.push(end);
     this.#rows.push(undefined);
-    const known = this.#index.find(key);
-    if (known < 0) this.#firsts.push(entry);
+    const known = this.#index.add(key);
+    if (known === this.#firsts.length) this.#firsts.push(entry);
     else {
       this.#nexts[this.#lasts[known]!] = entry;
       this.isUnique = false;
     }
-    this.#lasts[known < 0 ? this.#index.addStaged(0) : known] = entry;
+    this.#lasts[known] = entry;
     return true;
   }
 
@@ -123,7 +123,7 @@ class MemoryTable implements JoinTable {
     return this.#rows[entry] ?? this.#decode(entry);
   }
 
-  columns(width: number): readonly (readonly unknown[])[] | undefined {
+  columns(width: number): readonly ArrayLike<unknown>[] | undefined {
     if (this.#columns !== null) return this.#columns;
     this.#columns = undefined;
     const columns = Array.from({ length: width }, (): unknown[] => []);
@@ -136,8 +136,8 @@ class MemoryTable implements JoinTable {
       if (!holdsScalars(row)) return undefined;
       for (let field = 0; field < width; field++) columns[field]!.push(row[field]);
     }
-    this.#columns = columns;
-    return columns;
+    this.#columns = columns.map(typed);
+    return this.#columns;
   }
 
   /** A row that holds objects is decoded for each match, because a function may modify them. */
@@ -146,6 +146,14 @@ class MemoryTable implements JoinTable {
     if (holdsScalars(row)) this.#rows[entry] = row;
     return row;
   }
+}
+
+/** Returns numbers in a typed array, which is smaller, and which writers take without looking at each value. */
+function typed(values: readonly unknown[]): ArrayLike<unknown> {
+  if (!values.every((value) => typeof value === "number")) return values;
+  return values.every((value) => Object.is(value | 0, value))
+    ? new Int32Array(values)
+    : new Float64Array(values);
 }
 
 export function holdsScalars(row: unknown): boolean {

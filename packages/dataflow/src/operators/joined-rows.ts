@@ -12,7 +12,7 @@ type Carried = readonly (readonly string[])[];
 export const absent = {};
 
 /** Returns the fields of each side if its rows travel as arrays. */
-export function carriedAt({ id, stage }: Place): Carried | undefined {
+export function carriedAt({ id, stage }: Pick<Place, "id" | "stage">): Carried | undefined {
   return stage.joins?.find(({ step }) => step === id)?.fields;
 }
 

@@ -5,6 +5,7 @@ import { decodeValueAt } from "../codec/value-decoder.js";
 import { keyHash } from "../group/key-hash.js";
 import type { KeyHashes, Shuffle } from "../program.js";
 import { recordsIn } from "../segment/read-pairs.js";
+import { carriedAt } from "./joined-rows.js";
 import type { Given, Place, RunningPlace } from "./operator.js";
 import { sharedTable } from "./shared-tables.js";
 
@@ -17,9 +18,10 @@ const rowsPerTrial = 2 ** 14;
 const rowsPerPause = 2 ** 18;
 
 /** Describes an exchange of a join: the rows of a side, or its keys. Tasks differ in their number of keys, so each may have twice its share. */
-export function shuffleOfJoin({ tasks }: Place, exchange: StepExchange | undefined): Shuffle {
+export function shuffleOfJoin({ id, stage, tasks }: Place, exchange: StepExchange | undefined): Shuffle {
   if (exchange === undefined) return {};
-  return exchange.isKeys ? { hashesMax: Math.ceil((2 * hashesMax) / tasks) } : { reduce: identity() };
+  if (exchange.isKeys) return { hashesMax: Math.ceil((2 * hashesMax) / tasks) };
+  return { reduce: identity(), isUngrouped: carriedAt({ id, stage }) !== undefined };
 }
 
 /** Returns the filter of the join at this place; `undefined` if this stage has none, or the other side has too many keys. */

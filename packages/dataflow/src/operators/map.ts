@@ -1,5 +1,5 @@
 import { FanfoldError } from "@fanfold/job";
-import { promiseRefused, type StepOf } from "@fanfold/planner";
+import { fieldsCopiedBy, promiseRefused, type StepOf } from "@fanfold/planner";
 import { isThenable } from "../pace.js";
 import { type Operator, type OperatorKind, ofPairs, pairsTo, type RunningPlace } from "./operator.js";
 import { RowCode } from "./row-code.js";
@@ -11,6 +11,11 @@ export const map: OperatorKind<StepOf<"map">> = {
     return {
       push: (row) => push(settled(run(row, sides, context), "map")),
       generate(row, code) {
+        const copies = row.cells && fieldsCopiedBy(run);
+        if (copies !== undefined) {
+          const cells = new Map([...copies].map(([name, field]) => [name, row.cell(field)]));
+          return code.pass(next, new RowCode({ cells }));
+        }
         const variable = code.compute(`${code.bind(settled)}(${code.call(run, row, sides, context)}, "map")`);
         code.pass(next, new RowCode({ variable }));
       },

@@ -17,7 +17,7 @@ export function shuffleOfAggregator(
 }
 
 /** Returns `take` with a check of the types of the keys. */
-export function checkingKeys(name: string, at: RunningPlace, take: EmitFunction): EmitFunction {
+function checkingKeys(name: string, at: RunningPlace, take: EmitFunction): EmitFunction {
   const keys = new KeyCheck(at.task.observer, `"${name}"`, "group");
   return (key, value) => {
     keys.see(key);

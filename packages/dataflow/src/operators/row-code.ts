@@ -5,7 +5,7 @@
 
 import { fieldCode, generated, literalCode } from "@fanfold/job";
 import { type Fields, fieldsReadBy } from "@fanfold/planner";
-import { type Column, type ColumnBatch, columnsCode } from "../columns.js";
+import { type Column, type ColumnBatch, columnsCode, layoutOf } from "../columns.js";
 import { areKernelsOn } from "../kernel/kernel.js";
 import type { ColumnLoop } from "../program.js";
 import type { Operator } from "./operator.js";
@@ -27,6 +27,18 @@ export interface Cell {
     /** The code of a condition under which the value may have been modified since. */
     readonly unless?: string;
   };
+}
+
+/** Returns the source of a cell whose string is made only when its code runs. */
+export function textsOf({ source }: Cell): Cell["source"] {
+  return source?.kind.holds === "texts" ? source : undefined;
+}
+
+/** Returns the code of whether a cell is `null`, without making its string. */
+export function isNullCode(cell: Cell): string {
+  const texts = textsOf(cell);
+  if (texts === undefined) return `${cell.code} === null`;
+  return texts.kind.hasNulls === true ? `${texts.index} >= ${texts.values}.length` : "false";
 }
 
 /** A row in generated code: a variable, the cells of its fields, or a key and a value. */
@@ -90,6 +102,10 @@ export class Code {
     const name = `value${this.#names++}`;
     this.#lines[0] += `\nconst ${name} = ${expression};`;
     return name;
+  }
+
+  label(): string {
+    return `label${this.#names++}`;
   }
 
   line(text: string): void {
@@ -181,6 +197,19 @@ export function rowPusher(sources: readonly FieldSource[], next: Operator): (a: 
   );
 }
 
+/** Returns `columnLoop` for an operator. It compiles each layout once. */
+export function columnLoops(operator: Operator): (batch: ColumnBatch) => ColumnLoop | undefined {
+  const loops = new Map<string, ColumnLoop | undefined>();
+  let last: { readonly batch: ColumnBatch; readonly loop: ColumnLoop | undefined } | undefined;
+  return (batch) => {
+    if (last?.batch === batch) return last.loop;
+    const layout = layoutOf(batch);
+    if (!loops.has(layout)) loops.set(layout, columnLoop(batch, operator));
+    last = { batch, loop: loops.get(layout) };
+    return last.loop;
+  };
+}
+
 /** Returns the loop that hands the rows of batches with this layout to an operator. */
 export function columnLoop(batch: ColumnBatch, operator: Operator): ColumnLoop | undefined {
   if (!areKernelsOn()) return undefined;
@@ -193,6 +222,8 @@ export function columnLoop(batch: ColumnBatch, operator: Operator): ColumnLoop |
     const fields = batch.columns.map(
       ({ name, holds, hasNulls = false, isDictionary = false }, n): [string, Cell] => {
         const source = { ...places[n]!, kind: { holds, hasNulls, isDictionary } };
+        if (holds === "texts")
+          return [name, { code: `(${code.compute("undefined")} ??= ${cells[n]})`, isScalar: true, source }];
         if (holds !== "times")
           return [name, holds === "any" ? { code: cells[n]! } : { code: cells[n]!, isScalar: true, source }];
         // All steps must get the same `Date`, in case one modifies it.

@@ -2,8 +2,7 @@
 import { FanfoldError, hashOf, type StepExchange } from "@fanfold/job";
 import { functionsOf, kindOf, nameOf, type StageWork, type Step, usesIdentity } from "@fanfold/planner";
 import { ValueEncoder } from "../codec/value-encoder.js";
-import { type ColumnBatch, layoutOf } from "../columns.js";
-import type { ColumnLoop, MapChain, ReduceChain, RunningTask } from "../program.js";
+import type { MapChain, ReduceChain, RunningTask } from "../program.js";
 import type { EmitFunction } from "../task/emitter.js";
 import { columnOutput } from "./column-output.js";
 import { operatorOf } from "./known-operators.js";
@@ -18,7 +17,7 @@ import {
   type RunningPlace,
   withoutKey,
 } from "./operator.js";
-import { columnLoop, compiled } from "./row-code.js";
+import { columnLoops, compiled } from "./row-code.js";
 import { selectionOf } from "./selection.js";
 import { sharedAmong } from "./shared-rows.js";
 import { StageValues } from "./stage-values.js";
@@ -96,15 +95,9 @@ export class StageChain {
     });
     const operator = toAll(consumers, steps[this.#work.heads[0]!]!);
     const { push } = operator;
-    const loops = new Map<string, ColumnLoop | undefined>();
-    const loopFor = (batch: ColumnBatch): ColumnLoop | undefined => {
-      const layout = layoutOf(batch);
-      if (!loops.has(layout)) loops.set(layout, columnLoop(batch, operator));
-      return loops.get(layout);
-    };
     return {
       map: (record) => void push(record),
-      loopFor,
+      loopFor: columnLoops(operator),
       ...(filters.length > 0 && { selection: selectionOf(filters.map((id) => this.#at(id))) }),
       isDone: () => this.#isFull(),
     };

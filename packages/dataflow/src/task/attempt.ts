@@ -12,7 +12,6 @@ import type {
   ReduceAttemptResult,
 } from "../attempt-options.js";
 import { Observer } from "../checks/observer.js";
-import { PartialGroups } from "../collect/partial-groups.js";
 import { type LateCalls, untilNothingIsLate } from "../late-calls.js";
 import { isThenable, Pace } from "../pace.js";
 import type { RowOutput, RunningTask } from "../program.js";
@@ -83,7 +82,7 @@ export class Attempt implements RunningTask {
   readonly position: RecordPosition = { batch: undefined, index: 0 };
   readonly context: MapContext<unknown>;
   readonly emits: readonly EmitFunction[];
-  readonly partialGroups: readonly (PartialGroups | undefined)[];
+  readonly direct: RunningTask["direct"];
   readonly returned: ReturnedValues;
   /** Set where bad records are skipped. */
   readonly skips: Skips | undefined;
@@ -123,8 +122,8 @@ export class Attempt implements RunningTask {
     this.emits = this.#emitters.map(
       ({ emit }, index) => trial?.emitterTo(emit, (key, value) => targets[index]!.check(key, value)) ?? emit,
     );
-    this.partialGroups = targets.map((target) =>
-      target instanceof PartialGroups && trial === undefined ? target : undefined,
+    this.direct = targets.map((_, index) =>
+      trial === undefined ? this.exchanges?.directOf(index) : undefined,
     );
     const seen = trial === undefined ? parts : { ...trial, guard };
     this.#written = seen.outputs;
@@ -224,7 +223,7 @@ export class Attempt implements RunningTask {
 
   /** Pairs emitted one by one. */
   get #pairs(): number {
-    const direct = this.partialGroups.reduce((total, groups) => total + (groups?.directValues ?? 0), 0);
+    const direct = this.direct.reduce((total, target) => total + (target?.directPairs ?? 0), 0);
     return this.#emitters.reduce((total, { pairs }) => total + pairs(), direct);
   }
 

@@ -9,6 +9,7 @@ import { ValueEncoder } from "../codec/value-encoder.js";
 import { isPlainScalar } from "../codec/value-tags.js";
 import { Collector } from "../collect/collector.js";
 import { PartialGroups } from "../collect/partial-groups.js";
+import type { RecordBuffer } from "../collect/record-buffer.js";
 import { combineOf, numericFoldOf } from "../fold/combine-groups.js";
 import { partialAggregatorOf } from "../fold/partial-aggregation.js";
 import type { Pace } from "../pace.js";
@@ -80,6 +81,15 @@ export class Exchanges {
     const [{ merges = false, limit, hashesMax } = {}] = this.#shuffles;
     const takesPairs = !merges && limit === undefined && hashesMax === undefined;
     return this.#collectors.length === 1 && takesPairs ? this.#collectors[0] : undefined;
+  }
+
+  /** Returns what generated code may fill in place of an exchange's target. */
+  directOf(index: number): PartialGroups | RecordBuffer | undefined {
+    const target = this.targets[index];
+    if (target instanceof PartialGroups) return target;
+    return target instanceof Collector && this.#shuffles[index]!.isUngrouped === true
+      ? target.buffer
+      : undefined;
   }
 
   get spills(): number {

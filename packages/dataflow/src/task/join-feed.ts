@@ -12,6 +12,8 @@ export class JoinFeed extends PartitionFeed {
   async run(): Promise<void> {
     const { segments, others = [], workDir, program } = this.options;
     const { kind, step, folds } = program.join!;
+    const waiting = this.attempt.trial === undefined ? this.chain.pendingJoined : undefined;
+    this.waiting = waiting;
     const sides: JoinSide[] = [];
     for (const [index, slices] of [segments, others].entries()) {
       const fold = folds[index];
@@ -19,6 +21,7 @@ export class JoinFeed extends PartitionFeed {
       const groups = new GroupStream(stream);
       sides.push({
         groups,
+        decode: waiting && ((record) => waiting.decode(index, record)),
         fold: fold && { fold: this.foldFor(fold.shuffle), finish: fold.open(this.attempt) },
       });
     }
@@ -26,8 +29,14 @@ export class JoinFeed extends PartitionFeed {
     const keys = new KeyCheck(this.attempt.observer, step, "join");
     const joined = new JoinedGroups(sides[0]!, sides[1]!, { kind, keys, workDir, heldBytesMax });
     this.use(joined);
-    const take = this.#tried(this.chain.take!);
-    const takeShared = this.chain.takeShared === undefined ? take : this.#tried(this.chain.takeShared);
+    const taker = (take: TakeJoined): TakeJoined => {
+      if (waiting === undefined) return this.#tried(take);
+      return (key, pair) => {
+        const values = waiting.add(joined.current, pair[0], pair[1]);
+        if (values !== undefined) take(key, values);
+      };
+    };
+    const [take, takeShared] = [taker(this.chain.take!), taker(this.chain.takeShared ?? this.chain.take!)];
     await this.eachGroup(joined, () => {
       joined.give(take, takeShared);
       return undefined;

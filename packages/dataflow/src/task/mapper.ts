@@ -21,7 +21,6 @@ import { isBadRecord, type Trial } from "./trial.js";
 
 /** How many records are mapped between two checks of the clock; a power of two. */
 const clockInterval = 64;
-const rowsAtOnceMax = 256;
 
 export interface MapperParts {
   readonly chain: MapChain;
@@ -52,7 +51,7 @@ export class Mapper {
   #count = 0;
   /** The number of records between two checks of the clock, minus one; 0 if records take long. */
   #clockMask = clockInterval - 1;
-  /** The same for columns. It starts small, in case rows take long. */
+  /** The same for columns. */
   #rowsAtOnce = 1;
 
   constructor(parts: MapperParts, emit: EmitFunction, pace: Pace) {
@@ -198,9 +197,8 @@ export class Mapper {
       const end = Math.min(count, this.#next + this.#rowsAtOnce);
       loop(batch, this.#next, end, position);
       this.#next = end;
-      const isDue = this.#pace.isDue();
-      this.#rowsAtOnce = isDue && this.#pace.isOverdue() ? 1 : Math.min(2 * this.#rowsAtOnce, rowsAtOnceMax);
-      if (isDue) break;
+      this.#rowsAtOnce = this.#pace.rowsAfter(this.#rowsAtOnce);
+      if (this.#pace.isDue()) break;
     }
   }
 

@@ -8,7 +8,7 @@ import { foldGroup, foldOfStates, type GroupFold } from "../fold/fold-group.js";
 import { isPartial } from "../fold/partial-aggregation.js";
 import { SpillingNumbers } from "../fold/spilling-numbers.js";
 import { SpillingSet } from "../fold/spilling-set.js";
-import type { ReduceChain, Shuffle } from "../program.js";
+import type { PendingRows, ReduceChain, Shuffle } from "../program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import type { Attempt, Feed } from "./attempt.js";
 import { aggregatorOf } from "./record-path.js";
@@ -32,6 +32,9 @@ export abstract class PartitionFeed implements Feed {
   protected groups: Groups | undefined;
   /** Set where bad records are skipped. */
   protected tried: TriedGroups | undefined;
+  /** Set if rows wait as columns. */
+  protected waiting: PendingRows | undefined;
+  #rowsAtOnce = 1;
 
   constructor(attempt: Attempt, options: ReduceAttemptOptions) {
     this.attempt = attempt;
@@ -130,24 +133,39 @@ export abstract class PartitionFeed implements Feed {
   /** Calls `step` for each group. */
   protected async eachGroup(groups: Groups, step: () => PromiseLike<unknown> | undefined): Promise<void> {
     if (this.tried !== undefined) return await this.tried.all(step);
-    const { pace } = this.attempt;
+    const [{ pace }, { waiting }] = [this.attempt, this];
     let clockMask = clockInterval - 1;
     for (let count = 0; groups.nextGroup(); count++) {
       const pending = this.#inGroup(step);
       if (pending !== undefined) await this.#settle(pending);
+      if (waiting?.isFull === true && !(await this.#deliver(waiting))) return;
       if ((count & clockMask) !== 0 && pending === undefined) continue;
       clockMask = pace.isOverdue() ? 0 : clockInterval - 1;
       await pace.restWhenDue();
       if (this.chain.isDone?.() === true) return;
     }
+    if (waiting !== undefined) await this.#deliver(waiting);
+  }
+
+  /** Returns false if further rows would change nothing. */
+  async #deliver(waiting: PendingRows): Promise<boolean> {
+    const { pace } = this.attempt;
+    for (let isEmpty = false; !isEmpty; ) {
+      isEmpty = this.#inGroup(() => waiting.deliver(this.#rowsAtOnce));
+      this.#rowsAtOnce = pace.rowsAfter(this.#rowsAtOnce);
+      await pace.restWhenDue();
+      if (this.chain.isDone?.() === true) return false;
+    }
+    return true;
   }
 
   /** Returns the error with the key that user code was given. */
   protected blame(thrown: unknown): FanfoldError {
-    return this.attempt.blame(thrown, { function: "reduce", key: this.groups!.keyOfGroup() });
+    const { key } = this.waiting?.failedKey ?? { key: this.groups!.keyOfGroup() };
+    return this.attempt.blame(thrown, { function: "reduce", key });
   }
 
-  #inGroup(step: () => PromiseLike<unknown> | undefined): PromiseLike<unknown> | undefined {
+  #inGroup<T>(step: () => T): T {
     const { guard } = this.attempt;
     try {
       const pending = step();

@@ -213,9 +213,11 @@ export class ShuffleFeed extends PartitionFeed {
   #foldStep(groups: GroupStream): () => undefined {
     const fold = this.foldFor(this.options.program.shuffle);
     const take = this.chain.take!;
+    const waiting = this.tried === undefined ? this.chain.pendingGroups : undefined;
+    this.waiting = waiting;
     return () => {
       const result = fold(groups);
-      take(groups.keyOfGroup(), result);
+      if (waiting?.add(groups, result) !== true) take(groups.keyOfGroup(), result);
     };
   }
 }

@@ -1,11 +1,11 @@
 /** Collects the strings or bytes of one column of a row group. A value that repeats is encoded once, as long as enough of them do. */
-import type { Column } from "@fanfold/dataflow";
+import { AsciiTexts, type Column, copyWords, textSlackBytes } from "@fanfold/dataflow";
 import { ColumnBuffer } from "./column-buffers.js";
 import { entriesMax, isWorthGrowing } from "./dictionary-limits.js";
 
 /** Up to this length, a loop is faster than a call of Node's own code. */
 const loopedMax = 40;
-/** V8 hashes very long strings by their length alone, so a `Map` must not get many of them. */
+/** Readers hold a dictionary in memory. */
 const dictionaryBytesMax = 4 * 1024 * 1024;
 /** More memory than this is not kept for the next row group. */
 const keptBytesMax = 4 * 1024 * 1024;
@@ -16,7 +16,7 @@ export class BinaryEntries {
   bytes: Buffer = Buffer.allocUnsafe(256);
   /** Entry `i` is `bytes[starts[i], starts[i + 1])`, with its length. */
   starts: Int32Array = new Int32Array(16);
-  #view: DataView = viewOf(this.bytes);
+  view: DataView = viewOf(this.bytes);
 
   get byteLength(): number {
     return this.starts[this.count]!;
@@ -48,6 +48,35 @@ export class BinaryEntries {
     this.#end(start, to - from);
   }
 
+  /** Copies from a source that has `textSlackBytes` behind its end. */
+  addWords(source: DataView, from: number, to: number): void {
+    const start = this.#reserve(to - from);
+    copyWords(this.view, start, source, from, to);
+    this.#end(start, to - from);
+  }
+
+  /** Returns a hash of the last entry. */
+  hashOfLast(): number {
+    const [view, end] = [this.view, this.starts[this.count]!];
+    // With its length, an entry has at least one word, so the last word may overlap the one before.
+    let hash = view.getInt32(end - 4, true);
+    for (let at = this.starts[this.count - 1]! + 4; at < end - 4; at += 4) {
+      hash = Math.imul(hash, 0x85ebca6b | 0);
+      hash ^= (hash >>> 15) ^ view.getInt32(at, true);
+    }
+    return Math.imul(hash ^ (hash >>> 16), 0x9e3779b1 | 0);
+  }
+
+  equalsLast(index: number): boolean {
+    const [view, starts] = [this.view, this.starts];
+    const [start, end] = [starts[this.count - 1]!, starts[this.count]!];
+    const shift = starts[index]! - start;
+    if (starts[index + 1]! - shift !== end) return false;
+    for (let at = start + 4; at < end - 4; at += 4)
+      if (view.getInt32(at, true) !== view.getInt32(at + shift, true)) return false;
+    return view.getInt32(end - 4, true) === view.getInt32(end - 4 + shift, true);
+  }
+
   /** Returns a view of the entry, without its length. */
   at(index: number): Buffer {
     return this.bytes.subarray(this.starts[index]! + 4, this.starts[index + 1]);
@@ -56,16 +85,16 @@ export class BinaryEntries {
   /** Returns the entries that `ids` name, in that order. */
   gathered(ids: Int32Array): BinaryEntries {
     const all = new BinaryEntries();
-    const { bytes, starts } = this;
-    for (const id of ids) all.addBytes(bytes, starts[id]! + 4, starts[id + 1]!);
+    const { view, starts } = this;
+    for (let i = 0; i < ids.length; i++) all.addWords(view, starts[ids[i]!]! + 4, starts[ids[i]! + 1]!);
     return all;
   }
 
   /** Returns where the bytes of the next entry begin. */
   #reserve(length: number): number {
     const start = this.starts[this.count]! + 4;
-    if (start + length > this.bytes.length || this.count + 1 === this.starts.length)
-      this.#grow(start + length);
+    const end = start + length + textSlackBytes;
+    if (end > this.bytes.length || this.count + 1 === this.starts.length) this.#grow(end);
     return start;
   }
 
@@ -75,19 +104,21 @@ export class BinaryEntries {
     const bytes = Buffer.allocUnsafe(Math.max(end, 2 * this.bytes.length));
     this.bytes.copy(bytes, 0, 0, this.byteLength);
     this.bytes = bytes;
-    this.#view = viewOf(bytes);
+    this.view = viewOf(bytes);
   }
 
   #end(start: number, length: number): void {
-    this.#view.setInt32(start - 4, length, true);
+    this.view.setInt32(start - 4, length, true);
     this.starts[++this.count] = start + length;
   }
 }
 
-/** By the index that a string has in a batch's dictionary: that string and its entry in the buffer. It saves a lookup in a `Map`. */
-interface RecentTexts {
-  readonly texts: (string | undefined)[];
+/** The entries that the strings of a batch's dictionary have in the buffer. It saves encoding and hashing them for each row. */
+interface KnownEntries {
+  readonly values: ArrayLike<unknown>;
+  /** By index: the entry plus `base`. A smaller number is from an earlier row group. */
   readonly ids: Int32Array;
+  base: number;
 }
 
 export class BinaryBuffer extends ColumnBuffer {
@@ -95,9 +126,11 @@ export class BinaryBuffer extends ColumnBuffer {
   /** The distinct values, or each value once the dictionary is given up. */
   entries: BinaryEntries = new BinaryEntries();
   #ids: Int32Array = new Int32Array(8);
-  /** The entry of each value; undefined once the dictionary is given up. */
-  #known: Map<string, number> | undefined = new Map();
-  #recent: RecentTexts | undefined;
+  /** False once the dictionary is given up. */
+  #hasDictionary = true;
+  /** Open addressing. A slot has the number of an entry plus one, and at most a quarter are used. */
+  #slots: Uint16Array = new Uint16Array(16);
+  #known: KnownEntries | undefined;
 
   constructor(kind: "string" | "bytes") {
     super();
@@ -106,48 +139,66 @@ export class BinaryBuffer extends ColumnBuffer {
 
   /** The entry of each value. Undefined if value `i` is entry `i`. */
   get ids(): Int32Array | undefined {
-    return this.#known && this.#ids.subarray(0, this.count);
+    return this.#hasDictionary ? this.#ids.subarray(0, this.count) : undefined;
   }
 
   add(value: unknown): void {
     if (typeof value === "string") this.addText(value);
-    else this.#addBytes(value as Uint8Array);
+    else {
+      this.entries.addBytes(value as Uint8Array, 0, (value as Uint8Array).length);
+      this.#countLast();
+    }
   }
 
   addText(text: string): void {
-    if (this.#known === undefined || !this.#addKnown(text)) {
-      this.entries.addText(text);
-      this.count += 1;
-    }
+    this.entries.addText(text);
+    this.#countLast();
   }
 
   override addRows(column: Column, from: number, to: number): void {
     const { values, indices } = column;
-    if (!this.#isText || indices === undefined) {
-      super.addRows(column, from, to);
-      return;
-    }
-    const { texts, ids } = this.#recentFor(values.length);
-    const mask = ids.length - 1;
+    if (values instanceof AsciiTexts) this.#addAscii(values, indices, from, to);
+    else if (this.#isText && indices !== undefined && column.isDictionary === true)
+      this.#addIndexed(values, indices, from, to);
+    else super.addRows(column, from, to);
+  }
+
+  #addAscii(
+    { view, bounds, length }: AsciiTexts,
+    indices: Column["indices"],
+    from: number,
+    to: number,
+  ): void {
     for (let row = from; row < to; row++) {
-      const index: number = indices[row]!;
-      const text = values[index];
-      const slot = index & mask;
-      if (typeof text !== "string") this.addMissing();
-      else if (this.#known === undefined) this.addText(text);
-      else if (texts[slot] === text) {
-        this.#setId(ids[slot]!);
-        this.count += 1;
-      } else {
-        this.addText(text);
-        texts[slot] = text;
-        ids[slot] = this.#ids[this.count - 1] ?? 0;
+      const index = indices === undefined ? row : indices[row]!;
+      if (index >= length) this.addMissing();
+      else {
+        this.entries.addWords(view, bounds[2 * index]!, bounds[2 * index + 1]!);
+        this.#countLast();
+      }
+    }
+  }
+
+  #addIndexed(values: ArrayLike<unknown>, indices: Int32Array, from: number, to: number): void {
+    if (this.#known?.values !== values)
+      this.#known = { values, ids: new Int32Array(values.length + 1), base: 1 };
+    const { ids, base } = this.#known;
+    while (this.count + to - from > this.#ids.length) this.#ids = doubled(this.#ids);
+    const own = this.#ids;
+    for (let row = from; row < to; row++) {
+      const index = indices[row]!;
+      const id = ids[index]! - base;
+      if (id >= 0 && this.#hasDictionary) own[this.count++] = id;
+      else if (typeof values[index] !== "string") this.addMissing();
+      else {
+        this.addText(values[index]);
+        if (this.#hasDictionary) ids[index] = own[this.count - 1]! + base;
       }
     }
   }
 
   valueAt(index: number): unknown {
-    const bytes = this.entries.at(this.#known === undefined ? index : this.#ids[index]!);
+    const bytes = this.entries.at(this.#hasDictionary ? this.#ids[index]! : index);
     return this.#isText ? bytes.toString() : new Uint8Array(bytes);
   }
 
@@ -155,48 +206,52 @@ export class BinaryBuffer extends ColumnBuffer {
     super.clear();
     if (this.entries.bytes.length > keptBytesMax) this.entries = new BinaryEntries();
     this.entries.count = 0;
-    this.#known = new Map();
-    this.#recent?.texts.fill(undefined);
+    this.#hasDictionary = true;
+    this.#slots.fill(0);
+    if (this.#known === undefined) return;
+    this.#known.base += entriesMax;
+    if (this.#known.base >= 2 ** 30) this.#known = undefined;
   }
 
-  #recentFor(values: number): RecentTexts {
-    const slots = Math.min(entriesMax, 2 ** (32 - Math.clz32(values)));
-    if (this.#recent === undefined || this.#recent.ids.length < slots)
-      this.#recent = { texts: new Array(slots).fill(undefined), ids: new Int32Array(slots) };
-    return this.#recent;
-  }
-
-  #addBytes(bytes: Uint8Array): void {
-    if (this.#known !== undefined && bytes.length > dictionaryBytesMax) this.#giveUpDictionary();
-    const key = this.#known && Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
-    if (key !== undefined && this.#addKnown(key)) return;
-    this.entries.addBytes(bytes, 0, bytes.length);
-    this.count += 1;
-  }
-
-  /** Appends a value that has an entry. Otherwise it returns false, and the caller adds the entry. */
-  #addKnown(key: string): boolean {
-    const id = this.#known!.get(key);
-    if (id === undefined) {
-      this.#expectEntry(key);
-      return false;
+  /** Counts the value that was just added as an entry. If the dictionary has it, the entry is taken back. */
+  #countLast(): void {
+    if (!this.#hasDictionary) {
+      this.count += 1;
+      return;
     }
+    const [entries, slots] = [this.entries, this.#slots];
+    let slot = entries.hashOfLast() >>> Math.clz32(slots.length - 1);
+    while (slots[slot] !== 0 && !entries.equalsLast(slots[slot]! - 1)) slot = (slot + 1) & (slots.length - 1);
+    if (slots[slot] === 0) this.#addEntry(slot);
+    else {
+      entries.count -= 1;
+      this.#setId(slots[slot]! - 1);
+      this.count += 1;
+    }
+  }
+
+  #addEntry(slot: number): void {
+    const { entries } = this;
+    const id = entries.count - 1;
+    this.#hasDictionary = isWorthGrowing(id, this.count) && entries.starts[id]! < dictionaryBytesMax;
     this.#setId(id);
     this.count += 1;
-    return true;
+    this.#slots[slot] = id + 1;
+    if (!this.#hasDictionary && entries.count < this.count)
+      this.entries = entries.gathered(this.#ids.subarray(0, this.count));
+    if (this.#hasDictionary && 4 * entries.count > this.#slots.length) this.#growSlots();
   }
 
-  #expectEntry(key: string): void {
-    const { entries, count } = this;
-    if (isWorthGrowing(entries.count, count) && entries.byteLength < dictionaryBytesMax) {
-      this.#known!.set(key, entries.count);
-      this.#setId(entries.count);
-    } else this.#giveUpDictionary();
-  }
-
-  #giveUpDictionary(): void {
-    if (this.entries.count < this.count) this.entries = this.entries.gathered(this.ids!);
-    this.#known = undefined;
+  #growSlots(): void {
+    const [entries, slots] = [this.entries, new Uint16Array(4 * this.#slots.length)];
+    const { count } = entries;
+    for (let id = 0; id < count; id++) {
+      entries.count = id + 1;
+      let slot = entries.hashOfLast() >>> Math.clz32(slots.length - 1);
+      while (slots[slot] !== 0) slot = (slot + 1) & (slots.length - 1);
+      slots[slot] = id + 1;
+    }
+    this.#slots = slots;
   }
 
   #setId(id: number): void {

@@ -1,5 +1,5 @@
 /** Collects the values of one column of a row group in typed arrays, from which Parquet and Arrow are encoded. */
-import type { Column } from "@fanfold/dataflow";
+import { type Column, storedAt } from "@fanfold/dataflow";
 import { msPerDay } from "./whole-days.js";
 
 /** Small, because a partitioned table may have a million files of a few rows. */
@@ -27,9 +27,9 @@ export abstract class ColumnBuffer {
   abstract valueAt(index: number): unknown;
 
   /** Appends some rows of a batch, whose values have been checked. */
-  addRows({ values, indices }: Column, from: number, to: number): void {
+  addRows(column: Column, from: number, to: number): void {
     for (let row = from; row < to; row++) {
-      const value = values[indices === undefined ? row : indices[row]!];
+      const value = storedAt(column, row);
       if (value === undefined || value === null) this.addMissing();
       else this.add(value);
     }

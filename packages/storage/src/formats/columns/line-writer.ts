@@ -2,7 +2,7 @@
  * Writes flat rows as lines of CSV or JSON straight to bytes. It puts ordinary numbers and strings there without making a string for the cell
  * or the line, and asks the format for the text of all other values.
  */
-import { type Column, isPlainPrototype } from "@fanfold/dataflow";
+import { type Column, isPlainPrototype, storedAt } from "@fanfold/dataflow";
 import type { OutputFile } from "../../bytes/output-file.js";
 import { numberBytesMax, putNumber } from "./number-bytes.js";
 
@@ -82,8 +82,7 @@ export class LineWriter {
     for (let row = 0; row < count; row++) {
       const start = at;
       for (let n = 0; n < columns.length && at >= 0; n++) {
-        const { values, indices, holds } = columns[n]!;
-        const value = values[indices === undefined ? row : indices[row]!];
+        const [value, { holds }] = [storedAt(columns[n]!, row), columns[n]!];
         at = this.#putCell(
           holds === "times" && value !== undefined ? new Date(value as number) : value,
           n,

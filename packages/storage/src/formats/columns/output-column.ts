@@ -4,7 +4,7 @@
  * A column without a declared type takes it from its first row group. Until then, its buffer is that of the first value's type. A value of
  * another type moves all values to a general buffer, and `settle` finds their common type.
  */
-import type { Column } from "@fanfold/dataflow";
+import { AsciiTexts, type Column, storedAt } from "@fanfold/dataflow";
 import type { ColumnSpec, ColumnValueType } from "@fanfold/job";
 import { BinaryBuffer } from "./binary-buffer.js";
 import { type ColumnBuffer, Int64Buffer, NumberBuffer, ValueBuffer } from "./column-buffers.js";
@@ -57,6 +57,8 @@ export class OutputColumn {
   testName: TestName = "none";
   /** Whether the buffer takes the value as it is. */
   takes: Test = tests.none;
+  /** For each entry of the last dictionary that `takes` has accepted: its size plus one. */
+  #checked: { readonly values: Column["values"]; readonly sizes: Int32Array } | undefined;
 
   constructor(spec: Omit<ColumnSpec, "type">, type: ColumnType | undefined) {
     this.spec = spec;
@@ -110,7 +112,10 @@ export class OutputColumn {
     const isNumeric = values instanceof Float64Array || values instanceof Int32Array;
     const { testName, spec } = this;
     if (holds === "times") return sizeOfEach(column, { from, to }, timeTestOf(testName), spec.isOptional);
-    if (testName === "string") return sizeOfTexts(column, from, to, spec.isOptional);
+    if (testName === "string" && values instanceof AsciiTexts)
+      return sizeOfAscii(values, indices, { from, to }, spec.isOptional);
+    if (column.isDictionary === true && indices !== undefined && !isNumeric)
+      return this.#sizeOfEntries(column, indices, { from, to });
     const takesAll =
       values instanceof Int32Array
         ? ["number", "int32", "integer"].includes(testName)
@@ -121,6 +126,25 @@ export class OutputColumn {
         ? to <= values.length
         : spec.isOptional || areBelow(indices, from, to, values.length);
     return isComplete ? scalarBytes * (to - from) : Number.NaN;
+  }
+
+  /** Each entry of a dictionary is checked once. */
+  #sizeOfEntries(column: Column, indices: Int32Array, { from, to }: Rows): number {
+    const { values } = column;
+    if (this.#checked?.values !== values)
+      this.#checked = { values, sizes: new Int32Array(values.length + 1) };
+    const { sizes } = this.#checked;
+    let bytes = from - to;
+    for (let row = from; row < to; row++) {
+      let size = sizes[indices[row]!]!;
+      if (size === 0) {
+        size = 1 + sizeOfEach(column, { from: row, to: row + 1 }, this.takes, this.spec.isOptional);
+        if (Number.isNaN(size)) return size;
+        sizes[indices[row]!] = size;
+      }
+      bytes += size;
+    }
+    return bytes;
   }
 
   #adapt(value: unknown): void {
@@ -138,6 +162,7 @@ export class OutputColumn {
   #setTest(name: TestName): void {
     this.testName = name;
     this.takes = tests[name];
+    this.#checked = undefined;
   }
 }
 
@@ -176,15 +201,13 @@ function timeTestOf(name: TestName): Test {
     (unit === 1 || ms % unit === 0);
 }
 
-function sizeOfEach(
-  { values, indices, holds }: Column,
-  { from, to }: { readonly from: number; readonly to: number },
-  takes: Test,
-  isOptional: boolean,
-): number {
+type Rows = { readonly from: number; readonly to: number };
+
+function sizeOfEach(column: Column, { from, to }: Rows, takes: Test, isOptional: boolean): number {
+  const { holds } = column;
   let bytes = 0;
   for (let row = from; row < to; row++) {
-    const value = values[indices === undefined ? row : indices[row]!];
+    const value = storedAt(column, row);
     if (takes(value)) bytes += holds === "times" ? objectBytes : sizeOf(value);
     else if (isOptional && (value === undefined || (value === null && holds !== "times")))
       bytes += scalarBytes;
@@ -193,13 +216,17 @@ function sizeOfEach(
   return bytes;
 }
 
-/** The same for strings. As a function of its own, it is optimized for arrays of them. */
-function sizeOfTexts({ values, indices }: Column, from: number, to: number, isOptional: boolean): number {
+function sizeOfAscii(
+  { bounds, length }: AsciiTexts,
+  indices: Column["indices"],
+  { from, to }: Rows,
+  isOptional: boolean,
+): number {
   let bytes = 0;
   for (let row = from; row < to; row++) {
-    const value = values[indices === undefined ? row : indices[row]!];
-    if (typeof value === "string" && value.isWellFormed()) bytes += value.length;
-    else if (isOptional && (value === undefined || value === null)) bytes += scalarBytes;
+    const index = indices === undefined ? row : indices[row]!;
+    if (index < length) bytes += bounds[2 * index + 1]! - bounds[2 * index]!;
+    else if (isOptional) bytes += scalarBytes;
     else return Number.NaN;
   }
   return bytes;

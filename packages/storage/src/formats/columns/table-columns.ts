@@ -1,13 +1,13 @@
 /** Converts the stored values of one column of a typed table (Parquet, Arrow) to those of records. */
 import type { Column, ColumnBatch, RecordBatch } from "@fanfold/dataflow";
-import { rowsOf } from "@fanfold/dataflow";
+import { AsciiTexts, rowsOf } from "@fanfold/dataflow";
 import type { ColumnSpec } from "@fanfold/job";
 import { fieldValue } from "./declared-values.js";
 import { type Conversion, converted } from "./stored-values.js";
 
 /** The stored values of some rows. */
 export interface StoredCells {
-  readonly values: ArrayLike<unknown>;
+  readonly values: ArrayLike<unknown> | AsciiTexts;
   /** For each row: the index of its value, or one beyond the end for null. Absent: row `i` has value `i`, which may be null. */
   readonly indices?: Int32Array | undefined;
   /** Whether an index may stand for null. */
@@ -19,6 +19,8 @@ export interface StoredCells {
 /** Does the work of a conversion and of the check of the declared type, on many values. */
 export interface BulkConversion {
   readonly holds: "scalars" | "times";
+  /** It returns strings as they are. */
+  readonly keepsTexts?: true;
   /** Returns `undefined` if some value needs a closer look. */
   convert(stored: ArrayLike<unknown>): ArrayLike<unknown> | undefined;
 }
@@ -50,12 +52,15 @@ export class TableColumn {
   /** Returns the column of `count` rows. `onError` is called for each row whose value is not as declared. */
   of(cells: StoredCells, count: number, onError: (row: number, error: unknown) => void): Column {
     const { name } = this;
-    const { values: stored, indices, isDictionary = false } = cells;
+    const { values: given, indices, isDictionary = false } = cells;
     const isComplete =
-      this.#field?.isOptional !== false || !cells.hasNulls || !indices?.includes(stored.length);
+      this.#field?.isOptional !== false || !cells.hasNulls || !indices?.includes(given.length);
+    const hasNulls = this.#field === undefined;
+    if (given instanceof AsciiTexts && isComplete && this.#bulk?.keepsTexts === true)
+      return { name, values: given, holds: "texts", indices, hasNulls };
+    const stored = given instanceof AsciiTexts ? given.toArray() : given;
     const shared = indices !== undefined && isComplete ? this.#shared(stored) : undefined;
-    if (shared !== undefined)
-      return { name, ...shared, indices, isDictionary, hasNulls: this.#field === undefined };
+    if (shared !== undefined) return { name, ...shared, indices, isDictionary, hasNulls };
     const values: unknown[] = [];
     for (let row = 0; row < count; row += 1) {
       try {

@@ -1,4 +1,5 @@
 /** Decodes the pages of a column without lists to distinct values and an index for each row, so that a dictionary is converted only once. */
+import { areKernelsOn, textSlackBytes } from "@fanfold/dataflow";
 import type { ColumnDecoder, DataPageHeader, DecodedArray, PageHeader } from "hyparquet/src/types.js";
 import type { StoredCells } from "../columns/table-columns.js";
 import { isOneRun, readRuns } from "./hybrid-runs.js";
@@ -14,7 +15,7 @@ export interface FlatPage {
   take(from: number, to: number): StoredCells;
 }
 
-type RoomUse = "levels" | "indices" | "page" | "dictionary";
+type RoomUse = "levels" | "indices" | "page" | "dictionary" | "bounds";
 
 /** The memory that all pages of a column use in turn. New memory costs more than filling it, and makes V8 collect the whole heap. */
 export class PageRooms {
@@ -22,8 +23,8 @@ export class PageRooms {
 
   bytes(use: RoomUse, length: number): Uint8Array {
     // Pages differ a little in size.
-    if ((this.#buffers.get(use)?.byteLength ?? -1) < length)
-      this.#buffers.set(use, new ArrayBuffer(length + (length >>> 3)));
+    if ((this.#buffers.get(use)?.byteLength ?? -1) < length + textSlackBytes)
+      this.#buffers.set(use, new ArrayBuffer(length + (length >>> 3) + textSlackBytes));
     return new Uint8Array(this.#buffers.get(use)!, 0, length);
   }
 
@@ -61,7 +62,7 @@ export class FlatPages implements PageDecoder<FlatPage> {
       this.#isOptional && !isOneRun(levels, 1, rows) ? this.#rooms.integers("levels", rows) : undefined;
     const count = levelOfRow === undefined ? rows : readLevels(levels, levelOfRow);
     const isThere = count === rows ? undefined : levelOfRow;
-    if (this.#isPlainText(encoding)) return textPage(new PlainTexts(data), rows, isThere);
+    if (this.#isPlainText(encoding)) return textPage(new PlainTexts(data), { rows, isThere }, this.#rooms);
     const isIndexed = encoding.endsWith("_DICTIONARY");
     const values = isIndexed ? this.#dictionary : this.#values(data, count, encoding);
     const indices = isIndexed ? this.#rooms.integers("indices", count) : counting(count);
@@ -128,12 +129,22 @@ export class FlatPages implements PageDecoder<FlatPage> {
 }
 
 /** Strings are made for one batch at a time. Those of a whole page would survive into the old generation, which doubles their cost. */
-function textPage(texts: PlainTexts, rows: number, isThere: Int32Array | undefined): FlatPage {
+function textPage(
+  texts: PlainTexts,
+  { rows, isThere }: { readonly rows: number; readonly isThere: Int32Array | undefined },
+  rooms: PageRooms,
+): FlatPage {
+  const keepsBytes = areKernelsOn();
   const take = (from: number, to: number): StoredCells => {
     const own = isThere?.subarray(from, to);
     const count = own === undefined ? to - from : countThere(own);
     if (own !== undefined) spread(counting(count), own, count);
-    return { values: texts.take(count), indices: own ?? counting(count), hasNulls: own !== undefined };
+    const ascii = keepsBytes ? texts.takeAscii(rooms.integers("bounds", 2 * count)) : undefined;
+    return {
+      values: ascii ?? texts.take(count),
+      indices: own ?? counting(count),
+      hasNulls: own !== undefined,
+    };
   };
   return { rows, take };
 }

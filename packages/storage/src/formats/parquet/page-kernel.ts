@@ -1,5 +1,5 @@
 /** Runs the WebAssembly decoders of `assembly/kernel.ts`. They take only valid input, and leave all errors to the decoders in JavaScript. */
-import { areKernelsOn } from "@fanfold/dataflow";
+import { areKernelsOn, instantiate, wasmPageBytes } from "@fanfold/dataflow";
 import { kernelBinary } from "./kernel-binary.js";
 
 interface Calls {
@@ -8,13 +8,8 @@ interface Calls {
   decodeRuns(from: number, end: number, width: number, output: number, count: number): number;
 }
 
-/** The types of `WebAssembly` exist only for browsers. */
-declare const WebAssembly: {
-  readonly Module: new (binary: Uint8Array) => object;
-  readonly Instance: new (module: object) => { readonly exports: Calls };
-};
-
-const wasmPageBytes = 64 * 1024;
+/** Enough for all but unusually large pages. */
+const bytesAtFirst = 16 * 1024 * 1024;
 /** The kernel reads and writes a little beyond the ends. */
 const slackBytes = 128;
 /** Addresses are 32-bit integers. */
@@ -51,7 +46,7 @@ function load(input: Uint8Array, outputBytes: number): number | undefined {
   const start = 16 * Math.ceil((input.length + slackBytes) / 16);
   const end = start + outputBytes + slackBytes;
   if (end > memoryBytesMax || (calls === undefined && !areKernelsOn())) return undefined;
-  calls ??= new WebAssembly.Instance(new WebAssembly.Module(Buffer.from(kernelBinary, "base64"))).exports;
+  calls ??= instantiate(kernelBinary, bytesAtFirst) as Calls;
   const { memory } = calls;
   if (end > memory.buffer.byteLength)
     memory.grow(Math.ceil((end - memory.buffer.byteLength) / wasmPageBytes));

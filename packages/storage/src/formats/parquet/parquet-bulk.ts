@@ -29,7 +29,9 @@ export function bulkConversionOf(
   const isNumber = type === undefined || type === "number";
   switch (meaningOf(element)) {
     case "text":
-      return type === undefined || type === "string" ? scalars((texts) => texts) : undefined;
+      return type === undefined || type === "string"
+        ? { ...scalars((texts) => texts), keepsTexts: true }
+        : undefined;
     case "decimal": {
       const scale = scaleOf(element);
       const divisor = Number(`1e${scale}`);

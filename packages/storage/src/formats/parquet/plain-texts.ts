@@ -1,5 +1,5 @@
 /** Decodes strings in Parquet's plain encoding, where each follows its length. */
-import { latin1Slice, utf8Slice } from "@fanfold/dataflow";
+import { AsciiTexts, isAsciiText, latin1Slice, textSlackBytes, utf8Slice } from "@fanfold/dataflow";
 
 /** V8 copies a substring up to this length. A longer one would keep its whole window in memory. */
 const copiedCharsMax = 12;
@@ -9,18 +9,39 @@ const windowBytes = 4096;
 export class PlainTexts {
   readonly #bytes: Buffer;
   readonly #view: DataView;
+  readonly #total: number;
   #position = 0;
 
   constructor({ buffer, byteOffset, byteLength }: Uint8Array) {
-    this.#bytes = Buffer.from(buffer, byteOffset, byteLength);
-    this.#view = new DataView(buffer, byteOffset, byteLength);
+    const length = Math.min(byteLength + textSlackBytes, buffer.byteLength - byteOffset);
+    this.#bytes = Buffer.from(buffer, byteOffset, length);
+    this.#view = new DataView(buffer, byteOffset, length);
+    this.#total = byteLength;
+  }
+
+  /** Returns the next strings as bytes of the page, if they are such. Otherwise it takes none. `bounds` has two elements for each. */
+  takeAscii(bounds: Int32Array): AsciiTexts | undefined {
+    const view = this.#view;
+    const last = Math.min(this.#total, view.byteLength - textSlackBytes);
+    let end = this.#position;
+    for (let at = 0; at < bounds.length; at += 2) {
+      const start = end + 4;
+      const length = start <= last ? view.getInt32(end, true) : -1;
+      if (length < 0 || length > last - start) return undefined;
+      end = start + length;
+      if (!isAsciiText(view, start, end)) return undefined;
+      bounds[at] = start;
+      bounds[at + 1] = end;
+    }
+    this.#position = end;
+    return new AsciiTexts(this.#bytes, bounds);
   }
 
   /** Returns the next strings. @throws `Error` if the bytes end before them */
   take(count: number): string[] {
     const bytes = this.#bytes;
     const view = this.#view;
-    const total = bytes.length;
+    const total = this.#total;
     const texts: string[] = [];
     let window = "";
     let windowStart = 0;

@@ -1,0 +1,199 @@
+/**
+ * One field of the rows that a task decodes from a shuffle. It keeps numbers and dates in typed arrays and text as bytes, as long as all
+ * values have one type. Its form only ever becomes more general, so few loops are compiled for it.
+ */
+import type { Column } from "../columns.js";
+import { AsciiTexts, copyWords, isAsciiText, textSlackBytes } from "./ascii-texts.js";
+import { escapedZero, tagNumber, tagString } from "./key-tags.js";
+import { latin1Slice, utf8Write } from "./native-text.js";
+import * as tag from "./value-tags.js";
+
+/** The rows of a column. As an index, it stands for a missing value. */
+export const decodedRowsMax = 4096;
+
+const [none, integers, numbers, times, texts, scalars] = [0, 1, 2, 3, 4, 5];
+const double = new Float64Array(1);
+const halves = new Int32Array(double.buffer);
+
+export class DecodedColumn {
+  #form: number = none;
+  /** The integers, or the bounds of the texts. */
+  #integers = new Int32Array(0);
+  #numbers = new Float64Array(0);
+  #scalars: unknown[] = [];
+  #bytes: Buffer = Buffer.alloc(0);
+  #view: DataView = new DataView(this.#bytes.buffer);
+  #used = 0;
+  /** By row: 1 if it has no value. Made with the first such row. */
+  #isMissing: Uint8Array | undefined;
+  #indices: Int32Array | undefined;
+
+  /** Takes the encoded value at `at`, and returns its end. Returns -1 if it must be decoded and given to `set`. */
+  readValue(row: number, bytes: Buffer, view: DataView, at: number): number {
+    const head = bytes[at]!;
+    const form = this.#form;
+    if (form === texts) {
+      if (head === tag.valueAscii)
+        return this.#readText(row, view, at + 5, at + 5 + view.getInt32(at + 1, true));
+      const length = head - tag.valueShortString;
+      return length >= 0 && length <= tag.shortStringMax
+        ? this.#readText(row, view, at + 1, at + 1 + length)
+        : -1;
+    }
+    if (head === (form === numbers ? tag.valueDouble : form === times ? tag.valueDate : -1)) {
+      this.#numbers[row] = view.getFloat64(at + 1, true);
+      return at + 9;
+    }
+    if (form !== integers && form !== numbers) return -1;
+    let [value, end] = [head & 0x7f, at + 1];
+    if (head < tag.valueSmallInt) {
+      if (head !== tag.valueInt && head !== tag.valueNegativeInt) return -1;
+      value = 0;
+      for (let shift = 0, byte = 0x80; byte > 0x7f; shift += 7) {
+        byte = bytes[end++]!;
+        value |= (byte & 0x7f) << shift;
+      }
+      if (head === tag.valueNegativeInt) value = ~value;
+    }
+    if (form === integers) this.#integers[row] = value;
+    else this.#numbers[row] = value;
+    return end;
+  }
+
+  /** The same for a part of an encoded key. `end` is that of a key that is not a tuple, and else 0. */
+  readKeyPart(row: number, bytes: Buffer, view: DataView, at: number, end: number): number {
+    const form = this.#form;
+    if (form === texts && bytes[at] === tagString) {
+      if (end > 0) return this.#readText(row, view, at + 1, end);
+      let stop = at + 1;
+      while (bytes[stop] !== 0) stop += 1;
+      return bytes[stop + 1] === escapedZero || this.#readText(row, view, at + 1, stop) < 0 ? -1 : stop + 1;
+    }
+    if ((form !== integers && form !== numbers) || bytes[at] !== tagNumber) return -1;
+    const high = view.getInt32(at + 1);
+    const flips = ~(high >> 31);
+    halves[1] = high ^ (flips | -0x80000000);
+    halves[0] = view.getInt32(at + 5) ^ flips;
+    const value = double[0]!;
+    if (form === numbers) this.#numbers[row] = value;
+    else if ((value | 0) === value) this.#integers[row] = value;
+    else return -1;
+    return at + 9;
+  }
+
+  /** Returns false, and takes nothing, for an object. Only a `Date` among dates is taken, of which each reader gets a new one. */
+  set(row: number, value: unknown): boolean {
+    if (typeof value === "number") {
+      const isInteger = (value | 0) === value && (value !== 0 || 1 / value > 0);
+      if (this.#form === none) this.#change(isInteger ? integers : numbers, row);
+      else if (this.#form === integers && !isInteger) this.#change(numbers, row);
+      if (this.#form === integers) this.#integers[row] = value;
+      else if (this.#form === numbers) this.#numbers[row] = value;
+      else return this.#setScalar(row, value);
+      return true;
+    }
+    if (value === undefined) {
+      this.#isMissing ??= new Uint8Array(decodedRowsMax + 1);
+      this.#isMissing[row] = 1;
+      return true;
+    }
+    if (typeof value === "string") return this.#setText(row, value) || this.#setScalar(row, value);
+    if (typeof value !== "object" || value === null) return this.#setScalar(row, value);
+    if (!(value instanceof Date) || (this.#form !== none && this.#form !== times)) return false;
+    if (this.#form === none) this.#change(times, row);
+    this.#numbers[row] = value.getTime();
+    return true;
+  }
+
+  get(row: number): unknown {
+    if (this.#isMissing?.[row] === 1) return undefined;
+    const [form, bounds] = [this.#form, this.#integers];
+    if (form === texts) return latin1Slice(this.#bytes, bounds[2 * row]!, bounds[2 * row + 1]!);
+    if (form === integers) return this.#integers[row];
+    if (form === times) return new Date(this.#numbers[row]!);
+    return form === numbers ? this.#numbers[row] : this.#scalars[row];
+  }
+
+  /** Returns some of the first `count` values, with each type among them. */
+  examples(count: number): readonly unknown[] {
+    if (this.#form === scalars) return this.#scalars.slice(0, count);
+    const row = this.#isMissing?.indexOf(0) ?? 0;
+    return row < count ? [this.get(row)] : [];
+  }
+
+  /** Returns the column of `count` rows: the first ones, or those that `rows` lists. It is valid until the next change. */
+  column(name: string, count: number, rows: Int32Array | undefined): Column {
+    const [form, isMissing] = [this.#form, this.#isMissing];
+    let indices = rows;
+    if (isMissing !== undefined) {
+      this.#indices ??= new Int32Array(decodedRowsMax);
+      indices = this.#indices.subarray(0, count);
+      for (let i = 0; i < count; i++) {
+        const row = rows === undefined ? i : rows[i]!;
+        indices[i] = isMissing[row] === 1 ? decodedRowsMax : row;
+      }
+    }
+    if (form === texts)
+      return { name, indices, holds: "texts", values: new AsciiTexts(this.#bytes, this.#integers) };
+    if (form === times) return { name, indices, holds: "times", values: this.#numbers };
+    const values = form === integers ? this.#integers : form === numbers ? this.#numbers : this.#scalars;
+    return { name, indices, holds: "scalars", values };
+  }
+
+  clear(): void {
+    this.#used = 0;
+    this.#isMissing?.fill(0);
+    this.#scalars.fill(undefined);
+  }
+
+  #readText(row: number, view: DataView, start: number, end: number): number {
+    if (end + textSlackBytes > view.byteLength || !isAsciiText(view, start, end)) return -1;
+    const at = this.#reserve(end - start);
+    this.#used = copyWords(this.#view, at, view, start, end);
+    this.#integers[2 * row] = at;
+    this.#integers[2 * row + 1] = this.#used;
+    return end;
+  }
+
+  #setText(row: number, text: string): boolean {
+    if (this.#form === none) this.#change(texts, row);
+    if (this.#form !== texts) return false;
+    const at = this.#reserve(text.length);
+    const end = at + utf8Write(this.#bytes, text, at);
+    if (end !== at + text.length || !isAsciiText(this.#view, at, end)) return false;
+    [this.#integers[2 * row], this.#integers[2 * row + 1], this.#used] = [at, end, end];
+    return true;
+  }
+
+  #setScalar(row: number, value: unknown): boolean {
+    if (this.#form === times) return false;
+    if (this.#form !== scalars) this.#change(scalars, row);
+    this.#scalars[row] = value;
+    return true;
+  }
+
+  /** Changes the form, with the rows before `count`. */
+  #change(form: number, count: number): void {
+    if (form === scalars)
+      this.#scalars = Array.from({ length: decodedRowsMax }, (_, row) =>
+        row < count ? this.get(row) : undefined,
+      );
+    else if (form === integers || form === texts)
+      this.#integers = new Int32Array((form === texts ? 2 : 1) * decodedRowsMax);
+    else {
+      this.#numbers = new Float64Array(decodedRowsMax);
+      this.#numbers.set(this.#integers);
+    }
+    this.#form = form;
+  }
+
+  #reserve(length: number): number {
+    const end = this.#used + length + textSlackBytes;
+    if (end > this.#bytes.length) {
+      const bytes = Buffer.alloc(2 * end + 1024);
+      this.#bytes.copy(bytes);
+      [this.#bytes, this.#view] = [bytes, new DataView(bytes.buffer, bytes.byteOffset, bytes.length)];
+    }
+    return this.#used;
+  }
+}

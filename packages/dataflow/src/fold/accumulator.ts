@@ -1,0 +1,87 @@
+/** The interface of the states of one plain aggregator for many groups, and its form for any aggregator. */
+import {
+  type Aggregator,
+  type AggregatorPart,
+  type AggregatorRoom,
+  savedOf,
+  thrownInField,
+} from "@fanfold/job";
+import { usesIdentity } from "@fanfold/planner";
+import { nextValue } from "../codec/value-decoder.js";
+import type { ValueEncoder } from "../codec/value-encoder.js";
+import { methodOf } from "./compiled-aggregator.js";
+
+type AnyAggregator = Aggregator<unknown, unknown>;
+
+export interface Accumulator {
+  /** Whether some states are objects, whose size is not known. */
+  readonly hasObjects: boolean;
+  /** Adds the empty groups `[from, to)`. From 0, it forgets all earlier ones. */
+  start(from: number, to: number): void;
+  add(group: number, value: unknown): void;
+  /** Adds `numbers[from, to)` to the groups at the same places, and leaves out `NaN`. Absent if adding a number may fail. */
+  addNumbers?(groups: Int32Array, numbers: Float64Array, from: number, to: number): void;
+  write(group: number, encoder: ValueEncoder): void;
+  /** Adds the state that the decoder is at, which `write` has encoded. */
+  merge(group: number, bytes: Buffer): void;
+  finish(group: number): unknown;
+}
+
+/** An aggregator of the user's gets a deep copy of each value, unless it may compare a constant in it by identity. */
+function addOf(by: AnyAggregator & { readonly addUncopied?: AnyAggregator["add"] }): AnyAggregator["add"] {
+  const { addUncopied: add, args } = by;
+  if (add === undefined || !usesIdentity(args![1] as () => unknown, true)) return methodOf(by, "add");
+  if (usesIdentity(args![1] as () => unknown)) return add;
+  return (state, value) =>
+    add(state, (value as object | undefined)?.constructor === Object ? { ...(value as object) } : value);
+}
+
+/** Keeps an array of the aggregator's own states. */
+export class States implements Accumulator {
+  readonly hasObjects: boolean = true;
+  readonly #part: AggregatorPart;
+  readonly #room: AggregatorRoom | undefined;
+  readonly #add: AnyAggregator["add"];
+  #states: unknown[] = [];
+
+  constructor(part: AggregatorPart, room: AggregatorRoom | undefined) {
+    this.#part = part;
+    this.#room = room;
+    this.#add = addOf(part.by);
+  }
+
+  start(from: number, to: number): void {
+    if (from === 0 && this.#states.length > 1) this.#states = [];
+    for (let group = from; group < to; group++) this.#states[group] = this.#part.by.initial(this.#room);
+  }
+
+  add(group: number, value: unknown): void {
+    const [states, add] = [this.#states, this.#add];
+    try {
+      const state = states[group];
+      const next = add(state as never, value);
+      // Storing an object costs a write barrier.
+      if (!Object.is(next, state)) states[group] = next;
+    } catch (thrown) {
+      throw thrownInField(thrown, this.#part.field);
+    }
+  }
+
+  write(group: number, encoder: ValueEncoder): void {
+    encoder.append(savedOf(this.#part.by, this.#states[group]));
+  }
+
+  merge(group: number, bytes: Buffer): void {
+    this.#states[group] = this.#part.by.merge!(this.#states[group] as never, nextValue(bytes) as never);
+  }
+
+  finish(group: number): unknown {
+    return this.#part.by.finish(this.#states[group] as never);
+  }
+}
+
+export class BuiltInStates extends States {
+  addNumbers(groups: Int32Array, given: Float64Array, from: number, to: number): void {
+    for (let i = from; i < to; i++) if (!Number.isNaN(given[i])) this.add(groups[i]!, given[i]);
+  }
+}

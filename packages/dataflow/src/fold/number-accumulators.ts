@@ -1,0 +1,260 @@
+/**
+ * Accumulators whose state is a few numbers. Those of all aggregators of a group lie side by side in one typed array, so a row touches one or
+ * two cache lines. A value that the numbers cannot hold goes to a state of the aggregator itself.
+ *
+ * A group travels as its numbers or, if it has such a state, as an array with the saved state of all its values.
+ */
+import { type AggregatorPart, savedOf, thrownInField } from "@fanfold/job";
+import { nextArrayLength, nextNumbers, nextValue } from "../codec/value-decoder.js";
+import type { ValueEncoder } from "../codec/value-encoder.js";
+import type { Accumulator } from "./accumulator.js";
+
+export interface Cells {
+  numbers: Float64Array;
+  /** The numbers of an empty group. */
+  readonly initial: number[];
+}
+
+/** A longer `topK` is cheaper as objects, because most groups do not fill it. */
+export const rankedMax = 16;
+/** Numbers are passed in an array, because V8 puts a double on the heap for a call that it does not inline. */
+const scratch = new Float64Array(rankedMax);
+const oneGroup = new Int32Array(rankedMax);
+
+abstract class NumberStates implements Accumulator {
+  protected readonly part: AggregatorPart;
+  protected readonly cells: Cells;
+  protected readonly offset: number;
+  protected readonly length: number;
+  /** By group: the aggregator's own state, if it has one. Empty as long as no group has. */
+  protected others: unknown[] = [];
+
+  constructor(part: AggregatorPart, cells: Cells, initial: readonly number[]) {
+    this.part = part;
+    this.cells = cells;
+    this.offset = cells.initial.length;
+    this.length = initial.length;
+    cells.initial.push(...initial);
+  }
+
+  get hasObjects(): boolean {
+    return this.others.length > 0;
+  }
+
+  start(from: number): void {
+    if (from === 0 && this.others.length > 0) this.others = [];
+  }
+
+  abstract add(group: number, value: unknown): void;
+  abstract finish(group: number): unknown;
+  /** Adds the numbers of a later state, which are in `scratch`. */
+  protected abstract mergeNumbers(group: number): void;
+  /** Moves the numbers of a group into its own state, and returns that. */
+  protected abstract settled(group: number): unknown;
+
+  write(group: number, encoder: ValueEncoder): void {
+    if (this.hasOther(group)) encoder.append([savedOf(this.part.by, this.settled(group))]);
+    else encoder.appendNumbers(this.cells.numbers, this.at(group), this.length);
+  }
+
+  merge(group: number, bytes: Buffer): void {
+    if (nextNumbers(bytes, scratch, this.length)) this.mergeNumbers(group);
+    else {
+      nextArrayLength(bytes);
+      const saved = nextValue(bytes);
+      this.setOther(group, this.part.by.merge!(this.settled(group) as never, saved as never));
+    }
+  }
+
+  protected at(group: number): number {
+    return group * this.cells.initial.length + this.offset;
+  }
+
+  protected hasOther(group: number): boolean {
+    return group < this.others.length && this.others[group] !== undefined;
+  }
+
+  protected otherOf(group: number): unknown {
+    return this.hasOther(group) ? this.others[group] : this.part.by.initial();
+  }
+
+  protected setOther(group: number, state: unknown): void {
+    // An array with holes would become a dictionary.
+    while (this.others.length < group) this.others.push(undefined);
+    this.others[group] = state;
+  }
+
+  protected addOther(group: number, state: unknown, value: unknown): void {
+    try {
+      this.setOther(group, this.part.by.add(state as never, value));
+    } catch (thrown) {
+      throw thrownInField(thrown, this.part.field);
+    }
+  }
+}
+
+/** Counts the values that are true. For `count()`, the caller passes 1. */
+export class Counts extends NumberStates {
+  constructor(part: AggregatorPart, cells: Cells) {
+    super(part, cells, [0]);
+  }
+
+  add(group: number, value: unknown): void {
+    if (value) this.cells.numbers[this.at(group)]! += 1;
+  }
+
+  addNumbers(groups: Int32Array, given: Float64Array, from: number, to: number): void {
+    const [{ numbers }, width, offset] = [this.cells, this.cells.initial.length, this.offset];
+    for (let i = from; i < to; i++) if (given[i]) numbers[(Math.imul(groups[i]!, width) + offset) | 0]! += 1;
+  }
+
+  finish(group: number): number {
+    return this.cells.numbers[this.at(group)]!;
+  }
+
+  protected mergeNumbers(group: number): void {
+    this.cells.numbers[this.at(group)]! += scratch[0]!;
+  }
+
+  protected settled(group: number): unknown {
+    return this.finish(group);
+  }
+}
+
+/** Sums and means: the sum as two doubles, which is exact for nearly all data (see `ExactSum`), and for a mean the count. */
+export class Totals extends NumberStates {
+  readonly #isMean: boolean;
+
+  constructor(part: AggregatorPart, cells: Cells) {
+    super(part, cells, part.by.kind === "mean" ? [0, 0, 0] : [0, 0]);
+    this.#isMean = part.by.kind === "mean";
+  }
+
+  add(group: number, value: unknown): void {
+    if (typeof value === "number" && !Number.isNaN(value)) {
+      [scratch[0], oneGroup[0]] = [value, group];
+      this.addNumbers(oneGroup, scratch, 0, 1);
+    } else if (value !== undefined && value !== null) this.addOther(group, this.otherOf(group), value);
+  }
+
+  addNumbers(groups: Int32Array, given: Float64Array, from: number, to: number): void {
+    const [{ numbers }, width, offset] = [this.cells, this.cells.initial.length, this.offset];
+    const isMean = this.#isMean;
+    for (let i = from; i < to; i++) {
+      const at = (Math.imul(groups[i]!, width) + offset) | 0;
+      if (addExactly(numbers, at, given, i)) {
+        if (isMean) numbers[at + 2]! += 1;
+      } else if (!Number.isNaN(given[i])) this.addOther(groups[i]!, this.otherOf(groups[i]!), given[i]);
+    }
+  }
+
+  finish(group: number): unknown {
+    const { numbers } = this.cells;
+    const at = this.at(group);
+    const sum = numbers[at]! + numbers[at + 1]!;
+    if (this.hasOther(group) || !Number.isFinite(sum))
+      return this.part.by.finish(this.settled(group) as never);
+    return this.#isMean ? sum / numbers[at + 2]! : sum;
+  }
+
+  protected mergeNumbers(group: number): void {
+    const { numbers } = this.cells;
+    const at = this.at(group);
+    for (let i = 0; i < 2; i++)
+      if (scratch[i] !== 0 && !addExactly(numbers, at, scratch, i)) this.#mergeOther(group, 0, [scratch[i]!]);
+    if (this.#isMean) numbers[at + 2]! += scratch[2]!;
+  }
+
+  protected settled(group: number): unknown {
+    const own = this.cells.numbers.subarray(this.at(group), this.at(group) + this.length);
+    this.#mergeOther(group, own[2] ?? 0, [own[0]!, own[1]!]);
+    own.fill(0);
+    return this.others[group];
+  }
+
+  #mergeOther(group: number, count: number, sum: readonly number[]): void {
+    const saved = [count, undefined, ...sum];
+    this.setOther(group, this.part.by.merge!(this.otherOf(group) as never, saved as never));
+  }
+}
+
+/** Adds a value to the two doubles at `at`, by Knuth's TwoSum. Returns false, and changes nothing, if that would lose a bit or overflow. */
+function addExactly(numbers: Float64Array, at: number, values: Float64Array, index: number): boolean {
+  const value = values[index]!;
+  const high = numbers[at]!;
+  const sum = high + value;
+  const added = sum - high;
+  const lost = high - (sum - added) + (value - added);
+  if (lost !== 0) {
+    const before = numbers[at + 1]!;
+    const low = before + lost;
+    const kept = low - before;
+    if (before - (low - kept) + (lost - kept) !== 0) return false;
+    numbers[at + 1] = low;
+  }
+  numbers[at] = sum;
+  return true;
+}
+
+/**
+ * `min`, `max` and `topK`: the best numbers in order, and `NaN` where there is none yet. Of equal values the first wins, so the numbers are
+ * always later in the input than the values in the aggregator's own state.
+ */
+export class Extremes extends NumberStates {
+  readonly #sign: number;
+
+  constructor(part: AggregatorPart, cells: Cells, count: number) {
+    super(part, cells, new Array<number>(count).fill(Number.NaN));
+    this.#sign = part.by.kind === "min" ? -1 : 1;
+  }
+
+  add(group: number, value: unknown): void {
+    if (typeof value === "number" && !Number.isNaN(value)) {
+      [scratch[0], oneGroup[0]] = [value, group];
+      this.addNumbers(oneGroup, scratch, 0, 1);
+    } else if ((value !== undefined && value !== null) || Number.isNaN(this.cells.numbers[this.at(group)]))
+      this.addOther(group, this.settled(group), value);
+  }
+
+  addNumbers(groups: Int32Array, given: Float64Array, from: number, to: number): void {
+    const [{ numbers }, width, offset] = [this.cells, this.cells.initial.length, this.offset];
+    const [sign, last] = [this.#sign, this.length - 1];
+    for (let i = from; i < to; i++) {
+      const first = (Math.imul(groups[i]!, width) + offset) | 0;
+      const value = given[i]!;
+      let at = first + last;
+      if (sign * value <= sign * numbers[at]! || Number.isNaN(value)) continue;
+      for (; at > first && !(sign * value <= sign * numbers[at - 1]!); at--) numbers[at] = numbers[at - 1]!;
+      numbers[at] = value;
+    }
+  }
+
+  finish(group: number): unknown {
+    const { by } = this.part;
+    const best = this.cells.numbers[this.at(group)]!;
+    if (this.hasOther(group) || Number.isNaN(best)) return by.finish(this.settled(group) as never);
+    return by.kind === "topK" ? this.#numbersOf(group) : best;
+  }
+
+  protected mergeNumbers(group: number): void {
+    for (let i = 0; i < this.length; i++) oneGroup[i] = group;
+    this.addNumbers(oneGroup, scratch, 0, this.length);
+  }
+
+  protected settled(group: number): unknown {
+    let state = this.otherOf(group);
+    if (Number.isNaN(this.cells.numbers[this.at(group)])) return state;
+    for (const value of this.#numbersOf(group)) state = this.part.by.add(state as never, value);
+    this.cells.numbers.fill(Number.NaN, this.at(group), this.at(group) + this.length);
+    this.setOther(group, state);
+    return state;
+  }
+
+  #numbersOf(group: number): number[] {
+    const { numbers } = this.cells;
+    const values: number[] = [];
+    for (let at = this.at(group); values.length < this.length && !Number.isNaN(numbers[at]); at++)
+      values.push(numbers[at]!);
+    return values;
+  }
+}

@@ -1,0 +1,102 @@
+/**
+ * The rows that a task reads from a shuffle, gathered as columns for a generated loop. No row is made, and text stays bytes.
+ *
+ * Columns hold no objects. With the first row that has one, the task goes back to single rows.
+ */
+import { copyBytes } from "../codec/compare-bytes.js";
+import { decodedRowsMax } from "../codec/decoded-column.js";
+import { decodeKeyAt } from "../codec/key-decoder.js";
+import { type Column, type ColumnBatch, rowsOf } from "../columns.js";
+import type { GroupStream } from "../group/group-stream.js";
+import type { PendingRows } from "../program.js";
+import type { Operator } from "./operator.js";
+import { columnLoops } from "./row-code.js";
+
+const batchBytes = 2 ** 20;
+
+export abstract class DecodedRows implements PendingRows {
+  failedKey: { readonly key: unknown } | undefined;
+  protected isOn = true;
+  protected count = 0;
+  /** The encoded size of the rows. */
+  protected bytes = 0;
+  readonly #next: Operator;
+  readonly #loopFor: ReturnType<typeof columnLoops>;
+  readonly #position = { index: 0 };
+  #batch: ColumnBatch | undefined;
+  #delivered = 0;
+  /** The key of each row, for errors. */
+  #keys: Buffer = Buffer.alloc(1024);
+  readonly #keyEnds = new Int32Array(decodedRowsMax + 1);
+
+  constructor(next: Operator) {
+    this.#next = next;
+    this.#loopFor = columnLoops(next);
+  }
+
+  protected abstract columns(): readonly Column[];
+  protected abstract clear(): void;
+
+  /** It leaves room for the rows of one more key. */
+  get isFull(): boolean {
+    return this.count >= decodedRowsMax - 256 || this.bytes > batchBytes;
+  }
+
+  deliver(rows: number): boolean {
+    if (this.count > 0) {
+      this.#batch ??= { count: this.count, columns: this.columns() };
+      const to = Math.min(this.count, this.#delivered + rows);
+      this.#run(this.#batch, this.#delivered, to);
+      this.#delivered = to;
+      if (to < this.count) return false;
+    }
+    this.#batch = undefined;
+    this.count = this.#delivered = this.bytes = 0;
+    this.clear();
+    return true;
+  }
+
+  protected flush(): void {
+    this.deliver(decodedRowsMax);
+  }
+
+  /** Counts a row whose fields are in the columns. */
+  protected endRow({ keyBytes, keyLength }: GroupStream): void {
+    const at = this.#keyEnds[this.count]!;
+    if (at + keyLength > this.#keys.length) this.#keys = Buffer.concat([this.#keys], 2 * (at + keyLength));
+    copyBytes(this.#keys, at, keyBytes, 0, keyLength);
+    this.#keyEnds[++this.count] = at + keyLength;
+    this.bytes += keyLength;
+    if (this.count === decodedRowsMax || this.bytes > 2 * batchBytes) this.flush();
+  }
+
+  #run(batch: ColumnBatch, from: number, to: number): void {
+    const [loop, position] = [this.#loopFor(batch), this.#position];
+    try {
+      if (loop !== undefined) loop(batch, from, to, position);
+      else {
+        const rows = rowsOf(batch);
+        for (position.index = from; position.index < to; position.index++)
+          this.#next.push(rows[position.index]);
+      }
+    } catch (thrown) {
+      const [start, end] = this.#keyEnds.subarray(position.index);
+      this.failedKey = { key: decodeKeyAt(this.#keys, start!, end!) };
+      throw thrown;
+    }
+  }
+}
+
+/** Keeps the view of the buffer that was read last. */
+export class ViewCache {
+  #bytes: Buffer | undefined;
+  #view: DataView = new DataView(new ArrayBuffer(0));
+
+  of(bytes: Buffer): DataView {
+    if (bytes !== this.#bytes) {
+      this.#bytes = bytes;
+      this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    }
+    return this.#view;
+  }
+}

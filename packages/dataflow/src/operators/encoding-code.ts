@@ -1,0 +1,115 @@
+/**
+ * Writes the code that encodes keys and values from the cells of a row, without making a tuple, an array or a string. Numbers are encoded in
+ * line, because V8 puts a double on the heap for a call.
+ */
+import { tagEnd, tagNumber, tagTuple } from "../codec/key-tags.js";
+import { partBytesMax, putKeyPart, putKeyText, putText, putValue } from "../codec/short-parts.js";
+import { putInteger } from "../codec/value-encoder.js";
+import { valueArray, valueDouble, valueNull, valueUndefined } from "../codec/value-tags.js";
+import { type Cell, type Code, textsOf } from "./row-code.js";
+
+/** An array's length must fit one byte, and V8 does not optimize very long functions. */
+export const encodedCellsMax = 64;
+
+/** Memory that generated code writes to. */
+export interface EncodedTarget {
+  readonly bytes: Buffer;
+  readonly view: DataView;
+  /** Returns the position from which so many bytes may be written, or -1. */
+  reserve(bytes: number): number;
+}
+
+const double = new Float64Array(1);
+const halves = new Int32Array(double.buffer);
+
+export class EncodingCode {
+  /** The variable of the position. */
+  readonly at: string;
+  readonly #code: Code;
+  readonly #bytes: string;
+  readonly #view: string;
+  readonly #giveUp: string;
+
+  /** Writes the code of `encode`, for so many cells. `fallback` is the code for a row that it cannot encode. */
+  static write(
+    code: Code,
+    { target, cells, fallback }: { target: EncodedTarget; cells: number; fallback: string },
+    encode: (encoding: EncodingCode) => void,
+  ): void {
+    if (cells > encodedCellsMax) {
+      code.line(fallback);
+      return;
+    }
+    const [done, unusual] = [code.label(), code.label()];
+    code.block(`${done}:`, () => {
+      code.block(`${unusual}:`, () => {
+        encode(new EncodingCode(code, code.bind(target), (cells + 1) * partBytesMax, unusual));
+        code.line(`break ${done};`);
+      });
+      code.line(fallback);
+    });
+  }
+
+  private constructor(code: Code, target: string, bytes: number, label: string) {
+    this.#code = code;
+    this.#giveUp = `break ${label};`;
+    this.at = code.compute(`${target}.reserve(${bytes})`);
+    code.line(`if (${this.at} < 0) ${this.#giveUp}`);
+    this.#bytes = code.compute(`${target}.bytes`);
+    this.#view = code.compute(`${target}.view`);
+  }
+
+  /** Several parts make a tuple. A missing part is `null`. */
+  key(parts: readonly Cell[]): void {
+    const [code, { at }, bytes, view] = [this.#code, this, this.#bytes, this.#view];
+    const isTuple = parts.length > 1;
+    if (isTuple) this.#put(tagTuple);
+    for (const part of parts) {
+      const texts = textsOf(part);
+      if (texts !== undefined) {
+        code.line(this.#call(putKeyText, view, at, texts.values, texts.index, isTuple));
+        continue;
+      }
+      const [value, words] = [code.compute(part.code), code.bind(halves)];
+      // Adding 0 turns -0 into 0. `NaN` has many forms, so it takes the fallback.
+      code.line(`if (typeof ${value} === "number" && ${value} === ${value}) {
+        ${code.bind(double)}[0] = ${value} + 0;
+        const sign = ${words}[1] >> 31;
+        ${bytes}[${at}] = ${tagNumber};
+        ${view}.setInt32(${at} + 1, ${words}[1] ^ (sign | -2147483648));
+        ${view}.setInt32(${at} + 5, ${words}[0] ^ sign);
+        ${at} += 9;
+      } else ${this.#call(putKeyPart, bytes, at, value, isTuple)}`);
+    }
+    if (isTuple) this.#put(tagEnd);
+  }
+
+  /** Encodes the cells as an array or, if there are none, `null`. */
+  values(cells: readonly Cell[]): void {
+    const [code, { at }, bytes, view] = [this.#code, this, this.#bytes, this.#view];
+    if (cells.length === 0) this.#put(valueNull);
+    else this.#put(valueArray, cells.length);
+    for (const cell of cells) {
+      const texts = textsOf(cell);
+      if (texts !== undefined) {
+        const missing = texts.kind.hasNulls === true ? valueNull : valueUndefined;
+        code.line(this.#call(putText, view, at, texts.values, texts.index, missing));
+        continue;
+      }
+      const value = code.compute(cell.code);
+      code.line(`if (typeof ${value} !== "number") { ${this.#call(putValue, bytes, view, at, value)} }
+      else if ((${value} | 0) === ${value} && (${value} !== 0 || 1 / ${value} > 0))
+        ${at} = ${code.bind(putInteger)}(${bytes}, ${at}, ${value} | 0);
+      else if (${value} !== ${value}) ${this.#giveUp}
+      else { ${bytes}[${at}] = ${valueDouble}; ${view}.setFloat64(${at} + 1, ${value}, true); ${at} += 9; }`);
+    }
+  }
+
+  #put(...bytes: readonly number[]): void {
+    for (const byte of bytes) this.#code.line(`${this.#bytes}[${this.at}++] = ${byte};`);
+  }
+
+  #call(put: unknown, ...given: readonly (string | number | boolean)[]): string {
+    return `if ((${this.at} = ${this.#code.bind(put)}(${given.join(", ")})) < 0) ${this.#giveUp}`;
+  }
+}

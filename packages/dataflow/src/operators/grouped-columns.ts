@@ -1,0 +1,82 @@
+/** The rows of `groupBy` as columns: the parts of each key, and then the results. */
+import type { KeyCheck } from "../checks/key-check.js";
+import { DecodedColumn } from "../codec/decoded-column.js";
+import type { Column } from "../columns.js";
+import type { GroupStream } from "../group/group-stream.js";
+import type { PendingGroups } from "../program.js";
+import { DecodedRows, ViewCache } from "./decoded-rows.js";
+import type { Operator } from "./operator.js";
+
+export interface GroupedColumnsOptions {
+  readonly fields: readonly string[];
+  readonly results: readonly string[];
+  /** Whether an aggregate is a list of the results, and not the only one. */
+  readonly isList: boolean;
+  readonly keys: KeyCheck;
+  /** Returns the field of a row for a part of its key. */
+  restored(part: unknown, index: number, aggregate: unknown): unknown;
+}
+
+export class GroupedColumns extends DecodedRows implements PendingGroups {
+  readonly #options: GroupedColumnsOptions;
+  readonly #keys: readonly DecodedColumn[];
+  readonly #results: readonly DecodedColumn[];
+  readonly #views = new ViewCache();
+
+  constructor(options: GroupedColumnsOptions, next: Operator) {
+    super(next);
+    this.#options = options;
+    this.#keys = options.fields.map(() => new DecodedColumn());
+    this.#results = options.results.map(() => new DecodedColumn());
+  }
+
+  add(groups: GroupStream, aggregate: unknown): boolean {
+    if (!this.isOn) return false;
+    this.isOn = this.#setResults(aggregate) && (this.#readKey(groups) || this.#setKey(groups, aggregate));
+    if (this.isOn) this.endRow(groups);
+    else this.flush();
+    return this.isOn;
+  }
+
+  protected columns(): readonly Column[] {
+    const { fields, results, keys } = this.#options;
+    if (fields.length > 1) keys.seePart([], -1);
+    for (const [index, column] of this.#keys.entries())
+      for (const part of column.examples(this.count)) keys.seePart(part, fields.length > 1 ? index : -1);
+    const names = [...fields, ...results];
+    return [...this.#keys, ...this.#results].map((column, n) =>
+      column.column(names[n]!, this.count, undefined),
+    );
+  }
+
+  protected clear(): void {
+    for (const column of [...this.#keys, ...this.#results]) column.clear();
+  }
+
+  #setResults(aggregate: unknown): boolean {
+    const [results, { isList }] = [this.#results, this.#options];
+    for (let n = 0; n < results.length; n++) {
+      const value = isList ? (aggregate as readonly unknown[])[n] : aggregate;
+      if ((typeof value === "object" && value !== null) || !results[n]!.set(this.count, value)) return false;
+      if (typeof value === "string") this.bytes += value.length;
+    }
+    return true;
+  }
+
+  #readKey({ keyBytes, keyLength }: GroupStream): boolean {
+    const [keys, view] = [this.#keys, this.#views.of(keyBytes)];
+    if (keys.length === 1) return keys[0]!.readKeyPart(this.count, keyBytes, view, 0, keyLength) > 0;
+    let at = 1;
+    for (let n = 0; n < keys.length && at > 0; n++)
+      at = keys[n]!.readKeyPart(this.count, keyBytes, view, at, 0);
+    return at > 0;
+  }
+
+  #setKey(groups: GroupStream, aggregate: unknown): boolean {
+    const key = groups.keyOfGroup();
+    const parts = this.#keys.length === 1 ? [key] : (key as readonly unknown[]);
+    return this.#keys.every((column, n) =>
+      column.set(this.count, this.#options.restored(parts[n], n, aggregate)),
+    );
+  }
+}

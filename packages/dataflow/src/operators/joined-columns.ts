@@ -1,0 +1,127 @@
+/** The rows of `joinOn` as columns. Each record of a side is decoded once, and a joined row is a pair of their numbers. */
+import { DecodedColumn, decodedRowsMax } from "../codec/decoded-column.js";
+import { decodeValueAt, nextValue, seekValue, valuePosition } from "../codec/value-decoder.js";
+import { valueArray } from "../codec/value-tags.js";
+import type { Column } from "../columns.js";
+import type { GroupStream } from "../group/group-stream.js";
+import type { PendingJoined } from "../program.js";
+import type { RecordView } from "../segment/record-view.js";
+import { DecodedRows, ViewCache } from "./decoded-rows.js";
+import { sourcesOf } from "./joined-rows.js";
+import type { Operator } from "./operator.js";
+
+/** Stands for the record of a side that was decoded last. */
+const held = {};
+/** Rows of a key that repeats on both sides end a batch early. After so many short batches in a row, columns cost more than they save. */
+const shortBatchesMax = 16;
+const shortBatchRows = 64;
+
+export class JoinedColumns extends DecodedRows implements PendingJoined {
+  readonly #carried: readonly (readonly string[])[];
+  readonly #sides: readonly [Side, Side];
+  #shortBatches = 0;
+
+  /** @param carried the fields of each side, of which there must be fewer than 128 */
+  constructor(carried: readonly (readonly string[])[], next: Operator) {
+    super(next);
+    this.#carried = carried;
+    this.#sides = [new Side(carried[0]!.length), new Side(carried[1]!.length)];
+  }
+
+  decode(index: number, record: RecordView): unknown {
+    if (this.isOn) {
+      const side = this.#sides[index]!;
+      if (side.count === decodedRowsMax) this.flush();
+      this.bytes += record.valueEnd - record.valueStart;
+      if (side.read(record)) return held;
+      this.isOn = false;
+    }
+    return decodeValueAt(record.bytes, record.valueStart, record.valueEnd);
+  }
+
+  add(groups: GroupStream, left: unknown, right: unknown): readonly [unknown, unknown] | undefined {
+    const [own, other] = this.#sides;
+    if (left === held ? right === held || right === undefined : left === undefined && this.#fillLeft(right)) {
+      own.rows[this.count] = own.count - 1;
+      other.rows[this.count] = right === undefined ? decodedRowsMax : other.count - 1;
+      this.endRow(groups);
+      return undefined;
+    }
+    if (this.count > 0) {
+      this.#shortBatches = this.count < shortBatchRows ? this.#shortBatches + 1 : 0;
+      if (this.#shortBatches > shortBatchesMax) this.isOn = false;
+      this.flush();
+    }
+    return [left === held ? own.last() : left, right === held ? other.last() : right];
+  }
+
+  protected columns(): readonly Column[] {
+    const rows = this.#sides.map((side) => side.rows.subarray(0, this.count));
+    return sourcesOf(this.#carried, 0).map(({ name, from, field }) =>
+      this.#sides[from].columns[field as number]!.column(name, this.count, rows[from]),
+    );
+  }
+
+  protected clear(): void {
+    for (const side of this.#sides) side.keepLast();
+  }
+
+  /** Adds the left record for a right one without a match. It has only the keys whose names both sides share. */
+  #fillLeft(right: unknown): boolean {
+    if (right !== held) return false;
+    const [own, other] = this.#sides;
+    if (own.count === decodedRowsMax) this.flush();
+    const shared = (name: string): unknown =>
+      other.columns[this.#carried[1]!.indexOf(name)]?.get(other.count - 1);
+    this.isOn = own.set(this.#carried[0]!.map(shared));
+    return this.isOn;
+  }
+}
+
+class Side {
+  readonly columns: readonly DecodedColumn[];
+  /** The number of records. */
+  count = 0;
+  /** For each joined row: its record. */
+  readonly rows = new Int32Array(decodedRowsMax);
+  readonly #views = new ViewCache();
+
+  constructor(width: number) {
+    this.columns = Array.from({ length: width }, () => new DecodedColumn());
+  }
+
+  /** Returns false if the record has an object. */
+  read({ bytes, valueStart, valueEnd }: RecordView): boolean {
+    const [{ columns, count }, view] = [this, this.#views.of(bytes)];
+    if (columns.length > 0 && bytes[valueStart] !== valueArray) return false;
+    for (let n = 0, at = valueStart + 2; n < columns.length; n++) {
+      const end = columns[n]!.readValue(count, bytes, view, at);
+      if (end < 0) {
+        seekValue(at, valueEnd);
+        if (!columns[n]!.set(count, nextValue(bytes))) return false;
+      }
+      at = end < 0 ? valuePosition() : end;
+    }
+    this.count += 1;
+    return true;
+  }
+
+  set(values: readonly unknown[]): boolean {
+    if (!this.columns.every((column, n) => column.set(this.count, values[n]))) return false;
+    this.count += 1;
+    return true;
+  }
+
+  last(): unknown[] {
+    return this.columns.map((column) => column.get(this.count - 1));
+  }
+
+  /** The last record may have further matches. */
+  keepLast(): void {
+    if (this.count === 0) return;
+    const last = this.last();
+    for (const column of this.columns) column.clear();
+    this.count = 0;
+    this.set(last);
+  }
+}
