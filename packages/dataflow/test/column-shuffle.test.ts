@@ -186,7 +186,7 @@ it.each(seeds)("groups get the results of their own rows, with seed %i", async (
   const table = tableOf(random);
   const by = choices[seed % choices.length] as Record<string, ReturnType<typeof count>>;
   const fields = random(2) === 0 ? ["k"] : ["k", "t"];
-  const got = await rowsOf(table, (rows) => rows.groupBy(fields, by), seed);
+  const got = await rowsOf(table, (rows) => rows.groupBy(fields as never, by), seed);
   const groups = groupsOf(table, (row) => textOf(fields.map((field) => row[field] ?? null)));
   const expected = [...groups.values()].map((own) => {
     const keyOf = (field: string): unknown => own.map((row) => row[field]).find((part) => part !== undefined);

@@ -128,7 +128,7 @@ def answer(request):
     const group = { ...rowGroupsOf(file)[0]!, bytesOf: () => Number.POSITIVE_INFINITY };
     const [column] = groupColumnsOf(file, group, new Set(["values"]));
     const slice = vi.spyOn(file.buffer, "slice");
-    const rows = Array.from((await column!.take(30_000)).values, String);
+    const rows = Array.from((await column!.take(30_000)).values as unknown[], String);
     expect(new Set(rows)).toEqual(new Set([String(upTo(100))]));
     expect(slice).toHaveBeenCalledTimes(3);
   });
