@@ -1,6 +1,7 @@
 /** The hashes that identify rows, steps and their results. They are stored in caches, so a change makes users pay for every row again. */
 import { createHash } from "node:crypto";
 import { inspect } from "node:util";
+import { FanfoldError } from "@fanfold/job";
 import { canonicalSource, type SideValues, type StepOf } from "@fanfold/planner";
 import { encodeForHash } from "../codec/codec.js";
 import { targetOf } from "./bound-function.js";
@@ -14,6 +15,19 @@ export function digestOf(data: Uint8Array | string): string {
     .update(data)
     .digest("hex")
     .slice(0, 2 * keyBytes);
+}
+
+/** Returns the digest of a value of `cache.key`. It differs from that of an equal row. @throws `USER_CODE_FAILED`, `VALUE_UNSUPPORTED` */
+export function digestOfKey(key: unknown, step: string): string {
+  if (key === undefined || key === null || key instanceof Promise) {
+    const given = key instanceof Promise ? "a promise" : key;
+    throw new FanfoldError(
+      "USER_CODE_FAILED",
+      `cache.key of "${step}" returned ${given}; it must return the data that identifies the row's result`,
+      { details: { retry: "never" } },
+    );
+  }
+  return digestOf(`key ${digestOf(encodeForHash(key))}`);
 }
 
 export function prefixOf(key: string): number {
@@ -60,7 +74,9 @@ export function digestOfCode({ run, policy }: StepOf<"mapAsync">, params: unknow
     const used = Object.entries(params ?? {}).filter(([name]) => isUsed(name));
     return digestOf(`${text}\n${digestOfSides(Object.fromEntries(used))}`).slice(0, 8);
   };
-  const functions = [run, policy.open].map((f) => f && targetOf(f));
+  const functions = [run, policy.open, ...(policy.key === undefined ? [] : [policy.key])].map(
+    (f) => f && targetOf(f),
+  );
   const [text, source] = [`${String(run)}\n${String(policy.open)}`, functions.map(String).join("\n")];
   const words = new Set(source.split(/[^\w$]+/));
   const trees = functions.map((f) => f && canonicalSource(f)).join("\n");

@@ -1,6 +1,6 @@
 /** The shuffles before and after the calls of an async step. `task/call-feed.ts` makes the calls. */
 import type { StepOf } from "@fanfold/planner";
-import { digestOf, partitionOfKey, rangeOfPartition } from "../calls/call-keys.js";
+import { digestOf, digestOfKey, partitionOfKey, rangeOfPartition } from "../calls/call-keys.js";
 import { decodeValue, encodeForHash, encodeValue } from "../codec/codec.js";
 import { bufferClass } from "../codec/value-tags.js";
 import type { OperatorKind } from "./operator.js";
@@ -17,17 +17,17 @@ export const mapAsync: OperatorKind<StepOf<"mapAsync">> = {
   shuffle: () => ({
     partitioner: (key: unknown, partitions: number) => partitionOfKey(key as string, partitions),
   }),
-  write(_step, emit, { taskIndex, tasks }) {
+  write({ name, policy: { key } }, emit, { taskIndex, tasks }) {
     const place = (taskIndex + nudge) / tasks;
     let index = 0;
     return {
       push(row) {
         const bytes = encodeValue(row);
-        emit(digestOf(bytes.includes(bufferClass) ? encodeForHash(row) : bytes), [
-          place,
-          index++,
-          plain(bytes),
-        ]);
+        const digest =
+          key === undefined
+            ? digestOf(bytes.includes(bufferClass) ? encodeForHash(row) : bytes)
+            : digestOfKey(key(row), name);
+        emit(digest, [place, index++, plain(bytes)]);
       },
     };
   },

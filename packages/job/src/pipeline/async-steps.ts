@@ -35,8 +35,13 @@ export interface AsyncOptions<T, R = undefined, S = Readonly<Record<never, never
   readonly timeout?: Duration;
   /** Creates `context.resource`, such as a model or a client, once per process. It is disposed of when the job ends. */
   readonly open?: (context: { readonly log: JobLog }) => R | PromiseLike<R>;
-  /** Keeps the results for later jobs. Change `version` when the function's results should change. */
-  readonly cache?: { readonly version: string };
+  /**
+   * Keeps the results for later jobs. Change `version` when the function's results should change. `key` returns the part
+   * of a row that decides its result; rows with equal keys share one result. Default: the whole row.
+   */
+  readonly cache?:
+    | { readonly version: string; readonly key?: (row: T) => unknown }
+    | { readonly version?: string; readonly key: (row: T) => unknown };
   /** Values of earlier steps, for `context.side`. */
   readonly side?: S;
 }

@@ -41,7 +41,7 @@ export function callPolicyOf(given: unknown, isBatched: boolean): CallPolicy {
     retryIf: optionalFunction("retryIf", options.retryIf) ?? (retries === undefined ? undefined : () => true),
     timeoutMs: timeout === undefined ? undefined : durationMs("timeout", timeout),
     open: optionalFunction("open", options.open),
-    version: cache === undefined ? undefined : versionOf(cache),
+    ...(cache === undefined ? { version: undefined, key: undefined } : cacheOf(cache)),
   };
 }
 
@@ -63,9 +63,15 @@ function optionalFunction(name: string, value: unknown): ((given: unknown) => un
   throw new StepMistake(`${name} must be a function, not ${shown(value)}`);
 }
 
-function versionOf(cache: unknown): string {
-  const { version } = fieldsOf<{ version: string }>("cache", cache, { version: ["key"] });
-  if (typeof version === "string" && version.length <= versionCharsMax) return version;
+function cacheOf(cache: unknown): Pick<CallPolicy, "version" | "key"> {
+  const given = fieldsOf<{ version: string; key: unknown }>("cache", cache, { version: [], key: ["keyBy"] });
+  if (typeof given.key === "string")
+    throw new StepMistake(
+      'cache.key must be a function, as in (row) => row.text; to name the results, use cache: { version: "1" }',
+    );
+  const key = optionalFunction("cache.key", given.key);
+  const { version = key && "" } = given;
+  if (typeof version === "string" && version.length <= versionCharsMax) return { version, key };
   throw new StepMistake(
     `cache.version must be a string of up to ${versionCharsMax} characters, as in cache: { version: "1" }`,
   );

@@ -18,6 +18,8 @@ export interface CallPolicy extends CallLimits {
   readonly open: ((context: { readonly log: JobLog }) => unknown) | undefined;
   /** Set if the results are cached. */
   readonly version: string | undefined;
+  /** Returns the part of a row that identifies its result. Default: the whole row. */
+  readonly key: ((row: unknown) => unknown) | undefined;
 }
 
 export interface MapAsyncStep {
@@ -45,8 +47,8 @@ export const mapAsync: StepKind<MapAsyncStep> = {
   hashed: ["name", "of"],
   inputs: ({ of }) => [of],
   needs: ({ of }, { id }) => ({ ...byPosition(of, id), makesCalls: true }),
-  args: ({ policy }) => policy.version,
-  functions: ({ run }) => [run],
+  args: ({ policy: { version, key } }) => (key === undefined ? version : `by key ${version}`),
+  functions: ({ run, policy: { key } }) => (key === undefined ? [run] : [run, key]),
   describe: () => "look up stored results",
   describeCall: ({ policy: { size, concurrency, intervalMs, cost } }) => {
     const perSecond = intervalMs === undefined ? undefined : Number((1000 / intervalMs).toPrecision(6));
