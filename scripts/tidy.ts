@@ -109,7 +109,7 @@ const floors: Readonly<Record<string, readonly string[]>> = {
     "kernel",
     "codec",
   ],
-  storage: ["output", "input", "formats", "stores", "bytes"],
+  storage: ["survey", "output", "input", "formats", "stores", "bytes"],
   scheduler: ["leader", "health", "view", "attempts", "table", "messages"],
   worker: ["daemon", "pool", "executor", "shuffle"],
   fanfold: ["workbench", "client", "submission", "testing", "laws"],

@@ -1,6 +1,7 @@
 /** The `package.json` of a new project: how it gets the very Fanfold that made it. */
 import { readFileSync } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve } from "node:path";
+import { shellWord } from "@fanfold/storage";
 import { type ProjectTemplate, runArguments } from "./project-templates.js";
 
 /** What programs and tests in TypeScript need under Node 20, and `tsc`. */
@@ -17,7 +18,7 @@ export function projectPackage(folder: string, fanfold: string, template: Projec
     private: true,
     type: "module",
     scripts: {
-      start: `fanfold ${runArguments(template).join(" ")} --force`,
+      start: `fanfold ${runArguments(template, shellWord).join(" ")} --force`,
       test: "tsx --test *.test.ts",
       types: "tsc --noEmit",
     },

@@ -55,3 +55,6 @@ export {
 } from "./stores/object-store.js";
 export { acceptS3Access, lentS3Access, type S3Access, s3Access, useS3Access } from "./stores/s3-access.js";
 export { objectOutputError } from "./stores/store-errors.js";
+export { firstRows } from "./survey/first-rows.js";
+export { type FieldGuess, optionsOf, type Survey } from "./survey/survey.js";
+export { surveyInput } from "./survey/survey-input.js";

@@ -1,9 +1,10 @@
 /** `fanfold init`: a project with a job that runs, its test, and what editors and `tsc` need. */
-import { copyFileSync, existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { shellWord } from "@fanfold/storage";
+import { isInStore, resolveLocation, shellWord, surveyInput } from "@fanfold/storage";
 import { FanfoldError } from "fanfold";
+import { firstPipeline } from "../first-pipeline.js";
 import { printJson } from "../json-answer.js";
 import { ownDependency, projectPackage } from "../project-package.js";
 import {
@@ -22,28 +23,37 @@ const projectFiles: ReadonlySet<string> = new Set([".gitignore", "tsconfig.json"
 
 interface InitOptions {
   readonly template: TemplateName;
+  readonly from?: string;
   readonly json: boolean;
 }
 
+interface Project {
+  readonly template: ProjectTemplate;
+  /** By their path in the project. */
+  readonly files: ReadonlyMap<string, string | Buffer>;
+}
+
 /** @throws `OUTPUT_EXISTS` rather than overwrite anything; `OUTPUT_UNWRITABLE`. */
-export function init(dir: string, options: InitOptions): void {
+export async function init(dir: string, options: InitOptions): Promise<void> {
   const target = resolve(dir);
-  const template = projectTemplates[options.template];
-  const files = filesOf(options.template);
+  const { template, files: own } =
+    options.from === undefined
+      ? projectOf(options.template)
+      : await projectFor(resolveLocation(options.from), target);
+  const files = new Map([...own, ["tsconfig.json", readFileSync(join(templates, "tsconfig.json"))]]);
   const isThere = (file: string): boolean => existsSync(join(target, file));
-  const taken = files.map(({ to }) => to).filter((to) => !projectFiles.has(to) && isThere(to));
+  const taken = [...files.keys()].filter((to) => !projectFiles.has(to) && isThere(to));
   if (taken.length > 0) {
     throw new FanfoldError(
       "OUTPUT_EXISTS",
       `${target} already has ${taken.join(", ")}; nothing was written.`,
     );
   }
-  const missing = files.filter(({ to }) => !isThere(to));
-  const written = missing.map(({ to }) => to);
+  const written = [...files.keys()].filter((to) => !isThere(to));
   try {
-    for (const { from, to } of missing) {
+    for (const to of written) {
       mkdirSync(dirname(join(target, to)), { recursive: true });
-      copyFileSync(join(templates, from), join(target, to));
+      writeFileSync(join(target, to), files.get(to)!);
     }
     if (!isThere("package.json")) {
       const content = projectPackage(basename(target), ownDependency(ownRoot, target), template);
@@ -72,7 +82,8 @@ function testByHand(fanfold: string, { job }: ProjectTemplate): string {
 function nextSteps(target: string, written: readonly string[], template: ProjectTemplate): string {
   const at = relative(process.cwd(), target);
   const command = process.env["npm_lifecycle_event"] === "npx" ? "npx fanfold" : "fanfold";
-  const inDir = (file: string): string => (at === "" ? file : join(at, file));
+  const inDir = (file: string): string =>
+    isInStore(file) ? file : relative(process.cwd(), resolve(target, file)) || ".";
   const test = written.includes("package.json")
     ? "npm install && npm test"
     : testByHand(ownDependency(ownRoot, target), template);
@@ -85,14 +96,20 @@ function nextSteps(target: string, written: readonly string[], template: Project
   );
 }
 
-/** Lists the files to copy, from a path in `templates/` to a path in the project. */
-function filesOf(name: TemplateName): { readonly from: string; readonly to: string }[] {
+function projectOf(name: TemplateName): Project {
   // npm leaves files named `.gitignore` out of packages.
-  const own = filesBelow(join(templates, name)).map((file) => ({
-    from: join(name, file),
-    to: file === "gitignore" ? ".gitignore" : file,
-  }));
-  return [...own, { from: "tsconfig.json", to: "tsconfig.json" }];
+  const files = filesBelow(join(templates, name)).map(
+    (file) =>
+      [file === "gitignore" ? ".gitignore" : file, readFileSync(join(templates, name, file))] as const,
+  );
+  return { template: projectTemplates[name], files: new Map(files) };
+}
+
+async function projectFor(location: string, target: string): Promise<Project> {
+  const files = await firstPipeline(await surveyInput([location]));
+  // A path that begins with a dash would be read as an option.
+  const input = isInStore(location) ? location : (relative(target, location) || ".").replace(/^-/, "./-");
+  return { template: { job: "summary", input, out: "report", results: "report/summary" }, files };
 }
 
 function filesBelow(dir: string): string[] {

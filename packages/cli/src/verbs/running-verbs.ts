@@ -21,6 +21,7 @@ import {
 import type { Verb } from "./verb.js";
 
 const group = "On this machine:";
+const dataArgument = ["<paths...>", "files, folders or globs"] as const;
 
 export const runningVerbs: readonly Verb[] = [
   {
@@ -35,14 +36,41 @@ export const runningVerbs: readonly Verb[] = [
       )
         .choices(Object.keys(projectTemplates))
         .default("word-count"),
+      option("--from <path>", "write a first pipeline for this file, folder or table").conflicts("template"),
+      s3Endpoint,
       json,
     ],
     examples: [
       "fanfold init my-job",
       "fanfold init sales --template tables",
       "fanfold init reviews --template api-calls",
+      "fanfold init report --from sales.csv",
     ],
     load: async () => (await import("../commands/init.js")).init,
+  },
+  {
+    name: "schema",
+    summary: "print a reader with the fields of a file or table",
+    group,
+    args: [dataArgument],
+    options: [s3Endpoint, json],
+    examples: ["fanfold schema sales.csv", "fanfold schema s3://my-bucket/lake/orders"],
+    load: async () => (await import("../commands/schema.js")).schema,
+  },
+  {
+    name: "head",
+    summary: "print the first rows of a file or table",
+    group,
+    args: [dataArgument],
+    options: [
+      option("-n, --rows <n>", "number of rows")
+        .argParser((text) => parseWhole(text))
+        .default(10),
+      s3Endpoint,
+      json,
+    ],
+    examples: ["fanfold head sales.csv", "fanfold head report/countries --rows 3 --json"],
+    load: async () => (await import("../commands/head.js")).head,
   },
   {
     name: "run",

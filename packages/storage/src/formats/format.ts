@@ -2,6 +2,7 @@
 import type { RecordBatch, RecordSink } from "@fanfold/dataflow";
 import type { InputRange, ReaderSpec, WriterSpec } from "@fanfold/job";
 import type { ColumnNames } from "./columns/column-names.js";
+import type { StoredType } from "./columns/table-rows.js";
 import type { OpenInput } from "./open-input.js";
 import type { Warn } from "./reader-warning.js";
 import type { ReadSession } from "./text/block-batch.js";
@@ -36,6 +37,8 @@ export interface FileLook {
   /** How it is written, in words. */
   readonly written?: string;
   readonly columns?: ColumnNames;
+  /** Set if the format stores types, in the order of the columns. */
+  readonly types?: readonly StoredType[];
 }
 
 export interface FormatWriter<Spec> {

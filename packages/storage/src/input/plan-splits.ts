@@ -171,7 +171,7 @@ function* rangesOf(file: PlannedFile, cuts: readonly number[]): Generator<InputR
   }
 }
 
-function wholeOf({ path, bytes, packing: _, ...state }: PlannedFile): InputRange {
+export function wholeOf({ path, bytes, packing: _, ...state }: PlannedFile): InputRange {
   return { path, start: 0, end: bytes, fileBytes: bytes, ...state };
 }
 

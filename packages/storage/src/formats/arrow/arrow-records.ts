@@ -62,7 +62,7 @@ export async function describeArrow(spec: ArrowSpec, input: OpenInput): Promise<
     const { opened, rows } = await openTable(spec, input, "describe");
     const count = opened.batchCount;
     const batches = count === undefined ? "a stream" : `${count} record batch${count === 1 ? "" : "es"}`;
-    return { written: `${rows.description} in ${batches}`, columns: rows.names };
+    return { written: `${rows.description} in ${batches}`, columns: rows.names, types: rows.types };
   } catch (error) {
     throw corrupt(input.file.range, error);
   }

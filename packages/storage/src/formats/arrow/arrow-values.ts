@@ -41,6 +41,7 @@ export function storedColumnsOf(
     const type = plainType(fields[index]!.type, Type);
     return {
       name,
+      type: () => ({ declared: declarationOf(fields[index]!, Type), hasNulls: fields[index]!.nullable }),
       hasDecimals: hasType(type, Type, Type.Decimal),
       isInt64: type.typeId === Type.Int && type.bitWidth >= 64,
       conversion(asText) {
@@ -70,6 +71,47 @@ function hasType(encoded: DataType, Type: TypeIds, wanted: number): boolean {
     type.typeId === wanted ||
     ("children" in type && type.children.some((child) => hasType(child.type, Type, wanted)))
   );
+}
+
+const extensionTypes: Readonly<Record<string, string>> = {
+  "arrow.uuid": "string",
+  "arrow.json": "any",
+  "arrow.bool8": "boolean",
+};
+
+/** Says how a job would declare a column. */
+function declarationOf(field: Field, Type: TypeIds): string {
+  const type = plainType(field.type, Type);
+  if (extensionConversion(field, type, Type) !== undefined)
+    return extensionTypes[field.metadata!.get("ARROW:extension:name")!]!;
+  switch (type.typeId) {
+    case Type.Bool:
+      return "boolean";
+    case Type.Int:
+      if (type.bitWidth > 32) return "bigint";
+      return type.bitWidth === 32 && !type.signed ? "number" : "int32";
+    case Type.Float:
+      return type.precision === 1 ? "float32" : "number";
+    case Type.Date:
+      return "date";
+    case Type.Timestamp:
+      return "timestamp";
+    case Type.Binary:
+    case Type.LargeBinary:
+    case Type.BinaryView:
+    case Type.FixedSizeBinary:
+      return "bytes";
+    case Type.Null:
+    case Type.Struct:
+    case Type.Map:
+    case Type.Union:
+      return "any";
+    default: {
+      if (!("children" in type)) return "string";
+      const item = declarationOf(type.children[0], Type);
+      return /^any$|\]$/.test(item) ? "any" : `${item}${type.children[0].nullable ? "?" : ""}[]`;
+    }
+  }
 }
 
 interface ColumnContext {

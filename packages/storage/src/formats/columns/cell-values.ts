@@ -41,7 +41,7 @@ const nanText = /^[+-]?nan$/i;
 /** Three digits each, with the same sign between them. With a leading zero, as in `0.125`, they are decimals. */
 const groupedText = /^([+-]?[1-9]\d{0,2})((?:([.,'\u2019 \u00a0\u2009\u202f])\d{3})(?:\3\d{3})*)(?!\d)(.*)$/;
 /** What programs write for a missing value. */
-const nullText = /^(?:#?n\/?a|null|nil|none|nan|nat|\\n|-+|\?|0000-00-00(?: 00:00:00)?)$/i;
+export const nullText: RegExp = /^(?:#?n\/?a|null|nil|none|nan|nat|\\n|-+|\?|0000-00-00(?: 00:00:00)?)$/i;
 
 /** The value of a field whose text is known. @throws `RECORD_MALFORMED` by `problem`. */
 export function cellValue(
@@ -94,7 +94,7 @@ function amountOf(text: string, currency: string): string {
 }
 
 /** Returns the currency of a text that looks like an amount of money, or "" if only its sign is unusual. */
-function currencyIn(text: string): string | undefined {
+export function currencyIn(text: string): string | undefined {
   const currency = /[A-Z]{0,2}\p{Sc}|\b[A-Z]{3}\b/u.exec(text)?.[0] ?? "";
   const amount = amountOf(text, currency);
   return amount !== text && /^-?\d[\d.,'\u2019\s]*$/.test(amount) ? currency : undefined;
@@ -108,6 +108,12 @@ function hasUnexpectedPoint(text: string, field: FieldSpec, { unsettled }: CellO
     numberText.test(text) &&
     !isThousands(text, field)
   );
+}
+
+/** Returns the number in a cell with a point and without grouping; undefined if the options do not make it one. */
+export function numberTextOf(text: string, { decimal, currency }: CellOptions): string | undefined {
+  const plain = plainNumber(currency === undefined ? text : amountOf(text, currency), decimal);
+  return numberText.test(plain) || infinityText.test(plain) ? plain : undefined;
 }
 
 function shown(text: string, { name }: FieldSpec): string {

@@ -104,8 +104,10 @@ const commonTimes: readonly string[] = [
   " h:mm:ss a",
 ];
 
-function patternsFitting(text: string): readonly string[] {
-  const fits = (pattern: string): boolean => Number.isFinite(DatePattern.of(pattern).read(text));
+/** Returns the common patterns that read all these texts. If there are two, the day comes first in the first. */
+export function patternsFitting(...texts: readonly string[]): readonly string[] {
+  const fits = (pattern: string): boolean =>
+    texts.every((text) => Number.isFinite(DatePattern.of(pattern).read(text)));
   for (const time of commonTimes) {
     for (const days of commonDays) {
       const found = days.map((day) => day + time).filter(fits);

@@ -20,7 +20,13 @@ export function pandasIndexOf(
     if (!isRange || stored.some((column) => column.name === String(name))) return undefined;
     const valueAt = (row: unknown): number => start + (row as number) * step;
     return {
-      column: { name: String(name), hasDecimals: false, isInt64: false, conversion: () => valueAt },
+      column: {
+        name: String(name),
+        hasDecimals: false,
+        isInt64: false,
+        type: () => ({ declared: "number", hasNulls: false }),
+        conversion: () => valueAt,
+      },
       rows: Math.ceil((stop - start) / step),
     };
   } catch {

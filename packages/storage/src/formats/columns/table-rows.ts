@@ -12,6 +12,13 @@ import type { TableSpec } from "./table-sink.js";
 /** Rows that are made at once; more would only be garbage that lives longer. */
 export const batchRows = 512;
 
+export interface StoredType {
+  /** The declaration that reads all its values, without the `?` at its end. */
+  readonly declared: string;
+  /** False only if the file shows, without its rows, that there are none. */
+  readonly hasNulls: boolean;
+}
+
 /** A column as a file has it. */
 export interface StoredColumn {
   readonly name: string;
@@ -19,6 +26,7 @@ export interface StoredColumn {
   readonly hasDecimals: boolean;
   /** Whether its values are numbers or bigints, depending on their size. */
   readonly isInt64: boolean;
+  type(): StoredType;
   /** Is called only for columns that are read. `asText` keeps all digits of times. */
   conversion(asText: boolean): Conversion;
   /** Without a field, the column is not declared. */
@@ -38,6 +46,7 @@ export interface StoredTable {
 export class TableRows {
   /** All columns of the file. */
   readonly names: ColumnNames;
+  readonly #stored: readonly StoredColumn[];
   readonly #spec: TableSpec;
   readonly #path: string;
   readonly #columns: readonly TableColumn[];
@@ -45,6 +54,7 @@ export class TableRows {
 
   /** @throws `RECORD_MALFORMED` if the file lacks a required column */
   constructor(spec: TableSpec, table: StoredTable, warn: Warn) {
+    this.#stored = table.columns;
     this.#spec = spec;
     this.#path = table.path;
     this.names = new ColumnNames(table.columns.map(({ name }) => name));
@@ -64,6 +74,11 @@ export class TableRows {
   /** The columns of the file that must be read, by index. */
   get wanted(): readonly number[] {
     return this.#columns.flatMap(({ index }) => (index < 0 ? [] : index));
+  }
+
+  /** The types of all columns of the file. */
+  get types(): readonly StoredType[] {
+    return this.#stored.map((column) => column.type());
   }
 
   /** Says how many columns are read. */

@@ -8,13 +8,13 @@ import type { ColumnSpec, InputRange, ParquetSpec } from "@fanfold/job";
 import type { SchemaTree } from "hyparquet";
 import type { InputFile } from "../../bytes/input-file.js";
 import { inputName } from "../../bytes/standard-input.js";
-import type { ColumnNames } from "../columns/column-names.js";
 import { cutTimesWarning } from "../columns/cut-times.js";
 import { pandasIndexOf, rowNumbers } from "../columns/pandas-index.js";
 import type { StoredCells } from "../columns/table-columns.js";
 import type { StoredColumn } from "../columns/table-rows.js";
 import { TableRows } from "../columns/table-rows.js";
 import { corrupt } from "../file-errors.js";
+import type { FileLook } from "../format.js";
 import type { Warn } from "../reader-warning.js";
 import { bulkConversionOf, isValidByFooter } from "./parquet-bulk.js";
 import {
@@ -26,6 +26,7 @@ import {
 } from "./parquet-file.js";
 import { calendarOf, noteOf } from "./parquet-footer.js";
 import { groupColumnsOf } from "./parquet-group.js";
+import { storedTypeOf } from "./parquet-types.js";
 import { conversionOf, hasDecimals, isFlat, meaningOf } from "./parquet-values.js";
 
 /** A batch of columns costs about as much as a thousand of its rows. */
@@ -105,17 +106,16 @@ async function* batchesOf(
 }
 
 /** Says what a file has. @throws as `parquetBatches` does before the first row. */
-export async function describeParquet(
-  spec: ParquetSpec,
-  file: InputFile,
-  head: Buffer,
-): Promise<{ readonly written: string; readonly columns: ColumnNames }> {
+export async function describeParquet(spec: ParquetSpec, file: InputFile, head: Buffer): Promise<FileLook> {
   const opened = await openParquet(file, head);
   const { table, rowGroups } = layoutOf(opened, spec, file.range, () => undefined);
   const groups = `${rowGroups.length} row group${rowGroups.length === 1 ? "" : "s"}`;
   return {
     written: `${table.description}, ${opened.metadata.num_rows} rows in ${groups}`,
     columns: table.names,
+    get types() {
+      return table.types;
+    },
   };
 }
 
@@ -161,6 +161,7 @@ function storedColumnsOf(
   const onCut = trees.map(({ element }) => cutTimesWarning(element.name, warn, reads));
   const stored = trees.map((tree, index) => ({
     name: tree.element.name,
+    type: () => storedTypeOf(tree, metadata),
     hasDecimals: hasDecimals(tree),
     isInt64: tree.element.type === "INT64" && meaningOf(tree.element) === "plain",
     conversion: (asText: boolean) => conversionOf(tree, { ...calendar, onCut: onCut[index]! }, asText),

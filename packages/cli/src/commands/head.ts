@@ -1,0 +1,24 @@
+/** `fanfold head`: the first rows of an input. */
+import { firstRows, jsonTextOf, resolveLocation, surveyInput } from "@fanfold/storage";
+import { rowTable } from "../row-table.js";
+import { visibleText } from "../terminal-safe.js";
+
+interface HeadOptions {
+  readonly rows: number;
+  readonly json: boolean;
+}
+
+export async function head(paths: readonly string[], options: HeadOptions): Promise<void> {
+  const survey = await surveyInput(paths.map(resolveLocation));
+  const rows = await firstRows(survey, options.rows);
+  // Dates are shown as the file has them, so their doubts do not matter here.
+  const doubts = survey.fields.flatMap(({ name, note, dateFormat }) =>
+    note?.startsWith("CHECK") && dateFormat === undefined ? `${name}: ${note}` : [],
+  );
+  const isWhole = survey.format === "jsonLines";
+  for (const note of isWhole ? [] : [...survey.notes, ...doubts])
+    process.stderr.write(`warning: ${visibleText(note.replace("CHECK: ", ""))}\n`);
+  const names = isWhole ? [] : survey.fields.map(({ name }) => name);
+  const lines = options.json ? rows.map((row) => visibleText(jsonTextOf(row))) : rowTable(rows, names);
+  process.stdout.write(lines.map((line) => `${line}\n`).join(""));
+}

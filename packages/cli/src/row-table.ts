@@ -1,0 +1,56 @@
+/** Rows of users' data as an aligned table. */
+import { jsonTextOf } from "@fanfold/storage";
+import { visibleText } from "./terminal-safe.js";
+
+const cellWidthMax = 40;
+const gap = "   ";
+/** Characters that take two cells of a terminal. */
+const widePattern =
+  /\p{Emoji_Presentation}|\ufe0f|[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6\u{20000}-\u{3fffd}]/u;
+
+/** Returns the lines of a table. Records that are not objects get a line each. @param known the columns to show even if there are no rows */
+export function rowTable(rows: readonly unknown[], known: readonly string[]): readonly string[] {
+  const objects = rows.filter(
+    (row): row is Readonly<Record<string, unknown>> => typeof row === "object" && row !== null,
+  );
+  if (objects.length < rows.length) return rows.map((row) => visibleText(textOf(row)));
+  const names = [...new Set([...known, ...objects.flatMap((row) => Object.keys(row))])];
+  const columns = names.map((name) => {
+    const values = objects.map((row) => (Object.hasOwn(row, name) ? row[name] : undefined));
+    const cells = [name, ...values].map((value) => cellOf(textOf(value)));
+    const width = cells.reduce((most, cell) => Math.max(most, cell.width), 0);
+    const isNumeric = values.every((value) => ["number", "bigint"].includes(typeof (value ?? 0)));
+    return cells.map((cell) => {
+      const padding = " ".repeat(width - cell.width);
+      return isNumeric ? padding + cell.text : cell.text + padding;
+    });
+  });
+  return (columns[0] ?? []).map((_, line) =>
+    columns
+      .map((cells) => cells[line])
+      .join(gap)
+      .trimEnd(),
+  );
+}
+
+function textOf(value: unknown): string {
+  return typeof value === "object" && value !== null ? jsonTextOf(value) : String(value ?? "");
+}
+
+let segmenter: Intl.Segmenter | undefined;
+
+function cellOf(whole: string): { readonly text: string; readonly width: number } {
+  const visible = visibleText(whole.slice(0, 16 * cellWidthMax));
+  if (/^[ -~]*$/.test(visible) && visible.length <= cellWidthMax)
+    return { text: visible, width: visible.length };
+  segmenter ??= new Intl.Segmenter();
+  let [text, width] = ["", 0];
+  for (const { segment } of segmenter.segment(visible)) {
+    const isLast = text.length + segment.length === visible.length;
+    const own = widePattern.test(segment) ? 2 : Number(!/^\p{Cf}+$/u.test(segment));
+    if (width + own > cellWidthMax - (isLast ? 0 : 1)) return { text: `${text}…`, width: width + 1 };
+    text += segment;
+    width += own;
+  }
+  return { text, width };
+}

@@ -1,0 +1,49 @@
+/** Says how a job would declare a Parquet column. */
+import type { FileMetaData, SchemaElement, SchemaTree } from "hyparquet";
+import type { StoredType } from "../columns/table-rows.js";
+import { isFlat, meaningOf } from "./parquet-values.js";
+
+export function storedTypeOf(tree: SchemaTree, { row_groups: groups }: FileMetaData): StoredType {
+  const {
+    name,
+    repetition_type: repetition,
+    converted_type: converted,
+    logical_type: logical,
+  } = tree.element;
+  // The count of a list includes empty lists and null elements.
+  const hasNulls = groups.some(({ columns }) =>
+    columns.some(
+      ({ meta_data: chunk }) => chunk?.path_in_schema[0] === name && chunk.statistics?.null_count !== 0n,
+    ),
+  );
+  const nulls = { hasNulls: hasNulls && repetition !== "REQUIRED" };
+  if (isFlat(tree)) return { declared: leafType(tree.element), ...nulls };
+  const [item, other] = (converted ?? logical?.type) === "LIST" ? (tree.children[0]?.children ?? []) : [];
+  const isList =
+    item !== undefined &&
+    other === undefined &&
+    isFlat(item) &&
+    ["element", "item"].includes(item.element.name);
+  if (!isList) return { declared: "any", ...nulls };
+  const mark = hasNulls && item.element.repetition_type !== "REQUIRED" ? "?" : "";
+  return { declared: `${leafType(item.element)}${mark}[]`, ...nulls };
+}
+
+const plainTypes: Readonly<Record<string, string>> = {
+  BOOLEAN: "boolean",
+  INT32: "int32",
+  INT64: "bigint",
+  FLOAT: "float32",
+  DOUBLE: "number",
+};
+
+function leafType(element: SchemaElement): string {
+  const { type = "", converted_type: converted, logical_type: logical } = element;
+  const meaning = meaningOf(element);
+  if (meaning === "date" || meaning === "timestamp") return meaning;
+  if (meaning === "json" || logical?.type === "NULL") return "any";
+  if (meaning !== "plain") return "string";
+  const isUnsigned =
+    converted === "UINT_32" || (logical?.type === "INTEGER" && logical.bitWidth === 32 && !logical.isSigned);
+  return isUnsigned || logical?.type === "FLOAT16" ? "number" : (plainTypes[type] ?? "bytes");
+}

@@ -1,0 +1,144 @@
+/** Finds the options and the fields with which `csv()` reads some files. */
+import { FanfoldError, type InputRange } from "@fanfold/job";
+import { currencyIn, nullText, numberTextOf } from "../formats/columns/cell-values.js";
+import { openShape } from "../formats/columns/open-numbers.js";
+import { commentAbove, findHeader, firstRowOf } from "../formats/csv/csv-header.js";
+import { findSeparator, tryStyle } from "../formats/csv/csv-separator.js";
+import { lookIntoFile } from "../formats/record-source.js";
+import { areNumbers, type CellStyle, fieldOf, typeOfTexts } from "./cell-types.js";
+import { type Findings, type ReaderCall, readerOf, sampleOf, valuesByName } from "./survey.js";
+
+type Options = ReaderCall["options"];
+
+/** @param start the first lines of the first file @param text the options that decode it */
+export async function surveyCsv(
+  files: readonly InputRange[],
+  start: string,
+  text: Options,
+): Promise<Findings> {
+  const { delimiter, options: layout, note } = await layoutOf(files[0]!, start, text);
+  const call = { format: "csv", options: layout, fields: [] } as const;
+  const sample = await sampleOf(call, files);
+  const { columns } = await lookIntoFile(readerOf(call), files[0]!);
+  const values = new Map([
+    ...(columns?.names ?? []).map((name) => [name, []] as const),
+    ...valuesByName(sample.records.flat() as object[]),
+  ]);
+  const cells = [...values].map(([name, all]) => columnOf(name, all as readonly (string | undefined)[]));
+  const style = styleOf(
+    cells.map(({ present }) => present),
+    delimiter,
+  );
+  const typed = cells.map((column) => ({ ...column, guess: typeOfTexts(column.present, style) }));
+  // The option applies to all columns, and "NA" may be a country.
+  const nulls = [...new Set(typed.flatMap(({ guess, marks }) => (guess.type === "string" ? [] : marks)))];
+  const fields = typed.map(({ name, guess, marks, hasBlanks, present }) => {
+    const mark = marks.find((each) => nulls.includes(each));
+    const own = present.length === 0 && marks.length > 0 ? { type: "string" } : guess;
+    const doubt = own.type === "string" &&
+      mark !== undefined && { note: `CHECK: ${JSON.stringify(mark)} is read as missing here too` };
+    return fieldOf(name, { ...own, ...doubt }, hasBlanks || mark !== undefined || sample.count === 0);
+  });
+  const numbers = typed.flatMap(({ guess, present }) =>
+    /^(int32|number|bigint)$/.test(guess.type) ? present : [],
+  );
+  const { decimal, currency } = style;
+  const needsDecimal =
+    currency !== undefined ||
+    numbers.some((each) => numberTextOf(each, {}) !== numberTextOf(each, style) || openShape.test(each));
+  const options = {
+    ...layout,
+    ...(needsDecimal && { decimal }),
+    ...(currency !== undefined && { currency }),
+    ...(nulls.length > 0 && { nulls }),
+  };
+  return { format: "csv", options, fields, sample, notes: note === undefined ? [] : [note] };
+}
+
+interface Layout {
+  readonly delimiter: string;
+  readonly options: Options;
+  readonly note?: string;
+}
+
+/** The reader finds most layouts itself. Where it refuses to choose, this takes the likelier one, and says so. */
+async function layoutOf(file: InputRange, start: string, text: Options): Promise<Layout> {
+  const [sample, plain] = [
+    { text: start, isWhole: true },
+    { delimiter: ",", quote: '"', hasBackslashes: false, comment: null, hasBlanks: false },
+  ];
+  const delimiter = findSeparator(sample, plain)?.separator ?? ",";
+  const { rows, starts } = tryStyle(sample, { ...plain, delimiter });
+  const { index, width } = findHeader(rows);
+  const header = Array.from({ length: width }, (_, column) => `column${column + 1}`);
+  const unnamed = {
+    options: { ...text, header },
+    note: "CHECK: the first row seems to be data, so the columns need names.",
+  };
+  const hasNumber = rows[0]?.some((cell) => /^[+-]?[\d.,]*\d(?:e[+-]?\d+)?$/i.test(cell.trim())) === true;
+  if (
+    index === 0 &&
+    rows.length > 0 &&
+    (firstRowOf(rows) === "data" || (hasNumber && firstRowOf(rows) === "open"))
+  )
+    return { delimiter, ...unnamed };
+  const [comment, skip] = [commentAbove(rows), start.slice(0, starts[index]).split("\n").length - 1];
+  const layouts = [
+    { options: text },
+    ...(comment === undefined ? [] : [{ options: { ...text, comment } }]),
+    ...(skip === 0
+      ? []
+      : [{ options: { ...text, skip }, note: `CHECK: line ${skip + 1} seems to be the header.` }]),
+  ];
+  let refusal: unknown;
+  for (const layout of layouts) {
+    try {
+      await lookIntoFile(readerOf({ format: "csv", options: layout.options, fields: [] }), file);
+      return { delimiter, ...layout };
+    } catch (error) {
+      if (!(error instanceof FanfoldError) || error.code !== "RECORD_MALFORMED") throw error;
+      refusal ??= error;
+    }
+  }
+  throw refusal;
+}
+
+interface Cells {
+  readonly name: string;
+  /** Without blanks and marks. */
+  readonly present: readonly string[];
+  /** The texts in it that may stand for a missing value. */
+  readonly marks: readonly string[];
+  readonly hasBlanks: boolean;
+}
+
+function columnOf(name: string, cells: readonly (string | undefined)[]): Cells {
+  const texts = [...new Set(cells)].map((cell) => cell?.trim() ?? "");
+  return {
+    name,
+    present: texts.filter((text) => text !== "" && !nullText.test(text)),
+    marks: texts.filter((text) => nullText.test(text)),
+    hasBlanks: texts.includes(""),
+  };
+}
+
+/** Other words of three letters are more often part of a code, as in `SKU-123`. */
+const currencyPattern = /\p{Sc}|^(?:USD|EUR|GBP|CHF|JPY|CAD|AUD|)$/u;
+
+/** Chooses the separator and the currency that make most columns numbers. Commas between cells suggest English conventions. */
+function styleOf(columns: readonly (readonly string[])[], delimiter: string): CellStyle {
+  const isDayFirst = delimiter === ";";
+  const currencies = new Set(
+    columns.flatMap((texts) => texts.slice(0, 100).flatMap((text) => currencyIn(text) ?? [])),
+  );
+  const styles = [undefined, ...[...currencies].filter((each) => currencyPattern.test(each))].flatMap(
+    (currency) =>
+      (isDayFirst ? ([",", "."] as const) : ([".", ","] as const)).map((decimal) => ({
+        decimal,
+        currency,
+        isDayFirst,
+      })),
+  );
+  const counts = styles.map((style) => columns.filter((texts) => areNumbers(texts, style)).length);
+  return styles[counts.indexOf(Math.max(...counts))]!;
+}

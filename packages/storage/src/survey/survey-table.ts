@@ -1,0 +1,31 @@
+/** Finds the fields of Parquet and Arrow files, which store their types. */
+import type { InputRange } from "@fanfold/job";
+import type { StoredType } from "../formats/columns/table-rows.js";
+import { lookIntoFile } from "../formats/record-source.js";
+import { fieldOf, type TypeGuess } from "./cell-types.js";
+import { type Findings, readerOf } from "./survey.js";
+
+export async function surveyTable(
+  files: readonly InputRange[],
+  format: "parquet" | "arrow",
+): Promise<Findings> {
+  const call = { format, options: {}, fields: [] };
+  const byName = new Map<string, StoredType[]>();
+  for (const file of files) {
+    const { columns, types } = await lookIntoFile(readerOf(call), file);
+    for (const [index, name] of columns!.names.entries())
+      byName.set(name, [...(byName.get(name) ?? []), types![index]!]);
+  }
+  const fields = [...byName].map(([name, types]) =>
+    fieldOf(name, commonType(types), types.length < files.length || types.some(({ hasNulls }) => hasNulls)),
+  );
+  return { ...call, fields, notes: [] };
+}
+
+function commonType(types: readonly StoredType[]): TypeGuess {
+  const all = [...new Set(types.map(({ declared }) => declared))];
+  const widest = all.find((one) => all.every((other) => other === one || other === one.replace("?[]", "[]")));
+  return widest === undefined
+    ? { type: "any", note: `the files have different types: ${all.join(", ")}` }
+    : { type: widest };
+}

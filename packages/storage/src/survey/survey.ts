@@ -1,0 +1,112 @@
+/** A first look at an input: the call that makes its reader, as data. */
+import {
+  arrow,
+  csv,
+  type InputRange,
+  inFolders,
+  jsonLines,
+  parquet,
+  type ReaderSpec,
+  splitFields,
+  textLines,
+} from "@fanfold/job";
+import { createRecordSource } from "../formats/record-source.js";
+
+export interface FieldGuess {
+  readonly name: string;
+  /** As it is declared, such as `"int32?"`. */
+  readonly type: string;
+  readonly dateFormat?: string;
+  /** Why it has this type, or how else it may be meant. */
+  readonly note?: string;
+}
+
+type FormatName = "csv" | "jsonLines" | "parquet" | "arrow" | "textLines" | "splitFields";
+
+const formats = { csv, jsonLines, parquet, arrow, textLines, splitFields };
+
+export interface ReaderCall {
+  readonly format: FormatName;
+  /** Without `fields` and `dateFormat`. */
+  readonly options: Readonly<Record<string, unknown>>;
+  /** Empty if the records have no fields that can be declared. */
+  readonly fields: readonly FieldGuess[];
+  /** The partition columns, which are among the fields. */
+  readonly folders?: readonly string[];
+}
+
+/** What a format finds in some files. */
+export interface Findings extends ReaderCall {
+  /** Set if rows were read to guess. */
+  readonly sample?: Pick<Sample, "count" | "isWhole">;
+  readonly notes: readonly string[];
+}
+
+export interface Survey extends Findings {
+  /** All files of the input that are not empty. */
+  readonly files: readonly InputRange[];
+  /** How many of them were looked into. */
+  readonly filesSeen: number;
+}
+
+/** Returns the argument of the format's function. */
+export function optionsOf({ options, fields }: ReaderCall): Readonly<Record<string, unknown>> {
+  if (fields.length === 0) return options;
+  const dates = fields.filter(({ type }) => /^(date|timestamp)/.test(type));
+  const patterns = dates.flatMap(({ name, dateFormat }) =>
+    dateFormat === undefined ? [] : [[name, dateFormat] as const],
+  );
+  const isOne = new Set(dates.map(({ dateFormat }) => dateFormat)).size === 1;
+  return {
+    fields: Object.fromEntries(fields.map(({ name, type }) => [name, type])),
+    ...(patterns.length > 0 && { dateFormat: isOne ? patterns[0]![1] : Object.fromEntries(patterns) }),
+    ...options,
+  };
+}
+
+export function readerOf(call: ReaderCall): ReaderSpec {
+  const format = (formats[call.format] as (options: object) => ReturnType<typeof jsonLines>)(optionsOf(call));
+  return (call.folders === undefined ? format : inFolders(call.folders, format)).reader as ReaderSpec;
+}
+
+export interface Sample {
+  /** By file. */
+  readonly records: readonly (readonly unknown[])[];
+  readonly count: number;
+  /** It has all records of its files. */
+  readonly isWhole: boolean;
+}
+
+/** A sample must be read in a fraction of a second, also if its rows are wide. */
+const sampleLimits = { records: 10_000, bytes: 2 * 1024 * 1024 } as const;
+
+/** Reads the first records of each file. @throws as a job with this reader would */
+export async function sampleOf(call: ReaderCall, files: readonly InputRange[]): Promise<Sample> {
+  const reader = readerOf(call);
+  const records: unknown[][] = [];
+  let isWhole = true;
+  for (const file of files) {
+    const own: unknown[] = [];
+    records.push(own);
+    let [bytes, isFull] = [0, false];
+    for await (const batch of createRecordSource(reader).batches({ ranges: [file] })) {
+      const room = isFull ? 0 : Math.floor(sampleLimits.records / files.length) - own.length;
+      own.push(...batch.records.slice(0, room));
+      bytes += batch.inputBytes;
+      isFull = own.length > 0 && bytes >= sampleLimits.bytes / files.length;
+      if (batch.records.length <= room) continue;
+      isWhole = false;
+      break;
+    }
+  }
+  return { records, count: records.reduce((sum, { length }) => sum + length, 0), isWhole };
+}
+
+/** Returns the values of each field of some objects, with `undefined` where one lacks it. */
+export function valuesByName(rows: readonly object[]): ReadonlyMap<string, readonly unknown[]> {
+  const names = new Set<string>();
+  for (const row of rows) for (const name of Object.keys(row)) names.add(name);
+  const valueIn = (row: object, name: string): unknown =>
+    Object.hasOwn(row, name) ? Reflect.get(row, name) : undefined;
+  return new Map([...names].map((name) => [name, rows.map((row) => valueIn(row, name))]));
+}
