@@ -21,6 +21,9 @@ export const bufferBytesMax: number = 2 ** 30;
 export const numericTableEntriesMax: number = 2 ** 24;
 /** Sources of one merge; more are merged in several passes, so that memory stays bounded. */
 export const mergeSourcesMax: number = 512;
+/** A source up to this size is read at once. A kernel needs so little memory for it that eight count as one source. */
+export const tinySourceBytesMax: number = 4096;
+export const tinySourceWeight: number = 1 / 8;
 /** Files held open by one merge; its other sources open theirs for every read. Some systems allow a process 256, and user code needs some. */
 export const mergeFilesMax: number = 100;
 /** Reading more at once gains nothing. */

@@ -1,10 +1,10 @@
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { decodeValueAt } from "../src/codec/value-decoder.js";
 import { encodeKey, encodeValue } from "../src/index.js";
 import { Kernel } from "../src/kernel/kernel.js";
-import { mergeFilesMax, mergeSourcesMax } from "../src/limits.js";
+import { mergeFilesMax, mergeSourcesMax, tinySourceWeight } from "../src/limits.js";
 import { PartitionMerge } from "../src/merge/partition-merge.js";
 import type { SegmentSlice } from "../src/segment/block-reader.js";
 import { SegmentWriter } from "../src/segment/segment-writer.js";
@@ -30,17 +30,6 @@ function writeSegment(order: number): SegmentSlice {
   }
   writer.finish();
   return { path, start: 0, end: writer.ends[0] ?? 0, order };
-}
-
-/** The values that come, by a kernel or without one: then both must agree. */
-async function valuesOf(
-  slices: readonly SegmentSlice[],
-  memoryBytes: number,
-): Promise<[number[], number, number]> {
-  const expected = await mergedValues(slices, memoryBytes, undefined);
-  const found = await mergedValues(slices, memoryBytes, new Kernel());
-  expect(found[0]).toEqual(expected[0]);
-  return found;
 }
 
 async function mergedValues(
@@ -72,12 +61,34 @@ test("equal keys come in the order of their sources, in one pass and in many, wi
     [1 << 26, mergeFilesMax],
     [1000, 100],
   ] as const) {
-    const [values, spills, filesMax] = await valuesOf(slices.slice(0, sources), memoryBytes);
-    expect(values).toEqual(expected.filter((order) => order < sources));
-    expect(spills > 0).toBe(sources > mergeSourcesMax || memoryBytes === 1000);
-    expect(filesMax).toBeLessThanOrEqual(mergeFilesMax);
-    expect(readdirSync(folder.path).length).toBe(files);
+    for (const kernel of [undefined, new Kernel()]) {
+      const [values, spills, filesMax] = await mergedValues(slices.slice(0, sources), memoryBytes, kernel);
+      const sourcesMax = kernel === undefined ? mergeSourcesMax : mergeSourcesMax / tinySourceWeight;
+      expect(values).toEqual(expected.filter((order) => order < sources));
+      expect(spills > 0).toBe(sources > sourcesMax || memoryBytes === 1000);
+      expect(filesMax).toBeLessThanOrEqual(mergeFilesMax);
+      expect(readdirSync(folder.path).length).toBe(files);
+    }
   }
+});
+
+test("a kernel merges tiny sources in memory in one pass, up to a limit", async () => {
+  const written = Array.from({ length: 7 }, (_, order) => writeSegment(order));
+  const inMemory = written.map((slice) => ({
+    ...slice,
+    cached: { start: 0, bytes: readFileSync(slice.path) },
+  }));
+  const limit = mergeSourcesMax / tinySourceWeight;
+  for (const count of [limit, limit + 1]) {
+    const slices = Array.from({ length: count }, (_, order) => ({ ...inMemory[order % 7]!, order }));
+    const [values, spills] = await mergedValues(slices, 1 << 26, new Kernel());
+    expect(values).toEqual([...slices, ...slices].map(({ order }) => order % 7));
+    expect(spills).toBe(count - limit);
+  }
+  inMemory[3]!.cached.bytes[8]! ^= 1;
+  await expect(mergedValues(inMemory, 1 << 26, new Kernel())).rejects.toMatchObject({
+    code: "SEGMENT_CORRUPT",
+  });
 });
 
 test("sources of large values are merged a few at a time, as many as fit the memory", async () => {
@@ -106,6 +117,9 @@ test("sources of large values are merged a few at a time, as many as fit the mem
 test("a segment that goes missing is unavailable, and no runs are left", async () => {
   const slices = Array.from({ length: 20 }, (_, order) => writeSegment(order));
   const missing = { path: join(folder.path, "gone"), start: 0, end: 100, order: 20 };
-  await expect(valuesOf([...slices, missing], 1000)).rejects.toMatchObject({ code: "SEGMENT_UNAVAILABLE" });
+  for (const kernel of [undefined, new Kernel()])
+    await expect(mergedValues([...slices, missing], 1000, kernel)).rejects.toMatchObject({
+      code: "SEGMENT_UNAVAILABLE",
+    });
   expect(readdirSync(folder.path).filter((name) => name.endsWith(".run"))).toEqual([]);
 });

@@ -15,13 +15,15 @@ import {
   mergeSourcesMax,
   mergeWindowBytesMax,
   mergeWindowsBytesMax,
+  tinySourceBytesMax,
+  tinySourceWeight,
 } from "../limits.js";
 import type { Pace } from "../pace.js";
 import { BlockGatherer } from "../segment/block-gatherer.js";
 import { BlockReader, type BlockReaderOptions, Room, type SegmentSlice } from "../segment/block-reader.js";
 import { PlacesStream } from "../segment/places-stream.js";
 import type { RecordStream } from "../segment/record-view.js";
-import { blockHeaderBytes } from "../segment/segment-format.js";
+import { type BlockHeader, blockHeaderBytes, readBlockHeader } from "../segment/segment-format.js";
 import { SegmentReader } from "../segment/segment-reader.js";
 import { SegmentWriter } from "../segment/segment-writer.js";
 import { MergedPlaces } from "./merged-places.js";
@@ -40,7 +42,8 @@ export interface MergeOptions {
 }
 
 /** A slice, with the properties of its first block, which apply to all blocks. */
-interface ProbedSlice extends SegmentSlice {
+interface ProbedSlice {
+  readonly slice: SegmentSlice;
   /** Whether each key is stored once, with all its values. */
   readonly isGrouped: boolean;
   /** The uncompressed size of a block. It is unusually large if values are large. */
@@ -108,7 +111,7 @@ export class PartitionMerge {
     // If keys repeat, there is little to merge, and kernels cannot read the blocks.
     if (sources.some((source) => source.isGrouped)) this.#options = { ...this.#options, kernel: undefined };
     for (;;) {
-      const groups = groupsWithin(sources, this.#options.memoryBytes);
+      const groups = groupsWithin(sources, this.#options);
       if (groups.length <= 1) break;
       sources = [];
       for (const group of groups) {
@@ -151,8 +154,8 @@ export class PartitionMerge {
     const end = writer.ends[partition]!;
     this.spills += 1;
     this.spilledBytes += end;
-    for (const source of group) if (this.#ownPaths.delete(source.path)) rmSync(source.path, { force: true });
-    return probe({ path, start: 0, end, order: group[0]!.order }, partition);
+    for (const { slice } of group) if (this.#ownPaths.delete(slice.path)) rmSync(slice.path, { force: true });
+    return probe({ path, start: 0, end, order: group[0]!.slice.order }, partition);
   }
 
   #removeRuns(): void {
@@ -162,38 +165,59 @@ export class PartitionMerge {
 }
 
 function probe(slice: SegmentSlice, partition: number): ProbedSlice {
+  const { isGrouped, rawBytes } = cachedHeaderOf(slice) ?? firstHeaderOf(slice, partition);
+  return { slice, isGrouped, rawBytes };
+}
+
+/** Returns `undefined` also for a damaged header, which a reader then reports. */
+function cachedHeaderOf({ start, end, cached }: SegmentSlice): BlockHeader | undefined {
+  if (cached === undefined || end - start < blockHeaderBytes) return undefined;
+  const at = start - cached.start;
+  return at + blockHeaderBytes > cached.bytes.length ? undefined : readBlockHeader(cached.bytes, at);
+}
+
+function firstHeaderOf(slice: SegmentSlice, partition: number): BlockHeader {
   const reader = new BlockReader(slice, { partition, windowBytes: blockHeaderBytes, keepsFileOpen: false });
   try {
-    const { isGrouped, rawBytes } = reader.peek();
-    return { ...slice, isGrouped, rawBytes };
+    return reader.peek();
   } finally {
     reader.close();
   }
+}
+
+function isTiny({ start, end }: SegmentSlice): boolean {
+  return end - start <= tinySourceBytesMax;
 }
 
 /**
  * Returns the memory that one source needs: its window, and for compressed data the raw block; or a block of large
  * values.
  */
-function costOf({ start, end, rawBytes }: ProbedSlice): number {
+function costOf({ slice: { start, end }, rawBytes }: ProbedSlice): number {
   return Math.max(2 * Math.min(blockBytes, end - start), rawBytes > 2 * blockBytes ? rawBytes : 0);
 }
 
 /** Divides the sources into groups of neighbours that can each be merged at once. */
-function groupsWithin(sources: readonly ProbedSlice[], memoryBytes: number): ProbedSlice[][] {
+function groupsWithin(
+  sources: readonly ProbedSlice[],
+  { memoryBytes, kernel }: MergeOptions,
+): ProbedSlice[][] {
   const groups: ProbedSlice[][] = [];
   let group: ProbedSlice[] = [];
   let cost = 0;
+  let weight = 0;
   for (const source of sources) {
-    const isFull = cost + costOf(source) > memoryBytes || group.length === mergeSourcesMax;
+    const isFull = cost + costOf(source) > memoryBytes || weight >= mergeSourcesMax;
     // With fewer than two sources per group, the passes would not end.
     if (isFull && group.length >= 2) {
       groups.push(group);
       group = [];
       cost = 0;
+      weight = 0;
     }
     group.push(source);
     cost += costOf(source);
+    weight += kernel !== undefined && isTiny(source.slice) ? tinySourceWeight : 1;
   }
   if (group.length > 0) groups.push(group);
   return groups;
@@ -205,14 +229,20 @@ function openAll(slices: readonly ProbedSlice[], options: MergeOptions): Opened 
   // A window that is hardly larger than a block would mostly read the same bytes twice.
   const windowBytes = share < 2 * blockBytes ? blockHeaderBytes : Math.min(mergeWindowBytesMax, share);
   const packed = windowBytes === blockHeaderBytes ? new Room() : undefined;
-  const readerOptions = (index: number): BlockReaderOptions => {
-    return { partition, windowBytes, packed, memory: kernel, keepsFileOpen: index < mergeFilesMax };
+  const readerOptions = (slice: SegmentSlice, index: number): BlockReaderOptions => {
+    return {
+      partition,
+      windowBytes: isTiny(slice) ? tinySourceBytesMax : windowBytes,
+      packed,
+      memory: kernel,
+      keepsFileOpen: index < mergeFilesMax,
+    };
   };
   if (kernel === undefined) {
-    const sources = slices.map((slice, index) => new SegmentReader(slice, readerOptions(index)));
+    const sources = slices.map(({ slice }, index) => new SegmentReader(slice, readerOptions(slice, index)));
     return { sources, stream: new MergedStream(sources), keys: () => 0 };
   }
-  const sources = slices.map((slice, index) => new BlockReader(slice, readerOptions(index)));
+  const sources = slices.map(({ slice }, index) => new BlockReader(slice, readerOptions(slice, index)));
   const places = new MergedPlaces(kernel, sources);
   return { sources, stream: new PlacesStream(places), keys: () => places.keys };
 }

@@ -6,10 +6,10 @@
  * file open.
  */
 import { closeSync, openSync, readSync } from "node:fs";
-import { crc32 } from "node:zlib";
 import type { GrowingMemory } from "../kernel/kernel.js";
 import { looseBytes } from "./block-gatherer.js";
 import { returnBytes, takeBuffer } from "./buffer-pool.js";
+import { checksumOf } from "./checksum.js";
 import { corruptSegment, readError } from "./disk-error.js";
 import { lz4 } from "./lz4.js";
 import {
@@ -150,12 +150,13 @@ export class BlockReader {
     const room = packed !== undefined && header.codec === codecLz4 ? packed : this.#window;
     const at =
       room === packed ? this.#fillPacked(packed, payloadAt, storedBytes) : this.#fill(payloadAt, storedBytes);
-    const stored = room.bytes.subarray(at, at + storedBytes);
-    if (crc32(stored) !== header.payloadCrc) throw this.#corrupt("a block does not match its checksum");
-    if (header.codec === codecLz4) return this.#unpack(stored, header);
+    const end = at + storedBytes;
+    if (checksumOf(room.bytes, at, end) !== header.payloadCrc)
+      throw this.#corrupt("a block does not match its checksum");
+    if (header.codec === codecLz4) return this.#unpack(room.bytes.subarray(at, end), header);
     if (header.codec !== codecStored) throw this.#corrupt(`unknown codec ${header.codec}`);
-    if (stored.length !== rawBytes || records === 0) throw this.#corrupt("a block of the wrong size");
-    return { bytes: this.#window.bytes, at, end: at + rawBytes, records, isGrouped };
+    if (storedBytes !== rawBytes || records === 0) throw this.#corrupt("a block of the wrong size");
+    return { bytes: this.#window.bytes, at, end, records, isGrouped };
   }
 
   #unpack(stored: Buffer, { rawBytes, records, isGrouped }: BlockHeader): Block {

@@ -11,7 +11,7 @@
  * its partition, its number within it, and whether it is the last, so that a slice that was cut, doubled or mixed up
  * at a block's edge is found as well. All numbers are little-endian.
  */
-import { crc32 } from "node:zlib";
+import { checksumOf } from "./checksum.js";
 
 export const blockMagic = 0x31424646;
 export const trailerMagic = 0x31544646;
@@ -62,13 +62,13 @@ export function writeBlockHeader(target: Buffer, at: number, header: BlockHeader
     at + 24,
   );
   target.writeUInt32LE(header.payloadCrc, at + 28);
-  target.writeUInt32LE(crc32(target.subarray(at, at + 32)), at + 32);
+  target.writeUInt32LE(checksumOf(target, at, at + 32), at + 32);
 }
 
 /** The header at `at`, or undefined when its bytes are not those of a header. */
 export function readBlockHeader(bytes: Buffer, at: number): BlockHeader | undefined {
   if (bytes.readUInt32LE(at) !== blockMagic) return undefined;
-  if (bytes.readUInt32LE(at + 32) !== crc32(bytes.subarray(at, at + 32))) return undefined;
+  if (bytes.readUInt32LE(at + 32) !== checksumOf(bytes, at, at + 32)) return undefined;
   const flags = bytes.readUInt32LE(at + 24);
   return {
     partition: bytes.readUInt32LE(at + 4),

@@ -5,10 +5,10 @@
  * map have the same digest, whatever their memory, disk or compression, unless the user's code is not deterministic.
  */
 import { createHash } from "node:crypto";
-import { crc32 } from "node:zlib";
 import { blockBytes, compressionRatioMin, compressionRetryBlocks } from "../limits.js";
 import { BlockBuilder } from "./block-builder.js";
 import type { BlockGatherer } from "./block-gatherer.js";
+import { checksumOf } from "./checksum.js";
 import { FileOutput } from "./file-output.js";
 import { GroupedBlockBuilder } from "./grouped-block.js";
 import { lz4 } from "./lz4.js";
@@ -42,6 +42,9 @@ export interface SegmentWriterOptions {
   readonly gatherer?: BlockGatherer | undefined;
 }
 
+const digestedBlockBytes = 16;
+const blocksPerDigestCall = 128;
+
 export class SegmentWriter {
   /** The end of each partition's bytes. */
   readonly #ends: Float64Array;
@@ -51,6 +54,9 @@ export class SegmentWriter {
   /** The same builder, if records are grouped. */
   readonly #groupedBuilder: GroupedBlockBuilder | undefined;
   readonly #hash: ReturnType<typeof createHash> | undefined;
+  /** Descriptions of blocks that the hash has not got yet. It takes many at once, because each call is expensive. */
+  readonly #undigested: Buffer = Buffer.allocUnsafe(digestedBlockBytes * blocksPerDigestCall);
+  #undigestedBytes = 0;
   readonly #header: Buffer = Buffer.allocUnsafeSlow(blockHeaderBytes);
   readonly #gatherer: BlockGatherer | undefined;
   #scratch: Buffer = nothing;
@@ -147,6 +153,7 @@ export class SegmentWriter {
   /** Writes the index and closes the file. */
   finish(): SegmentSummary {
     this.#turnTo(this.#ends.length);
+    this.#flushDigest();
     const digest = this.#hash === undefined ? Buffer.alloc(32) : this.#hash.digest();
     const footer = segmentFooter({
       ends: this.#ends,
@@ -204,7 +211,7 @@ export class SegmentWriter {
     this.#recordCounts[this.#partition] = this.#recordCounts[this.#partition]! + records;
     const packed = this.#compress(raw);
     const stored = packed ?? raw;
-    const payloadCrc = crc32(stored);
+    const payloadCrc = checksumOf(stored, 0, stored.length);
     writeBlockHeader(this.#header, 0, {
       partition: this.#partition,
       sequence: this.#sequence++,
@@ -217,19 +224,25 @@ export class SegmentWriter {
       payloadCrc,
     });
     if (this.#hash !== undefined) {
-      this.#digest(raw.length, records, packed === undefined ? payloadCrc : crc32(raw));
+      this.#digest(raw.length, records, packed === undefined ? payloadCrc : checksumOf(raw, 0, raw.length));
     }
     this.#output.append(this.#header, 0, blockHeaderBytes);
     this.#output.append(stored, 0, stored.length);
   }
 
   #digest(rawBytes: number, records: number, rawCrc: number): void {
-    const block = Buffer.allocUnsafe(16);
-    block.writeUInt32LE(this.#partition, 0);
-    block.writeUInt32LE(records, 4);
-    block.writeUInt32LE(rawBytes, 8);
-    block.writeUInt32LE(rawCrc, 12);
-    this.#hash?.update(block);
+    const [blocks, at] = [this.#undigested, this.#undigestedBytes];
+    blocks.writeUInt32LE(this.#partition, at);
+    blocks.writeUInt32LE(records, at + 4);
+    blocks.writeUInt32LE(rawBytes, at + 8);
+    blocks.writeUInt32LE(rawCrc, at + 12);
+    this.#undigestedBytes += digestedBlockBytes;
+    if (this.#undigestedBytes === blocks.length) this.#flushDigest();
+  }
+
+  #flushDigest(): void {
+    this.#hash?.update(this.#undigested.subarray(0, this.#undigestedBytes));
+    this.#undigestedBytes = 0;
   }
 
   /** Returns the compressed payload, if compression pays. */
