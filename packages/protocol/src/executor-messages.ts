@@ -22,6 +22,12 @@ export interface SegmentSources {
   readonly entries: readonly MapOutputEntry[];
 }
 
+/** The sources in a `run` message. Without `entries`, they are those that the executor last got for a read with this index. */
+export interface FirstSources {
+  readonly holders: SegmentSources["holders"];
+  readonly entries?: SegmentSources["entries"];
+}
+
 export interface SegmentHolder {
   /** `undefined`: that worker is away. */
   readonly shuffleUrl: string | undefined;
@@ -53,7 +59,7 @@ export type DaemonToExecutor =
       /** Takes the files that the client will read from this worker. */
       readonly heldDir?: string;
       /** For each of the assignment's reads: the segments known so far. */
-      readonly sources?: readonly SegmentSources[];
+      readonly sources?: readonly FirstSources[];
       /** For an attempt whose keys are cut into ranges. */
       readonly boundaries?: readonly Uint8Array[];
       /** Of a map attempt: its segment never leaves this machine, so compressing it would cost more than it saves. */
@@ -128,10 +134,11 @@ export type ExecutorToDaemon =
 type ToExecutor<T extends DaemonToExecutor["type"]> = Extract<DaemonToExecutor, { type: T }>;
 type FromExecutor<T extends ExecutorToDaemon["type"]> = Extract<ExecutorToDaemon, { type: T }>;
 
-const sources = s.record<SegmentSources>({
-  holders: s.list(s.record<SegmentHolder>({ shuffleUrl: s.maybe(s.path), isLocal: s.flag, token: s.text })),
-  entries: s.list(s.mapOutputEntry),
-});
+const holders = s.list(
+  s.record<SegmentHolder>({ shuffleUrl: s.maybe(s.path), isLocal: s.flag, token: s.text }),
+);
+const entries = s.list(s.mapOutputEntry);
+const sources = s.record<SegmentSources>({ holders, entries });
 
 const daemonToExecutor = s.variant<DaemonToExecutor>("type", [
   s.record<ToExecutor<"snapshotSignal">>({
@@ -147,7 +154,7 @@ const daemonToExecutor = s.variant<DaemonToExecutor>("type", [
     workDir: s.path,
     outputDir: s.path,
     heldDir: s.optional(s.path),
-    sources: s.optional(s.list(sources)),
+    sources: s.optional(s.list(s.record<FirstSources>({ holders, entries: s.optional(entries) }))),
     boundaries: s.optional(s.list(s.bytes)),
     isLocal: s.optional(s.flag),
     s3Access: s.optional(s.text),

@@ -60,6 +60,7 @@ export {
   type ExecutorToDaemon,
   executorCodec,
   type FetchNode,
+  type FirstSources,
   type SegmentHolder,
   type SegmentSources,
 } from "./executor-messages.js";

@@ -1,10 +1,12 @@
-import type { DaemonToExecutor, ExecutorToDaemon } from "@fanfold/protocol";
+import type { DaemonToExecutor, ExecutorToDaemon, SegmentSources } from "@fanfold/protocol";
 import type { AttemptId } from "@fanfold/scheduler";
 import type { Cancel, Clock, Link, LinkHandlers } from "@fanfold/transport";
 import { describe, expect, it } from "vitest";
+import { MapOutputs } from "../src/daemon/map-outputs.js";
 import { ExecutorPool, type RunOrder } from "../src/pool/executor-pool.js";
 import type { ExecutorProcessHandlers } from "../src/pool/executor-process.js";
 import { StderrTail } from "../src/pool/stderr-tail.js";
+import { RepeatedSources } from "../src/repeated-sources.js";
 
 /** Time that goes when it is told to. */
 class HandClock implements Clock {
@@ -78,21 +80,62 @@ function poolOf(slots: number, slotsAhead = slots) {
   return { pool, started, told, clock };
 }
 
-function ready(pool: ExecutorPool, { executorId }: Started): void {
-  const link = { send: () => undefined, close: () => undefined } as unknown as Link<DaemonToExecutor>;
+function ready(
+  pool: ExecutorPool,
+  { executorId }: Started,
+  sent: DaemonToExecutor[] = [],
+): LinkHandlers<ExecutorToDaemon> {
+  const send = (message: DaemonToExecutor): void => void sent.push(message);
+  let handlers: LinkHandlers<ExecutorToDaemon> | undefined;
+  const link = { send, close: () => undefined } as unknown as Link<DaemonToExecutor>;
   pool.route().accept(
     (_codec, open) => {
-      const handlers = open(link as never) as unknown as LinkHandlers<ExecutorToDaemon>;
+      handlers = open(link as never) as unknown as LinkHandlers<ExecutorToDaemon>;
       handlers.onMessage({ type: "ready", executorId });
     },
     { role: "admin", name: undefined, expiresMs: undefined },
   );
+  return handlers!;
 }
 
 function order(task: number): RunOrder {
   const attempt: AttemptId = { jobId: "j", stage: 0, task, attempt: 1, epoch: 1 };
   return { type: "run", assignment: { kind: "map", attempt } } as never;
 }
+
+it("sends the locations of map outputs to an executor only when it does not have them", () => {
+  const { pool, started } = poolOf(1);
+  const outputs = new MapOutputs();
+  const which = { jobId: "j", stage: 0 };
+  const place = (path: string): void => {
+    const holders = [{ workerId: "w", hostId: "h", shuffleUrl: "ws://w" }];
+    outputs.apply({
+      ...which,
+      isComplete: false,
+      holders,
+      entries: [{ task: 0, attempt: 1, epoch: 1, holder: 0, path }],
+    } as never);
+  };
+  const sent: DaemonToExecutor[] = [];
+  let [link, received] = [ready(pool, started[0]!, sent), new RepeatedSources()];
+  const reduce = (task: number): unknown[] => {
+    const { attempt } = order(task).assignment;
+    const sources = [outputs.sourcesOf(which, `token ${task}`, () => false)];
+    pool.run({ type: "run", assignment: { kind: "reduce", attempt, reads: [] }, sources } as never);
+    link.onMessage({ type: "finished", attempt } as never);
+    const message = (sent.pop() as RunOrder).sources!;
+    const [{ holders, entries }] = received.restore(message) as [SegmentSources];
+    return [message[0]!.entries !== undefined, holders[0]!.token, entries[0]?.path];
+  };
+  place("/first");
+  expect(reduce(0)).toEqual([true, "token 0", "/first"]);
+  expect(reduce(1)).toEqual([false, "token 1", "/first"]);
+  place("/moved");
+  expect(reduce(2)).toEqual([true, "token 2", "/moved"]);
+  started[0]!.handlers.onExit("was killed by SIGKILL");
+  [link, received] = [ready(pool, started[1]!, sent), new RepeatedSources()];
+  expect(reduce(3)).toEqual([true, "token 3", "/moved"]);
+});
 
 describe("an attempt that waits for an executor", () => {
   it("has not begun, so that nobody can take it for hanging", () => {

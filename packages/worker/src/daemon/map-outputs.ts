@@ -2,7 +2,7 @@
  * Where the map outputs of running jobs are, as far as the coordinator has told. Told once a stage and then by
  * increments, so that assigning a reduce task costs nothing that grows with the number of maps.
  */
-import type { SegmentHolder, SegmentSources } from "@fanfold/protocol";
+import type { SegmentSources } from "@fanfold/protocol";
 import type { MapOutputEntry, MapOutputHolder, SendMapOutputs } from "@fanfold/scheduler";
 
 type Update = Omit<SendMapOutputs, "workerId" | "type">;
@@ -13,28 +13,45 @@ interface KnownEntry {
   readonly replica: MapOutputHolder | undefined;
 }
 
+/** Entries whose `holder` is an index in `holders`. */
+interface Listing {
+  readonly holders: readonly MapOutputHolder[];
+  readonly entries: readonly MapOutputEntry[];
+}
+
+interface StageOutputs {
+  /** By task, with gaps. */
+  readonly known: KnownEntry[];
+  count: number;
+  /** All known entries. Attempts share it until they change. */
+  listing: Listing | undefined;
+}
+
 export class MapOutputs {
-  readonly #stages = new Map<string, KnownEntry[]>();
+  readonly #stages = new Map<string, StageOutputs>();
 
   apply(update: Update): void {
     const key = `${update.jobId}/${update.stage}`;
-    const known = update.isComplete ? [] : (this.#stages.get(key) ?? []);
+    const outputs = (update.isComplete ? undefined : this.#stages.get(key)) ?? noOutputs();
     for (const entry of update.entries) {
       const holder = update.holders[entry.holder];
       const replica = entry.replica === undefined ? undefined : update.holders[entry.replica.holder];
-      if (holder !== undefined) known[entry.task] = { entry, holder, replica };
+      if (holder === undefined) continue;
+      if (outputs.known[entry.task] === undefined) outputs.count += 1;
+      outputs.known[entry.task] = { entry, holder, replica };
     }
-    this.#stages.set(key, known);
+    outputs.listing = undefined;
+    this.#stages.set(key, outputs);
   }
 
   /** How many of a stage's outputs are known. */
   countOf(jobId: string, stage: number): number {
-    return (this.#stages.get(`${jobId}/${stage}`) ?? []).reduce((count) => count + 1, 0);
+    return this.#stages.get(`${jobId}/${stage}`)?.count ?? 0;
   }
 
   /**
    * A stage's outputs, for one reduce attempt: all that are known, or those of some tasks. `isLocal` says whether a
-   * holder's files can be read here.
+   * holder's files can be read here. The list of all entries is the same object as long as none of them changes.
    */
   sourcesOf(
     {
@@ -45,28 +62,18 @@ export class MapOutputs {
     token: string,
     isLocal: (holder: MapOutputHolder) => boolean,
   ): SegmentSources {
-    const holders: SegmentHolder[] = [];
-    const indexes = new Map<string, number>();
-    const entries: MapOutputEntry[] = [];
-    const indexOf = (known: MapOutputHolder): number => {
-      let holder = indexes.get(known.workerId);
-      if (holder === undefined) {
-        holder = holders.length;
-        indexes.set(known.workerId, holder);
-        holders.push({ shuffleUrl: known.shuffleUrl, isLocal: isLocal(known), token });
-      }
-      return holder;
-    };
-    const all = this.#stages.get(`${jobId}/${stage}`) ?? [];
-    for (const known of tasks === undefined ? all : tasks.map((task) => all[task])) {
-      if (known === undefined) continue;
-      const { replica: _replica, ...entry } = known.entry;
-      const placed = { ...entry, holder: indexOf(known.holder) };
-      const path = known.entry.replica?.path;
-      if (known.replica === undefined || path === undefined) entries.push(placed);
-      else entries.push({ ...placed, replica: { holder: indexOf(known.replica), path } });
-    }
-    return { holders, entries };
+    const outputs = this.#stages.get(`${jobId}/${stage}`) ?? noOutputs();
+    const listing =
+      tasks === undefined
+        ? (outputs.listing ?? listingOf(outputs.known))
+        : listingOf(tasks.map((task) => outputs.known[task]));
+    if (tasks === undefined) outputs.listing = listing;
+    const holders = listing.holders.map((holder) => ({
+      shuffleUrl: holder.shuffleUrl,
+      isLocal: isLocal(holder),
+      token,
+    }));
+    return { holders, entries: listing.entries };
   }
 
   /** All of a job, or of one stage of it. */
@@ -76,4 +83,28 @@ export class MapOutputs {
         this.#stages.delete(key);
     }
   }
+}
+
+function noOutputs(): StageOutputs {
+  return { known: [], count: 0, listing: undefined };
+}
+
+function listingOf(outputs: readonly (KnownEntry | undefined)[]): Listing {
+  const holders: MapOutputHolder[] = [];
+  const indexes = new Map<string, number>();
+  const entries: MapOutputEntry[] = [];
+  const indexOf = (holder: MapOutputHolder): number => {
+    const index = indexes.get(holder.workerId) ?? holders.push(holder) - 1;
+    indexes.set(holder.workerId, index);
+    return index;
+  };
+  for (const known of outputs) {
+    if (known === undefined) continue;
+    const { replica: _replica, ...entry } = known.entry;
+    const placed = { ...entry, holder: indexOf(known.holder) };
+    const path = known.entry.replica?.path;
+    if (known.replica === undefined || path === undefined) entries.push(placed);
+    else entries.push({ ...placed, replica: { holder: indexOf(known.replica), path } });
+  }
+  return { holders, entries };
 }

@@ -40,6 +40,7 @@ import { acceptS3Access, holdFiles, isAttached, taskPorts, useAttachedFiles } fr
 import { type Clock, type Link, type Network, systemSurroundings } from "@fanfold/transport";
 import type { PrintedBytes } from "../printed-lines.js";
 import { traced } from "../record-trace.js";
+import { RepeatedSources } from "../repeated-sources.js";
 import { SegmentCache, segmentCacheBytesMax } from "../shuffle/segment-cache.js";
 import { asFetchFailure, FetchFailure, fetchSegments } from "../shuffle/shuffle-fetch.js";
 import { awaitWatchOf } from "./await-watch.js";
@@ -142,6 +143,7 @@ export class Executor {
   readonly #onSpoilt: () => void;
   readonly #means: ExecutorMeans;
   readonly #calls = new ExecutorCalls((message) => this.#link.send(message));
+  readonly #sources = new RepeatedSources();
   #cached: { readonly jobId: string; readonly cache: SegmentCache } | undefined;
   #running: Running | undefined;
 
@@ -217,9 +219,9 @@ export class Executor {
         isStray = true;
         reject(error);
       };
-      const { assignment, sources } = run;
-      const reads = assignment.reads ?? [];
-      const known = reads.map(({ tasks }, index) => new KnownSegments(tasks, sources?.[index]));
+      const sources = this.#sources.restore(run.sources ?? []);
+      const reads = run.assignment.reads ?? [];
+      const known = reads.map(({ tasks }, index) => new KnownSegments(tasks, sources[index]));
       running = { attempt, abort, snapshot, known, elapsed: undefined, fail };
       this.#running = running;
     });

@@ -8,20 +8,25 @@ interface Place {
   readonly replicaHolder: SegmentHolder | undefined;
 }
 
+const away: SegmentHolder = { shuffleUrl: undefined, isLocal: false, token: "" };
+
 export class KnownSegments {
   /** How many there will be: one of each task. */
   readonly tasks: number;
   /** Whether it had to be waited for some. */
   hasWaited = false;
-  readonly #places = new Map<number, Place>();
+  /** By task. */
+  readonly #places: (Place | undefined)[];
   /** Places as they were taken last. */
-  readonly #taken = new Map<number, MapOutputEntry>();
+  readonly #taken: (MapOutputEntry | undefined)[];
   /** Places that nobody has taken. */
   readonly #fresh = new Set<number>();
   #wake: (() => void) | undefined;
 
   constructor(tasks: number, sources?: SegmentSources) {
     this.tasks = tasks;
+    this.#places = new Array(tasks);
+    this.#taken = new Array(tasks);
     if (sources !== undefined) this.add(sources);
   }
 
@@ -31,8 +36,8 @@ export class KnownSegments {
       const { replica } = entry;
       const replicaHolder = replica === undefined ? undefined : holders[replica.holder];
       const place = { entry, holder: holders[entry.holder], replicaHolder };
-      if (isSamePlace(this.#places.get(entry.task), place)) continue;
-      this.#places.set(entry.task, place);
+      if (isSamePlace(this.#places[entry.task], place)) continue;
+      this.#places[entry.task] = place;
       this.#fresh.add(entry.task);
     }
     if (this.#fresh.size > 0) this.#wake?.();
@@ -45,29 +50,32 @@ export class KnownSegments {
 
   /** The place of a task's output when it was taken to be fetched. */
   takenOf(task: number): MapOutputEntry | undefined {
-    return this.#taken.get(task);
+    return this.#taken[task];
   }
 
   /** What has become known since it was asked last, but for the tasks that are `had`. */
   take(had: ReadonlyMap<number, unknown>): SegmentSources {
     const holders: SegmentHolder[] = [];
-    const indexes = new Map<string, number>();
-    const indexOf = (holder: SegmentHolder): number => {
+    const byName = new Map<string, number>();
+    const byHolder = new Map<SegmentHolder, number>();
+    const add = (holder: SegmentHolder): number => {
       const name = `${holder.shuffleUrl} ${holder.isLocal} ${holder.token}`;
-      const index = indexes.get(name) ?? holders.push(holder) - 1;
-      indexes.set(name, index);
+      const index = byName.get(name) ?? holders.push(holder) - 1;
+      byName.set(name, index);
+      byHolder.set(holder, index);
       return index;
     };
-    const away: SegmentHolder = { shuffleUrl: undefined, isLocal: false, token: "" };
-    const entries = [...this.#fresh]
-      .filter((task) => !had.has(task))
-      .map((task) => {
-        const { entry, holder, replicaHolder } = this.#places.get(task)!;
-        this.#taken.set(task, entry);
-        const placed = { ...entry, holder: indexOf(holder ?? away) };
-        if (entry.replica === undefined || replicaHolder === undefined) return placed;
-        return { ...placed, replica: { ...entry.replica, holder: indexOf(replicaHolder) } };
-      });
+    const indexOf = (holder: SegmentHolder): number => byHolder.get(holder) ?? add(holder);
+    const entries: MapOutputEntry[] = [];
+    for (const task of this.#fresh) {
+      if (had.has(task)) continue;
+      const { entry, holder = away, replicaHolder } = this.#places[task]!;
+      this.#taken[task] = entry;
+      const index = indexOf(holder);
+      const placed = index === entry.holder ? entry : { ...entry, holder: index };
+      if (entry.replica === undefined || replicaHolder === undefined) entries.push(placed);
+      else entries.push({ ...placed, replica: { ...entry.replica, holder: indexOf(replicaHolder) } });
+    }
     this.#fresh.clear();
     return { holders, entries };
   }

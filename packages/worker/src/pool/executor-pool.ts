@@ -9,6 +9,7 @@ import { daemonCodec } from "@fanfold/protocol";
 import { type AttemptId, isSameAttempt, type TaskAssignment } from "@fanfold/scheduler";
 import { type Cancel, type Clock, createToken, type Link, type Route } from "@fanfold/transport";
 import type { PrintedBytes } from "../printed-lines.js";
+import { RepeatedSources } from "../repeated-sources.js";
 import type { ExecutorProcessHandlers, ExecutorProcessOptions } from "./executor-process.js";
 import { JobReleases } from "./job-releases.js";
 import type { ProfilerPipe } from "./profiler-pipe.js";
@@ -96,6 +97,8 @@ interface Slot {
   readonly executorId: string;
   process: ExecutorHandle | undefined;
   link: Link<DaemonToExecutor> | undefined;
+  /** Belongs to `link`. */
+  sources: RepeatedSources;
   running: RunningAttempt | undefined;
   startFailures: number;
   /** The authority that its process was started with. */
@@ -151,6 +154,7 @@ export class ExecutorPool {
         executorId: `executor-${index}`,
         process: undefined,
         link: undefined,
+        sources: new RepeatedSources(),
         running: undefined,
         startFailures: 0,
         stopTimer: undefined,
@@ -333,6 +337,7 @@ export class ExecutorPool {
 
   #ready(slot: Slot, link: Link<DaemonToExecutor>): void {
     slot.link = link;
+    slot.sources = new RepeatedSources();
     slot.stopTimer?.();
     slot.startFailures = 0;
     for (const [bundlePath, jobName] of this.#preloads) link.send({ type: "preload", bundlePath, jobName });
@@ -380,13 +385,13 @@ export class ExecutorPool {
     }
   }
 
-  #begin(link: Link<DaemonToExecutor>, order: RunOrder): void {
+  #begin(link: Link<DaemonToExecutor>, repeated: RepeatedSources, order: RunOrder): void {
     this.#handlers.onBegun(order.assignment);
     if (order.assignment.pipeline?.stage.makesCalls) this.releases.add(order.assignment.attempt.jobId, link);
     if (order.assignment.reads === undefined) link.send(order);
     else {
       const node = this.#handlers.fetchNode(order.assignment.attempt, (message) => link.send(message));
-      link.send({ ...order, node });
+      link.send({ ...order, node, sources: repeated.shorten(order.sources ?? []) });
       const { attempt } = order.assignment;
       for (const message of this.#untold) if (isSameAttempt(message.attempt, attempt)) link.send(message);
       this.#untold = this.#untold.filter((message) => !isSameAttempt(message.attempt, attempt));
@@ -405,7 +410,7 @@ export class ExecutorPool {
       const order = this.#queue.shift();
       if (order === undefined) return;
       slot.running = { attempt: order.assignment.attempt, isStopping: false };
-      this.#begin(slot.link, order);
+      this.#begin(slot.link, slot.sources, order);
     }
   }
 }

@@ -96,8 +96,9 @@ export class SegmentReceiver {
       this.#start = end;
       this.#next += 1;
       if (entry === undefined) continue;
-      const slice = { path, start, end, order: entry.task };
-      slices.push(cached !== undefined && start >= cached.start ? { ...slice, cached } : slice);
+      const order = entry.task;
+      const isCached = cached !== undefined && start >= cached.start;
+      slices.push(isCached ? { path, start, end, order, cached } : { path, start, end, order });
     }
   }
 }

@@ -1,0 +1,27 @@
+/**
+ * The reduce tasks of a stage all read the same list of map outputs, and sending it costs as much as reading tiny outputs does. So it
+ * crosses an executor's link only when it changes. Each end of the link has one of these.
+ */
+import type { FirstSources, SegmentSources } from "@fanfold/protocol";
+
+export class RepeatedSources {
+  /** By the index of the read. */
+  readonly #last: SegmentSources["entries"][] = [];
+
+  /** Leaves out the lists that the other end has. The result must be sent. */
+  shorten(sources: readonly FirstSources[]): FirstSources[] {
+    return sources.map(({ holders, entries }, read) => {
+      if (entries === undefined || entries === this.#last[read]) return { holders };
+      this.#last[read] = entries;
+      return { holders, entries };
+    });
+  }
+
+  /** Puts them back. It must get all results of `shorten`, in their order. */
+  restore(sources: readonly FirstSources[]): SegmentSources[] {
+    return sources.map(({ holders, entries }, read) => {
+      if (entries !== undefined) this.#last[read] = entries;
+      return { holders, entries: this.#last[read] ?? [] };
+    });
+  }
+}
