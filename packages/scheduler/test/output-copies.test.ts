@@ -113,6 +113,58 @@ describe("a draining worker", () => {
   });
 });
 
+describe("the outputs that a failed job keeps", () => {
+  const kept = { maxAttempts: 1, keepMs: 3_600_000 };
+  const resume = (driver: Driver): unknown => driver.send({ type: "resume", requestId: "r", jobId: "job-1" });
+  const isReleased = (driver: Driver, workerId: string): boolean => driver.workers.get(workerId)!.isReleased;
+
+  it("move on while all workers are replaced, also under a new leader", () => {
+    const driver = mapped({}, kept);
+    driver.fail(driver.running()[0]!);
+    for (const workerId of ["w1", "w2", "w3", "new-w1"]) {
+      if (workerId === "w2") {
+        driver.table = JobTable.fromSnapshot(driver.table.toSnapshot());
+        driver.changeLeader();
+        for (const each of driver.workers.keys()) driver.join(each);
+      }
+      driver.join(`new-${workerId}`);
+      drain(driver, workerId);
+      expect([driver.job().state, isReleased(driver, workerId)]).toEqual(["failed", true]);
+      driver.kill(workerId);
+    }
+    resume(driver);
+    driver.tick(60_000);
+    expectNoMapRepeated(driver);
+  });
+
+  it("are handed over by a worker that was draining when the job failed", () => {
+    let accepts = false;
+    const driver = mapped({ copy: () => accepts }, kept);
+    const leaver = idleOf(driver);
+    drain(driver, leaver);
+    driver.fail(driver.running()[0]!);
+    driver.tick(1_000);
+    expect([driver.job().state, isReleased(driver, leaver)]).toEqual(["failed", false]);
+    accepts = true;
+    driver.tick(10_000);
+    expect(isReleased(driver, leaver)).toBe(true);
+    driver.kill(leaver);
+    resume(driver);
+    expectNoMapRepeated(driver);
+  });
+
+  it.each(["no worker stays", "the job is cancelled"])("do not hold up a worker if %s", (reason) => {
+    const driver = mapped({ copy: () => false }, kept);
+    driver.fail(driver.running()[0]!);
+    drain(driver, "w1");
+    expect(isReleased(driver, "w1")).toBe(false);
+    if (reason === "no worker stays") for (const workerId of ["w2", "w3"]) drain(driver, workerId);
+    else driver.send({ type: "cancel", requestId: "c", jobId: "job-1" });
+    driver.tick(500);
+    expect(isReleased(driver, "w1")).toBe(true);
+  });
+});
+
 describe("a second copy", () => {
   it("is made again after each loss, so that workers can die one after the other", () => {
     const driver = mapped({}, { shuffleReplicas: 2 });

@@ -19,6 +19,7 @@ export class Departures {
   flush(): void {
     for (const worker of this.#leader.pool.draining) {
       if (worker.isReleased || worker.running.size > 0 || this.#isNeeded(worker)) continue;
+      if (this.#leader.copies.isHandingOverKept(worker)) continue;
       worker.isReleased = true;
       this.#leader.outbox.add({ type: "releaseWorker", workerId: worker.workerId });
     }

@@ -17,6 +17,8 @@ export class KeptJobs {
   readonly #before: Map<string, JobRun> = new Map();
   /** Jobs whose discarding is proposed and not yet decided. */
   readonly #discarding: Set<string> = new Set();
+  /** Runs that start nothing, through which draining workers hand over the kept outputs. */
+  readonly #idleRuns: Map<string, JobRun> = new Map();
   #checkedMs = 0;
 
   constructor(table: JobTable, outbox: Outbox) {
@@ -28,15 +30,34 @@ export class KeptJobs {
     this.#before.set(run.job.id, run);
   }
 
+  /** Returns a run for each kept job. Its lists of holders are not kept up to date; those of the table are. */
+  idleRuns(): JobRun[] {
+    return this.#table.keptJobs().map((job) => {
+      const known = this.#idleRuns.get(job.id);
+      if (known !== undefined && this.isIdle(known)) return known;
+      const run = new JobRun(job, false);
+      run.createStages();
+      this.#idleRuns.set(job.id, run);
+      return run;
+    });
+  }
+
+  /** Returns whether this is one of `idleRuns`, and its job is still kept. */
+  isIdle(run: JobRun): boolean {
+    return this.#idleRuns.get(run.job.id) === run && run.job.isKept && run.plan === run.job.spec.plan;
+  }
+
   /** The job goes on. With `isRecovering`, its workers have yet to connect. */
   resume(jobId: string, isRecovering: boolean): JobRun {
     const run = new JobRun(this.#table.job(jobId)!, isRecovering, this.#before.get(jobId));
     this.#before.delete(jobId);
+    this.#idleRuns.delete(jobId);
     return run;
   }
 
   forget(jobId: string): void {
     this.#discarding.delete(jobId);
+    this.#idleRuns.delete(jobId);
     this.#before.delete(jobId);
   }
 

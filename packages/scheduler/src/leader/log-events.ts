@@ -176,6 +176,7 @@ export class LogEvents {
       if (run.job.state === "failed") this.#leader.health.jobFailed(jobId);
       this.#leader.backgroundWork.clearUp(run, this.#leader.nowMs);
       if (run.job.isKept) this.#leader.keptJobs.add(run);
+      if (run.job.isKept) this.#leader.copies.checkKept();
     } else {
       // A pause that was decided before a proposed commit has made the commit void.
       if (run.job.state === "paused") run.isCommitProposed = false;

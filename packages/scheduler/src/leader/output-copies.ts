@@ -1,6 +1,7 @@
 /**
  * Keeps the map outputs that are still needed on enough workers that stay. A draining worker hands its outputs over to others, as in
- * Spark's decommissioning, and a second copy that was lost or never made is made in the background.
+ * Spark's decommissioning, and a second copy that was lost or never made is made in the background. The outputs that a failed job keeps
+ * are only handed over.
  *
  * One worker sends a batch of outputs to another and says so, and only then is the copy logged. So the log never names a copy that
  * does not exist. Open orders are lost with the leader: the next one repeats them, and a receiver keeps the files that it has.
@@ -13,6 +14,7 @@ import type { SchedulerInput, WorkerInfo } from "../messages/scheduler-input.js"
 import { addressOf } from "../messages/task-assignment.js";
 import type { Command } from "../table/command.js";
 import type { MapOutputRef } from "../table/task-result.js";
+import type { KeptJobs } from "./kept-jobs.js";
 
 /** Open orders of a worker that is leaving, and of one that stays and needs its link for its own tasks. */
 const ordersMax = { draining: 2, staying: 1 } as const;
@@ -31,6 +33,7 @@ export interface OutputCopiesDependencies {
   readonly pool: WorkerPool;
   readonly outbox: Outbox;
   readonly runs: ReadonlyMap<string, JobRun>;
+  readonly keptJobs: KeptJobs;
   readonly nowMs: number;
 }
 
@@ -43,6 +46,8 @@ export class OutputCopies {
   readonly #underWay: Set<string> = new Set();
   /** Failed copies, by sender and receiver. */
   readonly #failures: WeakMap<PoolWorker, Map<string, { count: number; retryMs: number }>> = new WeakMap();
+  /** Draining workers with the last copy of a failed job's output, as of the latest check. */
+  readonly #lastKeepers: Set<PoolWorker> = new Set();
   #ordered = 0;
   #checkAtMs = 0;
 
@@ -60,6 +65,17 @@ export class OutputCopies {
   draining(worker: PoolWorker): void {
     this.#failures.delete(worker);
     this.check(this.#leader.runs.values());
+    this.checkKept();
+  }
+
+  /** Checks the failed jobs that keep their outputs, if a worker drains. */
+  checkKept(): void {
+    if (this.#leader.pool.draining.size > 0) this.check(this.#leader.keptJobs.idleRuns());
+  }
+
+  /** Returns whether the worker has yet to hand over outputs of a failed job. If no other worker stays, it need not. */
+  isHandingOverKept(worker: PoolWorker): boolean {
+    return this.#lastKeepers.has(worker) && this.#leader.pool.reachable.length > 0;
   }
 
   /** An output was made, or has other holders. */
@@ -95,17 +111,19 @@ export class OutputCopies {
   noteDecided(command: Command, run: JobRun | undefined): void {
     if (command.type === "outputsCopied")
       for (const copy of command.copies) this.#underWay.delete(nameOf(command.jobId, copy));
-    if ((command.type === "outputsCopied" || command.type === "outputsLost") && run !== undefined)
-      this.check([run]);
+    if (command.type !== "outputsCopied" && command.type !== "outputsLost") return;
+    if (run === undefined) this.checkKept();
+    else this.check([run]);
   }
 
   /** Orders the missing copies. Call it at the end of each step; it costs nothing while none is missing. */
   flush(): void {
-    const { runs, nowMs } = this.#leader;
+    const { runs, keptJobs, nowMs } = this.#leader;
     if (this.#wanting.size === 0 || nowMs < this.#checkAtMs) return;
     this.#checkAtMs = nowMs + checkMs;
+    this.#lastKeepers.clear();
     for (const run of this.#wanting) {
-      const isOver = runs.get(run.job.id) !== run || !run.job.takesResults;
+      const isOver = !keptJobs.isIdle(run) && (runs.get(run.job.id) !== run || !run.job.takesResults);
       if (isOver || (!run.isRecovering && !this.#orderFor(run))) this.#wanting.delete(run);
     }
   }
@@ -133,6 +151,7 @@ export class OutputCopies {
     let isWanting = false;
     for (const { stage, task, source } of this.#lacking(run)) {
       isWanting = true;
+      if (run.job.isKept) this.#lastKeepers.add(source);
       if (pool.reachable.length <= (source.isDraining ? 0 : 1)) continue;
       const { columns } = stage.table;
       const output = {
@@ -175,7 +194,7 @@ export class OutputCopies {
       const { table, holders, replicas } = stage;
       if (holders === undefined || table.done === 0 || table.isDropped || !run.job.isNeeded(table)) continue;
       const tasks =
-        run.copiesOf(stage) > 1
+        run.copiesOf(stage) > 1 || run.job.isKept
           ? table.columns.state.keys()
           : [...draining].flatMap(({ workerId }) => [
               ...holders.tasksOf(workerId),
@@ -193,7 +212,7 @@ export class OutputCopies {
     if (!stage.table.feedsShuffle || !stage.isDone(task)) return undefined;
     const holders = holdersOf(run, stage, task, this.#leader.pool);
     const staying = holders.filter(({ keepsOutputs }) => keepsOutputs);
-    if (staying.length >= run.copiesOf(stage)) return undefined;
+    if (staying.length >= (run.job.isKept ? 1 : run.copiesOf(stage))) return undefined;
     return staying[0] ?? holders.find(({ isDraining, isReleased }) => isDraining && !isReleased);
   }
 

@@ -253,9 +253,10 @@ export class JobTable {
     }
   }
 
-  /** A job that has failed can go on, or give that up. */
+  /** A job that has failed can go on, or give that up. Meanwhile, its outputs can move to other workers. */
   #applyToKept(job: JobRecord, command: JobCommand, events: TableEvent[]): void {
     if (command.type === "jobCancelRequested") job.release(events);
+    if (command.type === "outputsCopied") addCopies(job, command, events);
     if (command.type !== "jobResumed") return;
     const error = this.#resumeRefusal(job, command);
     if (error === undefined) resumeFailed(job, command, events);

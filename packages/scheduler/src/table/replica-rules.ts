@@ -25,7 +25,7 @@ export function loseCopies(job: JobRecord, command: OutputsLost, events: TableEv
 
 export function addCopies(job: JobRecord, command: OutputsCopied, events: TableEvent[]): void {
   const { from, to, isHandOver } = command;
-  if (!job.takesResults || from === to) return;
+  if (!(job.takesResults || job.isKept) || from === to) return;
   for (const copy of command.copies) {
     const { task } = copy;
     const stage = job.stages[copy.stage];
