@@ -60,7 +60,7 @@ export class BundleReplicas {
    */
   put(digest: string, code: Uint8Array): Promise<void> {
     this.#store.put(digest, code);
-    return this.#replicate(digest, code);
+    return this.#stored.has(digest) ? Promise.resolve() : this.#replicate(digest, code);
   }
 
   /** Forgets which bundles a quorum has. */

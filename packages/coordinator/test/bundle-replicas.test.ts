@@ -111,3 +111,12 @@ describe("a bundle on a quorum of coordinators", () => {
     expect(await answer).toBe(true);
   });
 });
+
+it("does not send a bundle again that a quorum has", async () => {
+  const first = bench.bundles.put(digest, code);
+  bench.bundles.receive("b", { type: "bundleStored", digest });
+  await first;
+  const second = bench.bundles.put(digest, code);
+  expect(bench.sent).toEqual(["storeBundle"]);
+  await second;
+});

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
@@ -22,6 +22,17 @@ it("keeps a bundle under its digest, and refuses what has another", () => {
     store.put(digest, code);
     expect(Buffer.from(store.get(digest) ?? []).equals(code)).toBe(true);
   }
+});
+
+it("writes a bundle again only if the stored one is damaged", () => {
+  const [store, path] = [new BundleStore(dir), join(dir, `${digest}.mjs`)];
+  store.put(digest, code);
+  const { ino } = statSync(path);
+  store.put(digest, code);
+  expect(statSync(path).ino).toBe(ino);
+  writeFileSync(path, "export default [];");
+  store.put(digest, code);
+  expect(store.get(digest)).toEqual(code);
 });
 
 it("says that its disk is full, and not that the job's output cannot be written", () => {

@@ -25,6 +25,7 @@ import {
   systemSurroundings,
 } from "@fanfold/transport";
 import { checkCall } from "../call-options.js";
+import { SearchTurns } from "./search-turns.js";
 
 const clientPath = "/v1/client";
 
@@ -164,7 +165,7 @@ export class CoordinatorClient {
     const beganMs = clock.elapsedMs();
     const book = bookOf(options);
     for (let slackMs = 0; ; ) {
-      const survey = await surveyCoordinators(options, handlers, book, slackMs);
+      const survey = await inTurn(options, () => surveyCoordinators(options, handlers, book, slackMs));
       // The followers of an overloaded leader answer first, and say how long to wait for it.
       slackMs = Math.max(0, ...survey.views.map((view) => view.slackMs ?? 0));
       if (survey.leader !== undefined) return survey.leader;
@@ -357,6 +358,17 @@ async function surveyCoordinators(
   return first.leader !== undefined || (!hasFallback && book.urls.length === known)
     ? first
     : await ask(book.urls, false);
+}
+
+const turns = new WeakMap<Surroundings, SearchTurns<Survey>>();
+
+function inTurn(
+  { coordinators, token, surroundings = systemSurroundings }: ClientOptions,
+  survey: () => Promise<Survey>,
+): Promise<Survey> {
+  const own = turns.get(surroundings) ?? new SearchTurns();
+  turns.set(surroundings, own);
+  return own.run(JSON.stringify([coordinators, token]), survey);
 }
 
 function bookOf({ coordinators, surroundings = systemSurroundings }: ClientOptions): AddressBook {
