@@ -49,6 +49,7 @@ export class PeerDialler {
   #pauseMs = redialMinMs;
   /** When the peer last reported that it hears this replica. */
   #heardUsMs = 0;
+  #slackMs = 0;
   #stopTimer: Cancel | undefined;
   #isClosed = false;
 
@@ -98,7 +99,7 @@ export class PeerDialler {
     const { signal } = dial;
     surroundings.network
       .dial<ReplicaMessage, ReplicaMessage>(
-        { url, path, token, dialler, frameBytesMax, signal },
+        { url, path, token, dialler, frameBytesMax, signal, slackMs: this.#slackMs },
         replicaCodec,
         {
           onMessage: (message) => isChosen && this.#receive(message),
@@ -123,6 +124,7 @@ export class PeerDialler {
    * replaced.
    */
   noteHearsUs(hearsUs: boolean, slackMs: number): void {
+    this.#slackMs = slackMs;
     if (hearsUs) this.#heardUsMs = this.#now();
     else if (this.#now() - this.#heardUsMs > unheardMaxMs + slackMs)
       this.link?.cut("it does not receive our messages");
@@ -146,7 +148,7 @@ export class PeerDialler {
     }
     link.send(helloTo(this.#options.id, this.#handlers.own()));
     const giveUp = (): void => link.cut("it accepts connections but does not answer");
-    this.#stopTimer = this.#options.surroundings.clock.after(welcomeTimeoutMs, giveUp);
+    this.#stopTimer = this.#options.surroundings.clock.after(welcomeTimeoutMs + this.#slackMs, giveUp);
   }
 
   #receive(message: ReplicaMessage): void {

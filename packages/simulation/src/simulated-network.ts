@@ -145,18 +145,23 @@ export class SimulatedNetwork {
 
   #dial<In, Out>(
     from: SimulatedProcess,
-    options: { readonly url: string; readonly path: string; readonly token: string },
+    options: {
+      readonly url: string;
+      readonly path: string;
+      readonly token: string;
+      readonly slackMs?: number | undefined;
+    },
     codec: Codec<In, Out>,
     handlers: LinkHandlers<In>,
   ): Promise<Link<Out>> {
-    const { url, path, token } = options;
+    const { url, path, token, slackMs = 0 } = options;
     return new Promise((resolve, reject) => {
       const refuse = (why: string): void => {
         from.enter(() => reject(dialFailure(url, why)));
       };
       const host = new URL(url).hostname;
       const timeOut = (): void => {
-        this.world.after(dialTimeoutMs, () => refuse("it does not answer"));
+        this.world.after(dialTimeoutMs + slackMs, () => refuse("it does not answer"));
       };
       const isHidden = this.behindNat.has(host) && host !== from.host;
       if (isHidden || this.isCut(from.host, host) || this.isCut(host, from.host)) {

@@ -30,6 +30,8 @@ export interface DialOptions {
   readonly believedRole?: GrantedRole;
   /** The protocol version to announce. Default: this build's. */
   readonly protocolVersion?: number;
+  /** Added to the time limit while the cluster is overloaded. */
+  readonly slackMs?: number | undefined;
   /** Cancels a dial that is not finished. */
   readonly signal?: AbortSignal;
 }
@@ -57,7 +59,7 @@ export function dial<In, Out>(
       },
       perMessageDeflate: false,
       maxPayload: options.frameBytesMax,
-      handshakeTimeout: dialTimeoutMs,
+      handshakeTimeout: dialTimeoutMs + (options.slackMs ?? 0),
       ...options.tls,
       // The types of `ws` expect a boolean, but Node expects an error, or `undefined` for success.
       checkServerIdentity: identityCheck(options) as never,

@@ -30,6 +30,7 @@ import {
   type Link,
   type Listener,
   listen,
+  type Network,
   type Route,
   systemSurroundings,
 } from "@fanfold/transport";
@@ -46,6 +47,7 @@ import { FetchFailure, fetchSegments } from "../src/shuffle/shuffle-fetch.js";
 import { createShuffleRoute, shufflePath } from "../src/shuffle/shuffle-holder.js";
 
 const token = "a-token-for-tests-only";
+const settings = { token: () => token, slackMs: () => 0 };
 const silent = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 const attempt: AttemptId = { jobId: "job-1", stage: 0, task: 3, attempt: 1, epoch: 7 };
 
@@ -79,7 +81,7 @@ afterEach(async () => {
 });
 
 async function copyOf(path: string, shuffleUrl = holder.url) {
-  const replicator = new SegmentReplicator(() => token, systemSurroundings, silent, unseen("w1"));
+  const replicator = new SegmentReplicator(settings, systemSurroundings, silent, unseen("w1"));
   return (await replicator.copy([{ attempt, path }], { workerId: "w2", shuffleUrl }))[0];
 }
 
@@ -102,7 +104,7 @@ describe("a second copy of a segment", () => {
       if (bytes !== undefined) writeFileSync(path, Buffer.alloc(bytes, `segment ${task}`));
       return { attempt: { ...attempt, task }, path };
     });
-    const replicator = new SegmentReplicator(() => token, systemSurroundings, silent, unseen("w1"));
+    const replicator = new SegmentReplicator(settings, systemSurroundings, silent, unseen("w1"));
     const copies = await replicator.copy(segments, { workerId: "w2", shuffleUrl: holder.url });
     expect(copies.map((copy) => copy.attempt.task)).toEqual([0, 1, 2, 3, 5]);
     for (const copy of copies)
@@ -134,7 +136,7 @@ describe("a second copy of a segment", () => {
       return network.dial(...how);
     };
     const surroundings = { ...systemSurroundings, network: { ...network, dial } };
-    const replicator = new SegmentReplicator(() => token, surroundings, silent, unseen("w1"));
+    const replicator = new SegmentReplicator(settings, surroundings, silent, unseen("w1"));
     const target = { workerId: "w2", shuffleUrl: holder.url };
     const [replica] = await replicator.copy([{ attempt, path }], target);
     expect(readFileSync(replica?.path ?? "", "utf8")).toHaveLength(100);
@@ -490,3 +492,36 @@ class HandClock implements Clock {
     return () => this.#calls.delete(call);
   }
 }
+
+test("a copy waits longer for a silent receiver while the cluster is overloaded", async () => {
+  const path = join(dir, "segment");
+  writeFileSync(path, "some bytes");
+  let nowMs = 0;
+  const dials: (number | undefined)[] = [];
+  const looks: { readonly intervalMs: number; readonly call: () => void }[] = [];
+  const every: Clock["every"] = (intervalMs, call) => {
+    looks.push({ intervalMs, call });
+    return () => undefined;
+  };
+  const clock = { ...systemSurroundings.clock, every, elapsedMs: () => nowMs };
+  const dial = ({ slackMs }: Parameters<Network["dial"]>[0]): Promise<never> =>
+    new Promise(() => dials.push(slackMs));
+  const overloaded = { ...settings, slackMs: () => 15_000 };
+  const replicator = new SegmentReplicator(
+    overloaded,
+    { clock, network: { listen, dial } },
+    silent,
+    unseen("w1"),
+  );
+  let copies: unknown;
+  void replicator.copy([{ attempt, path }], { workerId: "w2", shuffleUrl: holder.url }).then((all) => {
+    copies = all;
+  });
+  expect(dials).toEqual([15_000]);
+  while (copies === undefined) {
+    nowMs += looks[0]!.intervalMs;
+    looks[0]!.call();
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  expect([copies, nowMs]).toEqual([[], 20_000]);
+});

@@ -133,6 +133,11 @@ export class CoordinatorLink {
     return this.#problem;
   }
 
+  /** The time to add to timeouts, because the cluster or this process is overloaded. */
+  get slackMs(): number {
+    return Math.max(this.#leaderSlackMs, this.#lateness.slackMs);
+  }
+
   get isUp(): boolean {
     return this.#isWelcome;
   }
@@ -206,7 +211,7 @@ export class CoordinatorLink {
     const { signal } = visit.giveUp;
     surroundings.network
       .dial<CoordinatorToWorker, WorkerToCoordinator>(
-        { url, path: workerPath, token, frameBytesMax, signal },
+        { url, path: workerPath, token, frameBytesMax, signal, slackMs: this.slackMs },
         workerCodec,
         {
           onMessage: (order) => (isCurrent() ? this.#receive(order, visit) : undefined),
@@ -410,12 +415,11 @@ export class CoordinatorLink {
       return;
     }
     this.#wasStopped = false;
-    const slackMs = Math.max(this.#leaderSlackMs, this.#lateness.slackMs);
     const isSuspect =
       nowMs - this.#orderedMs >
       suspectIntervals * this.#intervalMs + suspectSlackShare * this.#leaderLateness.slackMs;
     if (!this.#isWelcome || this.#isUnheard || isSuspect) this.#lookAround();
-    if (nowMs - this.#heardMs < this.#leaseMs + slackMs) return;
+    if (nowMs - this.#heardMs < this.#leaseMs + this.slackMs) return;
     // If an open link is silent, the network drops its packets. Only a new connection can show that.
     this.#link?.cut("silent for too long");
     if (!this.#hasLease) return;

@@ -76,6 +76,7 @@ export class WorkerDaemon {
         log: this.#log,
       },
       disk: dependencies.disk,
+      slackMs: () => this.#link.slackMs,
       isUnsettled: (key) => this.#attempts.live.has(key) || this.#attempts.unsettled.has(key),
     });
     this.#bundles = new BundleCache(`${options.dataDir}/bundles`, (digest) =>

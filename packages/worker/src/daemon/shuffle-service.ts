@@ -25,6 +25,8 @@ interface ShuffleServiceDependencies {
   readonly surroundings: Surroundings;
   readonly log: NodeLog;
   readonly disk: DiskState | undefined;
+  /** The time to add to timeouts because of overload. */
+  slackMs(): number;
   /** Whether the attempt runs on this worker, or its report is not settled. */
   isUnsettled(attempt: string): boolean;
 }
@@ -39,7 +41,7 @@ export class ShuffleService {
   readonly #replicator: SegmentReplicator;
 
   constructor({ token, dataDir }: WorkerOptions, dependencies: ShuffleServiceDependencies) {
-    const { folders, listener, snapshot, surroundings, log, disk, isUnsettled } = dependencies;
+    const { folders, listener, snapshot, surroundings, log, disk, slackMs, isUnsettled } = dependencies;
     this.#folders = folders;
     this.#replicas = new ReplicaStore(
       {
@@ -49,7 +51,7 @@ export class ShuffleService {
       },
       folders,
     );
-    this.#replicator = new SegmentReplicator(listener.token, surroundings, log, snapshot);
+    this.#replicator = new SegmentReplicator({ token: listener.token, slackMs }, surroundings, log, snapshot);
     const nextTurn = (): Promise<void> => new Promise((resolve) => surroundings.clock.after(0, resolve));
     this.route = createShuffleRoute(
       token,

@@ -48,20 +48,27 @@ interface OpenSegment extends StoredSegment {
   readonly file: number;
 }
 
+/** Both are read for each copy, because they change. */
+export interface CopySettings {
+  token(): string;
+  /** The time to add to timeouts because of overload. */
+  slackMs(): number;
+}
+
 export class SegmentReplicator {
-  readonly #token: () => string;
+  readonly #settings: CopySettings;
   readonly #surroundings: Pick<Surroundings, "clock" | "network">;
   readonly #log: NodeLog;
   readonly #snapshot: WorkerSnapshot;
   readonly #queue = new PQueue({ concurrency: copiesMax });
 
   constructor(
-    token: () => string,
+    settings: CopySettings,
     surroundings: Pick<Surroundings, "clock" | "network">,
     log: NodeLog,
     snapshot: WorkerSnapshot,
   ) {
-    this.#token = token;
+    this.#settings = settings;
     this.#surroundings = surroundings;
     this.#log = log;
     this.#snapshot = snapshot;
@@ -126,7 +133,8 @@ export class SegmentReplicator {
 
   async #send(segments: readonly OpenSegment[], target: WorkerAddress): Promise<readonly string[]> {
     const { clock, network } = this.#surroundings;
-    const silence = new Silence(clock, copySilenceMs);
+    const slackMs = this.#settings.slackMs();
+    const silence = new Silence(clock, copySilenceMs + slackMs);
     const copy = this.#snapshot.copyTo(target.workerId, segments[0]!.attempt);
     const ended = new AbortController();
     try {
@@ -162,7 +170,8 @@ export class SegmentReplicator {
         const address = {
           url: target.shuffleUrl,
           path: shufflePath,
-          token: this.#token(),
+          token: this.#settings.token(),
+          slackMs,
           frameBytesMax,
           believedRole: "worker" as const,
           signal: ended.signal,

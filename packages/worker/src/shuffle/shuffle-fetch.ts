@@ -189,8 +189,9 @@ function localSlice(
 ): SegmentSlice | undefined {
   try {
     const { start, end, bytes } = partOf(path, () => path);
-    const slice = { path, start, end, order: task };
-    return bytes === undefined ? slice : { ...slice, cached: { start: 0, bytes } };
+    // Not a spread, which takes several times as long.
+    if (bytes === undefined) return { path, start, end, order: task };
+    return { path, start, end, order: task, cached: { start: 0, bytes } };
   } catch {
     return undefined;
   }
@@ -223,10 +224,10 @@ async function receive(
   target: ReceptionTarget,
 ): Promise<ErrorReport | undefined> {
   const { shuffleUrl: url, token } = holder;
-  const { jobId, snapshot, signal } = request;
+  const { jobId, snapshot, signal, slackMs = 0 } = request;
   const { stage, partition } = request.read;
   const silenceMs = Math.min(
-    fetchSilenceMs + (request.slackMs ?? 0),
+    fetchSilenceMs + slackMs,
     stallShare * (request.stallTimeoutMs ?? Number.POSITIVE_INFINITY),
   );
   const silence = new Silence(request.clock ?? systemSurroundings.clock, silenceMs);
@@ -274,7 +275,7 @@ async function receive(
       const ended = givenUp.signal;
       request.network
         .dial<ShuffleReply, ShuffleRequest>(
-          { url, path: shufflePath, token, frameBytesMax, believedRole: "worker" as const, signal: ended },
+          { url, path: shufflePath, token, frameBytesMax, believedRole: "worker", signal: ended, slackMs },
           fetcherCodec,
           {
             onMessage: (reply) => (link === undefined ? queued.push(reply) : take(reply, link)),
