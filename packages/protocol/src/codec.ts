@@ -75,7 +75,7 @@ function describeIssue(plain: unknown, issue: v.BaseIssue<unknown>): string {
 
 /** A command as a log entry. Entries are read back by the node that wrote them, under a checksum of their own. */
 export function encodeCommand(command: Command): Uint8Array {
-  return packr.pack(command);
+  return encodePlain(command);
 }
 
 export function decodeCommand(entry: Uint8Array): Command {
@@ -84,7 +84,8 @@ export function decodeCommand(entry: Uint8Array): Command {
 
 /** Other plain data between nodes of one version, such as a snapshot of the job table. */
 export function encodePlain(value: unknown): Uint8Array {
-  return packr.pack(value);
+  // The packer returns a view of a buffer that all messages share, and a log entry would keep that in memory. `Buffer.slice` does not copy.
+  return Uint8Array.prototype.slice.call(packr.pack(value));
 }
 
 export function decodePlain(bytes: Uint8Array): unknown {
