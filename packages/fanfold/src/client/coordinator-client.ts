@@ -18,13 +18,14 @@ import {
   AddressBook,
   afterIdle,
   type Cancel,
-  dialReason,
   type Link,
   pause,
   type Surroundings,
   systemSurroundings,
 } from "@fanfold/transport";
 import { checkCall } from "../call-options.js";
+import { type Answer, type LeaderSurveyOptions, type SurveyResult, surveyLeader } from "./leader-survey.js";
+import { noCoordinator, noLeader } from "./search-errors.js";
 import { SearchTurns } from "./search-turns.js";
 
 const clientPath = "/v1/client";
@@ -90,9 +91,6 @@ const electionTimeoutMs = 10_000;
 /** The limit while a majority is there to elect a leader. On overloaded machines that can take long. */
 const slowElectionTimeoutMs = 60_000;
 const electionPauseMs = 100;
-
-/** How long other coordinators may take to answer when one has answered that it does not lead. */
-const stragglerTimeoutMs = 500;
 
 /** Errors after which the same request may be repeated, to the next leader. */
 const passing: ReadonlySet<ErrorCode> = new Set([
@@ -162,13 +160,21 @@ export class CoordinatorClient {
     checkCall("CoordinatorClient.connect", options);
     checkCall("handlers of CoordinatorClient.connect", handlers);
     const { clock } = options.surroundings ?? systemSurroundings;
-    const beganMs = clock.elapsedMs();
     const book = bookOf(options);
-    for (let slackMs = 0; ; ) {
-      const survey = await inTurn(options, () => surveyCoordinators(options, handlers, book, slackMs));
+    const turns = turnsOf(options);
+    let beganMs: number | undefined;
+    for (let [tries, slackMs] = [0, 0]; ; tries += 1) {
+      const survey = await turns.run(JSON.stringify([options.coordinators, options.token]), tries, (last) =>
+        surveyCoordinators(options, handlers, book, {
+          slackMs,
+          likelyUrl: last?.leaderUrl,
+          awaitsLeader: true,
+        }),
+      );
+      if (survey.leader !== undefined) return survey.leader;
+      beganMs ??= clock.elapsedMs();
       // The followers of an overloaded leader answer first, and say how long to wait for it.
       slackMs = Math.max(0, ...survey.views.map((view) => view.slackMs ?? 0));
-      if (survey.leader !== undefined) return survey.leader;
       if (survey.views.length === 0) throw noCoordinator(survey.reasons);
       const isElecting = survey.views.some(({ toleratedFailures }) => toleratedFailures >= 0);
       if (clock.elapsedMs() - beganMs > (isElecting ? slowElectionTimeoutMs : electionTimeoutMs))
@@ -183,7 +189,8 @@ export class CoordinatorClient {
    * @throws `NO_COORDINATOR`, `UNAUTHORIZED`
    */
   static async describe(options: ClientOptions): Promise<ClusterSummary> {
-    const { leader, views, reasons } = await surveyCoordinators(options, {}, bookOf(options));
+    const atOnce = { slackMs: 0, likelyUrl: undefined, awaitsLeader: false };
+    const { leader, views, reasons } = await surveyCoordinators(options, {}, bookOf(options), atOnce);
     leader?.close();
     const view =
       views.find(({ isLeader }) => isLeader) ?? views.find((each) => each.leader !== null) ?? views[0];
@@ -319,19 +326,10 @@ export class CoordinatorClient {
   }
 }
 
-interface Survey {
-  /** The link to the leader, if one was found. */
-  readonly leader: CoordinatorClient | undefined;
-  readonly views: readonly ClusterSummary[];
-  /** Why each of the others did not answer. */
-  readonly reasons: readonly string[];
-}
+type Survey = SurveyResult<CoordinatorClient>;
 
-interface SurveyOptions extends ClientOptions {
-  readonly given: readonly string[];
+interface AskOptions extends ClientOptions {
   readonly book: AddressBook;
-  /** There are further addresses to try, so silent coordinators are not waited for. */
-  readonly hasFallback: boolean;
   readonly slackMs: number;
 }
 
@@ -340,35 +338,33 @@ async function surveyCoordinators(
   options: ClientOptions,
   handlers: Partial<ClientHandlers>,
   book: AddressBook,
-  slackMs = 0,
+  patience: Pick<LeaderSurveyOptions<CoordinatorClient>, "slackMs" | "likelyUrl" | "awaitsLeader">,
 ): Promise<Survey> {
-  const given = options.coordinators;
+  const { coordinators: given, surroundings: { clock } = systemSurroundings } = options;
   const known = new Set(given).size;
-  const ask = async (coordinators: readonly string[], hasFallback: boolean): Promise<Survey> => {
-    const survey = await surveyNamed(
-      { ...options, coordinators, given, book, hasFallback, slackMs },
-      handlers,
-    );
+  const ask = (url: string, signal: AbortSignal): Promise<Answer<CoordinatorClient>> =>
+    askCoordinator(url, { ...options, book, slackMs: patience.slackMs }, handlers, signal);
+  const askAll = async (urls: readonly string[], hasFallback: boolean): Promise<Survey> => {
+    const survey = await surveyLeader({ ...patience, urls, given, hasFallback, clock, ask });
     const view = survey.views.find(({ isLeader }) => isLeader) ?? survey.views[0];
     if (view !== undefined) book.learn(membersOf(view), view.isLeader);
     return survey;
   };
   const hasFallback = book.urls.length > known;
-  const first = await ask(given, hasFallback);
+  const first = await askAll(given, hasFallback);
   return first.leader !== undefined || (!hasFallback && book.urls.length === known)
     ? first
-    : await ask(book.urls, false);
+    : await askAll(book.urls, false);
 }
 
-const turns = new WeakMap<Surroundings, SearchTurns<Survey>>();
+const searchTurns = new WeakMap<Surroundings, SearchTurns<Survey>>();
 
-function inTurn(
-  { coordinators, token, surroundings = systemSurroundings }: ClientOptions,
-  survey: () => Promise<Survey>,
-): Promise<Survey> {
-  const own = turns.get(surroundings) ?? new SearchTurns();
-  turns.set(surroundings, own);
-  return own.run(JSON.stringify([coordinators, token]), survey);
+function turnsOf({ surroundings = systemSurroundings }: ClientOptions): SearchTurns<Survey> {
+  const turns =
+    searchTurns.get(surroundings) ??
+    new SearchTurns(({ views }) => views.every(({ leader }) => leader === null));
+  searchTurns.set(surroundings, turns);
+  return turns;
 }
 
 function bookOf({ coordinators, surroundings = systemSurroundings }: ClientOptions): AddressBook {
@@ -379,64 +375,13 @@ function membersOf({ clusterId, formerClusters = [], replicas }: ClusterSummary)
   return { clusterId, formerClusters, members: replicas.map(({ id, url }) => ({ id, url })) };
 }
 
-/**
- * Asks all coordinators at once and uses the first that says it leads, so a frozen one causes no delay. If none
- * leads, it waits a little for the others, because one of them may.
- */
-function surveyNamed(options: SurveyOptions, handlers: Partial<ClientHandlers>): Promise<Survey> {
-  return new Promise((resolve, reject) => {
-    const views: ClusterSummary[] = [];
-    const reasons: string[] = [];
-    const giveUp = new AbortController();
-    let refusal: FanfoldError | undefined;
-    let open = options.coordinators.length;
-    const { clock } = options.surroundings ?? systemSurroundings;
-    let stopWaiting: Cancel | undefined;
-    const end = (leader: CoordinatorClient | undefined): void => {
-      stopWaiting?.();
-      giveUp.abort();
-      if (leader === undefined && refusal !== undefined) reject(refusal);
-      else resolve({ leader, views, reasons });
-    };
-    const heard = (): void => {
-      open -= 1;
-      if (open === 0) end(undefined);
-      else stopWaiting ??= clock.after(stragglerTimeoutMs + options.slackMs, () => end(undefined));
-    };
-    if (options.hasFallback)
-      stopWaiting = clock.after(stragglerTimeoutMs + options.slackMs, () => end(undefined));
-    for (const url of options.coordinators) {
-      askCoordinator(url, options, handlers, giveUp.signal).then(
-        ({ client, view }) => {
-          if (view !== undefined) views.push(view);
-          if (client !== undefined && !giveUp.signal.aborted) end(client);
-          else {
-            client?.close();
-            heard();
-          }
-        },
-        (error: unknown) => {
-          const known = FanfoldError.from(error);
-          const isRefused = known.code === "UNAUTHORIZED" || known.code === "PROTOCOL_MISMATCH";
-          // A learned address may belong to somebody else by now.
-          if (isRefused && options.given.includes(url)) refusal ??= known;
-          const reason = dialReason(known);
-          reasons.push(reason === undefined ? known.message : `${url}: ${reason}.`);
-          open -= 1;
-          if (open === 0) end(undefined);
-        },
-      );
-    }
-  });
-}
-
 /** The answer of one coordinator, with a link to it if it leads. */
 async function askCoordinator(
   url: string,
-  { token, surroundings, book, slackMs }: SurveyOptions,
+  { token, surroundings, book, slackMs }: AskOptions,
   handlers: Partial<ClientHandlers>,
   signal: AbortSignal,
-): Promise<{ readonly client: CoordinatorClient | undefined; readonly view: ClusterSummary | undefined }> {
+): Promise<Answer<CoordinatorClient>> {
   // A link to a coordinator that does not lead is closed without telling the caller.
   let isChosen = false;
   const onLost = (reason: string): void => (isChosen ? handlers.onLost?.(reason) : undefined);
@@ -463,36 +408,4 @@ async function askCoordinator(
   } finally {
     signal.removeEventListener("abort", close);
   }
-}
-
-function noCoordinator(reasons: readonly string[]): FanfoldError {
-  const message = `No coordinator can be reached. ${reasons.join(" ")} Is one running? Start one here: fanfold cluster up`;
-  return new FanfoldError("NO_COORDINATOR", message);
-}
-
-function noLeader(views: readonly ClusterSummary[]): FanfoldError {
-  const replicas = views[0]?.replicas ?? [];
-  const quorum = Math.floor(replicas.length / 2) + 1;
-  const missing = replicas.filter(({ id }) => !views.some((view) => isReachable(view, id)));
-  const roles = views.flatMap((view) => view.replicas);
-  const blank = replicas.filter(({ id }) =>
-    roles.some((each) => each.id === id && each.role === "rejoining"),
-  );
-  const causes = [
-    ...(missing.length === 0
-      ? []
-      : [`${missing.map(({ id, url }) => `${id} (${url})`).join(", ")} cannot be reached`]),
-    ...(blank.length === 0 ? [] : [`${blank.map(({ id }) => id).join(", ")} cannot vote without their data`]),
-  ];
-  const message =
-    replicas.length - new Set([...missing, ...blank]).size >= quorum
-      ? "There is no leader: enough coordinators can be reached, and an election is in progress. Running tasks continue and wait for a leader."
-      : `There is no leader: ${causes.join(", ")}, and ${quorum} of ${replicas.length} coordinators are needed. Running tasks continue and wait for a leader. If the coordinators' data is permanently lost, see: fanfold cluster recover --help`;
-  return new FanfoldError("NO_LEADER", message, {
-    details: { missing: missing.map(({ id }) => id).join(", ") },
-  });
-}
-
-function isReachable(view: ClusterSummary, id: string): boolean {
-  return view.replicas.some((replica) => replica.id === id && replica.reachable);
 }

@@ -13,7 +13,7 @@ import { type Prepared, prepareRun, type SubmitOptions } from "../submission/sub
 import { type ClientOptions, CoordinatorClient, whileLeadersChange } from "./coordinator-client.js";
 import { JobRun, outputFactsOf } from "./job-run.js";
 import { LocalCluster, type LocalClusterOptions } from "./local-cluster.js";
-import { inTurn, sharedBundle } from "./submission-burst.js";
+import { inTurn, sharedBundle, sharedDefinition } from "./submission-burst.js";
 import { forCluster } from "./unshared-files.js";
 
 export interface RunOptions extends SubmitOptions {
@@ -209,7 +209,8 @@ export async function submitJob<J extends AnyJob | AnyPipeline = AnyJob>(
   const dir = makeTemporaryFolder("fanfold-submit-");
   try {
     const { collectRecords = options.out === undefined } = options;
-    const prepared = await inTurn(() => prepareRun(bundle, options, { dir, collectRecords }));
+    const definition = await sharedDefinition(bundle, dir);
+    const prepared = await inTurn(() => prepareRun(bundle, options, { dir, definition, collectRecords }));
     const held = (collectRecords || options.out === undefined) && { holdsOutput: true as const };
     const spec = { ...prepared.spec, options: { ...prepared.spec.options, ...held } };
     const { coordinators, token, surroundings } = options;

@@ -3,8 +3,10 @@
  * that its connections time out.
  */
 import { resolve } from "node:path";
+import type { AnyJob, AnyPipeline } from "@fanfold/job";
 import PQueue from "p-queue";
 import { type Bundle, type BundleOptions, bundleJob } from "../submission/bundle-job.js";
+import { loadBundle } from "../submission/submission.js";
 
 /** More than one, so that a module that awaits something at its top level does not hold up all others. */
 const queue = new PQueue({ concurrency: 4 });
@@ -19,6 +21,15 @@ export function sharedBundle(file: string, options: BundleOptions): Promise<Bund
     building.get(key) ?? inTurn(() => bundleJob(jobFile, options)).finally(() => building.delete(key));
   building.set(key, bundle);
   return bundle;
+}
+
+const definitions = new WeakMap<Bundle, Promise<AnyJob | AnyPipeline>>();
+
+/** Loads a bundle once for all jobs that share it, because a process never unloads a module. @throws as `loadBundle` */
+export function sharedDefinition(bundle: Bundle, dir: string): Promise<AnyJob | AnyPipeline> {
+  const definition = definitions.get(bundle) ?? inTurn(() => loadBundle(bundle, dir));
+  definitions.set(bundle, definition);
+  return definition;
 }
 
 /** Runs a step that needs this process's CPU, when few others do. */

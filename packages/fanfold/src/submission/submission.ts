@@ -73,6 +73,8 @@ export type Prepared =
 interface Place {
   /** For the bundle, to load the definition from. */
   readonly dir: string;
+  /** The definition, if the bundle is already loaded. */
+  readonly definition?: AnyJob | AnyPipeline;
   readonly collectRecords: boolean;
   /** The output folder is temporary, so no cache goes beside it. */
   readonly hidesOutput?: boolean;
@@ -96,7 +98,7 @@ export async function prepareSubmission(
 
 /** Makes what is submitted of a bundle: a job or a pipeline. @throws `JOB_LOAD_FAILED`, `JOB_NO_DEFAULT_EXPORT`, `JOB_INVALID`, `PARAMS_INVALID`, `USAGE`, `PLAN_DIFFERS`. */
 export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: Place): Promise<Prepared> {
-  const definition = await loadBundle(bundle, place.dir);
+  const definition = place.definition ?? (await loadBundle(bundle, place.dir));
   const params = options.params ?? {};
   const resolved = await resolveParams(definition, params);
   checkOutput(options);

@@ -1,0 +1,156 @@
+/**
+ * Asks several coordinators at once and uses the first that says it leads, so a frozen one causes no delay. If none leads, it waits a
+ * little for the others, because one of them may.
+ */
+import { FanfoldError } from "@fanfold/job";
+import type { ClusterSummary } from "@fanfold/protocol";
+import { type Cancel, type Clock, dialReason, webSocketUrl } from "@fanfold/transport";
+
+/** How long other coordinators may take to answer when one has answered that it does not lead. */
+const stragglerTimeoutMs = 500;
+
+interface Closable {
+  close(): void;
+}
+
+export interface SurveyResult<Client> {
+  /** The link to the leader, if one was found. */
+  readonly leader: Client | undefined;
+  readonly leaderUrl: string | undefined;
+  readonly views: readonly ClusterSummary[];
+  /** Why each of the others did not answer. */
+  readonly reasons: readonly string[];
+}
+
+export interface LeaderSurveyOptions<Client> {
+  readonly urls: readonly string[];
+  /** The addresses that the user gave. A learned one may belong to somebody else by now, so its refusal is no error. */
+  readonly given: readonly string[];
+  /** Gets a head start, so that the others usually need not be asked. */
+  readonly likelyUrl: string | undefined;
+  /** There are further addresses to try, so silent coordinators are not waited for. */
+  readonly hasFallback: boolean;
+  /**
+   * Whether to wait for a leader as long as the others name it. A busy leader accepts connections slowly and in order, so a client that
+   * gave up and dialled again would only lengthen its queue.
+   */
+  readonly awaitsLeader: boolean;
+  readonly slackMs: number;
+  readonly clock: Clock;
+  /** Returns the answer of one coordinator, with a link to it if it leads. */
+  ask(url: string, signal: AbortSignal): Promise<Answer<Client>>;
+}
+
+export interface Answer<Client> {
+  readonly client: Client | undefined;
+  readonly view: ClusterSummary | undefined;
+}
+
+/** @throws `UNAUTHORIZED` or `PROTOCOL_MISMATCH` if no leader was found and a given coordinator has refused */
+export function surveyLeader<Client extends Closable>(
+  options: LeaderSurveyOptions<Client>,
+): Promise<SurveyResult<Client>> {
+  return new Promise((resolve, reject) => new LeaderSurvey(options, resolve, reject).start());
+}
+
+class LeaderSurvey<Client extends Closable> {
+  readonly #options: LeaderSurveyOptions<Client>;
+  readonly #resolve: (result: SurveyResult<Client>) => void;
+  readonly #reject: (error: FanfoldError) => void;
+  readonly #views = new Map<string, ClusterSummary>();
+  readonly #reasons: string[] = [];
+  readonly #pending = new Set<string>();
+  readonly #giveUp = new AbortController();
+  #hasAskedAll = false;
+  #refusal: FanfoldError | undefined;
+  #stopWaiting: Cancel | undefined;
+
+  constructor(
+    options: LeaderSurveyOptions<Client>,
+    resolve: (result: SurveyResult<Client>) => void,
+    reject: (error: FanfoldError) => void,
+  ) {
+    this.#options = options;
+    this.#resolve = resolve;
+    this.#reject = reject;
+  }
+
+  start(): void {
+    const { likelyUrl } = this.#options;
+    if (likelyUrl === undefined) this.#askAll();
+    else {
+      this.#ask(likelyUrl);
+      this.#wait();
+    }
+  }
+
+  #askAll(): void {
+    const { urls, likelyUrl, hasFallback } = this.#options;
+    this.#hasAskedAll = true;
+    this.#stopWaiting?.();
+    this.#stopWaiting = undefined;
+    if (hasFallback) this.#wait();
+    for (const url of urls) if (url !== likelyUrl) this.#ask(url);
+  }
+
+  #ask(url: string): void {
+    if (this.#pending.has(url)) return;
+    this.#pending.add(url);
+    this.#options.ask(url, this.#giveUp.signal).then(
+      (answer) => this.#answered(url, answer),
+      (error: unknown) => this.#failed(url, FanfoldError.from(error)),
+    );
+  }
+
+  #answered(url: string, { client, view }: Answer<Client>): void {
+    if (this.#giveUp.signal.aborted) {
+      client?.close();
+      return;
+    }
+    if (view !== undefined) this.#views.set(url, view);
+    if (client !== undefined) this.#end(client, url);
+    else if (this.#continuesWithout(url)) this.#wait();
+  }
+
+  #failed(url: string, error: FanfoldError): void {
+    if (this.#giveUp.signal.aborted) return;
+    const isRefused = error.code === "UNAUTHORIZED" || error.code === "PROTOCOL_MISMATCH";
+    if (isRefused && this.#options.given.includes(url)) this.#refusal ??= error;
+    const reason = dialReason(error);
+    this.#reasons.push(reason === undefined ? error.message : `${url}: ${reason}.`);
+    this.#continuesWithout(url);
+  }
+
+  /** Notes that a coordinator is not the leader, and returns whether others have yet to answer. */
+  #continuesWithout(url: string): boolean {
+    this.#pending.delete(url);
+    if (!this.#hasAskedAll) this.#askAll();
+    if (this.#pending.size === 0) this.#end(undefined, undefined);
+    return this.#pending.size > 0;
+  }
+
+  #wait(): void {
+    const { clock, slackMs, awaitsLeader } = this.#options;
+    this.#stopWaiting ??= clock.after(stragglerTimeoutMs + slackMs, () => {
+      this.#stopWaiting = undefined;
+      if (!this.#hasAskedAll) this.#askAll();
+      // If that leader is frozen, one of them takes over.
+      else if (awaitsLeader && this.#isLeaderPending()) for (const url of this.#views.keys()) this.#ask(url);
+      else this.#end(undefined, undefined);
+    });
+  }
+
+  #isLeaderPending(): boolean {
+    const pending = [...this.#pending].filter((url) => !this.#views.has(url)).map(webSocketUrl);
+    return [...this.#views.values()].some(({ leader, replicas }) =>
+      replicas.some(({ id, url }) => id === leader && pending.includes(webSocketUrl(url))),
+    );
+  }
+
+  #end(leader: Client | undefined, leaderUrl: string | undefined): void {
+    this.#stopWaiting?.();
+    this.#giveUp.abort();
+    if (leader === undefined && this.#refusal !== undefined) this.#reject(this.#refusal);
+    else this.#resolve({ leader, leaderUrl, views: [...this.#views.values()], reasons: this.#reasons });
+  }
+}
