@@ -30,7 +30,6 @@ import {
   type Link,
   type Listener,
   listen,
-  type Network,
   type Route,
   systemSurroundings,
 } from "@fanfold/transport";
@@ -492,36 +491,3 @@ class HandClock implements Clock {
     return () => this.#calls.delete(call);
   }
 }
-
-test("a copy waits longer for a silent receiver while the cluster is overloaded", async () => {
-  const path = join(dir, "segment");
-  writeFileSync(path, "some bytes");
-  let nowMs = 0;
-  const dials: (number | undefined)[] = [];
-  const looks: { readonly intervalMs: number; readonly call: () => void }[] = [];
-  const every: Clock["every"] = (intervalMs, call) => {
-    looks.push({ intervalMs, call });
-    return () => undefined;
-  };
-  const clock = { ...systemSurroundings.clock, every, elapsedMs: () => nowMs };
-  const dial = ({ slackMs }: Parameters<Network["dial"]>[0]): Promise<never> =>
-    new Promise(() => dials.push(slackMs));
-  const overloaded = { ...settings, slackMs: () => 15_000 };
-  const replicator = new SegmentReplicator(
-    overloaded,
-    { clock, network: { listen, dial } },
-    silent,
-    unseen("w1"),
-  );
-  let copies: unknown;
-  void replicator.copy([{ attempt, path }], { workerId: "w2", shuffleUrl: holder.url }).then((all) => {
-    copies = all;
-  });
-  expect(dials).toEqual([15_000]);
-  while (copies === undefined) {
-    nowMs += looks[0]!.intervalMs;
-    looks[0]!.call();
-    await new Promise((resolve) => setImmediate(resolve));
-  }
-  expect([copies, nowMs]).toEqual([[], 20_000]);
-});

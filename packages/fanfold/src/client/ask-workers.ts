@@ -3,12 +3,20 @@ import { FanfoldError } from "@fanfold/job";
 import type { WorkerQuestion, WorkersAnswer } from "@fanfold/protocol";
 import { type ClientOptions, CoordinatorClient, whileLeadersChange } from "./coordinator-client.js";
 
+type Link = Pick<CoordinatorClient, "request" | "close">;
+type Connect = (target: ClientOptions) => Promise<Link>;
+
 /** Keeps its link for further questions, until `close`. */
 export class WorkerAsker {
   readonly #target: ClientOptions;
-  #client: CoordinatorClient | undefined;
+  readonly #connect: Connect;
+  #client: Link | undefined;
 
-  constructor({ coordinators, token, surroundings }: ClientOptions) {
+  constructor(
+    { coordinators, token, surroundings }: ClientOptions,
+    connect: Connect = CoordinatorClient.connect,
+  ) {
+    this.#connect = connect;
     this.#target = { coordinators, token, ...(surroundings && { surroundings }) };
   }
 
@@ -16,7 +24,7 @@ export class WorkerAsker {
   ask(question: WorkerQuestion, workerId?: string): Promise<WorkersAnswer> {
     return whileLeadersChange(async () => {
       try {
-        this.#client ??= await CoordinatorClient.connect(this.#target);
+        this.#client ??= await this.#connect(this.#target);
         const result = await this.#client.request({ type: "askWorkers", question, workerId });
         if (result.type === "workersAnswer") return result;
         throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${result.type}.`);

@@ -26,7 +26,6 @@ import {
 import { checkCall } from "../call-options.js";
 import { type Answer, type LeaderSurveyOptions, type SurveyResult, surveyLeader } from "./leader-survey.js";
 import { noCoordinator, noLeader } from "./search-errors.js";
-import { SearchTurns } from "./search-turns.js";
 
 const clientPath = "/v1/client";
 
@@ -160,19 +159,11 @@ export class CoordinatorClient {
     checkCall("CoordinatorClient.connect", options);
     checkCall("handlers of CoordinatorClient.connect", handlers);
     const { clock } = options.surroundings ?? systemSurroundings;
+    const beganMs = clock.elapsedMs();
     const book = bookOf(options);
-    const turns = turnsOf(options);
-    let beganMs: number | undefined;
-    for (let [tries, slackMs] = [0, 0]; ; tries += 1) {
-      const survey = await turns.run(JSON.stringify([options.coordinators, options.token]), tries, (last) =>
-        surveyCoordinators(options, handlers, book, {
-          slackMs,
-          likelyUrl: last?.leaderUrl,
-          awaitsLeader: true,
-        }),
-      );
+    for (let slackMs = 0; ; ) {
+      const survey = await surveyCoordinators(options, handlers, book, { slackMs, awaitsLeader: true });
       if (survey.leader !== undefined) return survey.leader;
-      beganMs ??= clock.elapsedMs();
       // The followers of an overloaded leader answer first, and say how long to wait for it.
       slackMs = Math.max(0, ...survey.views.map((view) => view.slackMs ?? 0));
       if (survey.views.length === 0) throw noCoordinator(survey.reasons);
@@ -189,7 +180,7 @@ export class CoordinatorClient {
    * @throws `NO_COORDINATOR`, `UNAUTHORIZED`
    */
   static async describe(options: ClientOptions): Promise<ClusterSummary> {
-    const atOnce = { slackMs: 0, likelyUrl: undefined, awaitsLeader: false };
+    const atOnce = { slackMs: 0, awaitsLeader: false };
     const { leader, views, reasons } = await surveyCoordinators(options, {}, bookOf(options), atOnce);
     leader?.close();
     const view =
@@ -338,7 +329,7 @@ async function surveyCoordinators(
   options: ClientOptions,
   handlers: Partial<ClientHandlers>,
   book: AddressBook,
-  patience: Pick<LeaderSurveyOptions<CoordinatorClient>, "slackMs" | "likelyUrl" | "awaitsLeader">,
+  patience: Pick<LeaderSurveyOptions<CoordinatorClient>, "slackMs" | "awaitsLeader">,
 ): Promise<Survey> {
   const { coordinators: given, surroundings: { clock } = systemSurroundings } = options;
   const known = new Set(given).size;
@@ -355,16 +346,6 @@ async function surveyCoordinators(
   return first.leader !== undefined || (!hasFallback && book.urls.length === known)
     ? first
     : await askAll(book.urls, false);
-}
-
-const searchTurns = new WeakMap<Surroundings, SearchTurns<Survey>>();
-
-function turnsOf({ surroundings = systemSurroundings }: ClientOptions): SearchTurns<Survey> {
-  const turns =
-    searchTurns.get(surroundings) ??
-    new SearchTurns(({ views }) => views.every(({ leader }) => leader === null));
-  searchTurns.set(surroundings, turns);
-  return turns;
 }
 
 function bookOf({ coordinators, surroundings = systemSurroundings }: ClientOptions): AddressBook {

@@ -7,14 +7,10 @@ import { isFinalState, type JobSpec, type JobSummary, type PublishedFile } from 
 import { heldPrefix, isInStore, makeTemporaryFolder, readRecords } from "@fanfold/storage";
 import { systemSurroundings } from "@fanfold/transport";
 import { warnOnce, wasWarned } from "../call-options.js";
-import {
-  type ClientOptions,
-  CoordinatorClient,
-  isPassing,
-  whileLeadersChange,
-} from "./coordinator-client.js";
+import { type ClientOptions, isPassing, whileLeadersChange } from "./coordinator-client.js";
 import { HeldOutput } from "./held-output.js";
 import { JobEvents } from "./job-events.js";
+import { SharedLink } from "./shared-link.js";
 
 export type JobEvent =
   /** The job has entered a state; also for the one it was found in. */
@@ -88,7 +84,7 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
   readonly #wakers = new Set<() => void>();
   readonly #ended: Promise<JobSummary>;
   #settle: { resolve: (job: JobSummary) => void; reject: (error: Error) => void } | undefined;
-  #client: CoordinatorClient | undefined;
+  #client: SharedLink | undefined;
   #job: JobSummary | undefined;
   #clusterId: string | null = null;
   readonly #lines = new JobLogRing();
@@ -116,7 +112,8 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
     let isWatching = false;
     const { coordinators, token, surroundings = systemSurroundings } = this.#options;
     const target = { coordinators, token, surroundings };
-    const client = await CoordinatorClient.connect(target, {
+    const client = await SharedLink.open(target, {
+      jobId: this.id,
       onJobChanged: (job) => this.#changed(job),
       onJobLog: (entries) => {
         // A new leader tells again what the last one had told.

@@ -16,7 +16,6 @@ interface Closable {
 export interface SurveyResult<Client> {
   /** The link to the leader, if one was found. */
   readonly leader: Client | undefined;
-  readonly leaderUrl: string | undefined;
   readonly views: readonly ClusterSummary[];
   /** Why each of the others did not answer. */
   readonly reasons: readonly string[];
@@ -26,8 +25,6 @@ export interface LeaderSurveyOptions<Client> {
   readonly urls: readonly string[];
   /** The addresses that the user gave. A learned one may belong to somebody else by now, so its refusal is no error. */
   readonly given: readonly string[];
-  /** Gets a head start, so that the others usually need not be asked. */
-  readonly likelyUrl: string | undefined;
   /** There are further addresses to try, so silent coordinators are not waited for. */
   readonly hasFallback: boolean;
   /**
@@ -61,7 +58,6 @@ class LeaderSurvey<Client extends Closable> {
   readonly #reasons: string[] = [];
   readonly #pending = new Set<string>();
   readonly #giveUp = new AbortController();
-  #hasAskedAll = false;
   #refusal: FanfoldError | undefined;
   #stopWaiting: Cancel | undefined;
 
@@ -76,21 +72,8 @@ class LeaderSurvey<Client extends Closable> {
   }
 
   start(): void {
-    const { likelyUrl } = this.#options;
-    if (likelyUrl === undefined) this.#askAll();
-    else {
-      this.#ask(likelyUrl);
-      this.#wait();
-    }
-  }
-
-  #askAll(): void {
-    const { urls, likelyUrl, hasFallback } = this.#options;
-    this.#hasAskedAll = true;
-    this.#stopWaiting?.();
-    this.#stopWaiting = undefined;
-    if (hasFallback) this.#wait();
-    for (const url of urls) if (url !== likelyUrl) this.#ask(url);
+    if (this.#options.hasFallback) this.#wait();
+    for (const url of this.#options.urls) this.#ask(url);
   }
 
   #ask(url: string): void {
@@ -108,7 +91,7 @@ class LeaderSurvey<Client extends Closable> {
       return;
     }
     if (view !== undefined) this.#views.set(url, view);
-    if (client !== undefined) this.#end(client, url);
+    if (client !== undefined) this.#end(client);
     else if (this.#continuesWithout(url)) this.#wait();
   }
 
@@ -124,8 +107,7 @@ class LeaderSurvey<Client extends Closable> {
   /** Notes that a coordinator is not the leader, and returns whether others have yet to answer. */
   #continuesWithout(url: string): boolean {
     this.#pending.delete(url);
-    if (!this.#hasAskedAll) this.#askAll();
-    if (this.#pending.size === 0) this.#end(undefined, undefined);
+    if (this.#pending.size === 0) this.#end(undefined);
     return this.#pending.size > 0;
   }
 
@@ -133,10 +115,9 @@ class LeaderSurvey<Client extends Closable> {
     const { clock, slackMs, awaitsLeader } = this.#options;
     this.#stopWaiting ??= clock.after(stragglerTimeoutMs + slackMs, () => {
       this.#stopWaiting = undefined;
-      if (!this.#hasAskedAll) this.#askAll();
       // If that leader is frozen, one of them takes over.
-      else if (awaitsLeader && this.#isLeaderPending()) for (const url of this.#views.keys()) this.#ask(url);
-      else this.#end(undefined, undefined);
+      if (awaitsLeader && this.#isLeaderPending()) for (const url of this.#views.keys()) this.#ask(url);
+      else this.#end(undefined);
     });
   }
 
@@ -147,10 +128,10 @@ class LeaderSurvey<Client extends Closable> {
     );
   }
 
-  #end(leader: Client | undefined, leaderUrl: string | undefined): void {
+  #end(leader: Client | undefined): void {
     this.#stopWaiting?.();
     this.#giveUp.abort();
     if (leader === undefined && this.#refusal !== undefined) this.#reject(this.#refusal);
-    else this.#resolve({ leader, leaderUrl, views: [...this.#views.values()], reasons: this.#reasons });
+    else this.#resolve({ leader, views: [...this.#views.values()], reasons: this.#reasons });
   }
 }

@@ -10,9 +10,10 @@ import { checkCall, warnOnce } from "../call-options.js";
 import { type Bundle, bundleJob } from "../submission/bundle-job.js";
 import { isSmallInput } from "../submission/small-input.js";
 import { type Prepared, prepareRun, type SubmitOptions } from "../submission/submission.js";
-import { type ClientOptions, CoordinatorClient, whileLeadersChange } from "./coordinator-client.js";
+import { type ClientOptions, whileLeadersChange } from "./coordinator-client.js";
 import { JobRun, outputFactsOf } from "./job-run.js";
 import { LocalCluster, type LocalClusterOptions } from "./local-cluster.js";
+import { SharedLink } from "./shared-link.js";
 import { inTurn, sharedBundle, sharedDefinition } from "./submission-burst.js";
 import { forCluster } from "./unshared-files.js";
 
@@ -232,7 +233,7 @@ function submit(
 ): Promise<string> {
   let requests = 0;
   return whileLeadersChange(async () => {
-    const client = await CoordinatorClient.connect(target);
+    const client = await SharedLink.open(target);
     try {
       await client.storeBundle(bundle);
       requests += 1;

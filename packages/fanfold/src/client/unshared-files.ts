@@ -8,6 +8,7 @@ import { attachedReader, isInStore, planSplits, withAttachedFiles } from "@fanfo
 import type { Prepared, SubmitOptions } from "../submission/submission.js";
 import { WorkerAsker } from "./ask-workers.js";
 import type { ClientOptions } from "./coordinator-client.js";
+import { SharedLink } from "./shared-link.js";
 
 /** Coordinators keep the files with the job's code, and each executor holds them in memory. */
 const attachedMax = { bytes: 8 * 1024 * 1024, files: 1_000 } as const;
@@ -18,7 +19,7 @@ export async function forCluster(
   given: SubmitOptions,
   target: ClientOptions,
 ): Promise<Prepared> {
-  const asker = new WorkerAsker(target);
+  const asker = new WorkerAsker(target, SharedLink.open);
   // Without a clear no from every worker, the job is submitted as it is.
   const isUnseen = async (path: string): Promise<boolean> => {
     const { found, refusals, silent } = await asker.ask({ type: "seesPath", path });
