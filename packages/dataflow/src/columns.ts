@@ -46,14 +46,18 @@ export function columnsCode({ columns }: ColumnBatch): {
     values: `values${n}`,
     index: indices === undefined ? "i" : `indices${n}[i]`,
   }));
-  const cells = columns.map(({ holds, hasNulls }, n) => {
-    const { values, index } = places[n]!;
-    const stored = holds === "texts" ? `${values}.at(${index})` : `${values}[${index}]`;
-    const value =
-      holds === "times" ? `((time = ${stored}) === undefined ? undefined : new Date(time))` : stored;
-    return hasNulls === true ? `(${value} ?? null)` : value;
-  });
-  return { head: `${variables.join("\n")} let time;`, cells, places };
+  const cells = columns.map((column, n) => valueCode(column, places[n]!));
+  return { head: variables.join("\n"), cells, places };
+}
+
+/** Returns the code of a value, given the code of a column's `values` and of the index. */
+export function valueCode(
+  { holds, hasNulls }: Pick<Column, "holds" | "hasNulls">,
+  { values, index }: { readonly values: string; readonly index: string },
+): string {
+  const stored = holds === "texts" ? `${values}.at(${index})` : `${values}[${index}]`;
+  const value = holds === "times" ? `(${stored} === undefined ? undefined : new Date(${stored}))` : stored;
+  return hasNulls === true ? `(${value} ?? null)` : value;
 }
 
 type RowsMaker = (columns: readonly Column[], count: number) => unknown[];

@@ -89,7 +89,8 @@ export function randomTable(below: Below, rows: number, types: readonly Kind[]):
       const values = used.map((each) => makers[kind](each));
       const indices = Int32Array.from(numbers, (each) => places.get(each) ?? used.length);
       const ascii = kind === "string" && below(2) === 0 ? asciiOf(values as string[]) : undefined;
-      if (ascii !== undefined) return { ...head, holds: "texts", values: ascii, indices };
+      if (ascii !== undefined)
+        return { ...head, holds: "texts", values: ascii, indices, isDictionary: below(2) === 0 };
       const typed =
         below(4) === 0 || typeof values[0] !== "number"
           ? values

@@ -15,16 +15,27 @@ export class AsciiTexts {
   /** Text `i` is `bytes[bounds[2 * i], bounds[2 * i + 1])`. */
   readonly bounds: Int32Array;
   readonly length: number;
+  readonly #isShared: boolean;
+  #strings: (string | undefined)[] | undefined;
 
-  constructor(bytes: Buffer, bounds: Int32Array) {
+  /** @param isShared many rows have each text, so its string is kept */
+  constructor(bytes: Buffer, bounds: Int32Array, isShared = false) {
+    this.#isShared = isShared;
     this.bytes = bytes;
     this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     this.bounds = bounds;
-    this.length = bounds.length / 2;
+    this.length = bounds.length >> 1;
   }
 
   at(index: number): string | undefined {
     if (index >= this.length) return undefined;
+    if (!this.#isShared) return this.#stringOf(index);
+    this.#strings ??= new Array(this.length).fill(undefined);
+    this.#strings[index] ??= this.#stringOf(index);
+    return this.#strings[index];
+  }
+
+  #stringOf(index: number): string {
     return latin1Slice(this.bytes, this.bounds[2 * index]!, this.bounds[2 * index + 1]!);
   }
 

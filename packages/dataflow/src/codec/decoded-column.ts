@@ -6,16 +6,16 @@ import type { Column } from "../columns.js";
 import { AsciiTexts, copyWords, isAsciiText, textSlackBytes } from "./ascii-texts.js";
 import { escapedZero, tagNumber, tagString } from "./key-tags.js";
 import { latin1Slice, utf8Write } from "./native-text.js";
+import { nextValue, seekValue, valuePosition } from "./value-decoder.js";
 import * as tag from "./value-tags.js";
-
-/** The rows of a column. As an index, it stands for a missing value. */
-export const decodedRowsMax = 4096;
 
 const [none, integers, numbers, times, texts, scalars] = [0, 1, 2, 3, 4, 5];
 const double = new Float64Array(1);
 const halves = new Int32Array(double.buffer);
 
 export class DecodedColumn {
+  /** The most rows. As an index, it stands for a missing value. */
+  readonly #capacity: number;
   #form: number = none;
   /** The integers, or the bounds of the texts. */
   #integers = new Int32Array(0);
@@ -27,6 +27,10 @@ export class DecodedColumn {
   /** By row: 1 if it has no value. Made with the first such row. */
   #isMissing: Uint8Array | undefined;
   #indices: Int32Array | undefined;
+
+  constructor(capacity: number) {
+    this.#capacity = capacity;
+  }
 
   /** Takes the encoded value at `at`, and returns its end. Returns -1 if it must be decoded and given to `set`. */
   readValue(row: number, bytes: Buffer, view: DataView, at: number): number {
@@ -93,7 +97,7 @@ export class DecodedColumn {
       return true;
     }
     if (value === undefined) {
-      this.#isMissing ??= new Uint8Array(decodedRowsMax + 1);
+      this.#isMissing ??= new Uint8Array(this.#capacity + 1);
       this.#isMissing[row] = 1;
       return true;
     }
@@ -126,11 +130,11 @@ export class DecodedColumn {
     const [form, isMissing] = [this.#form, this.#isMissing];
     let indices = rows;
     if (isMissing !== undefined) {
-      this.#indices ??= new Int32Array(decodedRowsMax);
+      this.#indices ??= new Int32Array(this.#capacity);
       indices = this.#indices.subarray(0, count);
       for (let i = 0; i < count; i++) {
         const row = rows === undefined ? i : rows[i]!;
-        indices[i] = isMissing[row] === 1 ? decodedRowsMax : row;
+        indices[i] = isMissing[row] === 1 ? this.#capacity : row;
       }
     }
     if (form === texts)
@@ -138,6 +142,15 @@ export class DecodedColumn {
     if (form === times) return { name, indices, holds: "times", values: this.#numbers };
     const values = form === integers ? this.#integers : form === numbers ? this.#numbers : this.#scalars;
     return { name, indices, holds: "scalars", values };
+  }
+
+  /** Returns all rows for a table that joins look them up in. It must not be changed afterwards. */
+  shared(): Omit<Column, "name"> {
+    if (this.#form === none) this.#change(scalars, 0);
+    const column = { ...this.column("", this.#capacity, undefined), isDictionary: true };
+    return this.#form === texts
+      ? { ...column, values: new AsciiTexts(this.#bytes, this.#integers, true) }
+      : column;
   }
 
   clear(): void {
@@ -175,13 +188,13 @@ export class DecodedColumn {
   /** Changes the form, with the rows before `count`. */
   #change(form: number, count: number): void {
     if (form === scalars)
-      this.#scalars = Array.from({ length: decodedRowsMax }, (_, row) =>
+      this.#scalars = Array.from({ length: this.#capacity }, (_, row) =>
         row < count ? this.get(row) : undefined,
       );
     else if (form === integers || form === texts)
-      this.#integers = new Int32Array((form === texts ? 2 : 1) * decodedRowsMax);
+      this.#integers = new Int32Array((form === texts ? 2 : 1) * this.#capacity);
     else {
-      this.#numbers = new Float64Array(decodedRowsMax);
+      this.#numbers = new Float64Array(this.#capacity);
       this.#numbers.set(this.#integers);
     }
     this.#form = form;
@@ -196,4 +209,25 @@ export class DecodedColumn {
     }
     return this.#used;
   }
+}
+
+/** Decodes an array of values into one row of the columns. Returns false if it has an object. */
+export function readRow(
+  columns: readonly DecodedColumn[],
+  row: number,
+  bytes: Buffer,
+  view: DataView,
+  start: number,
+): boolean {
+  if (columns.length > 0 && (bytes[start] !== tag.valueArray || bytes[start + 1] !== columns.length))
+    return false;
+  for (let n = 0, at = start + 2; n < columns.length; n++) {
+    const end = columns[n]!.readValue(row, bytes, view, at);
+    if (end < 0) {
+      seekValue(at, bytes.length);
+      if (!columns[n]!.set(row, nextValue(bytes))) return false;
+    }
+    at = end < 0 ? valuePosition() : end;
+  }
+  return true;
 }

@@ -4,7 +4,10 @@
  * It is a flat hash table in typed arrays, so a look-up touches one slot and one entry, and creates no object. A 32-bit integer is found
  * without encoding it. In a large table, each look-up is a cache miss or two. So keys can be *staged*, and `intern` lets their misses overlap.
  */
+import { copyBytes } from "../codec/compare-bytes.js";
+import { decodeKeyAt } from "../codec/key-decoder.js";
 import { KeyEncoder } from "../codec/key-encoder.js";
+import { tagNumber } from "../codec/key-tags.js";
 import { grown, IntegerSlots, Slots, slotOf } from "./hash-slots.js";
 
 /** The most keys that can be staged. */
@@ -41,7 +44,6 @@ export class KeyTable {
   /** For each integer: its place and its value. */
   readonly #stagedIntegers = new Int32Array(2 * stagedKeysMax);
   #integerCount = 0;
-  readonly #single = new Int32Array(1);
 
   /** The memory that is in use. */
   get usedBytes(): number {
@@ -57,13 +59,6 @@ export class KeyTable {
     return this.#findEncoded(0);
   }
 
-  /** Returns the number of a key, which is added if it is new. No key may be staged. @throws `KEY_UNSUPPORTED` */
-  add(key: unknown): number {
-    this.stage(0, key);
-    this.intern(this.#single);
-    return this.#single[0]!;
-  }
-
   /** Stages a key, whose number `intern` will put at `place`. @throws `KEY_UNSUPPORTED` */
   stage(place: number, key: unknown): void {
     if (typeof key === "number" && (key | 0) === key) {
@@ -75,6 +70,17 @@ export class KeyTable {
     const [given, words] = [this.#encoder.words, this.#stagedWords];
     for (let i = 0; 4 * i < length; i++) words[(start >> 2) + i] = given[i]!;
     this.stageWritten(place, start + length);
+  }
+
+  /** The same for a key that is encoded. */
+  stageEncoded(place: number, bytes: Buffer, start: number, end: number): void {
+    const key = bytes[start] === tagNumber ? (decodeKeyAt(bytes, start, end) as number) : Number.NaN;
+    if ((key | 0) === key) this.stageInteger(place, key | 0);
+    else {
+      const at = this.reserve(end - start);
+      copyBytes(this.bytes, at, bytes, start, end);
+      this.stageWritten(place, at + end - start);
+    }
   }
 
   stageInteger(place: number, key: number): void {

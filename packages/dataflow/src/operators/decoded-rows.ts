@@ -4,7 +4,6 @@
  * Columns hold no objects. With the first row that has one, the task goes back to single rows.
  */
 import { copyBytes } from "../codec/compare-bytes.js";
-import { decodedRowsMax } from "../codec/decoded-column.js";
 import { decodeKeyAt } from "../codec/key-decoder.js";
 import { type Column, type ColumnBatch, rowsOf } from "../columns.js";
 import type { GroupStream } from "../group/group-stream.js";
@@ -12,6 +11,7 @@ import type { PendingRows } from "../program.js";
 import type { Operator } from "./operator.js";
 import { columnLoops } from "./row-code.js";
 
+export const decodedRowsMax = 4096;
 const batchBytes = 2 ** 20;
 
 export abstract class DecodedRows implements PendingRows {

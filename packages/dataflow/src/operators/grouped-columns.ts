@@ -4,7 +4,7 @@ import { DecodedColumn } from "../codec/decoded-column.js";
 import type { Column } from "../columns.js";
 import type { GroupStream } from "../group/group-stream.js";
 import type { PendingGroups } from "../program.js";
-import { DecodedRows, ViewCache } from "./decoded-rows.js";
+import { DecodedRows, decodedRowsMax, ViewCache } from "./decoded-rows.js";
 import type { Operator } from "./operator.js";
 
 export interface GroupedColumnsOptions {
@@ -26,8 +26,8 @@ export class GroupedColumns extends DecodedRows implements PendingGroups {
   constructor(options: GroupedColumnsOptions, next: Operator) {
     super(next);
     this.#options = options;
-    this.#keys = options.fields.map(() => new DecodedColumn());
-    this.#results = options.results.map(() => new DecodedColumn());
+    this.#keys = options.fields.map(() => new DecodedColumn(decodedRowsMax));
+    this.#results = options.results.map(() => new DecodedColumn(decodedRowsMax));
   }
 
   add(groups: GroupStream, aggregate: unknown): boolean {

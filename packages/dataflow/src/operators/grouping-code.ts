@@ -50,7 +50,8 @@ export function addCode(groups: PartialGroups, given: GroupedRow, code: Code): v
   code.line(`${table}.directPairs += 1;`);
 }
 
-function stageCode({ keys }: PartialGroups, { cells, key }: GroupedRow, place: string, code: Code): void {
+function stageCode(groups: PartialGroups, { cells, key }: GroupedRow, place: string, code: Code): void {
+  const { keys } = groups;
   const table = code.bind(keys);
   const fallback = `${table}.stage(${place}, ${key});`;
   const encode = (parts: readonly Cell[]): void =>
@@ -58,7 +59,9 @@ function stageCode({ keys }: PartialGroups, { cells, key }: GroupedRow, place: s
       encoding.key(parts);
       code.line(`${table}.stageWritten(${place}, ${encoding.at});`);
     });
-  if (cells.length === 0) code.line(fallback);
+  // Without a key, all rows are in group 0.
+  if (cells.length === 0)
+    code.line(`if (${table}.size === 0) { ${fallback} ${code.bind(groups)}.findGroups(); }`);
   else if (cells.length > 1 || textsOf(cells[0]!) !== undefined) encode(cells);
   else {
     const part = code.compute(cells[0]!.code);

@@ -10,7 +10,7 @@ import { JoinedColumns } from "./joined-columns.js";
 import { absent, carriedAt, joinedRows, sourcesOf } from "./joined-rows.js";
 import { keyFilterAt, shuffleOfJoin } from "./key-filter.js";
 import type { Operator, OperatorKind, Place } from "./operator.js";
-import { type Cell, type Code, RowCode } from "./row-code.js";
+import { type Cell, type Code, cellOf, RowCode } from "./row-code.js";
 import { type FieldValues, getterOf } from "./row-literal.js";
 import { sharedAmong } from "./shared-rows.js";
 
@@ -144,15 +144,10 @@ function matchedCells(table: JoinTable, width: number, entry: string, code: Code
     const match = code.compute(`${entry} < 0 ? ${code.bind(absent)} : ${code.bind(table)}.row(${entry})`);
     return Array.from({ length: width }, (_, field) => ({ code: `${match}[${field}]` }));
   }
-  const index = code.compute(`${entry} < 0 ? ${code.bind(columns[0]?.length ?? 0)} : ${entry}`);
-  return columns.map((column): Cell => {
-    const values = code.bind(column);
-    const source = { values, index, kind: { holds: "scalars", isDictionary: true } } as const;
-    return {
-      code: `(${entry} < 0 ? undefined : ${values}[${entry}])`,
-      isScalar: true,
-      ...(code.batchEnd && { source }),
-    };
+  return columns.map((column) => {
+    const own = column.indices === undefined ? entry : `${code.bind(column.indices)}[${entry}]`;
+    const index = code.compute(`${entry} < 0 ? ${code.bind(column.values.length)} : ${own}`);
+    return cellOf(column, { values: code.bind(column.values), index }, code);
   });
 }
 

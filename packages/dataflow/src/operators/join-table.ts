@@ -3,16 +3,24 @@ import { closeSync, openSync, readSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { FanfoldError, warnJob } from "@fanfold/job";
 import type { KeyCheck } from "../checks/key-check.js";
+import { textSlackBytes } from "../codec/ascii-texts.js";
+import { copyBytes } from "../codec/compare-bytes.js";
+import { DecodedColumn, readRow } from "../codec/decoded-column.js";
 import { decodeKeyAt } from "../codec/key-decoder.js";
 import { KeyEncoder } from "../codec/key-encoder.js";
+import { tagBigint, tagTuple } from "../codec/key-tags.js";
 import { decodeValueAt } from "../codec/value-decoder.js";
+import type { Column } from "../columns.js";
+import { grown } from "../group/hash-slots.js";
 import { keyHash } from "../group/key-hash.js";
-import { KeyTable } from "../group/key-table.js";
+import { KeyTable, stagedKeysMax } from "../group/key-table.js";
 import { writeError } from "../segment/disk-error.js";
 import { recordsIn } from "../segment/read-pairs.js";
 import type { RecordView } from "../segment/record-view.js";
 import type { RunningPlace } from "./operator.js";
 import { sharedTable } from "./shared-tables.js";
+
+type Columns = readonly Omit<Column, "name">[];
 
 /** An entry is a number, or -1 for none. */
 export interface JoinTable {
@@ -24,8 +32,8 @@ export interface JoinTable {
   /** Returns the next entry of the key that `first` was given last. */
   next(entry: number): number;
   row(entry: number): unknown;
-  /** Returns the values of each of `width` fields by entry, if the rows are arrays of scalars. */
-  columns?(width: number): readonly ArrayLike<unknown>[] | undefined;
+  /** Returns each of `width` fields as a column with a row for each entry, if the rows are arrays without objects. */
+  columns?(width: number): Columns | undefined;
 }
 
 /** The memory that an entry takes besides its bytes. Like those, it is measured against the limit for values. */
@@ -33,12 +41,16 @@ const entryBytes = 16;
 
 export function joinTableAt(at: RunningPlace, step: string, keys: KeyCheck): JoinTable {
   const { slices, bytesMax, canFallBack } = at.table()!;
-  const fill = (table: { add(key: unknown, record: RecordView): boolean }): boolean => {
+  const fill = (table: { add(record: RecordView): boolean; flush(): void }): boolean => {
+    let lastTag = -1;
     for (const record of recordsIn(slices)) {
-      const key = decodeKeyAt(record.bytes, record.keyStart, record.keyEnd);
-      keys.see(key);
-      if (!table.add(key, record)) return false;
+      const tag = record.bytes[record.keyStart]!;
+      if (tag !== lastTag || tag === tagTuple || tag === tagBigint)
+        keys.see(decodeKeyAt(record.bytes, record.keyStart, record.keyEnd));
+      lastTag = tag;
+      if (!table.add(record)) return false;
     }
+    table.flush();
     return true;
   };
   // The types of the keys are judged for the whole stage, but this attempt may be the only one of its process that counts.
@@ -63,7 +75,6 @@ export function joinTableAt(at: RunningPlace, step: string, keys: KeyCheck): Joi
   const stored = new FileTable(join(at.task.workDir, `table-${at.id}`), bytesMax);
   at.task.atClose(() => stored.close());
   fill(stored);
-  stored.flush();
   return stored;
 }
 
@@ -73,41 +84,54 @@ class MemoryTable implements JoinTable {
   readonly isInMemory = true;
   readonly #bytesMax: number;
   readonly #index = new KeyTable();
+  #count = 0;
+  /** By entry: the number of its key until the table is linked, and then the next entry of that key. */
+  #nexts: Int32Array = new Int32Array(stagedKeysMax);
+  #starts: Int32Array = new Int32Array(stagedKeysMax + 1);
   /** By key. */
-  readonly #firsts: number[] = [];
-  readonly #lasts: number[] = [];
-  /** By entry. */
-  readonly #nexts: number[] = [];
-  readonly #starts: number[] = [0];
-  readonly #rows: unknown[] = [];
+  #firsts: Int32Array = new Int32Array(0);
+  #rows: unknown[] | undefined;
   /** `null` until it is asked for. */
-  #columns: readonly ArrayLike<unknown>[] | undefined | null = null;
+  #columns: Columns | undefined | null = null;
   #bytes = Buffer.allocUnsafeSlow(4096);
   #used = 0;
 
   constructor(bytesMax: number) {
-    this.#bytesMax = bytesMax;
+    // Positions have 31 bits.
+    this.#bytesMax = Math.min(bytesMax, 2 ** 30);
   }
 
   /** Returns false if the table is full. */
-  add(key: unknown, { bytes, keyStart, keyEnd, valueStart, valueEnd }: RecordView): boolean {
+  add({ bytes, keyStart, keyEnd, valueStart, valueEnd }: RecordView): boolean {
     this.#used += entryBytes + keyEnd - keyStart + valueEnd - valueStart;
     if (this.#used > this.#bytesMax) return false;
-    const entry = this.#nexts.push(-1) - 1;
-    let end = this.#starts[entry]!;
-    if (end + valueEnd - valueStart > this.#bytes.length)
-      this.#bytes = Buffer.concat([this.#bytes], 2 * (end + valueEnd - valueStart));
-    for (let at = valueStart; at < valueEnd; at++) this.#bytes[end++] = bytes[at]!;
-    this.#starts.push(end);
-    this.#rows.push(undefined);
-    const known = this.#index.add(key);
-    if (known === this.#firsts.length) this.#firsts.push(entry);
-    else {
-      this.#nexts[this.#lasts[known]!] = entry;
-      this.isUnique = false;
+    const entry = this.#count++;
+    if (entry === this.#nexts.length) {
+      this.#nexts = grown(this.#nexts, 2 * entry);
+      this.#starts = grown(this.#starts, 2 * entry + 1);
     }
-    this.#lasts[known] = entry;
+    const end = this.#starts[entry]! + valueEnd - valueStart;
+    if (end + textSlackBytes > this.#bytes.length)
+      this.#bytes = Buffer.concat([this.#bytes], 2 * end + textSlackBytes);
+    copyBytes(this.#bytes, this.#starts[entry]!, bytes, valueStart, valueEnd);
+    this.#starts[entry + 1] = end;
+    this.#index.stageEncoded(entry, bytes, keyStart, keyEnd);
+    if (this.#count % stagedKeysMax === 0) this.#index.intern(this.#nexts);
     return true;
+  }
+
+  /** Links the entries of each key, in their order. */
+  flush(): void {
+    const nexts = this.#nexts;
+    this.#index.intern(nexts);
+    const firsts = new Int32Array(this.#index.size).fill(-1);
+    for (let entry = this.#count - 1; entry >= 0; entry--) {
+      const key = nexts[entry]!;
+      nexts[entry] = firsts[key]!;
+      firsts[key] = entry;
+    }
+    this.#firsts = firsts;
+    this.isUnique = firsts.length === this.#count;
   }
 
   first(key: unknown): number {
@@ -120,40 +144,28 @@ class MemoryTable implements JoinTable {
   }
 
   row(entry: number): unknown {
+    this.#rows ??= new Array(this.#count).fill(undefined);
     return this.#rows[entry] ?? this.#decode(entry);
   }
 
-  columns(width: number): readonly ArrayLike<unknown>[] | undefined {
+  columns(width: number): Columns | undefined {
     if (this.#columns !== null) return this.#columns;
     this.#columns = undefined;
-    const columns = Array.from({ length: width }, (): unknown[] => []);
-    for (let entry = 0; entry < this.#nexts.length && width > 0; entry++) {
-      const row = decodeValueAt(
-        this.#bytes,
-        this.#starts[entry]!,
-        this.#starts[entry + 1]!,
-      ) as readonly unknown[];
-      if (!holdsScalars(row)) return undefined;
-      for (let field = 0; field < width; field++) columns[field]!.push(row[field]);
-    }
-    this.#columns = columns.map(typed);
+    const [bytes, starts, count] = [this.#bytes, this.#starts, this.#count];
+    const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    const columns = Array.from({ length: width }, () => new DecodedColumn(count));
+    for (let entry = 0; entry < count && width > 0; entry++)
+      if (!readRow(columns, entry, bytes, view, starts[entry]!)) return undefined;
+    this.#columns = columns.map((column) => column.shared());
     return this.#columns;
   }
 
   /** A row that holds objects is decoded for each match, because a function may modify them. */
   #decode(entry: number): unknown {
     const row = decodeValueAt(this.#bytes, this.#starts[entry]!, this.#starts[entry + 1]!);
-    if (holdsScalars(row)) this.#rows[entry] = row;
+    if (holdsScalars(row)) this.#rows![entry] = row;
     return row;
   }
-}
-
-/** Returns numbers in a typed array, which is smaller, and which writers take without looking at each value. */
-function typed(values: readonly unknown[]): ArrayLike<unknown> {
-  if (!values.every((value) => typeof value === "number")) return values;
-  return values.every((value) => Object.is(value | 0, value))
-    ? new Int32Array(values)
-    : new Float64Array(values);
 }
 
 export function holdsScalars(row: unknown): boolean {
@@ -189,8 +201,8 @@ class FileTable implements JoinTable {
     this.#buckets = new Float64Array(Math.ceil(bytesMax / 8)).fill(-1);
   }
 
-  add(key: unknown, { bytes, keyStart, keyEnd, valueStart, valueEnd }: RecordView): boolean {
-    const bucket = this.#bucketOf(key);
+  add({ bytes, keyStart, keyEnd, valueStart, valueEnd }: RecordView): boolean {
+    const bucket = this.#bucketOf(decodeKeyAt(bytes, keyStart, keyEnd));
     const record = Buffer.allocUnsafe(headBytes + keyEnd - keyStart + valueEnd - valueStart);
     record.writeDoubleLE(this.#buckets[bucket]!, 0);
     record.writeUInt32LE(bytes.copy(record, headBytes, keyStart, keyEnd), 8);

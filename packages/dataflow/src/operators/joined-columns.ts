@@ -1,12 +1,11 @@
 /** The rows of `joinOn` as columns. Each record of a side is decoded once, and a joined row is a pair of their numbers. */
-import { DecodedColumn, decodedRowsMax } from "../codec/decoded-column.js";
-import { decodeValueAt, nextValue, seekValue, valuePosition } from "../codec/value-decoder.js";
-import { valueArray } from "../codec/value-tags.js";
+import { DecodedColumn, readRow } from "../codec/decoded-column.js";
+import { decodeValueAt } from "../codec/value-decoder.js";
 import type { Column } from "../columns.js";
 import type { GroupStream } from "../group/group-stream.js";
 import type { PendingJoined } from "../program.js";
 import type { RecordView } from "../segment/record-view.js";
-import { DecodedRows, ViewCache } from "./decoded-rows.js";
+import { DecodedRows, decodedRowsMax, ViewCache } from "./decoded-rows.js";
 import { sourcesOf } from "./joined-rows.js";
 import type { Operator } from "./operator.js";
 
@@ -21,7 +20,7 @@ export class JoinedColumns extends DecodedRows implements PendingJoined {
   readonly #sides: readonly [Side, Side];
   #shortBatches = 0;
 
-  /** @param carried the fields of each side, of which there must be fewer than 128 */
+  /** @param carried the fields of each side */
   constructor(carried: readonly (readonly string[])[], next: Operator) {
     super(next);
     this.#carried = carried;
@@ -87,21 +86,12 @@ class Side {
   readonly #views = new ViewCache();
 
   constructor(width: number) {
-    this.columns = Array.from({ length: width }, () => new DecodedColumn());
+    this.columns = Array.from({ length: width }, () => new DecodedColumn(decodedRowsMax));
   }
 
   /** Returns false if the record has an object. */
-  read({ bytes, valueStart, valueEnd }: RecordView): boolean {
-    const [{ columns, count }, view] = [this, this.#views.of(bytes)];
-    if (columns.length > 0 && bytes[valueStart] !== valueArray) return false;
-    for (let n = 0, at = valueStart + 2; n < columns.length; n++) {
-      const end = columns[n]!.readValue(count, bytes, view, at);
-      if (end < 0) {
-        seekValue(at, valueEnd);
-        if (!columns[n]!.set(count, nextValue(bytes))) return false;
-      }
-      at = end < 0 ? valuePosition() : end;
-    }
+  read({ bytes, valueStart }: RecordView): boolean {
+    if (!readRow(this.columns, this.count, bytes, this.#views.of(bytes), valueStart)) return false;
     this.count += 1;
     return true;
   }

@@ -5,7 +5,7 @@
 
 import { fieldCode, generated, literalCode } from "@fanfold/job";
 import { type Fields, fieldsReadBy } from "@fanfold/planner";
-import { type Column, type ColumnBatch, columnsCode, layoutOf } from "../columns.js";
+import { type Column, type ColumnBatch, columnsCode, layoutOf, valueCode } from "../columns.js";
 import { areKernelsOn } from "../kernel/kernel.js";
 import type { ColumnLoop } from "../program.js";
 import type { Operator } from "./operator.js";
@@ -197,6 +197,23 @@ export function rowPusher(sources: readonly FieldSource[], next: Operator): (a: 
   );
 }
 
+/** Returns the cell of a column's value, given the code of its `values` and of the index. */
+export function cellOf(
+  { holds, hasNulls = false, isDictionary = false }: Omit<Column, "name">,
+  place: { readonly values: string; readonly index: string },
+  code: Code,
+): Cell {
+  const kind = { holds, hasNulls, isDictionary };
+  const [value, source] = [valueCode(kind, place), code.batchEnd && { ...place, kind }];
+  if (holds === "any") return { code: value };
+  if (holds === "scalars") return { code: value, isScalar: true, ...(source && { source }) };
+  // A string is made once, and all steps must get the same `Date`, in case one modifies it.
+  const made = code.compute("undefined");
+  const cell = { code: `(${made} ??= ${value})` };
+  if (holds === "texts") return { ...cell, isScalar: true, ...(source && { source }) };
+  return { ...cell, ...(source && { source: { ...source, unless: `${made} !== undefined` } }) };
+}
+
 /** Returns `columnLoop` for an operator. It compiles each layout once. */
 export function columnLoops(operator: Operator): (batch: ColumnBatch) => ColumnLoop | undefined {
   const loops = new Map<string, ColumnLoop | undefined>();
@@ -214,26 +231,12 @@ export function columnLoops(operator: Operator): (batch: ColumnBatch) => ColumnL
 export function columnLoop(batch: ColumnBatch, operator: Operator): ColumnLoop | undefined {
   if (!areKernelsOn()) return undefined;
   const code = new Code();
-  const { head, cells, places } = columnsCode(batch);
+  const { head, places } = columnsCode(batch);
   code.batchEnd = [];
   code.line(head);
   code.block("for (let i = from; i < to; i++)", () => {
     code.line("position.index = i;");
-    const fields = batch.columns.map(
-      ({ name, holds, hasNulls = false, isDictionary = false }, n): [string, Cell] => {
-        const source = { ...places[n]!, kind: { holds, hasNulls, isDictionary } };
-        if (holds === "texts")
-          return [name, { code: `(${code.compute("undefined")} ??= ${cells[n]})`, isScalar: true, source }];
-        if (holds !== "times")
-          return [name, holds === "any" ? { code: cells[n]! } : { code: cells[n]!, isScalar: true, source }];
-        // All steps must get the same `Date`, in case one modifies it.
-        const date = code.compute("undefined");
-        return [
-          name,
-          { code: `(${date} ??= ${cells[n]})`, source: { ...source, unless: `${date} !== undefined` } },
-        ];
-      },
-    );
+    const fields = batch.columns.map((column, n) => [column.name, cellOf(column, places[n]!, code)] as const);
     code.pass(operator, new RowCode({ cells: new Map(fields) }));
   });
   code.line(`if (to === count) { ${code.batchEnd.join("\n")} }`);

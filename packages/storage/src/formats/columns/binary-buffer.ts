@@ -115,7 +115,7 @@ export class BinaryEntries {
 
 /** The entries that the strings of a batch's dictionary have in the buffer. It saves encoding and hashing them for each row. */
 interface KnownEntries {
-  readonly values: ArrayLike<unknown>;
+  readonly values: Column["values"];
   /** By index: the entry plus `base`. A smaller number is from an earlier row group. */
   readonly ids: Int32Array;
   base: number;
@@ -157,9 +157,9 @@ export class BinaryBuffer extends ColumnBuffer {
 
   override addRows(column: Column, from: number, to: number): void {
     const { values, indices } = column;
-    if (values instanceof AsciiTexts) this.#addAscii(values, indices, from, to);
-    else if (this.#isText && indices !== undefined && column.isDictionary === true)
+    if (this.#isText && indices !== undefined && column.isDictionary === true)
       this.#addIndexed(values, indices, from, to);
+    else if (values instanceof AsciiTexts) this.#addAscii(values, indices, from, to);
     else super.addRows(column, from, to);
   }
 
@@ -179,7 +179,7 @@ export class BinaryBuffer extends ColumnBuffer {
     }
   }
 
-  #addIndexed(values: ArrayLike<unknown>, indices: Int32Array, from: number, to: number): void {
+  #addIndexed(values: Column["values"], indices: Int32Array, from: number, to: number): void {
     if (this.#known?.values !== values)
       this.#known = { values, ids: new Int32Array(values.length + 1), base: 1 };
     const { ids, base } = this.#known;
@@ -189,10 +189,12 @@ export class BinaryBuffer extends ColumnBuffer {
       const index = indices[row]!;
       const id = ids[index]! - base;
       if (id >= 0 && this.#hasDictionary) own[this.count++] = id;
-      else if (typeof values[index] !== "string") this.addMissing();
       else {
-        this.addText(values[index]);
-        if (this.#hasDictionary) ids[index] = own[this.count - 1]! + base;
+        const before = this.count;
+        if (values instanceof AsciiTexts) this.#addAscii(values, indices, row, row + 1);
+        else if (typeof values[index] === "string") this.addText(values[index]);
+        else this.addMissing();
+        if (this.#hasDictionary && this.count > before) ids[index] = own[this.count - 1]! + base;
       }
     }
   }
