@@ -132,7 +132,7 @@ export interface MapChain extends ChainParts {
 export interface PendingRows {
   readonly isFull: boolean;
   /** Set when a row has failed. */
-  readonly failedKey: { readonly key: unknown } | undefined;
+  readonly failed: { readonly key: unknown } | { readonly row: unknown } | undefined;
   /** Passes on at most so many rows. Returns true if none is left; until then, none may be added. */
   deliver(rows: number): boolean;
 }
@@ -140,6 +140,11 @@ export interface PendingRows {
 export interface PendingGroups extends PendingRows {
   /** Takes the current key with its aggregate. If it returns false, no row is waiting, and they must go to `take`. */
   add(groups: GroupStream, aggregate: unknown): boolean;
+}
+
+export interface PendingObjects extends PendingRows {
+  /** Takes the value of a record. If it returns false, no row is waiting, and the value must go to `push`. */
+  add(record: RecordView): boolean;
 }
 
 export interface PendingJoined extends PendingRows {
@@ -155,7 +160,8 @@ export interface ReduceChain extends ChainParts {
   readonly take?: EmitFunction;
   /** Takes joined pairs whose values are in other pairs too. Default: `take`. */
   readonly takeShared?: EmitFunction | undefined;
-  /** Faster ways than `take`, which a feed may use. */
+  /** Faster ways than `take` and `push`, which a feed may use. */
+  readonly pendingObjects?: PendingObjects | undefined;
   readonly pendingGroups?: PendingGroups | undefined;
   readonly pendingJoined?: PendingJoined | undefined;
   /** Takes each key with all its values, if the shuffle has no aggregator. */

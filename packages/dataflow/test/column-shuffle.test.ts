@@ -3,7 +3,7 @@
  * columns change their form in the middle of a batch. `FANFOLD_SEEDS=0-2000` runs other seeds.
  */
 import { deepStrictEqual } from "node:assert";
-import { collect, count, defineAggregator, type Input, max, min, sum, topK } from "@fanfold/job";
+import { collect, count, defineAggregator, type Input, max, min, rowNumber, sum, topK } from "@fanfold/job";
 import { afterEach, expect, it, vi } from "vitest";
 import { AsciiTexts, type Column, type RecordBatch } from "../src/index.js";
 import { textOf } from "./plain-interpreter.js";
@@ -197,6 +197,27 @@ it.each(seeds)("groups get the results of their own rows, with seed %i", async (
     return Object.fromEntries([...fields.map((field) => [field, keyOf(field)]), ...results]);
   });
   expect(got.toSorted()).toEqual(expected.map(textOf).sort());
+});
+
+it.each(seeds)("a sort and a window keep each row whole, with seed %i", async (seed) => {
+  const table = tableOf(randomOf(seed + 2e6)).map((row, n) => ({ ...row, 7: n, place: (n * 7919) % 9_001 }));
+  const plan = (rows: Input<Row>) => {
+    const own = rows as Input<{ place: number; side: number }>;
+    return seed % 2 === 0
+      ? own.orderBy("-place")
+      : own.window({ by: "side", order: "place" }, { n: rowNumber() }).drop("n").orderBy("-place");
+  };
+  expect(await rowsOf(table, plan, seed)).toEqual(table.toSorted((a, b) => b.place - a.place).map(textOf));
+});
+
+it("an error after a sort names its own row", async () => {
+  const failure = run(
+    range(6_000).map((k) => ({ k })),
+    (rows) => ({
+      rows: rows.orderBy("k").map(({ k }) => (k === 4_321 ? JSON.parse("{") : k)),
+    }),
+  );
+  await expect(failure).rejects.toThrow(/row \{ ?"?k"?: ?4321/);
 });
 
 it("topK() keeps the first of equal values, whatever their types", async () => {

@@ -32,8 +32,16 @@ export class DecodedColumn {
     this.#capacity = capacity;
   }
 
-  /** Takes the encoded value at `at`, and returns its end. Returns -1 if it must be decoded and given to `set`. */
-  readValue(row: number, bytes: Buffer, view: DataView, at: number): number {
+  /** Takes the encoded value at `at`, and returns its end; -1 if `set` refuses it. */
+  read(row: number, bytes: Buffer, view: DataView, at: number): number {
+    const end = this.#readUsual(row, bytes, view, at);
+    if (end >= 0) return end;
+    seekValue(at, bytes.length);
+    return this.set(row, nextValue(bytes)) ? valuePosition() : -1;
+  }
+
+  /** Returns -1 for a value that does not have the column's form. */
+  #readUsual(row: number, bytes: Buffer, view: DataView, at: number): number {
     const head = bytes[at]!;
     const form = this.#form;
     if (form === texts) {
@@ -64,7 +72,7 @@ export class DecodedColumn {
     return end;
   }
 
-  /** The same for a part of an encoded key. `end` is that of a key that is not a tuple, and else 0. */
+  /** The same for a part of an encoded key, which must then be decoded and given to `set`. `end` is that of a key that is not a tuple, and else 0. */
   readKeyPart(row: number, bytes: Buffer, view: DataView, at: number, end: number): number {
     const form = this.#form;
     if (form === texts && bytes[at] === tagString) {
@@ -221,13 +229,7 @@ export function readRow(
 ): boolean {
   if (columns.length > 0 && (bytes[start] !== tag.valueArray || bytes[start + 1] !== columns.length))
     return false;
-  for (let n = 0, at = start + 2; n < columns.length; n++) {
-    const end = columns[n]!.readValue(row, bytes, view, at);
-    if (end < 0) {
-      seekValue(at, bytes.length);
-      if (!columns[n]!.set(row, nextValue(bytes))) return false;
-    }
-    at = end < 0 ? valuePosition() : end;
-  }
-  return true;
+  let at = start + 2;
+  for (let n = 0; n < columns.length && at >= 0; n++) at = columns[n]!.read(row, bytes, view, at);
+  return at >= 0;
 }

@@ -8,7 +8,7 @@
  */
 
 import { copyBytes } from "../codec/compare-bytes.js";
-import type { KeyEncoder } from "../codec/key-encoder.js";
+import { KeyEncoder } from "../codec/key-encoder.js";
 import { tagBytes } from "../codec/key-tags.js";
 import type { ValueEncoder } from "../codec/value-encoder.js";
 import type { PartitionChooser } from "../group/partition-chooser.js";
@@ -71,6 +71,8 @@ export class RecordBuffer {
   #inputAt: number | undefined;
   #rows: Uint32Array<ArrayBuffer> = new Uint32Array(0);
   #used = 0;
+  readonly #keys = new KeyEncoder();
+  #partition = 0;
   readonly #sorted: Sorted | undefined;
 
   constructor(options: RecordBufferOptions) {
@@ -115,9 +117,20 @@ export class RecordBuffer {
     return this.count < this.#recordsMax && needed <= this.#options.bytesMax ? this.#used : -1;
   }
 
-  /** Appends the record at that position. Its partition must depend only on the bytes of its key. */
+  /** Encodes a key at that position, and returns its end; -1 if it has more than `bytesMax`. @throws as `Collector.emit` */
+  putKey(key: unknown, bytesMax: number): number {
+    const [keys, { chooser }] = [this.#keys, this.#options];
+    const length = keys.encode(key);
+    if (length > bytesMax) return -1;
+    if (!chooser.looksAtBytes) this.#partition = chooser.choose(key, keys.bytes, length);
+    const [view, { words }, start] = [this.view, keys, this.#used];
+    for (let i = 0; 4 * i < length; i++) view.setInt32(start + 4 * i, words[i]!, true);
+    return start + length;
+  }
+
+  /** Appends the record at that position. Without `putKey`, its partition must depend only on the bytes of its key. */
   commit(keyEnd: number, end: number): void {
-    this.#addRow(this.#used, keyEnd - this.#used, end - keyEnd, 0);
+    this.#addRow(this.#used, keyEnd - this.#used, end - keyEnd, this.#partition);
     this.#used = end;
     this.directPairs += 1;
   }

@@ -71,7 +71,7 @@ export class SpilledRuns {
     for (let partition = 0; partition < partitions; partition++) {
       const mark = kernel?.mark;
       const grown = gatherer?.grown;
-      const options = { partition, memoryBytes, workDir, combine, pace, kernel };
+      const options = { partition, memoryBytes, workDir, runName: "spills", combine, pace, kernel };
       const merge = await PartitionMerge.open(this.#slices(partition), options);
       try {
         const steps = new StreamWriter({ stream: merge.stream, partition, writer, combine });

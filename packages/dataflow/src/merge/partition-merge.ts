@@ -34,6 +34,8 @@ export interface MergeOptions {
   readonly memoryBytes: number;
   /** The folder for the runs of extra passes. */
   readonly workDir: string;
+  /** Begins their names. A task may merge its input and its own spills in one folder. Default: `merge`. */
+  readonly runName?: string;
   /** Combines the records of extra runs. The result of the merge itself is not combined. */
   readonly combine: Combine | undefined;
   readonly pace: Pick<Pace, "restWhenDue">;
@@ -130,7 +132,7 @@ export class PartitionMerge {
   async #mergeToRun(group: readonly ProbedSlice[]): Promise<ProbedSlice> {
     const { partition, workDir, combine, pace, kernel } = this.#options;
     const mark = kernel?.mark;
-    const path = join(workDir, `merge-${partition}-${this.spills}.run`);
+    const path = join(workDir, `${this.#options.runName ?? "merge"}-${partition}-${this.spills}.run`);
     const writer = new SegmentWriter(path, {
       partitions: partition + 1,
       compression: "none",

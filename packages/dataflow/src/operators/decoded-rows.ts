@@ -15,7 +15,7 @@ export const decodedRowsMax = 4096;
 const batchBytes = 2 ** 20;
 
 export abstract class DecodedRows implements PendingRows {
-  failedKey: { readonly key: unknown } | undefined;
+  failed: PendingRows["failed"];
   protected isOn = true;
   protected count = 0;
   /** The encoded size of the rows. */
@@ -60,13 +60,16 @@ export abstract class DecodedRows implements PendingRows {
     this.deliver(decodedRowsMax);
   }
 
-  /** Counts a row whose fields are in the columns. */
-  protected endRow({ keyBytes, keyLength }: GroupStream): void {
-    const at = this.#keyEnds[this.count]!;
-    if (at + keyLength > this.#keys.length) this.#keys = Buffer.concat([this.#keys], 2 * (at + keyLength));
-    copyBytes(this.#keys, at, keyBytes, 0, keyLength);
-    this.#keyEnds[++this.count] = at + keyLength;
-    this.bytes += keyLength;
+  /** Counts a row whose fields are in the columns. An error names the current key of `groups`, or else the row. */
+  protected endRow(groups: GroupStream | undefined): void {
+    if (groups !== undefined) {
+      const [{ keyBytes, keyLength }, at] = [groups, this.#keyEnds[this.count]!];
+      if (at + keyLength > this.#keys.length) this.#keys = Buffer.concat([this.#keys], 2 * (at + keyLength));
+      copyBytes(this.#keys, at, keyBytes, 0, keyLength);
+      this.#keyEnds[this.count + 1] = at + keyLength;
+      this.bytes += keyLength;
+    }
+    this.count += 1;
     if (this.count === decodedRowsMax || this.bytes > 2 * batchBytes) this.flush();
   }
 
@@ -81,7 +84,8 @@ export abstract class DecodedRows implements PendingRows {
       }
     } catch (thrown) {
       const [start, end] = this.#keyEnds.subarray(position.index);
-      this.failedKey = { key: decodeKeyAt(this.#keys, start!, end!) };
+      this.failed =
+        end === 0 ? { row: rowsOf(batch)[position.index] } : { key: decodeKeyAt(this.#keys, start!, end!) };
       throw thrown;
     }
   }

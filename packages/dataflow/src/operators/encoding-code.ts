@@ -2,14 +2,16 @@
  * Writes the code that encodes keys and values from the cells of a row, without making a tuple, an array or a string. Numbers are encoded in
  * line, because V8 puts a double on the heap for a call.
  */
+import { encodeValue } from "../codec/codec.js";
 import { tagEnd, tagNumber, tagTuple } from "../codec/key-tags.js";
 import { partBytesMax, putKeyPart, putKeyText, putText, putValue } from "../codec/short-parts.js";
 import { putInteger } from "../codec/value-encoder.js";
-import { valueArray, valueDouble, valueNull, valueUndefined } from "../codec/value-tags.js";
+import { valueArray, valueDouble, valueNull, valueObject, valueUndefined } from "../codec/value-tags.js";
 import { type Cell, type Code, textsOf } from "./row-code.js";
 
 /** An array's length must fit one byte, and V8 does not optimize very long functions. */
 export const encodedCellsMax = 64;
+export const nameCharsMax = 64;
 
 /** Memory that generated code writes to. */
 export interface EncodedTarget {
@@ -86,16 +88,36 @@ export class EncodingCode {
 
   /** Encodes the cells as an array or, if there are none, `null`. */
   values(cells: readonly Cell[]): void {
-    const [code, { at }, bytes, view] = [this.#code, this, this.#bytes, this.#view];
     if (cells.length === 0) this.#put(valueNull);
     else this.#put(valueArray, cells.length);
-    for (const cell of cells) {
-      const texts = textsOf(cell);
-      if (texts !== undefined) {
-        const missing = texts.kind.hasNulls === true ? valueNull : valueUndefined;
-        code.line(this.#call(putText, view, at, texts.values, texts.index, missing));
-        continue;
-      }
+    for (const cell of cells) this.#value(cell);
+  }
+
+  /** Encodes the object that has these fields. Each name counts as a cell, and must have at most `nameCharsMax` characters. */
+  fields(cells: ReadonlyMap<string, Cell>): void {
+    this.#put(valueObject, cells.size);
+    // An object has names that are numbers first.
+    for (const [name, cell] of Object.entries(Object.fromEntries(cells))) {
+      const encoded = Buffer.concat([encodeValue(name), Buffer.alloc(3)]);
+      for (let i = 0; i + 3 < encoded.length; i += 4)
+        this.#code.line(`${this.#view}.setInt32(${this.at} + ${i}, ${encoded.readInt32LE(i)}, true);`);
+      this.#code.line(`${this.at} += ${encoded.length - 3};`);
+      this.#value(cell);
+    }
+  }
+
+  /** Runs code that gives the position behind what it has written, or -1. */
+  advance(expression: string): void {
+    this.#code.line(`if ((${this.at} = ${expression}) < 0) ${this.#giveUp}`);
+  }
+
+  #value(cell: Cell): void {
+    const [code, { at }, bytes, view] = [this.#code, this, this.#bytes, this.#view];
+    const texts = textsOf(cell);
+    if (texts !== undefined) {
+      const missing = texts.kind.hasNulls === true ? valueNull : valueUndefined;
+      code.line(this.#call(putText, view, at, texts.values, texts.index, missing));
+    } else {
       const value = code.compute(cell.code);
       code.line(`if (typeof ${value} !== "number") { ${this.#call(putValue, bytes, view, at, value)} }
       else if ((${value} | 0) === ${value} && (${value} !== 0 || 1 / ${value} > 0))

@@ -4,10 +4,13 @@ import type { StepOf } from "@fanfold/planner";
 import { KeyCheck } from "../checks/key-check.js";
 import { withNumericOrder } from "../checks/numeric-order.js";
 import { descendingKey } from "../codec/descending-key.js";
+import { areKernelsOn } from "../kernel/kernel.js";
+import { keyedRows } from "./keyed-rows.js";
 import { checkOfFields } from "./named-fields.js";
+import { ObjectColumns } from "./object-columns.js";
 import { type OperatorKind, withoutKey } from "./operator.js";
 import { orderAppender } from "./order-key.js";
-import { flatRow } from "./row-literal.js";
+import type { FieldValues } from "./row-literal.js";
 
 export const sortBy: OperatorKind<StepOf<"sortBy">> = {
   shuffle: () => ({ reduce: identity() }),
@@ -26,23 +29,24 @@ export const sortBy: OperatorKind<StepOf<"sortBy">> = {
 };
 
 export const orderBy: OperatorKind<StepOf<"orderBy">> = {
-  shuffle: () => ({ reduce: identity() }),
-  write({ name, of, fields, descending }, emit, at) {
+  shuffle: () => ({ reduce: identity(), isUngrouped: true }),
+  write({ name, of, fields, descending }, emit, at, exchange) {
     const step = `"${name}"`;
     const keys = new KeyCheck(at.task.observer, step, "sort");
     const check = checkOfFields(at, step, of, fields);
     const appendOrder = orderAppender({ fields, descending }, step, keys);
-    return {
-      push(given) {
-        const row = flatRow(given, step);
-        if (check.isOpen) check.see(row);
-        const key: unknown[] = [];
-        appendOrder(key, row);
-        emit(key, row);
-      },
+    const keyOf = (row: FieldValues): unknown => {
+      const key: unknown[] = [];
+      appendOrder(key, row);
+      return key;
     };
+    return keyedRows({ step, check, fields, keyOf }, emit, at, exchange);
   },
-  read: (_step, { push }) => ({ push, hidesKeys: true }),
+  read: (_step, next) => ({
+    push: next.push,
+    hidesKeys: true,
+    pendingObjects: next.generate !== undefined && areKernelsOn() ? new ObjectColumns(next) : undefined,
+  }),
 };
 
 export const limit: OperatorKind<StepOf<"limit">> = {

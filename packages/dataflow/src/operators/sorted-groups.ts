@@ -18,7 +18,11 @@ export function shuffleOfGroups(by: readonly string[]): Shuffle {
     for (let i = 0; i < by.length; i++) hash = hashOf(key[i], hash);
     return (hash >>> 0) % partitions;
   };
-  return { reduce: identity(), ...(by.length > 0 && { partitioner: partitioner as never }) };
+  return {
+    reduce: identity(),
+    isUngrouped: true,
+    ...(by.length > 0 && { partitioner: partitioner as never }),
+  };
 }
 
 /** Returns a function that begins a row's key with its group. A missing value becomes `null`. */

@@ -1,10 +1,11 @@
 import { copyOf, fieldOf, isMissing } from "@fanfold/job";
 import { fieldsOfWindow, isInInputOrder, type StepOf } from "@fanfold/planner";
 import { SpillingDeque } from "../fold/spilling-deque.js";
+import { keyedRows } from "./keyed-rows.js";
 import { checkOfFields } from "./named-fields.js";
 import type { OperatorKind } from "./operator.js";
 import { orderAppender } from "./order-key.js";
-import { extenderOf, type FieldValues, flatRow } from "./row-literal.js";
+import { extenderOf, type FieldValues } from "./row-literal.js";
 import {
   checksOfGroups,
   checkUnit,
@@ -18,23 +19,21 @@ import { windowColumn } from "./window-columns.js";
 
 export const window: OperatorKind<StepOf<"window">> = {
   shuffle: ({ by }) => shuffleOfGroups(by),
-  write({ name, of, by, order, descending, computed }, emit, at) {
+  write({ name, of, by, order, descending, computed }, emit, at, exchange) {
     const step = `"${name}"`;
     const check = checkOfFields(at, step, of, [...by, ...order, ...fieldsOfWindow(computed)]);
     const [groups, orders] = checksOfGroups(at, step);
     const keyOf = groupKeyOf(by, step, groups);
     const appendOrder = orderAppender({ fields: order, descending }, step, orders);
     const breaksTies = !isInInputOrder(at.pipeline, of);
-    return {
-      push(given) {
-        const row = flatRow(given, step);
-        if (check.isOpen) check.see(row);
-        const key = keyOf(row);
-        appendOrder(key, row);
-        if (breaksTies) key.push(tieBreakOf(row));
-        emit(key, row);
-      },
+    const sortKeyOf = (row: FieldValues): unknown => {
+      const key = keyOf(row);
+      appendOrder(key, row);
+      if (breaksTies) key.push(tieBreakOf(row));
+      return key;
     };
+    const fields = breaksTies ? undefined : [...by, ...order];
+    return keyedRows({ step, check, fields, keyOf: sortKeyOf }, emit, at, exchange);
   },
   read(step, next, at) {
     const deque = <T>(): SpillingDeque<T> => {

@@ -136,22 +136,22 @@ export abstract class PartitionFeed implements Feed {
     const [{ pace }, { waiting }] = [this.attempt, this];
     let clockMask = clockInterval - 1;
     for (let count = 0; groups.nextGroup(); count++) {
-      const pending = this.#inGroup(step);
+      const pending = this.inGroup(step);
       if (pending !== undefined) await this.#settle(pending);
-      if (waiting?.isFull === true && !(await this.#deliver(waiting))) return;
+      if (waiting?.isFull === true && !(await this.deliver(waiting))) return;
       if ((count & clockMask) !== 0 && pending === undefined) continue;
       clockMask = pace.isOverdue() ? 0 : clockInterval - 1;
       await pace.restWhenDue();
       if (this.chain.isDone?.() === true) return;
     }
-    if (waiting !== undefined) await this.#deliver(waiting);
+    if (waiting !== undefined) await this.deliver(waiting);
   }
 
   /** Returns false if further rows would change nothing. */
-  async #deliver(waiting: PendingRows): Promise<boolean> {
+  protected async deliver(waiting: PendingRows): Promise<boolean> {
     const { pace } = this.attempt;
     for (let isEmpty = false; !isEmpty; ) {
-      isEmpty = this.#inGroup(() => waiting.deliver(this.#rowsAtOnce));
+      isEmpty = this.inGroup(() => waiting.deliver(this.#rowsAtOnce));
       this.#rowsAtOnce = pace.rowsAfter(this.#rowsAtOnce);
       await pace.restWhenDue();
       if (this.chain.isDone?.() === true) return false;
@@ -161,11 +161,12 @@ export abstract class PartitionFeed implements Feed {
 
   /** Returns the error with the key that user code was given. */
   protected blame(thrown: unknown): FanfoldError {
-    const { key } = this.waiting?.failedKey ?? { key: this.groups!.keyOfGroup() };
-    return this.attempt.blame(thrown, { function: "reduce", key });
+    const place = this.waiting?.failed ?? { key: this.groups!.keyOfGroup() };
+    return this.attempt.blame(thrown, { function: "reduce", ...place });
   }
 
-  #inGroup<T>(step: () => T): T {
+  /** Runs user code, and blames it for its errors. */
+  protected inGroup<T>(step: () => T): T {
     const { guard } = this.attempt;
     try {
       const pending = step();

@@ -120,16 +120,22 @@ export class ShuffleFeed extends PartitionFeed {
   /** One key may have all rows of the partition, so the clock is checked between rows. */
   async #pushAll(groups: GroupStream, push: (row: unknown) => void): Promise<void> {
     const { pace } = this.attempt;
+    const { view } = groups;
+    const waiting = this.tried === undefined ? this.chain.pendingObjects : undefined;
+    this.waiting = waiting;
+    const isTaken = (): boolean => waiting!.add(view);
     let clockMask = clockInterval - 1;
     for (let count = 0; groups.isInGroup || groups.nextGroup(); count++) {
-      const { view } = groups;
-      this.#pushRow(push, decodeValueAt(view.bytes, view.valueStart, view.valueEnd));
+      if (waiting === undefined || !this.inGroup(isTaken))
+        this.#pushRow(push, decodeValueAt(view.bytes, view.valueStart, view.valueEnd));
       groups.advance();
+      if (waiting?.isFull === true && !(await this.deliver(waiting))) return;
       if ((count & clockMask) !== 0) continue;
       clockMask = pace.isOverdue() ? 0 : clockInterval - 1;
       if (pace.isDue()) await pace.rest();
       if (this.chain.isDone?.() === true) return;
     }
+    if (waiting !== undefined) await this.deliver(waiting);
   }
 
   #pushRow(push: (row: unknown) => void, row: unknown): void {
