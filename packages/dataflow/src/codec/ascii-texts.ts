@@ -15,12 +15,12 @@ export class AsciiTexts {
   /** Text `i` is `bytes[bounds[2 * i], bounds[2 * i + 1])`. */
   readonly bounds: Int32Array;
   readonly length: number;
-  readonly #isShared: boolean;
-  #strings: (string | undefined)[] | undefined;
+  /** Many rows have each text, so its string is kept in `strings`. */
+  readonly isShared: boolean;
+  strings: (string | undefined)[] | undefined;
 
-  /** @param isShared many rows have each text, so its string is kept */
   constructor(bytes: Buffer, bounds: Int32Array, isShared = false) {
-    this.#isShared = isShared;
+    this.isShared = isShared;
     this.bytes = bytes;
     this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     this.bounds = bounds;
@@ -29,14 +29,12 @@ export class AsciiTexts {
 
   at(index: number): string | undefined {
     if (index >= this.length) return undefined;
-    if (!this.#isShared) return this.#stringOf(index);
-    this.#strings ??= new Array(this.length).fill(undefined);
-    this.#strings[index] ??= this.#stringOf(index);
-    return this.#strings[index];
-  }
-
-  #stringOf(index: number): string {
-    return latin1Slice(this.bytes, this.bounds[2 * index]!, this.bounds[2 * index + 1]!);
+    const text =
+      this.strings?.[index] ?? latin1Slice(this.bytes, this.bounds[2 * index]!, this.bounds[2 * index + 1]!);
+    if (!this.isShared) return text;
+    this.strings ??= new Array(this.length).fill(undefined);
+    this.strings[index] = text;
+    return text;
   }
 
   toArray(): string[] {
