@@ -58,7 +58,8 @@ function firstRows(
     return kept;
   };
   return {
-    kind: "topK",
+    // The engine would take the states of a built-in kind for its own.
+    kind: "own",
     initial: () => [],
     add: add as Aggregator<unknown, unknown>["add"],
     merge: (kept: FieldValues[], later: readonly FieldValues[]) => later.reduce(add, kept),
