@@ -8,12 +8,12 @@ import { type ContestResult, runContest } from "./contest.js";
 import { shareNames } from "./cpu-shares.js";
 import { type DataFile, type DataRequest, dataFile } from "./data/data-file.js";
 import { sortRecordBytes } from "./data/sort-records.js";
-import { h2o } from "./h2o.js";
 import { kernelTable, measureKernels } from "./kernels/measure-kernels.js";
 import { measureManyKeys } from "./many-keys.js";
 import { measureShares } from "./measure-shares.js";
 import { measureMemory, memoryTable } from "./memory.js";
 import { type BenchOptions, isChosen, parseOptions, usage } from "./options.js";
+import { parquetSuite } from "./parquet-suites.js";
 import { measureRounds, roundsTable } from "./rounds.js";
 import { measureScale, scaleTable } from "./scale.js";
 import { contestText, markdownTable, type Table } from "./table.js";
@@ -57,7 +57,8 @@ async function bench(options: BenchOptions): Promise<number> {
     case "tpch":
       return tpch(options, progress);
     case "h2o":
-      return h2o(options, progress);
+    case "windows":
+      return parquetSuite(options.verb, options, progress);
     case "memory":
       return report(await measureMemory(options, progress), options, memoryTable);
     case "keys":

@@ -26,9 +26,9 @@ export interface BenchOptions {
   /** For `tpch`. */
   readonly scale: string;
   readonly form: string;
-  /** For `h2o`. */
-  readonly rows: number;
-  /** For `tpch` and `h2o`. */
+  /** For `h2o` and `windows`, which have their own defaults. */
+  readonly rows: number | undefined;
+  /** For `tpch`, `h2o` and `windows`. */
   readonly queries: readonly string[];
   /** Of `timeline`: segments over the network, from a worker daemon a slot. */
   readonly isRemote: boolean;
@@ -48,6 +48,7 @@ export type Verb =
   | "pagerank"
   | "tpch"
   | "h2o"
+  | "windows"
   | "keys"
   | "kernels"
   | "scale"
@@ -76,6 +77,7 @@ export const verbs: readonly Verb[] = [
   "pagerank",
   "tpch",
   "h2o",
+  "windows",
   "keys",
   "kernels",
   "scale",
@@ -98,6 +100,7 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
   pagerank          a round of PageRank, with fanfold, a plain Node program and Spark
   tpch              the 22 queries of examples/tpch, with DuckDB, Polars and Spark; needs tpchgen-cli
   h2o               the 15 questions of db-benchmark, Parquet to Parquet, with DuckDB, Polars and Spark; needs duckdb
+  windows           a running total with lag, and an as-of join, in the same way
   keys              more than 2^24 different keys in one partition: spilled, and right
   kernels           each kernel's work, with it and without, by CPU time
   scale             fanfold with 1 and 2 workers, job by job
@@ -115,9 +118,9 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
                     such jobs, such as words-kernel; of kernels only such; may be given several times
   --scale N         tpch: the scale factor (1)
   --form FORM       tpch: flat (the examples), csv (the same from CSV) or keyed (keyBy, join and Dates; with --checkout, by that too)
-  --rows N          h2o: rows of the large tables (10000000)
-  --checkout DIR    against, tpch, h2o: another built checkout to compare with
-  --query NAME      tpch, h2o: only this query, such as q09; may be given several times
+  --rows N          h2o, windows: rows of the large tables (10000000, 2000000)
+  --checkout DIR    against, tpch, h2o, windows: another built checkout to compare with
+  --query NAME      tpch, h2o, windows: only this query, such as q09; may be given several times
   --remote          timeline: segments over the network, from one worker daemon a slot
   --split-size N    timeline: of the input's splits
   --no-early-fetch  timeline: reduces begin when all maps are done
@@ -143,7 +146,7 @@ export function parseOptions(words: readonly string[]): BenchOptions {
       only: { type: "string", multiple: true, default: [] },
       scale: { type: "string", default: "1" },
       form: { type: "string", default: "flat" },
-      rows: { type: "string", default: "10000000" },
+      rows: { type: "string" },
       query: { type: "string", multiple: true, default: [] },
       remote: { type: "boolean", default: false },
       "split-size": { type: "string" },
@@ -170,7 +173,7 @@ export function parseOptions(words: readonly string[]): BenchOptions {
     only: values.only,
     scale: values.scale,
     form: values.form,
-    rows: whole(values.rows, 10),
+    rows: values.rows === undefined ? undefined : whole(values.rows, 10),
     queries: values.query,
     isRemote: values.remote,
     earlyFetch: !values["no-early-fetch"],

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
-import { isSame } from "../speed/h2o.js";
+import { isSame } from "../speed/parquet-suites.js";
 import { suiteReport } from "../speed/query-report.js";
 import { hasModule } from "../speed/query-suite.js";
 

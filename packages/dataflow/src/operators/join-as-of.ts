@@ -2,15 +2,24 @@
  * `joinAsOf` merges both sides into one order, in which a right row comes before the left rows that it ties with. The match of a left row is
  * then the last right row before it, so a task holds only that row. A forward join sorts in descending order.
  */
-import { copyOf, FanfoldError, isMissing } from "@fanfold/job";
+import { copyOf, isMissing } from "@fanfold/job";
 import { isInInputOrder, type StepOf } from "@fanfold/planner";
 import { KeyCheck } from "../checks/key-check.js";
-import { merger } from "./joined-rows.js";
+import { absent, merger } from "./joined-rows.js";
 import { checkOfFields } from "./named-fields.js";
-import type { OperatorKind } from "./operator.js";
+import type { OperatorKind, Place } from "./operator.js";
 import { orderAppender } from "./order-key.js";
-import { type FieldValues, flatRow, getterOf } from "./row-literal.js";
-import { checkUnit, gapBetween, groupKeyOf, sameIn, shuffleOfGroups, tieBreakOf } from "./sorted-groups.js";
+import { allFieldsOf, type PackedRow, packerOf, sideOf, unpackerOf } from "./packed-rows.js";
+import { copied, type FieldValues, flatRow, getterOf, type RowMaker, rowMaker } from "./row-literal.js";
+import {
+  checkUnit,
+  gapBetween,
+  groupKeyOf,
+  namingRow,
+  sameIn,
+  shuffleOfGroups,
+  tieBreakOf,
+} from "./sorted-groups.js";
 
 const hasNoPlace = (value: unknown): boolean => isMissing(value) || Number.isNaN(value);
 
@@ -22,12 +31,11 @@ export const joinAsOf: OperatorKind<StepOf<"joinAsOf">> = {
     const check = checkOfFields(at, step, isLeft ? of : other, [...by, field]);
     const [keyOf, placeOf] = [groupKeyOf(by, step, undefined), getterOf(field)];
     const appendOrder = orderAppender({ fields: [field], descending: [isForward] }, step, undefined);
+    const pack = packerOf(at.pipeline.steps[isLeft ? of : other]!, isLeft ? 0 : 1);
     const breaksTies = !isLeft && !isInInputOrder(at.pipeline, other);
     return {
       push(given) {
         const row = flatRow(given, step);
-        if (Array.isArray(row))
-          throw new FanfoldError("USER_CODE_FAILED", `${step} takes rows with fields, but got an array`);
         if (check.isOpen) check.see(row);
         const key = keyOf(row);
         const place = placeOf(row);
@@ -36,14 +44,15 @@ export const joinAsOf: OperatorKind<StepOf<"joinAsOf">> = {
         appendOrder(key, row);
         key.push(isLeft);
         if (breaksTies) key.push(tieBreakOf(row));
-        // The array marks the right side.
-        emit(key, isLeft ? row : [row]);
+        emit(key, pack(row));
       },
     };
   },
-  read(step, { push }, at) {
+  read(step, next, at) {
     const { name, by, on, otherOn, isForward, tolerance } = step;
-    const merge = merger({ ...step, kind: "left", left: [...by, on], right: [...by, otherOn] }, at);
+    const sides = [step.of, step.other].map((id) => at.pipeline.steps[id]!);
+    const [unpackLeft, unpackRight] = [unpackerOf(sides[0]!), unpackerOf(sides[1]!)];
+    const [merge, push] = [mergerOf(step, at), namingRow(next.push)];
     const [isSameGroup, isSamePlace] = [sameIn(by), sameIn([...by, otherOn])];
     const [placeOf, otherPlaceOf] = [getterOf(on), getterOf(otherOn)];
     // Only here do the types of both sides meet.
@@ -58,13 +67,13 @@ export const joinAsOf: OperatorKind<StepOf<"joinAsOf">> = {
     let last: FieldValues | undefined;
     return {
       push(given) {
-        if (Array.isArray(given)) {
-          const row = given[0] as FieldValues;
+        if (sideOf(given as PackedRow) === 1) {
+          const row = unpackRight(given as PackedRow);
           see(row, otherPlaceOf(row));
           if (!isForward || last === undefined || !isSamePlace(last, row)) last = row;
           return;
         }
-        const row = given as FieldValues;
+        const row = unpackLeft(given as PackedRow);
         const place = placeOf(row);
         see(row, place);
         const isMatch =
@@ -74,7 +83,22 @@ export const joinAsOf: OperatorKind<StepOf<"joinAsOf">> = {
           (tolerance === undefined || gapBetween(place, otherPlaceOf(last)) <= tolerance.amount);
         push(merge(row, !isMatch ? undefined : at.mayBeModified ? copyOf(last) : last));
       },
-      hidesKeys: true,
     };
   },
 };
+
+/** Returns a function that makes one row of a left row and its match, which may be `undefined`. */
+function mergerOf(step: StepOf<"joinAsOf">, at: Place): RowMaker {
+  const { of, other, by, on, otherOn } = step;
+  const [left, right] = [of, other].map((id) => allFieldsOf(at.pipeline.steps[id]!));
+  if (left === undefined || right === undefined)
+    return merger({ ...step, kind: "left", left: [...by, on], right: [...by, otherOn] }, at);
+  const make = rowMaker([
+    ...copied(left, 0),
+    ...copied(
+      right.filter((field) => !left.includes(field)),
+      1,
+    ),
+  ]);
+  return (row, match) => make(row, match ?? absent);
+}

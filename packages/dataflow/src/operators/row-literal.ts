@@ -89,5 +89,6 @@ export function flatRow(row: unknown, step: string): FieldValues {
 
 /** Returns a function that reads one field of a row. */
 export function getterOf(field: string): (row: FieldValues) => unknown {
-  return field in Object.prototype ? (row) => fieldOf(row, field) : (row) => row[field];
+  // Closures of one function share what V8 knows about it, so their reads of different fields would all be slow.
+  return generated(`return (row) => ${fieldCode("row", field)};`) ?? ((row) => fieldOf(row, field));
 }

@@ -62,15 +62,20 @@ export function tieBreakOf(row: unknown): number {
   return (hashOf(row, 1) >>> 0) * 2 ** 21 + (hashOf(row, 2) >>> 11);
 }
 
-/** Returns a function that hands on a row as a record of its own: an error names it, and only it is skipped. */
-export function eachAsRecord({ push }: Operator, { task }: RunningPlace): (row: unknown) => void {
-  const give = (row: unknown): void => {
+/** Returns `push` with errors that name the row, and not the engine's key. */
+export function namingRow<T>(push: (row: T) => void): (row: T) => void {
+  return (row) => {
     try {
       push(row);
     } catch (thrown) {
       throw thrownByUser(thrown, { function: "reduce", subject: "a function", row });
     }
   };
+}
+
+/** Returns a function that hands on a row as a record of its own: an error names it, and only it is skipped. */
+export function eachAsRecord({ push }: Operator, { task }: RunningPlace): (row: unknown) => void {
+  const give = namingRow(push);
   return (row) => (task.tried === undefined ? give(row) : task.tried.row(() => give(row)));
 }
 

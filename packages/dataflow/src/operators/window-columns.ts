@@ -1,10 +1,10 @@
 /** Computes one field of `window()` for the rows of a group, which it gets in order. */
-import { fieldOf, isMissing } from "@fanfold/job";
+import { isMissing } from "@fanfold/job";
 import type { StepOf, WindowField } from "@fanfold/planner";
 import { compiledAggregator } from "../fold/compiled-aggregator.js";
 import { resultSoFar, slidingFrame } from "../fold/sliding-frame.js";
 import type { SpillingDeque } from "../fold/spilling-deque.js";
-import type { FieldValues } from "./row-literal.js";
+import { type FieldValues, getterOf } from "./row-literal.js";
 import { gapBetween, sameIn } from "./sorted-groups.js";
 
 export interface WindowColumn {
@@ -59,16 +59,18 @@ function ranks(isTie: (a: FieldValues, b: FieldValues) => boolean, isDense: bool
 }
 
 function lag({ field, rows }: Of<"lag">, values: SpillingDeque<unknown>): WindowColumn {
+  const get = getterOf(field);
   return {
     start: () => values.clear(),
     next(row) {
-      values.push(fieldOf(row, field));
+      values.push(get(row));
       return values.length > rows ? values.shift() : undefined;
     },
   };
 }
 
 function lead({ field, rows }: Of<"lead">, values: SpillingDeque<unknown>): WindowColumn {
+  const get = getterOf(field);
   let seen = 0;
   return {
     start() {
@@ -77,7 +79,7 @@ function lead({ field, rows }: Of<"lead">, values: SpillingDeque<unknown>): Wind
     next: () => (values.length > 0 ? values.shift() : undefined),
     ahead: {
       see(row) {
-        if (seen++ >= rows) values.push(fieldOf(row, field));
+        if (seen++ >= rows) values.push(get(row));
       },
       isReady: () => values.length > 0,
     },
@@ -116,7 +118,7 @@ function lastRows({ by, rows }: Of<"lastRows">, deque: NewDeque): WindowColumn {
 /** Rows that tie have one frame, so their result is known only after the last of them. Missing values are near no others. */
 function lastRange({ by, range }: Of<"lastRange">, field: string, deque: NewDeque): WindowColumn {
   const frame = slidingFrame(by, deque);
-  const isTie = sameIn([field]);
+  const [isTie, get] = [sameIn([field]), getterOf(field)];
   const results = deque<readonly [rows: number, result: unknown]>();
   let [ties, left] = [0, 0];
   let previous: FieldValues;
@@ -138,7 +140,7 @@ function lastRange({ by, range }: Of<"lastRange">, field: string, deque: NewDequ
       see(row) {
         if (ties > 0 && !isTie(previous, row)) end();
         if (ties++ === 0) {
-          position = fieldOf(row, field);
+          position = get(row);
           frame.dropWhile(isOut);
         }
         frame.add(position, row);

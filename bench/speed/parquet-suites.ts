@@ -1,4 +1,4 @@
-/** The 15 questions of db-benchmark (github.com/duckdblabs/db-benchmark), from Parquet to Parquet. */
+/** Suites of queries from Parquet to Parquet: the 15 questions of db-benchmark (github.com/duckdblabs/db-benchmark), and windows. */
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,23 +13,38 @@ export interface Digest {
   readonly sums: readonly number[];
 }
 
-const jobs = join(repositoryRoot, "bench/speed/jobs/h2o");
+const suites = {
+  h2o: {
+    queries: 15,
+    rows: 10_000_000,
+    generator: "h2o_tables.py",
+    tables: ["grouped", "x", "small", "medium", "big"],
+  },
+  windows: { queries: 2, rows: 2_000_000, generator: "window_tables.py", tables: ["trades", "quotes"] },
+} as const;
 
-export async function h2o(options: BenchOptions, onRun: (text: string) => void): Promise<number> {
+type SuiteName = keyof typeof suites;
+
+export async function parquetSuite(
+  name: SuiteName,
+  options: BenchOptions,
+  onRun: (text: string) => void,
+): Promise<number> {
+  const jobs = join(repositoryRoot, "bench/speed/jobs", name);
   const python = pythonOf(options);
   if (!hasModule(python, "duckdb"))
     throw new Error(
-      "h2o generates its data and compares answers with DuckDB: pip install duckdb, and name that Python by FANFOLD_PYTHON",
+      `${name} generates its data and compares answers with DuckDB: pip install duckdb, and name that Python by FANFOLD_PYTHON`,
     );
-  const data = dataOf(options, python, onRun);
-  const folder = mkdtempSync(join(tmpdir(), "fanfold-h2o-"));
+  const data = dataOf(name, options, onRun);
+  const folder = mkdtempSync(join(tmpdir(), `fanfold-${name}-`));
   const digester = join(repositoryRoot, "bench/speed/peers/parquet_digest.py");
   const suite: QuerySuite<Digest> = {
-    queries: queryNames(15),
+    queries: queryNames(suites[name].queries),
     sqlFile: join(jobs, "queries.sql"),
     folder,
     data,
-    tables: ["grouped", "x", "small", "medium", "big"],
+    tables: suites[name].tables,
     format: "parquet",
     resultFormat: "parquet",
     answerIn: (path) => JSON.parse(execFileSync(python, [digester, path], { encoding: "utf8" })) as Digest,
@@ -43,13 +58,14 @@ export async function h2o(options: BenchOptions, onRun: (text: string) => void):
   }
 }
 
-function dataOf({ dir, rows, seed }: BenchOptions, python: string, onRun: (text: string) => void): string {
-  const data = resolve(dir, `h2o-${rows}-${seed}`);
+function dataOf(name: SuiteName, options: BenchOptions, onRun: (text: string) => void): string {
+  const { dir, rows = suites[name].rows, seed } = options;
+  const data = resolve(dir, `${name}-${rows}-${seed}`);
   if (existsSync(data)) return data;
   onRun(`generating ${data}`);
   mkdirSync(`${data}.new`, { recursive: true });
-  execFileSync(python, [
-    join(repositoryRoot, "bench/speed/data/h2o_tables.py"),
+  execFileSync(pythonOf(options), [
+    join(repositoryRoot, "bench/speed/data", suites[name].generator),
     `${rows}`,
     `${seed}`,
     `${data}.new`,

@@ -1,0 +1,34 @@
+/** Rows whose fields are all known travel through the shuffle of `joinAsOf` as lists of values, without their names. */
+import { fieldCode, generated } from "@fanfold/job";
+import type { Step } from "@fanfold/planner";
+import { type FieldValues, getterOf, rowMaker } from "./row-literal.js";
+
+/** Returns the fields of a step's rows, if it is known that they have no others. */
+export function allFieldsOf({ schema, mayHaveMoreFields }: Step): readonly string[] | undefined {
+  return schema === undefined || mayHaveMoreFields === true ? undefined : [...schema.keys()];
+}
+
+/** The first element is twice the side of a join, plus one if the only other element is the whole row. */
+export type PackedRow = readonly [form: number, ...values: unknown[]];
+
+export function packerOf(step: Step, side: number): (row: FieldValues) => PackedRow {
+  const fields = allFieldsOf(step);
+  if (fields === undefined) return (row) => [2 * side + 1, row];
+  const getters = fields.map(getterOf);
+  return (
+    generated(`return (row) => [${[2 * side, ...fields.map((field) => fieldCode("row", field))].join()}];`) ??
+    ((row) => [2 * side, ...getters.map((get) => get(row))])
+  );
+}
+
+/** It takes both forms, because a job may be resumed with functions that the planner understands better or worse. */
+export function unpackerOf({ schema }: Step): (packed: PackedRow) => FieldValues {
+  const make = rowMaker(
+    [...(schema?.keys() ?? [])].map((name, index) => ({ name, from: 0, field: index + 1 })),
+  );
+  return (packed) => ((packed[0] & 1) === 0 ? make(packed) : (packed[1] as FieldValues));
+}
+
+export function sideOf(packed: PackedRow): number {
+  return packed[0] >> 1;
+}
