@@ -28,8 +28,10 @@ export const valueMap = 0x12;
 export const valueSet = 0x13;
 export const valueRegExp = 0x14;
 export const valueError = 0x15;
-/** Latin-1 strings of up to 31 characters: `0x20 + length`. */
 export const valueKeyMap = 0x16;
+/** Begins the states of accumulators, which are not a value. */
+export const statesMark = 0x1f;
+/** Latin-1 strings of up to 31 characters: `0x20 + length`. */
 export const valueShortString = 0x20;
 export const shortStringMax = 0x1f;
 export const valueSmallInt = 0x80;

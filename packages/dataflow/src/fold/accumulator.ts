@@ -24,6 +24,8 @@ export interface Accumulator {
   write(group: number, encoder: ValueEncoder): void;
   /** Adds the state that the decoder is at, which `write` has encoded. */
   merge(group: number, bytes: Buffer): void;
+  /** Adds a result of the aggregator's own `save`. */
+  mergeSaved(group: number, saved: unknown): void;
   finish(group: number): unknown;
 }
 
@@ -72,7 +74,11 @@ export class States implements Accumulator {
   }
 
   merge(group: number, bytes: Buffer): void {
-    this.#states[group] = this.#part.by.merge!(this.#states[group] as never, nextValue(bytes) as never);
+    this.mergeSaved(group, nextValue(bytes));
+  }
+
+  mergeSaved(group: number, saved: unknown): void {
+    this.#states[group] = this.#part.by.merge!(this.#states[group] as never, saved as never);
   }
 
   finish(group: number): unknown {

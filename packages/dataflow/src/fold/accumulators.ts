@@ -6,8 +6,9 @@ import {
   isComposition,
   partsOf,
 } from "@fanfold/job";
-import { seekValue } from "../codec/value-decoder.js";
+import { decodeValueAt, seekValue } from "../codec/value-decoder.js";
 import type { ValueEncoder } from "../codec/value-encoder.js";
+import { statesMark } from "../codec/value-tags.js";
 import { type Accumulator, BuiltInStates, States } from "./accumulator.js";
 import { type Cells, Counts, Extremes, rankedMax, Totals } from "./number-accumulators.js";
 import { ValueLists } from "./value-lists.js";
@@ -23,10 +24,13 @@ export class Accumulators {
   /** Keeps the compiler from dropping the loads of `prefetch`. */
   touched = 0;
   readonly #cells: Cells = { numbers: new Float64Array(0), initial: [] };
+  /** Whether the plan does not merge the aggregator's states. */
+  readonly #takesRows: boolean;
   readonly #resultOf: ((results: readonly unknown[]) => unknown) | undefined;
 
   /** @param room is given in a reduce task */
-  constructor(by: Aggregator<unknown, unknown>, room?: AggregatorRoom) {
+  constructor(by: Aggregator<unknown, unknown> & { readonly takesRows?: true }, room?: AggregatorRoom) {
+    this.#takesRows = by.takesRows === true;
     this.parts = partsOf(by).map((part) => accumulatorOf(part, this.#cells, room));
     this.#resultOf = isComposition(by) ? by.resultOf : undefined;
   }
@@ -69,15 +73,29 @@ export class Accumulators {
   /** Encodes the state of a group. */
   write(group: number, encoder: ValueEncoder): void {
     const { parts } = this;
-    encoder.length = 0;
+    encoder.bytes[0] = statesMark;
+    encoder.length = 1;
     for (let i = 0; i < parts.length; i++) parts[i]!.write(group, encoder);
   }
 
   /** Adds a state that `write` has encoded. */
   merge(group: number, bytes: Buffer, start: number, end: number): void {
     const { parts } = this;
-    seekValue(start, end);
+    if (bytes[start] !== statesMark) {
+      this.#mergeReleased(group, decodeValueAt(bytes, start, end));
+      return;
+    }
+    seekValue(start + 1, end);
     for (let i = 0; i < parts.length; i++) parts[i]!.merge(group, bytes);
+  }
+
+  /** A job that 1a45e431 began may still have its segments. They hold saved states, or what the parts take of one row. */
+  #mergeReleased(group: number, value: unknown): void {
+    const values = this.#resultOf === undefined ? [value] : (value as readonly unknown[]);
+    for (const [n, part] of this.parts.entries()) {
+      if (this.#takesRows) part.add(group, values[n]);
+      else part.mergeSaved(group, values[n]);
+    }
   }
 
   finish(group: number): unknown {

@@ -61,9 +61,12 @@ abstract class NumberStates implements Accumulator {
     if (nextNumbers(bytes, scratch, this.length)) this.mergeNumbers(group);
     else {
       nextArrayLength(bytes);
-      const saved = nextValue(bytes);
-      this.setOther(group, this.part.by.merge!(this.settled(group) as never, saved as never));
+      this.mergeSaved(group, nextValue(bytes));
     }
+  }
+
+  mergeSaved(group: number, saved: unknown): void {
+    this.setOther(group, this.part.by.merge!(this.settled(group) as never, saved as never));
   }
 
   protected at(group: number): number {
@@ -106,6 +109,10 @@ export class Counts extends NumberStates {
   addNumbers(groups: Int32Array, given: Float64Array, from: number, to: number): void {
     const [{ numbers }, width, offset] = [this.cells, this.cells.initial.length, this.offset];
     for (let i = from; i < to; i++) if (given[i]) numbers[(Math.imul(groups[i]!, width) + offset) | 0]! += 1;
+  }
+
+  override mergeSaved(group: number, saved: unknown): void {
+    this.cells.numbers[this.at(group)]! += saved as number;
   }
 
   finish(group: number): number {

@@ -54,9 +54,9 @@ export class ValueLists implements Accumulator {
     this.#placed = this.#count;
   }
 
+  /** Only in a reduce task. */
   add(group: number, value: unknown): void {
-    this.append(value);
-    this.#groups[this.#placed++] = group;
+    this.#states!.add(group, value);
   }
 
   clear(): void {
@@ -72,7 +72,11 @@ export class ValueLists implements Accumulator {
   }
 
   merge(group: number, bytes: Buffer): void {
-    for (let left = nextArrayLength(bytes); left > 0; left--) this.#states!.add(group, nextValue(bytes));
+    for (let left = nextArrayLength(bytes); left > 0; left--) this.add(group, nextValue(bytes));
+  }
+
+  mergeSaved(group: number, saved: unknown): void {
+    this.#states!.mergeSaved(group, saved);
   }
 
   finish(group: number): unknown {

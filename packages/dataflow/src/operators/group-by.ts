@@ -181,7 +181,8 @@ function aggregationOf({ of, fields, aggregators }: Step, { id, pipeline, stage 
     field: undefined,
     of: (values: unknown) => (values as readonly unknown[])[index],
   }));
-  return { by: composed(projected, by.resultOf), hasMissingKeys, project, merges: true };
+  const listed = { ...composed(projected, by.resultOf), takesRows: true };
+  return { by: listed, hasMissingKeys, project, merges: true };
 }
 
 function withoutMerge({ merge: _merge, ...by }: AnyAggregator): AnyAggregator {
