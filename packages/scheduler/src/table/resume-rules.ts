@@ -76,7 +76,9 @@ export function startOver(job: JobRecord, atMs: number, events: TableEvent[]): v
   job.warn(
     "An earlier version of Fanfold began this job, and its intermediate data has another layout, so the job starts over.",
   );
-  changeRunning(job, { bundle, options, plan, anew: plan.stages.map(({ id }) => id) }, atMs, events);
+  // The leader notices new stages by the identity of the plan.
+  const change = { bundle, options, plan: { ...plan }, anew: plan.stages.map(({ id }) => id) };
+  changeRunning(job, change, atMs, events);
 }
 
 function changeRunning(job: JobRecord, change: JobChange, atMs: number, events: TableEvent[]): void {
