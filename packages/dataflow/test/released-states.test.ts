@@ -16,7 +16,7 @@ import { encodeValue } from "../src/codec/codec.js";
 import { ValueEncoder } from "../src/codec/value-encoder.js";
 import { Accumulators } from "../src/fold/accumulators.js";
 
-const room = { set: () => new Set() };
+const room = { set: () => new Set() } as never;
 
 function resultOf(by: Aggregator<unknown, unknown>, records: readonly Uint8Array[]): unknown {
   const states = new Accumulators(by, room);
