@@ -1,4 +1,4 @@
-/** What the random queries do not reach: huge groups, ties, bad records, mistakes, and values that are hard to add up. */
+/** Tests cases that the random queries miss: huge groups, ties, bad records, mistakes, and values that are hard to add up. */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -11,12 +11,12 @@ interface HeadOptions {
 export async function head(paths: readonly string[], options: HeadOptions): Promise<void> {
   const survey = await surveyInput(paths.map(resolveLocation));
   const rows = await firstRows(survey, options.rows);
-  // Dates are shown as the file has them, so their doubts do not matter here.
-  const doubts = survey.fields.flatMap(({ name, note, dateFormat }) =>
+  // Dates are shown as the file has them, so warnings about their format do not apply.
+  const warnings = survey.fields.flatMap(({ name, note, dateFormat }) =>
     note?.startsWith("CHECK") && dateFormat === undefined ? `${name}: ${note}` : [],
   );
   const isWhole = survey.format === "jsonLines";
-  for (const note of isWhole ? [] : [...survey.notes, ...doubts])
+  for (const note of isWhole ? [] : [...survey.notes, ...warnings])
     process.stderr.write(`warning: ${visibleText(note.replace("CHECK: ", ""))}\n`);
   const names = isWhole ? [] : survey.fields.map(({ name }) => name);
   const lines = options.json ? rows.map((row) => visibleText(jsonTextOf(row))) : rowTable(rows, names);

@@ -35,9 +35,9 @@ export async function surveyCsv(
   const fields = typed.map(({ name, guess, marks, hasBlanks, present }) => {
     const mark = marks.find((each) => nulls.includes(each));
     const own = present.length === 0 && marks.length > 0 ? { type: "string" } : guess;
-    const doubt = own.type === "string" &&
+    const noted = own.type === "string" &&
       mark !== undefined && { note: `CHECK: ${JSON.stringify(mark)} is read as missing here too` };
-    return fieldOf(name, { ...own, ...doubt }, hasBlanks || mark !== undefined || sample.count === 0);
+    return fieldOf(name, { ...own, ...noted }, hasBlanks || mark !== undefined || sample.count === 0);
   });
   const numbers = typed.flatMap(({ guess, present }) =>
     /^(int32|number|bigint)$/.test(guess.type) ? present : [],

@@ -35,7 +35,7 @@ export interface ReaderCall {
   readonly folders?: readonly string[];
 }
 
-/** What a format finds in some files. */
+/** The result of inspecting some files of one format. */
 export interface Findings extends ReaderCall {
   /** Set if rows were read to guess. */
   readonly sample?: Pick<Sample, "count" | "isWhole">;
