@@ -1,4 +1,5 @@
 /** Rows that several consumers get: branches, and rows from one call that share objects. */
+import { format } from "node:util";
 import {
   defineAggregator,
   defineJob,
@@ -270,6 +271,25 @@ describe.each(["on", "off"])("with the analysis %s", (analysis) => {
       outputs: { a: [7, 14], b: [",7", ",14"] },
       warnings: [expect.stringContaining("look up by its identity")],
     });
+  });
+
+  it("a branch that keeps and modifies its rows is not disturbed by branches that seem to look them up", async () => {
+    const stock = { get: (row: { n: number }) => ++row.n };
+    const { outputs } = await inOneTask([10, 20, 30], (rows) => {
+      const made = rows.map((n) => ({ n }));
+      let last: { n: number } | undefined;
+      const balances = made.map((row) => {
+        row.n += last?.n ?? 0;
+        last = row;
+        return row;
+      });
+      return {
+        a: balances.map((row) => format("%j", row)),
+        b: made.map((row) => stock.get(row)),
+        c: made.map((row) => stock.get(row)),
+      };
+    });
+    expect(outputs).toEqual({ a: ['{"n":10}', '{"n":30}', '{"n":60}'], b: [11, 21, 31], c: [11, 21, 31] });
   });
 
   it("an instance with private members and an iterator keep working in all branches", async () => {

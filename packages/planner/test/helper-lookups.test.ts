@@ -26,3 +26,16 @@ it("methods are followed by their name", () => {
     );
   expect([looksUp("this.notes.get(row)"), looksUp("this.notes.get(row.id)")]).toEqual([true, false]);
 });
+
+it("a function that keeps its row is lent it only for a helper that is known to look it up", () => {
+  const kept: unknown[] = [];
+  const keepers = [
+    (row: unknown) => kept.push({ row, note: helper(1, row) }),
+    (row: unknown) => {
+      [kept[0], kept[1]] = [row, helper(1, row)];
+    },
+  ];
+  const answers = (source: string) => keepers.map((f) => new HelperLookups(source).mayLookUp(f));
+  expect(answers("")).toEqual([false, false]);
+  expect(answers("function helper(n, row) { return notes.get(row); }")).toEqual([true, true]);
+});

@@ -11,7 +11,7 @@ import {
 import { nameIn, nameOf } from "../pipeline-steps.js";
 import type { Decisions } from "../rules/rule.js";
 import type { StepGraph } from "../step-graph.js";
-import type { Wanted } from "../step-kind.js";
+import type { UserFunction, Wanted } from "../step-kind.js";
 import { functionsOf, usedBy } from "../steps/known-steps.js";
 import { type Draft, Layout, storeOf } from "./layout.js";
 
@@ -123,11 +123,19 @@ class StageList {
   }
 
   /** Plain rows are known to no function, so there is nothing to look them up in. */
-  #mayLookUpRows(id: number): boolean {
+  #mayLookUpRows(id: number, within: readonly number[]): boolean {
     const { steps, helpers } = this.#graph;
     const step = steps[id]!;
     const getsPlain = usedBy(step).every((of) => steps[of]!.isPlain);
-    return !getsPlain && !step.isHarmless && functionsOf(step).some((f) => helpers.mayLookUp(f));
+    if (getsPlain || step.isHarmless) return false;
+    const earlier: UserFunction[] = [];
+    for (let at = id; ; ) {
+      const [of] = usedBy(steps[at]!);
+      if (of === undefined || !within.includes(of) || this.#graph.onlyReaderOf(of) !== at) break;
+      earlier.push(...functionsOf(steps[of]!));
+      at = of;
+    }
+    return functionsOf(step).some((f) => helpers.mayLookUp(f, earlier));
   }
 
   #stepsOf(draft: Draft): StageSteps {
@@ -148,7 +156,7 @@ class StageList {
         joins.has(step) ? [{ step, fields: joins.get(step)! }] : [],
       ),
       compares: within.filter((id) => compared.has(id)).slice(-comparesMax),
-      lends: within.filter((id) => this.#mayLookUpRows(id)),
+      lends: within.filter((id) => this.#mayLookUpRows(id, within)),
       repeats: within.filter((id) => this.#isRepeated(id, draft)),
     };
     return {
