@@ -3,7 +3,17 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type AnyPipeline, count, csv, definePipeline, parquet, sum } from "fanfold";
+import {
+  type AnyPipeline,
+  count,
+  csv,
+  definePipeline,
+  lead,
+  parquet,
+  type Rows,
+  rowNumber,
+  sum,
+} from "fanfold";
 import { afterAll, describe, expect, it } from "vitest";
 import { compile, taskPathOf } from "../../packages/dataflow/dist/index.js";
 import { knownRules } from "../../packages/planner/dist/index.js";
@@ -15,10 +25,94 @@ afterAll(() => rmSync(dir, { recursive: true }));
 const without = (rule: string) => knownRules.filter(({ name }) => name !== rule);
 const range = (length: number): number[] => Array.from({ length }, (_, n) => n);
 
+type Groups = Rows<{ user: number; clicks: number }>;
+
 function csvOf(name: string, header: string, lines: readonly string[]): string {
   writeFileSync(join(dir, name), [header, ...lines, ""].join("\n"));
   return join(dir, name);
 }
+
+describe("a step with the groups of an earlier one", () => {
+  // Each user has three rows at each time.
+  const lines = range(600).map((n) => [n % 7, Math.floor(n / 21), n] as const);
+  const file = csvOf("clicks.csv", "user,time,n", lines.map(String));
+  const inputs = { clicks: csv({ fields: { user: "int32", time: "int32", n: "int32" } }) };
+  const over = { by: "user", order: "time" } as const;
+  const runBoth = async (pipeline: unknown, options: FileRunOptions = {}) => {
+    const kept = await runOnFiles(pipeline as AnyPipeline, [file], dir, options);
+    const shuffled = await runOnFiles(pipeline as AnyPipeline, [file], dir, {
+      ...options,
+      rules: without("keep-partitions"),
+    });
+    expect(kept.outputs).toEqual(shuffled.outputs);
+    return { rows: kept.outputs["rows"], saved: shuffled.plan.stages.length - kept.plan.stages.length };
+  };
+
+  it("needs no shuffle for a window, which keeps the order of ties and gives its last rows too", async () => {
+    const { rows, saved } = await runBoth(
+      definePipeline({
+        name: "windows",
+        inputs,
+        plan: ({ clicks }) => ({
+          rows: clicks
+            .window(over, { next: lead("n") })
+            .filter((row) => row.n % 5 > 0)
+            .window(over, { later: lead("next") })
+            .window(over, { place: rowNumber() })
+            .orderBy("n"),
+        }),
+      }),
+    );
+    const left = lines.filter(([, , n]) => n % 5 > 0);
+    const nextOf = (n: number | undefined) => (n === undefined || n + 7 >= 600 ? undefined : n + 7);
+    const expected = left.map(([user, time, n]) => {
+      const own = left.filter((line) => line[0] === user).map((line) => line[2]);
+      const place = own.indexOf(n) + 1;
+      return { user, time, n, next: nextOf(n), later: nextOf(own[place]), place };
+    });
+    expect({ rows, saved }).toEqual({ rows: expected, saved: 2 });
+  });
+
+  it("needs no shuffle for a groupBy", async () => {
+    const { rows, saved } = await runBoth(
+      definePipeline({
+        name: "groups",
+        inputs,
+        plan: ({ clicks }) => ({
+          rows: clicks
+            .groupBy("user", { clicks: count() })
+            .filter((row) => row.user > 3)
+            .groupBy("user", { groups: count(), twice: sum((row) => 2 * row.clicks) })
+            .orderBy("user"),
+        }),
+      }),
+    );
+    expect(rows).toEqual([
+      { user: 4, groups: 1, twice: 172 },
+      { user: 5, groups: 1, twice: 170 },
+      { user: 6, groups: 1, twice: 170 },
+    ]);
+    expect(saved).toBe(1);
+  });
+
+  it.each([
+    ["replaces a key", (rows: Groups) => rows.withFields({ user: () => 0 })],
+    ["modifies a key", (rows: Groups) => rows.filter((row) => Object.assign(row, { user: 0 }).clicks > 0)],
+  ])("shuffles again after a step that %s", async (_what, between) => {
+    const { rows, saved } = await runBoth(
+      definePipeline({
+        name: "moved",
+        inputs,
+        plan: ({ clicks }) => ({
+          rows: between(clicks.groupBy("user", { clicks: count() })).groupBy("user", {
+            clicks: sum("clicks"),
+          }),
+        }),
+      }),
+    );
+    expect({ rows, saved }).toEqual({ rows: [{ user: 0, clicks: 600 }], saved: 0 });
+  });
+});
 
 describe("a join", () => {
   const files = [

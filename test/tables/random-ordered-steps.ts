@@ -51,17 +51,26 @@ function ofFrame(
   };
 }
 
+interface Groups {
+  readonly by: readonly Column[];
+  readonly keys: readonly Column[];
+  readonly over: ReturnType<typeof overOf>;
+}
+
 export function randomWindow(
   draws: Draws,
   { rows, columns, view }: Query,
   name: string,
   field: () => string,
-): Step {
-  const by = draws.some(columns, 0, 2);
+  earlier?: Groups,
+): Step & { readonly groups: Groups } {
+  const by = earlier?.by ?? draws.some(columns, 0, 2);
   // With all columns in the order, only equal rows tie. Otherwise, only functions that treat ties alike are drawn.
-  const hasTies = draws.oneIn(2);
-  const keys = hasTies ? draws.some(columns, 1, draws.pick([1, 1, 2])) : draws.some(columns, columns.length);
-  const over = overOf(draws, by, keys);
+  const hasTies = earlier !== undefined || draws.oneIn(2);
+  const keys =
+    earlier?.keys ??
+    (hasTies ? draws.some(columns, 1, draws.pick([1, 1, 2])) : draws.some(columns, columns.length));
+  const over = earlier?.over ?? overOf(draws, by, keys);
   const choices: (() => WindowField)[] = [
     () => ({ call: rank(), type: "number", sql: "rank() OVER o" }),
     () => ({ call: rank({ dense: true }), type: "number", sql: "dense_rank() OVER o" }),
@@ -111,6 +120,7 @@ export function randomWindow(
   return {
     rows: finishers.length === 0 ? windowed : windowed.withFields(Object.fromEntries(finishers)),
     columns: [...columns, ...added],
+    groups: { by, keys, over },
     sql: `WITH numbered AS MATERIALIZED (SELECT *, ${part} AS part, row_number() OVER (${over.sql}) AS place FROM ${view})
       SELECT ${[...namesOf(columns), ...added.map(({ name, sql }) => `${sql} AS ${name}`)]} FROM numbered w WINDOW o AS (${over.sql})`,
   };

@@ -59,7 +59,14 @@ async function rowsOf(run: JobRun<AnyPipeline>, output: string): Promise<Row[]> 
   return rows;
 }
 
-const optionalRules = ["partial-aggregation", "top-n", "broadcast-join", "filter-join", "prune-fields"];
+const optionalRules = [
+  "partial-aggregation",
+  "keep-partitions",
+  "top-n",
+  "broadcast-join",
+  "filter-join",
+  "prune-fields",
+];
 const copyOptions = { parquet: "(FORMAT parquet)", csv: "(FORMAT csv, NULLSTR 'NA', FORCE_QUOTE *)" };
 
 function inputsOf(format: "parquet" | "csv", hasUndeclared: boolean) {

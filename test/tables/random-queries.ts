@@ -237,8 +237,18 @@ class Builder {
     );
   }
 
-  #groupBy({ rows, columns, view }: Query): Query {
-    const keys = this.#draws.some(columns, 0, 2);
+  /** Some steps are followed by one with the same groups, which needs no shuffle. */
+  #groupBy(query: Query): Query {
+    const keys = this.#draws.some(query.columns, 0, 2);
+    const groups = this.#groupsOf(query, keys);
+    return this.#draws.oneIn(4) ? this.#groupsOf(this.#maybeFiltered(groups), keys) : groups;
+  }
+
+  #maybeFiltered(query: Query): Query {
+    return this.#draws.oneIn(2) ? this.#filter(query) : query;
+  }
+
+  #groupsOf({ rows, columns, view }: Query, keys: readonly Column[]): Query {
     const results = Array.from({ length: 1 + this.#draws.below(3) }, () => ({
       name: this.#field(),
       ...randomAggregate(this.#draws, columns),
@@ -311,7 +321,11 @@ class Builder {
   }
 
   #window(query: Query): Query {
-    return this.#step(randomWindow(this.#draws, query, this.#stepName().name, () => this.#field()));
+    const field = () => this.#field();
+    const first = randomWindow(this.#draws, query, this.#stepName().name, field);
+    if (!this.#draws.oneIn(3)) return this.#step(first);
+    const between = this.#maybeFiltered(this.#step(first));
+    return this.#step(randomWindow(this.#draws, between, this.#stepName().name, field, first.groups));
   }
 
   #distinctOn(query: Query): Query {

@@ -80,6 +80,8 @@ export interface StageSteps {
   readonly folds?: readonly number[];
   /** Steps of this stage or the next whose shuffle carries the states of their aggregator, and not rows. */
   readonly merges?: readonly number[];
+  /** Steps that run in this stage without their shuffle, because the rows are already in their groups. */
+  readonly inPlace?: readonly number[];
   /** Joins that run in this stage on a table in memory, and the side that is in the table: 0 is the left one. */
   readonly broadcasts?: readonly { readonly step: number; readonly side: number }[];
   /** The fields of the input that its steps use. Absent: all. */
@@ -108,7 +110,7 @@ export interface Stage {
   readonly after: readonly number[];
   /** For people: the name of the pipeline's step. */
   readonly name?: string;
-  /** Other named steps whose rows its tasks make: broadcast joins, and a sort whose limit is the head. */
+  /** Other named steps whose rows its tasks make: broadcast joins, steps that run in place, and a sort whose limit is the head. */
   readonly within?: readonly { readonly name: string; readonly step: number }[];
   readonly steps?: StageSteps;
   /** Small results of earlier stages that every task reads whole. */

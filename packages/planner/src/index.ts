@@ -19,5 +19,6 @@ export type { Distance } from "./step-options.js";
 export { clashOf, isFilter, keepsUnmatched } from "./steps/join-on.js";
 export { functionsOf, kindOf, type StepOf, sidesOf, usedBy } from "./steps/known-steps.js";
 export { renamedFields } from "./steps/rename.js";
+export { pathToSameGroups } from "./steps/same-groups.js";
 export { isInInputOrder, type SortedGroups } from "./steps/sorted-groups.js";
 export { fieldsOfWindow, type WindowField } from "./steps/window.js";

@@ -58,5 +58,6 @@ function stageText(
     written.map(({ name, of, writer }) => [name, hashes[of], writer]),
     [steps.values, steps.folds, steps.merges].map((ids) => ids?.map((id) => hashes[id])),
     steps.broadcasts?.map(({ step, side }) => [hashes[step], side]),
+    steps.inPlace?.map((id) => hashes[id]),
   ]);
 }

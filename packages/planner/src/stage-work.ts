@@ -21,7 +21,7 @@ export function workOf(pipeline: PipelineSteps, stage: StageSteps): StageWork {
       ? pipeline.outputs.filter(({ name }) => stage.outputs.includes(name))
       : [{ name: "shown", of: stage.shown ?? stage.head, writer: jsonLines().writer }];
   const broadcasts = new Map(stage.broadcasts?.map(({ step, side }) => [step, side]));
-  const decided: Decisions = { ...noDecisions, broadcasts };
+  const decided: Decisions = { ...noDecisions, broadcasts, inPlace: new Set(stage.inPlace) };
   const heads = new Set<number>();
   const parents = new Map<number, number>();
   for (const { of } of [...stage.exchanges, ...outputs]) {

@@ -195,6 +195,7 @@ const stageSteps: SchemaOf<StageSteps> = record<StageSteps>({
     ),
   ),
   compares: optional(list(whole, readsMax)),
+  inPlace: optional(list(whole)),
   lends: optional(list(whole)),
   repeats: optional(list(whole)),
   shows: optional(whole),

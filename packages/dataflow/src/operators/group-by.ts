@@ -16,6 +16,7 @@ import {
 import { fieldsOfAggregators, type StepOf } from "@fanfold/planner";
 import { KeyCheck } from "../checks/key-check.js";
 import { PartialGroups } from "../collect/partial-groups.js";
+import { compiledAggregator } from "../fold/compiled-aggregator.js";
 import { areKernelsOn } from "../kernel/kernel.js";
 import { encodedCellsMax } from "./encoding-code.js";
 import { GroupedColumns } from "./grouped-columns.js";
@@ -40,6 +41,19 @@ export const groupBy: OperatorKind<Step> = {
         (project === undefined || (by.kind === "sum" && field === undefined)) && {
           checks: { ...checks, knowsFields: true },
         }),
+    };
+  },
+  /** The rows come from a `groupBy` with the same fields, so each is a group. */
+  run({ fields, results, aggregators }, next) {
+    const [getters, compiled] = [fields.map(getterOf), aggregators.map(compiledAggregator)];
+    const sources = [...fields, ...results].map((name, field) => ({ name, from: 0 as const, field }));
+    const push = rowPusher(sources, next);
+    return {
+      push(row) {
+        const cells = getters.map((get) => get(row as FieldValues));
+        for (const by of compiled) cells.push(by.finish(by.add(by.initial() as never, row) as never));
+        push(cells, undefined);
+      },
     };
   },
   mapper(step, at) {

@@ -13,6 +13,8 @@ export interface Operator {
   readonly pushPair?: EmitFunction | undefined;
   /** Writes code that does the same as `push`. */
   readonly generate?: ((row: RowCode, code: Code) => void) | undefined;
+  /** Passes on the rows that it has held back, after the last row of the task. */
+  readonly end?: (() => void) | undefined;
 }
 
 export type Pairs = readonly (readonly [key: unknown, value: unknown])[];

@@ -49,6 +49,8 @@ export class StageChain {
   readonly #values: StageValues;
   /** By step: those that get its rows, in the order in which they get them. */
   readonly #consumers = new Map<number, Consumer[]>();
+  /** In the order of the steps. */
+  readonly #ends: (() => void)[] = [];
 
   constructor(place: Place, work: StageWork, { pairs, tables, canFallBack }: GivenValues, task: RunningTask) {
     this.#place = place;
@@ -70,6 +72,7 @@ export class StageChain {
     for (const [id, parent] of [...work.parents].reverse()) {
       const [step, at] = [pipeline.steps[id]!, this.#at(id)];
       const operator = operatorOf(step).run!(step, this.#nextOf(id), at);
+      if (operator.end !== undefined) this.#ends.unshift(operator.end);
       this.#consumers.get(parent)!.unshift({
         operator,
         mayModify: at.mayBeModified || !step.isHarmless,
@@ -106,8 +109,15 @@ export class StageChain {
   ofShuffle(): ReduceChain {
     const { id, pipeline, stage } = this.#place;
     const [head, next] = [pipeline.steps[id]!, this.#nextOf(id)];
-    const chain = stage.isStored ? { push: next.push } : operatorOf(head).read!(head, next, this.#at(id));
-    return { ...chain, isDone: () => chain.isDone?.() === true || this.#isFull() };
+    const chain: ReduceChain = stage.isStored
+      ? { push: next.push }
+      : operatorOf(head).read!(head, next, this.#at(id));
+    const end = (): boolean => {
+      const endsLoop = chain.end?.() ?? false;
+      for (const each of this.#ends) each();
+      return endsLoop;
+    };
+    return { ...chain, end, isDone: () => chain.isDone?.() === true || this.#isFull() };
   }
 
   /** A stage that reports a digest of its rows must read all of them. */

@@ -1,5 +1,5 @@
 import { copyOf, fieldOf, isMissing } from "@fanfold/job";
-import { fieldsOfWindow, isInInputOrder, type StepOf } from "@fanfold/planner";
+import { fieldsOfWindow, isInInputOrder, pathToSameGroups, type StepOf } from "@fanfold/planner";
 import { SpillingDeque } from "../fold/spilling-deque.js";
 import { keyedRows } from "./keyed-rows.js";
 import { checkOfFields } from "./named-fields.js";
@@ -19,13 +19,26 @@ import { windowColumn } from "./window-columns.js";
 
 export const window: OperatorKind<StepOf<"window">> = {
   shuffle: ({ by }) => shuffleOfGroups(by),
+  run(step, next, at) {
+    const check = checkOfFields(at, `"${step.name}"`, step.of, fieldsOfWindow(step.computed));
+    const { push, end } = window.read!(step, next, at);
+    return {
+      push(row) {
+        if (check.isOpen) check.see(row);
+        push!(row);
+      },
+      end,
+    };
+  },
   write({ name, of, by, order, descending, computed }, emit, at, exchange) {
     const step = `"${name}"`;
     const check = checkOfFields(at, step, of, [...by, ...order, ...fieldsOfWindow(computed)]);
     const [groups, orders] = checksOfGroups(at, step);
     const keyOf = groupKeyOf(by, step, groups);
     const appendOrder = orderAppender({ fields: order, descending }, step, orders);
-    const breaksTies = !isInInputOrder(at.pipeline, of);
+    const { steps } = at.pipeline;
+    const breaksTies =
+      !isInInputOrder(at.pipeline, of) && pathToSameGroups(steps, steps[at.id]!) === undefined;
     const sortKeyOf = (row: FieldValues): unknown => {
       const key = keyOf(row);
       appendOrder(key, row);

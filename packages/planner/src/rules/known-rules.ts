@@ -1,6 +1,7 @@
 import { broadcastJoin } from "./broadcast-join.js";
 import { compareRecomputed } from "./compare-recomputed.js";
 import { filterJoin } from "./filter-join.js";
+import { keepPartitions } from "./keep-partitions.js";
 import { partialAggregation } from "./partial-aggregation.js";
 import { pruneFields } from "./prune-fields.js";
 import { reduceInJoin } from "./reduce-in-join.js";
@@ -12,6 +13,7 @@ import { topN } from "./top-n.js";
 /** In the order in which they apply. The last four look at the stages that the first ones lead to. */
 export const knownRules: readonly Rule[] = [
   partialAggregation,
+  keepPartitions,
   reduceInJoin,
   topN,
   broadcastJoin,

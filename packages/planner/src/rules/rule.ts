@@ -19,6 +19,8 @@ export type JoinFields = readonly [left: readonly string[], right: readonly stri
 export interface Decisions {
   /** Aggregations whose map tasks send states in place of rows. */
   readonly merges: ReadonlySet<number>;
+  /** Steps that need no shuffle, because their rows are already in their groups. */
+  readonly inPlace: ReadonlySet<number>;
   /** By a step that has only one reader: the steps up to it, whose work the reader does as it reads their shuffle. */
   readonly folded: ReadonlyMap<number, readonly number[]>;
   /** By join: the side that is sent to every task. */
@@ -39,6 +41,7 @@ export interface Decisions {
 
 export const noDecisions: Decisions = {
   merges: new Set(),
+  inPlace: new Set(),
   folded: new Map(),
   broadcasts: new Map(),
   filters: new Map(),

@@ -82,6 +82,7 @@ class StageList {
     const within = [
       ...(type === "limit" ? (steps.folds ?? []).map((id) => [id, head] as const) : []),
       ...(steps.broadcasts ?? []).map(({ step }) => [step, step] as const),
+      ...(steps.inPlace ?? []).map((step) => [step, step] as const),
     ].map(([id, step]) => ({ name: nameOf(this.#graph.steps[id]!)!, step }));
     const hints = draft.within.map((id) => this.#graph.steps[id]!).filter((step) => step.type === "hint");
     const resources = mergedResources(hints.map((step) => step.resources));
@@ -140,7 +141,7 @@ class StageList {
 
   #stepsOf(draft: Draft): StageSteps {
     const { head, isStored, exchanges, outputs, within } = draft;
-    const { merges, broadcasts, compared, folded, joins, reads } = this.#decided;
+    const { merges, broadcasts, compared, folded, inPlace, joins, reads } = this.#decided;
     const firsts = new Set([...folded.values()].map(([first]) => first));
     const needs = this.#layout.needs[head];
     const folds =
@@ -149,6 +150,7 @@ class StageList {
     const lists = {
       folds,
       merges: aggregating.filter((id) => merges.has(id)),
+      inPlace: within.filter((id) => inPlace.has(id) && id !== head),
       broadcasts: within.flatMap((step) =>
         broadcasts.has(step) ? [{ step, side: broadcasts.get(step)! }] : [],
       ),

@@ -19,14 +19,16 @@ export const groupBy: StepKind<GroupByStep> = {
   gives: "rows",
   hashed: ["name", "of", "fields", "results"],
   inputs: ({ of }) => [of],
-  needs: ({ of, fields }, { id }) =>
-    fields.length === 0
+  needs({ of, fields }, { id, decided }) {
+    if (decided.inPlace.has(id)) return { type: "sameTask", of };
+    return fields.length === 0
       ? { type: "shuffle", sides: [inOneTask(of, id)], tasks: "one" }
-      : { type: "shuffle", sides: [byKey(of, id)], tasks: "partitions", cut: "keys" },
+      : { type: "shuffle", sides: [byKey(of, id)], tasks: "partitions", cut: "keys" };
+  },
   args: ({ fields, results, aggregators }) => [fields, results, aggregators.map(aggregatorSignature)],
   functions: ({ aggregators }) => aggregators.flatMap(functionsOfAggregator),
   uses: ({ fields, aggregators }, _wanted, { top }) =>
     unionOf(new Set(fields), fieldsOfAggregators(aggregators, top)),
   schema: ({ fields, results }, [schema]) => new Map([...schemaOf(fields, schema), ...schemaOf(results)]),
-  describe: () => "merge by key",
+  describe: ({ name }, { isHead }) => (isHead ? "merge by key" : `${name}, on the same groups`),
 };

@@ -89,7 +89,8 @@ export const window: StepKind<WindowStep> = {
   gives: "rows",
   hashed: ["name", "of", "by", "order", "descending", "fields"],
   inputs: ({ of }) => [of],
-  needs: ({ of, by }, { id }) => inGroups([of], id, by),
+  needs: ({ of, by }, { id, decided }) =>
+    decided.inPlace.has(id) ? { type: "sameTask", of } : inGroups([of], id, by),
   args: ({ by, order, descending, fields, computed }) => [
     by,
     order,
@@ -100,6 +101,7 @@ export const window: StepKind<WindowStep> = {
   functions: ({ computed }) =>
     computed.flatMap((each) => ("by" in each ? functionsOfAggregator(each.by) : [])),
   schema: ({ fields }, [schema]) => schema && new Map([...schema, ...schemaOf(fields)]),
-  describe: ({ fields }) => `merge each group in order, and add ${fields.join(", ")}`,
+  describe: ({ fields }, { isHead }) =>
+    `${isHead ? "merge each group in order" : "keep the groups and their order"}, and add ${fields.join(", ")}`,
   describeWrite: ({ name }) => `partition by group for "${name}", sort`,
 };
