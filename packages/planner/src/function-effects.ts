@@ -25,6 +25,12 @@ export function isHarmless(f: UserFunction, isPlain: boolean): boolean {
   return !isUnknown && !modifies && knowsMethods && !isSwitchedOff("FANFOLD_ANALYSIS");
 }
 
+/** Whether a function may modify a built-in object that it gets, such as a `Date`. The answer is the same if the analysis is switched off. */
+export function mayModifyObjects(f: UserFunction): boolean {
+  const { isUnknown, modifies } = effectsOf(f);
+  return isUnknown || modifies;
+}
+
 /** Whether a function is harmless, and also known to give the same result for the same arguments. */
 export function isPure(f: UserFunction, isPlain: boolean): boolean {
   return isHarmless(f, isPlain) && !effectsOf(f).readsOutside;

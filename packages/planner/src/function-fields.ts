@@ -31,7 +31,45 @@ export function fieldsReadBy(f: UserFunction, top?: BundledFunctions): Fields {
 
 /** Whether a function may give its row further fields. The answer leads to errors, so it is the same if the analysis is switched off. */
 export function mayAddFields(f: UserFunction): boolean {
-  return factsOfSource(f).reads === undefined;
+  return fieldsNamedIn(f) === undefined;
+}
+
+/** Returns the same as `fieldsReadBy` without helpers, also if the analysis is switched off. */
+export function fieldsNamedIn(f: UserFunction): Fields {
+  return factsOfSource(f).reads;
+}
+
+/** Returns the fields of `(row) => ({ … })` that are plain copies, each with the field of the row that it copies. */
+export function copiesIn(f: UserFunction): ReadonlyMap<string, string> {
+  const { tree } = factsOfSource(f);
+  const copies = new Map<string, string>();
+  if (tree?.body.type !== "ObjectExpression" || literalOf(tree) === undefined || assigns(tree.body))
+    return copies;
+  for (const each of tree.body.properties) {
+    if (each.type !== "Property") continue;
+    const [name, source] = [nameOf(each.key, each.computed)!, sourceOf(each.value, tree.params[0])];
+    if (source === undefined) copies.delete(name);
+    else copies.set(name, source);
+  }
+  return copies;
+}
+
+function sourceOf(value: AnyNode, row: AnyNode | undefined): string | undefined {
+  const isSame = (a: AnyNode, b: AnyNode | undefined): boolean =>
+    a.type === "Identifier" && b?.type === "Identifier" && a.name === b.name;
+  if (value.type === "MemberExpression")
+    return isSame(value.object, row) ? nameOf(value.property, value.computed) : undefined;
+  for (const each of row?.type === "ObjectPattern" ? row.properties : [])
+    if (each.type === "Property" && isSame(value, each.value)) return nameOf(each.key, each.computed);
+  return undefined;
+}
+
+function assigns(node: AnyNode): boolean {
+  let isFound = node.type === "AssignmentExpression" || node.type === "UpdateExpression";
+  forEachChild(node, (child) => {
+    isFound ||= assigns(child);
+  });
+  return isFound;
 }
 
 /** Returns the fields of the object literal that a function returns, if it can return nothing else. */
@@ -55,24 +93,10 @@ export function fieldsCopiedBy(f: UserFunction): ReadonlyMap<string, string> | u
   // An object has names that are numbers first.
   if (body.type !== "ObjectExpression" || literalOf(tree!)?.every((name) => !/^\d+$/.test(name)) !== true)
     return undefined;
-  const variables = new Map<string, string | undefined>();
-  for (const each of own.type === "ObjectPattern" ? own.properties : []) {
-    if (each.type !== "Property" || each.value.type !== "Identifier") return undefined;
-    variables.set(each.value.name, nameOf(each.key, each.computed));
-  }
-  const fieldOf = (value: AnyNode): string | undefined => {
-    if (value.type === "Identifier") return variables.get(value.name);
-    if (value.type !== "MemberExpression" || value.object.type !== "Identifier") return undefined;
-    const isRow = own.type === "Identifier" && value.object.name === own.name;
-    return isRow ? nameOf(value.property, value.computed) : undefined;
-  };
-  const copies = new Map<string, string>();
-  for (const each of body.properties) {
-    const field = each.type === "Property" ? fieldOf(each.value) : undefined;
-    if (each.type !== "Property" || field === undefined) return undefined;
-    copies.set(nameOf(each.key, each.computed)!, field);
-  }
-  return copies;
+  const parts = own.type === "ObjectPattern" ? own.properties : [];
+  if (parts.some((each) => each.type !== "Property" || each.value.type !== "Identifier")) return undefined;
+  const copies = copiesIn(f);
+  return copies.size === body.properties.length ? copies : undefined;
 }
 
 export function fieldsOfAggregators(

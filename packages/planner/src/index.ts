@@ -2,6 +2,7 @@ export { adviceOn } from "./advice.js";
 export { stepsOfPipeline } from "./builder/builder.js";
 export { promiseRefused } from "./builder/job-pairs.js";
 export { checkRounds } from "./check-rounds.js";
+export { columnsOfStep } from "./column-types.js";
 export { type Fingerprint, fingerprintsOf, plainText, shapeOf } from "./fingerprint.js";
 export { isHarmless } from "./function-effects.js";
 export { type Fields, fieldsCopiedBy, fieldsOfAggregators, fieldsReadBy } from "./function-fields.js";

@@ -1,6 +1,6 @@
 /** Makes the program of a pipeline's stage: its shuffles, and the chain of its operators. */
 import { type AnyJob, identity, type Stage, type StageSteps, type StepExchange } from "@fanfold/job";
-import { nameOf, type PipelineSteps, type StageWork, usedBy, workOf } from "@fanfold/planner";
+import { columnsOfStep, nameOf, type PipelineSteps, type StageWork, usedBy, workOf } from "@fanfold/planner";
 import type { MapChain, Program, Shuffle } from "../program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import { readPairs } from "../segment/read-pairs.js";
@@ -9,6 +9,7 @@ import { inTaskOrder, type Place } from "./operator.js";
 import { canSelect } from "./selection.js";
 import { type GivenValues, StageChain } from "./stage-chain.js";
 import { withComputed } from "./stage-values.js";
+import { typedWriter } from "./typed-writer.js";
 
 /** The inputs of one task of a stage. */
 export interface TaskGiven {
@@ -45,7 +46,8 @@ export function programOfStage(
     outputs: {
       rows: work.outputs.map((output) => {
         const schema = pipeline.steps[output.of]?.schema;
-        return schema === undefined ? output : { ...output, fields: [...schema.keys()] };
+        const writer = typedWriter(output.writer, columnsOfStep(pipeline, output.of));
+        return { ...output, writer, ...(schema && { fields: [...schema.keys()] }) };
       }),
       sinks: work.outputs.filter(({ sink }) => sink !== undefined).map(({ name }) => name),
     },

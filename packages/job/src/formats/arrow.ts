@@ -29,7 +29,7 @@ const arrowOptions: OptionNames<AnyArrowOptions> = {
 /**
  * Reads Arrow IPC files, streams and Feather files as objects by column name, splitting large files by record batch. With
  * `fields`, it reads only those columns and checks their types, as `parquet()` does; otherwise the type `T` is not
- * checked. Writes one row per pair or value, with the columns of `fields`, or else those of the first rows.
+ * checked. Writes one row per pair or value, with the columns of `fields`, or else as `parquet()` does.
  *
  * @throws `RECORD_MALFORMED` for a value that is not of its declared type, `VALUE_UNSUPPORTED` for a row that does not fit the columns;
  * `JOB_INVALID` for an invalid declaration or option.

@@ -18,7 +18,7 @@ const parquetOptions: OptionNames<ParquetOptions<ColumnDeclaration>> = { fields:
 /**
  * Reads Parquet rows as objects by column name, splitting large files by row group. With `fields`, it reads only those
  * columns and checks their types; otherwise the type `T` is not checked. Writes one row per pair or value, with the
- * columns of `fields`, or else those of the first rows.
+ * columns of `fields`, or else those of the first rows, with the types that a pipeline's plan knows.
  *
  * @throws `RECORD_MALFORMED` for a value that is not of its declared type, `VALUE_UNSUPPORTED` for a row that does not fit the columns;
  * `JOB_INVALID` for a declaration that says nothing sensible.

@@ -2,7 +2,7 @@
  * Gives all Parquet or Arrow files of an output one schema. Without declared columns, a task that never saw a column, or only nulls in it,
  * writes another schema than the rest, and other programs take that of the first file.
  *
- * Such files are written again before they are published. `rewritten-uploads.ts` reaches them in an object store. CSV files with different
+ * Such files, and those whose types differ from the table that they update, are written again before they are published. `rewritten-uploads.ts` reaches them in an object store. CSV files with different
  * headers only get a warning.
  */
 import { randomUUID } from "node:crypto";
@@ -25,6 +25,7 @@ import { createSinkFactory } from "../formats/sink-factory.js";
 import { osCodeOf } from "../os-error.js";
 import { paced } from "../steps.js";
 import { mapInParallel } from "../stores/in-parallel.js";
+import { schemasToTry } from "./earlier-types.js";
 import type { PublishRequest, WinningFile } from "./publish-request.js";
 import { unlessGone } from "./raced-files.js";
 
@@ -64,18 +65,11 @@ export async function withSharedSchemas(
     if ([...notes.values()].flat().every(({ records }) => records === 0)) continue;
     const shared = sharedSchema(output, [...notes.keys()], request.warn);
     if (shared === undefined) continue;
-    const others = [...notes].filter(
-      ([text]) => !isDeepStrictEqual(schemaNoteIn(text).columns, shared.columns),
-    );
-    try {
-      for (const file of others.flatMap(([, files]) => files))
-        rewritten.set(file, await staged.rewrite(file, shared));
-    } catch (error) {
-      // An earlier try got no further than this file, and has moved it as it is.
-      if (osCodeOf(error) === "ENOENT") continue;
-      if (!(error instanceof FanfoldError) || error.code !== "VALUE_UNSUPPORTED") throw error;
-      request.warn?.(differing(output, error.message));
-    }
+    const warn = (reason: string): void => request.warn?.(differing(output, reason));
+    let result: Awaited<ReturnType<typeof rewrittenTo>> | undefined;
+    for (const schema of await schemasToTry(request, output, shared))
+      if (result?.isWhole !== true) result = await rewrittenTo(schema, notes, staged, warn);
+    for (const [before, after] of result!.files) rewritten.set(before, after);
   }
   if (rewritten.size === 0) return request;
   const grown = [...rewritten].reduce((sum, [before, after]) => sum + after.bytes - before.bytes, 0);
@@ -88,6 +82,29 @@ export async function withSharedSchemas(
     })),
     totals: { ...totals, bytes: (totals["bytes"] ?? 0) + grown },
   };
+}
+
+/** Returns new files for those that have another schema. It stops at the first that cannot have this one. */
+async function rewrittenTo(
+  schema: SchemaNote,
+  notes: ReadonlyMap<string, readonly WinningFile[]>,
+  staged: StagedTables,
+  warn: (reason: string) => void,
+): Promise<{ readonly files: ReadonlyMap<WinningFile, WinningFile>; readonly isWhole: boolean }> {
+  const files = new Map<WinningFile, WinningFile>();
+  const others = [...notes].filter(
+    ([text]) => !isDeepStrictEqual(schemaNoteIn(text).columns, schema.columns),
+  );
+  try {
+    for (const file of others.flatMap(([, own]) => own)) files.set(file, await staged.rewrite(file, schema));
+  } catch (error) {
+    // An earlier try got no further than this file, and has moved it as it is.
+    if (osCodeOf(error) === "ENOENT") return { files, isWhole: false };
+    if (!(error instanceof FanfoldError) || error.code !== "VALUE_UNSUPPORTED") throw error;
+    warn(error.message);
+    return { files, isWhole: false };
+  }
+  return { files, isWhole: true };
 }
 
 /** Returns undefined if the types cannot be united, and for CSV. */

@@ -196,7 +196,7 @@ async function contentOf(files: AsyncIterable<ManifestFile>, jobId: string): Pro
 }
 
 /** The folder of a named output, or else the first word of a file's name. */
-function tableOf(name: string): string {
+export function tableOf(name: string): string {
   const [first = "", ...others] = name.split("/");
   if (others.length > 0) return isValueFolder(first) ? "part" : first;
   return first.split("-")[0]!;

@@ -1,5 +1,5 @@
 /**
- * Types of the columns of a typed table (Parquet, Arrow) that is written: as declared, or as the first rows have them. Whole numbers that nobody has declared
+ * Types of the columns of a typed table (Parquet, Arrow) that is written: as the writer or the plan declares them, or as the first rows have them. Whole numbers that nobody has declared
  * are doubles as well: another task's file may have others in the same column, and programs that read both take the type of the first file.
  */
 import { type ColumnSpec, type ColumnValueType, FanfoldError } from "@fanfold/job";
@@ -61,7 +61,9 @@ export function commonType(a: ColumnType, b: ColumnType, name: string): ColumnTy
     return { kind: "object", fields };
   }
   if (a.kind === b.kind) return a;
-  if ([a, b].every(({ kind }) => kind === "number" || kind === "float32")) return { kind: "number" };
+  if ([a, b].every(({ kind }) => ["number", "float32", "int32"].includes(kind))) return { kind: "number" };
+  // A job that was running at an upgrade has files with the plan's types, and files without them.
+  if ([a, b].every(({ kind }) => kind === "date" || kind === "timestamp")) return { kind: "timestamp" };
   // A column of 64-bit integers is read as both. A fraction among them is refused when it is stored.
   if ([a, b].every(({ kind }) => kind === "number" || kind === "bigint")) return { kind: "bigint" };
   throw unfit(name, `holds values of types ${a.kind} and ${b.kind}`);

@@ -4,7 +4,7 @@
  * `addCells` defines what a row becomes. `addObject` and `addBatch` are faster ways to the same buffers, and refuse whatever is unusual.
  */
 import type { Column, ColumnBatch } from "@fanfold/dataflow";
-import { unfit } from "./column-types.js";
+import { type ColumnType, unfit } from "./column-types.js";
 import { OutputColumn, sizeOf } from "./output-column.js";
 import { type RowSplitter, rowSplitter } from "./row-splitter.js";
 
@@ -25,13 +25,20 @@ export class RowGroup {
   hasFixedColumns = false;
   readonly #columns: Map<string, OutputColumn>;
   readonly #declared: readonly string[] | undefined;
+  /** The types of columns that rows may add. */
+  readonly #planned: ReadonlyMap<string, ColumnType | undefined>;
   #bytes = 0;
   #splitters: RowSplitter[] = [];
   readonly #shapes = new Set<string>();
   #slowRows = 0;
 
   /** @param declared the fields that are taken from rows. Default: all, and each must have a column. */
-  constructor(columns: readonly OutputColumn[], declared: readonly string[] | undefined) {
+  constructor(
+    columns: readonly OutputColumn[],
+    declared: readonly string[] | undefined,
+    planned: ReadonlyMap<string, ColumnType | undefined>,
+  ) {
+    this.#planned = planned;
     this.#columns = new Map(columns.map((column) => [column.spec.name, column]));
     this.#declared = declared;
   }
@@ -50,8 +57,8 @@ export class RowGroup {
     const values = cells.map((cell, index) => columns[index]!.checked(cell));
     for (let index = 0; index < columns.length; index++) {
       const column = columns[index]!;
-      const { buffer, type } = column;
-      if (type === undefined && !this.#columns.has(column.spec.name)) this.#insert(column);
+      const { buffer } = column;
+      if (!this.hasFixedColumns && !this.#columns.has(column.spec.name)) this.#insert(column);
       column.add(values[index]);
       if (column.buffer !== buffer) this.forgetShapes();
       this.#bytes += sizeOf(values[index]);
@@ -135,7 +142,7 @@ export class RowGroup {
 
   #newColumn(name: string): OutputColumn {
     if (this.hasFixedColumns) throw unfit(name, "is not in the first rows");
-    return new OutputColumn({ name, isOptional: true }, undefined);
+    return new OutputColumn({ name, isOptional: true }, this.#planned.get(name));
   }
 
   #insert(column: OutputColumn): void {

@@ -25,6 +25,10 @@ export function infersTypes(writer: { readonly kind: string }): writer is TableS
   return (kind === "parquet" || kind === "arrow") && (fields?.some(({ type }) => type === "any") ?? true);
 }
 
+export function plannedTypes({ planned = [] }: TableSpec): ReadonlyMap<string, ColumnType | undefined> {
+  return new Map(planned.map((column) => [column.name, declaredType(column)]));
+}
+
 /** Whether the writer takes its header from the first row of each file. */
 export function infersHeader(writer: { readonly kind: string; readonly columns?: unknown }): boolean {
   return writer.kind === "csv" && writer.columns === undefined;
@@ -52,7 +56,7 @@ export function differingHeaders(...headers: readonly (readonly string[])[]): st
 
 /** @throws `OUTPUT_UNWRITABLE`, `DISK_FULL` */
 export function noteSchema(output: string, spec: TableSpec, columns: readonly TypedColumn[]): void {
-  const { notesSchema: _, columnTypes: __, ...writer } = spec;
+  const { notesSchema: _, columnTypes: __, planned: ___, ...writer } = spec;
   const text = JSON.stringify({ writer, columns }, (_, value) =>
     value instanceof Map ? { entries: [...value] } : value,
   );
@@ -87,10 +91,13 @@ export class SchemaUnion {
 export class RowSchema {
   readonly #union = new SchemaUnion();
   readonly #inferred: ReadonlySet<string> | undefined;
+  readonly #planned: ReadonlyMap<string, ColumnType | undefined>;
   readonly #fractional = new Set<string>();
   #hasFailed = false;
 
-  constructor({ fields }: TableSpec) {
+  constructor(spec: TableSpec) {
+    const { fields } = spec;
+    this.#planned = plannedTypes(spec);
     for (const field of fields ?? []) this.#union.add(field.name, declaredType(field) ?? { kind: "nothing" });
     this.#inferred = fields && new Set(fields.filter(({ type }) => type === "any").map(({ name }) => name));
   }
@@ -100,7 +107,7 @@ export class RowSchema {
     try {
       for (const name of this.#inferred ?? Object.keys(row)) {
         const value = row[name];
-        this.#union.add(name, typeOfAll([value], name));
+        this.#union.add(name, this.#planned.get(name) ?? typeOfAll([value], name));
         if (typeof value === "number" && !isExactInteger(value)) this.#fractional.add(name);
       }
     } catch {

@@ -13,13 +13,15 @@ import { isFields } from "./json-text.js";
 import { OutputColumn } from "./output-column.js";
 import { pairCells, valueCells } from "./row-cells.js";
 import { RowGroup } from "./row-group.js";
-import { noteSchema } from "./table-schema.js";
+import { noteSchema, plannedTypes } from "./table-schema.js";
 import { UnusedColumns } from "./unused-columns.js";
 
 /** The writer and the reader of a typed table. */
 export interface TableSpec {
   readonly kind: string;
   readonly fields?: readonly ColumnSpec[];
+  /** Without `fields`: the types that a pipeline's plan knows. The rows still decide which columns there are. */
+  readonly planned?: readonly ColumnSpec[];
   /** The types of all columns, where they were found from more rows than this file gets. */
   readonly columnTypes?: readonly TypedColumn[] | undefined;
   /** The types that are found are noted for publication, which also gives the warnings about them. */
@@ -68,7 +70,7 @@ export class TableSink implements RecordSink {
     );
     for (const { name, type } of spec.columnTypes ?? [])
       columns.set(name, new OutputColumn(columns.get(name)?.spec ?? { name, isOptional: true }, type));
-    this.#group = new RowGroup([...columns.values()], this.#names);
+    this.#group = new RowGroup([...columns.values()], this.#names, plannedTypes(spec));
     this.#file = new OutputFile(path);
   }
 
