@@ -233,13 +233,37 @@ describe.skipIf(!hasPostgres)("a value that is written", () => {
 });
 
 describe.skipIf(!hasPostgres)("a source", () => {
-  it("drops microseconds without a warning where the job declares a timestamp", async () => {
+  it("drops microseconds with a warning where the job declares a timestamp", async () => {
     const warnings = collectWarnings();
     const query = "SELECT timestamptz '2026-01-01 00:00:00.001999Z' AS at";
     expect(await rowsOf(postgres({ query, fields: { at: "timestamp" } }))).toEqual([
       { at: new Date("2026-01-01T00:00:00.001Z") },
     ]);
-    expect(warnings).toEqual([]);
+    expect(warnings).toEqual([expect.stringContaining('declare it as "timestamp_us"')]);
+  });
+
+  it("keeps all digits of exact times and decimals", async () => {
+    const query = `SELECT at, at AS nanos, ARRAY[at] AS list, (extract(epoch FROM at) * 1000000)::bigint AS micros, 12345678901234567890.5 AS price
+      FROM (VALUES (timestamptz '1969-12-31 23:59:58.00199Z')) AS t (at)`;
+    const fields = {
+      at: "timestamp_us",
+      nanos: "timestamp_ns",
+      list: "timestamp_us[]",
+      micros: "bigint",
+      price: "decimal(30,2)",
+    } as const;
+    expect(await rowsOf(postgres({ query, fields }))).toEqual([
+      {
+        at: -1998010n,
+        nanos: -1998010000n,
+        list: [-1998010n],
+        micros: -1998010n,
+        price: "12345678901234567890.50",
+      },
+    ]);
+    await expect(rowsOf(postgres({ query, fields: { price: "decimal(30,0)" } }))).rejects.toThrow(
+      "cannot hold",
+    );
   });
 
   it("warns of lost array bounds, and refuses a number that would become infinite", async () => {

@@ -14,6 +14,9 @@ const exampleValues: Readonly<Record<string, string>> = {
   bigint: "2n",
   date: "new Date(0)",
   timestamp: "new Date(0)",
+  timestamp_us: "0n",
+  timestamp_ns: "0n",
+  decimal: '"0"',
   bytes: "new Uint8Array()",
   any: "null",
 };
@@ -96,5 +99,5 @@ test("counts equal records together", async () => {
 function exampleOf(declared: string): string {
   const type = declared.replace(/\?$/, "");
   if (type === "float32[]") return "new Float32Array()";
-  return type.endsWith("[]") ? "[]" : exampleValues[type]!;
+  return type.endsWith("[]") ? "[]" : exampleValues[type.split("(")[0]!]!;
 }

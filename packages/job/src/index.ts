@@ -96,6 +96,19 @@ export type { TextOptions } from "./formats/decoding.js";
 export { defineFormat, type FormatDefinition } from "./formats/define-format.js";
 export { defineSource, type SourceContext, type SourceDefinition } from "./formats/define-source.js";
 export { type SplitFieldsOptions, splitFields, tsv } from "./formats/delimited.js";
+export {
+  type DecimalType,
+  decimalOf,
+  digitsOf,
+  type ExactTimeType,
+  type ExactType,
+  exactTimeOf,
+  exactTypeOf,
+  isDecimalType,
+  isExactTime,
+  isExactType,
+  unitsPerMs,
+} from "./formats/exact-types.js";
 export { type FixedRecord, type FixedRecordsOptions, fixedRecords } from "./formats/fixed-records.js";
 export {
   type FileBytes,

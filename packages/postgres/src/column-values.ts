@@ -2,7 +2,17 @@
  * Columns as JavaScript values. Nothing is rounded: long whole numbers are bigints, by the rule of `parquet()` in a column and
  * by that of `jsonLines()` within JSON, and `numeric` stays text.
  */
-import { type ColumnSpec, type ColumnValueType, columnTypeText } from "@fanfold/job";
+import {
+  type ColumnSpec,
+  type ColumnValueType,
+  columnTypeText,
+  type DecimalType,
+  decimalOf,
+  type ExactTimeType,
+  exactTimeOf,
+  isDecimalType,
+  isExactTime,
+} from "@fanfold/job";
 import type { Warn } from "./column-warnings.js";
 import { jsonValue } from "./json-text.js";
 import { PostgresError } from "./server-options.js";
@@ -48,7 +58,7 @@ export function columnParser({ id, element, delimiter }: ResolvedType, warn: War
         if (/\.\d{4}/.test(text))
           warn(
             "cut",
-            'has microseconds, which a Date drops; declare it as "string" to keep them, or as "timestamp" to accept that',
+            'has microseconds, which a Date drops; declare it as "timestamp_us" or "string" to keep them',
           );
         return dateFrom(text);
       };
@@ -175,7 +185,12 @@ const declarable: Readonly<Record<ColumnValueType, readonly number[] | undefined
 export function declaredParser(declared: ColumnSpec, column: ResolvedType, warn: Warn): ColumnParser {
   const { name, type, elements } = declared;
   const valueType = elements === undefined ? column : column.element;
-  if (valueType === undefined || declarable[type]?.includes(valueType.id) === false)
+  if (
+    valueType === undefined ||
+    declarable[isExactTime(type) ? "timestamp" : isDecimalType(type) ? "number" : type]?.includes(
+      valueType.id,
+    ) === false
+  )
     throw new PostgresError(
       `the column ${name} is of type ${column.name}, and the job declares it as "${columnTypeText(declared)}"`,
     );
@@ -197,6 +212,8 @@ export function declaredParser(declared: ColumnSpec, column: ResolvedType, warn:
 
 /** @param undeclared parses the value as it is read without a declaration */
 function valueParser({ name, type }: ColumnSpec, undeclared: ColumnParser): ColumnParser {
+  if (isExactTime(type)) return exactTimeParser(name, type);
+  if (isDecimalType(type)) return decimalParser(name, type);
   switch (type) {
     case "string":
       return asText;
@@ -207,7 +224,7 @@ function valueParser({ name, type }: ColumnSpec, undeclared: ColumnParser): Colu
     case "date":
     case "timestamp":
       return (text) => {
-        const value = dateFrom(text);
+        const value = undeclared(text);
         if (value instanceof Date) return value;
         throw new PostgresError(
           `the column ${name} has ${text}, which is not a Date: declare it as "string" or "any"`,
@@ -236,4 +253,24 @@ function valueParser({ name, type }: ColumnSpec, undeclared: ColumnParser): Colu
         throw new PostgresError(`the column ${name} has ${text}, which does not fit in 32 bits`);
       };
   }
+}
+
+function exactTimeParser(name: string, type: ExactTimeType): ColumnParser {
+  return (text) => {
+    const date = dateFrom(text);
+    if (date instanceof Date) return exactTimeOf(date.getTime(), /\.(\d+)/.exec(text)?.[1] ?? "", type);
+    throw new PostgresError(
+      `the column ${name} has ${text}, which is not a ${type}: declare it as "string" or "any"`,
+    );
+  };
+}
+
+function decimalParser(name: string, type: DecimalType): ColumnParser {
+  return (text) => {
+    const value = decimalOf(text, type);
+    if (value !== undefined) return value;
+    throw new PostgresError(
+      `the column ${name} has ${text}, which a ${type} cannot hold: declare more digits, or "string"`,
+    );
+  };
 }

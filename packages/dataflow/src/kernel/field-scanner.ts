@@ -13,15 +13,13 @@ const membersMax = 64;
 const membersBytes: number = 16 + membersMax * 80;
 /** What the kernel keeps of each field of delimited lines. */
 const knownBytes = 16;
-/** The kernel's number for each type. It scans dates as text, which the reader converts. */
-const typeNumbers: Readonly<Record<FieldSpec["type"], number>> = {
+/** The kernel's number for each type. It scans other types as text, which the reader converts. */
+const typeNumbers: Readonly<Partial<Record<FieldSpec["type"], number>>> = {
   string: 0,
   int32: 1,
   number: 2,
   boolean: 3,
   bigint: 4,
-  date: 0,
-  timestamp: 0,
 };
 
 export type FieldLayout =
@@ -165,7 +163,7 @@ export class FieldScanner {
       const name = names[index]!;
       bytes.writeUInt32LE(nameAt, at);
       bytes.writeUInt32LE(name.length, at + 4);
-      bytes.writeUInt32LE(typeNumbers[field.type], at + 8);
+      bytes.writeUInt32LE(typeNumbers[field.type] ?? 0, at + 8);
       bytes.writeUInt32LE(field.isOptional ? 1 : 0, at + 12);
       nameAt += name.copy(bytes, nameAt);
     }

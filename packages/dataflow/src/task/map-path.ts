@@ -8,6 +8,8 @@ import {
   type FieldSpec,
   type InputSpec,
   isDateType,
+  isDecimalType,
+  isExactTime,
   isIdentity,
   type MapperSpec,
   mapperSpecOf,
@@ -107,7 +109,8 @@ function keyPlanOf(
   if (!isCount && picked === undefined) return undefined;
   const fields = declaredFields(program.reader);
   if (typeof fields !== "object") return fields;
-  if (fields.some(({ type }) => isDateType(type))) return "dates";
+  if (fields.some(({ type }) => isDateType(type) || isExactTime(type))) return "dates";
+  if (fields.some(({ type, path }) => isDecimalType(type) || path !== undefined)) return undefined;
   const indexOf = (name: FieldName): number => fields.findIndex((field) => field.name === String(name));
   const keys = spec.fields.map(indexOf);
   if (keys.includes(-1)) return undefined;

@@ -1,4 +1,5 @@
 /** The option `dateFormat` of `csv()` and `jsonLines()`: patterns with the letters of Unicode TR 35, as in Java and date-fns. */
+import { type ExactTimeType, type ExactType, isDecimalType, isExactTime } from "./exact-types.js";
 import { formatInvalid } from "./format.js";
 import { type FieldSpec, isDateType } from "./schema.js";
 
@@ -10,7 +11,7 @@ export interface DateOptions {
   readonly dateFormat?: string | Readonly<Record<string, string>>;
 }
 
-/** How a writer spells Dates. */
+/** How a writer spells Dates and the values of exact types. */
 export interface DateColumns {
   /** For columns that are not listed. */
   readonly dateFormat?: string;
@@ -19,7 +20,7 @@ export interface DateColumns {
 
 export interface DateColumn {
   readonly name: string;
-  readonly type?: "date" | "timestamp";
+  readonly type?: "date" | "timestamp" | ExactType;
   readonly dateFormat?: string;
 }
 
@@ -134,6 +135,10 @@ export interface DatedFields {
   readonly warnings: readonly string[];
 }
 
+function isTime(type: string): type is "date" | "timestamp" | ExactTimeType {
+  return isDateType(type) || isExactTime(type);
+}
+
 /** Applies `dateFormat` to the declared fields. @throws `JOB_INVALID` */
 export function datedFields(
   owner: string,
@@ -145,7 +150,8 @@ export function datedFields(
   const general = isByField || dateFormat === undefined ? {} : { dateFormat };
   const formatOf = (name: string): Pick<DateColumn, "dateFormat"> =>
     patterns.has(name) ? { dateFormat: patterns.get(name)! } : general;
-  const declared = (fields ?? []).flatMap(({ name, type }) => (isDateType(type) ? { name, type } : []));
+  const declared = (fields ?? []).flatMap(({ name, type }) => (isTime(type) ? { name, type } : []));
+  const decimals = (fields ?? []).flatMap(({ name, type }) => (isDecimalType(type) ? { name, type } : []));
   const others = [...patterns.keys()].filter((name) => !declared.some((field) => field.name === name));
   const problem =
     [...Object.values(general), ...patterns.values()].map(problemOf).find((found) => found !== undefined) ??
@@ -158,7 +164,7 @@ export function datedFields(
     // Released versions ignore a property of this name, and their jobs must keep working.
     return { fields, dates: undefined, warnings: [`${message}. It is ignored.`] };
   }
-  const columns = [...declared, ...others.map((name) => ({ name }))].map((column) => ({
+  const columns = [...declared, ...decimals, ...others.map((name) => ({ name }))].map((column) => ({
     ...column,
     ...formatOf(column.name),
   }));
@@ -166,7 +172,7 @@ export function datedFields(
   const sharing = isShared ? ({ sharesDateFormat: true } as const) : {};
   return {
     fields: fields?.map((field) =>
-      isDateType(field.type) ? { ...field, ...formatOf(field.name), ...sharing } : field,
+      isTime(field.type) ? { ...field, ...formatOf(field.name), ...sharing } : field,
     ),
     dates: columns.length === 0 && dateFormat === undefined ? undefined : { ...general, columns },
     warnings: [],

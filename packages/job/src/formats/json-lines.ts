@@ -2,7 +2,12 @@ import { type OptionNames, warned } from "../option-names.js";
 import { type DateOptions, datedFields } from "./date-format.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
 import { formatInvalid, type Reader, type ReaderSpec, type Writer } from "./format.js";
-import { type DeclaredRecord, type FieldDeclaration, type FieldOptions, fieldSpecs } from "./schema.js";
+import {
+  type DeclaredRecord,
+  type FieldOptions,
+  type JsonFieldDeclaration,
+  jsonFieldSpecs,
+} from "./schema.js";
 
 export interface JsonLinesOptions extends TextOptions, DateOptions {
   /**
@@ -33,15 +38,16 @@ const ownOptions: OptionNames<JsonLinesOptions> = {
  * declaration that says nothing sensible.
  * @example
  * jsonLines({ fields: { path: "string", status: "int32", referrer: "string?" } })
+ * jsonLines({ fields: { repo: { path: "repo.name", type: "string" } } })
  */
-export function jsonLines<const F extends FieldDeclaration>(
+export function jsonLines<const F extends JsonFieldDeclaration>(
   options: FieldOptions<F> & JsonLinesOptions,
 ): Reader<DeclaredRecord<F>> & Writer;
 export function jsonLines<T = unknown>(options?: JsonLinesOptions): Reader<T> & Writer;
 export function jsonLines(
-  options: Partial<FieldOptions<FieldDeclaration>> & JsonLinesOptions = {},
+  options: Partial<FieldOptions<JsonFieldDeclaration>> & JsonLinesOptions = {},
 ): Reader<unknown> & Writer {
-  const declared = options.fields === undefined ? undefined : fieldSpecs("jsonLines", options.fields);
+  const declared = options.fields === undefined ? undefined : jsonFieldSpecs("jsonLines", options.fields);
   const { fields, dates, warnings: odd } = datedFields("jsonLines", declared, options);
   const warnings = warned("jsonLines", options, { fields: [], ...ownOptions }, odd);
   const lines = options.lines === true ? { lines: true as const } : {};

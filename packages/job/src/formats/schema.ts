@@ -2,6 +2,13 @@
  * The types that a job may declare for columns. Formats that store types (Parquet, Arrow, databases) support all of them, as
  * *columns*. Text formats support those that have a spelling, as *fields*.
  */
+import {
+  type DecimalType,
+  decimalDigitsMax,
+  type ExactTimeType,
+  type ExactType,
+  exactTypeOf,
+} from "./exact-types.js";
 import { formatInvalid } from "./format.js";
 
 interface ValueTypes {
@@ -47,16 +54,22 @@ type Nullable<T extends string> = T | `${T}?`;
 
 /** Column name → type, with `[]` for an array. `?` allows null, which is read as `undefined`: `"date?"`, `"int32?[]"`. */
 export type ColumnDeclaration = Readonly<
-  Record<string, Nullable<ColumnValueType | `${Nullable<ColumnValueType>}[]`>>
+  Record<string, Nullable<ColumnValueType | ExactType | `${Nullable<ColumnValueType | ExactType>}[]`>>
 >;
 
-type ValueOf<D> = D extends `${infer T}?`
-  ? ValueOf<T> | undefined
-  : D extends "float32[]"
-    ? Float32Array
-    : D extends `${infer T}[]`
-      ? ValueOf<T>[]
-      : ValueTypes[D & ColumnValueType];
+type ValueOf<D> = D extends { readonly type: infer T }
+  ? ValueOf<T>
+  : D extends `${infer T}?`
+    ? ValueOf<T> | undefined
+    : D extends "float32[]"
+      ? Float32Array
+      : D extends `${infer T}[]`
+        ? ValueOf<T>[]
+        : D extends ExactTimeType
+          ? bigint
+          : D extends DecimalType
+            ? string
+            : ValueTypes[D & ColumnValueType];
 
 /** The row that a declaration of columns describes. */
 export type ColumnRecord<F extends ColumnDeclaration> = { readonly [N in keyof F]: ValueOf<F[N]> };
@@ -64,7 +77,7 @@ export type ColumnRecord<F extends ColumnDeclaration> = { readonly [N in keyof F
 export interface ColumnSpec {
   readonly name: string;
   /** For an array, the type of its elements. */
-  readonly type: ColumnValueType;
+  readonly type: ColumnValueType | ExactType;
   readonly isOptional: boolean;
   /** Present for an array. */
   readonly elements?: { readonly areOptional: boolean };
@@ -76,8 +89,8 @@ export const declaredFieldsMax: number = 16_384;
 /** @throws `JOB_INVALID` for an unknown type, or too few or too many columns */
 export function columnSpecs(owner: string, fields: ColumnDeclaration): ColumnSpec[] {
   return entriesOf(owner, fields).map(([name, declared]) => {
-    const [, word, array, optional] = /^(\w+)(\??\[\])?(\?)?$/.exec(declared) ?? [];
-    const type = valueTypes.find((known) => known === word);
+    const [, word = "", array, optional] = /^([^?[]+)(\??\[\])?(\?)?$/.exec(declared) ?? [];
+    const type = valueTypes.find((known) => known === word) ?? exactTypeOf(word);
     if (type === undefined) throw unknownType(owner, name, valueTypes, '"[]" for an array and "?"');
     const elements = array === undefined ? {} : { elements: { areOptional: array === "?[]" } };
     return { name, type, isOptional: optional !== undefined, ...elements };
@@ -90,20 +103,31 @@ export function columnTypeText({ type, elements }: ColumnSpec): string {
 }
 
 /** Field name → type; with `?`, a field that may be missing or null, and is then `undefined`. */
-export type FieldDeclaration = Readonly<Record<string, FieldType | `${FieldType}?`>>;
+export type FieldDeclaration = Readonly<Record<string, Nullable<FieldType | ExactType>>>;
 
-export interface FieldOptions<F extends FieldDeclaration> {
+/** The same, or a nested value by its path: keys and indices with dots between them, or in an array. */
+export type JsonFieldDeclaration = Readonly<
+  Record<
+    string,
+    | FieldDeclaration[string]
+    | { readonly path: string | readonly (string | number)[]; readonly type: FieldDeclaration[string] }
+  >
+>;
+
+export interface FieldOptions<F extends JsonFieldDeclaration> {
   readonly fields: F;
 }
 
 /** The record that a declaration of fields describes. */
-export type DeclaredRecord<F extends FieldDeclaration> = { readonly [N in keyof F]: ValueOf<F[N]> };
+export type DeclaredRecord<F extends JsonFieldDeclaration> = { readonly [N in keyof F]: ValueOf<F[N]> };
 
 /** The type of a declared field, and whether it may be missing. */
 export interface FieldSpec {
   readonly name: string;
-  readonly type: FieldType;
+  readonly type: FieldType | ExactType;
   readonly isOptional: boolean;
+  /** The keys that lead to a nested value of JSON. Default: its name. */
+  readonly path?: readonly string[];
   /** The pattern of a date or timestamp that is not written in ISO 8601. */
   readonly dateFormat?: string;
   /** The pattern has the day before the month, and may be meant for another field only. */
@@ -113,14 +137,44 @@ export interface FieldSpec {
 /** @throws `JOB_INVALID` for an unknown type, or too few or too many fields */
 export function fieldSpecs(owner: string, fields: FieldDeclaration): FieldSpec[] {
   return entriesOf(owner, fields).map(([name, declared]) => {
-    const type = fieldTypes.find((known) => declared === known || declared === `${known}?`);
+    const type =
+      fieldTypes.find((known) => declared === known || declared === `${known}?`) ??
+      exactTypeOf(String(declared).replace(/\?$/, ""));
     if (type === undefined) throw unknownType(owner, name, fieldTypes, '"?"');
-    return { name, type, isOptional: declared !== type };
+    return { name, type, isOptional: declared.endsWith("?") };
+  });
+}
+
+/** The same for JSON, whose fields may have paths. */
+export function jsonFieldSpecs(owner: string, fields: JsonFieldDeclaration): FieldSpec[] {
+  const entries = Object.entries(fields);
+  const types = entries.map(([name, declared]) => [
+    name,
+    typeof declared === "object" ? declared?.type : declared,
+  ]);
+  return fieldSpecs(owner, Object.fromEntries(types)).map((field, index) => {
+    const declared = entries[index]![1];
+    if (typeof declared !== "object") return field;
+    const { path } = declared;
+    const keys: unknown = typeof path === "string" && path !== "" ? path.split(".") : path;
+    if (
+      !Array.isArray(keys) ||
+      keys.length === 0 ||
+      !keys.every((key) => typeof key === "string" || Number.isInteger(key))
+    )
+      throw formatInvalid(
+        `${owner}: field "${field.name}" needs a path such as "repo.name" or ["repo", "name"]`,
+      );
+    if (typeof path === "string" && /^\$\.|\[\d+\]/.test(path))
+      throw formatInvalid(
+        `${owner}: write the path of field "${field.name}" as in "commits.0.sha", or as an array of keys`,
+      );
+    return { ...field, path: keys.map(String) };
   });
 }
 
 /** Whether the values of a type are Dates. */
-export function isDateType(type: ColumnValueType): type is "date" | "timestamp" {
+export function isDateType(type: string): type is "date" | "timestamp" {
   return type === "date" || type === "timestamp";
 }
 
@@ -134,6 +188,6 @@ function entriesOf(owner: string, fields: ColumnDeclaration): [string, string][]
 function unknownType(owner: string, name: string, known: readonly string[], marks: string): Error {
   const all = known.map((type) => `"${type}"`).join(", ");
   return formatInvalid(
-    `${owner}: field "${name}" must be declared as one of ${all}, with ${marks} if it may be missing`,
+    `${owner}: field "${name}" must be declared as one of ${all}, "timestamp_us", "timestamp_ns" or "decimal(12,2)" of up to ${decimalDigitsMax} digits, with ${marks} if it may be missing`,
   );
 }

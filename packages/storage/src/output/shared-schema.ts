@@ -9,7 +9,7 @@ import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, extname, join, relative } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { FanfoldError, type ReaderSpec, type WriterSpec } from "@fanfold/job";
+import { FanfoldError, type InputRange, isExactType, type ReaderSpec, type WriterSpec } from "@fanfold/job";
 import { lacksType, namingFormat } from "../formats/columns/column-types.js";
 import {
   differingHeaders,
@@ -20,7 +20,7 @@ import {
   schemaNotePath,
 } from "../formats/columns/table-schema.js";
 import { FileList, isFileList, listedFiles } from "../formats/folders/file-list.js";
-import { createRecordSource } from "../formats/record-source.js";
+import { createRecordSource, lookIntoFile } from "../formats/record-source.js";
 import { createSinkFactory } from "../formats/sink-factory.js";
 import { osCodeOf } from "../os-error.js";
 import { paced } from "../steps.js";
@@ -195,7 +195,9 @@ export async function rewriteFile(
   const ranges = [{ path: file.path, start: 0, end: size, fileBytes: size, modifiedMs: mtimeMs }];
   const sink = sinks.open(spec, stem);
   try {
-    for await (const { records } of createRecordSource({ kind: writer.kind } as ReaderSpec).batches({
+    for await (const { records } of createRecordSource(
+      await exactReader(writer.kind, columns, ranges[0]!),
+    ).batches({
       ranges,
     }))
       for (const row of records) sink.writeValue(row);
@@ -205,4 +207,28 @@ export async function rewriteFile(
     sink.abort();
     throw error;
   }
+}
+
+/** Without a declaration, a reader would cut times to milliseconds. */
+async function exactReader(
+  kind: string,
+  columns: SchemaNote["columns"],
+  file: InputRange,
+): Promise<ReaderSpec> {
+  const exact = columns.flatMap(({ name, type }) => {
+    const item = type.kind === "list" ? type.item : type;
+    return isExactType(item.kind)
+      ? { name, type: item.kind, ...(item !== type && { elements: { areOptional: true } }) }
+      : [];
+  });
+  const plain = { kind } as ReaderSpec;
+  if (exact.length === 0) return plain;
+  const { names } = (await lookIntoFile(plain, file)).columns!;
+  const fields = names.map((name) => ({
+    name,
+    type: "any",
+    isOptional: true,
+    ...exact.find((each) => each.name === name),
+  }));
+  return { kind, fields } as ReaderSpec;
 }

@@ -70,12 +70,12 @@ function doubtOfPoint(texts: readonly string[], style: CellStyle): Pick<TypeGues
 
 export function dateTypeOf(texts: readonly string[], isDayFirst: boolean): TypeGuess | undefined {
   const distinct = [...new Set(texts)];
-  let isCut = false;
-  const onCut = (): void => {
-    isCut = true;
+  let digits = 0;
+  const onCut = (fraction: string): void => {
+    digits = Math.max(digits, fraction.replace(/0+$/, "").length);
   };
   if (distinct.every((text) => Number.isFinite(readIso(text, onCut)))) {
-    if (isCut) return { type: "timestamp", note: 'a Date drops its microseconds; "string" keeps them' };
+    if (digits > 0) return { type: digits > 9 ? "string" : digits > 6 ? "timestamp_ns" : "timestamp_us" };
     return { type: distinct.every((text) => /^[\d-]+$/.test(text)) ? "date" : "timestamp" };
   }
   // Ids can look like dates without separators.

@@ -14,16 +14,52 @@ export async function surveyJson(
   const records = sample.records.flat();
   if (!records.every(isFields))
     return { ...call, notes: ["Not all records are objects, so no fields can be declared."] };
+  const leaves = leavesOf(records, []);
+  const taken = new Set(leaves.flatMap(({ keys }) => (keys.length === 1 ? keys : [])));
   const fields: FieldGuess[] = [];
   const others: string[] = [];
-  for (const [name, values] of valuesByName(records)) {
-    const present = values.filter((value) => value !== null && value !== undefined);
+  for (const { keys, present } of leaves) {
     const guess = typeOfValues(present);
-    if (guess === undefined) others.push(name);
-    else fields.push(fieldOf(name, guess, present.length < values.length));
+    if (guess === undefined) others.push(keys.join("."));
+    else
+      fields.push(
+        fieldOf(nameOf(keys, taken), { ...guess, ...pathOf(keys) }, present.length < records.length),
+      );
   }
   const left = `Left out, because they hold arrays, objects or mixed types: ${new ColumnNames(others)}. jsonLines() without fields reads them.`;
   return { ...call, fields, sample, notes: others.length === 0 ? [] : [left] };
+}
+
+interface Leaf {
+  readonly keys: readonly string[];
+  readonly present: readonly unknown[];
+}
+
+/** An object with more keys is more likely a map than a record. */
+const nesting = { depthMax: 4, keysMax: 100 } as const;
+
+function leavesOf(objects: readonly object[], above: readonly string[]): readonly Leaf[] {
+  return [...valuesByName(objects)].flatMap(([name, values]) => {
+    const [keys, present] = [
+      [...above, name],
+      values.filter((value) => value !== null && value !== undefined),
+    ];
+    if (!present.every(isFields) || keys.length >= nesting.depthMax) return { keys, present };
+    const { size } = new Set(present.flatMap(Object.keys));
+    return size === 0 || size > nesting.keysMax ? { keys, present } : leavesOf(present, keys);
+  });
+}
+
+function nameOf(keys: readonly string[], taken: Set<string>): string {
+  let name = keys.join("_");
+  while (keys.length > 1 && taken.has(name)) name += "_";
+  taken.add(name);
+  return name;
+}
+
+function pathOf(keys: readonly string[]): Pick<FieldGuess, "path"> {
+  if (keys.length === 1) return {};
+  return { path: keys.some((key) => /[.$[]/.test(key)) ? keys : keys.join(".") };
 }
 
 function typeOfValues(values: readonly unknown[]): TypeGuess | undefined {

@@ -1,5 +1,5 @@
 /** Finds the fields of Parquet and Arrow files, which store their types. */
-import type { InputRange } from "@fanfold/job";
+import { type InputRange, isDecimalType, isExactTime } from "@fanfold/job";
 import type { StoredType } from "../formats/columns/table-rows.js";
 import { lookIntoFile } from "../formats/record-source.js";
 import { fieldOf, type TypeGuess } from "./cell-types.js";
@@ -27,5 +27,10 @@ function commonType(types: readonly StoredType[]): TypeGuess {
   const widest = all.find((one) => all.every((other) => other === one || other === one.replace("?[]", "[]")));
   return widest === undefined
     ? { type: "any", note: `the files have different types: ${all.join(", ")}` }
-    : { type: widest };
+    : { type: widest, ...noteOn(widest) };
+}
+
+function noteOn(type: string): Pick<TypeGuess, "note"> {
+  if (isExactTime(type)) return { note: 'a bigint; "timestamp" gives a Date, in milliseconds' };
+  return isDecimalType(type) ? { note: 'exact text; "number" is easier to calculate with' } : {};
 }

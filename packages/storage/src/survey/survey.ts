@@ -17,6 +17,8 @@ export interface FieldGuess {
   /** As it is declared, such as `"int32?"`. */
   readonly type: string;
   readonly dateFormat?: string;
+  /** Set for a nested value of JSON. */
+  readonly path?: string | readonly string[];
   /** Why it has this type, or how else it may be meant. */
   readonly note?: string;
 }
@@ -58,7 +60,9 @@ export function optionsOf({ options, fields }: ReaderCall): Readonly<Record<stri
   );
   const isOne = new Set(dates.map(({ dateFormat }) => dateFormat)).size === 1;
   return {
-    fields: Object.fromEntries(fields.map(({ name, type }) => [name, type])),
+    fields: Object.fromEntries(
+      fields.map(({ name, type, path }) => [name, path === undefined ? type : { path, type }]),
+    ),
     ...(patterns.length > 0 && { dateFormat: isOne ? patterns[0]![1] : Object.fromEntries(patterns) }),
     ...options,
   };

@@ -1,5 +1,5 @@
 /** Writes each group of rows as a record batch. Flechette encodes it as a stream of its own, from which the batch is taken. */
-import type { ArrowSpec } from "@fanfold/job";
+import { type ArrowSpec, digitsOf, isDecimalType, isExactTime } from "@fanfold/job";
 import type { DataType } from "@uwdata/flechette";
 import { type ColumnBuffer, ValueBuffer } from "../columns/column-buffers.js";
 import type { ColumnType } from "../columns/column-types.js";
@@ -47,13 +47,12 @@ export class ArrowEncoder implements TableEncoder {
   #streamOf(buffers: readonly ColumnBuffer[]): Buffer {
     const library = this.#library;
     const columns = this.#columns.map(({ name, type }, index) => {
-      // Flechette cannot build the null type inside of a list or struct. It writes no buffers for it, so any other type can stand in.
-      const standIn = arrowType(type, library, library.bool());
-      const flat = flatBuffersOf(buffers[index]!);
+      const standIn = arrowType(type, library, true);
+      const flat = isDecimalType(type.kind) ? undefined : flatBuffersOf(buffers[index]!);
       const data = flat
         ? [new library.Batch({ ...flat, type: standIn })]
         : library.columnFromArray(buffers[index]!.toArray(), standIn).data;
-      return [name, new library.Column([...data], arrowType(type, library, library.nullType()))] satisfies [
+      return [name, new library.Column([...data], arrowType(type, library, false))] satisfies [
         string,
         unknown,
       ];
@@ -66,10 +65,14 @@ export class ArrowEncoder implements TableEncoder {
 }
 
 /** Arrow's TimeUnit. */
-const milliseconds = 1;
+const timeUnits = { timestamp: 1, timestamp_us: 2, timestamp_ns: 3 } as const;
 
-/** `nothing` is the type for columns, and parts of them, that have no values. */
-function arrowType(type: ColumnType, library: ArrowLibrary, nothing: DataType): DataType {
+/**
+ * @param isStandIn asks for a type with the same buffers that Flechette can build. It cannot build the null type inside of a list or
+ * struct, and takes times only as milliseconds.
+ */
+function arrowType(type: ColumnType, library: ArrowLibrary, isStandIn: boolean): DataType {
+  if (isStandIn && isExactTime(type.kind)) return library.int64();
   switch (type.kind) {
     case "string":
       return library.utf8();
@@ -86,16 +89,22 @@ function arrowType(type: ColumnType, library: ArrowLibrary, nothing: DataType): 
     case "date":
       return library.dateDay();
     case "timestamp":
-      return library.timestamp(milliseconds, "UTC");
+    case "timestamp_us":
+    case "timestamp_ns":
+      return library.timestamp(timeUnits[type.kind], "UTC");
     case "bytes":
       return library.binary();
     case "nothing":
-      return nothing;
+      return isStandIn ? library.bool() : library.nullType();
     case "list":
-      return library.list(library.field("item", arrowType(type.item, library, nothing)));
+      return library.list(library.field("item", arrowType(type.item, library, isStandIn)));
     case "object":
       return library.struct(
-        [...type.fields].map(([name, inner]) => library.field(name, arrowType(inner, library, nothing))),
+        [...type.fields].map(([name, inner]) => library.field(name, arrowType(inner, library, isStandIn))),
       );
+    default: {
+      const { precision, scale } = digitsOf(type.kind);
+      return library.decimal128(precision, scale);
+    }
   }
 }

@@ -1,4 +1,5 @@
 /** What the values of an Arrow column are in JavaScript: the same as those of a Parquet column with that type. */
+import { exactTypeOf } from "@fanfold/job";
 import type { DataType, ExtractionOptions, Field } from "@uwdata/flechette";
 import { distinctNames } from "../columns/column-names.js";
 import { exactValue } from "../columns/json-values.js";
@@ -95,7 +96,9 @@ function declarationOf(field: Field, Type: TypeIds): string {
     case Type.Date:
       return "date";
     case Type.Timestamp:
-      return "timestamp";
+      return ["timestamp", "timestamp", "timestamp_us", "timestamp_ns"][type.unit]!;
+    case Type.Decimal:
+      return exactTypeOf(`decimal(${type.precision},${type.scale})`) ?? "string";
     case Type.Binary:
     case Type.LargeBinary:
     case Type.BinaryView:

@@ -1,8 +1,16 @@
 /** Values of cells by their declared types, however people and programs write them. */
 
-import { type FanfoldError, type FieldSpec, isDateType } from "@fanfold/job";
+import {
+  decimalOf,
+  type FanfoldError,
+  type FieldSpec,
+  isDateType,
+  isDecimalType,
+  isExactTime,
+} from "@fanfold/job";
 import { quotedStart } from "../quoted-start.js";
 import { dateAdvice, dateValue } from "./date-values.js";
+import { exactTime } from "./exact-values.js";
 import { isOpenNumber, isThousands, openNumber } from "./open-numbers.js";
 import {
   isShortenedId,
@@ -55,8 +63,8 @@ export function cellValue(
   if (field.isOptional && (trimmed === "" || isNull)) return undefined;
   if (isNull)
     throw problem(`${shown(text, field)}, which stands for a missing value: declare it as "${field.type}?"`);
-  if (isDateType(field.type)) {
-    const date = dateValue(trimmed, field);
+  if (isDateType(field.type) || isExactTime(field.type)) {
+    const date = isExactTime(field.type) ? exactTime(trimmed, field, field.type) : dateValue(trimmed, field);
     if (date !== undefined) return date;
     const fix = missingAdvice(trimmed, field) ?? `: ${dateAdvice(trimmed, field, "csv")}`;
     throw problem(`${shown(text, field)}, not ${typeNamed(field)}${fix}`);
@@ -128,6 +136,7 @@ function typedValue(text: string, field: FieldSpec, { decimal, longNumbers }: Ce
     return /^f(?:alse)?$/i.test(text) ? false : undefined;
   }
   const plain = plainNumber(text, decimal);
+  if (isDecimalType(type)) return decimalOf(plain, type);
   if (type === "bigint") {
     const digits = wholeDigits(plain);
     return digits === undefined ? undefined : BigInt(digits);
@@ -166,6 +175,8 @@ function advice(text: string, field: FieldSpec, { decimal, isDecimalFound }: Cel
   const { type } = field;
   const missing = missingAdvice(text, field);
   if (missing !== undefined) return missing;
+  if (isDecimalType(type) && numberText.test(plainNumber(text, decimal)))
+    return "; it has more digits than that, and is not rounded";
   if (isShortenedId(text)) return `; ${shortenedIdAdvice}`;
   const currency = type === "boolean" ? undefined : currencyIn(text);
   if (currency !== undefined) {

@@ -2,15 +2,23 @@
  * Types of the columns of a typed table (Parquet, Arrow) that is written: as the writer or the plan declares them, or as the first rows have them. Whole numbers that nobody has declared
  * are doubles as well: another task's file may have others in the same column, and programs that read both take the type of the first file.
  */
-import { type ColumnSpec, type ColumnValueType, FanfoldError } from "@fanfold/job";
+import {
+  type ColumnSpec,
+  type ColumnValueType,
+  type ExactType,
+  FanfoldError,
+  isDecimalType,
+  isExactTime,
+} from "@fanfold/job";
 import { quotedStart } from "../quoted-start.js";
+import { decimalValue, writtenTime } from "./exact-values.js";
 import { isFields } from "./json-text.js";
 import { isWholeDay } from "./whole-days.js";
 import { isExactInteger } from "./whole-numbers.js";
 
 /** What a column, or a part of one, holds. `nothing`: only missing values so far. */
 export type ColumnType =
-  | { readonly kind: Exclude<ColumnValueType, "any"> | "nothing" }
+  | { readonly kind: Exclude<ColumnValueType, "any"> | ExactType | "nothing" }
   | { readonly kind: "list"; readonly item: ColumnType }
   | { readonly kind: "object"; readonly fields: ReadonlyMap<string, ColumnType> };
 
@@ -132,7 +140,7 @@ export function storedValue(value: unknown, type: ColumnType, name: string): unk
   } else if (type.kind === "nothing") {
     throw unfit(name, "was missing in all of the first rows, but has a value later");
   } else {
-    const stored = scalars[type.kind](value);
+    const stored = storedScalar(value, type.kind);
     if (stored !== undefined) return stored;
   }
   if (type.kind === "date" && isDate(value)) {
@@ -156,6 +164,14 @@ function described(value: unknown): string {
   if (Array.isArray(value)) return "an array";
   if (typeof value === "object") return "an object";
   return typeof value === "string" ? `the text ${quotedStart(value)}` : `the ${typeof value} ${value}`;
+}
+
+/** A decimal is stored as the integer of its digits. */
+function storedScalar(value: unknown, kind: Scalar | ExactType): unknown {
+  if (isExactTime(kind)) return writtenTime(value, kind);
+  if (!isDecimalType(kind)) return scalars[kind](value);
+  const text = decimalValue(value, kind, true);
+  return text && BigInt(text.replace(".", ""));
 }
 
 /** Undefined for what the type cannot hold exactly. */

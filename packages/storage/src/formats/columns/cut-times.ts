@@ -2,7 +2,7 @@
 import type { Warn } from "../reader-warning.js";
 
 export function cutTimesMessage(column: string): string {
-  return `${JSON.stringify(column)} has times with microseconds or nanoseconds, which a Date cuts to milliseconds, so different times may compare as equal; to keep all digits, declare it as "string"`;
+  return `${JSON.stringify(column)} has times with microseconds or nanoseconds, which a Date cuts to milliseconds, so different times may compare as equal; to keep all digits, declare it as "timestamp_us", "timestamp_ns" or "string"`;
 }
 
 /** Returns the function to call for each time of a column that is cut. It warns once, unless no step reads the column. */

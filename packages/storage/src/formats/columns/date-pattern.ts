@@ -183,7 +183,7 @@ export class DatePattern {
    * Returns milliseconds since 1970; NaN for a day or time that does not exist, and undefined for a text of another shape. Calls `onCut`
    * if it has digits below a millisecond.
    */
-  read(text: string, onCut?: () => void): number | undefined {
+  read(text: string, onCut?: OnCut): number | undefined {
     const found = this.#expression.exec(text);
     if (found === null) return undefined;
     const moment: Moment = {
@@ -226,7 +226,7 @@ const basicIso = new RegExp(
 );
 
 /** Reads ISO 8601, with the results of `DatePattern.read`. */
-export function readIso(text: string, onCut?: () => void): number | undefined {
+export function readIso(text: string, onCut?: OnCut): number | undefined {
   const found = iso.exec(text) ?? basicIso.exec(text);
   if (found === null) return undefined;
   return timeOf(
@@ -244,6 +244,9 @@ export function readIso(text: string, onCut?: () => void): number | undefined {
   );
 }
 
+/** Gets all digits of a fraction of a second that a Date cannot hold. */
+type OnCut = (fraction: string) => void;
+
 /** Faster than `Number`. Returns 0 for a part that is absent. */
 function twoDigits(text: string | undefined): number {
   return text === undefined ? 0 : (text.charCodeAt(0) - 48) * 10 + text.charCodeAt(1) - 48;
@@ -255,7 +258,7 @@ const msPerCycle = 146_097 * 86_400_000;
 /** The range of a Date, to both sides of 1970. */
 const timeMax = 8.64e15;
 
-function timeOf(moment: Moment, onCut: (() => void) | undefined): number {
+function timeOf(moment: Moment, onCut: OnCut | undefined): number {
   const { year, month, day, hour, minute, second, fraction, weekday, zoneSeconds } = moment;
   const isLeap = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
   const days = month === 2 && isLeap ? 29 : (daysOfMonths[month - 1] ?? 0);
@@ -267,6 +270,6 @@ function timeOf(moment: Moment, onCut: (() => void) | undefined): number {
   if (weekday !== undefined && weekday !== new Date(local).getUTCDay()) return Number.NaN;
   const time = local - zoneSeconds * 1000;
   if (!(Math.abs(time) <= timeMax)) return Number.NaN;
-  if (fraction !== undefined && fraction.length > 3 && Number(fraction.slice(3)) > 0) onCut?.();
+  if (fraction !== undefined && fraction.length > 3 && Number(fraction.slice(3)) > 0) onCut?.(fraction);
   return time;
 }

@@ -16,7 +16,11 @@ export function dateValue(text: string, field: FieldSpec): Date | undefined {
 }
 
 /** ISO 8601 is read beside a pattern, so that one pattern serves a table whose other columns have none. */
-function timeIn(text: string, field: FieldSpec, onCut?: () => void): number | undefined {
+export function timeIn(
+  text: string,
+  field: FieldSpec,
+  onCut?: (fraction: string) => void,
+): number | undefined {
   if (field.dateFormat === undefined) return readIso(text, onCut);
   const pattern = DatePattern.of(field.dateFormat);
   const time = pattern.read(text, onCut);
@@ -42,6 +46,8 @@ export function dateAdvice(text: string, field: FieldSpec, format: string): stri
     field.dateFormat === undefined ? undefined : `dateFormat ${JSON.stringify(field.dateFormat)}`;
   if (Number.isNaN(time))
     return `there is no such day or time${pattern === undefined ? "" : ` with ${pattern}`}`;
+  if (time !== undefined && field.type !== "date")
+    return 'it has more digits than that: declare it as "timestamp_ns" or "string"';
   if (time !== undefined) return 'it is not midnight in UTC: declare it as "timestamp"';
   if (readIso(text) !== undefined)
     return `it does not match ${pattern}, and is not read as ISO 8601, which has the month before the day; give the field a pattern that matches`;

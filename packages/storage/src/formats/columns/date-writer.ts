@@ -1,28 +1,42 @@
-/** Spells the Dates of a text output as its declared types and `dateFormat` say. */
-import { type DateColumn, type DateColumns, FanfoldError } from "@fanfold/job";
+/** Spells the Dates and exact values of a text output as its declared types and `dateFormat` say. */
+import { type DateColumn, type DateColumns, FanfoldError, isExactTime, isExactType } from "@fanfold/job";
+import { quotedStart } from "../quoted-start.js";
 import { DatePattern } from "./date-pattern.js";
+import { decimalValue, exactTimeText } from "./exact-values.js";
 import { isWholeDay } from "./whole-days.js";
 
 export class DateWriter {
   readonly #format: string;
+  readonly #point: string;
   readonly #columns: ReadonlyMap<string, DateColumn>;
   readonly #others: Omit<DateColumn, "name">;
 
-  /** @param format the writer's name, for messages */
-  constructor(format: string, { columns, ...others }: DateColumns) {
+  /** @param format the writer's name, for messages @param point the decimal separator */
+  constructor(format: string, { columns, ...others }: DateColumns, point = ".") {
+    this.#point = point;
     this.#format = format;
     this.#columns = new Map(columns.map((column) => [column.name, column]));
     this.#others = others;
   }
 
   /**
-   * Returns the text of a Date in a column; undefined for other values, and where the job says nothing of the column.
+   * Returns the text of a Date, or of a value in a column of an exact type; undefined for other values, and where the job says nothing of the column.
    *
    * @throws `VALUE_UNSUPPORTED` for a Date that would be read back as another day, or lose its time of day.
    */
   textOf(value: unknown, name: string): string | undefined {
-    if (!(value instanceof Date)) return undefined;
     const { type, dateFormat } = this.#columns.get(name) ?? this.#others;
+    if (type !== undefined && isExactType(type) && value !== undefined && value !== null) {
+      const exact = isExactTime(type)
+        ? exactTimeText(value, type)
+        : decimalValue(value, type, true)?.replace(".", this.#point);
+      if (exact !== undefined) return exact;
+      throw this.#unfit(
+        name,
+        `${typeof value === "string" ? quotedStart(value) : String(value)}, which is not a ${type}`,
+      );
+    }
+    if (!(value instanceof Date)) return undefined;
     if (type === undefined && dateFormat === undefined) return undefined;
     if (Number.isNaN(value.getTime())) throw this.#unfit(name, "an invalid Date");
     const pattern = dateFormat === undefined ? undefined : DatePattern.of(dateFormat);

@@ -1,7 +1,14 @@
 /** Values as declared for columns of typed tables (Parquet, Arrow). */
 import { isUtf8 } from "node:buffer";
-import { type ColumnSpec, type ColumnValueType, columnTypeText } from "@fanfold/job";
+import {
+  type ColumnSpec,
+  type ColumnValueType,
+  columnTypeText,
+  isDecimalType,
+  isExactTime,
+} from "@fanfold/job";
 import { quotedStart } from "../quoted-start.js";
+import { decimalValue, exactTime } from "./exact-values.js";
 import { isWholeDay } from "./whole-days.js";
 import { isWrittenAsDouble, warnIfRounded } from "./whole-numbers.js";
 
@@ -24,7 +31,11 @@ export function fieldValue(value: unknown, column: ColumnSpec): unknown {
 
 function typedValue(value: unknown, column: ColumnSpec): unknown {
   const { type } = column;
-  const typed = typedAs[type](value);
+  const typed = isExactTime(type)
+    ? exactTime(value, column, type)
+    : isDecimalType(type)
+      ? decimalValue(value, type)
+      : typedAs[type](value);
   if (type === "number" && typeof value === "string" && typed !== undefined) warnIfRounded(value, column);
   if (typed !== undefined) return typed;
   const isTooLong = type === "number" && typeof value === "bigint";

@@ -55,10 +55,22 @@ export function exactValue(line: string, bigints: Bigints = "needed"): unknown {
   }
 }
 
+/** Parses a valid object with each number as the string that spells it. */
+export function withNumbersAsText(text: string): Record<string, unknown> {
+  return JSON.parse(
+    text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*|-?Infinity|NaN/g, (part) =>
+      part[0] === '"' ? part : `"${part}"`,
+    ),
+  );
+}
+
 /** Values that stand behind one another in a text that is not one; undefined where it is not JSON either way. */
-export function severalValues(text: string, bigints: Bigints): unknown[] | undefined {
+export function severalValues(
+  text: string,
+  bigints: Bigints,
+): (readonly [value: unknown, text: string])[] | undefined {
   try {
-    return valueTextsOf(text).map((each) => exactValue(each, bigints));
+    return valueTextsOf(text).map((each) => [exactValue(each, bigints), each]);
   } catch {
     return undefined;
   }

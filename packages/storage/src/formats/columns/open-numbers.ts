@@ -1,5 +1,5 @@
 /** Numbers such as `1.234`, whose sign may come before decimals or set thousands apart. */
-import type { FieldSpec } from "@fanfold/job";
+import { type FieldSpec, isDecimalType } from "@fanfold/job";
 /** Three digits behind one sign: decimals, or thousands. */
 export const openShape: RegExp = /^[+-]?[1-9]\d{0,2}([.,])\d{3}$/;
 
@@ -10,7 +10,9 @@ export function isOpenNumber(text: string): boolean {
 
 /** Whether a field of whole numbers can hold the text only if its point sets thousands apart. */
 export function isThousands(text: string, { type }: FieldSpec): boolean {
-  return type !== "number" && isOpenNumber(text.trim()) && !text.trim().endsWith(".000");
+  return (
+    type !== "number" && !isDecimalType(type) && isOpenNumber(text.trim()) && !text.trim().endsWith(".000")
+  );
 }
 
 /** What to do about a number such as `1.234`. */

@@ -5,7 +5,7 @@
  * another type moves all values to a general buffer, and `settle` finds their common type.
  */
 import { AsciiTexts, type Column, storedAt } from "@fanfold/dataflow";
-import type { ColumnSpec, ColumnValueType } from "@fanfold/job";
+import { type ColumnSpec, type ColumnValueType, digitsOf, isDecimalType, isExactTime } from "@fanfold/job";
 import { BinaryBuffer } from "./binary-buffer.js";
 import { type ColumnBuffer, Int64Buffer, NumberBuffer, ValueBuffer } from "./column-buffers.js";
 import { type ColumnType, checkPresent, isList, storedValue, typeOfAll, unfit } from "./column-types.js";
@@ -38,14 +38,20 @@ const timeMsMax = 8.64e15;
 export const scalarBytes = 8;
 export const objectBytes = 32;
 
+/** Decimals of up to this many digits fit into 64 bits. */
+export const int64DigitsMax = 18;
+
 export function bufferFor({ kind }: ColumnType): ColumnBuffer {
   if (kind === "string" || kind === "bytes") return new BinaryBuffer(kind);
   if (kind === "list" || kind === "object" || kind === "nothing") return new ValueBuffer();
-  return kind === "bigint" ? new Int64Buffer() : new NumberBuffer(kind);
+  if (isDecimalType(kind))
+    return digitsOf(kind).precision > int64DigitsMax ? new ValueBuffer() : new Int64Buffer();
+  return kind === "bigint" || isExactTime(kind) ? new Int64Buffer() : new NumberBuffer(kind);
 }
 
 function testNameOf({ kind }: ColumnType): TestName {
-  if (kind === "list" || kind === "object" || kind === "nothing") return "none";
+  if (kind === "list" || kind === "object" || kind === "nothing" || isDecimalType(kind)) return "none";
+  if (isExactTime(kind)) return "bigint";
   return kind === "bigint" ? "integer" : kind === "float32" ? "number" : kind;
 }
 

@@ -1,7 +1,7 @@
 /** Makes the records of typed tables (Parquet, Arrow): finds the declared columns in a file, and converts and checks their values. */
 
 import { type RecordBatch, rowsOf } from "@fanfold/dataflow";
-import { type ColumnSpec, FanfoldError } from "@fanfold/job";
+import { type ColumnSpec, FanfoldError, isExactTime } from "@fanfold/job";
 import { inputName } from "../../bytes/standard-input.js";
 import type { Warn } from "../reader-warning.js";
 import { ColumnNames } from "./column-names.js";
@@ -157,7 +157,7 @@ export class TableRows {
     return fields.map((field) => {
       const index = names.indexOf(field.name);
       const stored = columns[index];
-      const conversion = stored?.conversion(field.type === "string");
+      const conversion = stored?.conversion(field.type === "string" || isExactTime(field.type));
       return new TableColumn({ name: field.name, index, field }, conversion, stored?.bulk?.(field));
     });
   }

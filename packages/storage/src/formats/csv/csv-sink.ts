@@ -54,7 +54,7 @@ export class CsvSink implements RecordSink {
     this.#columns = spec.columns;
     this.#mark = spec.isForSpreadsheets === true ? "\uFEFF" : "";
     this.#cells = new CellWriter(spec);
-    this.#dates = spec.dates && new DateWriter("csv", spec.dates);
+    this.#dates = spec.dates && new DateWriter("csv", spec.dates, spec.decimal);
     this.#file = new OutputFile(path);
   }
 
@@ -115,7 +115,7 @@ export class CsvSink implements RecordSink {
 
   #writeHeader(columns: readonly string[]): void {
     if (this.#hasHeader) return;
-    this.#file.writeText(this.#mark + this.#row(columns, columns));
+    this.#file.writeText(this.#mark + this.#row(columns));
     this.#hasHeader = true;
     const format = this.#cells.lineFormat(columns, this.#file.path);
     this.#lines = format && { columns, writer: new LineWriter(this.#file, format) };
@@ -128,10 +128,11 @@ export class CsvSink implements RecordSink {
     this.#file.writeRecord(this.#row(cells, columns));
   }
 
-  #row(cells: readonly unknown[], columns: readonly string[]): string {
+  /** @param columns is left out for the header */
+  #row(cells: readonly unknown[], columns?: readonly string[]): string {
     const { path } = this.#file;
     const texts = cells.map((cell, index) => {
-      const date = this.#dates?.textOf(cell, columns[index]!);
+      const date = columns && this.#dates?.textOf(cell, columns[index]!);
       return date === undefined ? this.#cells.textOf(cell, path) : this.#cells.dateCell(date, path);
     });
     // One empty cell would be an empty line, and many are what spreadsheets write for an empty row: neither is read as a row.

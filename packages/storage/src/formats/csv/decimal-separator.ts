@@ -3,7 +3,7 @@
  * says nothing by itself: other cells of the table do, such as `12.5`, `12,5` or `1.234.567`.
  */
 
-import type { FieldSpec } from "@fanfold/job";
+import { type FieldSpec, isDecimalType } from "@fanfold/job";
 import { isOpenNumber, isThousands, openShape } from "../columns/open-numbers.js";
 import { isBlank } from "./csv-header.js";
 import type { CsvStyle } from "./csv-rows.js";
@@ -50,7 +50,7 @@ export function findDecimal(
     const declared = rows.map((row) => row.filter((_, index) => isNumeric(columns[index])));
     const found = decimalOf(declared, columns.filter(isNumeric));
     const maySettle = ({ type }: FieldSpec): boolean =>
-      type === "number" || /\d\.\d{3}(?![\d,])/.test(sample.text);
+      type === "number" || isDecimalType(type) || /\d\.\d{3}(?![\d,])/.test(sample.text);
     if (found.separator !== undefined && found.unsettled?.some(maySettle) !== true) return found;
   }
   return decimalOf(tryStyle(sample, style).rows, columns);
@@ -85,7 +85,12 @@ function decimalOf(
 }
 
 export function isNumeric(field: FieldSpec | undefined): field is FieldSpec {
-  return field?.type === "int32" || field?.type === "number" || field?.type === "bigint";
+  return (
+    field?.type === "int32" ||
+    field?.type === "number" ||
+    field?.type === "bigint" ||
+    isDecimalType(field?.type ?? "")
+  );
 }
 
 /**

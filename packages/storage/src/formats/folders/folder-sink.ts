@@ -8,13 +8,21 @@
 import { basename, dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { RecordSink, SinkSummary } from "@fanfold/dataflow";
-import { type ColumnSpec, FanfoldError, type WriterSpec, warnJob } from "@fanfold/job";
+import {
+  type ColumnSpec,
+  FanfoldError,
+  isDecimalType,
+  isExactTime,
+  type WriterSpec,
+  warnJob,
+} from "@fanfold/job";
 import { DiskSort } from "../../disk-sort.js";
 import { ExactFolders } from "../../exact-folders.js";
 import { osCodeOf, outputError } from "../../os-error.js";
 import { valueFolderRemoval } from "../../removed-tree.js";
 import { atOnce } from "../../steps.js";
 import { checkDeclared } from "../columns/column-types.js";
+import { decimalValue, exactTimeText } from "../columns/exact-values.js";
 import { isFields } from "../columns/json-text.js";
 import {
   differingHeaders,
@@ -96,9 +104,21 @@ export class FolderSink implements RecordSink {
     for (const name of this.#unseen) if (name in value) this.#unseen.delete(name);
     const rest: Record<string, unknown> = { ...value };
     for (const name of this.#names) delete rest[name];
-    const folders = this.#names.map((name) => folderName(name, value[name], this.#timestamps.has(name)));
+    const folders = this.#names.map((name) =>
+      folderName(name, this.#folderValue(name, value[name]), this.#timestamps.has(name)),
+    );
     this.#rows.add(folders.join("/"), rest);
     this.#schema?.see(rest);
+  }
+
+  /** Equal values of an exact type must get one folder, whichever way they were given. */
+  #folderValue(name: string, value: unknown): unknown {
+    const type = this.#declared.find((column) => column.name === name)?.type ?? "any";
+    if (isExactTime(type))
+      return exactTimeText(value, type)
+        ?.replace("T", " ")
+        .replace(/(?:\.000)?Z$/, "");
+    return isDecimalType(type) ? decimalValue(value, type, true) : value;
   }
 
   /** Writes the files. @throws as the sinks of the format do */

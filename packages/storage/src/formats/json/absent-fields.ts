@@ -2,6 +2,7 @@
 import type { FieldSpec } from "@fanfold/job";
 import type { LineBlock } from "../../bytes/line-blocks.js";
 import { ColumnNames } from "../columns/column-names.js";
+import { valueAt } from "./json-field.js";
 
 /** Fields that are rare come later. */
 const recordsMax = 1000;
@@ -14,7 +15,7 @@ export function absentJsonFields(
   { bytes, length }: LineBlock,
   fields: readonly FieldSpec[],
 ): string | undefined {
-  let absent = fields.filter(({ isOptional }) => isOptional).map(({ name }) => name);
+  let absent = fields.filter(({ isOptional }) => isOptional);
   const names = new Set<string>();
   let records = 0;
   for (let start = 0; records < recordsMax && start < length && absent.length > 0; ) {
@@ -25,13 +26,15 @@ export function absentJsonFields(
     if (record === undefined) continue;
     records += 1;
     for (const name of Object.keys(record)) names.add(name);
-    absent = absent.filter((name) => !Object.hasOwn(record, name));
+    absent = absent.filter((field) => valueAt(record as Record<string, unknown>, field) === undefined);
   }
   // Where the job declares all names that there are, it has misspelt none.
-  const hasOthers = [...names].some((name) => !fields.some((field) => field.name === name));
+  const hasOthers =
+    absent.some(({ path }) => path !== undefined) ||
+    [...names].some((name) => !fields.some((field) => field.name === name));
   if (absent.length === 0 || !hasOthers) return undefined;
   const which = records === 1 ? "the first record has" : `the first ${records} records have`;
-  return `${which} no field ${absent.map((name) => `"${name}"`).join(" or ")}; the fields are ${new ColumnNames([...names])}`;
+  return `${which} no field ${absent.map(({ name, path }) => `"${path?.join(".") ?? name}"`).join(" or ")}; the fields are ${new ColumnNames([...names])}`;
 }
 
 /** What is no object is told when it is read. */

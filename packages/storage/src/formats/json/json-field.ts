@@ -1,25 +1,42 @@
 /** Values of the declared fields of a JSON object. */
 
 import type { FieldSpec } from "@fanfold/job";
-import { type FanfoldError, isDateType } from "@fanfold/job";
+import { type FanfoldError, isDateType, isDecimalType, isExactTime } from "@fanfold/job";
 import { typeNamed } from "../columns/cell-values.js";
 import { dateAdvice, dateValue } from "../columns/date-values.js";
+import { decimalValue, exactTime } from "../columns/exact-values.js";
 import { isWrittenAsDouble, warnIfRounded } from "../columns/whole-numbers.js";
 import { quotedStart } from "../quoted-start.js";
 
 /** JSON has no such numbers, so `jsonLines()` writes them as strings. */
 const nonFinite: ReadonlySet<unknown> = new Set(["NaN", "Infinity", "-Infinity"]);
 
-/** The value of a field of a JSON object. @throws `RECORD_MALFORMED` by `problem`. */
+/** Returns the value that a field names in a JSON object. */
+export function valueAt(record: Readonly<Record<string, unknown>>, { name, path }: FieldSpec): unknown {
+  if (path === undefined) return Object.hasOwn(record, name) ? record[name] : undefined;
+  let value: unknown = record;
+  for (const key of path) {
+    if (
+      typeof value !== "object" ||
+      value === null ||
+      !Object.prototype.propertyIsEnumerable.call(value, key)
+    )
+      return undefined;
+    value = Reflect.get(value, key);
+  }
+  return value;
+}
+
+/** Converts a JSON value to its field's type. @throws `RECORD_MALFORMED` by `problem`. */
 export function jsonField(
-  record: Readonly<Record<string, unknown>>,
+  value: unknown,
   field: FieldSpec,
   problem: (reason: string) => FanfoldError,
 ): unknown {
-  const value = Object.hasOwn(record, field.name) ? record[field.name] : undefined;
   if (value === undefined || value === null) {
     if (field.isOptional) return undefined;
-    throw problem(`the field "${field.name}" is ${value === null ? "null" : "missing"}`);
+    const at = field.path === undefined ? "" : ` at ${field.path.join(".")}`;
+    throw problem(`the field "${field.name}"${at} is ${value === null ? "null" : "missing"}`);
   }
   if (field.type === "int32") {
     if (isInt32(value)) return value | 0;
@@ -28,6 +45,15 @@ export function jsonField(
     if (whole !== undefined) return whole;
   } else if (isDateType(field.type)) {
     return jsonDate(value, field, problem);
+  } else if (isExactTime(field.type) || isDecimalType(field.type)) {
+    const exact = isExactTime(field.type)
+      ? exactTime(value, field, field.type)
+      : decimalValue(value, field.type);
+    if (exact !== undefined) return exact;
+    if (typeof value === "string") {
+      const advice = isExactTime(field.type) ? `: ${dateAdvice(value, field, "jsonLines")}` : "";
+      throw problem(`the field "${field.name}" is ${quotedStart(value)}, not ${typeNamed(field)}${advice}`);
+    }
   } else if (typeof value === field.type) {
     return value;
   } else if (field.type === "number" && nonFinite.has(value)) {

@@ -1,7 +1,7 @@
 /** JSON values (RFC 8259), usually one per line; lines of nothing but white space are skipped. */
 
 import type { RecordBatch } from "@fanfold/dataflow";
-import { FanfoldError, type FieldSpec } from "@fanfold/job";
+import { FanfoldError, type FieldSpec, isDecimalType, isExactTime } from "@fanfold/job";
 import type { LineBlock } from "../../bytes/line-blocks.js";
 import {
   type Bigints,
@@ -9,13 +9,14 @@ import {
   hasPlainNumbers,
   isPlainLine,
   severalValues,
+  withNumbersAsText,
 } from "../columns/json-values.js";
 import { objectMaker } from "../columns/record-makers.js";
 import { type BlockFormat, blockBatch, type ReadSession } from "../text/block-batch.js";
 import { ColumnRecords } from "../text/column-records.js";
 import { type BlockContext, linesOf } from "../text/text-lines.js";
 import { absentJsonFields } from "./absent-fields.js";
-import { jsonField } from "./json-field.js";
+import { jsonField, valueAt } from "./json-field.js";
 
 /** Declared fields of an object a line. @throws in the parser as `jsonLineBatch` does. */
 export function jsonFieldParser(
@@ -26,21 +27,30 @@ export function jsonFieldParser(
   const layout = { kind: "json", fields } as const;
   const make = objectMaker(fields);
   const columns = new ColumnRecords(layout, "object", session.reads);
-  const bigints = fields.some(({ type }) => type === "bigint") ? "all" : "needed";
+  const bigints = fields.some(({ type }) => type === "bigint" || isExactTime(type)) ? "all" : "needed";
+  const hasDecimals = fields.some(({ type }) => isDecimalType(type));
   const format: BlockFormat = {
     layout,
     fallback: (block, context) =>
       jsonLineBatch(
         block,
         context,
-        (value, problem) => {
+        (value, problem, text) => {
           if (typeof value !== "object" || value === null || Array.isArray(value)) {
             throw problem("it is not an object, but fields are declared");
           }
           const record = value as Record<string, unknown>;
-          for (const { name, type } of rounds ? fields : [])
-            if (type === "number" && typeof record[name] === "bigint") record[name] = Number(record[name]);
-          return make(fields.map((field) => jsonField(record, field, problem)));
+          // A double has lost the last digits of a long decimal.
+          const spelled = hasDecimals && /[\d.]{16}/.test(text) ? withNumbersAsText(text) : undefined;
+          return make(
+            fields.map((field) => {
+              const own = valueAt(
+                spelled !== undefined && isDecimalType(field.type) ? spelled : record,
+                field,
+              );
+              return jsonField(rounds && field.type === "number" ? rounded(own) : own, field, problem);
+            }),
+          );
         },
         bigints,
       ),
@@ -70,7 +80,7 @@ export function rounded(value: unknown): unknown {
 }
 
 /** What is to be made of a JSON value. */
-type Projection = (value: unknown, problem: (reason: string) => FanfoldError) => unknown;
+type Projection = (value: unknown, problem: (reason: string) => FanfoldError, text: string) => unknown;
 
 /** @throws `RECORD_MALFORMED` with the parser's reason, and what `linesOf` throws. */
 export function jsonLineBatch(
@@ -85,21 +95,23 @@ export function jsonLineBatch(
   const records: unknown[] = [];
   /** Line numbers of the records; made for the first line that does not hold one record. */
   let lineOfRecord: number[] | undefined;
-  const recordOf = (value: unknown, line: number): unknown =>
-    project === undefined ? value : project(value, (reason) => malformed(path, lines.offsetOf(line), reason));
+  const recordOf = (value: unknown, line: number, text: string): unknown =>
+    project === undefined
+      ? value
+      : project(value, (reason) => malformed(path, lines.offsetOf(line), reason), text);
   // A closure within the loop would make V8 allocate a context for every line.
   const offsetAt = (line: number) => (): number => lines.offsetOf(line);
   for (let i = 0; i < lines.lines.length; i += 1) {
     const line = lines.lines[i]!;
     const value = isBlank(line) ? noValue : parsed(line, isPlain, bigints);
     if (value !== noValue) {
-      records.push(project === undefined ? value : recordOf(value, i));
+      records.push(project === undefined ? value : recordOf(value, i, line));
       lineOfRecord?.push(i);
       continue;
     }
     lineOfRecord ??= Array.from(records, (_, index) => index);
-    for (const each of severalOf(line, bigints, path, offsetAt(i))) {
-      records.push(recordOf(each, i));
+    for (const [each, text] of severalOf(line, bigints, path, offsetAt(i))) {
+      records.push(recordOf(each, i, text));
       lineOfRecord.push(i);
     }
   }
@@ -124,7 +136,12 @@ function parsed(line: string, isPlain: boolean, bigints: Bigints): unknown {
 }
 
 /** The values of a line that holds none, or several. @throws `RECORD_MALFORMED` for one that is not JSON. */
-function severalOf(line: string, bigints: Bigints, path: string, offsetOf: () => number): readonly unknown[] {
+function severalOf(
+  line: string,
+  bigints: Bigints,
+  path: string,
+  offsetOf: () => number,
+): readonly (readonly [value: unknown, text: string])[] {
   if (isBlank(line)) return [];
   const values = severalValues(line, bigints);
   if (values !== undefined) return values;

@@ -28,6 +28,21 @@ export function chunkValuesOf(buffer: ColumnBuffer): ChunkValues {
   return fixedValues(isFixed ? buffer.stored() : new Int32Array());
 }
 
+/** Stores bigints as 16 bytes in two's complement. They get no bounds, because those of bytes are in another order. */
+export function wideDecimalsOf(integers: ColumnBuffer): ChunkValues {
+  const buffer = new BinaryBuffer("bytes");
+  for (let i = 0; i < integers.count; i++)
+    buffer.add(
+      Buffer.from(
+        BigInt.asUintN(128, integers.valueAt(i) as bigint)
+          .toString(16)
+          .padStart(32, "0"),
+        "hex",
+      ),
+    );
+  return { ...chunkValuesOf(buffer), bounds: {} };
+}
+
 function binaryValues({ entries, ids }: BinaryBuffer): ChunkValues {
   const bounds = binaryBounds(entries);
   if (ids === undefined) return plainBinary(entries, bounds);

@@ -42,6 +42,11 @@ export function bulkConversionOf(
       if (type === "string") return scalars(dayTexts);
       return type === undefined || type === "date" || type === "timestamp" ? times(dayTimes) : undefined;
     case "timestamp": {
+      if (
+        element.type === "INT64" &&
+        type === { MILLIS: "", MICROS: "timestamp_us", NANOS: "timestamp_ns" }[unitOf(element)]
+      )
+        return scalars((stored) => Array.from(stored));
       const perMs = { MILLIS: 1, MICROS: 1000, NANOS: undefined }[unitOf(element)];
       const fits = perMs !== undefined && (type === undefined || type === "timestamp");
       return fits ? times((stored) => millisecondsOf(integersOf(stored), perMs, onCut)) : undefined;

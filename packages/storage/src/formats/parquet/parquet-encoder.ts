@@ -9,7 +9,7 @@ import type {
 } from "hyparquet/src/types.js";
 import type { ColumnBuffer } from "../columns/column-buffers.js";
 import type { TableEncoder, TypedColumn } from "../columns/table-sink.js";
-import { type ChunkValues, chunkValuesOf, widthOf } from "./chunk-values.js";
+import { type ChunkValues, chunkValuesOf, wideDecimalsOf, widthOf } from "./chunk-values.js";
 import { type Leaf, leavesOf } from "./column-leaves.js";
 import { repeatedRun, runsOf } from "./hybrid-runs.js";
 import { type ThriftWriters, thriftWriters } from "./parquet-library.js";
@@ -52,7 +52,11 @@ export class ParquetEncoder implements TableEncoder {
     const columns = this.#columns.flatMap(({ name, type }, index) => {
       const elements = this.#schemas[index]!.filter((element) => element.type !== undefined);
       const leaves = leavesOf(name, type, buffers[index]!);
-      const values = leaves.map(({ buffer }) => chunkValuesOf(buffer));
+      const values = leaves.map(({ buffer }, n) =>
+        elements[n]!.type === "BYTE_ARRAY" && elements[n]!.converted_type === "DECIMAL"
+          ? wideDecimalsOf(buffer)
+          : chunkValuesOf(buffer),
+      );
       // Bounds leave NaN out, so Spark and DuckDB would skip the group in a search for it.
       const hasNaN = values.some(({ bounds }) => bounds.hasNaN);
       return leaves.map((leaf, n) => this.#chunk(leaf, values[n]!, { element: elements[n]!, rows, hasNaN }));

@@ -1,11 +1,13 @@
 /** The schema of a Parquet file that is written. */
 
+import { type DecimalType, digitsOf, isDecimalType } from "@fanfold/job";
 import type { SchemaElement } from "hyparquet";
 import type { ColumnType } from "../columns/column-types.js";
 import { unfit } from "../columns/column-types.js";
+import { int64DigitsMax } from "../columns/output-column.js";
 
 const schemaElements: Readonly<
-  Record<Exclude<ColumnType["kind"], "list" | "object">, Partial<SchemaElement>>
+  Record<Exclude<ColumnType["kind"], "list" | "object" | DecimalType>, Partial<SchemaElement>>
 > = {
   string: { type: "BYTE_ARRAY", converted_type: "UTF8", logical_type: { type: "STRING" } },
   int32: { type: "INT32" },
@@ -19,6 +21,12 @@ const schemaElements: Readonly<
     converted_type: "TIMESTAMP_MILLIS",
     logical_type: { type: "TIMESTAMP", isAdjustedToUTC: true, unit: "MILLIS" },
   },
+  timestamp_us: {
+    type: "INT64",
+    converted_type: "TIMESTAMP_MICROS",
+    logical_type: { type: "TIMESTAMP", isAdjustedToUTC: true, unit: "MICROS" },
+  },
+  timestamp_ns: { type: "INT64", logical_type: { type: "TIMESTAMP", isAdjustedToUTC: true, unit: "NANOS" } },
   bytes: { type: "BYTE_ARRAY" },
   // The type of no values. With any other, readers would convert the values of other files to it.
   nothing: { type: "INT32", logical_type: { type: "NULL" } },
@@ -40,5 +48,13 @@ export function schemaOf(name: string, type: ColumnType): SchemaElement[] {
     const fields = [...type.fields].flatMap(([field, inner]) => schemaOf(field, inner));
     return [{ ...optional, num_children: type.fields.size }, ...fields];
   }
-  return [{ ...optional, ...schemaElements[type.kind] }];
+  return [
+    { ...optional, ...(isDecimalType(type.kind) ? decimalElement(type.kind) : schemaElements[type.kind]) },
+  ];
+}
+
+function decimalElement(kind: DecimalType): Partial<SchemaElement> {
+  const digits = digitsOf(kind);
+  const type = digits.precision > int64DigitsMax ? "BYTE_ARRAY" : "INT64";
+  return { type, converted_type: "DECIMAL", ...digits, logical_type: { type: "DECIMAL", ...digits } };
 }

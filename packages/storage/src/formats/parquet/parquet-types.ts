@@ -1,7 +1,8 @@
 /** Says how a job would declare a Parquet column. */
+import { exactTypeOf } from "@fanfold/job";
 import type { FileMetaData, SchemaElement, SchemaTree } from "hyparquet";
 import type { StoredType } from "../columns/table-rows.js";
-import { isFlat, meaningOf } from "./parquet-values.js";
+import { isFlat, meaningOf, scaleOf, unitOf } from "./parquet-values.js";
 
 export function storedTypeOf(tree: SchemaTree, { row_groups: groups }: FileMetaData): StoredType {
   const {
@@ -40,7 +41,11 @@ const plainTypes: Readonly<Record<string, string>> = {
 function leafType(element: SchemaElement): string {
   const { type = "", converted_type: converted, logical_type: logical } = element;
   const meaning = meaningOf(element);
-  if (meaning === "date" || meaning === "timestamp") return meaning;
+  if (meaning === "date") return meaning;
+  if (meaning === "timestamp")
+    return { MILLIS: "timestamp", MICROS: "timestamp_us", NANOS: "timestamp_ns" }[unitOf(element)];
+  const precision = logical?.type === "DECIMAL" ? logical.precision : element.precision;
+  if (meaning === "decimal") return exactTypeOf(`decimal(${precision},${scaleOf(element)})`) ?? "string";
   if (meaning === "json" || logical?.type === "NULL") return "any";
   if (meaning !== "plain") return "string";
   const isUnsigned =

@@ -12,6 +12,7 @@ import {
   type RecordBlock,
   TextNumberer,
 } from "@fanfold/dataflow";
+import { isDecimalType } from "@fanfold/job";
 import type { LineBlock } from "../../bytes/line-blocks.js";
 import { byteOrderMarkBytes } from "./text-block.js";
 import type { BlockContext } from "./text-lines.js";
@@ -81,7 +82,12 @@ export function blockBatch(
 const kernelFieldsMax = { json: 64, delimited: 512 } as const;
 
 function fitsKernels(layout: BlockLayout): boolean {
-  return !("fields" in layout) || layout.fields.length <= kernelFieldsMax[layout.kind];
+  if (!("fields" in layout)) return true;
+  const { fields, kind } = layout;
+  return (
+    fields.length <= kernelFieldsMax[kind] &&
+    fields.every(({ type, path }) => path === undefined && !isDecimalType(type))
+  );
 }
 
 function canBeRead(block: LineBlock, context: BlockContext): boolean {

@@ -10,8 +10,9 @@ import {
   rowsOf,
   type TextNumberer,
 } from "@fanfold/dataflow";
-import { isDateType } from "@fanfold/job";
+import { isDateType, isExactTime } from "@fanfold/job";
 import { dateValue } from "../columns/date-values.js";
+import { exactTime } from "../columns/exact-values.js";
 import { ColumnsBatch } from "../columns/table-columns.js";
 import type { MadeRecords } from "./block-batch.js";
 
@@ -92,6 +93,11 @@ export class ColumnRecords {
         const values = this.#timesOf(reader.texts(index, count), index);
         if (values === undefined) return undefined;
         if (isRead) columns.push({ name, values, holds: "times" });
+      } else if (isExactTime(type)) {
+        const texts = reader.texts(index, count);
+        const values = texts.map((text) => (text === undefined ? text : exactTime(text, field, type)));
+        if (values.some((value, row) => value === undefined && texts[row] !== undefined)) return undefined;
+        if (isRead) columns.push({ name, values, holds: "scalars" });
       } else if (isRead) columns.push(reader.column(index, count));
     }
     return columns;

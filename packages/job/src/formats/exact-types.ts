@@ -1,0 +1,75 @@
+/** The declared types that keep every digit: times as bigints, and decimals as text. */
+
+export type ExactTimeType = "timestamp_us" | "timestamp_ns";
+/** The number of all digits, and of those after the point. */
+export type DecimalType = `decimal(${number},${number})`;
+export type ExactType = ExactTimeType | DecimalType;
+
+/** The limit of Spark, DuckDB and Arrow's `decimal128`. */
+export const decimalDigitsMax = 38;
+
+export function isExactTime(type: string): type is ExactTimeType {
+  return type === "timestamp_us" || type === "timestamp_ns";
+}
+
+export function isDecimalType(type: string): type is DecimalType {
+  return type.startsWith("decimal(");
+}
+
+export function isExactType(type: string): type is ExactType {
+  return isExactTime(type) || isDecimalType(type);
+}
+
+/** Returns the type that a declaration names, if it is a valid exact one. */
+export function exactTypeOf(text: string): ExactType | undefined {
+  if (isExactTime(text)) return text;
+  const [, all, after] = /^decimal\((\d+), ?(\d+)\)$/.exec(text) ?? [];
+  const [precision, scale] = [Number(all), Number(after)];
+  return precision >= 1 && precision <= decimalDigitsMax && scale <= precision
+    ? `decimal(${precision},${scale})`
+    : undefined;
+}
+
+export function digitsOf(type: DecimalType): { readonly precision: number; readonly scale: number } {
+  const comma = type.indexOf(",");
+  return {
+    precision: Number(type.slice("decimal(".length, comma)),
+    scale: Number(type.slice(comma + 1, -1)),
+  };
+}
+
+/**
+ * Returns a number with exactly the type's digits after its point. Returns undefined if the text is not a number, is too large, or would
+ * have to be rounded. With `rounds`, halves are rounded away from zero, as in SQL.
+ */
+export function decimalOf(text: string, type: DecimalType, rounds = false): string | undefined {
+  const [, sign, whole = "", fraction = "", exponent = "0"] =
+    /^([+-]?)(\d*)(?:\.(\d*))?(?:[eE]([+-]?\d{1,3}))?$/.exec(text) ?? [];
+  if (whole === "" && fraction === "") return undefined;
+  const { precision, scale } = digitsOf(type);
+  const end = whole.length + Number(exponent) + scale;
+  const all = "0".repeat(Math.max(0, -end)) + whole + fraction;
+  const [kept, rest] = [all.slice(0, Math.max(0, end)).padEnd(end, "0"), all.slice(Math.max(0, end))];
+  if (!rounds && /[1-9]/.test(rest)) return undefined;
+  const digits = /^[5-9]/.test(rest) ? String(BigInt(kept) + 1n) : kept.replace(/^0+/, "");
+  if (digits.length > precision) return undefined;
+  const padded = digits.padStart(scale + 1, "0");
+  const unsigned = scale === 0 ? padded : `${padded.slice(0, -scale)}.${padded.slice(-scale)}`;
+  return sign === "-" && digits !== "" ? `-${unsigned}` : unsigned;
+}
+
+/** Returns how many of a type's units make a millisecond. */
+export function unitsPerMs(type: ExactTimeType): bigint {
+  return type === "timestamp_us" ? 1000n : 1_000_000n;
+}
+
+/**
+ * Returns a time in the type's unit; undefined if it has finer digits.
+ *
+ * @param fraction all digits of the fraction of its second. The first three are part of `ms` too.
+ */
+export function exactTimeOf(ms: number, fraction: string, type: ExactTimeType): bigint | undefined {
+  const digits = type === "timestamp_us" ? 6 : 9;
+  if (/[1-9]/.test(fraction.slice(digits))) return undefined;
+  return BigInt(ms) * unitsPerMs(type) + BigInt(fraction.padEnd(digits, "0").slice(3, digits));
+}
