@@ -371,9 +371,9 @@ describe("a field that no row has", () => {
 });
 
 it("refuses a field that both sides of a join have", async () => {
-  await expect(
-    run([{ id: 1, name: "a" }], (rows) => ({ r: rows.joinOn(rows, "id" as never) })),
-  ).rejects.toThrow('both sides have the field "name"');
+  await expect(run([{ id: 1, name: "a" }], (rows) => ({ r: rows.joinOn(rows, "id") }))).rejects.toThrow(
+    'both sides have the field "name"',
+  );
 });
 
 it.each<[string, Plan<number>]>([

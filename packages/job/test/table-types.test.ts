@@ -94,17 +94,15 @@ compiles("rename(), drop() and keyBy() follow the fields", ({ sales }) => {
   const row = rowOf(fewer);
   expectTypeOf<keyof typeof row>().toEqualTypeOf<"sale" | "price">();
   expectTypeOf(row.sale).toBeNumber();
-  sales.keyBy("shop").map(([key]) => key satisfies string | null);
   // @ts-expect-error
-  sales.keyBy("shop").map(([key]) => key.length);
-  sales.keyBy(["shop", "id"]).map(([key]) => key satisfies readonly [string | null, number]);
+  sales.keyBy("shop");
   // @ts-expect-error
   sales.rename({ id: "sale", prcie: "cost" });
   // @ts-expect-error
   sales.drop("prcie");
 });
 
-compiles("a join needs a prefix for a field that both sides have", ({ sales, shops, rates, unknown }) => {
+compiles("a prefix renames a field that both sides of a join have", ({ sales, shops, rates, unknown }) => {
   expectTypeOf(rowOf(sales.joinOn(shops, "shop", "left", { prefix: "shop_" })).shop_id).toEqualTypeOf<
     number | undefined
   >();
@@ -117,10 +115,6 @@ compiles("a join needs a prefix for a field that both sides have", ({ sales, sho
   sales.joinOn(shops, "shop", "semi");
   sales.joinOn(unknown, { shop: "name" });
   sales.joinOn<Shop, "left">(shops, ["shop", "id"], "left");
-  // @ts-expect-error
-  sales.joinOn(shops, "shop");
-  // @ts-expect-error
-  sales.joinOn(shops.drop("shop"), { shop: "town" });
   // @ts-expect-error
   sales.joinOn(shops.drop("id"), { shop: "shop", prcie: "town" });
   // @ts-expect-error
@@ -136,6 +130,11 @@ compiles("union() makes the fields of only some sides optional", ({ sales, shops
   expectTypeOf(row.price).toEqualTypeOf<number | undefined>();
   expectTypeOf(rowOf(sales.drop("day").union(sales)).day).toEqualTypeOf<Date | undefined>();
   expectTypeOf(sales.union(sales, sales)).toEqualTypeOf<Rows<Sale>>();
+});
+
+compiles("joinOn() accepts types that share a field, as released versions do", ({ sales, shops }) => {
+  expectTypeOf(rowOf(sales.joinOn(shops, "shop")).town).toBeString();
+  expectTypeOf(rowOf(sales.joinOn(shops.drop("shop"), { shop: "town" })).id).toBeNumber();
 });
 
 compiles("code that is generic in its rows compiles as with released versions", ({ sales, shops }) => {

@@ -106,6 +106,7 @@ class ArrangedRun {
     const code = this.#code;
     const plan = code.plan();
     for (const { name } of code.pipeline?.outputs ?? []) this.#receiver.addOutput?.(name);
+    for (const text of new Set(code.pipeline?.warnings)) this.#receiver.addWarning?.(text);
     const hasShuffle = plan.stages.some(({ output }) => output.type === "shuffle");
     const job = {
       plan,

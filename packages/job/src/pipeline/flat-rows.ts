@@ -60,7 +60,10 @@ type SharedKeys<O> = O extends string
 /** The fields that both sides have, apart from those that they join by. */
 type Clashing<T, U, O> = Exclude<Named<T> & Named<U>, SharedKeys<O>>;
 
-/** `Given` itself, or else a text that the compiler shows as the reason for refusing it. */
+/**
+ * `Given` itself, or else a text that the compiler shows as the reason for refusing it. `joinOn` cannot use this: released programs compile
+ * with such a field, and work if the rows do not really have it.
+ */
 export type UnlessClashing<Given, T, U, O, Prefix> = [Prefix] extends [never]
   ? [Clashing<T, U, O>] extends [never]
     ? Given
@@ -113,8 +116,3 @@ export type IfFieldsDiffer<T, U> = unknown extends U
     : never;
 
 type IsUnion<T, All = T> = T extends unknown ? ([All] extends [T] ? false : true) : never;
-
-/** The key that a field gives. A missing value becomes `null`. */
-export type KeyIn<T, F extends keyof T> =
-  | (T[F] & Key)
-  | (unknown extends F ? never : undefined extends T[F] ? null : never);

@@ -26,7 +26,12 @@ export function rightSideOf(
       own ?? [],
       others ?? [],
     );
-    if (clash !== undefined) throw new StepMistake(clash);
+    if (clash === undefined) return { other, right };
+    if ([of, other].every((id) => list.steps[id]!.schema !== undefined)) throw new StepMistake(clash);
+    // Released versions fail only at the first match, and there may be none.
+    list.warnings.add(
+      `The join on ${left.concat(merged).join(", ")} will fail at its first match: ${clash}.`,
+    );
     return { other, right };
   }
   if (typeof prefix !== "string" || prefix === "")
