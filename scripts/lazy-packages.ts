@@ -23,7 +23,7 @@ const packages: Readonly<Record<string, readonly [name: string, exports: string,
   "parquet-bounds": ["hyparquet-writer/src/unconvert.js", "unconvertMinMax"],
   arrow: [
     "@uwdata/flechette",
-    "Batch, Column, CompressionType, Type, UnionMode, binary, bool, columnFromArray, dateDay, field, float32, float64, getCompressionCodec, int32, int64, list, nullType, setCompressionCodec, struct, tableFromColumns, tableFromIPC, tableToIPC, timestamp, utf8",
+    "Batch, Column, CompressionType, Type, UnionMode, binary, bool, columnFromArray, dateDay, decimal128, field, float32, float64, getCompressionCodec, int32, int64, list, nullType, setCompressionCodec, struct, tableFromColumns, tableFromIPC, tableToIPC, timestamp, utf8",
   ],
   "zstd-writer": ["@hpcc-js/wasm-zstd", "Zstd"],
   log: ["pino", "levels, pino", "cli"],

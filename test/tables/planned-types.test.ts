@@ -1,5 +1,5 @@
 /** The types that a plan knows reach the files, as DuckDB and pyarrow read them, and agree with a table that a release has written. */
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type AnyPipeline, LocalCluster, runJob } from "fanfold";
@@ -36,7 +36,7 @@ describe.skipIf(!hasPython(["duckdb", "pyarrow"], "the types of outputs"))("the 
     const job = new URL("jobs/planned-types.ts", import.meta.url);
     const ran = await runJob<AnyPipeline>(job, {
       cluster,
-      inputs: input,
+      inputs: { sales: input, trades: join(dir, "trades.csv") },
       out: join(dir, out),
       params,
       reducers: 2,
@@ -57,6 +57,7 @@ describe.skipIf(!hasPython(["duckdb", "pyarrow"], "the types of outputs"))("the 
   beforeAll(async () => {
     mkdirSync(dir, { recursive: true });
     writeFileSync(input, "id,day,note,price\n1,2026-01-02,,2\n2,2026-01-03,,3\n");
+    writeFileSync(join(dir, "trades.csv"), "at,cost\n2026-01-02T03:04:05.000006Z,19.9\n");
     cluster = await LocalCluster.start({ workers: 1 });
     await run("steps", { form: "steps" });
   });
@@ -106,6 +107,25 @@ describe.skipIf(!hasPython(["duckdb", "pyarrow"], "the types of outputs"))("the 
         (await tableIn(`${first}/csv`)).rows.map((row) => row.split(",")[1]!.slice(0, 10)).sort(),
       ).toEqual(["2026-01-02", "2026-01-02", "2026-01-03", "2026-01-03"]);
     }
+  });
+
+  it("include exact times and decimals", async () => {
+    await run("exact", { form: "exact" });
+    for (const [output, schema] of [
+      ["parquet", "at:timestamp[us, tz=UTC] cost:decimal128(6, 2)"],
+      ["arrow", "at:timestamp[us, tz=UTC] cost:decimal128(6, 2)"],
+      ["folders", "cost:decimal128(6, 2)"],
+    ])
+      expect((await tableIn(`exact/${output}`)).schemas).toEqual([schema]);
+    const textOf = (output: string): string =>
+      readdirSync(join(dir, "exact", output))
+        .map((name) => readFileSync(join(dir, "exact", output, name), "utf8"))
+        .join("");
+    expect(textOf("csv")).toBe("at;cost\n2026-01-02T03:04:05.000006Z;19,90\n");
+    expect(textOf("json")).toBe('{"at":"2026-01-02T03:04:05.000006Z","cost":"19.90"}\n');
+    expect(readdirSync(join(dir, "exact", "folders"))).toEqual([
+      expect.stringMatching(/^at=2026-01-02.*05\.000006$/),
+    ]);
   });
 
   it("are not forced on appended values that they cannot hold", async () => {

@@ -54,6 +54,12 @@ export function copiesIn(f: UserFunction): ReadonlyMap<string, string> {
   return copies;
 }
 
+/** Returns the field that a function such as `(row) => row.price` returns as it is. */
+export function fieldReturnedBy(f: UserFunction): string | undefined {
+  const { tree } = factsOfSource(f);
+  return tree && sourceOf(tree.body, tree.params[0]);
+}
+
 function sourceOf(value: AnyNode, row: AnyNode | undefined): string | undefined {
   const isSame = (a: AnyNode, b: AnyNode | undefined): boolean =>
     a.type === "Identifier" && b?.type === "Identifier" && a.name === b.name;

@@ -1,4 +1,4 @@
-/** With `form=steps`, an output for each way in which types travel. Otherwise the same rows in each format, with or without known types. */
+/** With `form=steps`, an output for each way in which types travel. With `form=exact`, the exact types. Otherwise the same rows in each format, with or without known types. */
 import {
   arrow,
   count,
@@ -44,13 +44,24 @@ function stepsOf(sales: Rows<Sale>): Record<string, { write: Rows<unknown>["writ
 
 export default definePipeline({
   name: "planned-types",
-  inputs: { sales: csv({ fields: { id: "int32", day: "date", note: "string?", price: "number" } }) },
-  plan({ sales }, { params }) {
+  inputs: {
+    sales: csv({ fields: { id: "int32", day: "date", note: "string?", price: "number" } }),
+    trades: csv({ fields: { at: "timestamp_us", cost: "decimal(6,2)" } }),
+  },
+  plan({ sales, trades }, { params }) {
     const { form } = params as { readonly form: string };
     if (form === "steps")
       return Object.fromEntries(
         Object.entries(stepsOf(sales)).map(([name, rows]) => [name, rows.write(parquet())]),
       );
+    if (form === "exact")
+      return {
+        parquet: trades.write(parquet()),
+        arrow: trades.write(arrow()),
+        folders: trades.write(inFolders(["at"], parquet())),
+        csv: trades.write(csv({ delimiter: ";", decimal: "," })),
+        json: trades,
+      };
     // After a flatMap, writers infer the types as releases do for all rows.
     const rows =
       form === "typed"

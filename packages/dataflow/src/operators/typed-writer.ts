@@ -1,13 +1,20 @@
 /** Tells the writer of a pipeline's output the types that the plan knows. What the writer declares itself comes first. */
-import type { ColumnSpec, WriterSpec } from "@fanfold/job";
+import { type ColumnSpec, type DateColumn, isExactType, type WriterSpec } from "@fanfold/job";
 
 export function typedWriter(writer: WriterSpec, planned: readonly ColumnSpec[]): WriterSpec {
   if (writer.kind === "parquet" || writer.kind === "arrow")
     return writer.fields === undefined && planned.length > 0 ? Object.assign({ planned }, writer) : writer;
-  if (writer.kind !== "csv" || writer.dates?.dateFormat !== undefined) return writer;
-  // Of all types, only a date is spelled in another way than its value implies.
-  const days = planned.filter(({ type, elements }) => type === "date" && elements === undefined);
-  if (days.length === 0) return writer;
-  const columns = days.map(({ name }) => ({ name, type: "date" }) as const);
-  return { ...writer, dates: { columns: [...columns, ...(writer.dates?.columns ?? [])] } };
+  if (writer.kind !== "csv" && writer.kind !== "jsonLines") return writer;
+  const { dates } = writer;
+  const shortensDays = writer.kind === "csv" && dates?.dateFormat === undefined;
+  // Only these types are spelled in another way than their values imply.
+  const spelled = planned.flatMap(({ name, type, elements }): DateColumn[] => {
+    const own = dates?.columns.find((column) => column.name === name);
+    if (elements !== undefined || own?.type !== undefined) return [];
+    if (isExactType(type)) return [{ ...own, name, type }];
+    return type === "date" && shortensDays && own === undefined ? [{ name, type }] : [];
+  });
+  if (spelled.length === 0) return writer;
+  const others = dates?.columns.filter(({ name }) => !spelled.some((column) => column.name === name)) ?? [];
+  return { ...writer, dates: { ...dates, columns: [...spelled, ...others] } };
 }

@@ -2,6 +2,7 @@
 import { type AnyPipeline, describeThrown, FanfoldError, isOutputName, jsonLines } from "@fanfold/job";
 import type { PipelineSteps, StepOutput } from "../pipeline-steps.js";
 import { shown } from "../schema.js";
+import { withExactFields } from "./exact-fields.js";
 import { Planned, PlannedValue } from "./planned.js";
 import { InputRows, WrittenRows } from "./planned-rows.js";
 import { type Loop, repeat } from "./repeat.js";
@@ -33,7 +34,8 @@ export function stepsOfPipeline(pipeline: AnyPipeline, params: unknown): Pipelin
     ...Object.values(pipeline.inputs).flatMap((input) => input.warnings ?? []),
     ...list.warnings,
   ];
-  return { name: pipeline.name, sources, steps: list.steps, outputs, rounds: list.rounds, warnings };
+  const { steps, rounds } = list;
+  return withExactFields({ name: pipeline.name, sources, steps, outputs, rounds, warnings }, list);
 }
 
 function plannedBy(pipeline: AnyPipeline, inputs: object, tools: object): unknown {

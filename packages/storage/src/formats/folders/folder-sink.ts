@@ -13,6 +13,7 @@ import {
   FanfoldError,
   isDecimalType,
   isExactTime,
+  isExactType,
   type WriterSpec,
   warnJob,
 } from "@fanfold/job";
@@ -42,6 +43,8 @@ type OpenSink = (writer: WriterSpec, fileStem: string) => RecordSink;
 
 function typedColumnsOf(writer: WriterSpec): readonly ColumnSpec[] {
   if ("fields" in writer) return writer.fields ?? [];
+  // The other types of a plan give the same names as their values do.
+  if ("planned" in writer) return (writer as TableSpec).planned!.filter(({ type }) => isExactType(type));
   const dates = "dates" in writer ? (writer.dates?.columns ?? []) : [];
   return dates.flatMap(({ name, type }) => (type === undefined ? [] : { name, type, isOptional: true }));
 }
