@@ -8,6 +8,7 @@ import {
   collect,
   corr,
   count,
+  countDistinct,
   defineAggregator,
   definePipeline,
   jsonLines,
@@ -21,6 +22,7 @@ import {
   running,
   stddev,
   sum,
+  type Rows as TypedRows,
   variance,
 } from "fanfold";
 import { testJob } from "fanfold/testing";
@@ -34,7 +36,7 @@ const dir = fileURLToPath(new URL(`../../.fanfold/ordered-steps-${process.pid}`,
 beforeAll(() => void mkdirSync(dir, { recursive: true }));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
-type Plan = (rows: Rows & { keyBy(field: unknown): Rows }) => Rows;
+type Plan = (rows: Rows) => Rows;
 const declared = jsonLines({ fields: { id: "int32", shop: "string?", price: "number" } });
 const pipelineOf = (plan: Plan, reader: unknown = jsonLines()): AnyPipeline =>
   definePipeline({
@@ -152,7 +154,6 @@ describe("a misspelled field is named", () => {
     joinAsOf: (rows) => rows.joinAsOf(rows.select("id").rename({ id: "prcie" }), { on: "prcie" }),
     rename: (rows) => rows.rename({ prcie: "cost" }),
     drop: (rows) => rows.drop("prcie"),
-    keyBy: (rows) => rows.keyBy(["shop", "prcie"]),
     corr: (rows) => rows.groupBy("shop", { r: corr("id", "prcie") }),
     maxBy: (rows) => rows.groupBy("shop", { r: maxBy<Row>("prcie" as never) }),
     "field of pivot": (rows) => rows.groupBy("shop", pivot("prcie", [1], count())),
@@ -203,20 +204,71 @@ it("refuses a prefix if the fields of the left side are not known", async () => 
   );
 });
 
-it("gives the key null to a row without the field", async () => {
-  const rows = [
-    { id: 1, shop: "s", price: 1 },
-    { id: 2, price: 1 },
-  ];
-  for (const reader of [declared, jsonLines()]) {
-    const keysBy = (key: unknown) =>
-      answerOf((rows) => rows.keyBy(key).map(([key]: unknown[]) => key), rows, reader);
-    expect(await keysBy("shop")).toEqual(["s", null]);
-    expect(await keysBy(["id", "shop"])).toEqual([
-      [1, "s"],
-      [2, null],
+describe("as in released versions", () => {
+  it("a row without the field of keyBy() is a bad record", async () => {
+    const file = join(dir, "keys.jsonl");
+    writeFileSync(file, '{"id":1,"shop":"s","price":1}\n{"id":2,"price":1}\n');
+    const plan = (rows: TypedRows<{ shop: string }>) => rows.keyBy("shop").reduce("n", count());
+    for (const reader of [declared, jsonLines()]) {
+      const { outputs } = await runOnFiles(pipelineOf(plan as never, reader), [file], dir, {
+        skipBadRecords: 1,
+      });
+      expect(outputs["answer"]).toEqual([["s", 1]]);
+    }
+  });
+
+  it("a join without a match works although a map lists a field of the other side", async () => {
+    const plan: Plan = (rows) =>
+      rows.joinOn(
+        rows.map(() => ({ id: -1, shop: "t" })),
+        "id",
+      );
+    const { outputs, warnings } = await testJob(pipelineOf(plan, declared), { records: { rows: sales } });
+    expect([outputs["answer"], warnings]).toEqual([
+      [],
+      [expect.stringMatching(/both sides have the field "shop"/)],
     ]);
-  }
+  });
+});
+
+describe("the values that a window cannot spill", () => {
+  const rows = Array.from({ length: 9000 }, (_, id) => ({
+    id,
+    half: id % 2,
+    day: 1,
+    x: ((id * 7919) % 1009) - id / 8,
+  }));
+  const run = async (plan: Plan, valueBytesMax: number): Promise<Row[]> => {
+    const file = join(dir, "held.jsonl");
+    writeFileSync(file, rows.map((row) => JSON.stringify(row)).join("\n"));
+    const { outputs } = await runOnFiles(pipelineOf(plan), [file], dir, {
+      valueBytesMax,
+      skipBadRecords: 9000,
+    });
+    return outputs["answer"] as Row[];
+  };
+
+  it.each([
+    ["running median", running(median("x")), 25_000],
+    ["running countDistinct", running(countDistinct("id")), 100_000],
+    ["rolling median", rolling(median("x"), { range: 1 }), 300_000],
+  ])("are limited for each group: %s", async (_, n, bytes) => {
+    await expect(run((rows) => rows.window({ order: "day" }, { n }), bytes)).rejects.toMatchObject({
+      code: "VALUE_TOO_LARGE",
+      message: expect.stringMatching(/the field "n" .* --memory/),
+    });
+    expect(await run((rows) => rows.window({ by: "half", order: "day" }, { n }), bytes)).toHaveLength(
+      rows.length,
+    );
+  });
+
+  it("give the running median of a large group", async () => {
+    const answer = await run((rows) => rows.window({ order: "id" }, { n: running(median("x")) }), 1e6);
+    for (let length = 4090; length <= rows.length; length += 97) {
+      const sorted = Float64Array.from(rows.slice(0, length), ({ x }) => x).sort();
+      expect(answer[length - 1]!["n"]).toBe((sorted[(length - 1) >> 1]! + sorted[length >> 1]!) / 2);
+    }
+  });
 });
 
 const askPython = pythonAnswers<{ x: number[]; y: number[] } | string, number[]>(`

@@ -28,9 +28,9 @@ export interface Aggregator<in V, out R> {
 
 /** Storage that the engine lends to aggregators whose state may not fit in memory. */
 export interface AggregatorRoom {
-  /** Returns a set of primitives that spills to disk. Its size may be read once. */
+  /** Returns a set of primitives that spills to disk. Its size may be read once per `finish`. */
   set(): { add(value: unknown): void; readonly size: number };
-  /** Returns a list of numbers that spills to disk. `atRanks` gives those at some places in ascending order, and may be called once. */
+  /** Returns a list of numbers that spills to disk. `atRanks` gives those at some places in ascending order, and may be called once per `finish`. */
   numbers(): { add(value: number): void; atRanks(ranks: readonly number[]): readonly number[] };
 }
 

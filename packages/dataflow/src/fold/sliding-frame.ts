@@ -13,6 +13,7 @@ import {
   partsWithin,
   savedOf,
 } from "@fanfold/job";
+import { ValueEncoder } from "../codec/value-encoder.js";
 import { compiledAggregator } from "./compiled-aggregator.js";
 import type { SpillingDeque } from "./spilling-deque.js";
 
@@ -20,12 +21,18 @@ type AnyAggregator = Aggregator<unknown, unknown>;
 type Entry = readonly [position: unknown, value: unknown];
 
 export interface SlidingFrame {
+  /** The memory of the rows that cannot spill. */
+  readonly heldBytes: number;
   add(position: unknown, row: unknown): void;
   /** Removes rows from the start of the frame for as long as their position passes the test. */
   dropWhile(isOut: (position: unknown) => boolean): void;
   result(): unknown;
   clear(): void;
 }
+
+/** The heap that a held row takes besides its values. */
+const rowBytes = 128;
+const encoder = new ValueEncoder();
 
 /** Their states have a fixed size, and a saved state is never modified. */
 const smallKinds: readonly AggregatorKind[] = [
@@ -50,6 +57,7 @@ export function slidingFrame(by: AnyAggregator, deque: <T>() => SpillingDeque<T>
 }
 
 class TwoStacks implements SlidingFrame {
+  readonly heldBytes = 0;
   readonly #by: AnyAggregator;
   /** Saved states, with that of the oldest row on top. */
   readonly #older: SpillingDeque<Entry>;
@@ -104,19 +112,23 @@ class TwoStacks implements SlidingFrame {
 
 /** Aggregates the whole frame for each result. A state for each row would take memory by the square of the frame's size. */
 class HeldRows implements SlidingFrame {
+  heldBytes = 0;
   readonly #by: AnyAggregator;
-  #entries: Entry[] = [];
+  #entries: (readonly [...Entry, bytes: number])[] = [];
 
   constructor(by: AnyAggregator) {
     this.#by = compiledAggregator(by);
   }
 
   add(position: unknown, row: unknown): void {
-    this.#entries.push([position, row]);
+    const bytes = rowBytes + 2 * encoder.encode(row);
+    this.#entries.push([position, row, bytes]);
+    this.heldBytes += bytes;
   }
 
   dropWhile(isOut: (position: unknown) => boolean): void {
-    while (this.#entries.length > 0 && isOut(this.#entries[0]![0])) this.#entries.shift();
+    while (this.#entries.length > 0 && isOut(this.#entries[0]![0]))
+      this.heldBytes -= this.#entries.shift()![2];
   }
 
   result(): unknown {
@@ -128,6 +140,7 @@ class HeldRows implements SlidingFrame {
 
   clear(): void {
     this.#entries = [];
+    this.heldBytes = 0;
   }
 }
 

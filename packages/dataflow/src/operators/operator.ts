@@ -35,6 +35,8 @@ export interface Place {
   /** The index of the task, and the number of tasks in the stage. */
   readonly taskIndex: number;
   readonly tasks: number;
+  /** The memory that a side value may take. */
+  readonly valueBytesMax: number;
 }
 
 /** Where a step runs. */

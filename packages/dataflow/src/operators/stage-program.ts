@@ -35,6 +35,7 @@ export function programOfStage(
     stage,
     taskIndex: given?.task ?? 0,
     tasks: given?.tasks ?? 1,
+    valueBytesMax: given?.valueBytesMax ?? Number.POSITIVE_INFINITY,
   };
   const planned = output.type === "shuffle" ? output.exchanges : undefined;
   const parts = {

@@ -2,6 +2,7 @@
 import { isMissing } from "@fanfold/job";
 import type { StepOf, WindowField } from "@fanfold/planner";
 import { compiledAggregator } from "../fold/compiled-aggregator.js";
+import { HeldValues } from "../fold/held-values.js";
 import { resultSoFar, slidingFrame } from "../fold/sliding-frame.js";
 import type { SpillingDeque } from "../fold/spilling-deque.js";
 import { type FieldValues, getterOf } from "./row-literal.js";
@@ -12,6 +13,8 @@ export interface WindowColumn {
   start(): void;
   /** Returns the value for the next row. */
   next(row: FieldValues): unknown;
+  /** Returns the memory of the values that it cannot spill. */
+  heldBytes?(): number;
   /** Set if the value depends on later rows. It sees each row before `next` gets it. */
   readonly ahead?: {
     see(row: FieldValues): void;
@@ -88,11 +91,14 @@ function lead({ field, rows }: Of<"lead">, values: SpillingDeque<unknown>): Wind
 
 function running(field: Of<"running">): WindowColumn {
   const [by, resultOf] = [compiledAggregator(field.by), resultSoFar(field.by)];
+  const room = new HeldValues();
   let state: unknown;
   return {
     start() {
-      state = by.initial();
+      room.bytes = 0;
+      state = by.initial(room);
     },
+    heldBytes: () => room.bytes,
     next(row) {
       state = by.add(state as never, row);
       return resultOf(state);
@@ -106,6 +112,7 @@ function lastRows({ by, rows }: Of<"lastRows">, deque: NewDeque): WindowColumn {
   const isOut = (position: unknown): boolean => (position as number) <= count - rows;
   return {
     start: () => frame.clear(),
+    heldBytes: () => frame.heldBytes,
     next(row) {
       count += 1;
       frame.dropWhile(isOut);
@@ -131,6 +138,7 @@ function lastRange({ by, range }: Of<"lastRange">, field: string, deque: NewDequ
   };
   return {
     start: () => frame.clear(),
+    heldBytes: () => frame.heldBytes,
     next() {
       if (left === 0) [left, result] = results.shift();
       left -= 1;

@@ -1,4 +1,4 @@
-import { copyOf, fieldOf, isMissing } from "@fanfold/job";
+import { copyOf, FanfoldError, fieldOf, isMissing } from "@fanfold/job";
 import { fieldsOfWindow, isInInputOrder, pathToSameGroups, type StepOf } from "@fanfold/planner";
 import { SpillingDeque } from "../fold/spilling-deque.js";
 import { keyedRows } from "./keyed-rows.js";
@@ -15,7 +15,10 @@ import {
   shuffleOfGroups,
   tieBreakOf,
 } from "./sorted-groups.js";
-import { windowColumn } from "./window-columns.js";
+import { type WindowColumn, windowColumn } from "./window-columns.js";
+
+/** The values that cannot spill may take as much memory as this many side values, which is half of `--memory`. */
+const heldShare = 4;
 
 export const window: OperatorKind<StepOf<"window">> = {
   shuffle: ({ by }) => shuffleOfGroups(by),
@@ -57,6 +60,7 @@ export const window: OperatorKind<StepOf<"window">> = {
     const columns = step.computed.map((field) => windowColumn(field, step, deque));
     const aheads = columns.flatMap(({ ahead }) => ahead ?? []);
     const [isSameGroup, give, check] = [sameIn(step.by), eachAsRecord(next, at), checkerOf(step)];
+    const checkMemory = memoryCheckOf(step, columns, heldShare * at.valueBytesMax);
     const makers = extenderOf(`"${step.name}"`, step.fields);
     const values: unknown[] = [];
     const finish = (row: FieldValues): void => {
@@ -80,6 +84,7 @@ export const window: OperatorKind<StepOf<"window">> = {
           for (const column of columns) column.start();
         }
         previous = row;
+        checkMemory();
         if (aheads.length === 0) return finish(row);
         waiting.push(row);
         for (const ahead of aheads) ahead.see(row);
@@ -93,6 +98,27 @@ export const window: OperatorKind<StepOf<"window">> = {
     };
   },
 };
+
+/** Returns a function that throws `VALUE_TOO_LARGE` once the columns hold too much of a group. */
+function memoryCheckOf(
+  { name, fields }: StepOf<"window">,
+  columns: readonly WindowColumn[],
+  bytesMax: number,
+): () => void {
+  const holders = columns.filter((column) => column.heldBytes !== undefined);
+  return () => {
+    let bytes = 0;
+    for (const column of holders) bytes += column.heldBytes!();
+    if (bytes <= bytesMax) return;
+    const sizes = columns.map((column) => column.heldBytes?.() ?? 0);
+    const field = fields[sizes.indexOf(Math.max(...sizes))]!;
+    const message = `"${name}": the values that the field ${JSON.stringify(field)} needs of one group do not fit in half of --memory. Increase --memory, or use smaller groups or ranges. In running(), approxDistinct() and quantiles() need little memory.`;
+    // With `function`, no record is blamed or skipped.
+    throw new FanfoldError("VALUE_TOO_LARGE", message, {
+      details: { field, function: "setup", retry: "never" },
+    });
+  };
+}
 
 /** Returns a function that refuses a bad row before any column has seen it. Aggregators are tried only if the row can be skipped. */
 function checkerOf({
