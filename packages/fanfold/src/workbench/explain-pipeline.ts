@@ -79,7 +79,8 @@ function reading(
     ];
   if (stage.isStored) return [builtIn("read the stored rows")];
   const { reduce } = program.shuffle;
-  const isReduced = reduce !== undefined && !("builtIn" in reduce);
+  // The aggregator of `distinctOn` is not one that the user has named.
+  const isReduced = reduce !== undefined && !("builtIn" in reduce) && head.type !== "distinctOn";
   const called = kindOf(head).describeCall?.(head);
   return [
     describe(head, true),
