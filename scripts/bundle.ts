@@ -178,6 +178,8 @@ function recordCode(): void {
       outfile: recorder,
     });
     for (const [name, content] of Object.entries(recordedJobs)) record(name, content, { dir, recorder });
+    // One job is enough for the executors of a daemon: most of their code is for starting.
+    record("words", recordedJobs["words"] ?? "", { dir, recorder, flag: "--no-flush-bytecode" });
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }
@@ -187,15 +189,19 @@ function recordCode(): void {
 function record(
   name: string,
   content: string,
-  place: { readonly dir: string; readonly recorder: string },
+  place: { readonly dir: string; readonly recorder: string; readonly flag?: string },
 ): void {
-  const { dir, recorder } = place;
+  const { dir, recorder, flag } = place;
   const input = join(dir, `${name}.input`);
   writeFileSync(input, content);
   const command = join(root, "packages/cli/bin/fanfold.js");
   const job = join(root, `bench/speed/jobs/${name}.ts`);
-  const args = [command, "run", job, input, "--out", join(dir, name), "--workers", "1"];
-  const env = { ...process.env, NODE_OPTIONS: `--require ${JSON.stringify(recorder)}` };
+  const args = [command, "run", job, input, "--out", join(dir, name), "--workers", "1", "--force"];
+  const env = {
+    ...process.env,
+    NODE_OPTIONS: `--require ${JSON.stringify(recorder)}`,
+    RECORD_EXECUTOR_FLAG: flag,
+  };
   const { status, stderr } = spawnSync(process.execPath, args, { env, encoding: "utf8" });
   if (status !== 0) throw new Error(`the job that is to be recorded failed:\n${stderr}`);
 }

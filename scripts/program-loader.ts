@@ -25,8 +25,10 @@ type Program = (
 type Recorder = (script: Script, codeFile: string) => void;
 
 const programFile = join(__dirname, fanfoldProgram);
+// The executors of a worker daemon have this flag, and so need code of their own.
+const variant = process.execArgv.includes("--no-flush-bytecode") ? ".no-flush" : "";
 // The program's name has its content in it: V8 itself would only compare the length.
-const codeFile = `${programFile}.${process.version}-${process.arch}.code`;
+const codeFile = `${programFile}.${process.version}-${process.arch}${variant}.code`;
 const recorder = (globalThis as { fanfoldRecordCode?: Recorder }).fanfoldRecordCode;
 const require = modules.createRequire(programFile);
 

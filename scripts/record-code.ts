@@ -2,7 +2,9 @@
  * Loaded by the build ahead of a program (`--require`) that runs a small job: writes down what V8 has compiled for it by
  * then. Executors are killed when they are done, so it is written again and again.
  */
+import childProcess, { type SpawnOptions } from "node:child_process";
 import { renameSync, writeFileSync } from "node:fs";
+import { basename } from "node:path";
 import v8 from "node:v8";
 import type { Script } from "node:vm";
 
@@ -12,6 +14,16 @@ const writeEveryMs = 5;
 // V8 takes code only with the flags that it was made by, and a program is loaded before it can set its own.
 Object.assign(v8, { setFlagsFromString: () => undefined });
 
+// For the code of a daemon's executors, those of `fanfold run` get their flag. Node does not take it from `NODE_OPTIONS`.
+const executorFlag = process.env["RECORD_EXECUTOR_FLAG"];
+if (executorFlag !== undefined) {
+  const { spawn } = childProcess;
+  Object.assign(childProcess, {
+    spawn: (file: string, args: readonly string[], options: SpawnOptions) =>
+      spawn(file, file === process.execPath ? [executorFlag, ...args] : args, options),
+  });
+}
+
 Object.assign(globalThis, {
   fanfoldRecordCode(script: Script, codeFile: string): void {
     const write = (): void => {
@@ -19,7 +31,8 @@ Object.assign(globalThis, {
       writeFileSync(own, script.createCachedData());
       renameSync(own, codeFile);
     };
-    setInterval(write, writeEveryMs).unref();
+    // The command ends by itself, and writing takes longer than the time between two writes.
+    if (basename(codeFile).startsWith("executor")) setInterval(write, writeEveryMs).unref();
     process.on("exit", write);
   },
 });

@@ -29,14 +29,18 @@ describe("a built program", () => {
     expect(run()).toMatch(/^\d+\.\d+\.\d+$/);
   });
 
-  it.each([built, executor])("has code that V8 takes: %s", (programs) => {
-    const file = readdirSync(programs).find((name) => name.endsWith(".code"))!;
+  it.each([
+    [built, ".code", []],
+    [executor, ".code", []],
+    [executor, ".no-flush.code", ["--no-flush-bytecode"]],
+  ])("has code that V8 takes: %s, %s", (programs, ending, flags) => {
+    const file = readdirSync(programs).find((name) => name.endsWith(`${process.arch}${ending}`))!;
     const program = join(programs, file.slice(0, file.indexOf(".cjs") + 4));
     const load = `const { readFileSync } = require("node:fs");
       const source = require("node:module").wrap(readFileSync(process.argv[1], "latin1"));
       const options = { filename: process.argv[1], cachedData: readFileSync(process.argv[2]) };
       console.log(new (require("node:vm").Script)(source, options).cachedDataRejected);`;
-    const args = ["--eval", load, program, join(programs, file)];
+    const args = [...flags, "--eval", load, program, join(programs, file)];
     expect(spawnSync(process.execPath, args, { encoding: "utf8" }).stdout).toBe("false\n");
   });
 

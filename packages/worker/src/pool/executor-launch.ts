@@ -25,8 +25,8 @@ export function heapLimitOf(bytesMax: number): number {
 function engineFlags(hasProfiler: boolean): readonly string[] {
   const { node, bun, deno } = process.versions;
   if (bun !== undefined || deno !== undefined) return [];
-  // V8 aborts the process if a collection that is under way drops bytecode while a profile begins. With this flag it refuses the
-  // compiled code of the build, so the short-lived executors of an embedded cluster go without.
+  // V8 aborts the process if a collection that is under way drops bytecode while a profile begins. The build records compiled
+  // code with this flag and without, since V8 takes code only with the flags that it was made by.
   const flags = hasProfiler ? ["--no-flush-bytecode"] : [];
   // All cores run tasks, so a compiler thread only takes turns with a task that runs slow code meanwhile. From Node 22 on, V8 has a
   // faster compiler for that time.
