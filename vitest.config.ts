@@ -9,6 +9,7 @@ import {
   type TestProjectInlineConfiguration,
 } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { linkedPath, linkPackages } from "./test/linked-packages.js";
 
 // Every test file is in exactly one of two sets, by its folder: `pnpm test` runs "quick", and `pnpm test:slow` runs "slow".
 const unitTests = ["{packages,examples}/*/test/**/*.test.ts", "scripts/test/**/*.test.ts"];
@@ -73,20 +74,25 @@ const withFixedSeed: Plugin = {
 const mockingTest = "/collect-garbage.test.ts";
 
 /**
- * Tests name a package's sources, and get its built files. Vite would transform the sources for each run and evaluate them for each test
- * file, and would turn every call between two modules into a lookup.
+ * Tests name a package or its sources, and get its built and linked files. Vite would transform the sources for each run and evaluate
+ * them for each test file, and would turn every call between two modules into a lookup.
  */
 const withBuiltSources: Plugin = {
   name: "built-sources",
   enforce: "pre",
   resolveId: {
-    filter: { id: /^\.\.\/.*\bsrc\/.*\.js$/ },
-    handler(name, importer) {
-      const built = posix.join(importer ?? "", "..", name).replace(/(\/packages\/[^/]+)\/src\//, "$1/dist/");
-      return existsSync(built) && !importer?.endsWith(mockingTest) ? built : undefined;
+    filter: { id: /^\.\.\/.*\b(src|dist)\/.*\.js$|^@fanfold\/|^fanfold(\/|$)/ },
+    async handler(name, importer = "") {
+      if (importer.endsWith(mockingTest)) return undefined;
+      const built = name.startsWith(".")
+        ? posix.join(importer, "..", name).replace(/(\/packages\/[^/]+)\/src\//, "$1/dist/")
+        : (await this.resolve(name, importer))?.id;
+      return built === undefined ? undefined : [linkedPath(built), built].find(existsSync);
     },
   },
 };
+
+await linkPackages(fileURLToPath(new URL("packages", import.meta.url)));
 
 /** A set does not extend the root configuration: the `maxWorkers` that it would inherit overrides the one on the command line. */
 function testSet(name: string, include: string[], exclude: string[]): TestProjectInlineConfiguration {
