@@ -58,6 +58,16 @@ function programOf({ exports }: Surface, module: string): string {
   return [`import * as all from "${module}";`, ...uses, ...members, ""].join("\n");
 }
 
+/** The releases share most commands, and today's help is the same for all of them. */
+const helps = new Map<string, string>();
+
+async function helpOf(command: string): Promise<string> {
+  const words = command === "fanfold" ? [] : command.split(" ");
+  const help = helps.get(command) ?? (await fanfold([...words, "--help"])).stdout;
+  helps.set(command, help);
+  return help;
+}
+
 describe.each(["e699c5b", "0f7a39b", "1a45e431"])("the surface of %s", (release) => {
   const surface = JSON.parse(
     readFileSync(new URL(`${release}/surface.json`, import.meta.url), "utf8"),
@@ -82,9 +92,8 @@ describe.each(["e699c5b", "0f7a39b", "1a45e431"])("the surface of %s", (release)
   it("runs: every command takes its flags", async () => {
     const missing: string[] = [];
     for (const [name, { flags }] of Object.entries(surface.commands)) {
-      const words = name === "fanfold" ? [] : name.split(" ");
-      const { stdout } = await fanfold([...words, "--help"]);
-      missing.push(...flags.filter((flag) => !stdout.includes(flag)).map((flag) => `${name} ${flag}`));
+      const help = await helpOf(name);
+      missing.push(...flags.filter((flag) => !help.includes(flag)).map((flag) => `${name} ${flag}`));
     }
     expect(missing).toEqual([]);
   });
