@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type AnyPipeline, resumeJob, stepRows, submitJob } from "fanfold";
 import { beforeEach, expect, it } from "vitest";
+import { sweep } from "../sweeps.js";
 import { fanfold, outputLines, startWorker, tempFolder, token } from "./fanfold-process.js";
 import { patiently, Replicas } from "./replicas.js";
 
@@ -59,17 +60,18 @@ it("gives the same rows in the simulator, whichever workers die", async () => {
      const rows = some.union(sales).joinOn(totals.broadcast(), "shop").distinct();
      return { rows: rows.orderBy(["-total", "shop", "price"]).limit(20) };`,
   );
+  const seeds = sweep({ sample: 1, full: 4 });
   const { exitCode, stdout, stderr } = await fanfold([
     "sim",
     job,
     at("sales.jsonl"),
     "--seeds",
-    "4",
+    String(seeds),
     "--kill-workers",
     "--json",
   ]);
   expect(exitCode, stderr).toBe(0);
-  expect(JSON.parse(stdout)).toMatchObject({ ended: { succeeded: 4 }, failures: [] });
+  expect(JSON.parse(stdout)).toMatchObject({ ended: { succeeded: seeds }, failures: [] });
 });
 
 it("keeps warnings and random rows through a failure, a new leader and a resume", async () => {

@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { beforeEach, describe, expect, it } from "vitest";
+import { sweep } from "../sweeps.js";
 import { fanfold, jobs, tempFolder } from "./fanfold-process.js";
 
 const fixtures: string = fileURLToPath(new URL("../../packages/simulation/test/fixtures/", import.meta.url));
@@ -18,6 +19,7 @@ beforeEach(() => {
 
 describe("fanfold sim", () => {
   it("runs a job through seeds, the same way each time, and tells what became of it", async () => {
+    const seeds = sweep({ sample: 2, full: 6 });
     const args = [
       "sim",
       words,
@@ -25,7 +27,7 @@ describe("fanfold sim", () => {
       "--seed",
       "42",
       "--seeds",
-      "6",
+      String(seeds),
       "--kill-workers",
       "--drop",
       "5%",
@@ -34,7 +36,7 @@ describe("fanfold sim", () => {
     const [first, again] = [await fanfold(args), await fanfold([...args, "--threads", "1"])];
     expect(first.exitCode).toBe(0);
     const [one, other] = [first, again].map(({ stdout }) => JSON.parse(stdout) as Record<string, unknown>);
-    expect(one).toMatchObject({ first: 42, seeds: 6, ended: { succeeded: 6 }, failures: [] });
+    expect(one).toMatchObject({ first: 42, seeds, ended: { succeeded: seeds }, failures: [] });
     expect(other?.["traceHash"]).toBe(one?.["traceHash"]);
   });
 

@@ -9,6 +9,7 @@ import { type JobRun, resumeJob, submitJob } from "fanfold";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { FanfoldProcess, fanfold, startWorker, tempFolder, token } from "../cluster/fanfold-process.js";
 import { patiently, Replicas } from "../cluster/replicas.js";
+import { sweep } from "../sweeps.js";
 import { defaultSettings, hasPostgres, leftoversQuery, PostgresServer } from "./postgres-server.js";
 
 const job = fileURLToPath(new URL("./jobs/order-totals.ts", import.meta.url));
@@ -92,7 +93,7 @@ describe.skipIf(!hasPostgres).each([
     await server.startAgain(settings);
   });
 
-  it.each([
+  const kills = [
     ["reading", ["worker"]],
     ["before-prepare", ["worker"]],
     ["copying", ["server"]],
@@ -101,28 +102,38 @@ describe.skipIf(!hasPostgres).each([
     ["before-commit", ["server"]],
     ["before-commit", ["worker", "leader"]],
     ["after-commit", ["worker", "leader", "server"]],
-  ] as const)("writes each row once when at %s the %j are killed", async (moment, victims) => {
-    const { replicas, run, worker } = await heldAt(
-      moment,
-      victims.some((victim) => victim === "leader") ? 3 : 1,
-    );
-    if (moment !== "after-commit") expect(await totals()).toEqual([]);
-    expect(existsSync(at("out"))).toBe(false);
-    for (const victim of victims) {
-      if (victim === "worker") worker.child.kill("SIGKILL");
-      else if (victim === "leader") await replicas.kill(await replicas.leader());
-      else await server.kill();
-    }
-    rmSync(at("hold"));
-    if (victims.some((victim) => victim === "server")) await server.startAgain();
-    await run.result();
-    expect(await totals()).toEqual(
-      await server.query(
-        "SELECT customer, sum(cents) AS total FROM orders GROUP BY customer ORDER BY customer",
-      ),
-    );
-    expect(await prepared()).toEqual([]);
-  });
+  ] as const;
+  // Each server gets the moments at which rows are prepared, where the two differ most, and some of the others.
+  const sample = kills.filter(
+    ([moment], index) =>
+      /after-prepare|before-commit/.test(moment) || index % 2 === Number(settings === defaultSettings),
+  );
+
+  it.each(sweep({ sample, full: [...kills] }))(
+    "writes each row once when at %s the %j are killed",
+    async (moment, victims) => {
+      const { replicas, run, worker } = await heldAt(
+        moment,
+        victims.some((victim) => victim === "leader") ? 3 : 1,
+      );
+      if (moment !== "after-commit") expect(await totals()).toEqual([]);
+      expect(existsSync(at("out"))).toBe(false);
+      for (const victim of victims) {
+        if (victim === "worker") worker.child.kill("SIGKILL");
+        else if (victim === "leader") await replicas.kill(await replicas.leader());
+        else await server.kill();
+      }
+      rmSync(at("hold"));
+      if (victims.some((victim) => victim === "server")) await server.startAgain();
+      await run.result();
+      expect(await totals()).toEqual(
+        await server.query(
+          "SELECT customer, sum(cents) AS total FROM orders GROUP BY customer ORDER BY customer",
+        ),
+      );
+      expect(await prepared()).toEqual([]);
+    },
+  );
 
   it("removes what a killed `fanfold run` has left, and writes each row once", async () => {
     writeFileSync(at("hold"), "after-prepare");

@@ -8,6 +8,7 @@ import { copyFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { sweep } from "../sweeps.js";
 import { fuzzFolder } from "./decoders.js";
 import { Chance, mutant, overwritten, withTokens } from "./mutation.js";
 import { fuzzedReaders } from "./readers.js";
@@ -16,7 +17,7 @@ const seed = Number(process.env["FANFOLD_FUZZ_SEED"] ?? 20_240_229);
 const minutes = Number(process.env["FANFOLD_FUZZ_MINUTES"] ?? 0);
 const only = process.env["FANFOLD_FUZZ_READER"] ?? "";
 const readers = fuzzedReaders.filter(({ name }) => only === "" || name === only);
-const quickFiles = 400;
+const quickFiles = sweep({ sample: 120, full: 400 });
 /** No file is over a few hundred kilobytes, so a reader that takes this long hangs. */
 const readMsMax = 30_000;
 const faultsMax = 20;

@@ -10,6 +10,7 @@ import { isDeepStrictEqual } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { LocalCluster, Plan } from "fanfold";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { sweep } from "../sweeps.js";
 import { type Digests, digestsOf } from "./outputs/digests.js";
 import { writePipelineInputs } from "./outputs/inputs.js";
 
@@ -17,6 +18,12 @@ const source = process.env["FANFOLD_RELEASED"];
 const checkout: string = source ?? fileURLToPath(new URL("../../", import.meta.url));
 const recordsFile: string = fileURLToPath(new URL("0f7a39b/pipelines.json.gz", import.meta.url));
 const dir: string = mkdtempSync(join(tmpdir(), "fanfold-pipelines-"));
+
+/** The outputs of the sample have every kind of step. */
+const seeds = sweep({
+  sample: [0, 1, 15, 16, 17, 18, 36, 38],
+  full: Array.from({ length: 40 }, (_, seed) => seed),
+});
 
 /** The inputs of each pipeline. A number after the name is the seed. */
 const runs: Readonly<Record<string, Readonly<Record<string, string>>>> = {
@@ -30,7 +37,7 @@ const runs: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "shop-figures": { sales: "shops.csv" },
   "tf-idf": { texts: "books" },
   "top-words": { books: "books" },
-  ...Object.fromEntries(Array.from({ length: 40 }, (_, seed) => [`random ${seed}`, { a: "a", b: "b" }])),
+  ...Object.fromEntries(seeds.map((seed) => [`random ${seed}`, { a: "a", b: "b" }])),
 };
 
 interface Published {
@@ -90,6 +97,7 @@ if (source === undefined) {
   });
 } else {
   it("records the plans and what they publish", async () => {
+    expect(seeds, "set FANFOLD_SWEEPS=full").toHaveLength(40);
     const published: Record<string, Published> = {};
     for (const name of Object.keys(runs)) published[name] = await publish(name);
     writeFileSync(recordsFile, gzipSync(JSON.stringify(published)));

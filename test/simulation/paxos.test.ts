@@ -1,10 +1,13 @@
 /** The model is in packages/paxos/test/simulation; `pnpm sim --seeds N` runs any number of seeds of it. */
 import { describe, expect, it } from "vitest";
 import { runSeed, runSeeds } from "../../packages/paxos/test/simulation/run-seeds.js";
+import { sweep } from "../sweeps.js";
 
 /** `PAXOS_SEED=123` replays one seed; `PAXOS_SEEDS=100000` runs more of them. */
 const first = Number(process.env["PAXOS_SEED"] ?? 1);
-const count = Number(process.env["PAXOS_SEEDS"] ?? (process.env["PAXOS_SEED"] ? 1 : 1000));
+const count = Number(
+  process.env["PAXOS_SEEDS"] ?? (process.env["PAXOS_SEED"] ? 1 : sweep({ sample: 250, full: 1000 })),
+);
 const batch = 250;
 
 describe("clusters of 3 and 5 on virtual time, under every mixture of faults", () => {

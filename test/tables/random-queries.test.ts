@@ -7,13 +7,14 @@ import { testJob } from "fanfold/testing";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { knownRules } from "../../packages/planner/dist/index.js";
 import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
+import { sweep } from "../sweeps.js";
 import { Draws } from "./draws.js";
 import pipeline from "./jobs/random-queries.js";
 import { describeQuery, randomQuery } from "./random-queries.js";
 import { type Row, randomTables, schemas, type Tables } from "./random-tables.js";
 import { runOnFiles } from "./run-on-files.js";
 
-const seedCount = Number(process.env["FANFOLD_SEEDS"] ?? 100);
+const seedCount = Number(process.env["FANFOLD_SEEDS"] ?? sweep({ sample: 50, full: 100 }));
 const range = (from: number, length: number): number[] => Array.from({ length }, (_, n) => from + n);
 
 const askDuckDb = pythonAnswers<{ schemas: object; tables: Tables; sql: string }, Row[]>(`

@@ -5,6 +5,7 @@
 import { deepStrictEqual } from "node:assert";
 import { collect, count, defineAggregator, type Input, max, min, rowNumber, sum, topK } from "@fanfold/job";
 import { afterEach, expect, it, vi } from "vitest";
+import { sweep } from "../../../test/sweeps.js";
 import { AsciiTexts, type Column, type RecordBatch } from "../src/index.js";
 import { textOf } from "./plain-interpreter.js";
 import { randomOf } from "./random-numbers.js";
@@ -15,7 +16,9 @@ afterEach(() => void vi.unstubAllEnvs());
 type Row = Record<string, unknown>;
 type Random = ReturnType<typeof randomOf>;
 
-const [from = 0, to = 0] = (process.env["FANFOLD_SEEDS"] ?? "0-6").split("-").map(Number);
+const [from = 0, to = 0] = (process.env["FANFOLD_SEEDS"] ?? sweep({ sample: "0-3", full: "0-6" }))
+  .split("-")
+  .map(Number);
 const seeds = range(to - from).map((n) => from + n);
 
 const types: readonly ((n: number) => unknown)[] = [

@@ -3,13 +3,16 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { knownRules } from "@fanfold/planner";
 import { afterAll, afterEach, expect, it, vi } from "vitest";
+import { sweep } from "../../../test/sweeps.js";
 import { makeFolder } from "./memory-ports.js";
 import { runPipeline } from "./pipeline-runs.js";
 import { interpret, plainAggregators, textOf } from "./plain-interpreter.js";
 import { randomOf } from "./random-numbers.js";
 import { randomInputs, randomPipeline } from "./random-pipelines.js";
 
-const [from = 0, to = 0] = (process.env["FANFOLD_SEEDS"] ?? "0-120").split("-").map(Number);
+const [from = 0, to = 0] = (process.env["FANFOLD_SEEDS"] ?? sweep({ sample: "0-40", full: "0-120" }))
+  .split("-")
+  .map(Number);
 const folder = makeFolder();
 afterEach(() => void vi.unstubAllEnvs());
 afterAll(() => folder.remove());

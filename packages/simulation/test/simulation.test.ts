@@ -11,11 +11,12 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { sweep } from "../../../test/sweeps.js";
 import { noFaults, Simulation, type SimulationOptions } from "../src/index.js";
 
 /** Longer runs are `fanfold sim`. */
 const seeds = 20;
-const pipelineSeeds = 3;
+const pipelineSeeds = sweep({ sample: 1, full: 3 });
 
 let dir: string;
 let input: string;

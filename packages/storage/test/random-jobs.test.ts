@@ -7,6 +7,7 @@ import { decodeKey, encodeKey } from "@fanfold/dataflow";
 import { type Aggregator, type AnyJob, FanfoldError, type Key } from "@fanfold/job";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { sweep } from "../../../test/sweeps.js";
 import { jsonTextOf } from "../src/formats/columns/json-text.js";
 import { anyBreaks, broken, text } from "./random-inputs.js";
 import {
@@ -211,7 +212,7 @@ test(
         expect(found).toEqual(expected);
       },
     );
-    await fc.assert(property, limitsOf(100));
+    await fc.assert(property, limitsOf(sweep({ sample: 40, full: 100 })));
   },
   timeout,
 );

@@ -1,0 +1,10 @@
+/** Broad sweeps run a fixed sample, so that CI ends in time. `FANFOLD_SWEEPS=full`, which `pnpm test:all` sets, runs all of each. */
+import { env } from "node:process";
+
+const extent = env["FANFOLD_SWEEPS"] || "sample";
+if (extent !== "sample" && extent !== "full")
+  throw new Error(`FANFOLD_SWEEPS must be "sample" or "full", not "${extent}"`);
+
+export function sweep<T>(choices: { readonly sample: T; readonly full: T }): T {
+  return choices[extent as keyof typeof choices];
+}
