@@ -94,6 +94,10 @@ const withBuiltSources: Plugin = {
 
 await linkPackages(fileURLToPath(new URL("packages", import.meta.url)));
 
+const builtLibrary = new RegExp(
+  `^${fileURLToPath(new URL("dist/", import.meta.url)).replaceAll(/[^\w/]/g, "\\$&")}`,
+);
+
 /** A set does not extend the root configuration: the `maxWorkers` that it would inherit overrides the one on the command line. */
 function testSet(name: string, include: string[], exclude: string[]): TestProjectInlineConfiguration {
   return {
@@ -106,7 +110,7 @@ function testSet(name: string, include: string[], exclude: string[]): TestProjec
       testTimeout: 240_000,
       hookTimeout: 240_000,
       // Node loads what is built already, so Vite does not transform it for the tests.
-      server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },
+      server: { deps: { external: [/\/packages\/[^/]+\/dist\//, builtLibrary] } },
       // Every Node process would parse these certificates as it starts. Only npm needs them.
       env: { NODE_EXTRA_CA_CERTS: "", REGISTRY_CA_CERTS: process.env["NODE_EXTRA_CA_CERTS"] ?? "" },
     },
