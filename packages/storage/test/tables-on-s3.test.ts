@@ -7,11 +7,13 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
   createSinkFactory,
   discardDestination,
+  firstRows,
   type PublishRequest,
   planSplits,
   prepareDestination,
   preparePublication,
   publish,
+  surveyInput,
   uploadOutputs,
   useS3Access,
   type WinningTask,
@@ -112,6 +114,16 @@ describe.skipIf(s3Problem !== undefined)("a table on S3", () => {
     expect(found.length).toBe(70_000);
     expect(found.at(-1)).toEqual(rows[69_999]);
     expect((await rowsOf(table.reader, "sales")).length).toBe(rows.length);
+    const survey = await surveyInput([`s3://${bucket}/sales`]);
+    expect(survey).toMatchObject({ format: "parquet", folders: ["day"] });
+    expect(await firstRows(survey, 2)).toEqual(rows.slice(0, 2));
+  });
+
+  test("in CSV shows its fields and first rows", async () => {
+    await store.write("look/towns.csv", Buffer.from("town;share\nUlm;1,5\nBonn;2,25\n"));
+    const survey = await surveyInput([`s3://${bucket}/look/towns.csv`]);
+    expect(survey.fields.map(({ type }) => type)).toEqual(["string", "number"]);
+    expect(await firstRows(survey, 1)).toEqual([{ town: "Ulm", share: 1.5 }]);
   });
 
   test("in Arrow's format is read by its record batches", async () => {
