@@ -204,8 +204,33 @@ it("refuses a prefix if the fields of the left side are not known", async () => 
   );
 });
 
+const keyless = [
+  { id: 1, shop: "s", price: 1 },
+  { id: 2, price: 1 },
+];
+const keysBy = (key: unknown, isGrouped: boolean, reader: unknown = declared): Promise<unknown> => {
+  const plan = (rows: TypedRows<{ shop: string }>) => {
+    const pairs = rows.keyBy(key as "shop");
+    return isGrouped ? pairs.reduce("n", count()).map(([key]) => key) : pairs.map(([key]) => String(key));
+  };
+  return answerOf(plan as never, keyless, reader);
+};
+
+it("keyBy() groups the rows that lack an optional field under the key null", async () => {
+  expect(await keysBy("shop", true)).toEqual([null, "s"]);
+  expect(await keysBy(["id", "shop"], true)).toEqual([
+    [1, "s"],
+    [2, null],
+  ]);
+});
+
 describe("as in released versions", () => {
-  it("a row without the field of keyBy() is a bad record", async () => {
+  it("a missing key is undefined for functions, and an error if its field is not declared", async () => {
+    expect(await keysBy("shop", false)).toEqual(["s", "undefined"]);
+    await expect(keysBy("shop", true, jsonLines())).rejects.toMatchObject({ code: "KEY_UNSUPPORTED" });
+  });
+
+  it("a row without the field of keyBy() is skipped as a bad record", async () => {
     const file = join(dir, "keys.jsonl");
     writeFileSync(file, '{"id":1,"shop":"s","price":1}\n{"id":2,"price":1}\n');
     const plan = (rows: TypedRows<{ shop: string }>) => rows.keyBy("shop").reduce("n", count());

@@ -88,6 +88,7 @@ export interface RunningTask {
   readonly observer: Observer;
   /** For temporary files. */
   readonly workDir: string;
+  readonly skipsBadRecords: boolean;
   /** Set while a shuffle is read and bad records are skipped. `row` runs what follows from one row, and undoes it if it fails. */
   readonly tried?: { row(take: () => void): void } | undefined;
   /** Calls `release` when the attempt has ended in any way. */

@@ -94,8 +94,10 @@ compiles("rename(), drop() and keyBy() follow the fields", ({ sales }) => {
   const row = rowOf(fewer);
   expectTypeOf<keyof typeof row>().toEqualTypeOf<"sale" | "price">();
   expectTypeOf(row.sale).toBeNumber();
+  sales.keyBy("shop").map(([key]) => key satisfies string | null);
   // @ts-expect-error
-  sales.keyBy("shop");
+  sales.keyBy("shop").map(([key]) => key.length);
+  sales.keyBy(["shop", "id"]).map(([key]) => key satisfies readonly [string | null, number]);
   // @ts-expect-error
   sales.rename({ id: "sale", prcie: "cost" });
   // @ts-expect-error

@@ -46,7 +46,7 @@ export function merger(step: Omit<Step, "type">, { pipeline }: Place): RowMaker 
   const makerOf = (left: readonly string[], right: readonly string[], isLeftAbsent = false): RowMaker => {
     const clash = clashOf(step, left, right);
     if (clash !== undefined)
-      throw new FanfoldError("USER_CODE_FAILED", `${label}: ${clash}`, {
+      throw new FanfoldError("JOB_INVALID", `${label}: ${clash}`, {
         details: { function: "map", retry: "never" },
       });
     const lefts = left.map((name) => copied([name], isLeftAbsent && right.includes(name) ? 1 : 0)[0]!);

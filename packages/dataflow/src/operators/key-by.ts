@@ -1,8 +1,8 @@
 import { type AnyJob, keyBy as keyByFields, pick } from "@fanfold/job";
-import type { Schema, StepOf } from "@fanfold/planner";
+import { columnsOfStep, kindOf, type Schema, type StepOf } from "@fanfold/planner";
 import { FieldCheck } from "../checks/field-check.js";
 import type { EmitFunction } from "../task/emitter.js";
-import { type OperatorKind, pairsTo } from "./operator.js";
+import { type OperatorKind, type Place, pairsTo } from "./operator.js";
 import { RowCode } from "./row-code.js";
 
 type Mapper = (row: unknown, emit: EmitFunction) => void;
@@ -10,7 +10,8 @@ type Mapper = (row: unknown, emit: EmitFunction) => void;
 export const keyBy: OperatorKind<StepOf<"keyBy">> = {
   run(step, next, at) {
     const { key, value } = step;
-    const [run, take] = [mapperOf(step), pairsTo(next)];
+    const givesNull = !at.task.skipsBadRecords && groupsByOptional(step, at);
+    const [run, take] = [mapperOf(step), givesNull ? withNulls(step, pairsTo(next)) : pairsTo(next)];
     const probes = needsCheck(step, at.pipeline.steps[step.of]!.schema)
       ? [{ field: value as string, isError: false }]
       : [];
@@ -27,21 +28,53 @@ export const keyBy: OperatorKind<StepOf<"keyBy">> = {
         code.check(row, check);
         const partOf = (given: NonNullable<typeof key | typeof value>): string => {
           if (typeof given === "function") return code.call(given, row);
-          return typeof given === "string" ? row.cell(given).code : `[${given.map(partOf).join(", ")}]`;
+          return typeof given === "string" ? row.cell(given).code : `[${given.map(keyOf).join(", ")}]`;
         };
-        const own = code.compute(partOf(key));
+        const keyOf = (given: typeof key): string =>
+          givesNull && typeof given === "string" ? `${partOf(given)} ?? null` : partOf(given);
+        const own = code.compute(keyOf(key));
         const taken = value === undefined ? row : new RowCode({ variable: code.compute(partOf(value)) });
         code.pass(next, new RowCode({ pair: [own, taken] }));
       },
     };
   },
   mapper: (step, at) =>
-    needsCheck(step, at.pipeline.steps[step.of]!.schema) ? undefined : (mapperOf(step) as AnyJob["map"]),
+    needsCheck(step, at.pipeline.steps[step.of]!.schema) || groupsByOptional(step, at)
+      ? undefined
+      : (mapperOf(step) as AnyJob["map"]),
 };
 
 /** A misspelled key is refused as `undefined`. A misspelled value would pass. */
 function needsCheck({ value }: StepOf<"keyBy">, schema: Schema | undefined): boolean {
   return typeof value === "string" && schema?.has(value) !== true;
+}
+
+/**
+ * Whether the key has a field that is declared as optional, and the pairs are only grouped. A missing value may then become `null`, because
+ * released versions fail on it. Elsewhere their programs can see the `undefined`, or skip its row as a bad record.
+ */
+function groupsByOptional({ of, key }: StepOf<"keyBy">, { id, pipeline }: Place): boolean {
+  if (typeof key === "function") return false;
+  const [fields, { schema }] = [[key].flat(), pipeline.steps[of]!];
+  const isDeclared = (field: string): boolean =>
+    columnsOfStep(pipeline, of).some(({ name }) => name === field);
+  return (
+    fields.some((field) => schema?.get(field)?.isOptional === true) &&
+    fields.every(isDeclared) &&
+    !pipeline.outputs.some((output) => output.of === id) &&
+    pipeline.steps.every(
+      (step) => step.type === "reduce" || step.type === "groups" || !kindOf(step).inputs(step).includes(id),
+    )
+  );
+}
+
+function withNulls({ key: fields }: StepOf<"keyBy">, take: EmitFunction): EmitFunction {
+  if (typeof fields === "string") return (key, value) => take(key ?? null, value);
+  return (key, value) =>
+    take(
+      (key as unknown[]).map((part) => part ?? null),
+      value,
+    );
 }
 
 function mapperOf({ key, value }: StepOf<"keyBy">): Mapper {

@@ -135,6 +135,10 @@ export class Attempt implements RunningTask {
     this.returned = new ReturnedValues(options, { name: program.kind, effects });
   }
 
+  get skipsBadRecords(): boolean {
+    return (this.#options.skipBadRecords ?? 0) > 0;
+  }
+
   output(name: string): RowOutput {
     return this.#written.named(name);
   }

@@ -20,6 +20,7 @@ import type {
   JoinFields,
   JoinOnKind,
   KeyFields,
+  KeyIn,
   NewNames,
   OfKnownFields,
   Order,
@@ -67,9 +68,9 @@ export type StepContext = Pick<TaskContext<unknown>, "counters" | "log" | "signa
 type StepOptions = { readonly name?: string };
 
 /** Fields of a row whose values can be keys. */
-type KeyField<T> = { [N in keyof T & string]: T[N] extends Key ? N : never }[keyof T & string];
+type KeyField<T> = { [N in keyof T & string]: T[N] extends Key | undefined ? N : never }[keyof T & string];
 type KeysOf<T, F extends readonly KeyField<T>[]> = {
-  readonly [I in keyof F]: F[I] extends keyof T ? T[F[I]] & Key : never;
+  readonly [I in keyof F]: F[I] extends keyof T ? KeyIn<T, F[I]> : never;
 };
 
 /**
@@ -115,13 +116,13 @@ export interface Rows<T> extends Planned {
   /**
    * Gives each row a key: a field, a tuple of fields, or the result of a function. The value is the row, one of its
    * fields, or the result of a second function. Field names are faster than functions directly after an input with
-   * declared fields.
+   * declared fields. Directly before `reduce` or `groups`, a field that is declared as optional gives the key `null` if it is missing.
    */
-  keyBy<const F extends KeyField<T>>(field: F): Keyed<T[F] & Key, T>;
+  keyBy<const F extends KeyField<T>>(field: F): Keyed<KeyIn<T, F>, T>;
   keyBy<const F extends KeyField<T>, const W extends keyof T & string>(
     field: F,
     value: W,
-  ): Keyed<T[F] & Key, T[W]>;
+  ): Keyed<KeyIn<T, F>, T[W]>;
   keyBy<const F extends readonly [KeyField<T>, ...KeyField<T>[]]>(fields: F): Keyed<KeysOf<T, F>, T>;
   keyBy<const F extends readonly [KeyField<T>, ...KeyField<T>[]], const W extends keyof T & string>(
     fields: F,
