@@ -106,6 +106,7 @@ const inputs: Readonly<Record<string, string | Buffer | Readonly<Record<string, 
     "base64",
   ),
   "sales-in-folders": "day,country,amount\n2026-12-21,de,2.5\n",
+  "trades-in-order": "at,price\n2026-12-21T10:30:00.000001Z,19.90\n",
   "latest-price": "item,day,price\ni,2,20\ni,1,10\n",
 };
 
