@@ -19,6 +19,9 @@ const aggregators = {
   range: all({ least: min("v"), most: max("w") }),
   first: first("v"),
   kinds: countDistinct("v"),
+  // Groups have fewer, as many and more of these than a typed array holds.
+  digits: countDistinct(({ v, t }: Row) => (typeof v === "number" ? Math.round(v) % (4 + t) : v)),
+  none: countDistinct(() => undefined),
   top: topK<Row>(2, "w"),
 } as unknown as Record<string, Aggregator<Row, unknown>>;
 

@@ -72,18 +72,18 @@ export function all(aggregators: object): Aggregator<never, unknown> {
   }
   for (const [name, by] of given) checkPart(name, by);
   const lengths = given.map(([, by]) => partsOf(by).length);
+  // A copy of this has each name as its own field, even `__proto__`, and is made several times as fast as an object from entries.
+  const template = Array.isArray(aggregators) ? undefined : Object.fromEntries(given);
   return composed(
     given.flatMap(([, by]) => partsOf(by)),
     (results) => {
-      let end = 0;
-      const values = given.map(([, by], index) => {
-        const start = end;
-        end += lengths[index]!;
-        return resultOf(by, results.slice(start, end));
-      });
-      return Array.isArray(aggregators)
-        ? values
-        : Object.fromEntries(given.map(([name], i) => [name, values[i]]));
+      const values = (template === undefined ? [] : { ...template }) as Record<string, unknown>;
+      for (let index = 0, at = 0; index < given.length; at += lengths[index++]!) {
+        const [name, by] = given[index]!;
+        const own = lengths[index] === 1 ? [results[at]] : results.slice(at, at + lengths[index]!);
+        values[template === undefined ? index : name] = resultOf(by, own);
+      }
+      return values;
     },
   );
 }

@@ -77,6 +77,28 @@ function canonicalText(value: unknown): string {
   if (ArrayBuffer.isView(value))
     return `b${new Uint8Array(value.buffer, value.byteOffset, value.byteLength).join()};`;
   if (value instanceof RegExp || value instanceof Error) return `e${canonicalText(String(value))}`;
-  const fields = Object.entries(value).filter(([, field]) => !isMissing(field));
-  return `{${fields.map(canonicalText).sort().join("")}}`;
+  let text = "{";
+  for (const { name, head } of sortedFields(Object.keys(value))) {
+    const field = (value as Readonly<Record<string, unknown>>)[name];
+    if (!isMissing(field)) text += `${head}${canonicalText(field)}]`;
+  }
+  return `${text}}`;
+}
+
+interface SortedField {
+  readonly name: string;
+  readonly head: string;
+}
+
+/** Most objects have the fields of the one before them. */
+let lastShape: readonly [names: readonly string[], sorted: readonly SortedField[]] = [[], []];
+
+/** Returns the fields in the order of their texts. No head is the beginning of another, so the values do not matter. */
+function sortedFields(names: readonly string[]): readonly SortedField[] {
+  const [last] = lastShape;
+  if (last.length !== names.length || names.some((name, index) => name !== last[index])) {
+    const fields = names.map((name) => ({ name, head: `[${canonicalText(name)}` }));
+    lastShape = [names, fields.sort((a, b) => (a.head < b.head ? -1 : 1))];
+  }
+  return lastShape[1];
 }

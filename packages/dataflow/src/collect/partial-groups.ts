@@ -31,6 +31,7 @@ const smallTables = 1024;
 const stagedBytesMax = 2 ** 18;
 /** A list travels as one value, which must stay far below the limit for values. */
 const listBytesMax = 2 ** 24;
+const skippingMissing: readonly string[] = ["sum", "mean", "countWhere", "countDistinct", "topK"];
 
 export class PartialGroups {
   /** The values that generated code has added without `emit`. */
@@ -78,7 +79,7 @@ export class PartialGroups {
     const { parts } = this.#states;
     this.#lists = parts.filter((part) => part instanceof ValueLists);
     this.#columns = parts.map((part) => part.addNumbers && new Float64Array(stagedKeysMax).fill(1));
-    this.#skipsMissing = this.#parts.map(({ by }) => ["sum", "mean", "countWhere", "topK"].includes(by.kind));
+    this.#skipsMissing = this.#parts.map(({ by }) => skippingMissing.includes(by.kind));
     this.emit = emitterOf(by, this);
   }
 

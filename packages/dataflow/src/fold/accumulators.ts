@@ -10,7 +10,7 @@ import { decodeValueAt, seekValue } from "../codec/value-decoder.js";
 import type { ValueEncoder } from "../codec/value-encoder.js";
 import { statesMark } from "../codec/value-tags.js";
 import { type Accumulator, BuiltInStates, States } from "./accumulator.js";
-import { type Cells, Counts, Extremes, rankedMax, Totals } from "./number-accumulators.js";
+import { type Cells, Counts, DistinctNumbers, Extremes, rankedMax, Totals } from "./number-accumulators.js";
 import { ValueLists } from "./value-lists.js";
 
 /** Fewer numbers stay in the processor's cache. */
@@ -113,6 +113,7 @@ function accumulatorOf(part: AggregatorPart, cells: Cells, room: AggregatorRoom 
   if (kind === "sum" || kind === "mean") return new Totals(part, cells);
   if (kind === "count" || kind === "countWhere") return new Counts(part, cells);
   if (kind === "min" || kind === "max") return new Extremes(part, cells, 1);
+  if (kind === "countDistinct") return new DistinctNumbers(part, cells, room);
   if (kind === "own" || rank !== undefined) return new States(part, room);
   if (kind === "topK" && (args![0] as number) <= rankedMax)
     return new Extremes(part, cells, args![0] as number);
