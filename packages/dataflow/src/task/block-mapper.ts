@@ -5,7 +5,8 @@
  * or `max` in the combiner's table; and pairs of declared fields that are kept as they are. The JavaScript path handles
  * lines that a kernel cannot.
  */
-import type { Collector, KernelTable } from "../collect/collector.js";
+import type { Collector } from "../collect/collector.js";
+import type { KernelTable } from "../collect/number-pairs.js";
 import { paddingBytes } from "../collect/text-numberer.js";
 import { numericFolds } from "../fold/numeric-table.js";
 import { ColumnReader } from "../kernel/column-reader.js";

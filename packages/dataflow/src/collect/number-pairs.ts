@@ -1,0 +1,214 @@
+/** The strategy for a numeric combiner: numbers are aggregated in a table as they are emitted. Kernels may fill that table themselves. */
+import { isMissing } from "@fanfold/job";
+import { entryBytes, type NumericFold, NumericTable } from "../fold/numeric-table.js";
+import { isPartial, keepsTable } from "../fold/partial-aggregation.js";
+import { SortedEntries } from "../fold/sorted-entries.js";
+import type { Kernel } from "../kernel/kernel.js";
+import type { RecordPosition } from "../task-context.js";
+import { NumberedSums } from "./numbered-sums.js";
+import { ShortKeys, shortKeyBytesMax } from "./short-keys.js";
+import type { SinglePairs } from "./single-pairs.js";
+import { isRecord, type Strategy } from "./strategy.js";
+import { type Numbers, sumsAtOnce, type TextNumberer } from "./text-numberer.js";
+
+/** The combiner's table, and the kernel in whose memory it lies. */
+export interface KernelTable {
+  readonly kernel: Kernel;
+  readonly table: NumericTable;
+}
+
+/** Ends the strategy, and takes the pair that it was given. */
+type HandOver = (key: unknown, value: unknown) => void;
+
+export class NumberPairs implements Strategy {
+  readonly isGrouped = false;
+  readonly #single: SinglePairs;
+  readonly #kernel: Kernel | undefined;
+  readonly #table: NumericTable;
+  readonly #handOver: HandOver;
+  /** Pairs that a kernel will add to the table. */
+  readonly #shortKeys: ShortKeys | undefined;
+  readonly #numbered: NumberedSums | undefined;
+  #number = -1;
+  #texts: readonly string[] = [];
+  /** The address of entries that a kernel reads from another table. */
+  #entriesAt: number | undefined;
+
+  constructor(single: SinglePairs, fold: NumericFold, kernel: Kernel | undefined, handOver: HandOver) {
+    const { chooser, bytesMax, memory } = single.options;
+    this.#single = single;
+    this.#kernel = kernel;
+    this.#handOver = handOver;
+    this.#table = new NumericTable({ fold, chooser, bytesMax, memory });
+    // If a user's function chooses the partition, it is called when the key is emitted, so that its errors name the record.
+    if (!chooser.looksAtBytes) return;
+    if (kernel !== undefined) this.#shortKeys = new ShortKeys(kernel, fold);
+    if (fold === "sum") this.#numbered = new NumberedSums((source, zeros) => this.#addSums(source, zeros));
+  }
+
+  /** Returns the table for kernels that aggregate pairs themselves; `undefined` if they cannot. */
+  kernelTable(): KernelTable | undefined {
+    if (this.#shortKeys === undefined) return undefined;
+    this.#flushShortKeys();
+    return { kernel: this.#kernel!, table: this.#table };
+  }
+
+  /** Makes room in the table for another entry, and for `keyBytes` of long keys. */
+  makeRoom(keyBytes: number): void {
+    if (this.#table.makeRoom(keyBytes)) return;
+    this.#flushShortKeys();
+    this.#emptyTable();
+    this.#table.makeRoom(keyBytes);
+  }
+
+  expectTexts(numbers: Numbers, position: RecordPosition): void {
+    this.#texts = numbers.texts;
+    this.#numbered?.use(numbers, position);
+  }
+
+  expectRecord(number: number): void {
+    this.#number = number;
+    this.#numbered?.expect(number);
+  }
+
+  emit(key: unknown, value: unknown): void {
+    const numbered = this.#numbered;
+    if (
+      numbered !== undefined &&
+      isRecord(key, this.#texts, this.#number) &&
+      numbered.add(this.#number, value)
+    )
+      return;
+    if (typeof value === "number") this.#addNumber(key, value);
+    else this.#addOther(key, value);
+  }
+
+  finish(): SortedEntries | undefined {
+    this.#flushShortKeys();
+    const sorted = this.#sortedSums() ?? this.#sortedTable();
+    if (sorted === undefined) this.#emptyTable();
+    return sorted;
+  }
+
+  release(): void {
+    this.#numbered?.release();
+  }
+
+  /** This is a separate method so that `emit` stays small enough to be inlined into the user's function. */
+  #addNumber(key: unknown, value: number): void {
+    const numbered = this.#numbered;
+    const short = this.#shortKeys;
+    if (numbered !== undefined && !numbered.accepts(value)) numbered.stop();
+    if (short === undefined) {
+      if (typeof key === "string" && this.#table.addKnown(key, value)) return;
+    } else if (typeof key === "string" ? short.add(key, value) : short.addTuple(key, value)) {
+      if (short.isFull) this.#flushShortKeys();
+      return;
+    }
+    const { keys } = this.#single;
+    const keyLength = keys.encode(key);
+    if (short?.addEncoded(keys.bytes, keyLength, value)) {
+      if (short.isFull) this.#flushShortKeys();
+    } else if (!this.#table.add(key, keys, value)) {
+      this.#flushShortKeys();
+      this.#addToEmptied(key, value);
+    }
+  }
+
+  #addOther(key: unknown, value: unknown): void {
+    const single = this.#single;
+    const { combine } = single;
+    if (keepsTable(combine)) {
+      single.emit(key, value);
+      return;
+    }
+    // A bad key is reported before a bad value.
+    single.keys.encode(key);
+    const isFirst = this.#table.count + (this.#shortKeys?.count ?? 0) === 0 && single.isEmpty;
+    // Partial aggregation is only for numbers.
+    if (isFirst && isPartial(combine) && !isMissing(value)) single.combine = undefined;
+    else {
+      if (typeof combine === "object") combine.add(combine.initial() as never, value);
+      this.#numbered?.stop();
+      this.#flushShortKeys();
+      this.#emptyTable();
+    }
+    this.#handOver(key, value);
+  }
+
+  /** Adds the gathered pairs to the table, before other code uses it. */
+  #flushShortKeys(): void {
+    this.#shortKeys?.flush(this.#table, () => this.makeRoom(shortKeyBytesMax));
+  }
+
+  /** Adds the sums of texts to the table; of those that are zero, only `zeros`. A kernel does most of it. */
+  #addSums(source: TextNumberer, zeros: readonly number[]): void {
+    const { texts } = source;
+    for (let from = 0; from < texts.length; ) {
+      const to = Math.min(from + sumsAtOnce, texts.length);
+      from += this.#addEntries(source, from, to);
+      if (from === to) continue;
+      const sum = source.sumOf(from);
+      if (sum !== 0) this.#addText(texts[from]!, sum);
+      from += 1;
+    }
+    for (const number of zeros) this.#addText(texts[number]!, 0);
+  }
+
+  /** Adds the sums of the texts `[from, to)` to the table by a kernel. Returns how many it has done. */
+  #addEntries(source: TextNumberer, from: number, to: number): number {
+    const kernel = this.#kernel!;
+    this.#entriesAt ??= kernel.allocate(sumsAtOnce * entryBytes);
+    const at = this.#entriesAt;
+    source.copyEntries(from, to, kernel.bytes, at);
+    let done = 0;
+    this.#table.withKernel(kernel, () => {
+      done = kernel.calls.addEntries(at, to - from);
+    });
+    return done;
+  }
+
+  #addText(key: string, value: number): void {
+    const { keys } = this.#single;
+    if (this.#table.addKnown(key, value)) return;
+    keys.encode(key);
+    if (!this.#table.add(key, keys, value)) this.#addToEmptied(key, value);
+  }
+
+  #addToEmptied(key: unknown, value: number): void {
+    const { keys } = this.#single;
+    this.#emptyTable();
+    // Other keys were encoded meanwhile.
+    keys.encode(key);
+    this.#table.add(key, keys, value);
+  }
+
+  /** Moves the table to the single pairs, which have room for several tables before they are spilled. */
+  #emptyTable(): void {
+    const single = this.#single;
+    if (single.count > 0) single.hasRepeats = true;
+    this.#table.forEach(single.values, (partition, keys, start, end) => {
+      single.append(partition, keys, start, end, single.values);
+    });
+    this.#table.clear();
+  }
+
+  /** Returns the sums of texts in the order of a segment, if there are no other pairs. Otherwise it adds them to the table. */
+  #sortedSums(): SortedEntries | undefined {
+    const { partitions, chooser } = this.#single.options;
+    const isAll = this.#table.count === 0 && this.#single.isEmpty && chooser.isByHash;
+    const sorted = isAll ? this.#numbered?.sorted(partitions, chooser) : undefined;
+    if (sorted === undefined) this.#numbered?.flush();
+    return sorted;
+  }
+
+  /** Returns the table in the order of a segment, sorted by a kernel, if there are no other pairs. */
+  #sortedTable(): SortedEntries | undefined {
+    const [table, kernel] = [this.#table, this.#kernel];
+    if (!table.isWritable || kernel === undefined || !this.#single.isEmpty || !table.settle())
+      return undefined;
+    table.noteSize();
+    const { partitions, chooser } = this.#single.options;
+    return new SortedEntries(kernel, table, { partitions, chooser });
+  }
+}

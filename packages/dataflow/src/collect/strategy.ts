@@ -1,0 +1,26 @@
+/** The interface of the ways in which a collector holds pairs more cheaply than one by one. */
+import type { SegmentWriter } from "../segment/segment-writer.js";
+import type { RecordPosition } from "../task-context.js";
+import type { Numbers } from "./text-numberer.js";
+
+export interface Strategy {
+  /** Whether its runs and its segment store each key once. */
+  readonly isGrouped: boolean;
+  /** Takes a pair, or passes it to the single pairs. If the data does not suit it, it moves all its pairs there and has itself replaced. */
+  emit(key: unknown, value: unknown): void;
+  /** Announces numbered records. A record that is emitted as its own key needs no look-up. */
+  expectTexts(numbers: Numbers, position: RecordPosition): void;
+  /** Sets the number of the current record; negative if it has none. */
+  expectRecord(number: number): void;
+  /** Returns the whole segment, if it has all pairs. Otherwise it moves its pairs to the single pairs or to a run. */
+  finish(): { writeTo(writer: SegmentWriter): void } | undefined;
+  release(): void;
+}
+
+/**
+ * Whether a key is the text of the current record. `Object.is` compares references first and reads nothing if they are equal. `===` would
+ * read the type, which is a cache miss for most strings.
+ */
+export function isRecord(key: unknown, texts: readonly string[], number: number): boolean {
+  return number >= 0 && Object.is(key, texts[number]);
+}
