@@ -32,8 +32,8 @@ export function schedulerInputOf(
     case "storageChecked":
       return { ...message, workerId };
     case "inputsListed": {
-      const { jobId, splits = [], error, view } = message;
-      return { type: "inputsListed", workerId, jobId, outcome: error ? { error } : { splits }, view };
+      const { jobId, splits = [], error, view, mark } = message;
+      return { type: "inputsListed", workerId, jobId, outcome: error ? { error } : { splits }, view, mark };
     }
     case "outputsCopied":
       // Each term counts its orders from 1.

@@ -82,6 +82,8 @@ export type WorkerToCoordinator =
       readonly hasMore?: boolean;
       readonly error?: ErrorReport;
       readonly view?: StorageView;
+      /** The mark in the staging folders. It may be that of an earlier order for the same listing. */
+      readonly mark?: string;
     }
   | {
       readonly type: "storageChecked";
@@ -239,6 +241,7 @@ const workerToCoordinator = s.variant<WorkerToCoordinator>("type", [
     splits: s.optional(s.list(s.split)),
     hasMore: s.optional(s.flag),
     view: s.optional(storageView),
+    mark: s.optional(s.name),
     error: s.optional(s.errorReport),
   }),
   s.record<FromWorker<"outputPublished">>({

@@ -232,6 +232,22 @@ describe("losing workers", () => {
     ]);
   });
 
+  it("looks for the mark that the lister wrote, also if an earlier leader named it", () => {
+    const driver = new Driver({ list: () => undefined });
+    driver.join("w1", 1);
+    driver.submit(spec(1, 0, { out: "/out" }));
+    driver.changeLeader();
+    driver.join("w1", 1);
+    driver.join("w2", 1);
+    const [written, repeated] = driver.effectsOf("listInputs").map(({ mark }) => mark);
+    expect(repeated).toEqual(expect.any(String));
+    expect(repeated).not.toBe(written);
+    const view = { digest: "d", files: 1, bytes: 1, newestMs: 1 };
+    const outcome = { splits: splits(1) };
+    driver.send({ type: "inputsListed", workerId: "w1", jobId: "job-1", outcome, view, mark: written });
+    expect(driver.effectsOf("checkStorage")).toMatchObject([{ workerId: "w2", mark: written }]);
+  });
+
   it("asks another worker to list or to publish when the first one goes", () => {
     const driver = new Driver({ list: () => undefined, publish: () => undefined });
     driver.join("w1", 1);

@@ -1,9 +1,13 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { type InputRange, inputBytesOf, type Split, textLines } from "@fanfold/job";
 import { encodePlain } from "@fanfold/protocol";
-import { assert, expect, test, vi } from "vitest";
+import { assert, expect, onTestFinished, test, vi } from "vitest";
 import { expandedSplit } from "../src/daemon/compressed-split.js";
 import { JobWork } from "../src/daemon/job-work.js";
 import { listInputs } from "../src/daemon/list-inputs.js";
+import { checkStorage } from "../src/daemon/storage-view.js";
 
 const order = {
   type: "listInputs",
@@ -56,6 +60,17 @@ test("as many files fit if they share splits, and each comes back as it was", as
   expect(expandedSplit(message.splits![16]!)).toEqual(split);
 });
 
+test("the answer names a mark that other workers find in the staging folder", async () => {
+  const dir = mkdtempSync(join(tmpdir(), "fanfold-listing-"));
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const places = { ...order, out: join(dir, "out") };
+  const answer = await listInputs({ ...places, mark: "1-1" }, async () => [[splitOf("/in")]]);
+  assert(answer.type === "inputsListed" && answer.mark !== undefined);
+  const check = { ...places, type: "checkStorage", sources: [], check: 1 } as const;
+  expect(await checkStorage({ ...check, mark: answer.mark })).not.toHaveProperty("view.unshared");
+  expect(await checkStorage({ ...check, mark: "2-1" })).toHaveProperty("view.unshared", places.out);
+});
+
 test("an order that is repeated during a listing gets its answer, and a later one a new listing", async () => {
   const outputs = { listInputs: vi.fn(() => listed(1, splitOf("/in"))) };
   const answers: Promise<unknown>[] = [];
@@ -68,7 +83,6 @@ test("an order that is repeated during a listing gets its answer, and a later on
   ])
     work.obey({ ...order, ...each });
   expect(answers[1]).toBe(answers[0]);
-  expect(outputs.listInputs.mock.calls.map((call: readonly unknown[]) => call[3])).toEqual([["1-1", "2-1"]]);
   await answers[0];
   for (const each of [order, { ...order, splitBytes: 5 }]) work.obey(each);
   expect(outputs.listInputs).toHaveBeenCalledTimes(3);

@@ -21,7 +21,6 @@ interface Planning {
   candidates: readonly string[] | undefined;
   /** The job fails with it if no worker succeeds. */
   error: ErrorReport | undefined;
-  mark: string;
   askedMs: number;
 }
 
@@ -77,7 +76,11 @@ export class BackgroundWork {
     this.#publications.resume(nowMs);
   }
 
-  inputsListed({ workerId, outcome, view }: InputsListed, run: JobRun | undefined, nowMs: number): void {
+  inputsListed(
+    { workerId, outcome, view, mark }: InputsListed,
+    run: JobRun | undefined,
+    nowMs: number,
+  ): void {
     if (run === undefined || run.listerId !== workerId || run.job.isPlanned || run.isPlanProposed) return;
     const planning = this.#plannings.get(run)!;
     if ("error" in outcome) {
@@ -85,10 +88,9 @@ export class BackgroundWork {
       const { error } = outcome;
       planning.error ??= isOwn ? { ...error, message: `${error.message} (on worker ${workerId})` } : error;
       this.#listAgain(run, isOwn ? this.#pool.ids() : [], nowMs);
-    } else if (view === undefined) this.#plan(run, outcome.splits, nowMs);
+    } else if (view === undefined || mark === undefined) this.#plan(run, outcome.splits, nowMs);
     else {
-      const { mark, askedMs } = planning;
-      const listing = { listerId: workerId, mark, view, tookMs: nowMs - askedMs };
+      const listing = { listerId: workerId, mark, view, tookMs: nowMs - planning.askedMs };
       const onVerdict: Listing["onVerdict"] = (verdict, atMs) => {
         if (verdict.type === "agreed") this.#plan(run, outcome.splits, atMs);
         else {
@@ -189,7 +191,7 @@ export class BackgroundWork {
     this.#listings += 1;
     const mark = `${this.#epoch}-${this.#listings}`;
     const first = { tried: new Set<string>(), candidates: undefined, error: undefined };
-    this.#plannings.set(run, { ...(planning ?? first), mark, askedMs: nowMs });
+    this.#plannings.set(run, { ...(planning ?? first), askedMs: nowMs });
     const places = placesOf(job);
     const { name: jobName, bundle, params, options, checksSinks = false } = job.spec;
     const needsCode = checksSinks || places.sources.some((source) => source.reader.kind === "source");

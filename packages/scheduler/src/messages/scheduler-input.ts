@@ -81,6 +81,8 @@ export type SchedulerInput =
       readonly outcome: { readonly splits: readonly Split[] } | { readonly error: ErrorReport };
       /** Absent if the outcome is the same for every worker, as for files in object stores. */
       readonly view?: StorageView | undefined;
+      /** The mark that the worker has written. A listing outlives links and terms, so it may be that of an earlier order. */
+      readonly mark?: string | undefined;
     }
   /** Answer to `copyOutputs`, with the copies that were stored. */
   | {

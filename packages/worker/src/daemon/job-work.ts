@@ -42,7 +42,7 @@ export class JobWork {
   readonly #stopRemoving: () => void;
   readonly #listings = new Map<
     string,
-    { readonly order: ListOrder; readonly marks: string[]; readonly answer: Promise<WorkerToCoordinator> }
+    { readonly order: ListOrder; readonly answer: Promise<WorkerToCoordinator> }
   >();
 
   constructor(options: SinkStepsOptions & { readonly isAlone?: boolean }, dependencies: JobWorkDependencies) {
@@ -98,26 +98,19 @@ export class JobWork {
     const running = this.#listings.get(order.jobId);
     const isSame =
       running !== undefined && isDeepStrictEqual({ ...running.order, ...ofTerm }, { ...order, ...ofTerm });
-    if (isSame) {
-      if (order.mark !== undefined) running.marks.push(order.mark);
-      return running.answer;
-    }
-    const marks = order.mark === undefined ? [] : [order.mark];
-    const answer = this.#list(order, marks).finally(() => this.#listings.delete(order.jobId));
-    this.#listings.set(order.jobId, { order, marks, answer });
+    if (isSame) return running.answer;
+    const answer = this.#list(order).finally(() => this.#listings.delete(order.jobId));
+    this.#listings.set(order.jobId, { order, answer });
     return answer;
   }
 
-  #list(order: ListOrder, marks: readonly string[]): Promise<WorkerToCoordinator> {
+  #list(order: ListOrder): Promise<WorkerToCoordinator> {
     const { outputs, bundles, lines } = this.#dependencies;
     const { code, jobId } = order;
     const open =
       code === undefined ? undefined : () => this.#openings.run(order, bundles.pathOf(code.bundle));
-    return outputs.listInputs(
-      { ...order, isAlone: this.#isAlone },
-      open,
-      (message) => lines.addJobWarning(jobId, "planning", message),
-      marks,
+    return outputs.listInputs({ ...order, isAlone: this.#isAlone }, open, (message) =>
+      lines.addJobWarning(jobId, "planning", message),
     );
   }
 

@@ -16,16 +16,14 @@ type OpenJob = () => Promise<readonly (readonly Split[] | null)[]>;
 
 type Warn = (message: string) => void;
 
-/** `marks` may grow meanwhile: each leader that asks for this listing names its own. */
 export async function listInputs(
   order: ListOrder,
   open?: OpenJob,
   warn?: Warn,
-  marks: readonly string[] = order.mark === undefined ? [] : [order.mark],
 ): Promise<WorkerToCoordinator> {
-  const { jobId, sources, splitBytes, keepsNumbers, force, mode } = order;
+  const { jobId, sources, splitBytes, keepsNumbers, force, mode, mark } = order;
   const outs = outsOf(order);
-  const view = marks.length > 0 && hasLocalFiles(order) ? new ViewOfFiles() : undefined;
+  const view = mark !== undefined && hasLocalFiles(order) ? new ViewOfFiles() : undefined;
   try {
     for (const each of outs) await checkDestination(each, { force, mode, warn });
     const given = (await open?.()) ?? [];
@@ -39,9 +37,10 @@ export async function listInputs(
       }
     }
     for (const each of outs) await prepareDestination(each, jobId, order.isAlone);
-    for (const mark of marks)
-      for (const each of outs) if (!isInStore(each)) await markStaging(each, jobId, mark);
-    return { type: "inputsListed", jobId, splits: list.splits, ...(view && { view: view.end() }) };
+    const answer = { type: "inputsListed", jobId, splits: list.splits } as const;
+    if (mark === undefined || view === undefined) return answer;
+    for (const each of outs) if (!isInStore(each)) await markStaging(each, jobId, mark);
+    return { ...answer, view: view.end(), mark };
   } catch (cause) {
     const error = FanfoldError.from(cause, "INPUT_UNREADABLE");
     const isOwn = view !== undefined && ownErrors.has(error.code);
