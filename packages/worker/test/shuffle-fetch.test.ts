@@ -1,5 +1,5 @@
 /** What a reader makes of what holders send, and of errors that come from it. */
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ErrorCode, FanfoldError } from "@fanfold/job";
@@ -7,6 +7,7 @@ import { frameBytesMax, holderCodec, type ShuffleReply, type ShuffleRequest } fr
 import type { AttemptId } from "@fanfold/scheduler";
 import { type Listener, listen, type Route, systemSurroundings } from "@fanfold/transport";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { segmentFooter } from "../../dataflow/src/segment/segment-index.js";
 import { FetchSnapshot } from "../src/executor/fetch-snapshot.js";
 import { KnownSegments } from "../src/executor/known-segments.js";
 import { SegmentCache } from "../src/shuffle/segment-cache.js";
@@ -93,6 +94,20 @@ describe("segments that one holder sends", () => {
     });
     await holder.close();
   });
+});
+
+test.each([
+  ["is cached", new SegmentCache()],
+  ["does not fit the cache", new SegmentCache(0)],
+])("a small part of a local segment that %s is given to the merge in memory", async (_how, cache) => {
+  const path = join(workDir, "segment");
+  const footer = segmentFooter({ ends: [2, 5], records: [1, 1], dataBytes: 5, digest: Buffer.alloc(32) });
+  writeFileSync(path, Buffer.concat([Buffer.from("abcde"), footer]));
+  const holders = [{ shuffleUrl: undefined, isLocal: true, token }];
+  const known = new KnownSegments(1, { holders, entries: [{ ...entry, path }] });
+  const [slice] = await fetchSegments({ ...request, cache, read: { ...read, partition: 1 }, known });
+  expect(slice).toMatchObject({ path, start: 2, end: 5 });
+  expect(slice?.cached?.bytes.toString("utf8", 2 - slice.cached.start)).toBe("cde");
 });
 
 describe("an error of a reduce attempt", () => {

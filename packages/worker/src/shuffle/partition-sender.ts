@@ -1,10 +1,10 @@
 /** Answers one fetch: sends a partition's part of the requested segments. Small parts share their messages. */
-import { closeSync, readSync } from "node:fs";
+import { closeSync } from "node:fs";
 import { FanfoldError } from "@fanfold/job";
 import { chunkBytesMax, type ShuffleReply, type ShuffleRequest } from "@fanfold/protocol";
 import type { Link } from "@fanfold/transport";
 import type { JobFolders } from "../job-folders.js";
-import { openPart, type SegmentCache, type SegmentPart } from "./segment-cache.js";
+import { openPart, readOpenRange, type SegmentCache, type SegmentPart } from "./segment-cache.js";
 
 /** How many bytes may wait in memory for a slow reader, besides the chunk being sent. */
 const unsentBytesMax: number = 2 * chunkBytesMax;
@@ -105,11 +105,5 @@ export class PartitionSender {
 }
 
 function readChunk(file: number, { path, end }: SegmentPart, position: number): Buffer {
-  const data = Buffer.allocUnsafe(Math.min(chunkBytesMax, end - position));
-  for (let filled = 0; filled < data.length; ) {
-    const read = readSync(file, data, filled, data.length - filled, position + filled);
-    if (read === 0) throw new FanfoldError("SEGMENT_CORRUPT", `${path} is truncated.`);
-    filled += read;
-  }
-  return data;
+  return readOpenRange(file, path, position, Math.min(end, position + chunkBytesMax));
 }

@@ -3,7 +3,7 @@
  * segment, so in a wide shuffle, opening the files and reading their indexes would cost far more than the records do. A segment never
  * changes under its path.
  */
-import { closeSync, fstatSync, openSync, readFileSync, statSync } from "node:fs";
+import { closeSync, fstatSync, openSync, readSync, statSync } from "node:fs";
 import { readSegmentIndex, type SegmentIndex } from "@fanfold/dataflow";
 import { FanfoldError } from "@fanfold/job";
 
@@ -21,7 +21,7 @@ export interface SegmentPart {
   readonly start: number;
   readonly end: number;
   readonly records: number;
-  /** The whole segment, if it is in memory. */
+  /** The segment without its index, if it is in memory. */
   readonly bytes: Buffer | undefined;
   readonly inode: number;
 }
@@ -85,14 +85,15 @@ export class SegmentCache {
   /** A stage never evicts its own segments: readers go through all of them in turn, so none would be left when it is needed again. */
   #load(key: string, name: string, path: string): Entry {
     const index = readSegmentIndex(path);
-    const { size, ino: inode } = statSync(path);
+    const { ino: inode } = statSync(path);
+    const size = dataBytesOf(index);
     const indexBytes = entryBytes + index.partitions * indexBytesPerPartition;
     const isSmall = index.partitions > 1 && size <= index.partitions * smallPartBytesMax;
     const wantedBytes = indexBytes + (isSmall ? size : 0);
     for (const other of this.#stages.keys())
       if (other !== key && this.#bytes + wantedBytes > wholeShare * this.#bytesMax) this.#drop(other);
     const isWhole = isSmall && this.#bytes + wantedBytes <= wholeShare * this.#bytesMax;
-    const entry = { path, index, inode, bytes: isWhole ? readFileSync(path) : undefined };
+    const entry = { path, index, inode, bytes: isWhole ? readRange(path, 0, size) : undefined };
     const bytes = isWhole ? wantedBytes : indexBytes;
     const own = this.#stages.get(key);
     if (own === undefined || this.#bytes + bytes > this.#bytesMax) return entry;
@@ -106,6 +107,33 @@ export class SegmentCache {
     this.#bytes -= this.#stages.get(key)?.bytes ?? 0;
     this.#stages.delete(key);
   }
+}
+
+function dataBytesOf(index: SegmentIndex): number {
+  if (index.partitions === 0) return 0;
+  const { offset, bytes } = index.partition(index.partitions - 1);
+  return offset + bytes;
+}
+
+/** Returns the bytes `[start, end)` of a segment file. @throws `SEGMENT_CORRUPT`, and the system's errors */
+export function readRange(path: string, start: number, end: number): Buffer {
+  const file = openSync(path, "r");
+  try {
+    return readOpenRange(file, path, start, end);
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** Like `readRange`, for a file that is open. */
+export function readOpenRange(file: number, path: string, start: number, end: number): Buffer {
+  const data = Buffer.allocUnsafe(end - start);
+  for (let filled = 0; filled < data.length; ) {
+    const read = readSync(file, data, filled, data.length - filled, start + filled);
+    if (read === 0) throw new FanfoldError("SEGMENT_CORRUPT", `${path} is truncated.`);
+    filled += read;
+  }
+  return data;
 }
 
 /** Opens the file of a part. Job code may have put a link in its place since its path was checked. @throws `SEGMENT_UNAVAILABLE` */

@@ -19,14 +19,14 @@ import { type Clock, type Link, type Network, systemSurroundings } from "@fanfol
 import PQueue from "p-queue";
 import type { FetchSnapshot } from "../executor/fetch-snapshot.js";
 import type { KnownSegments } from "../executor/known-segments.js";
-import type { SegmentCache } from "./segment-cache.js";
+import { readRange, type SegmentCache, smallPartBytesMax } from "./segment-cache.js";
 import { type ReceptionTarget, SegmentReceiver, type Unfetched } from "./segment-receiver.js";
 import { shufflePath } from "./shuffle-holder.js";
 import { Silence } from "./silence.js";
 
 /** How many workers a reduce attempt fetches from at the same time; the same as in Hadoop. */
 const fetchesMax = 5;
-/** Small fetched parts stay in memory up to this total, so that the merge need not read each from the disk. */
+/** Small parts stay in memory up to this total, so that the merge need not read each from the disk. */
 const fetchedInMemoryBytesMax: number = 8 * 1024 * 1024;
 
 export interface FetchRequest {
@@ -149,7 +149,7 @@ async function fetchAll(
   const remote = new Map<number, MapOutputEntry[]>();
   for (const entry of wanted) {
     const holder = request.sources.holders[entry.holder];
-    const slice = holder?.isLocal === true ? localSlice(entry, partOf) : undefined;
+    const slice = holder?.isLocal === true ? localSlice(entry, partOf, request.memory) : undefined;
     if (slice !== undefined) slices.push(slice);
     else appendTo(remote, entry.holder, entry);
   }
@@ -186,12 +186,17 @@ function appendTo<K, V>(map: Map<K, V[]>, key: K, value: V): void {
 function localSlice(
   { path, task }: MapOutputEntry,
   partOf: ReturnType<SegmentCache["partsOf"]>,
+  memory: ReceptionTarget["memory"],
 ): SegmentSlice | undefined {
   try {
     const { start, end, bytes } = partOf(path, () => path);
     // Not a spread, which takes several times as long.
-    if (bytes === undefined) return { path, start, end, order: task };
-    return { path, start, end, order: task, cached: { start: 0, bytes } };
+    if (bytes !== undefined) return { path, start, end, order: task, cached: { start: 0, bytes } };
+    if (end === start || end - start > Math.min(smallPartBytesMax, memory.freeBytes))
+      return { path, start, end, order: task };
+    // The merge would open the file twice: for the first header, and then for the records.
+    memory.freeBytes -= end - start;
+    return { path, start, end, order: task, cached: { start, bytes: readRange(path, start, end) } };
   } catch {
     return undefined;
   }
