@@ -86,6 +86,23 @@ describe("a table that is saved", () => {
     expect(text).toMatch(/land: "string\?", .*"NA" is read as missing/);
   });
 
+  it("keeps addresses and phone numbers as text, and says which numbers are rounded", async () => {
+    const { rows, text } = await pasted(
+      saved("ip;phone;exact;third\n172.217.168.110;+6831234;98765432109876543,21;0,33333333333333331\n"),
+    );
+    expect(rows).toMatchObject([{ ip: "172.217.168.110", phone: "+6831234", third: 1 / 3 }]);
+    expect(text.match(/\w+(?=: "number",.*is rounded)/g)).toEqual(["exact"]);
+  });
+
+  it("in files with different conventions gets a comment for the ambiguous one", async () => {
+    const folder = join(dir, "conventions");
+    mkdirSync(folder);
+    writeFileSync(join(folder, "a.csv"), "item;kg\nx;0,75\n");
+    writeFileSync(join(folder, "b.csv"), "item,kg\ny,3.125\n");
+    const lines = readerLines(await surveyInput([folder])).join("\n");
+    expect(lines).toContain('"3.125" is read as 3125; with decimal: "." it is 3.125');
+  });
+
   it("with many rows is guessed from the first, and says so", async () => {
     const survey = await surveyInput([saved(`n,m\n${"1,a\n".repeat(12_000)}`)]);
     expect(readerNotes(survey)).toEqual(["1 file; the types are guessed from the first 10,000 rows."]);

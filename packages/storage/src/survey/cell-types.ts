@@ -34,24 +34,40 @@ export function areNumbers(texts: readonly string[], style: Omit<CellStyle, "isD
 function numberTypeOf(texts: readonly string[], style: CellStyle): TypeGuess | undefined {
   if (!areNumbers(texts, style)) return undefined;
   const numbers = texts.map((text) => numberTextOf(text, style)!);
-  const padded = texts.find((text) => /^(?:0\d+|\+\d{8,})$/.test(text));
+  const padded = texts.find((text) => /^(?:0\d+|\+\d{7,})$/.test(text));
   if (padded !== undefined)
     return {
       type: "string",
       note: `a number would lose the leading ${padded[0] === "0" ? "zero" : "plus"} of ${quotedStart(padded)}`,
     };
+  if (texts.every(isIpAddress)) return { type: "string" };
   const shortened = texts.find(isShortenedId);
   if (shortened !== undefined)
     return { type: "number", note: `if ${quotedStart(shortened)} is an id, it has lost its last digits` };
-  const note = doubtOfPoint(texts, style);
+  const note = ambiguityNote(texts, style);
   if (numbers.every((text) => /^[+-]?\d+$/.test(text)))
     return { type: integerTypeOf(numbers.map(Number)), ...note };
   if (
     numbers.every(isWrittenAsDouble) &&
     numbers.every((text) => !/\d/.test(text) || Number.isFinite(Number(text)))
   )
-    return { type: "number", ...note };
+    return { type: "number", ...roundingNote(numbers), ...note };
   return { type: numbers.every((text) => wholeDigits(text) !== undefined) ? "bigint" : "string" };
+}
+
+/** With a decimal comma, `192.168.100.200` has the form of a number. */
+function isIpAddress(text: string): boolean {
+  return /^\d{1,3}(?:\.\d{1,3}){3}$/.test(text) && text.split(".").every((part) => Number(part) < 256);
+}
+
+/** A double that was printed in full has at most 17 digits, so a longer number is likely to be meant exactly. */
+function roundingNote(numbers: readonly string[]): Pick<TypeGuess, "note"> {
+  const long = numbers.find(
+    (text) => /^[+-]?[\d.]+$/.test(text) && text.replace(/^[+\-0.]+|\.|0+$/g, "").length > 17,
+  );
+  return long === undefined
+    ? {}
+    : { note: `CHECK: ${quotedStart(long)} is rounded; a type such as "decimal(38,2)" keeps all digits` };
 }
 
 export function integerTypeOf(values: readonly number[]): string {
@@ -60,7 +76,7 @@ export function integerTypeOf(values: readonly number[]): string {
 }
 
 /** A column is ambiguous if all its points or commas have three digits behind them. */
-function doubtOfPoint(texts: readonly string[], style: CellStyle): Pick<TypeGuess, "note"> {
+export function ambiguityNote(texts: readonly string[], style: CellStyle): Pick<TypeGuess, "note"> {
   const marked = texts.filter((text) => /[.,]/.test(text));
   if (marked.length === 0 || !marked.every((text) => openShape.test(text))) return {};
   const other = style.decimal === "," ? "." : ",";

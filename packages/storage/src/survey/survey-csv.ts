@@ -5,10 +5,11 @@ import { openShape } from "../formats/columns/open-numbers.js";
 import { commentAbove, findHeader, firstRowOf } from "../formats/csv/csv-header.js";
 import { findSeparator, tryStyle } from "../formats/csv/csv-separator.js";
 import { lookIntoFile } from "../formats/record-source.js";
-import { areNumbers, type CellStyle, fieldOf, typeOfTexts } from "./cell-types.js";
+import { ambiguityNote, areNumbers, type CellStyle, fieldOf, typeOfTexts } from "./cell-types.js";
 import { type Findings, type ReaderCall, readerOf, sampleOf, valuesByName } from "./survey.js";
 
 type Options = ReaderCall["options"];
+type Texts = readonly (string | undefined)[];
 
 /** @param start the first lines of the first file @param text the options that decode it */
 export async function surveyCsv(
@@ -24,12 +25,17 @@ export async function surveyCsv(
     ...(columns?.names ?? []).map((name) => [name, []] as const),
     ...valuesByName(sample.records.flat() as object[]),
   ]);
-  const cells = [...values].map(([name, all]) => columnOf(name, all as readonly (string | undefined)[]));
+  const cells = [...values].map(([name, all]) => columnOf(name, all as Texts));
   const style = styleOf(
     cells.map(({ present }) => present),
     delimiter,
   );
-  const typed = cells.map((column) => ({ ...column, guess: typeOfTexts(column.present, style) }));
+  const byFile = sample.records.map((records) => valuesByName(records as object[]));
+  const typed = cells.map((column) => {
+    const guess = typeOfTexts(column.present, style);
+    const own = isNumberType(guess.type) ? byFile.map((values) => values.get(column.name) ?? []) : [];
+    return { ...column, guess: { ...noteOfOneFile(own as Texts[], style), ...guess } };
+  });
   // The option applies to all columns, and "NA" may be a country.
   const nulls = [...new Set(typed.flatMap(({ guess, marks }) => (guess.type === "string" ? [] : marks)))];
   const fields = typed.map(({ name, guess, marks, hasBlanks, present }) => {
@@ -39,9 +45,7 @@ export async function surveyCsv(
       mark !== undefined && { note: `CHECK: ${JSON.stringify(mark)} is read as missing here too` };
     return fieldOf(name, { ...own, ...noted }, hasBlanks || mark !== undefined || sample.count === 0);
   });
-  const numbers = typed.flatMap(({ guess, present }) =>
-    /^(int32|number|bigint)$/.test(guess.type) ? present : [],
-  );
+  const numbers = typed.flatMap(({ guess, present }) => (isNumberType(guess.type) ? present : []));
   const { decimal, currency } = style;
   const needsDecimal =
     currency !== undefined ||
@@ -53,6 +57,20 @@ export async function surveyCsv(
     ...(nulls.length > 0 && { nulls }),
   };
   return { format: "csv", options, fields, sample, notes: note === undefined ? [] : [note] };
+}
+
+function isNumberType(type: string): boolean {
+  return /^(int32|number|bigint)$/.test(type);
+}
+
+/** Files may follow different conventions, so the other files do not settle that the `1.500` in one of them means 1500. */
+function noteOfOneFile(byFile: readonly Texts[], style: CellStyle): ReturnType<typeof ambiguityNote> {
+  const thousands = style.decimal === "," ? "." : ",";
+  const files = byFile.map((cells) => columnOf("", cells).present);
+  const notes = files.flatMap((texts) =>
+    texts.some((text) => text.includes(thousands)) ? ambiguityNote(texts, style) : [],
+  );
+  return notes.find(({ note }) => note !== undefined) ?? {};
 }
 
 interface Layout {
@@ -112,7 +130,7 @@ interface Cells {
   readonly hasBlanks: boolean;
 }
 
-function columnOf(name: string, cells: readonly (string | undefined)[]): Cells {
+function columnOf(name: string, cells: Texts): Cells {
   const texts = [...new Set(cells)].map((cell) => cell?.trim() ?? "");
   return {
     name,
