@@ -18,6 +18,8 @@ import {
 } from "fanfold";
 import { testJob } from "fanfold/testing";
 import { expect, it } from "vitest";
+import { compile } from "../../packages/dataflow/dist/index.js";
+import { columnsOfStep } from "../../packages/planner/dist/index.js";
 
 const fields = {
   shop: "string",
@@ -113,4 +115,18 @@ it.each(["us", "ns"] as const)("takes a duration as the range or tolerance of a 
       )
       .map(({ price }) => price ?? "none");
   expect(await answerOf(matched)).toEqual(["10.00", "10.00", "none"]);
+});
+
+it("decimals of different lengths in one field get the longer type", () => {
+  const definition = definePipeline({
+    name: "p",
+    inputs: { rows: csv({ fields }) },
+    plan({ rows }) {
+      const [short, long] = [rows.select("price"), rows.select("wide").rename({ wide: "price" })];
+      return { a: short.union(long), b: long.union(short), c: short.joinOn(long, "price", "full") };
+    },
+  });
+  const pipeline = compile(definition as AnyPipeline, {}).pipeline!;
+  const types = pipeline.outputs.map(({ of }) => columnsOfStep(pipeline, of).map(({ type }) => type));
+  expect(types).toEqual([["decimal(12,2)"], ["decimal(12,2)"], ["decimal(12,2)"]]);
 });

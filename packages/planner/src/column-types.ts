@@ -2,7 +2,14 @@
  * Finds the types of the fields of a step's rows: those that a reader declares, as far as no step may have changed them, and those of counts.
  * Writers store them. So the answer must not depend on whether the analysis of functions is switched off.
  */
-import { type Aggregator, type ColumnSpec, isComposition, partsOf } from "@fanfold/job";
+import {
+  type Aggregator,
+  type ColumnSpec,
+  digitsOf,
+  isComposition,
+  isDecimalType,
+  partsOf,
+} from "@fanfold/job";
 import { mayModifyObjects } from "./function-effects.js";
 import { copiesIn, fieldsNamedIn, mayAddFields } from "./function-fields.js";
 import type { PipelineSteps, Step } from "./pipeline-steps.js";
@@ -121,13 +128,23 @@ function joined([left, right]: readonly Types[], keys: readonly string[]): Itera
 function commonTo(inputs: readonly Types[], sides: readonly Step[]): Iterable<Entry> {
   const lacks = ({ schema, mayHaveMoreFields }: Step, name: string): boolean =>
     schema?.has(name) === false && mayHaveMoreFields !== true;
-  return inputs
-    .flatMap((types) => [...types])
-    .filter(([name, type]) =>
-      inputs.every(
-        (types, n) => lacks(sides[n]!, name) || JSON.stringify(types.get(name)) === JSON.stringify(type),
-      ),
+  const names = new Set(inputs.flatMap((types) => [...types.keys()]));
+  return [...names].map((name): Entry => {
+    const own = inputs.flatMap((types, n) =>
+      types.has(name) || !lacks(sides[n]!, name) ? [types.get(name)] : [],
     );
+    return [name, own.reduce(holdingBoth)];
+  });
+}
+
+/** Of two decimals with the same digits after the point, the longer one holds all values. */
+function holdingBoth(a: FieldType | undefined, b: FieldType | undefined): FieldType | undefined {
+  if (a === undefined || b === undefined || a.elements?.areOptional !== b.elements?.areOptional)
+    return undefined;
+  if (!isDecimalType(a.type) || !isDecimalType(b.type)) return a.type === b.type ? a : undefined;
+  const [ofA, ofB] = [digitsOf(a.type), digitsOf(b.type)];
+  if (ofA.scale !== ofB.scale) return undefined;
+  return ofA.precision < ofB.precision ? b : a;
 }
 
 function typeOfWindow(field: WindowField, types: Types): FieldType | undefined {
