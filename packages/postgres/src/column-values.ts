@@ -58,7 +58,7 @@ export function columnParser({ id, element, delimiter }: ResolvedType, warn: War
         if (/\.\d{4}/.test(text))
           warn(
             "cut",
-            'has microseconds, which a Date drops; declare it as "timestamp_us" or "string" to keep them',
+            'has microseconds, which a Date drops; declare it as "timestamp_us" to keep them in a bigint, or declare it as "string"',
           );
         return dateFrom(text);
       };
