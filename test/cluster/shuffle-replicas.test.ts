@@ -1,9 +1,13 @@
 /** Map outputs that are held twice: a worker is killed in the middle of the reduces, and no map is run again. */
+import { spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { CoordinatorClient, submitJob } from "fanfold";
-import { beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import {
+  FanfoldProcess,
   fanfold,
   jobs,
   outputLines,
@@ -126,4 +130,39 @@ describe("workers that are replaced one after the other", () => {
     expect(outputLines(join(out, "counts"))).toEqual(['["a",2]', '["b",1]', '["c",1]']);
     expect(stages[0]).toMatchObject({ done: 4, remade: 0 });
   });
+});
+
+const canRename = spawnSync("unshare", ["-ru", "hostname", "b"]).status === 0;
+if (!canRename) console.warn("NOT TESTED: a lone edge worker, since unshare -ru is not allowed here");
+
+it.runIf(canRename)("a lone edge worker reads its own map outputs, also with --network-shuffle", async () => {
+  const firewall = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
+  onTestFinished(() => void firewall.close());
+  await once(firewall, "listening");
+  const { url } = await startCoordinator(join(dir, "c"));
+  const target = { coordinators: [url], token };
+  const edges = async () => (await CoordinatorClient.describe(target)).workers.map(({ isEdge }) => !!isEdge);
+  const server = await startWorker("a", url, join(dir, "a"), ["--slots", "1"]);
+  const behind = ["--advertise", `127.0.0.1:${(firewall.address() as AddressInfo).port}`];
+  const args = [
+    "worker",
+    "--coordinators",
+    url,
+    "--data-dir",
+    join(dir, "b"),
+    "--network-shuffle",
+    "--has",
+    "last",
+  ];
+  // Only workers of other machines test an address, and a machine is known by its name.
+  const through = ["unshare", "-ru", "sh", "-c", 'hostname b && exec "$@"', "sh"];
+  await new FanfoldProcess([...args, "--slots", "1", ...behind], { through }).printed(/worker is up/);
+  await expect.poll(edges, { timeout: 60_000 }).toContain(true);
+  server.child.kill("SIGTERM");
+  await expect.poll(edges, { timeout: 60_000 }).toEqual([true]);
+  writeFileSync(input, "a\nb\na\n");
+  const out = join(dir, "out");
+  const run = await submitJob(join(jobs, "late-reduce.ts"), { ...target, inputs: input, out, reducers: 1 });
+  expect((await run.result()).stages[0]).toMatchObject({ remade: 0 });
+  expect(outputLines(join(out, "counts"))).toEqual(['["a",2]', '["b",1]']);
 });

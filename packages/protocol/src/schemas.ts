@@ -452,6 +452,7 @@ export const mapOutputHolder: SchemaOf<MapOutputHolder> = record<MapOutputHolder
   workerId: name,
   shuffleUrl: maybe(path),
   hostId: maybe(name),
+  isEdge: optional(flag),
 });
 
 export const mapOutputEntry: SchemaOf<MapOutputEntry> = record<MapOutputEntry>({

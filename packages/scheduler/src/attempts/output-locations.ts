@@ -119,8 +119,9 @@ function locate(
     let holder = holderOf.get(worker);
     if (holder === undefined) {
       const workerId = job.workers[worker]!;
-      const info = pool.get(workerId)?.info;
-      holder = holders.push({ workerId, shuffleUrl: info?.shuffleUrl, hostId: info?.hostId }) - 1;
+      const { info, reach } = pool.get(workerId) ?? {};
+      const edge = reach === "edge" ? { isEdge: true } : {};
+      holder = holders.push({ workerId, shuffleUrl: info?.shuffleUrl, hostId: info?.hostId, ...edge }) - 1;
       holderOf.set(worker, holder);
     }
     return holder;

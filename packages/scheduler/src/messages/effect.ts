@@ -137,6 +137,8 @@ export interface MapOutputHolder {
   /** `undefined`: the worker is not connected now. */
   readonly shuffleUrl: string | undefined;
   readonly hostId: string | undefined;
+  /** Set if the worker's address cannot be dialled, not even by its own executors. */
+  readonly isEdge?: boolean;
 }
 
 export interface MapOutputEntry {

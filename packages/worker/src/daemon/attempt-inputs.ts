@@ -7,6 +7,7 @@ import { JobBoundaries } from "./job-boundaries.js";
 import { MapOutputs } from "./map-outputs.js";
 
 export interface AttemptInputsOptions {
+  readonly workerId: string;
   readonly hostId: string;
   /** `false`: segments of this machine are fetched over the network too. */
   readonly readsLocalSegments: boolean;
@@ -102,11 +103,9 @@ export class AttemptInputs {
   }
 
   #sourcesOf(which: Parameters<MapOutputs["sourcesOf"]>[0], token: string): SegmentSources {
-    const { hostId, readsLocalSegments } = this.#options;
-    return this.mapOutputs.sourcesOf(
-      which,
-      token,
-      (holder) => readsLocalSegments && holder.hostId === hostId,
+    const { workerId, hostId, readsLocalSegments } = this.#options;
+    return this.mapOutputs.sourcesOf(which, token, (holder) =>
+      readsLocalSegments ? holder.hostId === hostId : holder.isEdge === true && holder.workerId === workerId,
     );
   }
 }

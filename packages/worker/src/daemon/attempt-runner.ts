@@ -53,7 +53,10 @@ export class AttemptRunner {
   readonly #stalls = new StallWatch();
   #stopStallTimer: Cancel | undefined;
 
-  constructor(options: WorkerOptions & { readonly hostId: string }, dependencies: AttemptRunnerDependencies) {
+  constructor(
+    options: WorkerOptions & { readonly workerId: string; readonly hostId: string },
+    dependencies: AttemptRunnerDependencies,
+  ) {
     this.#with = dependencies;
     this.pool = new ExecutorPool(
       poolOptionsOf(options),
@@ -71,8 +74,8 @@ export class AttemptRunner {
       { clock: dependencies.clock, startExecutor: dependencies.startExecutor },
     );
     this.#files = new AttemptFiles(this.#with.folders);
-    const { readsLocalSegments = true, isAlone = false } = options;
-    this.inputs = new AttemptInputs({ hostId: options.hostId, readsLocalSegments, isAlone });
+    const { workerId, hostId, readsLocalSegments = true, isAlone = false } = options;
+    this.inputs = new AttemptInputs({ workerId, hostId, readsLocalSegments, isAlone });
   }
 
   /** Starts the executors, which connect to the daemon at `url`. */

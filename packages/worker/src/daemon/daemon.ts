@@ -93,7 +93,7 @@ export class WorkerDaemon {
       },
     );
     this.#attempts = new AttemptRunner(
-      { ...options, hostId: this.#hostId },
+      { ...options, workerId: this.#workerId, hostId: this.#hostId },
       {
         ...{ folders: this.#folders, bundles: this.#bundles, lines: this.#lines, snapshot: this.#snapshot },
         ...{ shuffle: this.#shuffle, clock: surroundings.clock, startExecutor, log: this.#log },
