@@ -134,12 +134,15 @@ describe.runIf(hasPython(["duckdb", "pyarrow"], "readers for other programs' tab
   "a table of DuckDB",
   () => {
     const python = pythonAnswers<string, string>(`
-import duckdb, json, pyarrow.feather
+import duckdb, json, os, pyarrow.feather
 db = duckdb.connect(config={"autoinstall_known_extensions": False})
 db.execute("""CREATE TABLE t AS SELECT n::int AS id, n * 4611686018427387 AS long, n / 4 AS share, nullif('w' || n, 'w2') AS word,
   n % 2 = 0 AS even, [n::int, 1] AS list, {'a': n::int} AS nested, date '2026-12-20' + (n % 2)::int AS day, n::int % 3 AS part FROM range(6) r(n)""")
 def answer(path):
     db.execute(f"COPY t TO '{path}/folders' (FORMAT parquet, PARTITION_BY (day, part))")
+    os.mkdir(f"{path}/mixed")
+    db.execute(f"COPY (SELECT timestamp_ms '1970-01-01 00:00:01.002' AS t, date '1970-01-02' AS d, 1::int AS n) TO '{path}/mixed/a.parquet'")
+    db.execute(f"COPY (SELECT timestamp '1970-01-01 00:00:03.000004' AS t, timestamp '1970-01-01' AS d, 2.5::double AS n) TO '{path}/mixed/b.parquet'")
     pyarrow.feather.write_feather(db.table("t").to_arrow_table(), f"{path}/t.arrow")
     rows = db.sql("SELECT * REPLACE (long::text AS long, day || 'T00:00:00.000Z' AS day) FROM t").to_arrow_table().to_pylist()
     return json.dumps(rows)
@@ -171,6 +174,10 @@ def answer(path):
       expect(Object.values(arrow.types).map((type) => type.replaceAll("?", ""))).toEqual(
         Object.values(types).map((type) => type.replace("?", "")),
       );
+      expect((await pasted(join(dir, "mixed"))).rows).toEqual([
+        { t: 1_002_000n, d: 86_400_000_000n, n: 1 },
+        { t: 3_000_004n, d: 0n, n: 2.5 },
+      ]);
     });
   },
 );

@@ -24,10 +24,22 @@ export async function surveyTable(
 
 function commonType(types: readonly StoredType[]): TypeGuess {
   const all = [...new Set(types.map(({ declared }) => declared))];
-  const widest = all.find((one) => all.every((other) => other === one || other === one.replace("?[]", "[]")));
+  const widest = all.find((one) => all.every((other) => holds(one, other)));
   return widest === undefined
     ? { type: "any", note: `the files have different types: ${all.join(", ")}` }
     : { type: widest, ...noteOn(widest) };
+}
+
+/** Each type holds all values of those before it. */
+const widenings: readonly (readonly string[])[] = [
+  ["date", "timestamp", "timestamp_us", "timestamp_ns"],
+  ["int32", "number"],
+  ["int32", "bigint"],
+];
+
+function holds(wide: string, narrow: string): boolean {
+  if (narrow === wide || narrow === wide.replace("?[]", "[]")) return true;
+  return widenings.some((types) => types.includes(narrow) && types.indexOf(narrow) < types.indexOf(wide));
 }
 
 function noteOn(type: string): Pick<TypeGuess, "note"> {
