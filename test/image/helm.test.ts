@@ -130,7 +130,10 @@ describe.skipIf(!hasHelm)("the chart, rendered by Helm", () => {
     expect(scaler.spec.scaleTargetRef.name).toBe(kind(growing, "Deployment").metadata.name);
     const metrics = readFileSync(join(docker, "../packages/monitor/src/metrics-list.ts"), "utf8");
     expect(scaler.spec.metrics[0].external).toMatchObject({
-      metric: { name: "fanfold_slots_wanted" },
+      metric: {
+        name: "fanfold_slots_wanted",
+        selector: { matchLabels: { app: kind(growing, "Deployment").metadata.labels.app } },
+      },
       target: { averageValue: "2" },
     });
     const { name } = scaler.spec.metrics[0].external.metric;

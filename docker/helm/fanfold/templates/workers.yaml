@@ -133,6 +133,7 @@ spec:
         target: { type: AverageValue, averageValue: "{{ .Values.workers.autoscaling.pendingTasksPerWorker }}" }
 {{- else }}
           name: fanfold_slots_wanted
+          selector: { matchLabels: { app: {{ quote .Release.Name }} } }
         target: { type: AverageValue, averageValue: "{{ .Values.workers.slots }}" }
 {{- end }}
 {{- end }}
