@@ -7,9 +7,11 @@ import {
   batchMax,
   countMore,
   entryAt,
+  entryOfHashed,
   entryOfLong,
   extend,
   gather,
+  hashOfBytes,
   hashOfShort,
   hasRoom,
   isFresh,
@@ -17,6 +19,7 @@ import {
   loadPadded,
   resolve,
   resolvedEntry,
+  touchLong,
 } from "./table";
 
 const foldSum: u32 = 0;
@@ -238,6 +241,8 @@ export function foldKeys(keys: usize, lengths: usize, numbers: usize, n: u32, fo
   let key = keys;
   let done: u32 = 0;
   let gathered: u32 = 0;
+  let hashed: u32 = 0;
+  let nextHash: u32 = 0;
   while (done < n) {
     const length = load<u8>(lengths + done) as u32;
     const number = load<f64>(numbers + ((done as usize) << 3));
@@ -253,7 +258,11 @@ export function foldKeys(keys: usize, lengths: usize, numbers: usize, n: u32, fo
         gathered = 0;
       }
     } else {
-      const entry = entryOfLong(key, length);
+      if (nextHash == hashed) {
+        hashed = hashLongKeys(key, lengths + done, n - done);
+        nextHash = 0;
+      }
+      const entry = entryOfHashed(key, length, load<u32>(hashes + ((nextHash++ as usize) << 2)));
       if (entry == 0) break;
       accumulate(entry, number, isFresh, fold);
       if (fold >= foldMean) countMore(entry, 1);
@@ -263,4 +272,18 @@ export function foldKeys(keys: usize, lengths: usize, numbers: usize, n: u32, fo
   }
   foldBegun(gathered, fold);
   return done;
+}
+
+const hashes: usize = memory.data(256, 64);
+
+/** Hashes the next `batchMax` long keys among `n` keys, and loads their entries into the cache. Returns how many there were. */
+function hashLongKeys(keys: usize, lengths: usize, n: u32): u32 {
+  let count: u32 = 0;
+  for (let i: u32 = 0, key = keys; i < n && count < batchMax; i++) {
+    const length = load<u8>(lengths + i) as u32;
+    if (length > 16) store<u32>(hashes + ((count++ as usize) << 2), hashOfBytes(key, length));
+    key += length;
+  }
+  touchLong(hashes, count);
+  return count;
 }

@@ -263,8 +263,11 @@ function equalBytes(a: usize, b: usize, length: u32): bool {
 
 /** As `entryOfShort`, for a key of more than 16 bytes in memory. */
 export function entryOfLong(key: usize, length: u32): usize {
+  return entryOfHashed(key, length, hashOfBytes(key, length));
+}
+
+export function entryOfHashed(key: usize, length: u32, hash: u32): usize {
   if (!hasRoom()) return 0;
-  const hash = hashOfBytes(key, length);
   isFresh = false;
   let slot = hash & mask;
   while (true) {
@@ -384,6 +387,24 @@ function touchEntries(end: usize): void {
   }
   for (let at = gathered; at < end; at += 32) touching += load<u32>(load<u32>(at, 24));
   // Kept, so that the loads are not left out.
+  touched = touching;
+}
+
+const touchedEntries: usize = memory.data(256, 64);
+
+/** Loads the slot, the entry and the key for each of `n` hashes of long keys into the cache. Within each pass, the cache misses overlap. */
+export function touchLong(hashes: usize, n: u32): void {
+  const end = (n as usize) << 2;
+  for (let at: usize = 0; at < end; at += 4) {
+    const slot = load<u32>(indexAt + (((load<u32>(hashes + at) & mask) as usize) << 2));
+    store<u32>(touchedEntries + at, entryOfSlot(slot) as u32);
+  }
+  for (let at: usize = 0; at < end; at += 4) {
+    const entry = load<u32>(touchedEntries + at) as usize;
+    store<u32>(touchedEntries + at, select<u32>(load<u32>(entry, 8), 0, isLong(entry)));
+  }
+  let touching: u32 = 0;
+  for (let at: usize = 0; at < end; at += 4) touching += load<u8>(load<u32>(touchedEntries + at), 8);
   touched = touching;
 }
 
