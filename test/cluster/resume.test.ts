@@ -130,3 +130,27 @@ it("keeps the options that the command does not give", async () => {
   const { spec } = await fetchJob(id, { coordinators: [url], token });
   expect(spec.options).toMatchObject({ backups: false, earlyFetch: false, maxAttempts: 2 });
 });
+
+it("refuses to go on with more skipped records than allowed, and says how to", async () => {
+  const { url } = await startCoordinator(at("c"));
+  await startWorker("w", url, at("w"), ["--slots", "1"]);
+  const target = { coordinators: [url], token };
+  writeFileSync(at("numbers"), "1\nx\n2\ny\n3\n");
+  writeFileSync(
+    at("parse.ts"),
+    `import { definePipeline, textLines, tsv } from "fanfold";
+    export default definePipeline({
+      name: "parse",
+      inputs: { lines: textLines() },
+      plan: ({ lines }) => ({ named: lines.map((line) => [line, JSON.parse(line)]).write(tsv()) }),
+    });`,
+  );
+  const options = { inputs: at("numbers"), out: at("out"), splitBytes: 4, skipBadRecords: 1 };
+  await expect(submitJob(at("parse.ts"), options as never)).rejects.toThrow(/coordinators is missing/);
+  const run = await submitJob<AnyPipeline>(at("parse.ts"), { ...target, ...options });
+  await expect(run.result()).rejects.toMatchObject({ code: "SKIP_LIMIT_EXCEEDED" });
+  await expect(resumeJob(run.id, target)).rejects.toThrow(/--skip-bad-records 2 or more/);
+  const again = await resumeJob<AnyPipeline>(run.id, { ...target, skipBadRecords: 2 });
+  expect((await again.result()).skippedRecords).toBe(2);
+  expect(outputOf("out")).toBe("1\t1\n2\t2\n3\t3\n");
+});

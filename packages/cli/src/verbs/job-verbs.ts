@@ -128,7 +128,7 @@ export const jobVerbs: readonly Verb[] = [
   ...stateVerbs,
   {
     name: "resume",
-    summary: "resume a paused job, or a failed job from the step that failed",
+    summary: "resume a paused or failed job; options that are not given keep the job's values",
     group,
     args: [id, ["[job]", "the job file, if its code has changed"]],
     options: [

@@ -349,6 +349,11 @@ async function surveyCoordinators(
 }
 
 function bookOf({ coordinators, surroundings = systemSurroundings }: ClientOptions): AddressBook {
+  if (coordinators === undefined)
+    throw new FanfoldError(
+      "USAGE",
+      'The option coordinators is missing. Give the addresses of the cluster, as in coordinators: ["ws://127.0.0.1:7101"].',
+    );
   return new AddressBook(coordinators, surroundings.members);
 }
 

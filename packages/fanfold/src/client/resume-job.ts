@@ -45,6 +45,7 @@ export async function resumeJob<J extends AnyJob | AnyPipeline = AnyJob>(
   const target = { coordinators, token, ...(surroundings === undefined ? {} : { surroundings }) };
   const job = await fetchJob(jobId, target);
   assertResumable(job, options);
+  assertSkipsAllowed(job, options);
   const [change, code] = (await changeFor(job, options)) ?? [];
   await whileLeadersChange(async () => {
     const client = await CoordinatorClient.connect(target);
@@ -95,6 +96,19 @@ function assertResumable({ summary }: ReplayedJob, { module, from }: ResumeOptio
       "USAGE",
       `Job ${id} is ${state}: only a failed job can be resumed with different code.`,
     );
+}
+
+/** Finished tasks keep their skipped records, so a job that has too many would fail again at its next result. @throws `USAGE` */
+function assertSkipsAllowed({ summary, spec }: ReplayedJob, options: ResumeOptions): void {
+  const { id, state, skippedRecords } = summary;
+  const allowed = checkedJobOptions(options).skipBadRecords ?? spec.options.skipBadRecords ?? 0;
+  const rerunsSteps = options.module !== undefined || options.from !== undefined;
+  if (state !== "failed" || rerunsSteps || skippedRecords <= allowed) return;
+  throw new FanfoldError(
+    "USAGE",
+    `The finished tasks of job ${id} have skipped ${skippedRecords} records, but it may skip only ${allowed}. ` +
+      `Resume it with --skip-bad-records ${skippedRecords} or more, or run the step that skipped them again with --from STEP.`,
+  );
 }
 
 type Code = Parameters<CoordinatorClient["storeBundle"]>[0];
