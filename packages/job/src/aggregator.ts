@@ -1,4 +1,4 @@
-/** The interface of folds over the values of one key, and `defineAggregator`. */
+/** The `Aggregator` interface, and `defineAggregator` for custom ones. */
 import { copyOf } from "./copy-of.js";
 import { FanfoldError } from "./fanfold-error.js";
 import { checkOptions, type OptionNames } from "./option-names.js";
@@ -8,19 +8,25 @@ import { checkOptions, type OptionNames } from "./option-names.js";
  * `defineAggregator`.
  */
 export interface Aggregator<in V, out R> {
-  /** Name of the built-in, by which the engine may run it in a faster form. */
+  /** Identifies a built-in aggregator, so that the engine can choose a faster implementation. */
   readonly kind: AggregatorKind;
   readonly initial: (room?: AggregatorRoom) => unknown;
   /** Returns the new state, which may be the old one changed in place. */
   readonly add: (state: never, value: V) => unknown;
   readonly finish: (state: never) => R;
-  /** Returns the new state after many numbers at once. Absent where only the values themselves will do. */
+  /**
+   * Adds a summary of many numbers and returns the new state. Absent if the aggregator needs the individual
+   * values.
+   */
   readonly addNumbers?: (state: never, numbers: NumberSummary) => unknown;
   /** Returns a state as plain data, which a map task sends in place of the values. Absent: the state is plain data. */
   readonly save?: (state: never) => unknown;
-  /** Returns the new state after the values of a saved state, which come later in the input. */
+  /** Merges a saved state, whose values come later in the input, and returns the new state. */
   readonly merge?: (state: never, saved: never) => unknown;
-  /** The arguments and functions that its states depend on. A resume with other ones repeats the map tasks. */
+  /**
+   * The arguments and functions that affect the state. If they differ when a job is resumed, its map tasks
+   * run again.
+   */
   readonly args?: readonly unknown[];
   /** The field or function by which it ranks values. */
   readonly rank?: string | ((value: never) => unknown) | undefined;
@@ -30,14 +36,17 @@ export interface Aggregator<in V, out R> {
 export interface AggregatorRoom {
   /** Returns a set of primitives that spills to disk. Its size may be read once per `finish`. */
   set(): { add(value: unknown): void; readonly size: number };
-  /** Returns a list of numbers that spills to disk. `atRanks` gives those at some places in ascending order, and may be called once per `finish`. */
+  /**
+   * Returns a list of numbers that spills to disk. `atRanks` returns the numbers at the given positions of
+   * the sorted list, and may be called once per `finish`.
+   */
   numbers(): { add(value: number): void; atRanks(ranks: readonly number[]): readonly number[] };
 }
 
-/** All that some aggregators need to know of numbers. */
+/** A summary of many numbers, which is enough for `sum`, `count`, `mean`, `min` and `max`. */
 export interface NumberSummary {
   readonly count: number;
-  /** `NaN` only where there is nothing else. */
+  /** `NaN` only if all numbers are `NaN`. */
   readonly least: number;
   readonly greatest: number;
   /** Numbers that add up to the exact sum. */
@@ -73,7 +82,7 @@ export type AggregatorKind =
   | "all"
   | "own";
 
-/** Values with such a field. */
+/** An object with a field `F` of type `T`. */
 export type WithField<F extends string, T> = { readonly [N in F]: T };
 
 /** The names of the fields of `T` whose values are `V` or missing. */
@@ -127,7 +136,8 @@ export function defineAggregator<V, S, R = S>(definition: AggregatorDefinition<V
     kind: "own",
     args: [initial, add, merge],
     initial: () => initial(),
-    // It may keep or modify the value, which other aggregators get too, and which an earlier function may reuse.
+    // `add` gets a copy, because it may keep or modify the value. Other aggregators get the same value, and
+    // an earlier function may reuse it.
     add: (state: S, value) => returned("add", state, add(state, copyOf(value))),
     ...{ addUncopied: (state: S, value: V) => returned("add", state, add(state, value)) },
     finish: (state: S) => finish(state),

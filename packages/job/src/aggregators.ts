@@ -147,7 +147,7 @@ export function count(where?: (value: never) => boolean): Aggregator<never, numb
   return {
     ...counting,
     kind: "count",
-    // Released versions ignore the argument, so it cannot be refused.
+    // Released versions ignore the argument, so it causes only a warning.
     ...(typeof where === "string" && {
       warnings: [
         `count(${JSON.stringify(where)}) counts all values, including those where that field is missing. Pass a condition instead, as in count((row) => row.price != null).`,
@@ -229,7 +229,10 @@ export function countDistinct(of?: Taken): Aggregator<never, number> {
   });
 }
 
-/** Most keys have few distinct values, for which a set costs several times as much as a list. */
+/**
+ * Up to this many distinct values are kept in a list. Most keys have few, and a set costs several times as
+ * much.
+ */
 const fewMax = 12;
 
 class Identities {

@@ -12,9 +12,9 @@ import { hashOf } from "./value-hash.js";
 
 /** The standard error is 1.04 / √registers. */
 const registers = 2 ** 14;
-/** A hash is a register's index and this many further bits. */
+/** The number of hash bits that follow the register index. */
 const rankBits = 32;
-/** More hashes than these take more memory than the registers. */
+/** Above this many hashes, the registers take less memory. */
 const hashesMax = 1024;
 
 type Sketch = Set<number> | Uint8Array;

@@ -6,7 +6,7 @@
  * volatile: attempts repeat their state in every request, so a new one is complete once the leases of the old one have run out.
  */
 
-/** An attempt starts no call later than this after the last request that was answered. */
+/** An attempt may start calls for this long after it sent the last request that was answered. */
 export const callLeaseMs = 2_000;
 /** Leases are renewed this often; less often if there are many attempts, so that the leader is not flooded. */
 export const callRenewalMs = { least: 100, most: 500 } as const;
@@ -22,25 +22,25 @@ export interface CallLimits {
 /** Sent by an attempt to get or renew its lease. All times are relative, so no clocks need to agree. */
 export interface CallRequest extends CallLimits {
   readonly sequence: number;
-  /** Calls that run or have a start time. */
+  /** The number of calls that are running or scheduled. */
   readonly using: number;
-  /** The most calls that it may be running until it gets the answer. */
+  /** The maximum number of calls that the attempt may run until the answer arrives. */
   readonly held: number;
-  /** The calls that it would run now without limits. */
+  /** The number of calls that the attempt would run now without limits. */
   readonly wanted: number;
   /** The costs of the calls that need a start time. */
   readonly costs: readonly number[];
-  /** The rest of a pause that the service has asked for. */
+  /** The remaining time of a pause that the service asked for. */
   readonly pauseMs: number;
-  /** The rest of the time that its last call has taken from the rate limit. */
+  /** The remaining time for which the attempt's last call occupies the rate limit. */
   readonly busyMs: number;
 }
 
 export interface CallLease {
-  /** The request that it answers. */
+  /** The sequence number of the request that this lease answers. */
   readonly sequence: number;
   readonly concurrency: number;
-  /** When the first of the requested calls may start. */
+  /** The start times of the first requested calls. Later calls must be requested again. */
   readonly startsMs: readonly number[];
   readonly pauseMs: number;
   readonly renewMs: number;
@@ -98,7 +98,10 @@ export class CallLedger<Holder> {
     return { ...lease, concurrency, startsMs };
   }
 
-  /** An attempt that was given up may still run, so its share is free only when its lease has ended. */
+  /**
+   * Frees the shares of ended attempts. An abandoned attempt may still be running, so its share is freed only
+   * when its lease expires.
+   */
   #expire(nowMs: number): void {
     for (const [holder, share] of this.#shares) {
       if (this.#isRunning(holder)) continue;
@@ -107,7 +110,7 @@ export class CallLedger<Holder> {
     }
   }
 
-  /** Returns the max-min fair share, as far as others do not hold it. */
+  /** Returns the attempt's max-min fair share, limited to what other attempts do not hold. */
   #shareOf(own: Share, limit: number): number {
     const all = [...this.#shares.values()];
     const free = all.reduce((left, share) => (share === own ? left : left - share.held), limit);

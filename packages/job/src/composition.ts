@@ -1,6 +1,7 @@
 /**
- * Aggregators made of others: several in one pass, and those of one field of each value. Both are lists of *parts*, which are plain
- * aggregators with the field that each takes, so that the engine sees through any nesting.
+ * Composite aggregators: several aggregators in one pass, or an aggregator applied to one field. Both are
+ * flattened into a list of *parts*, each a plain aggregator with its field, so the engine never has to handle
+ * nesting.
  */
 import { type Aggregator, type AggregatorKind, isAsyncFunction, type NumberSummary } from "./aggregator.js";
 import { FanfoldError } from "./fanfold-error.js";
@@ -9,7 +10,10 @@ import { fieldOf } from "./mappers.js";
 /** The part of each value that an aggregator takes: a field, or the result of a function. */
 export type Taken = string | ((value: never) => unknown);
 
-/** A plain aggregator, and the field or function of each value that it takes; without either, the value itself. */
+/**
+ * A plain aggregator with the field or function that selects its input. Without either, it gets the whole
+ * value.
+ */
 export interface AggregatorPart {
   readonly field: string | undefined;
   readonly of?: ((value: unknown) => unknown) | undefined;
@@ -19,21 +23,21 @@ export interface AggregatorPart {
 export interface Composition<in V, out R> extends Aggregator<V, R> {
   readonly kind: "all";
   readonly parts: readonly AggregatorPart[];
-  /** Makes the result of what the parts have come to. */
+  /** Builds the result from the results of the parts. */
   readonly resultOf: (results: readonly unknown[]) => R;
 }
 
 /** A plain aggregator that takes whole rows, and says which of their fields it reads. */
 export interface RowAggregator<out R> extends Aggregator<unknown, R> {
   readonly fields?: readonly string[];
-  /** Gets some of the rows. */
+  /** A nested aggregator that gets some of the rows, as in `pivot`. */
   readonly inner?: Aggregator<unknown, unknown>;
 }
 
 type AnyAggregator = Aggregator<never, unknown>;
 
 type TakerOf<A> = A extends Aggregator<infer V, unknown> ? (value: V) => void : never;
-/** The values that all of several aggregators can take. */
+/** The type of the values that all aggregators in `A` accept. */
 export type TakenByAll<A> =
   TakerOf<A extends readonly unknown[] ? A[number] : A[keyof A]> extends (value: infer V) => void ? V : never;
 
@@ -41,7 +45,7 @@ export type TakenByAll<A> =
  * Runs several aggregators in one pass. Pass an object or an array, and the result has the same shape. Each aggregator
  * gets the whole value, or the field that it names. Calls of `all` can be nested.
  *
- * @throws `JOB_INVALID` for what is no aggregator.
+ * @throws `JOB_INVALID` if an entry is not an aggregator.
  * @example
  * defineJob({
  *   name: "temperatures",
@@ -55,7 +59,7 @@ export function all<V, R extends readonly [] | object>(
     readonly [N in keyof R]: Aggregator<V, R[N]>;
   },
 ): Aggregator<V, R>;
-/** Where the context does not say what the values are, as in `defineJob`, the aggregators do. */
+/** Infers the value type from the aggregators if the context does not give it, as in `defineJob`. */
 export function all<R extends readonly [] | object, A extends readonly [] | object>(
   aggregators: A & { readonly [N in keyof R]: Aggregator<never, R[N]> },
 ): Aggregator<TakenByAll<A>, R>;
@@ -72,7 +76,8 @@ export function all(aggregators: object): Aggregator<never, unknown> {
   }
   for (const [name, by] of given) checkPart(name, by);
   const lengths = given.map(([, by]) => partsOf(by).length);
-  // A copy of this has each name as its own field, even `__proto__`, and is made several times as fast as an object from entries.
+  // Copying a template is several times faster than `Object.fromEntries`, and also makes `__proto__` an own
+  // field.
   const template = Array.isArray(aggregators) ? undefined : Object.fromEntries(given);
   return composed(
     given.flatMap(([, by]) => partsOf(by)),
@@ -121,7 +126,7 @@ export function checkTaken(kind: AggregatorKind, taken: unknown): void {
   );
 }
 
-/** Returns the function that users call for an aggregator of this kind. */
+/** Returns the public function name of an aggregator kind. */
 export function aggregatorName(kind: AggregatorKind): string {
   return kind === "countWhere" ? "count" : kind === "own" ? "defineAggregator" : kind;
 }
@@ -133,7 +138,7 @@ export function aggregatesNumbers(by: AnyAggregator): boolean {
   return numericKinds.includes(by.kind) || summaryOf(by) !== undefined;
 }
 
-/** Whether map tasks send the aggregator's states, where neither numbers nor the first value will do. */
+/** Whether map tasks send the aggregator's states. Numeric aggregators and `first` have cheaper forms. */
 export function mergesStates(by: AnyAggregator): boolean {
   return by.merge !== undefined && by.kind !== "first" && !aggregatesNumbers(by);
 }
@@ -143,8 +148,8 @@ export function isComposition(value: unknown): value is Composition<unknown, unk
 }
 
 /**
- * Says which field's numbers a summary of is all that an aggregator of several needs, or the value's own; `undefined` if there is no one
- * such field.
+ * Returns the field whose `NumberSummary` is enough for all parts of a composite aggregator. `field` is
+ * undefined for the value itself. Returns `undefined` if no single summary is enough.
  */
 export function summaryOf(by: AnyAggregator): { readonly field: string | undefined } | undefined {
   if (!isComposition(by)) return undefined;
@@ -154,7 +159,7 @@ export function summaryOf(by: AnyAggregator): { readonly field: string | undefin
   return isNumeric ? { field: first.field } : undefined;
 }
 
-/** An aggregator as it is written or, of several, each of them. */
+/** Describes an aggregator for display, as in `sum(price), count()`. */
 export function aggregatorText(by: AnyAggregator): string {
   return partsOf(by)
     .map((part) => `${aggregatorName(part.by.kind)}(${part.field ?? (part.of === undefined ? "" : "…")})`)
@@ -180,7 +185,7 @@ export function fieldsTakenBy(aggregator: AnyAggregator): readonly string[] {
   });
 }
 
-/** Returns the parts of an aggregator, and the parts that they hand rows to. */
+/** Returns the parts of an aggregator, including those of nested aggregators. */
 export function partsWithin(by: AnyAggregator): readonly AggregatorPart[] {
   return partsOf(by).flatMap((part) => [part, ...(part.by.inner ? partsWithin(part.by.inner) : [])]);
 }
@@ -236,7 +241,7 @@ function addTo({ field, of, by }: AggregatorPart, state: unknown, value: unknown
   }
 }
 
-/** Returns the error of an aggregator with the name of the field that it took. */
+/** Adds the field's name to an aggregator's error message. */
 export function thrownInField(thrown: unknown, field: string | undefined): unknown {
   if (!(thrown instanceof FanfoldError) || field === undefined) return thrown;
   return new FanfoldError(thrown.code, `${thrown.message}, in the field ${JSON.stringify(field)}`);

@@ -1,6 +1,6 @@
 import { KeyMap } from "./key-map.js";
 
-/** Deeper values are refused by a shuffle, and one that contains itself must not be followed forever. */
+/** A shuffle rejects deeper values, and the limit also ends the recursion for cyclic ones. */
 const depthMax = 256;
 
 /** Returns a deep copy of plain data. Class instances and functions in it are shared with the original. */

@@ -1,6 +1,6 @@
 /**
- * What a job is, as its author writes it. Types flow from `input` to `map`, and from `map`'s `emit` to `combine`,
- * `reduce`, `partitioner` and `groupBy`, without being written twice.
+ * Job definitions and `defineJob`. Types are inferred from `input` to `map`, and from `map`'s `emit` to
+ * `combine`, `reduce`, `partitioner` and `groupBy`.
  */
 import type { Aggregator, Combiner } from "./aggregator.js";
 import { FanfoldError } from "./fanfold-error.js";
@@ -12,7 +12,9 @@ import type { Partitioner } from "./partitioners.js";
 import type { StandardSchema } from "./standard-schema.js";
 import type { TransactionalSink } from "./transactional-sink.js";
 
-/** The platform's `AbortSignal` where its types are present, else the part of it that every platform has. */
+/**
+ * The platform's `AbortSignal` if its types are available, and otherwise the subset that every platform has.
+ */
 export type JobSignal = typeof globalThis extends { AbortSignal: { prototype: infer Platform } }
   ? Platform
   : { readonly aborted: boolean; readonly reason: unknown; throwIfAborted(): void };
@@ -26,10 +28,10 @@ export interface JobLog {
 
 /** The context of the running attempt, which is passed to the job's functions. */
 export interface TaskContext<P, N extends string = string> {
-  /** Parameters of the run; validated when the job has a `params` schema, else strings by name. */
+  /** The job's parameters. With a `params` schema they are validated; otherwise they are strings by name. */
   readonly params: P;
   readonly counters: {
-    /** Adds `n` (default 1) to the job's counter; an attempt that does not win adds nothing. */
+    /** Adds `n` (default 1) to a counter of the job. Only the winning attempt of each task counts. */
     add(name: string, n?: number): void;
   };
   readonly log: JobLog;
@@ -41,7 +43,7 @@ export interface TaskContext<P, N extends string = string> {
   output(name: N): { write(value: unknown): void };
 }
 
-/** The context of `map`: also says where the record at hand came from. */
+/** The context of `map`, which also has the position of the current record. */
 export interface MapContext<P, N extends string = string> extends TaskContext<P, N> {
   readonly split: {
     /** Absolute path of the file that the record was read from. */
@@ -94,7 +96,7 @@ export interface JobDefinition<I, K extends Key, V, G, K2, V2, P, N extends stri
   readonly partitioner?: Partitioner<K>;
   /** The number of partitions. Default: twice the cluster's slots. `--reducers` overrides it. */
   readonly reducers?: number;
-  /** Default `jsonLines()`. */
+  /** The format of the main output. Default: `jsonLines()`. */
   readonly output?: Writer;
   /** Writers of the named outputs. If it is omitted, any name may be used, and the output is written with `jsonLines()`. */
   readonly outputs?: Readonly<Record<N, Writer>>;
@@ -110,8 +112,8 @@ export interface JobDefinition<I, K extends Key, V, G, K2, V2, P, N extends stri
 }
 
 /**
- * A job whose `map` is a built-in one: what that emits follows from the record, and the rest of the job from that. A field that the
- * record does not have makes `map` impossible.
+ * A job with a built-in mapper. The key and value types are derived from the record type. If the mapper names
+ * a field that the record lacks, the type of `map` is `never`.
  */
 export type BuiltInJob<I, M, G, K2, V2, P, N extends string> = Omit<
   JobDefinition<I, KeyEmitted<I, M>, ValueEmitted<I, M>, G, K2, V2, P, N>,
@@ -122,7 +124,7 @@ export type BuiltInJob<I, M, G, K2, V2, P, N extends string> = Omit<
 // biome-ignore lint/suspicious/noExplicitAny: the one place where a job's types are forgotten; `unknown` would refuse every job, since functions take their types contravariantly.
 export type AnyJob = JobDefinition<any, any, any, any, any, any, any, any>;
 
-/** The parameters of a job without a schema: what `--set name=value` gave. */
+/** The parameters of a job without a schema: the strings given by `--set name=value`. */
 export type PlainParams = Readonly<Record<string, string>>;
 
 /**
@@ -166,8 +168,8 @@ export function defineJob(definition: object): object {
 }
 
 /**
- * The pair that a job's output is made of: what `reduce` emits; where it emits nothing of its own (an aggregator),
- * the group's key and the aggregate; without `reduce`, what `map` emits.
+ * The type of a job's output pairs. These are the pairs that `reduce` emits, or the key and the result if
+ * `reduce` is an aggregator. Without `reduce`, they are the pairs that `map` emits.
  */
 export type OutputPair<J> =
   J extends JobDefinition<infer _I, infer _K, infer V, infer G, infer K2, infer V2, infer _P, infer _N>
@@ -197,10 +199,10 @@ const fields: OptionNames<AnyJob> = {
   setup: [],
   teardown: [],
 };
-/** Partitions are named by five digits in file names. */
+/** File names have five digits for the partition number. */
 export const reducersMax = 99_999;
 
-/** Refuses anything that is not a well-formed definition; used by `defineJob` and again on a loaded bundle. */
+/** Throws unless the definition is well formed. Called by `defineJob`, and again when a bundle is loaded. */
 export function checkJob<J extends AnyJob>(definition: J): J {
   if (typeof definition !== "object" || definition === null) {
     throw invalid("a job must be an object; export default defineJob({ … })");
@@ -232,7 +234,7 @@ export function checkJob<J extends AnyJob>(definition: J): J {
   return definition;
 }
 
-/** Whether a name may stand in file names, URLs and logs as it is. */
+/** Whether a name can be used in file names, URLs and logs without escaping. */
 export function isPortableName(name: string): boolean {
   return namePattern.test(name);
 }

@@ -1,30 +1,37 @@
 /**
- * What was thrown, as text for people: its name and message, the fields that say more, what caused it, and the errors
- * that it gathers. Anything may be thrown, so nothing here relies on what it looks like, and nothing here throws.
+ * Describes a thrown value for error messages: its name, message, useful fields, causes and aggregated
+ * errors. JavaScript can throw anything, so these functions assume nothing about the value, and never throw
+ * themselves.
  */
 
-/** Characters of one message, and of one string inside an object. What is cut is counted. */
+/** Length limits for one message, and for one string inside an object. */
 const textCharsMax = 2_000;
 const innerCharsMax = 200;
-/** Characters of the whole: a log line has room for it, with the record's place. */
+/** Length limit for the whole description, so that it fits in a log line with the record's position. */
 const wholeCharsMax = 3_600;
-/** Errors that are described: causes of causes, and those that were gathered. */
+/** The maximum number of causes and aggregated errors to describe. */
 const errorsMax = 12;
-/** Entries of an object or array, and how deep they are looked into. */
+/** Limits on the entries and the nesting depth that are printed of objects and arrays. */
 const entriesMax = 20;
 const depthMax = 3;
 
-/** Fields that are told apart from others, or that say nothing to people. */
+/** Fields that are printed separately, or that do not help the reader. */
 const toldOtherwise: ReadonlySet<string> = new Set(["name", "message", "stack", "cause", "errors", "errno"]);
-/** Fields that are worth a look where an object has none of its own, such as the `Response` of a `fetch`. */
+/** Fields to print if an object has no own fields, such as the `Response` of a `fetch`. */
 const inheritedFields = ["code", "status", "statusText", "type", "url", "reason"];
 
-/** What was thrown, in one sentence: `TypeError: fetch failed, because of Error: connect ECONNREFUSED shop:8080`. */
+/**
+ * Describes a thrown value in one sentence: `TypeError: fetch failed, because of Error: connect ECONNREFUSED
+ * shop:8080`.
+ */
 export function describeThrown(thrown: unknown): string {
   return guarded(() => cut(describe(thrown, new Set()), wholeCharsMax));
 }
 
-/** As `describeThrown`, without the error's own name and fields: for messages that say what was tried. */
+/**
+ * Like `describeThrown`, but without the error's name and fields. For use after a text that names the failed
+ * operation.
+ */
 export function messageOfThrown(thrown: unknown): string {
   return guarded(() => {
     if (!isErrorLike(thrown)) return cut(describe(thrown, new Set()), wholeCharsMax);
@@ -41,9 +48,9 @@ export function isErrorLike(thrown: unknown): thrown is { readonly [name: string
 }
 
 /**
- * A line on packages and a job's bundle, when `thrown` says that a module cannot be found: it is outside of the bundle and not
- * on this machine, a package asks for another that is not installed, or for its own modules by names that it computes. Empty
- * for anything else.
+ * Returns advice on bundling if `thrown` is a module-not-found error, and otherwise an empty string. It
+ * covers external packages that are missing on this machine, missing dependencies of a package, and module
+ * names that a package computes at run time.
  */
 export function missingModuleAdvice(thrown: unknown): string {
   const code = read(thrown, "code");
@@ -60,7 +67,7 @@ export function missingModuleAdvice(thrown: unknown): string {
   return `\n${question}If ${name} works unbundled, exclude it from the bundle with the option external: --external ${name}`;
 }
 
-/** The error itself, then its causes and the errors that it gathers, each once. */
+/** Returns the error, its causes and its aggregated errors, each once. */
 export function chainOf(thrown: unknown): readonly unknown[] {
   const chain = new Set<unknown>([thrown]);
   for (const error of chain) {
@@ -80,7 +87,7 @@ function describe(thrown: unknown, seen: Set<unknown>): string {
   return `${head}${fieldsOf(thrown, head)}${reasonsOf(thrown, seen)}`;
 }
 
-/** What is not an error: `a string: "no such shop"`, `an object: {code: 5}`. */
+/** Describes a value that is not an error: `a string: "no such shop"`, `an object: {code: 5}`. */
 function describeValue(thrown: unknown): string {
   if (thrown === undefined || thrown === null) return String(thrown);
   const type = typeof thrown;
@@ -88,7 +95,10 @@ function describeValue(thrown: unknown): string {
   return type === "function" ? print(thrown, []) : `a ${type}: ${print(thrown, [])}`;
 }
 
-/** Gathered errors behind a colon, the cause behind "because of"; each error is told once, so that cycles end. */
+/**
+ * Lists aggregated errors after a colon, and the cause after "because of". Each error appears once, so cycles
+ * end.
+ */
 function reasonsOf(error: { readonly [name: string]: unknown }, seen: Set<unknown>): string {
   const isNew = (inner: unknown): boolean => !seen.has(inner) && seen.size < errorsMax;
   const gathered = gatheredBy(error);
@@ -107,11 +117,11 @@ function gatheredBy(error: object): readonly unknown[] {
 }
 
 /**
- * Fields such as `code` and `status`, unless the message has them already. Objects are left out: clients of services hang
- * whole requests and answers on their errors.
+ * Prints fields such as `code` and `status`, unless the message contains them. Objects are omitted, because
+ * client libraries attach whole requests and responses to their errors.
  */
 function fieldsOf(error: object, head: string): string {
-  // The message of an own error says all that its code does.
+  // The code of a `FanfoldError` adds nothing to its message.
   const isOwn = read(error, "name") === "FanfoldError";
   const told = Object.keys(error)
     .filter((name) => !toldOtherwise.has(name) && !(name === "code" && isOwn))
@@ -126,7 +136,7 @@ function isScalar(value: unknown): boolean {
   return ["string", "number", "boolean", "bigint"].includes(typeof value);
 }
 
-/** `within` are the objects around the value. */
+/** `within` lists the objects that contain the value. */
 function print(value: unknown, within: readonly object[]): string {
   switch (typeof value) {
     case "string":
@@ -167,7 +177,7 @@ function listed<T>(items: readonly T[], text: (item: T) => string): string {
   return shown.join(", ");
 }
 
-/** A field of anything, also of a getter that throws. */
+/** Reads a field of any value. Returns `undefined` if its getter throws. */
 function read(from: unknown, name: string): unknown {
   try {
     return (from as { readonly [name: string]: unknown } | undefined)?.[name];
@@ -180,7 +190,7 @@ function textOf(value: unknown): string {
   return typeof value === "string" ? value : "";
 }
 
-/** The beginning of a long text, and how much was left out. */
+/** Truncates a long text, and says how many characters were omitted. */
 function cut(text: string, charsMax: number): string {
   if (text.length <= charsMax) return text;
   return `${text.slice(0, charsMax)}… (${text.length - charsMax} more characters)`;
@@ -190,7 +200,7 @@ function guarded(text: () => string): string {
   try {
     return text();
   } catch {
-    // Such as a proxy that refuses everything.
+    // For example, a proxy whose traps all throw.
     return "a value that cannot be displayed";
   }
 }

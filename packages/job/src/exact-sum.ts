@@ -1,16 +1,16 @@
 /**
- * Adds up doubles without losing a bit, so that the sum depends neither on their order nor on which were added up first.
+ * Adds doubles without rounding errors, so that the sum does not depend on their order or grouping.
  *
- * Intuition: when two doubles are added, what rounding loses is a double as well, and six additions find it (TwoSum; Knuth, The Art
- * of Computer Programming, vol. 2, 4.2.2). A sum in two parts, which are the total so far and all that its roundings have lost,
- * is exact for nearly all data. What does not fit even there is kept as a whole number, which is slow, and rare.
+ * Intuition: the rounding error of an addition is itself a double, and six additions find it (TwoSum; Knuth,
+ * The Art of Computer Programming, vol. 2, 4.2.2). Two doubles, the running total and the sum of its rounding
+ * errors, are exact for nearly all data. Any remainder is kept in a bigint, which is slow but rarely needed.
  *
- * An exact sum can be written down as a few doubles: the total correctly rounded, what is left correctly rounded, and so on. These
- * are an expansion in the sense of J. R. Shewchuk, "Adaptive Precision Floating-Point Arithmetic and Fast Robust Geometric
- * Predicates" (1997), and depend on nothing but the value of the sum.
+ * An exact sum is serialized as a few doubles: the correctly rounded total, the correctly rounded remainder,
+ * and so on. This is an expansion in the sense of J. R. Shewchuk, "Adaptive Precision Floating-Point
+ * Arithmetic and Fast Robust Geometric Predicates" (1997), and depends only on the value of the sum.
  */
 
-/** Of a double: its exponent is above. */
+/** The low bits of a double. The exponent is stored above them. */
 const mantissaBits = 52n;
 const leadingBit = 1n << mantissaBits;
 const infinityBits = 0x7ffn << mantissaBits;
@@ -26,11 +26,11 @@ const double = new Float64Array(bits.buffer);
  * console.log(total.value); // 0.6
  */
 export class ExactSum {
-  /** The total so far, rounded; once it is infinite or `NaN`, all there is. */
+  /** The rounded running total. Once it is infinite or `NaN`, the other parts are ignored. */
   #high = 0;
-  /** What roundings of it have lost. */
+  /** The sum of the rounding errors of `#high`. */
   #low = 0;
-  /** What could be added to neither without loss. */
+  /** The remainder that neither double can hold exactly, in units of 2^-1074. */
   #rest = 0n;
 
   /** Adds a number, which may be infinite or `NaN`. */
@@ -51,7 +51,7 @@ export class ExactSum {
       if (this.#low - (low - added) + (lost - added) === 0) this.#low = low;
       else this.#rest += unitsOf(lost);
     } else if (Number.isFinite(value) && Number.isFinite(this.#high)) {
-      // Beyond the largest double, from where further values may bring it back.
+      // The sum has overflowed, but later values may bring it back into range.
       this.#rest += unitsOf(value);
     } else this.#high = sum;
   }
@@ -67,12 +67,14 @@ export class ExactSum {
     if (Number.isFinite(value) || !Number.isFinite(this.#high)) return value / count;
     const [units, divisor] = [this.#units, BigInt(count)];
     const quotient = (units < 0n ? -units : units) / divisor;
-    // It has far more digits than a double: what follows them matters only between two that are as near.
+    // The quotient has far more bits than a double, so the remainder only breaks ties in rounding.
     const rounded = doubleOf(units % divisor === 0n ? quotient : quotient | 1n);
     return units < 0n ? -rounded : rounded;
   }
 
-  /** The fewest doubles that add up to the sum exactly, largest first: the same for the same sum, however it was come by. */
+  /**
+   * Returns the fewest doubles that add up to the sum exactly, largest first. Equal sums have equal parts.
+   */
   parts(): readonly number[] {
     const [high, low] = [this.#high, this.#low];
     if (!Number.isFinite(high)) return [high];
@@ -104,7 +106,7 @@ function partsOf(units: bigint): readonly number[] {
   return parts.length === 0 ? [0] : parts;
 }
 
-/** A finite double in units of the least one, 2^-1074. */
+/** Converts a finite double to a multiple of the smallest double, 2^-1074. */
 function unitsOf(value: number): bigint {
   double[0] = Math.abs(value);
   const exponent = bits[0]! >> mantissaBits;
@@ -113,7 +115,7 @@ function unitsOf(value: number): bigint {
   return value < 0 ? -units : units;
 }
 
-/** The double nearest to so many units, of two as near the even one; infinite beyond the largest. */
+/** Converts a multiple of 2^-1074 to the nearest double, with ties to even. Overflows to infinity. */
 function doubleOf(units: bigint): number {
   const magnitude = units < 0n ? -units : units;
   const shift = BigInt(Math.max(0, bitLength(magnitude) - Number(mantissaBits) - 1));
@@ -121,7 +123,7 @@ function doubleOf(units: bigint): number {
   const twiceLost = (magnitude - (kept << shift)) << 1n;
   const unit = 1n << shift;
   if (twiceLost > unit || (twiceLost === unit && (kept & 1n) === 1n)) kept += 1n;
-  // The leading bit, which is not stored, adds one to the exponent, and so does a carry.
+  // The implicit leading bit adds one to the exponent, and so does a carry from rounding.
   const found = (shift << mantissaBits) + kept;
   bits[0] = found > infinityBits ? infinityBits : found;
   return units < 0n ? -double[0]! : double[0]!;

@@ -134,8 +134,8 @@ export class FanfoldError extends Error {
   }
 
   /**
-   * Wraps anything thrown; a `FanfoldError` passes through unchanged. What the operating system refuses has a code of its
-   * own, unless the caller knows better what was tried.
+   * Wraps any thrown value; a `FanfoldError` is returned unchanged. Full disks and denied permissions get
+   * their own codes, unless the caller passes a more specific one.
    */
   static from(thrown: unknown, code?: ErrorCode): FanfoldError {
     if (thrown instanceof FanfoldError) return thrown;
@@ -148,7 +148,7 @@ export class FanfoldError extends Error {
   }
 }
 
-/** By the code that Node gives a system error. A quota is a full disk to its owner. */
+/** Maps the code of a Node system error to an error code. An exceeded quota counts as a full disk. */
 function refusedBySystem(thrown: unknown): ErrorCode | undefined {
   const code = thrown instanceof Error && "code" in thrown && "syscall" in thrown ? thrown.code : undefined;
   if (code === "ENOSPC" || code === "EDQUOT") return "DISK_FULL";

@@ -1,8 +1,9 @@
 /**
- * Decides what is doubtful or wrong about a job, from what its tasks have counted.
+ * Derives a job's warnings and errors from the observations of its tasks.
  *
- * One task cannot know that no row has a field, or that the keys of a join have different types. So tasks report observations, the
- * counts of a stage's tasks are added up, and the sums are judged here: by the scheduler, and by everything else that runs a plan.
+ * One task cannot know that no row has a field, or that the keys of a join have different types. So tasks
+ * report counts, which are added up per stage and checked here. The scheduler and all other runners of a plan
+ * call these functions.
  */
 import type { ErrorReport } from "./fanfold-error.js";
 import type { KeyType } from "./key-order.js";
@@ -36,10 +37,13 @@ export type Observation = { readonly step: string } & (
 /** Counts by the JSON text of their observation. */
 export type Observed = Readonly<Record<string, number>>;
 
-/** The sums of one finished stage. */
+/** The summed observations of one finished stage. */
 export interface ObservedStage {
   readonly observed: Iterable<readonly [string, number]>;
-  /** Hashes are of a sample of each task's rows, so they are equal only if the tasks read the same parts. */
+  /**
+   * The number of pieces of each partition. Hashes cover a sample of each task's rows, so they are comparable
+   * only between stages that were split in the same way.
+   */
   readonly pieces?: readonly number[] | undefined;
 }
 
@@ -47,7 +51,7 @@ type Counted<T extends Observation["type"]> = Observation & { readonly type: T; 
 
 function countedOf<T extends Observation["type"]>({ observed }: ObservedStage, type: T): Counted<T>[] {
   const all = [...observed].map(([text, count]) => ({ ...(JSON.parse(text) as Observation), count }));
-  // The counts of a task that is repeated are taken out again, which can leave a zero.
+  // When a task is rerun, its earlier counts are subtracted, which can leave a zero.
   return all.filter((each): each is Counted<T> => each.type === type && (each.count > 0 || type === "rows"));
 }
 
@@ -70,8 +74,9 @@ export function warningsOfStage(
 }
 
 /**
- * Returns the error that a finished stage shows, by itself or compared with other finished stages. If the job has skipped records, `others`
- * must be empty: a stage stops computing a record's rows at the one that fails.
+ * Returns the error that a finished stage reveals, alone or in comparison with other finished stages. If the
+ * job has skipped records, `others` must be empty, because a stage stops computing a record's rows at the
+ * first one that fails.
  */
 export function errorOfStage(
   stage: ObservedStage,
@@ -85,7 +90,7 @@ export function errorOfStage(
   return { code: "JOB_FAILED", message: notDeterministic(step), details: { reason: "notDeterministic" } };
 }
 
-/** Returns a step whose rows another stage has computed too, with another count or other hashes. */
+/** Returns a step that another stage also computed, but with a different row count or different hashes. */
 function differingStep(
   stage: ObservedStage,
   others: () => readonly ObservedStage[],
@@ -120,7 +125,7 @@ function lackText({ step, field, others }: Counted<"lacks">): string {
   return `${step}: ${noSuchField(field, others)}`;
 }
 
-/** Names shown in a message. */
+/** The maximum number of field names in a message. */
 export const fieldsShownMax = 12;
 
 /** Returns a sentence about a field that rows lack, with the name that was probably meant. */

@@ -33,14 +33,17 @@ export function generated<T>(source: string, values: Readonly<Record<string, unk
   return factory(...Object.values(values)) as T;
 }
 
-/** Returns the code that reads a field. What all objects inherit, such as `constructor`, is not a field. */
+/**
+ * Returns the code that reads a field. Properties of `Object.prototype`, such as `constructor`, do not count
+ * as fields.
+ */
 export function fieldCode(object: string, field: string | number): string {
   const key = JSON.stringify(field);
   const read = `${object}[${key}]`;
   return field in Object.prototype ? `(Object.hasOwn(${object}, ${key}) ? ${read} : undefined)` : read;
 }
 
-/** Returns the code of an object with these names and the code of their values. */
+/** Returns the code of an object literal, given the name and the value's code of each field. */
 export function literalCode(fields: Iterable<readonly [name: string, code: string]>): string {
   // `"__proto__": x` would set the prototype.
   const keyOf = (name: string): string => (name === "__proto__" ? '["__proto__"]' : JSON.stringify(name));

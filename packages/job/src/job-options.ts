@@ -1,6 +1,6 @@
 /**
- * The options of a job. Each is stated here, by its type and its row in `jobOptions`: the functions, flags and settings that take it
- * and the messages that carry it follow, and a test holds `docs/cli.md` to it.
+ * The options of a job. Each is defined once, by its type and its entry in `jobOptions`. Function arguments,
+ * flags, settings and messages are derived from that, and a test compares `docs/cli.md` with it.
  */
 import { reducersMax } from "./definition.js";
 import { FanfoldError } from "./fanfold-error.js";
@@ -47,7 +47,7 @@ export interface JobOptions {
   readonly cacheDir?: string;
 }
 
-/** Flags and settings take values with a unit, so their names have none. */
+/** The setting names of options that end in a unit. Flags and settings have the unit in the value instead. */
 const unitless = {
   splitBytes: "splitSize",
   memoryBytes: "memory",
@@ -67,17 +67,17 @@ export type JobSettings = {
 };
 
 export interface JobOption {
-  /** What its flag takes: a whole number, a size, a time, a folder. A switch is on by default, and its flag turns it off. */
+  /** The type of the flag's value. A switch is on by default, and its flag turns it off. */
   readonly kind: "n" | "bytes" | "time" | "dir" | "resources" | "switch";
   /** Default 1. */
   readonly least?: number;
   readonly most?: number;
-  /** Another name that people look for it by. */
+  /** Another name that users may try, for suggestions in errors. */
   readonly alias?: string;
   readonly help: string;
 }
 
-/** The least memory for buffers: smaller ones amortise nothing. */
+/** The minimum memory for buffers. Smaller buffers would spill too often. */
 export const memoryBytesMin: number = 8 * 1024 * 1024;
 
 export const jobOptions: Readonly<Record<keyof JobOptions, JobOption>> = {
@@ -133,7 +133,7 @@ export const jobOptions: Readonly<Record<keyof JobOptions, JobOption>> = {
   },
 };
 
-/** The name of an option in settings files; with hyphens, that of its flag. */
+/** Returns an option's name in settings files. Its flag is the same name in kebab-case. */
 export function settingName(option: string): string {
   return (unitless as Readonly<Record<string, string>>)[option] ?? option;
 }

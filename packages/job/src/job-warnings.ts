@@ -3,13 +3,13 @@
  * ends. The list is global, because a job's bundle has its own copy of this module.
  */
 
-/** A doubt about a job's result. A job keeps the first text of each topic. */
+/** A warning that a job's result may be wrong. A job keeps the first text of each topic. */
 export interface JobWarning {
   readonly topic: string;
   readonly text: string;
 }
 
-/** More warnings than these would not be read. */
+/** The maximum number of warnings per job. Nobody would read more. */
 export const warningsMax = 50;
 export const warningCharsMax = 2_000;
 

@@ -1,6 +1,9 @@
 import { identityOf } from "./key-order.js";
 
-/** A map whose keys are equal as those of a shuffle are, also tuples and dates. `toMap()` gives one if a key is an object. */
+/**
+ * A map that compares keys by value, as a shuffle does, including tuples and dates. `toMap()` returns one if
+ * any key is an object.
+ */
 export class KeyMap extends Map<unknown, unknown> {
   readonly #keys = new Map<unknown, unknown>();
 

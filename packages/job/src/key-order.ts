@@ -47,7 +47,7 @@ function compareNumbers(a: number | bigint, b: number | bigint): number {
   return a > b ? 1 : Number(Number.isNaN(a)) - Number(Number.isNaN(b));
 }
 
-/** By code point. `<` compares UTF-16 units, which puts emoji before U+E000. */
+/** Compares by code point. `<` compares UTF-16 units, which puts emoji before U+E000. */
 function compareTexts(a: string, b: string): number {
   if (a === b) return 0;
   let at = 0;
@@ -90,10 +90,13 @@ interface SortedField {
   readonly head: string;
 }
 
-/** Most objects have the fields of the one before them. */
+/** A cache of the last object's sorted fields. Consecutive objects usually have the same fields. */
 let lastShape: readonly [names: readonly string[], sorted: readonly SortedField[]] = [[], []];
 
-/** Returns the fields in the order of their texts. No head is the beginning of another, so the values do not matter. */
+/**
+ * Sorts fields by their canonical text. No `head` is a prefix of another, so the values cannot affect the
+ * order.
+ */
 function sortedFields(names: readonly string[]): readonly SortedField[] {
   const [last] = lastShape;
   if (last.length !== names.length || names.some((name, index) => name !== last[index])) {

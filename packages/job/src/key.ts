@@ -1,5 +1,5 @@
 /**
- * What may be a key, and what may be a value.
+ * The types of keys and of `emit`.
  *
  * Keys are compared, hashed and ordered by their *encoded bytes*, so that every node agrees: type first
  * (null < false < true < numbers < bigints < dates < strings < bytes < tuples), then by value. Numbers follow
@@ -8,5 +8,8 @@
  */
 export type Key = null | boolean | number | bigint | string | Uint8Array | Date | readonly Key[];
 
-/** Hands one key–value pair to the framework. Throws `FanfoldError` `KEY_UNSUPPORTED` or `VALUE_UNSUPPORTED`. */
+/**
+ * Emits one key–value pair. Throws a `FanfoldError` with `KEY_UNSUPPORTED` or `VALUE_UNSUPPORTED` if it
+ * cannot be encoded.
+ */
 export type Emit<K, V> = (key: K, value: V) => void;

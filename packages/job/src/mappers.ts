@@ -1,19 +1,19 @@
 /**
- * Ready-made mappers, and the reducer that changes nothing.
+ * The built-in mappers, and the `identity` reducer.
  *
- * Each is an ordinary function, which is what happens where the engine does not know better; and it says in `builtIn`
- * what it does, so that the engine may do the same on the bytes of the input, without calling anything a record.
+ * Each is an ordinary function, which the engine calls by default. Its `builtIn` property describes what it
+ * does, so that a kernel can do the same directly on the input bytes.
  */
 import { FanfoldError } from "./fanfold-error.js";
 import type { Emit, Key } from "./key.js";
 
-/** A field of a record: of an object by name, of a tuple by position. */
+/** A field name of an object, or an index of a tuple. */
 export type FieldName = string | number;
 
 export type MapperSpec =
-  /** Emits the key with 1. Without `fields` the record is the key; with several the key is a tuple. */
+  /** Emits the key with the value 1. Without `fields`, the key is the record; with several, it is a tuple. */
   | { readonly kind: "countEach"; readonly fields: readonly FieldName[] | undefined }
-  /** Emits the key with the record or, with `pick`, with what that picks. */
+  /** Emits the key with the record as its value, or only the fields in `pick`. */
   | {
       readonly kind: "keyBy";
       readonly fields: readonly FieldName[];
@@ -22,12 +22,15 @@ export type MapperSpec =
     }
   | { readonly kind: "pick"; readonly fields: readonly FieldName[] };
 
-/** What a built-in function carries; looked for by name, since a job's bundle has its own copy of this code. */
+/**
+ * Marks a built-in function. It is recognized by this property, because a job's bundle has its own copy of
+ * this module.
+ */
 export interface BuiltIn<S> {
   readonly builtIn: S;
 }
 
-/** What a built-in mapper does; undefined for any other function. */
+/** Returns the spec of a built-in mapper, or undefined for any other function. */
 export function mapperSpecOf(map: unknown): MapperSpec | undefined {
   return (map as Partial<BuiltIn<MapperSpec>> | undefined)?.builtIn;
 }
@@ -41,15 +44,18 @@ export function isIdentity(reduce: unknown): boolean {
 
 declare const emits: unique symbol;
 
-/** What a mapper emits, in types: `Key` is a field, a tuple of fields, or `null` for the record; `Value` likewise, or 1. */
+/**
+ * Describes a mapper's output at the type level. `Key` and `Value` are a field, a tuple of fields, or `null`
+ * for the whole record. `Value` can also be 1.
+ */
 interface Emits<Key, Value> {
   readonly key: Key;
   readonly value: Value;
 }
 
 /**
- * A ready-made `map`. A generic function could not pass the types of its record on to the rest of the job, so it says in
- * `E`, which exists in the type only, what it makes of a record; `KeyEmitted` and `ValueEmitted` read that.
+ * A built-in `map` function. A generic function could not pass its record type on to the rest of the job. So
+ * `E` describes its output at compile time, and `KeyEmitted` and `ValueEmitted` derive the types from it.
  */
 export interface BuiltInMapper<E extends Emits<unknown, unknown>> extends BuiltIn<MapperSpec> {
   (record: never, emit: never): void;
@@ -59,7 +65,7 @@ export interface BuiltInMapper<E extends Emits<unknown, unknown>> extends BuiltI
 /** Any built-in mapper. */
 export type AnyBuiltInMapper = BuiltInMapper<Emits<unknown, unknown>>;
 
-/** The key that mapper `M` emits for records `I`; `never` when they have no such field, or it is no key. */
+/** The key type that mapper `M` emits for records `I`; `never` if the field is missing or cannot be a key. */
 export type KeyEmitted<I, M> =
   M extends BuiltInMapper<Emits<infer K, unknown>>
     ? K extends readonly FieldName[]
@@ -89,7 +95,7 @@ type TupleOf<I, F extends readonly FieldName[]> = F[number] extends keyof I
   ? { readonly [N in keyof F]: F[N] extends keyof I ? AsKey<I[F[N]]> : never }
   : never;
 
-/** What `pick(…)` makes of a record: the one field's value, or an object of several. */
+/** The result type of `pick(…)`: the value of a single field, or an object with several. */
 export type Picked<I, F extends readonly FieldName[]> = F[number] extends keyof I
   ? F extends readonly [infer N extends keyof I]
     ? I[N]
@@ -166,7 +172,7 @@ export function keyBy(key: FieldName | readonly FieldName[], value?: BuiltIn<Map
 
 export type ReducerSpec = { readonly kind: "identity" };
 
-/** Of no parameters in its type, so that the types of a job pass it by. */
+/** The type has no parameters, so that it does not affect the inference of a job's types. */
 export type Identity = () => void;
 
 /**
@@ -199,7 +205,10 @@ function valueGetter(fields: readonly FieldName[]): (record: object) => unknown 
   return (record) => Object.fromEntries(fields.map((field) => [field, fieldOf(record, field)]));
 }
 
-/** What all objects have is no field: a missing `constructor` is missing. Rows of `csv()` find columns by similar names. */
+/**
+ * Reads a field, ignoring properties of `Object.prototype` such as `constructor`. Other inherited properties
+ * count, because rows of `csv()` use them to match similar column names.
+ */
 export function fieldOf(record: object, field: FieldName): unknown {
   const isField = Object.hasOwn(record, field) || !(field in Object.prototype);
   return isField ? (record as Readonly<Record<FieldName, unknown>>)[field] : undefined;

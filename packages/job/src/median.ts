@@ -1,10 +1,10 @@
-/** `median`: keeps all numbers of a key, in memory while they are few. */
+/** The `median` aggregator. It keeps all numbers of a key, and spills them to disk if there are many. */
 import type { Aggregator, AggregatorRoom, FieldOf, Missing, WithField } from "./aggregator.js";
 import { ofField, type Taken } from "./composition.js";
 import { isMissing } from "./key-order.js";
 import { numberOf } from "./moments.js";
 
-/** More numbers move to the engine's storage, if it lends one. */
+/** Above this count, the numbers move to the `AggregatorRoom`, if there is one. */
 const heldMax = 4096;
 /** Below this length, sorting in place is faster than through a typed array. */
 const shortMax = 32;

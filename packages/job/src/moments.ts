@@ -56,7 +56,7 @@ function addValue({ sums }: Moments, at: number, value: number): void {
   addProduct(sums[at + 1]!, sums[at + 2]!, value, value);
 }
 
-/** Returns n·Σab − Σa·Σb, rounded once. The arguments are places in `sums`. */
+/** Returns n·Σab − Σa·Σb, rounded once. The arguments are indexes into `sums`. */
 function spreadOf({ count, sums }: Moments, a: number, b: number, products: number): number {
   const total = new ExactSum();
   for (const part of [...sums[products]!.parts(), ...sums[products + 1]!.parts()])
@@ -155,7 +155,7 @@ export function corr(a: string, b: string): Aggregator<never, number> {
     },
     finish: (moments: Moments) => {
       const [x, y] = [ownSpreadOf(moments, ofX), ownSpreadOf(moments, ofY)];
-      // One root gives exactly 1 for equal fields, but its argument can leave the range of doubles.
+      // A single square root gives exactly 1 for equal fields, but the product can overflow or underflow.
       const scale = x * y > 1e-300 && x * y < 1e300 ? Math.sqrt(x * y) : Math.sqrt(x) * Math.sqrt(y);
       return Math.max(-1, Math.min(1, spreadOf(moments, ofX, ofY, ofPairs) / scale));
     },

@@ -1,24 +1,24 @@
-/** Finds misspelled options: ignored, they would change an answer without a word. */
+/** Detects misspelled options, which would otherwise change a result silently. */
 import { type ErrorCode, FanfoldError } from "./fanfold-error.js";
 
 /**
- * The names of the options `T`, each with other names that people look for it by. The compiler refuses a list that
- * lacks an option, or has one too many.
+ * The names of the options in `T`, each with the synonyms that users may try. The compiler rejects a table
+ * with missing or extra options.
  */
 export type OptionNames<T> = { readonly [N in keyof T]-?: readonly string[] };
 
-/** Any list of names. */
+/** `OptionNames` for any options. */
 export type AnyOptionNames = Readonly<Record<string, readonly string[]>>;
 
 interface UnknownOption {
   readonly name: string;
-  /** The option that it is most likely meant to be. */
+  /** The option that was probably intended. */
   readonly meant: string | undefined;
 }
 
 /**
- * Refuses misspelled options of `owner`. Returns a sentence on each other property that is not an option: that one may be
- * the caller's own, in an object that serves several purposes, and does no harm.
+ * Throws for a misspelled option of `owner`. Returns a warning for each other unknown property, which may
+ * belong to the caller if the object serves several purposes.
  *
  * @throws `code`, naming the option that was most likely meant.
  */
@@ -38,19 +38,22 @@ export function checkOptions(
   });
 }
 
-/** Something that was made with options which have no effect. */
+/** A part of a job, such as a reader, that may have been given options without effect. */
 export interface Warned {
-  /** A sentence on each, to be told once, when the job is submitted. */
+  /** The warnings, which are shown once when the job is submitted. */
   readonly warnings?: readonly string[];
 }
 
-/** Returns the warnings of a part. A sink of a user's own may have a property of that name for another purpose. */
+/**
+ * Returns the warnings of a part. It checks their type, because a custom sink may use the property for
+ * something else.
+ */
 export function warningsOfPart(part: unknown): readonly string[] {
   const given: unknown = (part as Warned | undefined)?.warnings;
   return Array.isArray(given) ? given.filter((text) => typeof text === "string") : [];
 }
 
-/** What a part of a job keeps of `checkOptions`, and of what else is odd about it. @throws `JOB_INVALID` */
+/** Checks options, and returns their warnings together with `others`. @throws `JOB_INVALID` */
 export function warned(
   owner: string,
   given: unknown,
@@ -62,8 +65,8 @@ export function warned(
 }
 
 /**
- * Returns the properties of `given` that are not options. One that resembles an option that is given as well is the
- * caller's own, and not a misspelling of it; so is one that resembles none. `undefined` gives nothing.
+ * Returns the properties of `given` that are not options, ignoring those that are `undefined`. A property
+ * counts as a misspelling only if it resembles an option that is not given too.
  */
 function unknownOptions(given: object, names: AnyOptionNames): readonly UnknownOption[] {
   const isGiven = (name: string): boolean => (given as Readonly<Record<string, unknown>>)[name] !== undefined;
@@ -73,11 +76,15 @@ function unknownOptions(given: object, names: AnyOptionNames): readonly UnknownO
     .map((name) => ({ name, meant: nearestName(name, open) }));
 }
 
-/** Returns the name that `wanted` most likely stands for; undefined where none is close. Other names must fit exactly. */
+/**
+ * Returns the name that `wanted` most likely means, or undefined if none is close. Synonyms must match
+ * exactly.
+ */
 export function nearestName(wanted: string, names: AnyOptionNames): string | undefined {
   const text = plain(wanted);
   let nearest: string | undefined;
-  // One letter in four, and two at most: `opt` is not a misspelling of `out`, nor `workers` of `folders`.
+  // Allow one edit per four letters, and at most two: `opt` is not a misspelling of `out`, nor `workers` of
+  // `folders`.
   let least = Math.min(2, Math.floor(text.length / 4)) + 1;
   for (const [name, others] of Object.entries(names)) {
     const isOther = others.some((other) => plain(other) === text);
@@ -89,7 +96,7 @@ export function nearestName(wanted: string, names: AnyOptionNames): string | und
   return nearest;
 }
 
-/** Without what differs between styles: `max_attempts` and `maxattempts` are `maxAttempts`. */
+/** Removes case and separators, so that `max_attempts` and `maxattempts` match `maxAttempts`. */
 function plain(name: string): string {
   return name.toLowerCase().replaceAll(/[^\p{L}\p{N}.]/gu, "");
 }

@@ -1,4 +1,4 @@
-/** How keys are dealt to partitions. */
+/** Partitioners, which assign keys to partitions. */
 import type { Key } from "./key.js";
 import { type Warned, warned } from "./option-names.js";
 
@@ -7,7 +7,7 @@ export type PartitionFunction<K> = (key: K, partitions: number) => number;
 
 export type Partitioner<K> = PartitionFunction<K> | RangePartitioner<K>;
 
-/** Partitions that are ranges of keys: the output files, one after the other, are in total order. */
+/** Assigns a range of keys to each partition, so that the output files are in total order. */
 export interface RangePartitioner<in K> extends Warned {
   readonly kind: "range";
   readonly sampleRecordsMax: number;

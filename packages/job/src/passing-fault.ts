@@ -1,21 +1,26 @@
 /**
- * Whether what user code threw may pass by itself, as a machine's or a network's fault does, so that the same code with the
- * same record deserves all its tries. A wrong "yes" costs time; a wrong "no" a job, so what is doubtful passes.
+ * Decides whether an error from user code is transient, like a network failure, so that the task should get
+ * all its attempts. A wrong "yes" costs time but a wrong "no" fails the job, so unclear errors count as
+ * transient.
  *
- * Clients of services agree on no form for this. In turn are read: what the client itself says about another try, the status
- * of the answer, the code, the name, and last the message, which is all that is left of an error that was wrapped.
+ * Client libraries have no common form for this. The checks are, in order: the client's own retry flag, the
+ * response status, the code, the name, and the message. Only the message survives if an error was wrapped.
  */
 import { chainOf, isErrorLike } from "./describe-thrown.js";
 import { responseHeaderOf } from "./response-header.js";
 
 type Fields = { readonly [name: string]: unknown };
 
-/** Of the operating system and of Node's HTTP client. Not among them: what is wrong with a path or a call, such as `ENOENT`. */
+/**
+ * Transient error codes of the operating system and of Node's HTTP client. Codes for a wrong path or call,
+ * such as `ENOENT`, are excluded.
+ */
 const codes =
   /\b(?:E(?:IO|NOSPC|DQUOT|[MN]FILE|NOMEM|AGAIN|BUSY|STALE|PIPE|TIMEDOUT|TIMEOUT|NOTFOUND|AI_AGAIN|ADDR\w+|CONN\w+|(?:HOST|NET)\w+)|UND_ERR_(?!RESPONSE\b|RESPONSE_STATUS|INVALID_|NOT_SUPPORTED|REQ_CONTENT)\w+|ERR_CANCELED)\b/;
 /**
- * SQLSTATE: connections (08), lack of resources (53), a server that stops or starts (57P), and transactions that gave way to
- * others (40001, 40P01, 55P03). Only as a field: in a message, five digits may be anything.
+ * Transient SQLSTATEs: connection errors (08), insufficient resources (53), shutdown or start-up (57P), and
+ * transaction conflicts (40001, 40P01, 55P03). They are matched only in fields, because five digits in a
+ * message may mean anything.
  */
 const sqlStates = /^(?:08\w{3}|53\w{3}|57P\w\w|40001|40P01|55P03)$/;
 const words = new RegExp(
@@ -30,7 +35,7 @@ const words = new RegExp(
   ].join("|"),
   "i",
 );
-/** First words of a Redis server that starts, or whose cluster chooses another master. */
+/** Error prefixes of a Redis server during start-up or failover. */
 const redisStates = /\b(?:LOADING|CLUSTERDOWN|MASTERDOWN|TRYAGAIN) /;
 const names: ReadonlySet<string> = new Set([
   "AbortError",
@@ -48,16 +53,24 @@ const streamErrorTypes: ReadonlySet<unknown> = new Set([
   "overloaded_error",
   "rate_limit_error",
 ]);
-/** They say what is wrong with code or text, and quote it: a line with "busy" in it is no busy service. */
+/**
+ * Errors that are never transient. Their messages quote code or data, which may contain a word such as
+ * "busy".
+ */
 const lastingNames: ReadonlySet<string> = new Set(["SyntaxError", "ReferenceError"]);
-/** The only messages of a `TypeError` that tell of a network: `fetch` throws them. Others quote code, such as `x.timeout`. */
+/**
+ * The `TypeError` messages that `fetch` throws for network errors. Other messages quote code, such as
+ * `x.timeout`.
+ */
 const fetchMessages = /^(?:fetch failed|terminated|network error)$/i;
-/** Answers of HTTP services that are worth another request, besides those from 500 on. */
+/** The transient HTTP statuses below 500. */
 const statuses: ReadonlySet<number> = new Set([408, 425, 429]);
-/** What clients set when they hold another try to be worth it; the AWS SDK sets an object. */
+/** Fields by which clients mark an error as retryable. The AWS SDK sets an object. */
 const retryFields = ["$retryable", "retryable", "retriable", "isRetryable"];
 
-/** Whether something that was thrown may be gone at the next try: a broken connection, a busy service, a full disk. */
+/**
+ * Whether a thrown value is a transient error, such as a broken connection, a busy service or a full disk.
+ */
 export function mayPass(thrown: unknown): boolean {
   const chain = chainOf(thrown);
   return chain.map(serviceVerdict).find((verdict) => verdict !== undefined) ?? chain.some(isPassing);
@@ -82,9 +95,10 @@ function isPassing(thrown: unknown): boolean {
     const name = String(error["name"]);
     if (retryFields.some((field) => isSet(error[field])) || statusesOf(error).some(isPassingStatus))
       return true;
-    // Only now, because the AWS SDK throws a SyntaxError for the HTML page of a gateway.
+    // This check comes after the status, because the AWS SDK throws a SyntaxError for a gateway's HTML error
+    // page.
     if (lastingNames.has(name)) return false;
-    // For OpenAI and Anthropic, whose errors have this field, a conflict is a timeout of a lock.
+    // Errors of OpenAI and Anthropic have `requestID`, and use status 409 for a lock timeout.
     if (error["status"] === 409 && "requestID" in error) return true;
     if (error["status"] === undefined && streamErrorTypes.has(error["type"])) return true;
     if ([error["code"], error["sqlState"]].some(isPassingCode)) return true;
@@ -102,7 +116,7 @@ function isSet(value: unknown): boolean {
   return value === true || (typeof value === "object" && value !== null);
 }
 
-/** The status of the answer, wherever clients put it: on the error, or on the answer that they hang on it. */
+/** Returns the candidates for the HTTP status, from the error and from its attached response. */
 function statusesOf(error: Fields): readonly unknown[] {
   const { status, statusCode, code } = error;
   const [response, meta, metadata] = ["response", "meta", "$metadata"].map((name) => fieldsOf(error[name]));
@@ -128,7 +142,7 @@ function isPassingText(text: string): boolean {
   return codes.test(text) || redisStates.test(text) || words.test(spaced(text)) || isPassingStatus(status);
 }
 
-/** `TooManyRequestsException` and `RESOURCE_EXHAUSTED` as the words that they are made of. */
+/** Splits names such as `TooManyRequestsException` and `RESOURCE_EXHAUSTED` into words. */
 function spaced(text: string): string {
   return text.replace(/([a-z])(?=[A-Z])/g, "$1 ").replaceAll("_", " ");
 }

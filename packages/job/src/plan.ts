@@ -1,9 +1,10 @@
 /**
- * The plan: a DAG of stages. Every stage is a set of tasks that do the same on other data; its input is either files or what earlier
- * stages have shuffled, and its output a shuffle or the job's output. MapReduce is the plan with two stages; a total-order sort has a
- * `sample` stage before them, whose result is broadcast to the maps; a pipeline has as many as its steps need.
+ * A job's plan is a DAG of stages. A stage is a set of tasks that run the same code on different data. It
+ * reads files or the shuffles of earlier stages, and writes a shuffle or the job's output. A MapReduce job
+ * has two stages. A total-order sort adds a `sample` stage, whose result is broadcast to the maps. A pipeline
+ * has as many stages as its steps need.
  *
- * Plans are kept in the log: what a stage of a plain job does not have is left out, and means what it has always meant.
+ * Plans are stored in the log, so new fields must be optional, and their absence must keep the old meaning.
  */
 
 import type { AnyJob } from "./definition.js";
@@ -11,27 +12,31 @@ import type { ErrorReport } from "./fanfold-error.js";
 import type { Resources } from "./resources.js";
 import type { Split } from "./split.js";
 
-/** The output of one stage as another one reads it: one of its exchanges. */
+/** Identifies one exchange of a stage's output. */
 export interface ExchangePlace {
   readonly stage: number;
   readonly exchange: number;
 }
 
-/** Of several places, which are rounds of a loop, the last one whose stage was not skipped is read. */
+/**
+ * An exchange to read. For a loop, `from` lists one per round, and the last one whose stage was not skipped
+ * is read.
+ */
 export interface StageRead {
   readonly from: readonly ExchangePlace[];
 }
 
 export type StageInput =
-  /** One task per split of a source: of the first one, where none is named. */
+  /** One task per split of a source. Default: the first source. */
   | { readonly type: "splits"; readonly source?: number }
   /** At most `tasksMax` tasks, on splits spread evenly over the input. */
   | { readonly type: "splitSample"; readonly tasksMax: number; readonly source?: number }
   /** One task per partition, fed by every task of the stage `from`. */
   | { readonly type: "shuffle"; readonly from: number }
   /**
-   * One task per partition, fed by exchanges of earlier stages: by several for a join. `one`: a single task, which reads exchanges of one
-   * partition, or nothing but values. `tasksMax`: that many partitions are read, as a sample.
+   * One task per partition, fed by exchanges of earlier stages; a join reads several. With `tasks: "one"`, a
+   * single task reads unpartitioned exchanges, or only values. `tasksMax` limits the partitions that a sample
+   * reads.
    */
   | {
       readonly type: "exchanges";
@@ -40,22 +45,24 @@ export type StageInput =
       readonly tasksMax?: number;
     };
 
-/** What one stage writes for others to read: all in one segment per task, the partitions of one exchange behind those of the other. */
+/**
+ * One shuffle that a stage writes. Each task writes all its exchanges into one segment, one after the other.
+ */
 export interface Exchange {
   readonly partitions: "all" | "one";
 }
 
 export type StageOutput =
-  /** Without `exchanges` there is one, of all partitions. */
+  /** Without `exchanges`, there is a single exchange with all partitions. */
   | { readonly type: "shuffle"; readonly exchanges?: readonly Exchange[] }
-  /** Boundaries of the key ranges, small enough to travel in the log; awaited by the stage `to`. */
+  /** The boundaries of key ranges for the stage `to`. They are small enough to be stored in the log. */
   | { readonly type: "boundaries"; readonly to: number; readonly sampleRecordsMax: number }
   | { readonly type: "sink" };
 
 /** The rows that one exchange of a stage carries. */
 export interface StepExchange {
   readonly of: number;
-  /** The step that it serves, if it is of use to no other. */
+  /** The step that reads it, unless it can be shared among steps. */
   readonly by?: number;
   /** Which input of `by` it is, if that step treats its inputs differently. */
   readonly side?: number;
@@ -67,7 +74,7 @@ export interface StepExchange {
 
 /** Which steps of a pipeline a stage does. Workers get the steps from the pipeline's module, and find them by number. */
 export interface StageSteps {
-  /** The step that the stage's rows come from: an input, or one that gathers rows. */
+  /** The first step of the stage: an input, or a step that reads a shuffle. */
   readonly head: number;
   /** The rows of `head` were stored by an earlier stage, and are read from there. */
   readonly isStored?: true;
@@ -76,7 +83,10 @@ export interface StageSteps {
   readonly outputs: readonly string[];
   /** Steps whose values are read, in the order of `Stage.values`. */
   readonly values: readonly number[];
-  /** Steps whose shuffle the head reads, doing their work on the way: the reducers before a join, or the order before a limit. */
+  /**
+   * Steps that the head runs while it reads their shuffle: a `reduce` before a join, or a sort before a
+   * limit.
+   */
   readonly folds?: readonly number[];
   /** Steps of this stage or the next whose shuffle carries the states of their aggregator, and not rows. */
   readonly merges?: readonly number[];
@@ -86,15 +96,21 @@ export interface StageSteps {
   readonly broadcasts?: readonly { readonly step: number; readonly side: number }[];
   /** The fields of the input that its steps use. Absent: all. */
   readonly reads?: readonly string[];
-  /** Joins of this stage or a later one whose sides travel as arrays of these fields: first those of the left side. */
+  /**
+   * Joins of this or a later stage whose rows are shuffled as arrays. `fields` lists the fields of each side,
+   * left first.
+   */
   readonly joins?: readonly { readonly step: number; readonly fields: readonly (readonly string[])[] }[];
   /** Steps whose rows another stage computes too. Both report a digest of them. */
   readonly compares?: readonly number[];
-  /** Steps whose functions may look up their rows by identity in a helper. They get the rows themselves, and not copies. */
+  /**
+   * Steps whose functions may look up rows by identity in a helper, and so get the original rows instead of
+   * copies.
+   */
   readonly lends?: readonly number[];
-  /** Steps whose functions have added to the counters in an earlier stage. */
+  /** Steps whose functions already ran in an earlier stage, so their counters must not be added again. */
   readonly repeats?: readonly number[];
-  /** For people who look at the stage: it writes so many rows of `head`, and nothing else. */
+  /** Set to preview a stage: it then writes only this many rows of `head`. */
   readonly shows?: number;
   /** The step whose rows are shown in place of those of `head`. */
   readonly shown?: number;
@@ -108,31 +124,40 @@ export interface Stage {
   readonly output: StageOutput;
   /** Stages that must be done before a task of this one may start. */
   readonly after: readonly number[];
-  /** For people: the name of the pipeline's step. */
+  /** The name of the pipeline step, for display. */
   readonly name?: string;
-  /** Other named steps whose rows its tasks make: broadcast joins, steps that run in place, and a sort whose limit is the head. */
+  /**
+   * Other named steps that run in this stage: broadcast joins, steps that need no shuffle, and a sort whose
+   * limit is the head.
+   */
   readonly within?: readonly { readonly name: string; readonly step: number }[];
   readonly steps?: StageSteps;
   /** Small results of earlier stages that every task reads whole. */
   readonly values?: readonly StageRead[];
-  /** The end of a round: two workers hold its output, where the job does not say otherwise, so that the loop need not begin again. */
+  /**
+   * Set at the end of a loop's round. By default, two workers then hold the output, so that losing one does
+   * not restart the loop.
+   */
   readonly isKeptTwice?: true;
   /** The resources that each of its tasks needs, besides those of the job. */
   readonly needs?: Resources;
-  /** How a partition may be cut where it is much larger than others, so that several tasks read it; absent: not at all. */
+  /** How a very large partition may be split among several tasks. If absent, it is never split. */
   readonly cut?: PartitionPiece["by"];
   /** It calls the function of an async step, so its tasks get no backups. */
   readonly makesCalls?: true;
-  /** The stage that may end the loop before this one's round; then, or when that one is skipped, this one is skipped. */
+  /**
+   * The stage that may end the loop before this round. This stage is skipped if it does, or if it is skipped
+   * itself.
+   */
   readonly unless?: number;
   /** The round of the innermost loop that it belongs to, from 1. Plans of 0f7a39b have it only in the name. */
   readonly round?: number;
 }
 
 /**
- * A part of a partition. The rows of all its parts, one behind the other, are those of the partition, in the same order.
- * `keys`: all rows of a key are in one part. `rows`: those of a key may be in several, each of which gets all rows of the key on the other
- * side of a join.
+ * A part of a partition. Concatenated, the pieces have the partition's rows in the same order. With `keys`,
+ * all rows of a key are in one piece. With `rows`, a key may span pieces, each of which gets all rows of that
+ * key from the other side of a join.
  */
 export interface PartitionPiece {
   readonly index: number;
@@ -145,15 +170,15 @@ export type SourceBytes = readonly (number | null)[];
 
 export interface Plan {
   readonly stages: readonly Stage[];
-  /** The sizes by which joins were planned. A resume plans with the same. */
+  /** The input sizes that joins were planned with. A resume reuses them. */
   readonly sourceBytes?: SourceBytes;
   /**
-   * Of a plan with broadcast joins: the stages that shuffle instead. The job changes to them if a broadcast side outgrows its memory, or
-   * if it skips bad records, and is then marked `hasFallenBack`.
+   * Set if the plan has broadcast joins: the stages with shuffle joins instead. The job switches to them if a
+   * broadcast side outgrows its memory, or if it skips bad records, and is then marked `hasFallenBack`.
    */
   readonly fallback?: readonly Stage[];
   readonly hasFallenBack?: true;
-  /** Of a pipeline: tells apart plans that are not the same everywhere. */
+  /** Set for pipelines. It detects a `plan` function that builds different steps in different processes. */
   readonly digest?: string;
 }
 
@@ -162,7 +187,7 @@ export function isPipelinePlan({ digest }: Plan): boolean {
   return digest !== undefined;
 }
 
-/** Stages of one plan; more than most loops have, few enough to walk at every event. */
+/** The maximum number of stages: enough for most loops, and few enough to scan at every event. */
 export const stagesMax = 1_000;
 
 /** How many splits a sample is taken from. */
@@ -206,7 +231,7 @@ export function compilePlan(job: AnyJob): Plan {
   return { stages };
 }
 
-/** What is known of a job's input when its stages get their tasks. */
+/** The facts about a job's input that determine the number of tasks. */
 export interface PlannedInput {
   /** How many splits each source has. */
   readonly sources: readonly number[];
@@ -251,7 +276,9 @@ export interface TaskPlace {
   readonly piece?: PartitionPiece;
 }
 
-/** @param pieces how many tasks read each partition, if it is not one each; tasks are in the order of the rows that they read */
+/**
+ * @param pieces the number of pieces of each partition, if any was split. Tasks are numbered in row order.
+ */
 export function taskPlace({ cut }: Stage, task: number, pieces: readonly number[] | undefined): TaskPlace {
   if (pieces === undefined) return { partition: task };
   let [partition, index] = [0, task];
@@ -267,20 +294,20 @@ export function sampleRecordsPerTask(stage: Stage, planned: PlannedInput): numbe
   return output.type === "boundaries" ? Math.ceil(output.sampleRecordsMax / taskCount(stage, planned)) : 0;
 }
 
-/** What the tasks of a stage read of earlier stages, values first. */
+/** Returns the exchanges that a stage reads, side values first. */
 export function readsOf({ input, values = [] }: Stage): readonly StageRead[] {
   if (input.type === "shuffle") return [{ from: [{ stage: input.from, exchange: 0 }] }];
   return input.type === "exchanges" ? [...values, ...input.reads] : values;
 }
 
-/** How many partitions of any exchange a segment of this stage has, one behind the other. */
+/** Returns the number of partitions in a segment of this stage, over all its exchanges. */
 export function segmentPartitions({ output }: Stage, partitions: number): number {
   return output.type === "shuffle"
     ? firstPartitionOf(output.exchanges ?? [all], Number.POSITIVE_INFINITY, partitions)
     : 0;
 }
 
-/** Where in a segment of this stage the partitions of an exchange begin. */
+/** Returns the index of an exchange's first partition in a segment of this stage. */
 export function exchangeStart({ output }: Stage, exchange: number, partitions: number): number {
   return output.type === "shuffle" ? firstPartitionOf(output.exchanges ?? [all], exchange, partitions) : 0;
 }

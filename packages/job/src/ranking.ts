@@ -59,7 +59,10 @@ function extreme(kind: "min" | "max"): Combiner<unknown> {
   };
 }
 
-/** `NaN` and invalid dates lose against every other value, in both directions. */
+/**
+ * Whether `value` replaces `best`. `NaN` and invalid dates lose against every other value, in both
+ * directions.
+ */
 function beats(value: Key, best: Key, kind: string, sign: number): boolean {
   if (typeof value === "number" && typeof best === "number")
     return (sign > 0 ? value > best : value < best) || (Number.isNaN(best) && !Number.isNaN(value));

@@ -15,7 +15,7 @@ export const labelAmount: number = Number.MAX_SAFE_INTEGER;
 const resourcesMax = 32;
 const units = "KMGT";
 
-/** `perLabel` is the amount that a label stands for. @throws `USAGE` */
+/** Validates and converts needs. `perLabel` is the amount that a label counts as. @throws `USAGE` */
 export function resourcesOf(given: unknown, perLabel = 1): Resources {
   if (
     typeof given !== "object" ||
@@ -49,7 +49,7 @@ export function mergedResources(all: readonly (ResourceNeeds | undefined)[]): Re
   return merged.size === 0 ? undefined : Object.fromEntries(merged);
 }
 
-/** Returns a resource as the command takes it. */
+/** Formats a resource in the syntax of the command line. */
 export function resourceText(name: string, amount: number): string {
   if (amount === labelAmount || name.includes("=")) return name;
   const power =

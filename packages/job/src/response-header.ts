@@ -1,11 +1,11 @@
-/** Finds the headers of an HTTP response on the error that a client library has made of it. */
+/** Reads HTTP response headers from the errors of client libraries. */
 
 type Fields = { readonly [name: string]: unknown };
 
-/** Takes the name in lower case. @throws what a getter of the error throws */
+/** `name` must be in lower case. @throws if a getter of the error throws */
 export function responseHeaderOf(thrown: unknown, name: string): string | undefined {
   const { headers, responseHeaders, response, $response } = Object(thrown) as Fields;
-  // The places of the OpenAI and Anthropic clients, the AI SDK, of axios, got and ky, and of the AWS SDK.
+  // These cover the OpenAI and Anthropic clients, the AI SDK, axios, got, ky and the AWS SDK.
   const places = [
     headers,
     responseHeaders,

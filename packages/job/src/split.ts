@@ -1,4 +1,4 @@
-/** What a map task reads. */
+/** Splits: the inputs of map tasks. */
 
 /** A byte range of one file. A record belongs to the range that holds its first byte. */
 export interface InputRange {
@@ -6,7 +6,7 @@ export interface InputRange {
   readonly path: string;
   /** First byte. */
   readonly start: number;
-  /** First byte that is no longer part of the range. A compressed file is one range, of its compressed size. */
+  /** The exclusive end. A compressed file is a single range of its compressed size. */
   readonly end: number;
   /** Size of the whole file in bytes when the job was planned. What is appended later is not read. */
   readonly fileBytes: number;
@@ -16,7 +16,7 @@ export interface InputRange {
   readonly inode?: number;
   /** CRC-32 of the file's first and last bytes when the job was planned; absent in jobs stored by older versions. */
   readonly edgesCrc?: number;
-  /** Of a file in an object store: its version when the job was planned, such as the ETag. */
+  /** The version of an object in a store when the job was planned, such as its ETag. */
   readonly version?: string;
 }
 
@@ -26,9 +26,9 @@ export interface Split {
   readonly ranges: readonly InputRange[];
   /** Further ranges, and the sum of their sizes. Only coordinators see this: a worker expands it before it runs the task. */
   readonly compressed?: { readonly ranges: Uint8Array; readonly inputBytes: number };
-  /** What a source calls its split, encoded. */
+  /** The encoded split value of a custom source. */
   readonly data?: Uint8Array;
-  /** Index of the source that it belongs to, of a pipeline with several; splits of a source lie side by side. */
+  /** The index of its source, if the pipeline has several. The splits of one source are consecutive. */
   readonly source?: number;
 }
 

@@ -1,4 +1,4 @@
-/** A participant of a job's publication that its author has written. */
+/** The interface of custom sinks, which take part in a job's atomic commit. */
 
 /** Identifies the commit that a step belongs to. It is the same when a step is repeated, and unique to the job. */
 export interface SinkTransaction {

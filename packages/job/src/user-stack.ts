@@ -1,13 +1,13 @@
 /**
- * Tells a user's own lines of a stack from the engine's. The engine runs from one bundled file, from the folder of the
- * library, or from the packages of a checkout, and V8 names its files as they were called when they were compiled: maybe on
- * another machine. So the place is read from a stack too.
+ * Removes the engine's frames from a stack trace. The engine may run from one bundled file, from the
+ * library's folder, or from a checkout. V8 reports the paths at which the files were compiled, possibly on
+ * another machine. So the engine's location is also read from a stack trace.
  */
 
-/** Of the engine that this module belongs to, once somebody has asked. */
+/** Matches the engine's files. It is computed on first use. */
 let known: RegExp | undefined;
 
-/** A stack without the frames of Node and of Fanfold: with the user's own lines. */
+/** Returns a stack trace without the frames of Node and Fanfold. */
 export function userStack(stack: string): string {
   return withoutEngine(stack, ownFiles());
 }
@@ -24,7 +24,9 @@ function isUserFrame(line: string, engine: RegExp): boolean {
   return file !== undefined && !file.startsWith("node:") && !engine.test(file);
 }
 
-/** As in `at map (/home/me/job.ts:3:1)`, or without a function's name; built-in functions have none. */
+/**
+ * Returns the file of a frame such as `at map (/home/me/job.ts:3:1)`, or undefined for a built-in function.
+ */
 function fileOf(frame: string): string | undefined {
   const place = /^\s+at (.+):\d+:\d+\)?$/.exec(frame)?.[1];
   return place?.replace(/^(?:.*? \(|\w+ )/, "").replace(/^file:\/\//, "");
@@ -35,7 +37,10 @@ function ownFiles(): RegExp {
   return known;
 }
 
-/** Matches the engine's files, of which `ownFrame` names one: all of its folder, and in a checkout of all packages. */
+/**
+ * Returns a pattern for the engine's files, given one of its frames: the frame's folder or, in a checkout,
+ * all packages.
+ */
 export function engineFiles(ownFrame: string): RegExp {
   const file = fileOf(ownFrame) ?? "";
   const [, packages] = /^(.*\/packages\/)job\/(?:src|dist)\//.exec(file) ?? [];

@@ -4,7 +4,7 @@ import { type ColumnDeclaration, type ColumnRecord, type ColumnSpec, columnSpecs
 
 export interface ArrowSpec {
   readonly kind: "arrow";
-  /** Undefined: all columns, as the file or the first rows have them. */
+  /** If absent, all columns of the file are read, or all fields of the first rows are written. */
   readonly fields?: readonly ColumnSpec[];
   readonly compression?: "lz4" | "zstd";
   readonly isStream?: true;

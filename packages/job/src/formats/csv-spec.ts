@@ -1,4 +1,4 @@
-/** What a job says of its CSV files, as data. An option that is absent is left to each file to tell. */
+/** The options of `csv()` as plain data. An absent option is detected for each file. */
 import type { DateColumns } from "./date-format.js";
 import type { FieldSpec } from "./schema.js";
 
@@ -8,29 +8,29 @@ export interface CsvReaderSpec {
   readonly header: boolean | readonly string[];
   /** Lines before the header or, where the names are given, before the first row. */
   readonly skip?: number;
-  /** What lines that are not rows begin with. */
+  /** The prefix of comment lines. */
   readonly comment?: string;
-  /** Around cells; null where quotes are data. */
+  /** The quote character; null if quotes are ordinary data. */
   readonly quote?: string | null;
-  /** Before a quote in a quoted cell. */
+  /** The character that escapes a quote in a quoted cell. */
   readonly escape?: string;
   /** Whether cells that are missing at the end of a row are empty. */
   readonly fill?: boolean;
-  /** Whether a backslash in a cell without quotes makes the next delimiter, quote or backslash data. */
+  /** Whether a backslash in an unquoted cell escapes the next delimiter, quote or backslash. */
   readonly unquotedEscapes?: boolean;
   readonly emptyRows?: "skip" | "keep";
   readonly repeatedHeaders?: "skip" | "keep";
-  /** Whether a doubt about the header, the delimiter or a short row is an error. */
+  /** Whether an ambiguous header or delimiter, or a short row, is an error instead of a warning. */
   readonly strict?: boolean;
   readonly currency?: string;
   readonly longNumbers?: "exact" | "round";
   /** Each file is read by one task, unless the run sets a split size. */
   readonly isUnsplit?: true;
-  /** False: a row is a line, so that a file may be cut at any line end. */
+  /** Whether a cell may contain line breaks. If not, a file can be split at any line end. */
   readonly isMultiline: boolean;
   readonly fields?: readonly FieldSpec[];
   readonly decimal?: "." | ",";
-  /** What stands for a missing value, besides nothing. */
+  /** Strings that mean a missing value, in addition to the empty string. */
   readonly nulls?: readonly string[];
 }
 
@@ -41,7 +41,7 @@ export interface CsvWriterSpec {
   readonly quote?: string | null;
   readonly escape?: string;
   readonly decimal?: "." | ",";
-  /** Texts that a spreadsheet would take for something else are written so that it shows them as they are. */
+  /** Whether to protect strings that a spreadsheet would interpret as formulas, numbers or dates. */
   readonly isForSpreadsheets?: boolean;
   readonly dates?: DateColumns;
 }

@@ -42,7 +42,10 @@ export interface CsvOptions extends TextOptions, DateOptions {
    * a warning unless the file begins with many such rows.
    */
   readonly fill?: boolean;
-  /** Reading: fail instead of warning when the header or the delimiter is doubtful, or a row lacks cells. Default `false`. */
+  /**
+   * Reading: fail instead of warning when the header or the delimiter is ambiguous, or a row lacks cells.
+   * Default `false`.
+   */
   readonly strict?: boolean;
   /** Reading: whether `\,` in a cell without quotes is a comma, and `\\` a backslash. Default `false`. */
   readonly unquotedEscapes?: boolean;
@@ -83,7 +86,7 @@ export interface CsvOptions extends TextOptions, DateOptions {
   readonly spreadsheet?: boolean;
 }
 
-/** Plain JavaScript has always been let pass with `false`. */
+/** `false` is not in the type, but released versions accept it from plain JavaScript. */
 function headerOf(given: unknown): boolean | readonly string[] {
   if (typeof given === "boolean" || Array.isArray(given)) return given;
   throw formatInvalid("csv: header must be an array of the columns' names, or true");
@@ -191,7 +194,7 @@ function checkValues(options: CsvOptions): void {
   const { delimiter = ",", quote = '"', skip = 0, comment = "#", decimal = ".", nulls = [] } = options;
   const { multiline = true, fill = true, spreadsheet = false, escape: escaping = '"' } = options;
   const rules: readonly (readonly [isRight: boolean, rule: string])[] = [
-    // Writers have always taken a longer one.
+    // Released versions accept a longer delimiter for writing.
     [typeof delimiter === "string" && delimiter !== "", "delimiter must be one character"],
     [
       quote === false || (/^[^\r\n]$/.test(quote) && options.quote !== delimiter),

@@ -11,9 +11,9 @@ export interface DateOptions {
   readonly dateFormat?: string | Readonly<Record<string, string>>;
 }
 
-/** How a writer spells Dates and the values of exact types. */
+/** How a writer formats Dates and the values of exact types. */
 export interface DateColumns {
-  /** For columns that are not listed. */
+  /** The pattern for columns that are not listed. */
   readonly dateFormat?: string;
   readonly columns: readonly DateColumn[];
 }
@@ -80,14 +80,17 @@ export function dateParts(pattern: string): readonly DatePart[] {
   });
 }
 
-/** The directives of strftime, as Python, R and DuckDB have them. */
+/** Maps the strftime directives of Python, R and DuckDB to TR 35 patterns. */
 const directives: Readonly<Record<string, string>> = {
   ...{ Y: "yyyy", y: "yy", m: "MM", "-m": "M", b: "MMM", B: "MMMM", d: "dd", "-d": "d", e: "d" },
   ...{ H: "HH", "-H": "H", I: "hh", "-I": "h", p: "a", M: "mm", S: "ss", f: "SSSSSS", g: "SSS" },
   ...{ z: "XX", ":z": "XXX", a: "EEE", A: "EEEE", F: "yyyy-MM-dd", T: "HH:mm:ss", R: "HH:mm", D: "MM/dd/yy" },
 };
 
-/** Letters of other pattern languages, which cannot be accepted because they mean something else or more in TR 35. */
+/**
+ * Suggested replacements for tokens of other pattern languages. They cannot be accepted, because they mean
+ * something different in TR 35.
+ */
 const nearest: Readonly<Record<string, string>> = {
   ...{ ddd: "EEE", dddd: "EEEE", tt: "a", fff: "SSS", ffffff: "SSSSSS", LLL: "MMM", LLLL: "MMMM" },
   ...{ z: "XXX", zz: "XXX", zzz: "XXX", K: "XXX" },

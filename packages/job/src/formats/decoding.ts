@@ -1,4 +1,4 @@
-/** Options that all readers of text share: how the bytes of a file become characters. */
+/** Decoding options that all text readers share. */
 import { nearestName, type OptionNames } from "../option-names.js";
 import { formatInvalid, type TextDecoding, type TextEncoding } from "./format.js";
 
@@ -36,7 +36,7 @@ export function decodingOf(format: string, options: TextOptions): TextDecoding {
   return { encoding, invalid, lineEnd };
 }
 
-/** The platform's own: this package is compiled without its types. */
+/** Declared here because this package is compiled without the platform's types. */
 declare const TextDecoder: new (label: string) => { readonly encoding: string };
 
 function isEncoding(name: unknown): name is string {
@@ -48,7 +48,7 @@ function isEncoding(name: unknown): name is string {
   }
 }
 
-/** What misspelled names are compared with. */
+/** The names that are suggested for a misspelled encoding. */
 const commonEncodings: readonly string[] = [
   ..."utf-8 latin1 windows-1252 utf-16le utf-16be macintosh ibm866 koi8-r".split(" "),
   ..."shift_jis euc-jp iso-2022-jp gbk gb18030 big5 euc-kr".split(" "),

@@ -1,4 +1,4 @@
-/** Formats that Fanfold does not have: a user's own functions read and write them. */
+/** `defineFormat`: custom file formats, read and written by the user's functions. */
 import type { OptionNames } from "../option-names.js";
 import { type FileBytes, formatInvalid, type Reader, type Writer } from "./format.js";
 
@@ -28,7 +28,7 @@ const fields: OptionNames<FormatDefinition<unknown>> = {
 /**
  * Defines a custom file format, for reading, writing or both.
  *
- * @throws `JOB_INVALID` naming what is wrong.
+ * @throws `JOB_INVALID` if the definition is invalid.
  * @example
  * export const paragraphs = defineFormat({
  *   name: "paragraphs",

@@ -1,4 +1,4 @@
-/** Sources: records that do not lie in files, but in a database, a service or a program. */
+/** `defineSource`: custom inputs other than files, such as a database or a service. */
 import type { OptionNames } from "../option-names.js";
 import { formatInvalid, type Source } from "./format.js";
 
@@ -35,7 +35,7 @@ const fields: OptionNames<SourceDefinition<unknown, unknown>> = {
  * Defines a custom input: `splits` lists its parts, and `read` returns the records of one part. Use it in place of a
  * reader; it needs no input files.
  *
- * @throws `JOB_INVALID` naming what is wrong.
+ * @throws `JOB_INVALID` if the definition is invalid.
  * @example
  * export const users = defineSource({
  *   name: "users",

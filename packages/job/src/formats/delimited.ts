@@ -1,4 +1,4 @@
-/** Lines of fields with a delimiter between them and no quotes around them. */
+/** Formats for delimited lines without quoting: `splitFields` and `tsv`. */
 import { type OptionNames, warned } from "../option-names.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
 import { formatInvalid, type Reader, type Writer } from "./format.js";
@@ -10,8 +10,8 @@ export interface SplitFieldsOptions<N extends readonly number[]> extends TextOpt
   /** The zero-based indexes of the fields to read, in the order in which the record should have them. */
   readonly fields: N;
   /**
-   * Whether `\t`, `\n`, `\r` and `\\` in a field stand for one character each, as `tsv()` writes them, and so does a backslash with a
-   * delimiter, as MySQL writes it; default `false`.
+   * Whether to decode the escapes `\t`, `\n`, `\r` and `\\`, which `tsv()` writes, and a backslash before a
+   * delimiter, which MySQL writes. Default `false`.
    */
   readonly escapes?: boolean;
 }
@@ -20,8 +20,8 @@ export interface SplitFieldsOptions<N extends readonly number[]> extends TextOpt
  * Reads delimited lines that have no quoting, such as a tab-separated log. Each record is a tuple of the selected
  * fields as strings. Other fields are not decoded, and recently seen strings of up to 240 bytes are usually reused.
  *
- * @throws `RECORD_MALFORMED` for a line that lacks one of the fields, `INPUT_ENCODING`; `JOB_INVALID` for a delimiter or
- * fields that cannot be.
+ * @throws `RECORD_MALFORMED` for a line that lacks one of the fields, `INPUT_ENCODING`; `JOB_INVALID` for an
+ *   invalid delimiter or field index.
  * @example
  * splitFields({ delimiter: " ", fields: [6, 8] })
  */
@@ -54,7 +54,7 @@ const splitFieldsOptions: OptionNames<SplitFieldsOptions<readonly number[]>> = {
   ...textOptions,
 };
 
-/** A line with more fields than this is not a line of fields. */
+/** An upper bound for field indexes, far above any real use. */
 const splitFieldsMax = 10_000;
 
 /**

@@ -1,7 +1,7 @@
 /** The declared types that keep every digit: times as bigints, and decimals as text. */
 
 export type ExactTimeType = "timestamp_us" | "timestamp_ns";
-/** The number of all digits, and of those after the point. */
+/** A decimal with its precision (all digits) and scale (digits after the point). */
 export type DecimalType = `decimal(${number},${number})`;
 export type ExactType = ExactTimeType | DecimalType;
 
@@ -20,7 +20,7 @@ export function isExactType(type: string): type is ExactType {
   return isExactTime(type) || isDecimalType(type);
 }
 
-/** Returns the type that a declaration names, if it is a valid exact one. */
+/** Parses the name of an exact type. Returns undefined if it is not a valid one. */
 export function exactTypeOf(text: string): ExactType | undefined {
   if (isExactTime(text)) return text;
   const [, all, after] = /^decimal\((\d+), ?(\d+)\)$/.exec(text) ?? [];
@@ -39,8 +39,8 @@ export function digitsOf(type: DecimalType): { readonly precision: number; reado
 }
 
 /**
- * Returns a number with exactly the type's digits after its point. Returns undefined if the text is not a number, is too large, or would
- * have to be rounded. With `rounds`, halves are rounded away from zero, as in SQL.
+ * Formats a number with exactly the type's scale. Returns undefined if the text is not a number, is too
+ * large, or would have to be rounded. With `rounds`, it rounds instead, halves away from zero as in SQL.
  */
 export function decimalOf(text: string, type: DecimalType, rounds = false): string | undefined {
   const [, sign, whole = "", fraction = "", exponent = "0"] =

@@ -21,8 +21,8 @@ export interface FixedRecordsOptions {
  * value together must fill one record. They may be bytes or strings (written as UTF-8); `null` and `undefined` take no
  * bytes.
  *
- * @throws `RECORD_MALFORMED` for a file that ends within a record, `VALUE_UNSUPPORTED` for a pair that is not a record;
- * `JOB_INVALID` for sizes that cannot be.
+ * @throws `RECORD_MALFORMED` for a file that ends within a record, `VALUE_UNSUPPORTED` for a pair that is not
+ *   a record; `JOB_INVALID` for invalid sizes.
  */
 export function fixedRecords(options: FixedRecordsOptions): Reader<FixedRecord> & Writer {
   const warnings = warned("fixedRecords", options, fixedRecordsOptions);
@@ -42,5 +42,5 @@ export function fixedRecords(options: FixedRecordsOptions): Reader<FixedRecord> 
 
 const fixedRecordsOptions: OptionNames<FixedRecordsOptions> = { bytes: ["size"], keyBytes: ["keySize"] };
 
-/** Larger records are files, or lines. */
+/** Larger records are better read with `wholeFiles()` or `textLines()`. */
 const fixedRecordBytesMax = 1024 * 1024;

@@ -1,4 +1,7 @@
-/** What the engine needs to know of each format without reading or writing it. A new kind does not compile until it is listed here. */
+/**
+ * The properties of each format that the engine needs without reading or writing it. A new kind does not
+ * compile until it is listed here.
+ */
 import type { ReaderSpec, WriterSpec } from "./format.js";
 
 export interface ReaderFacts {
@@ -7,11 +10,11 @@ export interface ReaderFacts {
    * records, or the `file` as one record.
    */
   readonly unit: "record" | "group" | "stream" | "file";
-  /** Whether records are cut out of text, so that files which are known to be something else are refused. */
+  /** Whether the format is text. If so, files that are recognized as a binary format are rejected. */
   readonly isText: boolean;
   /** How errors name a record. For `row`, the offset of a record is the number of its row. */
   readonly place: "line" | "row" | "byte";
-  /** Whether records have named columns, so that some of them may be in the names of folders. */
+  /** Whether records have named columns, which a partitioned table requires. */
   readonly hasColumns: boolean;
 }
 
@@ -32,11 +35,11 @@ export const readerFacts: Readonly<Record<ReaderSpec["kind"], ReaderFacts>> = {
 };
 
 export interface WriterFacts {
-  /** Whether files, one behind the other, are a file of all their records. */
+  /** Whether concatenating files gives a valid file with all their records. */
   readonly isJoinable: boolean;
   /** Whether a pipeline's rows of two elements are written as pairs, like those of a job. */
   readonly isTable: boolean;
-  /** For binary formats whose files other programs could not read if they were printed one after the other. */
+  /** Set for binary formats that cannot be concatenated on standard output. */
   readonly standalone?: { readonly name: string; readonly extensions: readonly string[] };
 }
 
@@ -48,7 +51,7 @@ export const writerFacts: Readonly<Record<WriterSpec["kind"], WriterFacts>> = {
   fixedRecords: records,
   own: records,
   tsv: { isJoinable: true, isTable: true },
-  // The names of its files come from its rows, so those of several tasks need not be joined.
+  // Its file names come from the rows, so the files of several tasks never have to be concatenated.
   wholeFiles: records,
   // Each file has a header.
   csv: { isJoinable: false, isTable: true },
@@ -60,7 +63,7 @@ export const writerFacts: Readonly<Record<WriterSpec["kind"], WriterFacts>> = {
   },
 };
 
-/** As `WriterFacts` says, but a user's own format may have a head or a tail. */
+/** Whether a writer's files can be concatenated. Those of a custom format with a head or a tail cannot. */
 export function isJoinable(writer: WriterSpec): boolean {
   if (writer.kind === "own" && (writer.head !== "" || writer.tail !== "")) return false;
   return writerFacts[writer.kind].isJoinable;

@@ -15,13 +15,13 @@ import type { FieldSpec } from "./schema.js";
 
 declare const recordType: unique symbol;
 
-/** Where `map` gets its records from. `Record` exists in the type only. */
+/** A file format that can be read. `Record` is the type of its records, and exists only at compile time. */
 export interface Reader<Record> extends Warned {
   readonly reader: ReaderSpec;
   readonly [recordType]?: Record;
 }
 
-/** An input that is not files. */
+/** An input other than files, such as a database table. */
 export interface Source<Record> extends Warned {
   readonly reader: SourceSpec;
   readonly [recordType]?: Record;
@@ -32,24 +32,30 @@ export interface Writer extends Warned {
   readonly writer: WriterSpec;
 }
 
-/** Any name that `TextDecoder` takes; `latin1` is Windows-1252, as there. `binary` gives each byte the code point of its value. */
+/**
+ * Any name that `TextDecoder` accepts; `latin1` means Windows-1252. `binary` maps each byte to the code point
+ * of the same value.
+ */
 export type TextEncoding = "utf-8" | "latin1" | "windows-1252" | (string & Record<never, never>);
 
 export interface TextDecoding {
   readonly encoding: TextEncoding;
   readonly invalid: "error" | "replace";
-  /** Present where a `\r` alone never ends a line. */
+  /** Set if a lone `\r` never ends a line. */
   readonly lineEnd?: "\n";
 }
 
-/** Readers of text. What earlier versions have stored may lack the decoding, which is then UTF-8 with errors. */
+/**
+ * The specs of text readers. Specs stored by earlier versions may lack the decoding options, which then
+ * default to strict UTF-8.
+ */
 export type TextReaderSpec = Partial<TextDecoding> &
   (
     | { readonly kind: "textLines" }
     | { readonly kind: "wholeFiles"; readonly as?: "bytes" }
     | {
         readonly kind: "words";
-        /** Undefined: whatever blanks separate. */
+        /** If absent, words are separated by whitespace. */
         readonly pattern?: { readonly source: string; readonly flags: string };
       }
     | {
@@ -62,21 +68,23 @@ export type TextReaderSpec = Partial<TextDecoding> &
     | {
         readonly kind: "jsonLines";
         readonly fields?: readonly FieldSpec[];
-        /** Never is a file one array: each value in it is a record. */
+        /** Each top-level value is a record, even if the file is a single array. */
         readonly lines?: true;
         readonly longNumbers?: "round";
       }
     | CsvReaderSpec
   );
 
-/** A format of the user's own. In the log and in messages it has no functions: those are in the job's code. */
+/**
+ * A custom format. In the log and in messages, its functions are omitted; tasks get them from the job's code.
+ */
 export interface OwnReaderSpec {
   readonly kind: "own";
   readonly name: string;
   readonly read?: (file: FileBytes) => Iterable<unknown> | AsyncIterable<unknown>;
 }
 
-/** A source of records that are not in files. In the log and in messages it has no functions, as a format of the user's own. */
+/** An input other than files. In the log and in messages, its functions are omitted. */
 export interface SourceSpec {
   readonly kind: "source";
   readonly name: string;
@@ -105,7 +113,7 @@ export interface FileBytes {
   text(): Promise<string>;
 }
 
-/** What the log keeps of a reader. */
+/** Returns a reader's spec without its functions, for the log. */
 export function loggedReader(reader: ReaderSpec): ReaderSpec;
 export function loggedReader(reader: InputSpec): InputSpec;
 export function loggedReader(reader: InputSpec): InputSpec {
@@ -119,7 +127,7 @@ export function fileReaderOf(input: InputSpec): ReaderSpec {
   throw new FanfoldError("USAGE", `The input is the source ${input.name}, and this works only on files.`);
 }
 
-/** What people know a format by. */
+/** Returns a format's name for display. */
 export function formatName(format: InputSpec | WriterSpec): string {
   if (format.kind === "own" || format.kind === "source") return format.name;
   if (format.folders === undefined) return format.kind;
@@ -129,7 +137,7 @@ export function formatName(format: InputSpec | WriterSpec): string {
   return `${format.kind} partitioned by ${names.join(", ")}${which}`;
 }
 
-/** What an input's records come from. */
+/** The spec of an input: a file format or a source. */
 export type InputSpec = ReaderSpec | SourceSpec;
 
 export type ReaderSpec = InFolders &
@@ -154,7 +162,7 @@ export type WriterSpec = InFolders &
     | CsvWriterSpec
   );
 
-/** Of formats with columns, some of which may be the names of folders. */
+/** Set by `inFolders` for a partitioned table. */
 interface InFolders {
   readonly folders?: FolderSpec;
 }

@@ -1,10 +1,10 @@
-/** Tables in folders that are named by values of their rows, as Hive, Spark and DuckDB have them: `date=2026-12-21/country=de/`. */
+/** Partitioned tables in the layout of Hive, Spark and DuckDB: `date=2026-12-21/country=de/`. */
 
 import { type OptionNames, warned } from "../option-names.js";
 import { formatInvalid, type Reader, type Writer } from "./format.js";
 import { readerFacts } from "./format-facts.js";
 
-/** A value that a folder is named by; `null` for rows that lack one. */
+/** The value of a partition column; `null` for rows that lack one. */
 export type FolderValue = string | number | boolean | null;
 
 export interface InFoldersOptions<N extends string> {
@@ -17,7 +17,7 @@ export interface InFoldersOptions<N extends string> {
   readonly nulls?: readonly string[];
 }
 
-/** What a reader or writer is told of its folders. */
+/** The partitioning of a table, as part of a reader's or writer's spec. */
 export interface FolderSpec {
   /** Columns, from the outermost folder to the innermost. */
   readonly names: readonly string[];

@@ -11,13 +11,14 @@ import {
 
 export interface JsonLinesOptions extends TextOptions, DateOptions {
   /**
-   * `true`: each line is a record, also where a file's only line is an array of objects, which is otherwise taken for a saved table whose
+   * With `true`, each line is one record. By default, if a file's only line is an array of objects, its
    * elements are the records.
    */
   readonly lines?: boolean;
   /**
-   * Whole numbers that a double cannot hold are bigints, or refused in a field declared as `"number"` (`"exact"`, the default). With
-   * `"round"` they are the nearest double, as `JSON.parse` gives it.
+   * How to read integers that a double cannot hold. With `"exact"` (the default) they are bigints, or an
+   * error in a field declared as `"number"`. With `"round"` they become the nearest double, as in
+   * `JSON.parse`.
    */
   readonly longNumbers?: "exact" | "round";
 }
@@ -34,8 +35,8 @@ const ownOptions: OptionNames<JsonLinesOptions> = {
  * line's object and checks their types, which is several times faster. Without `fields`, the type `T` is not checked.
  * Writes one `{"key":…,"value":…}` per line, or just the value for named outputs.
  *
- * @throws `RECORD_MALFORMED` for a line that is not JSON, or whose fields are not as declared; `JOB_INVALID` for a
- * declaration that says nothing sensible.
+ * @throws `RECORD_MALFORMED` for a line that is not JSON, or whose fields are not as declared; `JOB_INVALID`
+ *   for an invalid declaration.
  * @example
  * jsonLines({ fields: { path: "string", status: "int32", referrer: "string?" } })
  * jsonLines({ fields: { repo: { path: "repo.name", type: "string" } } })

@@ -4,7 +4,7 @@ import { type ColumnDeclaration, type ColumnRecord, type ColumnSpec, columnSpecs
 
 export interface ParquetSpec {
   readonly kind: "parquet";
-  /** Undefined: all columns, as the file or the first rows have them. */
+  /** If absent, all columns of the file are read, or all fields of the first rows are written. */
   readonly fields?: readonly ColumnSpec[];
 }
 
@@ -20,8 +20,8 @@ const parquetOptions: OptionNames<ParquetOptions<ColumnDeclaration>> = { fields:
  * columns and checks their types; otherwise the type `T` is not checked. Writes one row per pair or value, with the
  * columns of `fields`, or else those of the first rows, with the types that a pipeline's plan knows.
  *
- * @throws `RECORD_MALFORMED` for a value that is not of its declared type, `VALUE_UNSUPPORTED` for a row that does not fit the columns;
- * `JOB_INVALID` for a declaration that says nothing sensible.
+ * @throws `RECORD_MALFORMED` for a value that is not of its declared type, `VALUE_UNSUPPORTED` for a row that
+ *   does not fit the columns; `JOB_INVALID` for an invalid declaration.
  * @example
  * parquet({ fields: { customer: "bigint", day: "date", amount: "number?" } })
  */

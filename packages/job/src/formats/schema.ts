@@ -1,6 +1,6 @@
 /**
- * The types that a job may declare for columns. Formats that store types (Parquet, Arrow, databases) support all of them, as
- * *columns*. Text formats support those that have a spelling, as *fields*.
+ * The types that a job may declare. Formats that store types (Parquet, Arrow, databases) support all of them,
+ * as *columns*. Text formats support a subset, as *fields*.
  */
 import {
   type DecimalType,
@@ -25,9 +25,9 @@ interface ValueTypes {
 }
 
 /**
- * `int32` is a whole number of 32 bits, `number` any that a double holds, and `bigint` a whole number of any length, such as an id.
- * `float32` is a number that is stored in 32 bits; `"float32[]"` is read as a `Float32Array`.
- * `date` is a day (midnight in UTC), `timestamp` a moment, and `any` is for other values, such as objects.
+ * `int32` is a 32-bit integer, `number` a double, and `bigint` an integer of any length, such as an id.
+ * `float32` is a number that is stored in 32 bits; `"float32[]"` is read as a `Float32Array`. `date` is a day
+ * (midnight in UTC), `timestamp` a point in time, and `any` is for other values, such as objects.
  */
 export type ColumnValueType = keyof ValueTypes;
 
@@ -105,7 +105,10 @@ export function columnTypeText({ type, elements }: ColumnSpec): string {
 /** Field name → type; with `?`, a field that may be missing or null, and is then `undefined`. */
 export type FieldDeclaration = Readonly<Record<string, Nullable<FieldType | ExactType>>>;
 
-/** The same, or a nested value by its path: keys and indices with dots between them, or in an array. */
+/**
+ * Like `FieldDeclaration`, but a field may also select a nested value. Its `path` is a dotted string or an
+ * array of keys and indices.
+ */
 export type JsonFieldDeclaration = Readonly<
   Record<
     string,
@@ -126,11 +129,14 @@ export interface FieldSpec {
   readonly name: string;
   readonly type: FieldType | ExactType;
   readonly isOptional: boolean;
-  /** The keys that lead to a nested value of JSON. Default: its name. */
+  /** The path of a nested JSON value. Default: the field's name. */
   readonly path?: readonly string[];
   /** The pattern of a date or timestamp that is not written in ISO 8601. */
   readonly dateFormat?: string;
-  /** The pattern has the day before the month, and may be meant for another field only. */
+  /**
+   * Set if several fields share a pattern that has the day before the month, so it may be intended for
+   * another field.
+   */
   readonly sharesDateFormat?: true;
 }
 
@@ -145,7 +151,7 @@ export function fieldSpecs(owner: string, fields: FieldDeclaration): FieldSpec[]
   });
 }
 
-/** The same for JSON, whose fields may have paths. */
+/** Like `fieldSpecs`, for JSON fields, which may have paths. */
 export function jsonFieldSpecs(owner: string, fields: JsonFieldDeclaration): FieldSpec[] {
   const entries = Object.entries(fields);
   const types = entries.map(([name, declared]) => [

@@ -1,4 +1,4 @@
-/** Formats whose records are texts: lines, words and whole files. */
+/** Formats whose records are strings: lines, words and whole files. */
 import { type OptionNames, warned } from "../option-names.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
 import { formatInvalid, type Reader, type Writer } from "./format.js";

@@ -6,7 +6,7 @@ import { hashOf } from "../value-hash.js";
 import { defineSource } from "./define-source.js";
 import { formatInvalid, type InputSpec, type Source } from "./format.js";
 
-/** Enough tasks for the slots of a large machine; each has a file in an output. */
+/** Enough tasks to fill a large machine. More would only add output files. */
 const splitsMax = 32;
 
 /** Whether an input is `values()` or `range()`. Reading it costs little and changes nothing, so tools may read it whole. */

@@ -24,7 +24,9 @@ type Matching<V> = V extends number | bigint ? number | bigint : V extends strin
 
 type Absent<T> = { [N in keyof T]: T[N] | undefined };
 type Own<T, U, IsOuter> = IsOuter extends true ? Absent<Omit<T, keyof U>> : Omit<T, keyof U>;
-/** Only a key may have the same name on both sides. Its value comes from the side that is there. */
+/**
+ * The fields that both sides have, which must be join keys. Their value comes from the side that is present.
+ */
 type Shared<T, U, H> = { [N in keyof T & keyof U]: H extends "right" | "full" ? T[N] | U[N] : T[N] };
 
 export type JoinedRow<T, U, H extends JoinOnKind> = H extends "semi" | "anti"
@@ -61,8 +63,8 @@ type SharedKeys<O> = O extends string
 type Clashing<T, U, O> = Exclude<Named<T> & Named<U>, SharedKeys<O>>;
 
 /**
- * `Given` itself, or else a text that the compiler shows as the reason for refusing it. `joinOn` cannot use this: released programs compile
- * with such a field, and work if the rows do not really have it.
+ * `Given`, or an error text for the compiler to show if fields clash. `joinOn` cannot use this, because
+ * released programs compile with such a field, and work if the rows do not really have it.
  */
 export type UnlessClashing<Given, T, U, O, Prefix> = [Prefix] extends [never]
   ? [Clashing<T, U, O>] extends [never]

@@ -1,4 +1,4 @@
-/** `definePipeline`, and what tells a pipeline from a job. */
+/** `definePipeline`, and the checks that distinguish a pipeline from a job. */
 
 import type { PlainParams } from "../definition.js";
 import { isPortableName, reducersMax } from "../definition.js";
@@ -41,7 +41,7 @@ export function isPipeline(definition: unknown): definition is AnyPipeline {
   return typeof definition === "object" && definition !== null && "plan" in definition;
 }
 
-/** Refuses what is no well-formed pipeline; what `plan` says is checked when it is called. */
+/** Throws unless the definition is well formed. The steps are checked later, when `plan` is called. */
 export function checkPipeline<P extends AnyPipeline>(definition: P): P {
   if (typeof definition !== "object" || definition === null)
     throw invalid("a pipeline must be an object; export default definePipeline({ … })");

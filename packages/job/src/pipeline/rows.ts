@@ -1,8 +1,8 @@
 /**
- * The types that a pipeline is written with. `Rows` are records on their way, `Keyed` rows are pairs that can be grouped and joined,
- * and a `Value` is one small thing that functions are given beside each row.
+ * The public types of pipelines. `Rows` is a collection of records, `Keyed` a collection of pairs that can be
+ * grouped and joined, and `Value` a small result that functions can receive as a side input.
  *
- * Nothing here computes: `plan` says what follows from what, and the planner records it.
+ * These methods process no data. `plan` calls them to describe the steps, and the planner records the calls.
  */
 
 import type { Aggregator, FieldOf } from "../aggregator.js";
@@ -34,7 +34,7 @@ import type { WindowFunction } from "./window-functions.js";
 declare const planned: unique symbol;
 declare const made: unique symbol;
 
-/** What a step makes. */
+/** The result of a step: rows or a value. */
 export interface Planned {
   readonly [planned]: "rows" | "value";
 }
@@ -46,13 +46,13 @@ export interface Value<T> extends Planned {
   map<U, S extends Sides = NoSides>(f: (value: T, side: Given<S>) => U, side?: S): Value<U>;
 }
 
-/** Side inputs by the names that a function knows them by. */
+/** Side inputs, by the names under which a function receives them. */
 export type Sides = Readonly<Record<string, Value<unknown>>>;
 export type NoSides = Readonly<Record<never, never>>;
-/** What a function gets of its side inputs. */
+/** The values that a function receives for the side inputs `S`. */
 export type Given<S> = { readonly [N in keyof S]: S[N] extends { readonly [made]: infer T } ? T : never };
 
-/** Which keys a join keeps that only one side has. */
+/** Selects which unmatched keys a join keeps: none, those of one side, or all. */
 export type JoinKind = "inner" | "left" | "right" | "full";
 
 /** The values of both sides for one key; `undefined` for the side that does not have it. */
@@ -61,10 +61,10 @@ export type Joined<V, W, H extends JoinKind> = readonly [
   H extends "left" | "full" ? W | undefined : W,
 ];
 
-/** What functions may ask of the attempt that runs them. */
+/** The part of the task context that a step's functions receive. */
 export type StepContext = Pick<TaskContext<unknown>, "counters" | "log" | "signal">;
 
-/** A name of your own for a step that is otherwise named after its fields. */
+/** Overrides the name of a step, which by default is derived from its fields. */
 type StepOptions = { readonly name?: string };
 
 /** Fields of a row whose values can be keys. */
@@ -219,7 +219,10 @@ export interface Rows<T> extends Planned {
   sample(share: number, seed?: number): Rows<T>;
   /** Computes the rows once and stores them on the workers' disks for all later steps. They must be plain data. */
   persist(): Rows<T>;
-  /** On a cluster, computes these rows only on workers with such resources free, as in `{ gpu: 1 }`. It holds for their whole stage. */
+  /**
+   * On a cluster, computes these rows only on workers that have these resources free, as in `{ gpu: 1 }`.
+   * This applies to their whole stage.
+   */
   needs(resources: ResourceNeeds): Rows<T>;
   /** Sets the format or sink for these rows as an output of the pipeline. The default is `jsonLines()`. */
   write(to: Writer | TransactionalSink<T>): Written<T>;
@@ -272,15 +275,17 @@ export interface Written<T> {
   readonly [written]: T;
 }
 
-/** The records that an input gives. */
+/** The record type of a reader or source. */
 export type RecordIn<R> = R extends Reader<infer T> | Source<infer T> ? T : never;
 export type Readers = Readonly<Record<string, Reader<unknown> | Source<unknown>>>;
-/** What `plan` returns, by the names of the outputs. */
+/** The return type of `plan`: the outputs by name. */
 export type Outputs = Readonly<Record<string, Planned | Written<unknown>>>;
 
 /** The second argument of `plan`. */
 export interface PlanTools<P> {
-  /** Parameters of the run: validated when the pipeline has a `params` schema, else strings by name. */
+  /**
+   * The pipeline's parameters. With a `params` schema they are validated; otherwise they are strings by name.
+   */
   readonly params: P;
   /** Wraps a constant as a value of the plan. */
   value<T>(value: T): Value<T>;
@@ -296,7 +301,7 @@ export interface PlanTools<P> {
   ): D;
 }
 
-/** Several steps from named inputs to named outputs. */
+/** The definition of a pipeline: named inputs, and a plan that computes named outputs from them. */
 export interface PipelineDefinition<I extends Readers, O extends Outputs, P> {
   /** Letters, digits, `.`, `_` and `-`, at most 100. */
   readonly name: string;
