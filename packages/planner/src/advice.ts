@@ -26,7 +26,7 @@ export function adviceOn(pipeline: PipelineSteps, { stages }: Plan, hints: PlanH
   return [...new Set(advice)];
 }
 
-/** The rows of later steps have the fields of the input no more. */
+/** Steps that build new rows, so later steps no longer see the input's fields. */
 const makesRows: readonly Step["type"][] = [
   "map",
   "flatMap",

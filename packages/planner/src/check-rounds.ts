@@ -7,7 +7,10 @@ import { usedBy } from "./steps/known-steps.js";
 /** @throws `JOB_INVALID` naming the loop */
 export function checkRounds(pipeline: PipelineSteps): void {
   const { steps } = pipeline;
-  /** By step: the `kept` step that can prevent it. A value that is computed in place needs only its inputs. */
+  /**
+   * For each step, the `kept` step that can cause it to be skipped. A value that is computed in place depends
+   * only on its inputs.
+   */
   const guards: (number | undefined)[] = [];
   const check = (used: number, unless: number | undefined, user: string): void => {
     const guard = guards[used];

@@ -1,6 +1,7 @@
 /**
- * Finds the types of the fields of a step's rows: those that a reader declares, as far as no step may have changed them, and those of counts.
- * Writers store them. So the answer must not depend on whether the analysis of functions is switched off.
+ * Infers the column types of a step's rows, for writers. It knows the types of counts, and those that a
+ * reader declares unless a step may have changed them. The types are stored in files, so they must be the
+ * same if the analysis of functions is switched off.
  */
 import {
   type Aggregator,
@@ -21,7 +22,7 @@ type FieldType = Pick<ColumnSpec, "type" | "elements">;
 type Types = ReadonlyMap<string, FieldType>;
 type Entry = readonly [name: string, type: FieldType | undefined];
 
-/** 64 bits, as in SQL. The values are numbers. */
+/** Counts are stored as 64-bit integers, as in SQL, although their values are numbers. */
 const counted: FieldType = { type: "bigint" };
 const double: FieldType = { type: "number" };
 
@@ -137,7 +138,10 @@ function commonTo(inputs: readonly Types[], sides: readonly Step[]): Iterable<En
   });
 }
 
-/** Of two decimals with the same digits after the point, the longer one holds all values. */
+/**
+ * Returns a type that holds the values of both. For decimals of the same scale, that is the one with more
+ * digits.
+ */
 function holdingBoth(a: FieldType | undefined, b: FieldType | undefined): FieldType | undefined {
   if (a === undefined || b === undefined || a.elements?.areOptional !== b.elements?.areOptional)
     return undefined;

@@ -1,4 +1,4 @@
-/** Identifies steps and plans by what they do, as far as that is data. Functions cannot be compared. */
+/** Hashes steps and plans by their kinds and arguments. Functions cannot be compared. */
 import { hashOf } from "@fanfold/job";
 import { nameOf, type PipelineSteps } from "./pipeline-steps.js";
 import { functionsOf, kindOf, sidesOf, usedBy } from "./steps/known-steps.js";
@@ -6,7 +6,7 @@ import { functionsOf, kindOf, sidesOf, usedBy } from "./steps/known-steps.js";
 export interface Fingerprint {
   /** Equal for steps of the same kind, name and arguments on equal inputs, wherever they are in their plan. */
   readonly hash: string;
-  /** A user's function takes part in this step or before it, so equal hashes do not prove equal rows. */
+  /** Whether this or an earlier step calls a user's function. If so, equal hashes do not prove equal rows. */
   readonly usesFunction: boolean;
 }
 

@@ -8,7 +8,7 @@ import { type Aggregator, isSwitchedOff, partsWithin } from "@fanfold/job";
 import type { UserFunction } from "./step-kind.js";
 import { type AnyNode, declarationsOf, type FunctionNode, forEachChild, perFunction } from "./syntax-tree.js";
 
-/** Stands for functions that cannot be read, such as those within an aggregator of the user's own. */
+/** A placeholder for functions whose source is unavailable, such as those inside a custom aggregator. */
 export const opaque: UserFunction = (() => undefined).bind(undefined);
 
 /** Returns the user's functions within an aggregator. */
@@ -43,14 +43,14 @@ export function isSelfContained(f: UserFunction): boolean {
 }
 
 interface Effects {
-  /** It has syntax that is not listed, calls a function that is not listed, or assigns a variable outside itself. */
+  /** The function has unlisted syntax, calls an unlisted function, or assigns to an outer variable. */
   isUnknown: boolean;
   /** It may modify an object. */
   modifies: boolean;
   callsMethods: boolean;
-  /** An outside object, or a function, may become the value of one of its expressions. */
+  /** An outer object or a function may be the value of one of its expressions. */
   takesOutside: boolean;
-  /** It looks into an object of its closure, which may have getters. */
+  /** It reads a property of an outer object, which may be a getter. */
   readsOutside: boolean;
 }
 
@@ -78,7 +78,7 @@ const readers = words(
     "substring toISOString toLowerCase toReversed toSorted toString toUpperCase trim values",
 );
 
-/** Places whose value is only compared, converted or dropped. */
+/** Syntax whose operands are only compared, converted or discarded. */
 const consuming = words("BinaryExpression UnaryExpression TemplateLiteral ExpressionStatement test");
 /** Nodes whose value is that of a child. */
 const passing = words("ConditionalExpression LogicalExpression ChainExpression");
@@ -114,7 +114,7 @@ class EffectFinder {
     this.#visitChildren(tree as AnyNode, false);
   }
 
-  /** @param isConsumed the node's value goes nowhere else */
+  /** @param isConsumed whether the node's value is only compared, converted or discarded */
   #visit(node: AnyNode, isConsumed: boolean): void {
     if (constantPattern.test(this.#globalName(node))) return;
     if (node.type === "Identifier") this.#visitName(node, isConsumed);
@@ -184,7 +184,7 @@ class EffectFinder {
     return node.type === "Identifier" && !this.#declarations.has(node);
   }
 
-  /** Whether an expression such as `a.b[c]` begins with a variable that does not belong to one call. */
+  /** Whether an expression such as `a.b[c]` starts with a variable that outlives the call. */
   #isOutside(node: AnyNode): boolean {
     if (node.type === "MemberExpression") return this.#isOutside(node.object);
     const start = this.#declarations.get(node)?.start ?? -1;

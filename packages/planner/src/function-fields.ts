@@ -1,6 +1,6 @@
 /**
- * Finds the fields of a row that a user's function reads, and those of the row that it returns, in its syntax tree. Where the tree does not
- * prove the answer, there is none, and the function gets whole rows.
+ * Analyzes which fields a user's function reads from its row, and which fields its result has. If the syntax
+ * tree does not prove the answer, the result is `undefined` and the function gets whole rows.
  */
 import { type Aggregator, isSwitchedOff, partsWithin } from "@fanfold/job";
 import type { UserFunction } from "./step-kind.js";
@@ -29,12 +29,15 @@ export function fieldsReadBy(f: UserFunction, top?: BundledFunctions): Fields {
   return top?.has(Function.prototype.toString.call(f)) ? readsOf(tree, 0, { top, depth: 0 }) : undefined;
 }
 
-/** Whether a function may give its row further fields. The answer leads to errors, so it is the same if the analysis is switched off. */
+/**
+ * Whether a function may add fields to its row. Errors depend on the answer, so it is the same if the
+ * analysis is switched off.
+ */
 export function mayAddFields(f: UserFunction): boolean {
   return fieldsNamedIn(f) === undefined;
 }
 
-/** Returns the same as `fieldsReadBy` without helpers, also if the analysis is switched off. */
+/** Like `fieldsReadBy`, but it does not follow helpers, and works even if the analysis is switched off. */
 export function fieldsNamedIn(f: UserFunction): Fields {
   return factsOfSource(f).reads;
 }
@@ -84,19 +87,22 @@ export function fieldsMadeBy(f: UserFunction): readonly string[] | undefined {
   return tree && literalOf(tree);
 }
 
-/** Returns the same as `fieldsMadeBy`, also if the analysis is switched off, because the answer leads to errors and to names. */
+/**
+ * Like `fieldsMadeBy`, but it works even if the analysis is switched off, because errors and field names
+ * depend on it.
+ */
 export function fieldsWrittenIn(f: UserFunction): readonly string[] | undefined {
   const { tree } = factsOfSource(f);
   return tree && literalOf(tree);
 }
 
-/** If all that a function does is to return some fields of its row, perhaps renamed: returns for each new name the field. */
+/** For a function that only copies or renames fields of its row, maps each new name to its source field. */
 export function fieldsCopiedBy(f: UserFunction): ReadonlyMap<string, string> | undefined {
   const { tree, reads } = factsOf(f);
   const [own, ...others] = tree?.params ?? [];
   if (reads === undefined || own === undefined || others.length > 0) return undefined;
   const { body } = tree!;
-  // An object has names that are numbers first.
+  // Integer keys would change the order of the fields.
   if (body.type !== "ObjectExpression" || literalOf(tree!)?.every((name) => !/^\d+$/.test(name)) !== true)
     return undefined;
   const parts = own.type === "ObjectPattern" ? own.properties : [];
@@ -140,7 +146,10 @@ const notReads: ReadonlySet<string> = new Set([
 /** Calls of helpers are followed this deep, which also ends a recursion. */
 const depthMax = 4;
 
-/** A variable that shadows the row counts as the row, which can only add fields or lose the answer. */
+/**
+ * Returns the fields read from one parameter. A variable that shadows the row counts as the row, which errs
+ * on the safe side.
+ */
 function readsOf(
   { params, body }: FunctionNode,
   position: number,

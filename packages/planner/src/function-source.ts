@@ -1,4 +1,7 @@
-/** Facts about the source of a user's function that lead to warnings, errors and ways of copying. Unlike the analysis, they are never switched off. */
+/**
+ * Checks of a function's source that determine warnings, errors and how rows are copied. Unlike the analysis,
+ * they cannot be switched off.
+ */
 import type { UserFunction } from "./step-kind.js";
 import {
   type AnyNode,
@@ -21,7 +24,7 @@ const callsRandom = perFunction((tree) =>
   ),
 );
 
-/** Whether a function visibly uses chance or the time. */
+/** Whether a function visibly uses random numbers or the clock. */
 export function isRandom(f: UserFunction): boolean {
   return (f as unknown) === Math["random"] || callsRandom(f);
 }
@@ -64,14 +67,17 @@ const identityUses = perFunction((tree) => {
 });
 
 /**
- * Whether a function visibly compares one of its parameters with an outside object, or looks it up there, as in `names.get(row)`. A copy
- * would then not do. With `inFields`, a field such as `row.tier` counts too.
+ * Whether a function visibly depends on the identity of a parameter, as in `names.get(row)`, so that a copy
+ * would change its result. With `inFields`, a field such as `row.tier` counts too.
  */
 export function usesIdentity(f: UserFunction, inFields = false): boolean {
   return identityUses(f).some((type) => type === "Identifier" || (inFields && type === "MemberExpression"));
 }
 
-/** Whether the first thing that a function does with its first argument is to sort it in place, so that it cannot know the order that it had. */
+/**
+ * Whether a function's first use of its first argument is to sort it in place, so that it cannot know the
+ * original order.
+ */
 export function sortsFirst(f: UserFunction): boolean {
   const tree = treeOf(f);
   if (tree === undefined) return false;

@@ -1,4 +1,7 @@
-/** Finds the functions that may look up their row by its identity in a helper, as `(row) => noteOf(row)` may. A copy of the row would not do. */
+/**
+ * Finds functions that may look up their row by identity in a helper, as `(row) => noteOf(row)` may. They
+ * must not get a copy of the row.
+ */
 import { parse } from "acorn";
 import type { UserFunction } from "./step-kind.js";
 import {
@@ -13,7 +16,7 @@ import {
   treeOf,
 } from "./syntax-tree.js";
 
-/** Built-in functions that do not ask which object they got. */
+/** Built-in functions that do not depend on the identity of their arguments. */
 const blindPattern =
   /^(String|Number|Boolean|structuredClone|(JSON|Math|Array|Reflect|console)\.\w+|Object\.(?!is$)\w+|.*\.(push|unshift|concat|hasOwnProperty))$/;
 
@@ -99,7 +102,10 @@ function isPrimitive(node: AnyNode): boolean {
   return node.type === "Literal" || node.type === "UnaryExpression" || calledName(node) === "undefined";
 }
 
-/** Returns everything that a name is given anywhere in the source: as a variable, a parameter, a member or a method. */
+/**
+ * Maps each name to all values that the source assigns to it: as a variable, a parameter, a member or a
+ * method.
+ */
 function valuesByName(source: string): ReadonlyMap<string, readonly AnyNode[]> {
   const values = new Map<string, AnyNode[]>();
   const note = (target: AnyNode | null | undefined, value: AnyNode | null | undefined): void => {

@@ -18,7 +18,7 @@ export type Step = KindOfStep & {
   /** The step is skipped if this `kept` step has ended its loop, or was skipped itself. */
   readonly unless?: number | undefined;
   readonly schema?: Schema | undefined;
-  /** Its rows come from an outer join, so all of them may lack a field without a mistake. */
+  /** Its rows come from an outer join, so it is not an error if all of them lack a field. */
   readonly isSparse?: boolean;
   /** Its rows are those of an outer join of unknown fields: a row without a match has fewer fields. */
   readonly hasVaryingFields?: boolean;
@@ -34,7 +34,7 @@ export type Step = KindOfStep & {
 
 export interface StepOutput {
   readonly name: string;
-  /** Rows or a value. */
+  /** The step whose rows or value are written. */
   readonly of: number;
   readonly writer: WriterSpec;
   /** Takes the rows in place of files. */
@@ -46,9 +46,9 @@ export interface PipelineSteps {
   readonly sources: readonly { readonly name: string; readonly reader: InputSpec }[];
   readonly steps: readonly Step[];
   readonly outputs: readonly StepOutput[];
-  /** The steps that the rounds of loops hand on. */
+  /** The steps whose results one round of a loop passes to the next. */
   readonly rounds: readonly number[];
-  /** Doubts about the plan, to be shown when it is submitted. */
+  /** Warnings about the plan, which are shown when it is submitted. */
   readonly warnings: readonly string[];
 }
 

@@ -1,4 +1,7 @@
-/** Applies the rules to a pipeline's steps, and cuts them into stages. Only the client does this; workers get the result from the log. */
+/**
+ * Applies the rules to a pipeline's steps, and groups the steps into stages. Only the client does this;
+ * workers get the result from the log.
+ */
 import { FanfoldError, type Plan, stagesMax } from "@fanfold/job";
 import type { PipelineSteps } from "./pipeline-steps.js";
 import { knownRules } from "./rules/known-rules.js";

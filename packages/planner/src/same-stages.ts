@@ -8,7 +8,7 @@ export interface PlannedSteps {
   readonly plan: Plan;
 }
 
-/** Returns the ids of the stages that are the same in both, with all that they read. */
+/** Returns the ids of the stages that are unchanged, and whose inputs are unchanged too. */
 export function sameStages(before: PlannedSteps, after: PlannedSteps): ReadonlySet<number> {
   const texts = [before, after].map(({ steps, plan }) => {
     const hashes = fingerprintsOf(steps).map(({ hash }) => hash);
@@ -22,8 +22,8 @@ export function sameStages(before: PlannedSteps, after: PlannedSteps): ReadonlyS
 }
 
 /**
- * Returns the ids of the stages that write the rows of a join with other fields, because a changed function uses others. They do the same
- * steps, but their results do not fit the later stages.
+ * Returns the stages that now shuffle different fields for a join, because a changed function uses different
+ * ones. Their steps are the same, but their stored results no longer fit the later stages.
  */
 export function stagesWithOtherFields(before: Plan, after: Plan): readonly number[] {
   const textOf = ({ steps }: Stage): string =>

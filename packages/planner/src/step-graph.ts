@@ -9,7 +9,7 @@ import { TopFunctions } from "./syntax-tree.js";
 /** Facts that the client has besides the steps. Rules use them to save time. */
 export interface PlanHints {
   readonly sourceBytes?: SourceBytes | undefined;
-  /** The source of the module that the steps' functions are from. */
+  /** The source code of the bundle that contains the steps' functions. */
   readonly bundle?: string | undefined;
   /** No join may be a broadcast join. */
   readonly shufflesAll?: boolean | undefined;
@@ -25,7 +25,7 @@ export class StepGraph {
   readonly recomputesAll: boolean;
   readonly top: BundledFunctions;
   readonly helpers: Pick<HelperLookups, "mayLookUp">;
-  /** In ascending order. */
+  /** The steps that the outputs depend on, in ascending order. */
   readonly needed: readonly number[];
   /** By step: its only reader, or `null` if it has several or is an output. */
   readonly #readers = new Map<number, number | null>();

@@ -5,7 +5,7 @@ import type { PipelineSteps } from "./pipeline-steps.js";
 import type { Decisions } from "./rules/rule.js";
 import type { Schema } from "./schema.js";
 
-/** Numbers of value steps, by the names that a function knows them by. */
+/** Maps the name of each side input to the number of its step. */
 export type SideSteps = Readonly<Record<string, number>>;
 export type SideValues = Readonly<Record<string, unknown>>;
 export type RowFunction = (row: unknown, side: SideValues, context: StepContext) => unknown;
@@ -37,7 +37,7 @@ export interface StepKind<S> {
   describe(step: S, place: { readonly isHead: boolean }): string;
   /** Names the user's function that it calls with what it has read. */
   describeCall?(step: S): string;
-  /** Says what a task does with the rows that it sends to this step, if that is not to sort them by key. */
+  /** Describes how a task writes its rows for this step. Undefined if it simply sorts them by key. */
   describeWrite?(step: S, exchange: StepExchange): string | undefined;
 }
 
@@ -67,9 +67,12 @@ export type Needs =
       readonly tasks: "partitions" | "one";
       /** How a large partition may be split among tasks. */
       readonly cut?: PartitionPiece["by"] | undefined;
-      /** The keys of one side, which the tasks of the side with `awaits` read whole. */
+      /**
+       * The keys of one side. The tasks that write the side with `awaits` read all of them, to filter their
+       * rows.
+       */
       readonly table?: Wanted;
-      /** Steps whose work it does as it reads. */
+      /** Steps that it runs while it reads the shuffle. */
       readonly absorbs?: readonly number[];
       /** It calls the function of an async step. */
       readonly makesCalls?: true;
@@ -84,9 +87,9 @@ export interface Wanted extends StepExchange {
   readonly partitions: Exchange["partitions"];
   /** `ranges`: by sampled ranges of keys. `tasks`: by the task or position of a row. Default: by the hash of the key. */
   readonly spread?: "ranges" | "tasks";
-  /** It is written only unless this step has ended a loop. Default: as `of` is. */
+  /** The exchange is skipped if this step has ended its loop. Default: the same condition as for `of`. */
   readonly unless?: number | undefined;
-  /** It is written only when the `table` of this step is there. */
+  /** The exchange is written only after the `table` of this step is available. */
   readonly awaits?: number;
 }
 
@@ -100,7 +103,7 @@ export function inOneTask(of: number, by: number): readonly Wanted[] {
   return [{ of, by, partitions: "one" }];
 }
 
-/** The sides of a join, and the keys of one by which the other is filtered, if a rule says so. */
+/** Returns the sides of a join and, if a rule filters one side, the keys of the other. */
 export function joinedSides(
   inputs: readonly number[],
   { id, decided }: StepPlace,

@@ -4,11 +4,14 @@ import type { UserFunction } from "./step-kind.js";
 
 export type { AnyNode, FunctionNode };
 
-/** Functions of many different texts must not fill the memory. */
+/** Bounds the cache of syntax trees. */
 const textsMax = 10_000;
 const trees = new Map<string, FunctionNode | undefined>();
 
-/** Returns `compute` as a function of a user's function, whose result is kept for each text. Bound and native functions have no tree. */
+/**
+ * Applies `compute` to the syntax tree of a user's function, and caches the result by source text. Bound and
+ * native functions have no tree.
+ */
 export function perFunction<T>(compute: (tree: FunctionNode | undefined) => T): (f: UserFunction) => T {
   const results = new WeakMap<FunctionNode, T>();
   return (f) => {

@@ -11,7 +11,7 @@ import { StepList } from "./step-list.js";
 /**
  * Returns the steps of a pipeline for these parameters.
  *
- * @throws `JOB_INVALID`, naming the step, for a plan that makes no sense.
+ * @throws `JOB_INVALID`, naming the step, for an invalid plan.
  */
 export function stepsOfPipeline(pipeline: AnyPipeline, params: unknown): PipelineSteps {
   const sources = Object.entries(pipeline.inputs).map(([name, { reader }]) => ({ name, reader }));

@@ -1,4 +1,7 @@
-/** Settles the names that both sides of a join have: a prefix renames those of the right side, and without one they are refused. */
+/**
+ * Resolves field names that both sides of a join have. A prefix renames those of the right side; without one,
+ * they are an error.
+ */
 import { fieldsWrittenIn } from "../function-fields.js";
 import { StepMistake, shown } from "../schema.js";
 import { clashOf, type JoinOnStep } from "../steps/join-on.js";

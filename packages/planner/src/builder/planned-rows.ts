@@ -320,7 +320,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     return new PlannedRows(this.list, this.list.add(step));
   }
 
-  /** For a step whose rows have keys if its input has. */
+  /** Adds a step that keeps the keys of its input, if it has any. */
   #same(step: KindOfStep): PlannedRows {
     return this instanceof KeyedRows ? new KeyedRows(this.list, this.list.add(step)) : this.#then(step);
   }

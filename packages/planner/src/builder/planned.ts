@@ -1,4 +1,4 @@
-/** The objects that `plan` handles: their common checks, and values. */
+/** The base class of the objects that `plan` works with, and the class of values. */
 import { type Aggregator, isAsyncFunction, type Value, warningsOfPart } from "@fanfold/job";
 import { isRandom } from "../function-source.js";
 import { type Schema, StepMistake, shown } from "../schema.js";
@@ -8,7 +8,7 @@ import type { StepList } from "./step-list.js";
 /** A class that implements this has every method of the public interface `I`. The arguments are checked at run time, for JavaScript. */
 export type MethodsOf<I> = { readonly [N in keyof I & string]: (...given: never) => unknown };
 
-/** Stands for a step of a plan. */
+/** A handle to one step of a plan. */
 export class Planned {
   readonly list: StepList;
   readonly step: number;
@@ -18,7 +18,7 @@ export class Planned {
     this.step = step;
   }
 
-  /** The fields of its rows, if it is known that they have no others. */
+  /** The fields of the step's rows, if the complete list is known. */
   get schema(): Schema | undefined {
     const { schema, mayHaveMoreFields } = this.list.steps[this.step]!;
     return mayHaveMoreFields === true ? undefined : schema;
@@ -56,7 +56,7 @@ export class Planned {
     );
   }
 
-  /** Runs `build`, and names the pipeline and the method in its mistakes. */
+  /** Runs `build`, and adds the names of the pipeline and the method to any `StepMistake`. */
   protected checked<T>(method: string, build: () => T): T {
     try {
       return build();

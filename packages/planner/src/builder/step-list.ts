@@ -10,9 +10,9 @@ import { functionsOf, type KindOfStep, kindOf } from "../steps/known-steps.js";
 const stepsMax = 20_000;
 const nameCharsMax = 100;
 
-/** These make new rows with the fields of their schema. */
+/** Steps whose rows have exactly the fields of their schema. */
 const listsFields: readonly Step["type"][] = ["select", "groupBy"];
-/** These get their rows from a shuffle under all rules, and a shuffle carries only plain data. */
+/** Steps that always read a shuffle, so their rows are plain data. */
 const decodesRows: readonly Step["type"][] = [
   "groupBy",
   "reduce",

@@ -8,15 +8,16 @@ import { bytesOf, type Size, sizesOf } from "./sizes.js";
 const mebibyte = 2 ** 20;
 /** Rows from larger files seldom fit in a task's memory for tables. */
 const smallBytesMax = 16 * mebibyte;
-/** A shuffle of less takes no longer than waiting for the table. */
+/** Below this size, shuffling the large side is as fast as waiting for the broadcast table. */
 const largeBytesMin = mebibyte;
 /** The input of one task, and the time that it takes to load a row compared with the time to shuffle one. */
 const taskBytes = 32 * mebibyte;
 const loadCost = 1 / 4;
 
 /**
- * A side that is marked by `broadcast()`, or comes from small inputs, goes to every task of the other side, which is then not shuffled. A
- * side whose unmatched rows the join keeps cannot: no task would know that no other task has a match.
+ * Sends one side of a join to every task of the other side, which then needs no shuffle. The side must be
+ * marked by `broadcast()` or come from small inputs. A side whose unmatched rows the join keeps cannot be
+ * broadcast, because no task knows whether another task has a match.
  */
 export const broadcastJoin: Rule = {
   name: "broadcast-join",
@@ -56,7 +57,7 @@ function pays(small: Size | undefined, large: Size | undefined): boolean {
   );
 }
 
-/** The mark holds through steps that give no more rows than they get. */
+/** Steps that preserve a `broadcast()` mark, because they never add rows. */
 const keepsMark: readonly Step["type"][] = [
   "hint",
   "map",

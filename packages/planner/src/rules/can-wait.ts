@@ -3,8 +3,8 @@ import { kindOf } from "../steps/known-steps.js";
 import type { Decisions } from "./rule.js";
 
 /**
- * Whether the stage that computes the rows of a step can start later at no cost. It cannot if other steps read these rows, or those before
- * them in the stage: they would be computed once for each.
+ * Whether the stage that computes a step can start later at no cost. It cannot if other steps read this or an
+ * earlier step of the stage, because those rows would be computed twice.
  */
 export function canWait(graph: StepGraph, decided: Decisions, last: number): boolean {
   const { steps, pipeline, needed } = graph;

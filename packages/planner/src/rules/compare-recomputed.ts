@@ -2,8 +2,9 @@ import { Layout } from "../stages/layout.js";
 import type { Rule } from "./rule.js";
 
 /**
- * Several stages compute the same rows if one of them has to wait for a value or a sample. Unless the rows are known to be deterministic,
- * these stages report a digest of them where their paths part, and the job fails if the digests differ.
+ * Several stages compute the same rows if one of them has to wait for a value or a sample. Unless the rows
+ * are known to be deterministic, each stage reports a digest of the last rows that they share. The job fails
+ * if the digests differ.
  */
 export const compareRecomputed: Rule = {
   name: "compare-recomputed",

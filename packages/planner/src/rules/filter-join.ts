@@ -3,9 +3,9 @@ import { canWait } from "./can-wait.js";
 import type { Rule } from "./rule.js";
 import { bytesOf, type Size, sizesOf } from "./sizes.js";
 
-/** A shuffle of less takes no longer than waiting for the keys. */
+/** Below this size, shuffling all rows is as fast as waiting for the keys. */
 const filteredBytesMin = 2 ** 20;
-/** A side that no step has filtered probably has all keys of the other one, unless it is this much smaller. */
+/** An unfiltered side probably has all keys of the other side, unless its relative size is below this. */
 const smallerShare = 1 / 64;
 
 /**

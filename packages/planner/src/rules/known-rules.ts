@@ -10,7 +10,10 @@ import { splitPartitions } from "./split-partitions.js";
 import { storeRows } from "./store-rows.js";
 import { topN } from "./top-n.js";
 
-/** In the order in which they apply. The last four look at the stages that the first ones lead to. */
+/**
+ * All rules, in the order in which they apply. The last four inspect the stages that result from the earlier
+ * ones.
+ */
 export const knownRules: readonly Rule[] = [
   partialAggregation,
   keepPartitions,

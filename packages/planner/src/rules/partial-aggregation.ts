@@ -2,7 +2,10 @@ import { mergesStates } from "@fanfold/job";
 import type { Step } from "../pipeline-steps.js";
 import type { Rule } from "./rule.js";
 
-/** Map tasks aggregate the rows of each key, and send the states. Aggregators of one number do so without this rule, in kernels. */
+/**
+ * Map tasks aggregate the rows of each key, and shuffle the states. Simple numeric aggregators do so in
+ * kernels, without this rule.
+ */
 export const partialAggregation: Rule = {
   name: "partial-aggregation",
   apply: ({ steps, needed }) => ({ merges: new Set(needed.filter((id) => canMerge(steps[id]!))) }),

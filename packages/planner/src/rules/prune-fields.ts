@@ -7,7 +7,7 @@ import { clashOf, isFilter, type JoinOnStep } from "../steps/join-on.js";
 import { functionsOf, kindOf } from "../steps/known-steps.js";
 import type { JoinFields, Rule } from "./rule.js";
 
-/** Each stage lists its fields in the log. */
+/** Limits on the field lists, which each stage stores in the log. */
 const fieldsMax = 200;
 const nameCharsMax = 200;
 
@@ -49,7 +49,10 @@ export const pruneFields: Rule = {
   },
 };
 
-/** A name that the rows lack is a mistake, whose message lists all fields, or a field that some function has added. */
+/**
+ * Falls back to whole rows if a field is not in the schema. Either a function added it, or the error message
+ * must list all fields.
+ */
 function within(fields: Fields, schema: Schema | undefined): Fields {
   return schema === undefined || [...(fields ?? [])].every((field) => schema.has(field)) ? fields : undefined;
 }
@@ -64,12 +67,15 @@ interface Shape {
   readonly isExact: boolean;
 }
 
-/** These make new rows. */
+/** Steps that build new rows. */
 const makesRows: readonly Step["type"][] = ["select", "groupBy"];
-/** Their rows may differ in fields or their order. */
+/** Steps whose rows may differ from each other in their fields or field order. */
 const mixesRows: readonly Step["type"][] = ["union", "lastRows"];
 
-/** Unlike the schemas of the builder, these include what `map` returns. They decide no error. */
+/**
+ * Returns the shape of each step's rows. Unlike the builder's schemas, shapes include the results of `map`,
+ * and never cause errors.
+ */
 function shapesOf({ steps, needed, pipeline, top }: StepGraph): readonly Shape[] {
   const shapes: Shape[] = [];
   for (const id of needed) {

@@ -1,7 +1,10 @@
 import type { StepGraph } from "../step-graph.js";
 import type { Rule } from "./rule.js";
 
-/** A join does the work of a `reduce` that only it reads, maybe through `mapValues`. That saves a shuffle. */
+/**
+ * Runs a `reduce` inside the join that is its only reader, with any `mapValues` between them. That saves a
+ * shuffle.
+ */
 export const reduceInJoin: Rule = {
   name: "reduce-in-join",
   apply(graph, { folded }) {

@@ -15,17 +15,20 @@ export interface Rule {
 
 export type JoinFields = readonly [left: readonly string[], right: readonly string[]];
 
-/** The numbers are those of steps, except in `split`. */
+/** The combined decisions of the rules. All numbers are step numbers, except in `split`. */
 export interface Decisions {
   /** Aggregations whose map tasks send states in place of rows. */
   readonly merges: ReadonlySet<number>;
   /** Steps that need no shuffle, because their rows are already in their groups. */
   readonly inPlace: ReadonlySet<number>;
-  /** By a step that has only one reader: the steps up to it, whose work the reader does as it reads their shuffle. */
+  /**
+   * Maps a step with a single reader to the chain of steps that ends in it. The reader runs that chain while
+   * it reads the shuffle.
+   */
   readonly folded: ReadonlyMap<number, readonly number[]>;
   /** By join: the side that is sent to every task. */
   readonly broadcasts: ReadonlyMap<number, number>;
-  /** By join: the side by whose keys the other one is filtered before its shuffle. */
+  /** By join: the side whose keys filter the other side before its shuffle. */
   readonly filters: ReadonlyMap<number, number>;
   /** By input: the fields that later steps use. */
   readonly reads: ReadonlyMap<number, readonly string[]>;

@@ -4,15 +4,15 @@ import type { StepGraph } from "../step-graph.js";
 import { isFilter, keepsUnmatched } from "../steps/join-on.js";
 import { kindOf } from "../steps/known-steps.js";
 
-/** In bytes of input files. */
+/** An estimated size, in bytes of input files. */
 export interface Size {
-  /** If no row were dropped. */
+  /** The size if no row were dropped. */
   readonly most: number;
   /** The share that is probably left. */
   readonly share: number;
 }
 
-/** The share of its rows that a filter is taken to keep, and a grouping to give. */
+/** The assumed ratio of output rows to input rows, for filters and groupings. */
 const keptShare = 1 / 4;
 const rowBytes = 100;
 
@@ -70,7 +70,7 @@ function sizeOf(step: Step, inputs: readonly Size[]): Size | undefined {
       return { most: inputs.reduce((sum, size) => sum + bytesOf(size), 0), share: 1 };
     case "join":
     case "joinOn": {
-      // Most joins are along a foreign key: the larger side has a row for each result.
+      // Most joins follow a foreign key, so the result has about one row per row of the larger side.
       const most = isFilter(step.kind) ? own.most : Math.max(own.most, other.most);
       const [left, right] = [keepsUnmatched(step.kind, 0), keepsUnmatched(step.kind, 1)];
       return { most, share: (right ? 1 : own.share) * (left ? 1 : other.share) };

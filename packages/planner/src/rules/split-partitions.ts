@@ -3,7 +3,10 @@ import { type Draft, Layout } from "../stages/layout.js";
 import type { StepGraph } from "../step-graph.js";
 import type { Rule } from "./rule.js";
 
-/** Several tasks may read a large partition if their results, one after the other, are the result of one task. */
+/**
+ * Allows a large partition to be split if concatenating the pieces' results gives the same result as one
+ * task.
+ */
 export const splitPartitions: Rule = {
   name: "split-partitions",
   apply(graph, decided) {

@@ -19,7 +19,8 @@ export const storeRows: Rule = {
         return step.type === "hint" && step.hint === "persist";
       }),
     );
-    // Stored rows come a stage later, which can move other steps apart.
+    // Storing rows moves their readers to a later stage, which can cause more recomputation. Repeat until
+    // nothing changes.
     for (let size = -1; size < stored.size; ) {
       size = stored.size;
       const layout = new Layout(graph, { ...decided, stored: new Set(stored) });
@@ -49,7 +50,7 @@ function volatile(graph: StepGraph, layout: Layout): readonly number[] {
       return reader.kind === "source" && reader.isPlain === true && isRepeated ? [id] : [];
     }
     if (stages.length < 2 || graph.recomputesAll || !layout.functionsAt(id).some(isRandom)) return [];
-    // Later rows are mostly fewer, and plain data.
+    // Store the rows as late as possible, where they are usually fewer and plain data.
     let last = id;
     for (let next = layout.onlyFollowerOf(last); next !== undefined; next = layout.onlyFollowerOf(last))
       last = next;

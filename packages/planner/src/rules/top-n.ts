@@ -3,7 +3,10 @@ import type { Rule } from "./rule.js";
 /** Each task holds the keys of this many rows in memory. */
 const rowsMax = 100_000;
 
-/** A sort that only a `limit` reads is not done: each task sends its best rows to the limit. That saves a sample and a stage. */
+/**
+ * Replaces a sort that only a `limit` reads: each task sends its top rows to the limit. That saves a sample
+ * and a stage.
+ */
 export const topN: Rule = {
   name: "top-n",
   apply(graph, { folded }) {

@@ -1,9 +1,10 @@
 /**
  * Decides which steps run together.
  *
- * A stage begins with a step that gets its rows from files or a shuffle (its head), and does all that follows up to the next shuffles and
- * outputs. So several readers of the same rows cost one pass. A step that waits for a value or for a round of a loop gets a later stage,
- * which reads the same input again. Levels give the order: a stage reads only from lower levels.
+ * A stage begins with its *head*, a step that reads files or a shuffle, and runs all later steps up to the
+ * next shuffles and outputs. So several readers of the same rows cost one pass. A step that waits for a value
+ * or for a round of a loop gets a later stage, which reads the same input again. Stages are ordered by level:
+ * a stage reads only from lower levels.
  */
 import type { Step } from "../pipeline-steps.js";
 import type { Decisions } from "../rules/rule.js";
@@ -31,9 +32,9 @@ export interface Draft extends Origin {
 }
 
 export class Layout {
-  /** By step; only for those that are needed. */
+  /** The needs of each step, by step number. Unused steps have no entry. */
   readonly needs: Needs[] = [];
-  /** Lower levels first. */
+  /** The stages, in ascending order of level. */
   readonly drafts: readonly Draft[];
   readonly #graph: StepGraph;
   readonly #decided: Decisions;
@@ -63,7 +64,7 @@ export class Layout {
     return this.#decided.stored.has(id) ? { head: id, isStored: true } : this.#origins[id]!;
   }
 
-  /** Returns the step that hands its rows to this one by a call. */
+  /** Returns the step that passes its rows directly to this one, in the same task. */
   parentOf(id: number): number | undefined {
     const needs = this.needs[id]!;
     return needs.type === "sameTask" && !this.#decided.stored.has(needs.of) ? needs.of : undefined;
@@ -115,7 +116,9 @@ export class Layout {
     return needs.type === "read" ? needs.from : [{ of: id, partitions: "one" }];
   }
 
-  /** Returns the values that a step is given directly. A join with a table stands for that table. */
+  /**
+   * Returns the values that a step reads directly. The table of a join is identified by the join's number.
+   */
   #givenTo(id: number): readonly number[] {
     const { steps } = this.#graph;
     const [step, needs] = [steps[id]!, this.needs[id]!];
@@ -134,7 +137,7 @@ export class Layout {
     const values = this.#givenTo(id).map((value) =>
       value === id ? this.#levelOfExchange(this.placesOfValue(id)[0]!) : this.#levels[value]!,
     );
-    // A value that needs no stage is there at level -1.
+    // A value that needs no stage has level -1.
     if (needs.type === "computed") return greatest([-1, ...values]);
     const { unless } = this.#graph.steps[id]!;
     const reads =

@@ -15,11 +15,14 @@ import type { UserFunction, Wanted } from "../step-kind.js";
 import { functionsOf, usedBy } from "../steps/known-steps.js";
 import { type Draft, Layout, storeOf } from "./layout.js";
 
-/** Keys that are sampled to cut a total order into ranges, in all. */
+/** The total number of keys that are sampled to choose the ranges of a sort. */
 const sampleRecordsMax = 20_000;
-/** A partition of a shuffle is a sample by itself. */
+/** A hash partition is already a random sample, so a few are enough. */
 const samplePartitionsMax = 2;
-/** A loop that only maps its rows forks in every round. The last forks show a difference in the earlier ones too. */
+/**
+ * The maximum number of steps that a stage compares. A loop that only maps rows branches in every round, and
+ * a difference in an early round also shows in the last ones.
+ */
 const comparesMax = 8;
 
 export function stagesOf(graph: StepGraph, decided: Decisions): readonly Stage[] {
@@ -32,7 +35,7 @@ class StageList {
   readonly #decided: Decisions;
   readonly #layout: Layout;
   readonly #places = new Map<string, ExchangePlace>();
-  /** By head: its first stage. */
+  /** Maps each head to its first stage. */
   readonly #stageOfHead = new Map<number, number>();
   /** The heads of the stages whose rows one round of a loop hands to the next. */
   readonly #roundHeads: ReadonlySet<number>;
@@ -53,7 +56,10 @@ class StageList {
     }
   }
 
-  /** An absorbed step has no stage, so the rows are kept as they are sent to it. */
+  /**
+   * Returns the heads of the stages that end a round. An absorbed step has no stage, so the stage that feeds
+   * it counts instead.
+   */
   #headsOfRounds(): ReadonlySet<number> {
     const layout = this.#layout;
     const absorbed = new Set([...this.#decided.folded.values()].flat());
@@ -116,14 +122,20 @@ class StageList {
     return input.type === "splits" ? this.#graph.pipeline.sources[input.source!]!.name : nameOf(step)!;
   }
 
-  /** The first stage that runs whenever the step does is the one that counts. */
+  /**
+   * Whether another stage is responsible for this step's counters: the first one that runs whenever the step
+   * does.
+   */
   #isRepeated(id: number, draft: Draft): boolean {
     const stages = this.#layout.stagesOf(id);
     if (stages.length < 2 || this.#layout.isPureAt(id)) return false;
     return draft !== (stages.find(({ unless }) => unless === this.#graph.steps[id]!.unless) ?? stages[0]);
   }
 
-  /** Plain rows are known to no function, so there is nothing to look them up in. */
+  /**
+   * Whether a step's functions may look up rows by identity. No function has seen plain rows before, so it
+   * cannot look those up.
+   */
   #mayLookUpRows(id: number, within: readonly number[]): boolean {
     const { steps, helpers } = this.#graph;
     const step = steps[id]!;
@@ -189,7 +201,7 @@ class StageList {
   }
 }
 
-/** Returns a stage that does the same on a part of the input, to find the ranges of keys. */
+/** Returns a stage that runs the same steps on a sample of the input, to choose key ranges. */
 function sampleOf({ cut: _cut, ...stage }: Stage): Stage {
   const { id, input } = stage;
   const { compares: _compares, ...steps } = stage.steps!;

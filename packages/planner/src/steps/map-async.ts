@@ -1,7 +1,8 @@
 /**
- * `mapAsync` and `mapBatches` are two steps. The first gets the rows by their hash, which spreads them over all tasks and brings equal
- * rows and their stored results together. The second puts the results back into the order of the rows. So the stage that calls the function
- * does nothing else, and no sample, backup or repetition of another stage can call it.
+ * `mapAsync` and `mapBatches` consist of two steps. The first partitions the rows by hash, which spreads them
+ * over all tasks and brings equal rows and their stored results together. The second restores the original
+ * order. So the stage that calls the function does nothing else, and no sample, backup or rerun of another
+ * stage can call it.
  */
 import type { CallContext, CallLimits, JobLog } from "@fanfold/job";
 import type { Needs, SideSteps, SideValues, StepKind } from "../step-kind.js";

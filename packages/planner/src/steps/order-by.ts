@@ -8,11 +8,14 @@ export interface OrderByStep {
   readonly name: string;
   readonly of: number;
   readonly fields: readonly string[];
-  /** For each field. */
+  /** The direction of each field in `fields`. */
   readonly descending: readonly boolean[];
 }
 
-/** @param all the same as `schema` if the rows have no other fields @throws {StepMistake} */
+/**
+ * @param all equal to `schema` if that lists all fields, and otherwise undefined
+ * @throws {StepMistake}
+ */
 export function orderOf(
   given: unknown,
   schema: Schema | undefined,

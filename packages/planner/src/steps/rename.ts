@@ -7,7 +7,7 @@ interface Renaming<T extends string> {
   readonly fields: readonly string[];
   /** The new name of each field. For `drop`, it is empty. */
   readonly names: readonly string[];
-  /** It comes from the prefix of a join, so the rows need not have the fields. */
+  /** Set if the step implements the prefix of a join. The rows may then lack the fields. */
   readonly isPrefix?: true;
 }
 
@@ -15,7 +15,7 @@ interface Renaming<T extends string> {
 export type RenameStep = Renaming<"rename"> | Renaming<"drop">;
 
 /**
- * Returns the name after the step and the name before it, for each of these fields that is left.
+ * Maps the new name of each remaining field to its old name.
  *
  * @throws {StepMistake} if two fields would have one name
  */
@@ -45,7 +45,7 @@ export const rename: StepKind<RenameStep> = {
     // Without a list of all fields, tasks must see those that the step names, to check them.
     if (schema === undefined || mayHaveMoreFields === true)
       return wanted && new Set([...wanted, ...fields, ...names]);
-    // Only a reader is sure to give the same rows when it is asked for a list of fields.
+    // Only an input is guaranteed to give the same rows when it is asked for an explicit list of fields.
     if (wanted === undefined && type !== "input") return undefined;
     const left = [...renamedFields({ fields, names }, schema.keys())];
     return new Set(left.flatMap(([name, field]) => (wanted?.has(name) === false ? [] : field)));

@@ -2,8 +2,9 @@
 import type { Step } from "../pipeline-steps.js";
 
 /**
- * Returns the steps from the input of `step` back to the earlier step that has formed its groups, that one included; `undefined` if there is
- * none. A `window` needs a window with the same groups and order, and a `groupBy` needs a `groupBy` with the same fields.
+ * Returns the steps from the input of `step` back to the step that formed its groups, inclusive; `undefined`
+ * if there is none. A `window` needs a window with the same groups and order, and a `groupBy` needs a
+ * `groupBy` with the same fields.
  */
 export function pathToSameGroups(steps: readonly Step[], step: Step): readonly Step[] | undefined {
   if (step.type !== "window" && step.type !== "groupBy") return undefined;

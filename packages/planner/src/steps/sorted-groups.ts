@@ -8,11 +8,14 @@ export interface SortedGroups {
   /** Without fields, all rows are one group. */
   readonly by: readonly string[];
   readonly order: readonly string[];
-  /** For each field of `order`. */
+  /** The direction of each field in `order`. */
   readonly descending: readonly boolean[];
 }
 
-/** @param all the same as `schema` if the rows have no other fields @throws {StepMistake} */
+/**
+ * @param all equal to `schema` if that lists all fields, and otherwise undefined
+ * @throws {StepMistake}
+ */
 export function sortedGroupsOf(
   { by: groups = [], order }: { readonly by?: unknown; readonly order?: unknown },
   schema: Schema | undefined,

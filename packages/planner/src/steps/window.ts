@@ -22,7 +22,7 @@ export interface WindowStep extends SortedGroups {
   readonly name: string;
   readonly of: number;
   readonly fields: readonly string[];
-  /** For each field. */
+  /** The window function of each field in `fields`. */
   readonly computed: readonly WindowField[];
 }
 

@@ -7,7 +7,7 @@ export interface WithFieldsStep {
   readonly type: "withFields";
   readonly of: number;
   readonly fields: readonly string[];
-  /** For each field. */
+  /** The function of each field in `fields`. */
   readonly runs: readonly RowFunction[];
   readonly side: SideSteps;
 }
