@@ -1,6 +1,6 @@
 /**
- * The options of the functions that programs call, by name. Types hold programs in TypeScript to them; others, and
- * objects that are put together on the way, are looked at here.
+ * Checks the option names of the public functions at run time. The compiler cannot do that for plain
+ * JavaScript, or for objects that are built dynamically.
  */
 import type { AnyJob, AnyOptionNames, JobOptions, OptionNames } from "@fanfold/job";
 import { checkOptions, jobOptions, settingName } from "@fanfold/job";
@@ -97,7 +97,7 @@ const callOptions: Readonly<Record<Call, AnyOptionNames>> = {
   runJob: runOptions,
   submitJob: remoteOptions,
   resumeJob: resumeOptions,
-  // May be given what `runJob` is to be given next.
+  // Accepts all options of `runJob`, so that one object serves both calls.
   explainJob: runOptions,
   testJob: testOptions,
   checkLaws: lawOptions,
@@ -106,20 +106,20 @@ const callOptions: Readonly<Record<Call, AnyOptionNames>> = {
   "handlers of CoordinatorClient.connect": clientHandlers,
 };
 
-/** Refuses misspelled options of a call, and warns of other properties that are not options. @throws `USAGE` */
+/** Throws for misspelled options of a call, and warns about other unknown properties. @throws `USAGE` */
 export function checkCall(call: Call, given: object): void {
   checkOptions(call, given, callOptions[call], "USAGE").forEach(warnOnce);
 }
 
 const told = new Set<string>();
-/** Whoever has more to be told has been told enough. */
+/** The maximum number of distinct warnings that one process prints. */
 const toldMax = 100;
 
 export function wasWarned(text: string): boolean {
   return told.has(text);
 }
 
-/** Tells of something odd, once in the life of the process: a program may run thousands of jobs. */
+/** Prints a warning once per process, because a program may run thousands of jobs. */
 export function warnOnce(text: string): void {
   if (told.has(text) || told.size >= toldMax) return;
   told.add(text);

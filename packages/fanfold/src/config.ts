@@ -1,7 +1,7 @@
 /** The settings file of a project: `fanfold.config.ts`. */
 import type { JobSettings } from "@fanfold/job";
 
-/** Every setting is optional. */
+/** The settings of a project. All are optional. */
 export interface FanfoldConfig extends JobSettings {
   /** URLs of the coordinators. */
   readonly coordinators?: readonly string[] | string;
@@ -13,7 +13,7 @@ export interface FanfoldConfig extends JobSettings {
   readonly tlsKey?: string;
   /** Packages that are loaded from `node_modules` instead of being bundled with the job. */
   readonly external?: readonly string[] | string;
-  /** Executor processes of `run`. */
+  /** The number of executor processes for `fanfold run`. */
   readonly workers?: number;
   readonly tempDir?: string;
   /** The endpoint for `s3://` paths, for services other than AWS. */
@@ -24,7 +24,9 @@ export interface FanfoldConfig extends JobSettings {
   /** Settings for `fanfold coordinator`, named like its options; `worker` has those for `fanfold worker`. */
   readonly coordinator?: CoordinatorConfig;
   readonly worker?: WorkerConfig;
-  /** The same by the names that `fanfold config view` shows, such as `worker.slots`. */
+  /**
+   * Settings can also be given by the dotted names that `fanfold config view` shows, such as `worker.slots`.
+   */
   readonly [name: `${string}.${string}`]: unknown;
 }
 

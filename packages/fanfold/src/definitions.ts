@@ -1,6 +1,6 @@
 /**
- * The names that define a job, which programs and bundled jobs alike import from `fanfold`. Whatever else `@fanfold/job`
- * exports is for the engine alone.
+ * The exports for defining a job, which are available both to programs and inside bundled jobs. The other
+ * exports of `@fanfold/job` are internal.
  */
 export {
   type Aggregator,

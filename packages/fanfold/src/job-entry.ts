@@ -1,6 +1,6 @@
 /**
- * What `import … from "fanfold"` means inside a bundled job: all that defines a job. Running jobs from inside a job
- * is refused at run time with a clear error, so that a file which both defines and runs still bundles.
+ * The `fanfold` module as a bundled job sees it: everything for defining a job. The functions that run jobs
+ * exist but throw, so that a file which both defines and runs a job can still be bundled.
  */
 import { FanfoldError } from "@fanfold/job";
 

@@ -1,4 +1,4 @@
-/** What `import … from "fanfold/postgres"` has: tables of PostgreSQL as inputs and outputs. */
+/** The `fanfold/postgres` module: PostgreSQL tables as inputs and outputs. */
 export {
   PostgresError,
   type PostgresOptions,

@@ -67,7 +67,7 @@ function timeoutOf(request: ClientRequest): number | undefined {
     case "getBundle":
     case "hasBundle":
     case "putBundle":
-    // It takes as long as a task.
+    // Showing rows takes as long as running a task.
     case "showRows":
     case "changeMembers":
     case "takeBackup":
@@ -80,14 +80,16 @@ function timeoutOf(request: ClientRequest): number | undefined {
 }
 
 /**
- * Before a bundle of this size or more is sent, the client asks whether it is stored. A smaller one is sent as
- * quickly as the answer.
+ * For a larger bundle, the client first asks whether it is already stored. Sending a smaller one is as fast
+ * as asking.
  */
 const askedBytesMin: number = 64 * 1024;
 
 /** How long an election may take before a client gives up. */
 const electionTimeoutMs = 10_000;
-/** The limit while a majority is there to elect a leader. On overloaded machines that can take long. */
+/**
+ * The longer limit that applies while a majority is reachable. Elections can be slow on overloaded machines.
+ */
 const slowElectionTimeoutMs = 60_000;
 const electionPauseMs = 100;
 
@@ -99,7 +101,7 @@ const passing: ReadonlySet<ErrorCode> = new Set([
   "NO_COORDINATOR",
 ]);
 
-/** Returns whether a retry makes sense: the coordinator is gone, or does not lead any more. */
+/** Whether the error is transient: the coordinator is gone, or is no longer the leader. */
 export function isPassing(error: unknown): boolean {
   return error instanceof FanfoldError && passing.has(error.code);
 }
@@ -110,8 +112,8 @@ const repeatTimeoutMs = 15_000;
 /**
  * Runs `attempt` again as long as it fails because of a change of leader.
  *
- * @throws its last error. Errors that say that no coordinator answers or leads are thrown at once, because that has
- * been waited for already.
+ * @throws its last error. `NO_COORDINATOR` and `NO_LEADER` are thrown at once, because the attempt has
+ *   already waited for them.
  */
 export async function whileLeadersChange<T>(attempt: () => Promise<T>): Promise<T> {
   const deadline = performance.now() + repeatTimeoutMs;
@@ -130,7 +132,7 @@ const changing: ReadonlySet<ErrorCode> = new Set(["CONNECTION_LOST", "NOT_LEADER
 
 type Waiting = { readonly resolve: (result: ClientResult) => void; readonly reject: (error: Error) => void };
 
-/** Where a link to the leader notes the members, which may all change while it is open. */
+/** The address book in which each client records the members, which may all change while it is connected. */
 const books = new WeakMap<CoordinatorClient, AddressBook>();
 
 /** How much longer than usual a link waits for answers, because its coordinator is overloaded. */
@@ -257,7 +259,7 @@ export class CoordinatorClient {
     if (known?.type !== "stored") await this.request({ type: "putBundle", digest, code });
   }
 
-  /** Checks now and then that the coordinator answers. One that does not counts as gone. */
+  /** Pings the coordinator periodically, and treats the connection as lost if it does not answer. */
   #stayAlive(): void {
     const ask = (): void => void this.request({ type: "describeCluster" }).catch(() => undefined);
     this.#stopAsking = this.#surroundings.clock.every(aliveIntervalMs, ask, true);

@@ -1,16 +1,16 @@
-/** A submitted job with its code: to run a part of it here, or to compare it with other code. */
+/** Fetches a submitted job and its code, to replay a task or to compare it with changed code. */
 import { FanfoldError } from "@fanfold/job";
 import type { JobSpec, JobSummary } from "@fanfold/scheduler";
 import { type ClientOptions, CoordinatorClient, whileLeadersChange } from "./coordinator-client.js";
 
-/** What a replay needs of a job. */
+/** The parts of a job that a replay needs. */
 export interface ReplayedJob {
   readonly summary: JobSummary;
   readonly spec: JobSpec;
   readonly code: Uint8Array;
 }
 
-/** @throws `JOB_UNKNOWN`, `JOB_LOAD_FAILED`, and as any question to a cluster. */
+/** @throws `JOB_UNKNOWN`, `JOB_LOAD_FAILED`, and the errors of `CoordinatorClient.connect`. */
 export function fetchJob(jobId: string, target: ClientOptions): Promise<ReplayedJob> {
   return whileLeadersChange(async () => {
     const client = await CoordinatorClient.connect(target);

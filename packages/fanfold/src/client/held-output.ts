@@ -1,4 +1,4 @@
-/** Brings the output files that workers hold to this machine. */
+/** Downloads the output files that workers hold for a client. */
 import { createHash } from "node:crypto";
 import { createWriteStream } from "node:fs";
 import { pipeline } from "node:stream/promises";
@@ -9,7 +9,7 @@ import { heldPrefix } from "@fanfold/storage";
 import { WorkerAsker } from "./ask-workers.js";
 import type { ClientOptions } from "./coordinator-client.js";
 
-/** The worker may be on its way to a new leader. */
+/** The worker may be reconnecting to a new leader. */
 const retries = { count: 20, pauseMs: 500 } as const;
 
 export class HeldOutput {
@@ -26,7 +26,7 @@ export class HeldOutput {
     await pipeline(this.#chunksOf(file), createWriteStream(path));
   }
 
-  /** Has the workers remove the files. Never rejects: they do so by themselves after a day. */
+  /** Asks the workers to remove the files. Never rejects, because they remove them after a day anyway. */
   async drop(): Promise<void> {
     await this.#asker.ask({ type: "dropHeld", jobId: this.#jobId }).catch(() => undefined);
     this.close();

@@ -1,23 +1,23 @@
 /**
- * What has happened to a job, for any number of readers, also those who come late or read slowly. Of the lines that its code
- * logs, the latest are kept; a reader who has missed some is told how many.
+ * Buffers a job's events for any number of readers, including late and slow ones. Only the latest log lines
+ * are kept, and a reader that missed some gets their count.
  */
 import { linesLeftOut } from "@fanfold/protocol";
 import type { JobEvent } from "./job-run.js";
 
-/** At least so many lines are kept, and at most twice as many. */
+/** At least this many log lines are kept, and at most twice as many. */
 export const linesKeptLeast = 10_000;
 
 interface Kept {
   readonly event: JobEvent;
-  /** Lines that came before it, those included of which only the number is known. */
+  /** The number of log lines before this event, including those that were dropped. */
   readonly linesBefore: number;
 }
 
 export class JobEvents {
-  /** By number, in order. */
+  /** The events by sequence number, in order. */
   readonly #kept = new Map<number, Kept>();
-  /** Events, and lines, that there ever were. */
+  /** The total numbers of events and of log lines so far. */
   #count = 0;
   #lines = 0;
   #linesKept = 0;
@@ -31,7 +31,7 @@ export class JobEvents {
     if (this.#linesKept > 2 * linesKeptLeast) this.#dropLines();
   }
 
-  /** A function that gives the next event each time, or nothing when there is none yet. */
+  /** Returns a function that gives the next event on each call, or `undefined` if there is none yet. */
   reader(): () => JobEvent | undefined {
     let next = 0;
     let lines = 0;
@@ -53,7 +53,7 @@ export class JobEvents {
     };
   }
 
-  /** Many at once: the first entries of a map are slow to reach while others before them have just been deleted. */
+  /** Drops lines in bulk, because iterating a map is slow right after its first entries were deleted. */
   #dropLines(): void {
     for (const [number, { event }] of this.#kept) {
       if (this.#linesKept <= linesKeptLeast) return;

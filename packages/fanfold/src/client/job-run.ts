@@ -1,4 +1,4 @@
-/** A submitted job as its submitter sees it: events, result, cancelling, and its output read back. */
+/** `JobRun`: the client's handle to a submitted job, with its events, result and output. */
 import { existsSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type AnyJob, type AnyPipeline, FanfoldError, type OutputOf, type OutputPair } from "@fanfold/job";
@@ -13,13 +13,13 @@ import { JobEvents } from "./job-events.js";
 import { SharedLink } from "./shared-link.js";
 
 export type JobEvent =
-  /** The job has entered a state; also for the one it was found in. */
+  /** The job has entered a state. This is also emitted for the state in which it was first seen. */
   | { readonly type: "stateChanged"; readonly state: JobSummary["state"]; readonly job: JobSummary }
-  /** Something about its tasks has changed; only the latest is kept for those who come late. */
+  /** The job's progress has changed. A late reader gets only the latest of these events. */
   | { readonly type: "progressed"; readonly job: JobSummary }
   /** User code logged or printed a line. */
   | { readonly type: "logged"; readonly entry: JobLogEntry }
-  /** The link to the coordinator is gone, and is being made again. The job goes on. */
+  /** The connection to the coordinator was lost, and the client is reconnecting. The job keeps running. */
   | { readonly type: "linkLost"; readonly reason: string };
 
 /**
@@ -52,20 +52,23 @@ export interface JobResult extends Warnings {
   readonly times: JobSummary["times"];
 }
 
-/** How often, and how long, a lost coordinator is looked for. */
+/** The pause between attempts to reconnect, and the total time after which the client gives up. */
 const reconnectPauseMs = 500;
 const reconnectTimeoutMs = 60_000;
 
 export interface JobRunOptions extends ClientOptions {
   readonly jobId: string;
-  /** The output folder is nobody's business. */
+  /** The output folder is temporary, so the result does not report it. */
   readonly hidesOutput?: boolean;
-  /** The outputs of a pipeline. One whose input is empty has no files to tell. */
+  /**
+   * The output names of a pipeline. They cannot be derived from the files, because an empty output may have
+   * none.
+   */
   readonly outputNames?: readonly string[];
   readonly hasRecords?: boolean;
   /** Warn if the output is not on this machine. */
   readonly checksOutput?: boolean;
-  /** Called once when the job has ended, before the result is told. */
+  /** Called once when the job has ended, before `result()` settles. */
   readonly onEnd?: () => Promise<void>;
   /** Called by `close`. */
   readonly onClose?: () => void;
@@ -98,7 +101,7 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
     this.#ended = new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };
     });
-    // Whoever wants to know asks `result()`; until then a failure is not an unhandled rejection.
+    // `result()` reports a failure. It must not become an unhandled rejection before that is called.
     this.#ended.catch(() => undefined);
   }
 
@@ -108,7 +111,7 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
   }
 
   async #followOnce(): Promise<void> {
-    // Until the job is watched, a lost link is this call's failure and nobody else's.
+    // Until the watch has started, a lost connection only makes this call fail.
     let isWatching = false;
     const { coordinators, token, surroundings = systemSurroundings } = this.#options;
     const target = { coordinators, token, surroundings };
@@ -116,7 +119,7 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
       jobId: this.id,
       onJobChanged: (job) => this.#changed(job),
       onJobLog: (entries) => {
-        // A new leader tells again what the last one had told.
+        // A new leader repeats the lines that the previous one sent.
         const news = this.#lines.add(entries).get(this.id) ?? [];
         for (const entry of news) {
           if (entry.source === "planning" || entry.source === "publishing") this.#warnings.add(entry.message);
@@ -144,7 +147,7 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
     }
   }
 
-  /** Resolves when the job's input has been listed, or the job is over: false where it ended before. */
+  /** Resolves to true when the job's input has been listed, or to false if the job ends before that. */
   async planned(): Promise<boolean> {
     for (;;) {
       if (this.#job !== undefined && this.#job.times.plannedMs !== null) return true;
@@ -161,7 +164,8 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
   /**
    * Resolves when the job has succeeded.
    *
-   * @throws the error that the job failed with; `JOB_CANCELLED`; `NO_COORDINATOR` when the cluster stays away.
+   * @throws the error that the job failed with; `JOB_CANCELLED`; `NO_COORDINATOR` if the cluster stays
+   *   unreachable.
    */
   async result(): Promise<JobResult> {
     const job = await this.#ended;
@@ -277,7 +281,9 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
     if (this.#job?.outputs.some(isHeldFile)) void new HeldOutput(this.#options, this.id).drop();
   }
 
-  /** A coordinator whose data folder was replaced knows nothing of this job, and that is why. */
+  /**
+   * Throws if the coordinators now belong to another cluster, which explains why they do not know the job.
+   */
   #checkCluster(found: string | null): void {
     const before = this.#clusterId;
     if (before === null || found === null || found === before) return;
@@ -362,7 +368,7 @@ function isRecordsFile(file: PublishedFile): boolean {
   return file.name.endsWith(".records");
 }
 
-/** Of `byAuthor-00003.records`: `byAuthor`. */
+/** Returns the output that a records file belongs to: `byAuthor` for `byAuthor-00003.records`. */
 function outputOfFile({ name }: PublishedFile): string {
   return basename(name.replace(heldPrefix, "")).replace(/-\d+\.records$/, "");
 }

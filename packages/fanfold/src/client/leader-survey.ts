@@ -23,7 +23,10 @@ export interface SurveyResult<Client> {
 
 export interface LeaderSurveyOptions<Client> {
   readonly urls: readonly string[];
-  /** The addresses that the user gave. A learned one may belong to somebody else by now, so its refusal is no error. */
+  /**
+   * The addresses that the user gave. A learned address may belong to another cluster by now, so its refusal
+   * is not an error.
+   */
   readonly given: readonly string[];
   /** There are further addresses to try, so silent coordinators are not waited for. */
   readonly hasFallback: boolean;

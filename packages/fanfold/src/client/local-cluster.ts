@@ -1,6 +1,6 @@
 /**
- * A cluster on this machine, for as long as one command or program needs it: the same coordinator and worker daemon
- * as on a fleet, in this process, and as many executor processes as there are workers.
+ * An embedded cluster for one command or program. It runs the usual coordinator and worker daemon in this
+ * process, with `workers` executor processes.
  */
 import { rmSync } from "node:fs";
 import { Coordinator, type NodeLog } from "@fanfold/coordinator";
@@ -23,16 +23,16 @@ export interface LocalClusterOptions {
   readonly isInline?: boolean;
 }
 
-/** A process that stands at a breakpoint is silent for as long as somebody looks at it. */
+/** The lease for inline runs. A process that is paused at a breakpoint sends no heartbeats. */
 const inlineLeaseMs: number = 24 * 3_600_000;
 
 const silent: NodeLog = { debug: nothing, info: nothing, warn: nothing, error: nothing };
 
 function nothing(): void {
-  // An embedded cluster is quiet: what matters comes with the job's result.
+  // An embedded cluster logs nothing. Errors are reported with the job's result.
 }
 
-/** Clusters that have files: a process that ends in the middle of something leaves none behind. */
+/** The clusters whose files must be removed if the process exits early. */
 const clustersWithFiles = new Set<LocalCluster>();
 let isWatchingExit = false;
 
@@ -53,7 +53,7 @@ export class LocalCluster {
   readonly url: string;
   readonly token: string;
   readonly dataDir: string;
-  /** Where the jobs that are not over publish. */
+  /** The output folder of each unfinished job. */
   readonly #outOfJobs = new Map<string, string>();
   readonly #coordinator: Coordinator;
   readonly #worker: WorkerDaemon;
@@ -102,12 +102,12 @@ export class LocalCluster {
     removeAtExit(this);
   }
 
-  /** Executors load the job's code while the job is still being submitted. */
+  /** Lets the executors load a job's code while the job is still being submitted. */
   preload(bundle: Bundle, jobName: string): void {
     this.#worker.preload(bundle.digest, bundle.code, jobName);
   }
 
-  /** How this process reaches it. */
+  /** The options for connecting to this cluster. */
   get target(): ClientOptions {
     return { coordinators: [this.url], token: this.token, surroundings: this.#surroundings };
   }
@@ -116,14 +116,14 @@ export class LocalCluster {
     return this.#worker.status.executorPids;
   }
 
-  /** From now on until `endJob`, the end of this process removes what the job has staged. */
+  /** Registers a job, so that its staged files are removed if this process exits before `endJob`. */
   beginJob(jobId: string, out: string): void {
     this.#outOfJobs.set(jobId, out);
   }
 
   /**
-   * Removes what a job that is over has left: what its sinks and further folders had prepared, if it came to nothing;
-   * segments, and staging beside its output.
+   * Cleans up after a job has ended. Waits for its sinks and folders to commit or abort, then removes its
+   * segments and staged files.
    */
   async endJob(jobId: string, out: string): Promise<void> {
     await this.#coordinator.settled(jobId);
@@ -136,17 +136,20 @@ export class LocalCluster {
     rmSync(this.#worker.recordsDir(jobId), { recursive: true, force: true });
   }
 
-  /** `abandon`, for a job that this cluster may not know of. */
+  /** Like `abandon`, but also cleans up a job that `beginJob` may not have registered. */
   abandonJob(jobId: string, out: string): void {
     this.beginJob(jobId, out);
     this.abandon();
   }
 
-  /** The last thing a process does, with no time to wait: kills the executors and removes the files of all jobs. */
+  /**
+   * Kills the executors and removes the files of all jobs. It is synchronous, for use when the process exits.
+   */
   abandon(): void {
     this.#worker.killExecutors();
     this.removeFiles();
-    // No service answers in time. What is left there is not seen, and docs/s3.md says how the service removes it.
+    // There is no time for requests to an object store. Unfinished uploads are invisible, and docs/s3.md says
+    // how to expire them.
     for (const [jobId, out] of this.#outOfJobs) if (!isInStore(out)) discardStaging(out, jobId);
   }
 

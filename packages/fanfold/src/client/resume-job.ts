@@ -1,4 +1,4 @@
-/** A paused job, or one that has failed and kept its results, goes on. */
+/** `resumeJob`: continues a paused job, or a failed one that has kept its results. */
 import { rmSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import {
@@ -33,8 +33,8 @@ export interface ResumeOptions
  * Continues a paused job, or a failed job that has kept its results. Finished work is reused, and the attempt limit of
  * failed tasks starts over. The job keeps its id, input, parameters and output.
  *
- * @throws `USAGE` for a job that has kept nothing, has succeeded, or was cancelled; `PLAN_DIFFERS` when other steps have changed than those
- * from `from` on; `JOB_UNKNOWN`; as `submitJob`.
+ * @throws `USAGE` for a job that has kept nothing, has succeeded, or was cancelled; `PLAN_DIFFERS` if steps
+ *   before `from` have changed; `JOB_UNKNOWN`; the errors of `submitJob`.
  */
 export async function resumeJob<J extends AnyJob | AnyPipeline = AnyJob>(
   jobId: string,
@@ -64,7 +64,7 @@ export async function resumeJob<J extends AnyJob | AnyPipeline = AnyJob>(
 }
 
 const abortPollMs = 250;
-/** A cluster without workers cannot roll anything back. */
+/** How long to wait for sinks to roll back. A cluster without workers would never finish that. */
 const abortWaitMs = 120_000;
 
 /** Repeats the request while the job's sinks roll back. */
@@ -113,7 +113,7 @@ function assertSkipsAllowed({ summary, spec }: ReplayedJob, options: ResumeOptio
 
 type Code = Parameters<CoordinatorClient["storeBundle"]>[0];
 
-/** `undefined` for a job that goes on just as it was. */
+/** Returns the change to the job's code and options, or `undefined` if it continues unchanged. */
 async function changeFor(
   job: ReplayedJob,
   options: ResumeOptions,

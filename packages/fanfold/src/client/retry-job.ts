@@ -1,4 +1,4 @@
-/** A job again, as it was submitted: the same code, inputs, output and parameters. */
+/** `retryJob`: submits a job again with the same code, inputs, output and parameters. */
 import { randomUUID } from "node:crypto";
 import { FanfoldError } from "@fanfold/job";
 import { assertRetriable } from "@fanfold/scheduler";
@@ -8,7 +8,7 @@ import { JobRun } from "./job-run.js";
 /**
  * Runs a failed or cancelled job again from the beginning, under a new id. To reuse finished work, call `resumeJob`.
  *
- * @throws `JOB_UNKNOWN`; `USAGE` for a job that has not ended, or has succeeded; as `submitJob`.
+ * @throws `JOB_UNKNOWN`; `USAGE` for a job that has not ended, or has succeeded; the errors of `submitJob`.
  */
 export async function retryJob(jobId: string, target: ClientOptions): Promise<JobRun> {
   const key = randomUUID();

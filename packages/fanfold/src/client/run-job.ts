@@ -1,4 +1,4 @@
-/** The programmatic API: run a job on a cluster of this machine, or submit it to one that is there. */
+/** `runJob` runs a job on an embedded cluster, and `submitJob` submits it to a running one. */
 import { randomUUID } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { rm } from "node:fs/promises";
@@ -62,14 +62,14 @@ export async function runJob<J extends AnyJob | AnyPipeline = AnyJob>(
   }
 }
 
-/** A cluster as one job uses it. */
+/** The cluster and the temporary files of one job. */
 interface JobPlace {
   readonly cluster: LocalCluster;
-  /** For files of this job. */
+  /** The folder for this job's temporary files. */
   readonly dir: string;
-  /** When the job is over. */
+  /** Cleans up when the job has ended. */
   readonly end: (keepsRecords: boolean) => Promise<void>;
-  /** When nobody reads its records any more. */
+  /** Removes the job's records, once they are no longer read. */
   readonly remove: () => void;
 }
 
@@ -82,14 +82,14 @@ async function startPlace(jobFile: string, options: RunOptions): Promise<[JobPla
     const remove = (): void => rmSync(dir, { recursive: true, force: true });
     return [{ cluster, dir, end: () => Promise.resolve(), remove }, bundle];
   }
-  // The bundler is a process of its own: it starts first, and works while the cluster and its executors start.
+  // The bundler runs in its own process. Start it first, so that it works while the cluster starts.
   const bundling = bundleJob(jobFile, options);
   const [own, bundle] = await settleBoth(LocalCluster.start(clusterOptions(options)), bundling);
   own.preload(bundle, "job");
   const dir = join(own.dataDir, "client");
   const end = async (keepsRecords: boolean): Promise<void> => {
     await own.close();
-    // This removes many folders at once, and so leaves little for `remove`, which blocks.
+    // This removes folders in parallel, which leaves little work for the synchronous `remove`.
     if (!keepsRecords) await rm(own.dataDir, { recursive: true, force: true }).catch(() => undefined);
   };
   return [{ cluster: own, dir, end, remove: () => own.removeFiles() }, bundle];
@@ -115,14 +115,14 @@ function clusterOptions(options: RunOptions): LocalClusterOptions {
   }
   return {
     ...(workers === undefined ? {} : { workers }),
-    // A second process takes longer to start than such a job to run.
+    // Starting a second executor would take longer than running such a job.
     ...(isSmallInput(inputs) ? { workersAhead: 1 } : {}),
     ...(tempDir === undefined ? {} : { tempDir }),
     ...(inline === undefined ? {} : { isInline: inline }),
   };
 }
 
-/** More executor processes than this on one machine is a slip of the finger. */
+/** A larger number of executors on one machine is assumed to be a typo. */
 const workersMax = 1_024;
 
 async function settleBoth(
@@ -146,9 +146,9 @@ async function runOn<J extends AnyJob | AnyPipeline>(
 ): Promise<JobRun<J>> {
   const { cluster, dir } = place;
   const collectRecords = options.collectRecords ?? true;
-  // Without an output folder, the job publishes into a folder that goes with its other files.
+  // Without an output folder, the job publishes into its temporary folder.
   const out = resolveLocation(options.out ?? join(dir, "output"));
-  // What is left of a job is removed when it ends.
+  // An embedded cluster keeps no results for a resume.
   const submission = await prepareRun(
     bundle,
     { ...options, keepMs: 0, out },
@@ -175,10 +175,10 @@ async function runOn<J extends AnyJob | AnyPipeline>(
     },
   });
   await run.follow();
-  // From here on: listing a large input takes its time too.
+  // Listen before planning ends, because listing a large input can be slow.
   if (options.signal?.aborted === true) cancel();
   else options.signal?.addEventListener("abort", cancel, { once: true });
-  // What the planning of the job finds is found before any work.
+  // Throw planning errors, such as a missing input, from this call.
   if (!(await run.planned())) await run.result();
   return run;
 }
@@ -199,7 +199,7 @@ export interface RemoteOptions extends SubmitOptions {
  * Submits a job to a running cluster. Its output, and inputs over 8 MiB, must be at paths that the workers can access.
  * Resolves when the coordinator has accepted the job. The job keeps running if this process exits.
  *
- * @throws as `runJob`; `NO_COORDINATOR`, `UNAUTHORIZED`.
+ * @throws `NO_COORDINATOR`, `UNAUTHORIZED`; the errors of `runJob`.
  */
 export async function submitJob<J extends AnyJob | AnyPipeline = AnyJob>(
   module: URL | string,
@@ -225,7 +225,7 @@ export async function submitJob<J extends AnyJob | AnyPipeline = AnyJob>(
   }
 }
 
-/** Submits until a leader has accepted. With a key, however often that takes, it is one job. */
+/** Repeats the submission until a leader accepts it. The key ensures that only one job is created. */
 function submit(
   { bundle, spec }: Prepared,
   target: ClientOptions,

@@ -12,9 +12,15 @@ import {
   isPassing,
 } from "./coordinator-client.js";
 
-/** Users of a link over its whole life. The leader limits the messages of each link, and remembers its watched jobs until it closes. */
+/**
+ * The maximum number of users of one connection over its lifetime. The leader limits the messages per
+ * connection, and remembers its watched jobs until it closes.
+ */
 export const usersMax = 100;
-/** The answer to each comes with the job's log so far, and the leader closes a link with too many unsent bytes. */
+/**
+ * Limits concurrent watch requests. Each answer includes the job's log, and the leader closes a connection
+ * with too many unsent bytes.
+ */
 const watchRequestsMax = 4;
 
 /** The job that a user of a link watches. */
@@ -36,7 +42,7 @@ interface Connection {
 
 const connections = new WeakMap<Surroundings, Map<string, Connection>>();
 
-/** One user's hold on a connection, which closes when its last user does. */
+/** A counted reference to a connection, which closes when its last user closes. */
 export class SharedLink {
   readonly #connection: Connection;
   readonly #client: CoordinatorClient;
@@ -97,7 +103,7 @@ export class SharedLink {
     this.#client.close();
   }
 
-  /** A coordinator that no longer leads may keep the connection open. */
+  /** Retires the connection after a transient error, because a former leader may keep it open. */
   #retiringIfOutdated<T>(answer: Promise<T>): Promise<T> {
     return answer.catch((error: unknown) => {
       if (isPassing(error)) this.#connection.retire();

@@ -1,9 +1,9 @@
-/** The rows of a pipeline's step, for people who look at a job. */
+/** `stepRows`: previews the rows of a step of a submitted pipeline. */
 import { FanfoldError } from "@fanfold/job";
 import { type JobSummary, stageLabel } from "@fanfold/scheduler";
 import { type ClientOptions, CoordinatorClient, whileLeadersChange } from "./coordinator-client.js";
 
-/** Steps that a message names. */
+/** The maximum number of step names in a message. */
 const stepsShown = 20;
 
 /**

@@ -32,7 +32,7 @@ export function sharedDefinition(bundle: Bundle, dir: string): Promise<AnyJob | 
   return definition;
 }
 
-/** Runs a step that needs this process's CPU, when few others do. */
+/** Runs a CPU-heavy step, with a limit on how many run at once. */
 export function inTurn<T>(step: () => Promise<T>): Promise<T> {
   return queue.add(step);
 }

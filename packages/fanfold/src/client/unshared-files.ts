@@ -20,7 +20,7 @@ export async function forCluster(
   target: ClientOptions,
 ): Promise<Prepared> {
   const asker = new WorkerAsker(target, SharedLink.open);
-  // Without a clear no from every worker, the job is submitted as it is.
+  // Unless every worker says that it cannot see the path, the job is submitted unchanged.
   const isUnseen = async (path: string): Promise<boolean> => {
     const { found, refusals, silent } = await asker.ask({ type: "seesPath", path });
     return found === undefined && refusals > 0 && silent === 0;
@@ -34,7 +34,7 @@ export async function forCluster(
       const isHere = sample !== undefined && (await isUnseen(sample));
       planned.push(isHere ? await planSplits({ ...files, reader: fileReaderOf(source.reader) }) : null);
     }
-    // An absolute path may be meant as one of the cluster's. A relative one is meant to be here.
+    // An absolute path may be meant for the cluster's machines. A relative path is meant for this one.
     if (spec.out !== null && isRelative(given.out) && (await isUnshared(spec.out, isUnseen)))
       throw mismatch(
         spec.out,
@@ -80,7 +80,7 @@ function sampleOf({ inputs, reader }: JobSource): string | undefined {
   }
 }
 
-/** Leaves a mark in the nearest folder at the path, and asks whether the workers see it. */
+/** Creates a marker file in the nearest existing folder, and asks whether the workers see it. */
 async function isUnshared(path: string, isUnseen: (path: string) => Promise<boolean>): Promise<boolean> {
   let folder = dirname(path);
   while (!existsSync(folder)) folder = dirname(folder);
@@ -88,7 +88,7 @@ async function isUnshared(path: string, isUnseen: (path: string) => Promise<bool
   try {
     writeFileSync(mark, "");
   } catch {
-    // Workers may have other permissions, so this tells nothing.
+    // Workers may have other permissions, so nothing can be concluded.
     return false;
   }
   return await isUnseen(mark).finally(() => rmSync(mark, { force: true }));

@@ -1,8 +1,8 @@
-/** What a job comes to: values by key, in no particular order, and what two answers differ in. */
+/** Collects a job's output by key, ignoring order, and finds the differences between two outputs. */
 import { decodeKey, encodeKey } from "@fanfold/dataflow";
 
 export interface Answer {
-  /** By the hex of the encoded key; a named output is a key of its own kind. */
+  /** The values by hex-encoded key. Each named output counts as one more key. */
   readonly groups: ReadonlyMap<string, readonly unknown[]>;
 }
 
@@ -12,7 +12,7 @@ export interface Difference {
   readonly other: string;
 }
 
-/** Text that is shown of a key or value. */
+/** The maximum length of a key or value in a message. */
 const shownCharsMax = 200;
 
 export class AnswerBuilder {
@@ -37,7 +37,10 @@ export class AnswerBuilder {
   }
 }
 
-/** The first key, in key order, whose values differ; numbers may by `tolerance`, relative to the larger. */
+/**
+ * Returns the first key, in key order, whose values differ. Numbers may differ by `tolerance`, relative to
+ * the larger one.
+ */
 export function firstDifference(one: Answer, other: Answer, tolerance: number): Difference | undefined {
   const names = [...new Set([...one.groups.keys(), ...other.groups.keys()])].sort();
   for (const name of names) {
@@ -87,7 +90,7 @@ function valuesText(values: readonly unknown[]): string {
   return values.map(textOf).join(", ").slice(0, shownCharsMax);
 }
 
-/** Tells apart what JSON does not. */
+/** Serializes a value, including the types that JSON cannot distinguish. */
 export function textOf(value: unknown): string {
   const text = JSON.stringify(value, (_name, part: unknown) => {
     if (typeof part === "bigint") return `${part}n`;

@@ -1,4 +1,4 @@
-/** Runs a job's tasks in this process, through the engine's own attempts, arranged in one way or another. */
+/** Runs a job's tasks in this process with the real task code, in a given arrangement. */
 import { mkdirSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import {
@@ -37,14 +37,14 @@ export interface GivenRecord {
 }
 
 interface Placed extends GivenRecord {
-  /** Where it stands in the input, whatever order it comes in. */
+  /** The record's original position in the input, which shuffling does not change. */
   readonly offset: number;
 }
 
 const inputPath = "/laws/input";
 const silent: JobLog = { debug: nothing, info: nothing, warn: nothing, error: nothing };
 
-/** Takes what the job writes. */
+/** Receives the job's output. */
 export interface Receiver {
   addPair(key: unknown, value: unknown): void;
   addNamed(output: string, value: unknown): void;
@@ -118,7 +118,7 @@ class ArrangedRun {
       attempt: (stage, task) => this.#options(stage.kind, task),
       ports: (_task, _stage, split) =>
         this.#ports(split === undefined ? [] : (this.#parts[split]?.part ?? [])),
-      // A repetition takes the tasks from the other end: what one leaves behind, another finds.
+      // The second attempt runs the tasks in reverse order, which reveals state that leaks between them.
       order: (tasks) => (this.#arrangement.attempt === 1 ? tasks : tasks.toReversed()),
       onWarning: (text) => this.#receiver.addWarning?.(text),
       onOutcome: (_stage, _task, { counters }) => this.#count(counters),
@@ -142,7 +142,7 @@ class ArrangedRun {
       taskIndex,
       attempt: this.#arrangement.attempt,
       params: this.#params,
-      // The least there is.
+      // Use the smallest possible buffers.
       memoryBytes: 0,
       workDir,
       outputDir: workDir,
@@ -180,7 +180,7 @@ function combinerOf(job: AnyJob, { combiner }: Arrangement): AnyJob {
   const { combine, ...rest } = job;
   if (combine === undefined || combiner === "on") return job;
   if (combiner === "off") return rest;
-  // Built-in combiners are folds: in halves they are themselves.
+  // Built-in combiners are associative, so only functions are tested in halves.
   return typeof combine === "function" ? { ...rest, combine: inHalves(combine) } : job;
 }
 
@@ -202,7 +202,7 @@ function sourceOf(part: readonly Placed[]): AttemptPorts["source"] {
       if (part.length === 0) return;
       yield {
         path: inputPath,
-        // A record that `map` changes must not be changed for the next run.
+        // Each run gets a copy, because `map` may modify its record.
         records: part.map(({ record }) => structuredClone(record)),
         offsetOf: (index) => part[index]?.offset ?? 0,
         inputBytes: part.length,
@@ -221,7 +221,7 @@ function cut(records: readonly Placed[], splits: number): Placed[][] {
   return Array.from({ length: splits }, (_, index) => records.slice(index * size, (index + 1) * size));
 }
 
-/** Fisher and Yates, by a linear congruential generator: any order will do, the same each time. */
+/** A Fisher–Yates shuffle with a linear congruential generator. The order only has to be repeatable. */
 function ordered(records: readonly Placed[], seed: number | undefined): readonly Placed[] {
   if (seed === undefined) return records;
   const shuffled = [...records];
@@ -237,5 +237,5 @@ function ordered(records: readonly Placed[], seed: number | undefined): readonly
 }
 
 function nothing(): void {
-  // Nobody watches.
+  // Logs and progress are ignored.
 }

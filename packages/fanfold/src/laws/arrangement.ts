@@ -1,16 +1,16 @@
-/** One way of running a job: what the laws say must make no difference. */
+/** Arrangements: the ways of running a job that must all give the same result. */
 
 export type Law = "splits" | "reducers" | "recordOrder" | "attempts" | "combiner";
 
 export interface Arrangement {
-  /** Into how many map tasks the records are cut. */
+  /** The number of map tasks. */
   readonly splits: number;
   readonly reducers: number;
   /** Shuffles the records; undefined leaves them as they are. */
   readonly orderSeed: number | undefined;
-  /** Which run of its tasks this is: 2 repeats what 1 has done, tasks in the opposite order. */
+  /** The attempt number. Attempt 2 runs the tasks in reverse order. */
   readonly attempt: number;
-  /** `nested` combines a key's values in halves, and then what comes of them. */
+  /** `nested` combines each half of a key's values, and then the two results. */
   readonly combiner: "off" | "on" | "nested";
 }
 
@@ -22,7 +22,7 @@ interface Comparison {
   readonly other: Arrangement;
 }
 
-/** How the difference of two arrangements reads. */
+/** The statement of each law, for error messages. */
 export const lawTexts: Readonly<Record<Law, string>> = {
   splits: "the answer must not depend on how the input is divided into splits",
   reducers: "the answer must not depend on the number of reducers",
@@ -34,9 +34,9 @@ export const lawTexts: Readonly<Record<Law, string>> = {
 /** Pairs of arrangements that must agree. */
 export function comparisons(hasReduce: boolean, hasCombine: boolean): readonly Comparison[] {
   const pairs: Comparison[] = [];
-  // First what the others build on: a job that answers otherwise each time breaks all laws.
+  // Check determinism first, because a nondeterministic job would appear to break all laws.
   pairs.push({ law: "attempts", one: plain, other: { ...plain, attempt: 2 } });
-  // Without the combiner, so that a bad one is not taken for anything else.
+  // Run without the combiner, so that its faults are not blamed on another law.
   const bare: Arrangement = { ...plain, combiner: hasCombine ? "off" : "on" };
   for (const splits of [1, 2, 7]) pairs.push({ law: "splits", one: bare, other: { ...bare, splits } });
   if (hasReduce) {

@@ -1,6 +1,6 @@
 /**
- * Checks that a job may be run as a cluster runs it: cut anywhere, in any order, some tasks twice, combined or not. A
- * job that breaks one of these laws is right on a small input by luck.
+ * Checks that a job's result does not depend on splits, record order, repeated tasks or its combiner. A job
+ * that breaks one of these laws can give the right result on a small input by luck.
  */
 
 import { compile } from "@fanfold/dataflow";
@@ -43,15 +43,21 @@ export interface PipelineLawOptions<P extends AnyPipeline> extends HowToCheck {
 interface HowToCheck {
   /** The job's parameters, as for `runJob`. */
   readonly params?: Readonly<Record<string, unknown>>;
-  /** Laws that the job is not meant to keep, such as `recordOrder` for one that collects values as they come. */
+  /**
+   * Laws that the job is not meant to obey, such as `recordOrder` for one that collects values in input
+   * order.
+   */
   readonly except?: readonly Law[];
-  /** How far numbers may differ, relative to the larger; default 0. Fractions that the job's own code adds up need some: 1e-9. */
+  /**
+   * The allowed relative difference between numbers. Default 0. Use about 1e-9 if the job's own code adds up
+   * fractions.
+   */
   readonly tolerance?: number;
 }
 
-/** Runs of the job while the smallest input that shows a broken law is looked for. */
+/** The maximum number of runs that are spent on shrinking a failing input. */
 const shrinkRunsMax = 200;
-/** Records of that input that are shown. */
+/** The maximum number of records in a message. */
 const shownRecordsMax = 10;
 
 /**
@@ -95,7 +101,7 @@ export async function checkLaws(
   }
 }
 
-/** Records of a job as a list, those of a pipeline by the names of its inputs. @throws `USAGE` */
+/** Converts a job's list of records, or a pipeline's records by input name, to one list. @throws `USAGE` */
 export function givenRecords(job: AnyJob | AnyPipeline, records: unknown): readonly GivenRecord[] {
   if (!isPipeline(job)) return (records as readonly unknown[]).map((record) => ({ record, source: 0 }));
   const names = Object.keys(job.inputs);
@@ -128,8 +134,8 @@ interface Smallest {
 }
 
 /**
- * Takes away records, half of them at a time and then fewer, as long as the law stays broken (Zeller and Hildebrandt,
- * "Simplifying and Isolating Failure-Inducing Input", 2002, without the complements).
+ * Removes ever smaller chunks of records while the law stays broken (Zeller and Hildebrandt, "Simplifying and
+ * Isolating Failure-Inducing Input", 2002, without the complements).
  */
 async function shrink(
   records: readonly GivenRecord[],

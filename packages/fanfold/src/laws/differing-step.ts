@@ -1,4 +1,6 @@
-/** Finds where a pipeline breaks a law, by running it with one step after the other as its only output. */
+/**
+ * Finds the step at which a pipeline breaks a law, by running it with each step in turn as its only output.
+ */
 import { compile } from "@fanfold/dataflow";
 import type { Difference } from "./answer.js";
 import type { LawInput } from "./arranged-run.js";

@@ -1,4 +1,4 @@
-/** A job file and all it imports, as one ES module that any node can run; named by the SHA-256 of its bytes. */
+/** Bundles a job file and its imports into one ES module, which is identified by its SHA-256. */
 import { createHash } from "node:crypto";
 import { realpathSync, type Stats, statSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -35,15 +35,15 @@ export interface BundleOptions {
   readonly external?: string | readonly string[];
 }
 
-/** What bundles see of the `fanfold` package: the definitions, not the runner. */
+/** The module that replaces `fanfold` in a bundle. It can define jobs, but not run them. */
 const jobEntry: string = fileURLToPath(import.meta.resolve("fanfold/job-entry"));
-/** By what a job imports. */
+/** The file for each module name that a job may import from Fanfold. */
 const entries: ReadonlyMap<string, string> = new Map([
   ["fanfold", jobEntry],
   ["fanfold/postgres", fileURLToPath(import.meta.resolve("fanfold/postgres"))],
 ]);
 
-/** A bundle travels in one message. */
+/** A bundle must fit in one message. */
 export const bundleBytesMax: number = 32 * 1024 * 1024;
 
 /**
@@ -73,7 +73,7 @@ export async function bundleJob(file: string, options: BundleOptions = {}): Prom
   return { jobFile, code, digest: createHash("sha256").update(code).digest("hex") };
 }
 
-/** Read without a wait: the bundler is to start before all else that a job needs. */
+/** Synchronous, so that the bundler starts before the rest of a job's start-up. */
 function statsOf(file: string): Stats | undefined {
   try {
     return statSync(file);
@@ -91,10 +91,11 @@ interface JobBuildOptions extends BuildOptions {
 async function build(jobFile: string, options: BundleOptions): Promise<BuildResult<JobBuildOptions>> {
   const esbuild = loadEsbuild();
   const external = packageNames(options.external ?? []);
-  // The bundler names files from there, links followed.
+  // The bundler reports paths relative to this folder, with symbolic links resolved.
   const folder = realpathSync(dirname(jobFile));
   if (external.length === 0) {
-    // A plugin makes the bundler wait for this process at every file, while this process is busy starting a cluster.
+    // Try without plugins first. A plugin makes the bundler wait at every file for this process, which is
+    // busy starting a cluster.
     const plain = await esbuild.build(optionsFor(jobFile, [])).catch(() => undefined);
     if (plain !== undefined && !needsPlugins(plain, jobFile, folder)) return plain;
   }
@@ -125,8 +126,8 @@ function needsPlugins(built: BuildResult<JobBuildOptions>, jobFile: string, fold
 }
 
 /**
- * Loaded only when something is bundled, and by `require`: an `import` of a CommonJS package of this size has its
- * exports searched for first, which takes longer than loading it.
+ * Loads esbuild on demand. It uses `require`, because `import` first scans a CommonJS package for its
+ * exports, which takes longer than loading it.
  */
 function loadEsbuild(): typeof import("esbuild") {
   return createRequire(jobEntry)("esbuild") as typeof import("esbuild");
@@ -139,17 +140,19 @@ async function bundleFailure(jobFile: string, messages: readonly Message[]): Pro
   return new FanfoldError("JOB_BUNDLE_FAILED", `${jobFile} does not compile:\n${text}`);
 }
 
-/** Names the file from the working directory, and the line as it stands there. */
+/**
+ * Rewrites an error's location to a path relative to the working directory, and to the original source line.
+ */
 function asSeenByAuthor(message: Message, folder: string): Message {
   const { location, notes, ...others } = withoutDeclarations(message);
-  // The bundler's own way to leave a package outside is not Fanfold's.
+  // esbuild's advice on external packages does not apply to Fanfold's options.
   const rest = { ...others, notes: notes.filter(({ text }) => !text.startsWith("You can mark the path")) };
   if (location === null) return { ...rest, location };
   const file = relative(process.cwd(), resolvePath(folder, location.file));
   return { ...rest, location: { ...location, file } };
 }
 
-/** What to do about a package that cannot be bundled; empty where none is at fault. */
+/** Returns advice on a package that cannot be bundled, or an empty string if no package is at fault. */
 function adviceFor(errors: readonly Message[]): string {
   const names = errors.map((error) => {
     return packageAround(error.location?.file ?? "") ?? packageNameOf(missingIn(error) ?? "");
@@ -183,7 +186,7 @@ function largestPackage({ outputs }: Metafile): string | undefined {
 function optionsFor(jobFile: string, plugins: Plugin[]): JobBuildOptions {
   return {
     entryPoints: [jobFile],
-    // Paths in the bundle are relative to it: the same sources give the same bytes, wherever the command was called.
+    // Relative paths make the bundle's bytes independent of the working directory.
     absWorkingDir: dirname(jobFile),
     outfile: "/job.js",
     write: false,
@@ -204,7 +207,7 @@ function optionsFor(jobFile: string, plugins: Plugin[]): JobBuildOptions {
   };
 }
 
-/** `import "fanfold"` is the command's copy also if the job has its own, but that lacks the entry. */
+/** Resolves Fanfold's modules to the running copy if the job's own copy lacks them. */
 const fanfoldResolver: Plugin = {
   name: "fanfold",
   setup(builder) {
@@ -230,7 +233,7 @@ function contentOf(
   return Buffer.from(file?.contents ?? []).toString("utf8");
 }
 
-/** Makes the map's sources absolute, since the bundle runs from another folder than it was built in. They are URLs. */
+/** Inlines the source map with absolute file URLs, because the bundle runs from another folder. */
 function withInlineMap(code: string, map: string): Uint8Array {
   const parsed = JSON.parse(map) as { sources: string[] };
   parsed.sources = parsed.sources.map(
@@ -241,8 +244,8 @@ function withInlineMap(code: string, map: string): Uint8Array {
 }
 
 /**
- * The files that a job's code is made of, besides installed packages. Empty where it does not compile: then the job
- * file alone is known.
+ * Returns a job's source files, excluding installed packages. Returns an empty list if the job does not
+ * compile.
  */
 export async function sourcesOf(file: string, options: BundleOptions = {}): Promise<readonly string[]> {
   const jobFile = resolvePath(file);

@@ -1,11 +1,11 @@
-/** Files as callers name them. */
+/** One or more paths or globs, as the caller gives them. */
 import { FanfoldError } from "@fanfold/job";
 
 export type GivenFiles = string | readonly string[];
-/** Of a pipeline with several inputs: by their names. */
+/** The files of a job or, for a pipeline with several inputs, the files of each input by name. */
 export type GivenInputs = GivenFiles | Readonly<Record<string, GivenFiles>>;
 
-/** @throws `USAGE` for what cannot be the name of a file */
+/** Returns the files as a list. @throws `USAGE` unless all are non-empty strings */
 export function fileList(files: unknown): readonly string[] {
   const list: readonly unknown[] = Array.isArray(files) ? files : [files];
   if (list.every((file) => typeof file === "string" && file !== "")) return list as string[];

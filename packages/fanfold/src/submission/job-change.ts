@@ -1,4 +1,4 @@
-/** How a failed job goes on when its code, or how it is run, was changed: which of its results stay. */
+/** Decides which results of a failed job can be kept when it is resumed with changed code or options. */
 import { compile, decodeValue } from "@fanfold/dataflow";
 import {
   type AnyJob,
@@ -29,10 +29,10 @@ interface Changed {
   readonly steps?: PipelineSteps | undefined;
 }
 
-/** Steps that a message names. */
+/** The maximum number of step names in a message. */
 const stepsShown = 20;
 
-/** The same files, parameters and output, for code that was changed. */
+/** Returns the options that submit changed code with the job's original inputs, parameters and output. */
 export function submittedAgain(
   { inputs, sources, out, params }: JobSpec,
   definition: AnyJob | AnyPipeline,
@@ -47,7 +47,8 @@ export function submittedAgain(
 }
 
 /**
- * What is to be done anew. `next` is what the changed code would be submitted as; `from` names the first step to do again.
+ * Returns what must be run again. `next` is the job with the changed code, and `from` names the first step to
+ * rerun.
  *
  * @throws `PLAN_DIFFERS` where it is not clear which results can stay; `USAGE`
  */
@@ -101,7 +102,10 @@ async function stagesThatStay({ spec, load }: FailedJob, next: Changed): Promise
   return new Set(isSame ? plan.stages.map(({ id }) => id) : []);
 }
 
-/** Map tasks begin the work of most aggregators, so their outputs fit no other reducer. */
+/**
+ * Returns the signature of the aggregation that map tasks do before the shuffle. Their outputs fit only a
+ * reducer with the same signature.
+ */
 function partialsOf(job: AnyJob | undefined): string {
   const by = job?.reduce;
   const isBegun =
@@ -109,7 +113,7 @@ function partialsOf(job: AnyJob | undefined): string {
   return isBegun ? aggregatorSignature(by) : "";
 }
 
-/** Stages that do the step of this name; of a loop's name, all of its rounds. */
+/** Returns the stages that run the step of this name. For a loop, these are the stages of all its rounds. */
 function stagesNamed(name: string, plan: Plan, steps: PipelineSteps | undefined): readonly Stage[] {
   const isMeant = (text: string): boolean =>
     text === name || text.startsWith(`${name}#`) || text.startsWith(`${name}/`);
@@ -127,7 +131,7 @@ function stagesNamed(name: string, plan: Plan, steps: PipelineSteps | undefined)
   throw new FanfoldError("USAGE", `There is no step "${name}". Available steps: ${names.join(", ")}.`);
 }
 
-/** All that these stages are made of, in order. */
+/** Returns all stages that these stages depend on, in order. */
 function before(stages: readonly Stage[], { stages: all }: Plan): readonly Stage[] {
   const ids = new Set(stages.flatMap(({ after }) => after));
   for (const { id, after } of all.toReversed()) if (ids.has(id)) for (const source of after) ids.add(source);

@@ -1,10 +1,10 @@
-/** Makes the stacks of a job's errors name its author's files, in a process that belongs to the caller. */
+/** Applies source maps to a job's stack traces, without permanently changing the caller's process. */
 
 /** The settings are process-wide, so calls that overlap share one change of them. */
 let calls = 0;
 let restore = (): void => {};
 
-/** Stacks that are made while `run` is under way follow source maps. Afterwards the process formats them as before. */
+/** Enables source maps for stack traces while `run` executes, and then restores the previous settings. */
 export async function withMappedStacks<T>(run: () => T): Promise<Awaited<T>> {
   if (calls === 0) restore = mapStacks();
   calls += 1;

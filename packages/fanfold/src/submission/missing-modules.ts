@@ -6,12 +6,12 @@ import { resolve as resolvePath } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Message, Metafile, OnResolveArgs, OnResolveResult, Plugin } from "esbuild";
 
-/** What an `import` or `require` names that the bundler has not found; undefined for other errors. */
+/** Returns the module name from a "Could not resolve" error, and undefined for other errors. */
 export function missingIn({ text }: Message): string | undefined {
   return /^Could not resolve "([^"]+)"/.exec(text)?.[1];
 }
 
-/** What the files of packages ask for in vain, by the errors of a build in `folder`. */
+/** Returns the imports of installed packages that a build in `folder` could not resolve. */
 export function missingInPackages(errors: readonly Message[], folder: string): ReadonlySet<string> {
   const asked = errors.flatMap((error) => {
     const file = error.location?.file ?? "";
@@ -23,8 +23,8 @@ export function missingInPackages(errors: readonly Message[], folder: string): R
 }
 
 /**
- * Files that are missing and are asked for within a `try`, which is no error to the bundler. As it leaves them, they would be
- * looked for beside the job file, where there may be another of that name.
+ * Returns missing files that are required inside a `try`, which the bundler does not report. Left as they
+ * are, they would be resolved relative to the job file, which might find a different file.
  */
 export function missingFiles({ inputs }: Metafile, folder: string): ReadonlySet<string> {
   const asked = Object.entries(inputs).flatMap(([file, { imports }]) => {
@@ -36,7 +36,7 @@ export function missingFiles({ inputs }: Metafile, folder: string): ReadonlySet<
   return new Set(asked);
 }
 
-/** Leaves to run time what the functions above have found. */
+/** Defers the resolution of the `missing` imports to run time. */
 export function missingModules(missing: ReadonlySet<string>): Plugin {
   return {
     name: "missing modules",
@@ -53,7 +53,7 @@ export function missingModules(missing: ReadonlySet<string>): Plugin {
   };
 }
 
-/** Files that ask for the same name are told apart, since each looks for it from its own folder. */
+/** Identifies an import. The importer is included, because each resolves the name from its own folder. */
 function askedBy(importer: string, name: string): string {
   return `${name} of ${importer}`;
 }
@@ -64,7 +64,7 @@ function leaveToRunTime(args: OnResolveArgs): OnResolveResult | undefined {
   if (kind === "require-call")
     return { path: askedBy(importer, path), namespace: "missing", pluginData: args };
   if (kind !== "dynamic-import") return undefined;
-  // Stays an `import()`, whose error has another code than that of `require`.
+  // Keep it an `import()`, because its error code differs from that of `require`.
   return {
     path: path.startsWith(".") ? pathToFileURL(resolvePath(resolveDir, path)).href : path,
     external: true,

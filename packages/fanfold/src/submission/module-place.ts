@@ -1,7 +1,7 @@
 /**
- * Each module of a bundle keeps its own place: `import.meta`, `__dirname`, `__filename` and `require.resolve` refer to
- * the file that it was written in, so that it finds the files beside it. The bundler renames those words to variables,
- * and only files that use one get a declaration of it.
+ * Preserves each bundled module's location. `import.meta`, `__dirname`, `__filename` and `require.resolve`
+ * refer to the original file, so that it finds the files beside it. The bundler renames them to variables,
+ * which are declared only in the files that use them.
  */
 import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
@@ -21,7 +21,10 @@ export function usesPlace(code: string): boolean {
   return Object.values(placeVariables).some((name) => code.includes(name));
 }
 
-/** What the declarations call. The bundle also has `require` for Node's own modules, as seen from the job file. */
+/**
+ * Returns the bundle's banner: the imports that the declarations need, and a `require` that resolves from the
+ * job file.
+ */
 export function placeImports(jobFile: string): string {
   return [
     'import { createRequire as fanfoldCreateRequire } from "node:module";',
@@ -51,7 +54,10 @@ export function placeDeclarations(source: string, file: string): string {
   return needed.length === 0 ? "" : `const ${needed.join(", ")}; ${endOfDeclarations}`;
 }
 
-/** `import.meta.resolve`: relative names and URLs from the module's place, packages as `require` finds them. */
+/**
+ * Returns the code of `import.meta.resolve`. It resolves paths and URLs against the module's location, and
+ * packages as `require` does.
+ */
 function resolverOf(url: string): string {
   const packaged = `fanfoldCreateRequire(${url}).resolve(name)`;
   const asUrl = `((path) => path.startsWith("/") ? fanfoldFileUrl(path).href : "node:" + path)(${packaged})`;
@@ -73,7 +79,7 @@ export const ownPlaces: Plugin = {
   },
 };
 
-/** The message with its place as the author sees the file: without the declarations in front of the line. */
+/** Removes the inserted declarations from an error's source line, and corrects its column. */
 export function withoutDeclarations(message: Message): Message {
   const { location } = message;
   const end = location?.lineText.indexOf(endOfDeclarations) ?? -1;

@@ -1,6 +1,7 @@
 /**
- * Packages that stay outside of the bundle, and are loaded from `node_modules` as their importer sees it: those that the
- * caller names, those that look for a native addon in ways that a bundle breaks, and every native addon itself.
+ * Keeps some packages out of the bundle, to be loaded from their importer's `node_modules`. These are the
+ * packages that the caller lists, those that locate a native addon in a way that bundling breaks, and the
+ * addons themselves.
  */
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { isBuiltin } from "node:module";
@@ -10,21 +11,25 @@ import { FanfoldError } from "@fanfold/job";
 import { type OutsidePackage, packagesMark, versionAt } from "@fanfold/worker";
 import type { Metafile, OnResolveArgs, OnResolveResult, Plugin, PluginBuild } from "esbuild";
 
-/** The fields of a `package.json` that tell. */
+/** The fields of `package.json` that are used here. */
 interface PackageManifest {
   readonly type?: string;
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly optionalDependencies?: Readonly<Record<string, string>>;
 }
 
-/** These find an addon by the caller's place on the stack, or bring installers along that do not bundle. */
+/**
+ * Packages that locate an addon by inspecting the stack, or that include installers which cannot be bundled.
+ */
 const addonLoaders: readonly string[] = [
   "bindings",
   "prebuild-install",
   "node-pre-gyp",
   "@mapbox/node-pre-gyp",
 ];
-/** A package with a binary package for each platform, such as `@img/sharp-linux-x64`, computes the name of its own. */
+/**
+ * Matches per-platform binary packages, such as `@img/sharp-linux-x64`, whose names are computed at run time.
+ */
 const platformPackage = /[-/](?:linux|darwin|win32)-/;
 
 /** Whether a package is known not to work inside a bundle. */
@@ -33,12 +38,15 @@ export function needsOwnFolder({ dependencies = {}, optionalDependencies = {} }:
   return all.some((name) => addonLoaders.includes(name) || platformPackage.test(name));
 }
 
-/** `@scope/name` or `name` of what an import names; undefined where that is no package. */
+/**
+ * Returns the package name (`@scope/name` or `name`) of an import specifier, or undefined if it names no
+ * package.
+ */
 export function packageNameOf(specifier: string): string | undefined {
   return /^(?:@[^/:]+\/)?[^./#:@][^/:]*(?=\/|$)/.exec(specifier)?.[0];
 }
 
-/** The option `external` as a list. @throws `USAGE` for a path or a URL, which no package has for its name. */
+/** Returns the option `external` as a list. @throws `USAGE` for a path or a URL */
 export function packageNames(external: string | readonly string[]): readonly string[] {
   const names = typeof external === "string" ? [external] : external;
   const wrong = names.find((name) => /^[./#]|^$|:/.test(name));
@@ -138,7 +146,7 @@ function readManifest(path: string): PackageManifest {
   try {
     return JSON.parse(readFileSync(path, "utf8")) as PackageManifest;
   } catch {
-    // Missing, or the bundler says what is wrong with it.
+    // The file is missing, or the bundler will report what is wrong with it.
     return {};
   }
 }
@@ -176,7 +184,7 @@ export function isModule(path: string): boolean {
   }
 }
 
-/** Whether a plugin asked, for what would have come without it. */
+/** Whether a plugin made this request itself, to get the default resolution. */
 export function isNested(args: { readonly pluginData?: unknown }): boolean {
   return (args.pluginData as { readonly nested?: boolean } | undefined)?.nested === true;
 }

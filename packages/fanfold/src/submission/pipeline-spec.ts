@@ -1,4 +1,4 @@
-/** What a pipeline is submitted as: its plan, and which files each of its inputs is. */
+/** Builds the job spec of a pipeline: its plan, and the files of each input. */
 
 import { type Compiled, compile } from "@fanfold/dataflow";
 import { type AnyPipeline, FanfoldError, loggedReader, nearestName, type Plan } from "@fanfold/job";
@@ -13,7 +13,10 @@ interface PipelineGiven {
   readonly bundle: Uint8Array;
   /** The plan of a job that is resumed. Its joins must be planned as they were. */
   readonly earlier?: Plan | undefined;
-  /** A broadcast join runs within the record that it extends, so one bad match would take all others with it. */
+  /**
+   * Disables broadcast joins. They run while one input record is processed, so skipping one bad match would
+   * skip all its matches.
+   */
   readonly skipsRecords: boolean;
 }
 
@@ -36,13 +39,16 @@ export async function pipelinePart(
   return { name: pipeline.name, plan, ...sources[0]!, sources };
 }
 
-/** Whether a plan stores rows that the user has not asked it to, and that may turn out not to be plain data. */
+/** Whether a plan stores rows without a `persist()`. Such rows may turn out not to be plain data. */
 function storesTentatively({ stages }: Plan, code: Compiled): boolean {
   const exchanges = stages.flatMap(({ steps }) => steps!.exchanges);
   return exchanges.some(({ of, isStored }) => isStored && code.pipeline!.steps[of]?.type !== "hint");
 }
 
-/** Coordinators cannot plan, so they get in advance the stages without broadcasts or, if there are none, without such stored rows. */
+/**
+ * Plans a pipeline, with fallback stages because coordinators cannot plan. The fallback has no broadcast
+ * joins or, if there are none anyway, no automatically stored rows.
+ */
 function withFallback(code: Compiled, hints: NonNullable<Parameters<Compiled["plan"]>[0]>): Plan {
   const plan = code.plan(hints);
   const broadcasts = plan.stages.some(({ steps }) => steps?.broadcasts?.length);
@@ -53,7 +59,7 @@ function withFallback(code: Compiled, hints: NonNullable<Parameters<Compiled["pl
       fallback: code.plan({ ...hints, shufflesAll: true, recomputesAll: !broadcasts }).stages,
     };
   } catch (error) {
-    // They are too many. Tasks then keep an oversized side on disk.
+    // The fallback has too many stages. Without it, tasks keep an oversized broadcast side on disk.
     if (error instanceof FanfoldError && error.code === "JOB_INVALID") return plan;
     throw error;
   }
@@ -75,7 +81,7 @@ function sourcesOf(pipeline: AnyPipeline, given: GivenInputs): readonly JobSourc
   });
 }
 
-/** The files of each input. Those without a name are for the only input that reads files. */
+/** Returns the files of each input. Files without an input name go to the only input that reads files. */
 function namedFiles({ name, inputs }: AnyPipeline, given: GivenInputs): ReadonlyMap<string, GivenFiles> {
   const names = Object.keys(inputs);
   if (typeof given === "object" && !Array.isArray(given)) {

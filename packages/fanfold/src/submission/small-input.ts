@@ -1,4 +1,4 @@
-/** Whether the files of a job are so few and so small that one worker will have read them before another has started. */
+/** Detects inputs so small that one executor finishes them before a second one has started. */
 import { opendirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { GivenInputs } from "./given-inputs.js";
@@ -6,7 +6,7 @@ import type { GivenInputs } from "./given-inputs.js";
 const bytesMax: number = 256 * 1024;
 const filesMax = 16;
 
-/** A guess, made without waiting: anything that would take a closer look is not small. */
+/** A quick, synchronous guess. Anything that would need a closer look counts as large. */
 export function isSmallInput(inputs: GivenInputs | undefined): boolean {
   const given = typeof inputs === "string" || Array.isArray(inputs) ? [inputs] : Object.values(inputs ?? {});
   const paths = given.flat();
@@ -24,7 +24,7 @@ function filesOf(path: string): readonly string[] {
   const folder = opendirSync(path);
   try {
     const files: string[] = [];
-    // A folder may have millions.
+    // Stop early, because a folder may have millions of files.
     for (let entry = folder.readSync(); entry !== null && files.length <= filesMax; entry = folder.readSync())
       files.push(join(path, entry.name));
     return files;
@@ -33,7 +33,7 @@ function filesOf(path: string): readonly string[] {
   }
 }
 
-/** Of a folder in a folder, more than is small. */
+/** Returns a file's size. A nested folder counts as infinitely large. */
 function sizeOf(path: string): number {
   const stats = statSync(path);
   return stats.isFile() ? stats.size : Number.POSITIVE_INFINITY;

@@ -5,7 +5,10 @@ import { isInStore, listInputFiles } from "@fanfold/storage";
 
 /** A worker lists the inputs again, so this must not take long. */
 const entriesMax = 2_000;
-/** Stands for an input with more files, or in a store that the client need not be able to reach. */
+/**
+ * The assumed size of an input with more files, or in an object store, which the client may be unable to
+ * reach.
+ */
 const largeBytes = 2 ** 32;
 
 export async function sourceBytesOf(sources: readonly JobSource[]): Promise<SourceBytes> {

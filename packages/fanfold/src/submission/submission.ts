@@ -1,4 +1,7 @@
-/** From a job file and the caller's wishes to what is submitted: everything that can be refused early is. */
+/**
+ * Builds a job's spec from its bundle and options, and reports as many errors as possible before it is
+ * submitted.
+ */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Compiled, compile, encodeValue, keepsNumbers, memoryBytesDefault } from "@fanfold/dataflow";
@@ -71,7 +74,7 @@ export type Prepared =
     };
 
 interface Place {
-  /** For the bundle, to load the definition from. */
+  /** The folder to which the bundle is written, so that it can be loaded. */
   readonly dir: string;
   /** The definition, if the bundle is already loaded. */
   readonly definition?: AnyJob | AnyPipeline;
@@ -96,7 +99,10 @@ export async function prepareSubmission(
   );
 }
 
-/** Makes what is submitted of a bundle: a job or a pipeline. @throws `JOB_LOAD_FAILED`, `JOB_NO_DEFAULT_EXPORT`, `JOB_INVALID`, `PARAMS_INVALID`, `USAGE`, `PLAN_DIFFERS`. */
+/**
+ * Loads a job or pipeline from its bundle, and builds its spec. @throws `JOB_LOAD_FAILED`,
+ * `JOB_NO_DEFAULT_EXPORT`, `JOB_INVALID`, `PARAMS_INVALID`, `USAGE`, `PLAN_DIFFERS`.
+ */
 export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: Place): Promise<Prepared> {
   const definition = place.definition ?? (await loadBundle(bundle, place.dir));
   const params = options.params ?? {};
@@ -173,7 +179,7 @@ function toldPart(all: readonly string[]): Pick<JobSpec, "warnings"> {
   return warnings.length === 0 ? {} : { warnings };
 }
 
-/** What follows from the job itself. */
+/** Returns the fields of the spec that come from the job's definition. */
 function jobPart(
   job: AnyJob,
   options: SubmitOptions,
@@ -201,7 +207,7 @@ export function keepsFilesWhole({ input: { reader }, map, setup, teardown }: Any
   return hasState && reader.kind === "csv" && reader.isMultiline;
 }
 
-/** What is odd about the parts that the job was put together from. */
+/** Collects the warnings of the job's readers, writers, sinks and other parts. */
 function warningsOf(job: AnyJob): readonly string[] {
   const { input, output, outputs = {}, sinks = {}, partitioner } = job;
   const ranges = typeof partitioner === "object" ? [partitioner] : [];
@@ -216,7 +222,7 @@ function warningsOf(job: AnyJob): readonly string[] {
   return [...parts.flatMap(warningsOfPart), ...written.flatMap(unusedEncoding)];
 }
 
-/** Formats that read and write are made with options for both. */
+/** Warns if a format that is used for writing has an encoding, which applies only to reading. */
 function unusedEncoding(writer: (Writer & Partial<Reader<unknown>>) | undefined): readonly string[] {
   const { kind, encoding = "utf-8" } = (writer?.reader ?? {}) as Partial<TextDecoding> & { kind?: string };
   if (new TextDecoder(encoding).encoding === "utf-8") return [];
@@ -224,7 +230,7 @@ function unusedEncoding(writer: (Writer & Partial<Reader<unknown>>) | undefined)
   return [`${kind}: encoding applies only to reading: the output is written in UTF-8${advice}.`];
 }
 
-/** Where named outputs go that do not lie in the output folder. @throws `USAGE` */
+/** Returns the separate folders and the sinks of named outputs. @throws `USAGE` */
 function participantsOf(
   job: AnyJob,
   options: SubmitOptions,
@@ -261,7 +267,7 @@ function sinkPart(sinks: AnyJob["sinks"] = {}): Pick<JobSpec, "sinks" | "checksS
   return { sinks: Object.keys(sinks), ...(hasChecks ? { checksSinks: true } : {}) };
 }
 
-/** A folder for an output that cannot be written would stay empty, and nobody would know why. */
+/** Rejects a folder for an undeclared output, which would silently stay empty. */
 function checkDeclared(output: string, { outputs }: AnyJob): void {
   if (outputs === undefined || Object.hasOwn(outputs, output)) return;
   const declared = Object.keys(outputs).join(", ");
@@ -271,7 +277,10 @@ function checkDeclared(output: string, { outputs }: AnyJob): void {
   );
 }
 
-/** The definition that a bundle exports; its file goes into `dir`. @throws `JOB_LOAD_FAILED`, `JOB_NO_DEFAULT_EXPORT`, `JOB_INVALID` */
+/**
+ * Writes a bundle into `dir`, and returns the definition that it exports. @throws `JOB_LOAD_FAILED`,
+ * `JOB_NO_DEFAULT_EXPORT`, `JOB_INVALID`
+ */
 export async function loadBundle(bundle: Bundle, dir: string): Promise<AnyJob | AnyPipeline> {
   const path = join(dir, `${bundle.digest}.mjs`);
   try {

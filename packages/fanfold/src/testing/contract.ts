@@ -1,4 +1,4 @@
-/** What contract suites are made of: cases for any test runner. */
+/** The building blocks of the contract suites, which work with any test runner. */
 import { isDeepStrictEqual } from "node:util";
 import { describeThrown, FanfoldError } from "@fanfold/job";
 

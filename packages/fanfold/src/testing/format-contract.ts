@@ -1,4 +1,4 @@
-/** What the engine relies on in every format, built-in or a user's own. */
+/** The contract that every file format must satisfy, whether built-in or custom. */
 
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -30,7 +30,7 @@ export interface FormatContractOptions<T> {
 export function formatContract<T>(options: FormatContractOptions<T>): readonly ContractCase[] {
   const { format, file } = options;
   const canRun = ({ needs }: FormatCase): boolean => {
-    // Such formats are compressed inside.
+    // Formats with row groups have their own compression.
     if (needs === "compression" && readerFacts[format.reader.kind].unit === "group") return false;
     return format.writer !== undefined || (needs !== "writer" && file !== undefined);
   };
@@ -96,7 +96,7 @@ const cases: readonly FormatCase[] = [
     needs: "writer",
     run: async (tried) => {
       const [path] = await tried.write([[]]);
-      // Some formats have no file then.
+      // Some formats write no file if there are no values.
       if (path !== undefined) expectEqual("the records of a file without values", await tried.read(path), []);
     },
   },
@@ -132,7 +132,9 @@ class TriedFormat<T> {
     return path;
   }
 
-  /** Writes a file for each list, one value after the other. Returns the paths of those that have anything. */
+  /**
+   * Writes one file per list, interleaving their values. Returns the paths of the files that are not empty.
+   */
   async write(lists: readonly (readonly unknown[])[]): Promise<readonly string[]> {
     const { writer } = this.#options.format;
     if (writer === undefined) throw broken("the format has no writer");
@@ -194,7 +196,7 @@ class TriedFormat<T> {
   }
 }
 
-/** Rows of `csv()` have more to them than their cells. */
+/** Copies a row to a plain object, because rows of `csv()` have a special prototype. */
 function plain(record: unknown): unknown {
   const isRow = typeof record === "object" && record !== null && Object.keys(record).length > 0;
   return isRow && !Array.isArray(record) && !ArrayBuffer.isView(record) ? { ...record } : record;

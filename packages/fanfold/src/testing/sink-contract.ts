@@ -1,4 +1,4 @@
-/** What the engine relies on in every sink, built-in or a user's own. */
+/** The contract that every sink must satisfy, whether built-in or custom. */
 import { randomUUID } from "node:crypto";
 import type { SinkTransaction, TransactionalSink } from "@fanfold/job";
 import { broken, type ContractCase, expectEqual } from "./contract.js";
@@ -63,7 +63,7 @@ const cases: readonly SinkCase[] = [
     run: async (tried) => {
       await tried.prepare();
       await tried.commit();
-      // Of a worker that was frozen meanwhile: whether it fails or does nothing, nobody hears of it.
+      // A late `prepare` from a worker that was frozen. It may fail or do nothing; its result is ignored.
       await tried.prepare().catch(() => undefined);
       await tried.expectAll();
       await tried.commit();
@@ -78,7 +78,7 @@ const cases: readonly SinkCase[] = [
       await second.prepare();
       await second.abort();
       await second.abort();
-      // No job commits after its abort. It shows whether the values are still there.
+      // A real job never commits after an abort. Here it reveals whether the values are still stored.
       await second.commit().catch(() => undefined);
       await tried.expectNothing();
     },
@@ -128,7 +128,7 @@ class TriedSink<V> {
     await this.#options.sink.prepare(this.#transaction, this.#options.values.values());
   }
 
-  /** Returns whether `prepare` failed with its values, half of which it got. */
+  /** Calls `prepare` with values that throw halfway through. Returns whether it failed. */
   async breakOff(): Promise<boolean> {
     const { sink, values } = this.#options;
     function* half(): Generator<V> {

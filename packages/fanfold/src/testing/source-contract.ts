@@ -1,4 +1,4 @@
-/** What the engine relies on in every source, built-in or a user's own. */
+/** The contract that every source must satisfy, whether built-in or custom. */
 import { isDeepStrictEqual } from "node:util";
 import type { Source, SourceSpec, Split } from "@fanfold/job";
 import { createRecordSource, splitsOfSource } from "@fanfold/storage";
@@ -90,7 +90,7 @@ class TriedSource {
   }
 }
 
-/** Each as often as in the other. */
+/** Compares two lists as multisets. */
 function expectSame(seen: readonly unknown[], expected: readonly unknown[]): void {
   const missing = [...expected];
   const extra = seen.filter((record) => {

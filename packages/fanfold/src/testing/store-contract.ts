@@ -1,4 +1,4 @@
-/** What the engine relies on in every object store, built-in or a user's own. */
+/** The contract that every object store must satisfy, whether built-in or custom. */
 import { randomUUID } from "node:crypto";
 import type { InputStore, ObjectStore, StoreDefinition, Upload } from "@fanfold/storage";
 import { broken, type ContractCase, expectEqual } from "./contract.js";
@@ -34,7 +34,7 @@ export function storeContract({ store, bucket, objects }: StoreContractOptions):
 
 async function withOwnObjects(store: ObjectStore, run: ReadingCase["run"]): Promise<void> {
   const root = `contract-${randomUUID()}/`;
-  // A job keeps its own files under hidden names.
+  // Include hidden names, which jobs use for their own files.
   const objects = Object.fromEntries(
     ["a.txt", "_SUCCESS", ".hidden/plan"].map((name) => [root + name, `the text of ${name}`]),
   );
@@ -48,7 +48,7 @@ async function withOwnObjects(store: ObjectStore, run: ReadingCase["run"]): Prom
 
 interface ReadingCase {
   readonly name: string;
-  /** `objects` are all whose keys begin with `root`. */
+  /** `objects` lists all objects whose keys begin with `root`. */
   run(store: InputStore, objects: Readonly<Record<string, string>>, root: string): Promise<void>;
 }
 
@@ -145,7 +145,7 @@ const writingCases: readonly WritingCase[] = [
       expectEqual("whether the upload was completed", await store.completeUpload(upload, parts), true);
       await expectContent(store, key, `${first}the end`);
       expectEqual("the owner of the object", (await store.find(key))?.owner, "job-1");
-      // By another worker, that does not know of the first: either answer will do.
+      // Another worker may complete the same upload again. Either result is acceptable.
       await store.completeUpload(upload, parts);
       expectEqual("the parts after the end", (await store.partsOf(upload)) ?? [], []);
       await store.dropUpload(upload);
@@ -189,7 +189,7 @@ const writingCases: readonly WritingCase[] = [
   },
 ];
 
-/** The least that all parts but the last have. */
+/** The minimum size of every part except the last. */
 const partBytes = 5 * 1024 * 1024;
 
 async function partsOf(

@@ -1,4 +1,4 @@
-/** Runs a job on a few records in this process, for tests of what it answers. */
+/** `testJob`: runs a job on a few records in this process, for unit tests. */
 import type { AnyJob, AnyPipeline, OutputOf, OutputPair } from "@fanfold/job";
 import { resolveParams } from "@fanfold/worker";
 import { checkCall, warnOnce } from "../call-options.js";

@@ -1,8 +1,8 @@
-/** What would make a job faster, as far as its definition shows. */
+/** Derives performance advice from a job's definition. */
 import { type Obstacle, type PathOptions, type Program, programOfJob, recordPathOf } from "@fanfold/dataflow";
 import { type AnyJob, isIdentity } from "@fanfold/job";
 
-/** Why a job has no faster path, in words. */
+/** The explanation of each obstacle to a faster path. */
 const reasons: Readonly<Record<Exclude<Obstacle, "undeclaredFields">, string>> = {
   map: "map is called with each record; if it only counts words or picks declared fields, replace it with countEach() or keyBy(), which create no records",
   partitioner: "the partitioner is called with each key, so a kernel cannot aggregate them",

@@ -1,6 +1,6 @@
 /**
- * How a job would run, found out without running it: nothing is written, and no user code is called but its top level and the `splits`
- * of its sources.
+ * Describes how a job would run, without running it. It writes nothing, and runs only the module's top level
+ * and the `splits` functions of its sources.
  */
 import { rmSync } from "node:fs";
 import { type Compiled, compile } from "@fanfold/dataflow";
@@ -37,9 +37,9 @@ export interface JobExplanation {
   readonly code: { readonly digest: string; readonly bytes: number };
   readonly input: {
     readonly reader: string;
-    /** Its records do not come from files: there are splits, of unknown size. */
+    /** Set if the input is a source, whose splits have no known size. */
     readonly isSource?: true;
-    /** How the first file is written, where the reader finds that out by itself. */
+    /** The detected dialect of the first file, if the reader detects one. */
     readonly written?: string;
     readonly files: number;
     readonly bytes: number;
@@ -47,32 +47,32 @@ export interface JobExplanation {
     readonly smallestSplitBytes: number;
     readonly largestSplitBytes: number;
   };
-  /** Of a pipeline: each of its inputs; `input` has them together. */
+  /** Set for pipelines: the details of each input. `input` has the totals. */
   readonly inputs?: readonly (JobExplanation["input"] & { readonly name: string })[];
   readonly stages: readonly ExplainedStage[];
-  /** Of the shuffle; 0 for a map-only job. */
+  /** The number of shuffle partitions; 0 for a map-only job. */
   readonly partitions: number;
-  /** Who said how many there are. */
+  /** The origin of the number of partitions. */
   readonly partitionsFrom: "option" | "job" | "workers" | "none";
   readonly partitioner: string;
   readonly writer: string;
   readonly slots: number;
   readonly memoryBytes: number;
-  /** What would make the job faster, as far as its definition shows. */
+  /** Advice on making the job faster. */
   readonly hints: readonly string[];
   /** For a pipeline: the planner's rules that applied. */
   readonly rules?: readonly string[];
-  /** For async steps with `cache`: how many results are there for their version. */
+  /** For async steps with `cache`: the number of cached results for their version. */
   readonly caches?: readonly { readonly step: string; readonly dir: string; readonly results: number }[];
 }
 
 export interface ExplainedStage {
   readonly id: number;
   readonly kind: "sample" | "map" | "reduce";
-  /** Of a pipeline: the step that it begins with. */
+  /** Set for pipelines: the name of the stage's first step. */
   readonly name?: string;
   readonly tasks: number;
-  /** Rounds of tasks on all slots. */
+  /** The number of tasks divided by the number of slots, rounded up. */
   readonly waves: number;
   readonly after: readonly number[];
   /** The steps of a task, in order. */
@@ -96,7 +96,7 @@ async function cachesOf(
   return caches.length === 0 ? {} : { caches };
 }
 
-/** @throws as `runJob`, for what is found before any work. */
+/** @throws the errors that `runJob` reports before the job starts. */
 export async function explainJob(module: string, options: ExplainOptions): Promise<JobExplanation> {
   checkCall("explainJob", options);
   const bundle = await bundleJob(module, options);

@@ -46,7 +46,10 @@ export function stepsOfStage(code: Compiled, stage: Stage, options: PathOptions)
   ];
 }
 
-/** Returns what keeps stages from a faster path. The user's functions are what a pipeline is for, so they are not named. */
+/**
+ * Returns what keeps stages from a faster path. Calls of the user's functions are expected in a pipeline, so
+ * they are not listed.
+ */
 export function hintsOfPipeline(
   code: Compiled,
   stages: readonly Stage[],

@@ -49,7 +49,7 @@ export function reduceStep({ reduce }: Shuffle, path: RecordPath): ExplainedStep
   return builtIn(`reduce by ${aggregatorText(reduce)}${path.reduce === "numbers" ? " in a flat table" : ""}`);
 }
 
-/** @param name of the step that the pairs are for */
+/** @param name the name of the step that reads the shuffle */
 export function combineSteps(shuffle: Shuffle, name?: string): readonly ExplainedStep[] {
   const what = name === undefined ? "" : ` "${name}"`;
   const { combine } = shuffle;

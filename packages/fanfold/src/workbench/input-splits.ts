@@ -7,7 +7,7 @@ import { planSplits, splitsOfSource } from "@fanfold/storage";
 /**
  * Lists the files of each input, or asks the source for its splits.
  *
- * @param excludes as `planSplits` takes them
+ * @param excludes paths to leave out, as for `planSplits`
  * @throws as `planSplits` and `splitsOfSource`
  */
 export async function splitsOfInputs(

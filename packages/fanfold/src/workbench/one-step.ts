@@ -1,4 +1,4 @@
-/** One step of a job by itself, in this process: for looking at what `map` or `reduce` does. */
+/** Runs only the `map` or the `reduce` of a job in this process, for `fanfold map` and `fanfold reduce`. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {
@@ -34,15 +34,15 @@ export interface StepOptions extends BundleOptions {
   /** An empty folder that only this step uses. */
   readonly dir: string;
   readonly log: JobLog;
-  /** Where the pairs go; the main output's stem ends in `part`. */
+  /** Receives the output. The file stem of the main output ends in `part`. */
   readonly sinks: SinkFactory;
 }
 
 /**
- * The records of `input`, in the job's own format, through `map`; of a pipeline, to where its first step with a name gathers them, or to the
- * end of another step.
+ * Runs `map` on the records of `input`. For a pipeline, it runs the steps up to `step`, or by default up to
+ * the first named step.
  *
- * @throws as a run of the job.
+ * @throws the errors of a normal run.
  */
 export async function runMapStep(jobFile: string, options: StepOptions): Promise<void> {
   const definition = await load(jobFile, options);
@@ -61,9 +61,10 @@ export async function runMapStep(jobFile: string, options: StepOptions): Promise
 }
 
 /**
- * Pairs, one a line of `input`, sorted by key, through `reduce`. `parse` makes a pair of a line and its number.
+ * Reads one pair per line of `input`, sorts the pairs by key, and runs `reduce`. `parse` converts a line to a
+ * pair.
  *
- * @throws as a run of the job; `USAGE` for a job without `reduce`; what `parse` throws.
+ * @throws the errors of a normal run or of `parse`; `USAGE` for a job without `reduce`.
  */
 export async function runReduceStep(
   jobFile: string,
@@ -78,7 +79,7 @@ export async function runReduceStep(
   await runAll(job, compilePlan(job), options);
 }
 
-/** The job with lines for its records, each of them a pair that `reduce` is to see as it is. */
+/** Returns a variant of the job whose `map` parses each line as a pair and emits it unchanged. */
 function withPairs(job: AnyJob, parse: Parameters<typeof runReduceStep>[2]): AnyJob {
   let number = 0;
   const { combine: _combine, partitioner: _own, setup, teardown, ...rest } = job;
@@ -89,7 +90,7 @@ function withPairs(job: AnyJob, parse: Parameters<typeof runReduceStep>[2]): Any
       context.task.stage === "reduce" ? hook.call(job, context) : undefined;
   return {
     ...rest,
-    // The pairs do not come from the job's own maps, so these have no hooks.
+    // The job's own `map` does not run, so the hooks run only in reduce tasks.
     ...(setup && { setup: inReduce(setup) }),
     ...(teardown && { teardown: inReduce(teardown) }),
     input: textLines(),
@@ -119,7 +120,7 @@ async function runAll(job: AnyJob, plan: Plan, options: StepOptions): Promise<vo
   await run.all();
 }
 
-/** One task runs of each stage. */
+/** Returns the attempt settings for each stage, which runs a single task. */
 function attemptsOf(
   params: unknown,
   { dir, log }: StepOptions,

@@ -1,11 +1,11 @@
-/** The rows of one step of a pipeline, for some records, in this process: for looking at what its functions do. */
+/** Computes the rows of one pipeline step in this process, for `fanfold map`. */
 import { type AttemptSettings, type Compiled, PlanRun } from "@fanfold/dataflow";
 import { FanfoldError, fileReaderOf, type Plan, type Split } from "@fanfold/job";
 import { nameOf, type PipelineSteps } from "@fanfold/planner";
 import { planSplits, resolveLocation, taskPorts } from "@fanfold/storage";
 import type { StepOptions } from "./one-step.js";
 
-/** Steps that a message names. */
+/** The maximum number of step names in a message. */
 const stepsShown = 20;
 
 export interface PipelineStepOptions extends Pick<StepOptions, "input" | "inputs" | "step" | "sinks"> {
@@ -25,7 +25,7 @@ export async function runPipelineStep(whole: Compiled, options: PipelineStepOpti
   ).all();
 }
 
-/** Returns the rows that the functions behind an input hand to the first step with a name, or to an output. */
+/** Returns the last step of the chain from an input to the first named step, or to an output. */
 function firstRows({ steps, outputs }: PipelineSteps): number {
   const ofInputs = new Set<number>();
   for (const [id, step] of steps.entries()) {

@@ -1,6 +1,6 @@
 /**
- * One task of a submitted job, run again in this process: the same code, bytes and parameters as on its worker. A
- * reduce task has its input made anew, by running the map tasks here first; nothing is published.
+ * Reruns one task of a submitted job in this process, with the same code, input and parameters. For a reduce
+ * task, the map tasks are rerun first to produce its input. Nothing is published.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -23,24 +23,26 @@ export interface ReplayOptions {
   /** `map`, `reduce`, `sample`, the stage's number, or the name of a pipeline's step. */
   readonly stage: string;
   readonly task: number;
-  /** Empty; segments and output files go here. */
+  /** An empty folder for segments and output files. */
   readonly dir: string;
   readonly log: JobLog;
-  /** Called with the kind of each task that runs, or the name of its step, and its number; the one asked for comes last. */
+  /**
+   * Called for each task that runs, with its kind or step name and its index. The requested task comes last.
+   */
   readonly onTask?: (kind: string, task: number) => void;
   /** Called before the job's code is loaded. */
   readonly beforeLoading?: () => void;
-  /** Where the output of the task asked for goes; default files in `dir`. */
+  /** Receives the output of the requested task. Default: files in `dir`. */
   readonly sinks?: SinkFactory;
 }
 
-/** How it went. */
+/** The counters and metrics of a replayed task. */
 export interface ReplayedTask {
   readonly counters: Readonly<Record<string, number>>;
   readonly metrics: Readonly<Record<string, number>>;
 }
 
-/** @throws `USAGE` for a task that is none of the job's, `INPUT_CHANGED`, and whatever the task fails with. */
+/** @throws `USAGE` if the job has no such task, `INPUT_CHANGED`, and any error of the task. */
 export async function replayTask(job: ReplayedJob, options: ReplayOptions): Promise<ReplayedTask> {
   const stage = stageOf(job, options.stage);
   const tasks = job.summary.stages[stage.id]?.tasks ?? 0;
@@ -63,7 +65,7 @@ export async function replayTask(job: ReplayedJob, options: ReplayOptions): Prom
 
 function stageOf({ spec, summary }: ReplayedJob, name: string): Stage {
   const { stages } = spec.plan;
-  // The sample of a step is taken by a stage of the same name, before it.
+  // A step's sample stage has the same name and comes first, so take the last match.
   const found =
     stages.findLast((stage) => stage.name === name) ??
     stages.find(({ id, kind }) => kind === name || String(id) === name);
@@ -72,7 +74,10 @@ function stageOf({ spec, summary }: ReplayedJob, name: string): Stage {
   throw new FanfoldError("USAGE", `Job ${summary.id} has no stage ${name}. Available stages: ${names}.`);
 }
 
-/** The splits as they were planned: the cuts depend on the job and its input alone, so the same input gives the same. */
+/**
+ * Recomputes the job's splits. They depend only on the job and its input, so an unchanged input gives the
+ * same splits.
+ */
 async function splitsOf(
   { spec, summary }: ReplayedJob,
   code: Compiled,
@@ -98,11 +103,11 @@ async function splitsOf(
   throw new FanfoldError("INPUT_CHANGED", `The input has changed since the job ran: ${what}.`);
 }
 
-/** Stages that a message names. */
+/** The maximum number of stage names in a message. */
 const stagesShown = 20;
 
 interface Replay {
-  /** Whose task is asked for. */
+  /** The stage of the requested task. */
   readonly stage: Stage;
   readonly job: ReplayedJob;
   readonly splits: readonly Split[];
@@ -125,7 +130,7 @@ function planRun(replay: Replay): PlanRun {
           out,
           options: { cacheDir },
         } = job.spec;
-        // An async step that is replayed itself calls for all its rows, and stores nothing.
+        // If the requested task is an async step, it calls the function for all rows and stores nothing.
         const places = { jobId: job.summary.id, attempt: "replay", out, cacheDir, localDir: task.workDir };
         const calls = isAskedFor ? undefined : ({ journals: journalsAt(places), ifMissing: "fail" } as const);
         return { source, sinks: (isAskedFor ? options.sinks : undefined) ?? sinks, calls };
@@ -134,7 +139,7 @@ function planRun(replay: Replay): PlanRun {
   );
 }
 
-/** How many partitions the job's shuffles had: as many as a stage has tasks that reads all of one. */
+/** Returns the job's number of partitions, from the task count of a stage that reads a whole shuffle. */
 function partitionsIn({ spec, summary }: ReplayedJob): number {
   const reader = spec.plan.stages.find(
     ({ input, kind }) =>

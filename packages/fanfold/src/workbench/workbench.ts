@@ -1,22 +1,23 @@
 /**
- * What looks into jobs rather than running them: loaded when it is asked for, since a short job is mostly start-up.
+ * The tools for inspecting jobs. They are loaded on demand, because start-up dominates the time of a short
+ * job.
  */
 import type { ReplayedJob } from "../client/fetch-job.js";
 import type { ExplainOptions, JobExplanation } from "./explain-job.js";
 import type { StepOptions } from "./one-step.js";
 import type { ReplayedTask, ReplayOptions } from "./replay-task.js";
 
-/** How a job would run. @throws as `runJob`, for what is found before any work. */
+/** Describes how a job would run. @throws the errors that `runJob` reports before the job starts. */
 export async function explainJob(module: string, options: ExplainOptions): Promise<JobExplanation> {
   return (await import("./explain-job.js")).explainJob(module, options);
 }
 
-/** The records of a file through a job's `map`. @throws as a run of the job. */
+/** Runs a job's `map` on the records of a file. @throws the errors of a normal run. */
 export async function runMapStep(jobFile: string, options: StepOptions): Promise<void> {
   return (await import("./one-step.js")).runMapStep(jobFile, options);
 }
 
-/** Pairs, one a line, through a job's `reduce`. @throws as a run of the job; what `parse` throws. */
+/** Runs a job's `reduce` on pairs, one per line. @throws the errors of a normal run or of `parse`. */
 export async function runReduceStep(
   jobFile: string,
   options: StepOptions,
