@@ -55,16 +55,13 @@ const ownUse: ReadonlySet<string> = new Set([
 export const describedElsewhere: ReadonlyMap<string, string> = new Map([
   ["FixedRecord", "job-api.md#readers"],
   ["InFoldersOptions", "files.md#folders-by-date"],
-  ["Input", "pipelines.md#steps"],
   ["JobDefinition", "job-api.md"],
-  ["Keyed", "pipelines.md#steps"],
   ["LawOptions", "testing-jobs.md#the-laws"],
   ["ParquetOptions", "files.md#parquet"],
   ["PipelineLawOptions", "testing-jobs.md#pipelines"],
   ["PipelineTestOptions", "testing-jobs.md#pipelines"],
   ["PostgresOptions", "databases.md#reading"],
   ["PostgresSinkOptions", "databases.md#writing"],
-  ["Rows", "pipelines.md#steps"],
   ["ServerOptions", "databases.md#the-server"],
   ["SourceContext", "extending.md#sources"],
   ["SourceDefinition", "extending.md#sources"],
@@ -91,7 +88,7 @@ export function calledNames(exported: Declarations): Declarations {
   const called = new Map(
     [...candidates].filter(([, [first]]) => first?.kind !== "interface" && first?.kind !== "type"),
   );
-  // A map goes on with what is added while it is read.
+  // The loop also visits the entries that it adds.
   for (const [, declarations] of called) {
     const words = namesIn(declarations);
     for (const [name, found] of candidates) if (words.has(name) && hasMeaning(found)) called.set(name, found);
@@ -99,7 +96,7 @@ export function calledNames(exported: Declarations): Declarations {
   return called;
 }
 
-/** An editor shows a type as well as a page does. What its fields mean is worth a page. */
+/** Only interfaces with documented fields are listed. Editors show other types just as well. */
 function hasMeaning([first]: readonly Declaration[]): boolean {
   return first?.kind === "interface" && first.text.includes("/**");
 }

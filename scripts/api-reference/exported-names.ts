@@ -8,10 +8,12 @@ export interface Declaration {
   readonly kind: "function" | "class" | "interface" | "type" | "constant";
   /** Without `export declare`. */
   readonly text: string;
-  /** What stands in the comment before it; empty where there is none. */
+  /** The text of its docstring; empty if it has none. */
   readonly docs: string;
   /** A function's parameters without their types, such as `options?`. */
   readonly parameters: readonly string[];
+  /** A function's return type; empty for other declarations. */
+  readonly returnType: string;
   /** The public members of a class or interface. */
   readonly members: readonly Member[];
 }
@@ -21,6 +23,8 @@ export interface Member {
   readonly name: string;
   readonly text: string;
   readonly docs: string;
+  /** Set for a method of an interface. */
+  readonly method: Declaration | undefined;
 }
 
 interface Node {
@@ -127,19 +131,21 @@ function declarationOf(node: Node, text: string, comments: readonly Node[]): Dec
   const shown = text
     .slice(inner.start, inner.end)
     .replace(/^declare /, "")
-    // What is private is nobody's to read.
     .replaceAll(/^ +(#private|private constructor\([^)]*\));\n/gm, "");
   const members = ((inner["body"] as Node | null | undefined)?.["body"] ?? []) as readonly Node[];
+  const returned = (inner["returnType"] as Node | null | undefined)?.["typeAnnotation"] as Node | undefined;
   return {
-    kind: kinds[inner.type] ?? "type",
+    kind: inner.type === "TSMethodSignature" ? "function" : (kinds[inner.type] ?? "type"),
     text: shown,
     docs: docsBefore(node, text, comments),
-    parameters: ((inner["params"] ?? []) as readonly Node[]).map(parameterName),
+    parameters: ((inner["params"] ?? []) as readonly Node[]).map(parameterName).filter((name) => name !== "this"),
+    returnType: returned === undefined ? "" : text.slice(returned.start, returned.end),
     members: members
       .map((member) => ({
         name: member["computed"] === false ? (member["key"] as Named).name : "",
         text: text.slice(member.start, member.end),
         docs: docsBefore(member, text, comments),
+        method: member.type === "TSMethodSignature" ? declarationOf(member, text, comments) : undefined,
       }))
       .filter((member) => !/^#?private\b/.test(member.text)),
   };
@@ -159,7 +165,7 @@ function docsBefore(node: Node, text: string, comments: readonly Node[]): string
     : "";
 }
 
-/** Without the stars. */
+/** Returns a comment's text without its delimiters and leading stars. */
 function commentText(comment: string): string {
   return comment
     .replace(/^\/\*\*/, "")

@@ -1,46 +1,60 @@
-/** `docs/api-reference.md`: each name that users call, with its docstring and its options. Generic types and examples are left to editors. */
-import { calledNames, describedElsewhere, namesIn } from "./called-names.js";
+/** Generates `docs/api-reference.md`: each name that users call, with its docstring, examples, signatures and options. */
+import { describedElsewhere, namesIn } from "./called-names.js";
+import { docsText, examplesOf } from "./docstring.js";
+import { exampleTables } from "./example-tables.js";
 import type { Declaration, Member } from "./exported-names.js";
 import { type PublicName, publicNames } from "./public-names.js";
+import { type Section, sectionsOf } from "./sections.js";
 
 /** `packages` is the folder of the built packages. */
 export function referencePage(packages: string): string {
-  const all = publicNames(packages);
-  const called = calledNames(new Map(all.map(({ name, declarations }) => [name, declarations])));
-  const listed = all
-    .filter(({ name }) => called.has(name) && !describedElsewhere.has(name))
-    .map((entry) => ({ ...entry, declarations: called.get(entry.name) ?? [] }))
-    .sort((a, b) => a.name.localeCompare(b.name, "en"));
+  const sections = sectionsOf(publicNames(packages));
   const targets = new Map([
-    ...listed.map(({ name }) => [name, `#${name.toLowerCase()}`] as const),
+    ...sections.flatMap(({ entries }) => entries.map(({ name }) => [name, anchorOf(name)] as const)),
     ...describedElsewhere,
   ]);
-  const sections = [...new Set(all.map(({ module }) => module))].map((module) => {
-    const own = listed.filter((entry) => entry.module === module && !isInterface(entry));
-    return section(`Module \`${module}\``, own, targets);
-  });
-  return `# Reference of the job API
+  return `# API reference
 
-\`pnpm docs:api\` generates this page from the docstrings. Your editor shows the same text with full types and examples. [job-api.md](job-api.md) and
-[pipelines.md](pipelines.md) show how to use these functions together, and [errors.md](errors.md) explains the error codes.
+This page lists every public function and pipeline step. [Jobs](job-api.md) and [Pipelines](pipelines.md) show how to use them together, and
+[Errors](errors.md) explains the error codes. Import the functions from \`fanfold\`, unless their section names another module.
 
-${[...sections, section("Options and results", listed.filter(isInterface), targets)].join("\n\n")}
+Most examples are expressions inside a pipeline's \`plan\` with the three inputs below. A comment after an example shows the resulting rows or value. Here
+they come from a single task; with several tasks, the order of rows after a shuffle can differ.
+
+${tablesText()}
+
+\`pnpm docs:api\` generates this page from the docstrings, which your editor shows too. The tests compile and run all examples, and check their results.
+
+${sections.map((section) => sectionText(section, targets)).join("\n\n")}
 `;
 }
 
 /** The address of each name's description. */
 type Targets = ReadonlyMap<string, string>;
 
-function isInterface({ declarations }: PublicName): boolean {
-  return declarations[0]?.kind === "interface";
+function anchorOf(name: string): string {
+  return `#${name.toLowerCase().replace(".", "")}`;
 }
 
-function section(heading: string, entries: readonly PublicName[], targets: Targets): string {
-  const index = links(
-    entries.filter((entry) => !isInterface(entry)).map(({ name }) => name),
-    targets,
-  );
-  return paragraphs([`## ${heading}`, index, ...entries.map((entry) => entryText(entry, targets))]);
+function tablesText(): string {
+  const lines = Object.entries(exampleTables).map(([name, { rows }]) => {
+    const texts = rows.map((row) =>
+      Object.entries(row).map(([field, value]) => `${field}: ${JSON.stringify(value)}`),
+    );
+    return `| \`${name}\` | ${texts.map((fields) => `\`{ ${fields.join(", ")} }\``).join("<br>")} |`;
+  });
+  return ["| Input | Rows |", "|---|---|", ...lines].join("\n");
+}
+
+function sectionText({ heading, entries }: Section, targets: Targets): string {
+  const index = entries
+    .filter(({ declarations }) => declarations[0]?.kind !== "interface")
+    .map(({ name }) => name);
+  return paragraphs([
+    `## ${heading}`,
+    links(index, targets),
+    ...entries.map((entry) => entryText(entry, targets)),
+  ]);
 }
 
 function entryText({ name, declarations }: PublicName, targets: Targets): string {
@@ -59,6 +73,8 @@ function entryText({ name, declarations }: PublicName, targets: Targets): string
     ]
       .filter((sentence) => sentence !== "")
       .join(" "),
+    ...declarations.flatMap(({ docs }) => examplesOf(docs)).map(codeBlock),
+    signaturesText(declarations),
     declarations
       .flatMap(({ members }) => members)
       .filter((member) => member.name !== "")
@@ -67,47 +83,41 @@ function entryText({ name, declarations }: PublicName, targets: Targets): string
   ]);
 }
 
+/** The full types are long, so they are collapsed. */
+function signaturesText(declarations: readonly Declaration[]): string {
+  const signatures = declarations.filter(({ kind }) => kind === "function").map(({ text }) => codeOf(text));
+  if (signatures.length === 0) return "";
+  const summary = signatures.length === 1 ? "Signature" : "Signatures";
+  return `<details><summary>${summary}</summary>\n\n${codeBlock(signatures.join("\n"))}\n\n</details>`;
+}
+
+/** Returns a declaration on one line, without comments and the modifiers that do not concern callers. */
+function codeOf(text: string): string {
+  return text
+    .replaceAll(/\/\*\*[\s\S]*?\*\/|(?<!-)\breadonly |\bconst |;$/g, "")
+    .replaceAll(/\s+/g, " ")
+    .replaceAll("; }", " }");
+}
+
+function codeBlock(code: string): string {
+  return `\`\`\`ts\n${code}\n\`\`\``;
+}
+
 function basesText(bases: string, targets: Targets): string {
   return bases
     .replaceAll(/Omit<(\w+), ([^>]*)>/g, "$1 without `$2`")
     .replaceAll(/\b[A-Z]\w+/g, (name) => (targets.has(name) ? links([name], targets) : `\`${name}\``));
 }
 
-function callText(name: string, { text, parameters }: Declaration): string {
+function callText(name: string, { text, parameters, returnType }: Declaration): string {
   // Callers write the type of unchecked records; all other type arguments are inferred.
   const record = /^function \w+<T (?:extends \w+ )?= /.test(text) ? "<T>" : "";
-  return `\`${text.includes("): Promise<") ? "await " : ""}${name}${record}(${parameters.join(", ")})\``;
+  const callee = name.replace(/^PlanTools\./, "").replace(/^\w+\./, (owner) => owner.toLowerCase());
+  return `\`${returnType.startsWith("Promise<") ? "await " : ""}${callee}${record}(${parameters.join(", ")})\``;
 }
 
 function memberText({ text, docs }: Member): string {
-  const code = text
-    .replaceAll(/\/\*\*[\s\S]*?\*\/|\breadonly |;$/g, "")
-    .replaceAll(/\s+/g, " ")
-    .replaceAll("; }", " }");
-  return `* \`${code}\`${docs === "" ? "" : `: ${docsText(docs).replaceAll(/\s+/g, " ")}`}`;
-}
-
-/** Returns the prose, the parameters, and the codes that are thrown: `errors.md` says what they mean. */
-function docsText(docs: string): string {
-  const [prose = "", ...tags] = docs.split(/(?:^|\s)(?=@(?:throws|example|returns|param)\b)/);
-  const sentences = [prose.replaceAll(/\{@link (\w+)\}/g, "`$1`").trim()];
-  for (const tag of tags) {
-    const [, kind = "", text = ""] = /^@(\w+)\s*([\s\S]*?)\.?\s*$/.exec(tag) ?? [];
-    if (kind === "throws") sentences.push(`Throws ${thrownText(text)}.`);
-    if (kind === "returns") sentences.push(`Returns ${text}.`);
-    if (kind === "param") sentences.push(`${text.replace(/^\S+/, "`$&` is")}.`);
-  }
-  return sentences.join(" ");
-}
-
-/** Shortens each clause that begins with an error code to its codes. */
-function thrownText(text: string): string {
-  return text
-    .split(/;\s+/)
-    .map((clause) => (/^`[A-Z_]+`/.test(clause) ? clause.match(/`[A-Z_]+`/g)?.join(", ") : clause))
-    .join("; ")
-    .replaceAll("`; `", "`, `")
-    .replace(/…$/, "and others");
+  return `* \`${codeOf(text)}\`${docs === "" ? "" : `: ${docsText(docs).replaceAll(/\s+/g, " ")}`}`;
 }
 
 function links(names: readonly string[], targets: Targets): string {

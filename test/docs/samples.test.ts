@@ -7,8 +7,10 @@ import * as fanfold from "fanfold";
 import { type AnyJob, errorCodes, runJob } from "fanfold";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { describedElsewhere } from "../../scripts/api-reference/called-names.js";
+import { examplesOf } from "../../scripts/api-reference/docstring.js";
 import { publicNames } from "../../scripts/api-reference/public-names.js";
 import { referencePage } from "../../scripts/api-reference/reference-page.js";
+import { sectionsOf, stepInterfaces } from "../../scripts/api-reference/sections.js";
 import { docstringSamples } from "./docstring-samples.js";
 import { blocksOf, guideText } from "./guide-reader.js";
 import { recipeCode } from "./recipe-code.js";
@@ -153,9 +155,25 @@ describe("the reference of the job API", () => {
   it("says what the docstrings say: pnpm docs:api writes it anew", () => {
     const written = readFileSync(join(root, "docs/api-reference.md"), "utf8");
     expect(written === referencePage(join(root, "packages"))).toBe(true);
-    for (const name of ["defineJob", "runJob", "submitJob", "checkLaws", "textLines"])
+    for (const name of ["defineJob", "runJob", "submitJob", "checkLaws", "textLines", "Rows.joinOn"])
       expect(written).toContain(`### ${name}\n`);
     expect(written).toContain("Throws `LAW_BROKEN`");
+  });
+
+  it("has an example for every step, aggregator, window function and reader", () => {
+    const entries = sectionsOf(exported).flatMap(({ entries, needsExamples }) => (needsExamples ? entries : []));
+    const names = entries.map(({ name }) => name);
+    expect(names).toEqual(expect.arrayContaining(["Rows.map", "Keyed.join", "sum", "pivot", "lag", "inFolders"]));
+    const without = entries.filter(({ declarations }) => examplesOf(declarations[0]?.docs ?? "").length === 0);
+    expect(without.map(({ name }) => name)).toEqual([]);
+  });
+
+  it.each(stepInterfaces)("lists every method of %s", (type) => {
+    const written = readFileSync(join(root, "docs/api-reference.md"), "utf8");
+    const members = exported.find(({ name }) => name === type)?.declarations[0]?.members ?? [];
+    const owners = type === "Keyed" ? ["Keyed", "Rows"] : [type];
+    const isListed = (name: string): boolean => owners.some((owner) => written.includes(`### ${owner}.${name}\n`));
+    expect(members.filter(({ name, method }) => method !== undefined && !isListed(name))).toEqual([]);
   });
 
   it.each([...describedElsewhere])("leaves %s to %s, which names each member", (type, link) => {
@@ -172,7 +190,7 @@ describe("the documentation's samples", () => {
     expect(samples.filter((sample) => sample.kind === "program")).toHaveLength(3);
     expect(samples.filter(({ kind, page }) => kind === "check" && page !== docstrings)).toHaveLength(8);
     expect(guidePrograms.length).toBeGreaterThanOrEqual(7);
-    expect(docstringChecks.length).toBeGreaterThanOrEqual(6);
+    expect(docstringChecks.length).toBeGreaterThanOrEqual(80);
   });
 
   it("compile, those of tables and guides too", () => {

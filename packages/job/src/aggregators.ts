@@ -87,9 +87,13 @@ function totalling(
 }
 
 /**
- * Computes the exact sum of numbers and rounds it once to the nearest double, so the result does not depend on their
- * order. The sum of bigints is a bigint. Missing values are skipped, and the sum of no values is 0. With a field or a
- * function, it adds up that part of each value. Can be a combiner.
+ * Computes the exact sum of numbers and rounds it once to the nearest double, so the result does not depend
+ * on their order. The sum of bigints is a bigint. Missing values are skipped, and the sum of no values is 0.
+ * With a field or a function, it adds up that part of each value. Can be a combiner.
+ *
+ * @example
+ * sales.total("result", sum("price"))
+ * // 15
  */
 export function sum<V extends number | bigint | Missing = number>(): SumOf<V>;
 // A call through a table such as `{ sum, mean }[name]()` needs an overload that all of its functions have.
@@ -113,8 +117,12 @@ export function sum(of?: Taken): Aggregator<never, unknown> {
 }
 
 /**
- * Computes the mean of numbers or bigints, from their exact sum. Missing values are skipped, and the mean of no values is
- * `NaN`.
+ * Computes the mean of numbers or bigints, from their exact sum. Missing values are skipped, and the mean of
+ * no values is `NaN`.
+ *
+ * @example
+ * sales.total("result", mean("price"))
+ * // 5
  */
 export function mean(): Aggregator<number | bigint | Missing, number>;
 export function mean<V>(
@@ -129,7 +137,14 @@ export function mean(of?: Taken): Aggregator<never, unknown> {
   );
 }
 
-/** Counts all values, or those for which `where` is true. It cannot be a combiner; for that, emit 1 and use `sum()`. */
+/**
+ * Counts all values, or those for which `where` is true. It cannot be a combiner; for that, emit 1 and use
+ * `sum()`.
+ *
+ * @example
+ * sales.total("result", count((sale) => sale.price > 2))
+ * // 2
+ */
 export function count(): Aggregator<unknown, number>;
 export function count<V>(where: (value: V) => boolean): Aggregator<V, number>;
 export function count(where?: (value: never) => boolean): Aggregator<never, number> {
@@ -158,7 +173,14 @@ export function count(where?: (value: never) => boolean): Aggregator<never, numb
   };
 }
 
-/** Returns the first value in input order, or a field of it, even if it is missing. Without a field, it can be a combiner. */
+/**
+ * Returns the first value in input order, or a field of it, even if it is missing. Without a field, it can be
+ * a combiner.
+ *
+ * @example
+ * sales.total("result", first("price"))
+ * // 2
+ */
 export function first<V>(): Combiner<V>;
 export function first<V, R>(of: (value: V) => R): Aggregator<V, R>;
 export function first<F extends string, T extends WithField<F, unknown>>(field: F): Aggregator<T, T[F]>;
@@ -174,7 +196,13 @@ export function first(of?: Taken): Aggregator<never, unknown> {
   });
 }
 
-/** Collects a key's values, or a part of each, into an array in input order. The array must fit in memory. */
+/**
+ * Collects a key's values, or a part of each, into an array in input order. The array must fit in memory.
+ *
+ * @example
+ * sales.total("result", collect("price"))
+ * // [2, 5, 8]
+ */
 export function collect<V>(): Aggregator<V, V[]>;
 export function collect<V, R>(of: (value: V) => R): Aggregator<V, R[]>;
 export function collect<F extends string, T extends WithField<F, unknown>>(field: F): Aggregator<T, T[F][]>;
@@ -191,8 +219,12 @@ export function collect(of?: Taken): Aggregator<never, unknown[]> {
 }
 
 /**
- * Collects the distinct values of a key, or a part of each, in order of first appearance. They are compared like keys, objects by their
- * fields, and must fit in memory.
+ * Collects the distinct values of a key, or a part of each, in order of first appearance. They are compared
+ * like keys, objects by their fields, and must fit in memory.
+ *
+ * @example
+ * sales.total("result", distinct("shop"))
+ * // ["a", "b"]
  */
 export function distinct<V extends Key>(): Aggregator<V, V[]>;
 export function distinct<V, R>(of: (value: V) => R): Aggregator<V, R[]>;
@@ -212,7 +244,14 @@ export function distinct(of?: Taken): Aggregator<never, unknown[]> {
   });
 }
 
-/** Counts the distinct values exactly. Missing values are skipped. If the values do not fit in memory, they spill to disk. */
+/**
+ * Counts the distinct values exactly. Missing values are skipped. If the values do not fit in memory, they
+ * spill to disk.
+ *
+ * @example
+ * sales.total("result", countDistinct("shop"))
+ * // 2
+ */
 export function countDistinct<V>(of?: NoInfer<FieldOf<V>> | ((value: V) => unknown)): Aggregator<V, number>;
 export function countDistinct<F extends string>(field: F): Aggregator<WithField<F, unknown>, number>;
 export function countDistinct(of?: Taken): Aggregator<never, number> {

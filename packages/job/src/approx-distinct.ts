@@ -20,8 +20,13 @@ const hashesMax = 1024;
 type Sketch = Set<number> | Uint8Array;
 
 /**
- * Estimates the number of distinct values with 16 KiB per key. The standard error is 0.8 %, and counts up to 1,024 are
- * exact except for hash collisions. Missing values are skipped. The result does not depend on the order of the values.
+ * Estimates the number of distinct values with 16 KiB per key. The standard error is 0.8 %, and counts up to
+ * 1,024 are exact except for hash collisions. Missing values are skipped. The result does not depend on the
+ * order of the values.
+ *
+ * @example
+ * sales.total("result", approxDistinct("shop"))
+ * // 2
  */
 export function approxDistinct<V>(of?: NoInfer<FieldOf<V>> | ((value: V) => unknown)): Aggregator<V, number>;
 export function approxDistinct<F extends string>(field: F): Aggregator<WithField<F, unknown>, number>;

@@ -56,8 +56,12 @@ class Numbers {
 }
 
 /**
- * Finds the exact median: the middle value, or the mean of the two middle ones. Missing values and `NaN` are skipped, and the median of no
- * values is `NaN`. If the values do not fit in memory, they spill to disk.
+ * Finds the exact median: the middle value, or the mean of the two middle ones. Missing values and `NaN` are
+ * skipped, and the median of no values is `NaN`. If the values do not fit in memory, they spill to disk.
+ *
+ * @example
+ * sales.total("result", median("price"))
+ * // 5
  */
 export function median(): Aggregator<number | bigint | Missing, number>;
 export function median<V>(

@@ -96,8 +96,12 @@ function spread(kind: "variance" | "stddev"): Aggregator<never, number> {
 }
 
 /**
- * Computes the variance of a sample, like SQL's `var_samp`, from exact sums. Missing values are skipped, and the result is `NaN` for fewer
- * than two values.
+ * Computes the variance of a sample, like SQL's `var_samp`, from exact sums. Missing values are skipped, and
+ * the result is `NaN` for fewer than two values.
+ *
+ * @example
+ * sales.total("result", variance("price"))
+ * // 9
  */
 export function variance(): Aggregator<Numeric | Missing, number>;
 export function variance<V>(
@@ -108,7 +112,13 @@ export function variance(of?: Taken): Aggregator<never, number> {
   return ofField(of, spread("variance"));
 }
 
-/** Computes the standard deviation of a sample, like SQL's `stddev_samp`. It is the square root of `variance`. */
+/**
+ * Computes the standard deviation of a sample, like SQL's `stddev_samp`. It is the square root of `variance`.
+ *
+ * @example
+ * sales.total("result", stddev("price"))
+ * // 3
+ */
 export function stddev(): Aggregator<Numeric | Missing, number>;
 export function stddev<V>(
   of: NoInfer<FieldOf<V, Numeric>> | ((value: V) => Numeric | Missing),
@@ -119,8 +129,12 @@ export function stddev(of?: Taken): Aggregator<never, number> {
 }
 
 /**
- * Computes Pearson's correlation of two fields, from exact sums. Rows in which either is missing are skipped. The result is `NaN` unless
- * both fields vary.
+ * Computes Pearson's correlation of two fields, from exact sums. Rows in which either is missing are skipped.
+ * The result is `NaN` unless both fields vary.
+ *
+ * @example
+ * sales.total("result", corr("day", "price")).map((r) => r.toFixed(3))
+ * // "0.866"
  */
 export function corr<V>(
   a: NoInfer<FieldOf<V, Numeric>>,

@@ -6,12 +6,14 @@ import { FanfoldError } from "./fanfold-error.js";
 type Label = string | number;
 
 /**
- * Returns one aggregator per listed value, named after it. Each aggregates the rows whose field has that value; other rows are ignored. Pass
- * the result to `groupBy` or `all`, or spread it among other aggregators.
+ * Returns one aggregator per listed value, named after it. Each aggregates the rows whose field has that
+ * value; other rows are ignored. Pass the result to `groupBy` or `all`, or spread it among other aggregators.
  *
  * @throws `JOB_INVALID` unless the values are a list of strings or numbers.
+ *
  * @example
- * pivot("kind", ["books", "toys"], sum("amount"))
+ * sales.groupBy("day", pivot("shop", ["a", "b"], sum("price")))
+ * // { day: 1, a: 2, b: 5 }, { day: 2, a: 8, b: 0 }
  */
 export function pivot<T, const V extends Label, R>(
   field: NoInfer<FieldOf<T, Label | bigint>>,

@@ -24,13 +24,16 @@ interface Sketch {
 export type Quantiles<Q extends readonly number[]> = { -readonly [I in keyof Q]: number };
 
 /**
- * Estimates quantiles: for each rank from 0 to 1, the smallest value that at least this share of the values does not exceed (SQL's
- * `percentile_disc`). Each result is within 1 % of the true value; 0 and 1 give the exact extremes. Missing values and `NaN` are skipped,
- * and the quantiles of no values are `NaN`. The result does not depend on the order of the values.
+ * Estimates quantiles: for each rank from 0 to 1, the smallest value that at least this share of the values
+ * does not exceed (SQL's `percentile_disc`). Each result is within 1 % of the true value; 0 and 1 give the
+ * exact extremes. Missing values and `NaN` are skipped, and the quantiles of no values are `NaN`. The result
+ * does not depend on the order of the values.
  *
  * @throws `JOB_INVALID` for a rank outside 0 to 1.
+ *
  * @example
- * quantiles("latency", [0.5, 0.99])
+ * sales.total("result", quantiles("price", [0.5, 1])).map((found) => found.map(Math.round))
+ * // [5, 8]
  */
 export function quantiles<const Q extends readonly number[]>(
   ranks: Q,

@@ -11,8 +11,12 @@ import { compareKeys, isMissing, isNumeric, keyTypeOf } from "./key-order.js";
 export type Ordered = number | bigint | string | Date;
 
 /**
- * Finds the smallest value, or the smallest of a part of each. Missing values are skipped, the first value wins a tie, and the result is
- * `NaN` only if all values are. Can be a combiner.
+ * Finds the smallest value, or the smallest of a part of each. Missing values are skipped, the first value
+ * wins a tie, and the result is `NaN` only if all values are. Can be a combiner.
+ *
+ * @example
+ * sales.total("result", min("price"))
+ * // 2
  */
 export function min<V extends Key | undefined = number>(): Combiner<V>;
 export function min(): Combiner<number>;
@@ -26,8 +30,12 @@ export function min(of?: Taken): Aggregator<never, unknown> {
 }
 
 /**
- * Finds the largest value, or the largest of a part of each. Missing values are skipped, the first value wins a tie, and the result is
- * `NaN` only if all values are. Can be a combiner.
+ * Finds the largest value, or the largest of a part of each. Missing values are skipped, the first value wins
+ * a tie, and the result is `NaN` only if all values are. Can be a combiner.
+ *
+ * @example
+ * sales.total("result", max("price"))
+ * // 8
  */
 export function max<V extends Key | undefined = number>(): Combiner<V>;
 export function max(): Combiner<number>;
@@ -95,8 +103,13 @@ function checkOrdered(value: unknown, kind: string): void {
 type Ranked = readonly [rank: Key, value: unknown];
 
 /**
- * Keeps the `k` largest values, largest first; the earlier value wins a tie. With `by`, a field or a function, values are ranked by it.
- * Values with a missing rank are skipped, and `NaN` ranks lowest. Only `k` values are kept in memory.
+ * Keeps the `k` largest values, largest first; the earlier value wins a tie. With `by`, a field or a
+ * function, values are ranked by it. Values with a missing rank are skipped, and `NaN` ranks lowest. Only `k`
+ * values are kept in memory.
+ *
+ * @example
+ * sales.map((sale) => sale.price).total("result", topK(2))
+ * // [8, 5]
  */
 export function topK<V extends Key | undefined>(k: number): Aggregator<V, V[]>;
 export function topK<V>(
@@ -143,14 +156,28 @@ function insertRanked(top: Ranked[], entry: Ranked, k: number): void {
   if (top.length > k) top.pop();
 }
 
-/** Finds the row with the largest key, which is a field or a function. Missing keys are skipped, and the earlier row wins a tie. */
+/**
+ * Finds the row with the largest key, which is a field or a function. Missing keys are skipped, and the
+ * earlier row wins a tie.
+ *
+ * @example
+ * sales.total("result", maxBy("price"))
+ * // { shop: "a", day: 2, price: 8 }
+ */
 export function maxBy<V>(
   key: NoInfer<FieldOf<V, Key>> | ((value: V) => Key | Missing),
 ): Aggregator<V, V | undefined> {
   return extremeBy("maxBy", key);
 }
 
-/** Finds the row with the smallest key, which is a field or a function. Missing keys are skipped, and the earlier row wins a tie. */
+/**
+ * Finds the row with the smallest key, which is a field or a function. Missing keys are skipped, and the
+ * earlier row wins a tie.
+ *
+ * @example
+ * sales.total("result", minBy("price"))
+ * // { shop: "a", day: 1, price: 2 }
+ */
 export function minBy<V>(
   key: NoInfer<FieldOf<V, Key>> | ((value: V) => Key | Missing),
 ): Aggregator<V, V | undefined> {

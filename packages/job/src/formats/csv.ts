@@ -124,13 +124,17 @@ const csvOptions: OptionNames<CsvOptions & FieldOptions<FieldDeclaration>> = {
 export type CsvRow = Readonly<Record<string, string>>;
 
 /**
- * Reads CSV rows as objects by column name, or writes a header and one row per pair. Quoted fields may contain
- * delimiters, quotes and newlines. With `fields`, it reads only those columns, as the declared types. A name may
- * differ from the header in case and spaces if only one column matches. An unnamed third column is `column3`, and a
- * second column called `name` is `name_2`.
+ * Reads CSV rows as objects by column name, or writes a header and one row per pair. Quoted fields may
+ * contain delimiters, quotes and newlines. With `fields`, it reads only those columns, as the declared types.
+ * A name may differ from the header in case and spaces if only one column matches. An unnamed third column is
+ * `column3`, and a second column called `name` is `name_2`.
  *
- * @throws `RECORD_MALFORMED` for an unclosed quote, a row with too many fields, a cell that is not of its declared
- * type, and a file that is not as the options say.
+ * @throws `RECORD_MALFORMED` for an unclosed quote, a row with too many fields, a cell that is not of its
+ * declared type, and a file that is not as the options say.
+ *
+ * @example
+ * csv({ fields: { shop: "string", day: "date", price: "number?" } })
+ * csv({ delimiter: ";", decimal: ",", columns: ["shop", "price"] })
  */
 export function csv<const F extends FieldDeclaration>(
   options: CsvOptions & FieldOptions<F>,

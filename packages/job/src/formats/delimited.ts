@@ -58,9 +58,12 @@ const splitFieldsOptions: OptionNames<SplitFieldsOptions<readonly number[]>> = {
 const splitFieldsMax = 10_000;
 
 /**
- * Writes one line per pair: the key, a tab and the value. Tuples and arrays become several fields; strings are written
- * as they are except that tab, newline, carriage return and backslash are escaped (`\t \n \r \\`); objects as JSON. An
- * `undefined` value writes the key alone.
+ * Writes one line per pair: the key, a tab and the value. Tuples and arrays become several fields; strings
+ * are written as they are except that tab, newline, carriage return and backslash are escaped
+ * (`\t \n \r \\`); objects as JSON. An `undefined` value writes the key alone.
+ *
+ * @example
+ * defineJob({ name: "words", input: words(), map: countEach(), reduce: sum(), output: tsv() })
  */
 export function tsv(): Writer;
 export function tsv(options: object = {}): Writer {

@@ -17,12 +17,15 @@ export interface FixedRecordsOptions {
 }
 
 /**
- * Reads or writes binary records of a fixed size. Each record read has a `key` and a `value`. When writing, key and
- * value together must fill one record. They may be bytes or strings (written as UTF-8); `null` and `undefined` take no
- * bytes.
+ * Reads or writes binary records of a fixed size. Each record read has a `key` and a `value`. When writing,
+ * key and value together must fill one record. They may be bytes or strings (written as UTF-8); `null` and
+ * `undefined` take no bytes.
  *
  * @throws `RECORD_MALFORMED` for a file that ends within a record, `VALUE_UNSUPPORTED` for a pair that is not
- *   a record; `JOB_INVALID` for invalid sizes.
+ * a record; `JOB_INVALID` for invalid sizes.
+ *
+ * @example
+ * fixedRecords({ bytes: 100, keyBytes: 10 })
  */
 export function fixedRecords(options: FixedRecordsOptions): Reader<FixedRecord> & Writer {
   const warnings = warned("fixedRecords", options, fixedRecordsOptions);

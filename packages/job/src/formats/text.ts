@@ -11,10 +11,13 @@ export interface WholeFile {
 }
 
 /**
- * Reads one record per line, without its `\n` or `\r\n` or the file's byte-order mark. Writes each value as a line,
- * without its key.
+ * Reads one record per line, without its `\n` or `\r\n` or the file's byte-order mark. Writes each value as a
+ * line, without its key.
  *
  * @throws `INPUT_ENCODING` for bytes that are not UTF-8, `RECORD_TOO_LARGE` for a line over 256 MiB.
+ *
+ * @example
+ * textLines({ encoding: "windows-1252" })
  */
 export function textLines(options: TextOptions = {}): Reader<string> & Writer {
   return {
@@ -32,8 +35,12 @@ export interface WholeFileBytes {
 }
 
 /**
- * Reads one record per file, with its path and whole text; with `as: "bytes"`, its bytes as they are stored. Files are never split.
- * Writes each row `{ path, bytes }` or `{ path, text }` as a file at that relative path in the output.
+ * Reads one record per file, with its path and whole text; with `as: "bytes"`, its bytes as they are stored.
+ * Files are never split. Writes each row `{ path, bytes }` or `{ path, text }` as a file at that relative
+ * path in the output.
+ *
+ * @example
+ * wholeFiles({ as: "bytes" })
  */
 export function wholeFiles(options: { readonly as: "bytes" }): Reader<WholeFileBytes> & Writer;
 export function wholeFiles(options?: TextOptions & { readonly as?: "text" }): Reader<WholeFile> & Writer;

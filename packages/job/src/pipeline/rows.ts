@@ -43,6 +43,13 @@ export interface Planned {
 export interface Value<T> extends Planned {
   readonly [planned]: "value";
   readonly [made]: T;
+  /**
+   * Computes another value from this one. The function runs in every task that needs the result.
+   *
+   * @example
+   * sales.total("revenue", sum("price")).map((revenue) => revenue / 3)
+   * // 5
+   */
   map<U, S extends Sides = NoSides>(f: (value: T, side: Given<S>) => U, side?: S): Value<U>;
 }
 
@@ -79,32 +86,61 @@ type KeysOf<T, F extends readonly KeyField<T>[]> = {
  */
 export interface Rows<T> extends Planned {
   readonly [planned]: "rows";
+  /**
+   * Maps each row to a new row. `side` names values of earlier steps, which `f` gets as its second argument.
+   *
+   * @example
+   * sales.map((sale, { top }) => (100 * sale.price) / top, { top: sales.total("top", max("price")) })
+   * // 25, 62.5, 100
+   */
   map<U, S extends Sides = NoSides>(
     f: (row: T, side: Given<S>, context: StepContext) => U,
     side?: S,
   ): Rows<U>;
-  /** Maps each row to any number of rows. */
+  /**
+   * Maps each row to any number of rows.
+   *
+   * @example
+   * shops.flatMap((row) => [row.shop, row.town])
+   * // "a", "Ulm", "b", "Graz"
+   */
   flatMap<U, S extends Sides = NoSides>(
     f: (row: T, side: Given<S>, context: StepContext) => Iterable<U>,
     side?: S,
   ): Rows<U>;
   /**
-   * Maps rows with a function that waits or is expensive, such as an API call. Limits apply to the whole job. Results are
-   * journaled, so a failure does not repeat finished calls, and equal rows share one call. Rows and results must be plain
-   * data; their order is kept.
+   * Maps rows with a function that waits or is expensive, such as an API call. Limits apply to the whole job.
+   * Results are journaled, so a failure does not repeat finished calls, and equal rows share one call. Rows
+   * and results must be plain data; their order is kept.
+   *
+   * @example
+   * shops.mapAsync("look up", async ({ town }) => town.toUpperCase(), { concurrency: 8, retries: 5 })
+   * // "ULM", "GRAZ"
    */
   mapAsync<U, R = undefined, S extends Sides = NoSides>(
     name: string,
     f: (row: T, context: CallContext<R, Given<S>>) => U | PromiseLike<U>,
     options?: AsyncOptions<T, R, S>,
   ): Rows<U>;
-  /** Works like `mapAsync`, but `f` gets up to `size` rows and returns one result for each, in the same order. */
+  /**
+   * Works like `mapAsync`, but `f` gets up to `size` rows and returns one result for each, in the same order.
+   *
+   * @example
+   * sales.mapBatches("score", async (batch) => batch.map(({ price }) => price * 10), { size: 100 })
+   * // 20, 50, 80
+   */
   mapBatches<U, R = undefined, S extends Sides = NoSides>(
     name: string,
     f: (rows: T[], context: CallContext<R, Given<S>>) => readonly U[] | PromiseLike<readonly U[]>,
     options: BatchOptions<T, R, S>,
   ): Rows<U>;
-  /** Keeps the rows for which `f` is true. A type guard narrows the type of the rows. */
+  /**
+   * Keeps the rows for which `f` is true. A type guard narrows the type of the rows.
+   *
+   * @example
+   * sales.filter((sale) => sale.price > 5)
+   * // { shop: "a", day: 2, price: 8 }
+   */
   filter<U extends T, S extends Sides = NoSides>(
     f: (row: T, side: Given<S>, context: StepContext) => row is U,
     side?: S,
@@ -114,9 +150,14 @@ export interface Rows<T> extends Planned {
     side?: S,
   ): Rows<T>;
   /**
-   * Gives each row a key: a field, a tuple of fields, or the result of a function. The value is the row, one of its
-   * fields, or the result of a second function. Field names are faster than functions directly after an input with
-   * declared fields. Directly before `reduce` or `groups`, a field that is declared as optional gives the key `null` if it is missing.
+   * Gives each row a key: a field, a tuple of fields, or the result of a function. The value is the row, one
+   * of its fields, or the result of a second function. Field names are faster than functions directly after
+   * an input with declared fields. Directly before `reduce` or `groups`, a field that is declared as optional
+   * gives the key `null` if it is missing.
+   *
+   * @example
+   * sales.keyBy("shop", "price")
+   * // ["a", 2], ["b", 5], ["a", 8]
    */
   keyBy<const F extends KeyField<T>>(field: F): Keyed<KeyIn<T, F>, T>;
   keyBy<const F extends KeyField<T>, const W extends keyof T & string>(
@@ -130,39 +171,100 @@ export interface Rows<T> extends Planned {
   ): Keyed<KeysOf<T, F>, T[W]>;
   keyBy<const K extends Key>(key: (row: T) => K): Keyed<K, T>;
   keyBy<const K extends Key, V>(key: (row: T) => K, value: (row: T) => V): Keyed<K, V>;
-  /** Aggregates all rows into one value. */
+  /**
+   * Aggregates all rows into one value.
+   *
+   * @example
+   * sales.total("revenue", sum("price"))
+   * // 15
+   */
   total<R>(name: string, by: Aggregator<T, R>): Value<R>;
-  /** Sorts the rows across all output files. Rows with equal keys come in an arbitrary but repeatable order. */
+  /**
+   * Sorts the rows across all output files. Rows with equal keys come in an arbitrary but repeatable order.
+   *
+   * @example
+   * sales.sortBy("by price", (sale) => sale.price, "descending").map((sale) => sale.price)
+   * // 8, 5, 2
+   */
   sortBy<const K extends Key>(name: string, key: (row: T) => K, order?: "ascending" | "descending"): Rows<T>;
-  /** Runs a job as a step. Its `map` is called with each row, and its output becomes the new rows. */
+  /**
+   * Runs a job as a step. Its `map` is called with each row, and its output becomes the new rows.
+   *
+   * @example
+   * shops.map((row) => row.town).through(
+   *   "count towns",
+   *   defineJob({ name: "count", input: words(), map: countEach(), reduce: sum() }),
+   * )
+   * // ["Graz", 1], ["Ulm", 1]
+   */
   through<J extends AnyJob>(name: string, job: J): Rows<OutputPair<J>>;
-  /** Keeps these fields of each row. */
+  /**
+   * Keeps these fields of each row.
+   *
+   * @example
+   * shops.select("town")
+   * // { town: "Ulm" }, { town: "Graz" }
+   */
   select<const F extends FieldOf<T>>(...fields: readonly F[]): Rows<Flat<Pick<T, F>>>;
-  /** Adds or replaces fields. The functions get the row without the fields of this step. */
+  /**
+   * Adds or replaces fields. The functions get the row without the fields of this step.
+   *
+   * @example
+   * shops.withFields({ letters: (row) => row.town.length })
+   * // { shop: "a", town: "Ulm", letters: 3 }, { shop: "b", town: "Graz", letters: 4 }
+   */
   withFields<R, S extends Sides = NoSides>(
     fields: { readonly [N in keyof R]: (row: T, side: Given<S>, context: StepContext) => R[N] },
     side?: S,
   ): Rows<Flat<Omit<T, keyof R> & R>>;
-  /** Renames fields, as in `{ id: "customer" }`. They keep their place in the row. */
+  /**
+   * Renames fields, as in `{ id: "customer" }`. They keep their place in the row.
+   *
+   * @example
+   * shops.rename({ shop: "id" })
+   * // { id: "a", town: "Ulm" }, { id: "b", town: "Graz" }
+   */
   rename<const M extends NewNames<T, M>>(names: M): Rows<Renamed<T, M>>;
-  /** Removes these fields from each row. */
+  /**
+   * Removes these fields from each row.
+   *
+   * @example
+   * shops.drop("shop")
+   * // { town: "Ulm" }, { town: "Graz" }
+   */
   drop<const F extends FieldOf<T>>(...fields: readonly F[]): Rows<Flat<Omit<T, F>>>;
   /**
-   * Adds fields that depend on the neighbouring rows of a group, like SQL's `OVER (PARTITION BY … ORDER BY …)`. Without `by`, all rows form
-   * one group. Rows that tie in `order` keep a repeatable order.
+   * Adds fields that depend on the neighbouring rows of a group, like SQL's `OVER (PARTITION BY … ORDER BY
+   * …)`. Without `by`, all rows form one group. Rows that tie in `order` keep a repeatable order.
+   *
+   * @example
+   * sales.window({ by: "shop", order: "day" }, { soFar: running(sum("price")) }).select("shop", "soFar")
+   * // { shop: "a", soFar: 2 }, { shop: "a", soFar: 10 }, { shop: "b", soFar: 5 }
    */
   window<R>(
     over: { readonly by?: KeyFields<T>; readonly order: Order<T>; readonly name?: string },
     fields: { readonly [N in keyof R]: WindowFunction<T, R[N]> },
   ): Rows<Flat<Omit<T, keyof R> & R>>;
-  /** Keeps the first `rows` rows (default 1) of each group, in this order. Each task drops the other rows before the shuffle. */
+  /**
+   * Keeps the first `rows` rows (default 1) of each group, in this order. Each task drops the other rows
+   * before the shuffle.
+   *
+   * @example
+   * sales.distinctOn("shop", { order: "-day" })
+   * // { shop: "a", day: 2, price: 8 }, { shop: "b", day: 1, price: 5 }
+   */
   distinctOn(
     by: KeyFields<T>,
     options: { readonly order: Order<T>; readonly rows?: number; readonly name?: string },
   ): Rows<T>;
   /**
-   * Joins each row with the latest row of `other` that has the same `by` and whose `on` is not after its own, or with the next one if
-   * `direction` is `"forward"`. A row without a match within `tolerance` is kept, as in a left join.
+   * Joins each row with the latest row of `other` that has the same `by` and whose `on` is not after its own,
+   * or with the next one if `direction` is `"forward"`. A row without a match within `tolerance` is kept, as
+   * in a left join.
+   *
+   * @example
+   * sales.joinAsOf(rates, { on: "day" }).select("price", "rate")
+   * // { price: 2, rate: 1.1 }, { price: 5, rate: 1.1 }, { price: 8, rate: 1.2 }
    */
   joinAsOf<
     U,
@@ -181,8 +283,13 @@ export interface Rows<T> extends Planned {
     },
   ): Rows<JoinedRow<T, Prefixed<T, U, By, Prefix>, "left">>;
   /**
-   * Joins by one or more fields, and gives one flat row per match. A row whose key is missing matches nothing, as in SQL. Other fields
-   * may have the same name on both sides only with a `prefix`, which renames those of the right side.
+   * Joins by one or more fields, and gives one flat row per match. A row whose key is missing matches
+   * nothing, as in SQL. Other fields may have the same name on both sides only with a `prefix`, which renames
+   * those of the right side.
+   *
+   * @example
+   * sales.joinOn(shops, "shop").select("town", "price")
+   * // { town: "Ulm", price: 2 }, { town: "Ulm", price: 8 }, { town: "Graz", price: 5 }
    */
   joinOn<
     U,
@@ -195,36 +302,95 @@ export interface Rows<T> extends Planned {
     kind?: H,
     options?: StepOptions & { readonly prefix?: Prefix },
   ): Rows<JoinedRow<T, Prefixed<T, U, On, Prefix>, H>>;
-  /** Marks the rows as a small table. A `joinOn` then sends them to every task, and does not shuffle its other side. */
+  /**
+   * Marks the rows as a small table. A `joinOn` then sends them to every task, and does not shuffle its other
+   * side.
+   *
+   * @example
+   * sales.joinOn(shops.broadcast(), "shop").map((row) => row.town)
+   * // "Ulm", "Graz", "Ulm"
+   */
   broadcast(): Rows<T>;
-  /** Gives one flat row per distinct combination of the fields, with the result of each aggregator. Missing values form one group. */
+  /**
+   * Gives one flat row per distinct combination of the fields, with the result of each aggregator. Missing
+   * values form one group.
+   *
+   * @example
+   * sales.groupBy("shop", { orders: count(), revenue: sum("price") })
+   * // { shop: "a", orders: 2, revenue: 10 }, { shop: "b", orders: 1, revenue: 5 }
+   */
   groupBy<const F extends FieldOf<T, Key>, R = Record<never, never>>(
     fields: F | readonly F[],
     aggregators?: { readonly [N in keyof R]: Aggregator<T, R[N]> },
     options?: StepOptions,
   ): Rows<Flat<Pick<T, F> & R>>;
-  /** Sorts over all output files by these fields; `"-price"` is descending. Missing values come last in both directions. */
+  /**
+   * Sorts over all output files by these fields; `"-price"` is descending. Missing values come last in both
+   * directions.
+   *
+   * @example
+   * sales.orderBy(["day", "-price"]).map((sale) => sale.price)
+   * // 5, 2, 8
+   */
   orderBy(fields: Order<T>, options?: StepOptions): Rows<T>;
-  /** Keeps the first rows: in sorted order after `orderBy` or `sortBy`, and in input order after an input. */
+  /**
+   * Keeps the first rows: in sorted order after `orderBy` or `sortBy`, and in input order after an input.
+   *
+   * @example
+   * sales.orderBy("-price").limit(1)
+   * // { shop: "a", day: 2, price: 8 }
+   */
   limit(rows: number, options?: StepOptions): Rows<T>;
-  /** Gives all rows of all sides, including duplicates (SQL's `UNION ALL`). Fields match by name, and those that only some sides have become optional. */
+  /**
+   * Gives all rows of all sides, including duplicates (SQL's `UNION ALL`). Fields match by name, and those
+   * that only some sides have become optional.
+   *
+   * @example
+   * sales.select("day").union(rates.select("day")).map((row) => row.day)
+   * // 1, 1, 2, 0, 2
+   */
   union<U extends readonly unknown[]>(
     this: NoInfer<IfFieldsDiffer<T, U[number]>>,
     ...others: { readonly [I in keyof U]: Rows<U[I]> }
   ): Rows<United<T, U[number]>>;
   union(...others: readonly Rows<T>[]): Rows<T>;
-  /** Keeps the first of equal rows. Objects are equal if their fields are, and `null` equals `undefined`. */
+  /**
+   * Keeps the first of equal rows. Objects are equal if their fields are, and `null` equals `undefined`.
+   *
+   * @example
+   * sales.select("shop").distinct()
+   * // { shop: "a" }, { shop: "b" }
+   */
   distinct(options?: StepOptions): Rows<T>;
-  /** Keeps each row with the probability `share`. The same input and `seed` give the same sample. */
+  /**
+   * Keeps each row with the probability `share`. The same input and `seed` give the same sample.
+   *
+   * @example
+   * sales.sample(0.01, 42)
+   */
   sample(share: number, seed?: number): Rows<T>;
-  /** Computes the rows once and stores them on the workers' disks for all later steps. They must be plain data. */
+  /**
+   * Computes the rows once and stores them on the workers' disks for all later steps. They must be plain
+   * data.
+   *
+   * @example
+   * sales.map((sale) => ({ ...sale, lot: Math.random() })).persist()
+   */
   persist(): Rows<T>;
   /**
    * On a cluster, computes these rows only on workers that have these resources free, as in `{ gpu: 1 }`.
    * This applies to their whole stage.
+   *
+   * @example
+   * sales.map((sale) => sale.price * 2).needs({ gpu: 1, memory: "8G" })
    */
   needs(resources: ResourceNeeds): Rows<T>;
-  /** Sets the format or sink for these rows as an output of the pipeline. The default is `jsonLines()`. */
+  /**
+   * Sets the format or sink for these rows as an output of the pipeline. The default is `jsonLines()`.
+   *
+   * @example
+   * sales.write(inFolders(["shop"], parquet()))
+   */
   write(to: Writer | TransactionalSink<T>): Written<T>;
 }
 
@@ -236,35 +402,73 @@ export interface Keyed<K extends Key, V> extends Rows<readonly [key: K, value: V
   ): Keyed<K, V>;
   persist(): Keyed<K, V>;
   needs(resources: ResourceNeeds): Keyed<K, V>;
-  /** Maps the values, and keeps the keys. */
+  /**
+   * Maps the values, and keeps the keys.
+   *
+   * @example
+   * sales.keyBy("shop").mapValues((sale) => sale.price * 2)
+   * // ["a", 4], ["b", 10], ["a", 16]
+   */
   mapValues<U, S extends Sides = NoSides>(
     f: (value: V, side: Given<S>, context: StepContext) => U,
     side?: S,
   ): Keyed<K, U>;
-  /** Aggregates the values of each key. */
+  /**
+   * Aggregates the values of each key.
+   *
+   * @example
+   * sales.keyBy("shop", "price").reduce("revenue", sum())
+   * // ["a", 10], ["b", 5]
+   */
   reduce<R>(name: string, by: Aggregator<V, R>): Keyed<K, R>;
   /**
-   * Calls `f` once per key with all of its values, which can be read once. `order` sorts them in the shuffle, so they do
-   * not have to fit in memory.
+   * Calls `f` once per key with all of its values, which can be read once. `order` sorts them in the shuffle,
+   * so they do not have to fit in memory.
+   *
+   * @example
+   * sales.keyBy("shop", "price").groups("list", (shop, prices) => [[shop, ...prices].join(" ")], {
+   *   order: (price) => -price,
+   * })
+   * // "a 8 2", "b 5"
    */
   groups<U, S extends Sides = NoSides>(
     name: string,
     f: (key: K, values: Iterable<V>, side: Given<S>, context: StepContext) => Iterable<U>,
     options?: { readonly order?: (value: V) => Key; readonly side?: S },
   ): Rows<U>;
-  /** Joins by key: pairs each value with each of the other side's values for the same key. */
+  /**
+   * Joins by key: pairs each value with each of the other side's values for the same key.
+   *
+   * @example
+   * sales.keyBy("shop", "price").join("with towns", shops.keyBy("shop", "town"))
+   * // ["a", [2, "Ulm"]], ["a", [8, "Ulm"]], ["b", [5, "Graz"]]
+   */
   join<W, H extends JoinKind = "inner">(
     name: string,
     other: Keyed<K, W>,
     kind?: H,
   ): Keyed<K, Joined<V, W, H>>;
-  /** Collects all pairs into one map, for small lookup tables. If a key has several values, the last one is kept. */
+  /**
+   * Collects all pairs into one map, for small lookup tables. If a key has several values, the last one is
+   * kept.
+   *
+   * @example
+   * sales.map((sale, { towns }) => towns.get(sale.shop), {
+   *   towns: shops.keyBy("shop", "town").toMap("towns"),
+   * })
+   * // "Ulm", "Graz", "Ulm"
+   */
   toMap(name: string): Value<ReadonlyMap<K, V>>;
 }
 
 /** The records of an input. */
 export interface Input<T> extends Rows<T> {
-  /** Pairs each record with the absolute path of its file. */
+  /**
+   * Pairs each record with the absolute path of its file.
+   *
+   * @example
+   * sales.withPath().map(([path, sale]) => ({ ...sale, path }))
+   */
   withPath(): Rows<readonly [path: string, record: T]>;
 }
 
@@ -287,11 +491,22 @@ export interface PlanTools<P> {
    * The pipeline's parameters. With a `params` schema they are validated; otherwise they are strings by name.
    */
   readonly params: P;
-  /** Wraps a constant as a value of the plan. */
+  /**
+   * Wraps a constant as a value of the plan.
+   *
+   * @example
+   * sales.map((sale, { tax }) => sale.price + tax, { tax: value(1) })
+   * // 3, 6, 9
+   */
   value<T>(value: T): Value<T>;
   /**
-   * Repeats steps up to `roundsMax` times. `round` builds one round from the previous round's rows or value and its own number, from 1.
-   * It is called once per round during planning. If it returns `done`, the loop ends as soon as that is true.
+   * Repeats steps up to `roundsMax` times. `round` builds one round from the previous round's rows or value
+   * and its own number, from 1. It is called once per round during planning. If it returns `done`, the loop
+   * ends as soon as that is true.
+   *
+   * @example
+   * repeat("double", sales.map((sale) => sale.price), 3, (prices) => prices.map((price) => price * 2))
+   * // 16, 40, 64
    */
   repeat<D extends Planned>(
     name: string,

@@ -22,17 +22,37 @@ function called<T, R>(
   return { windowFunction, given } satisfies WindowCall as unknown as WindowFunction<T, R>;
 }
 
-/** Numbers the rows of each group from 1. */
+/**
+ * Numbers the rows of each group from 1.
+ *
+ * @example
+ * sales.window({ order: "day" }, { result: rowNumber() }).map((row) => row.result)
+ * // 1, 2, 3
+ */
 export function rowNumber(): WindowFunction<unknown, number> {
   return called("rowNumber");
 }
 
-/** Numbers the rows of each group from 1, with the same number for rows that tie: 1, 1, 3. With `dense`, there are no gaps: 1, 1, 2. */
+/**
+ * Numbers the rows of each group from 1, with the same number for rows that tie: 1, 1, 3. With `dense`, there
+ * are no gaps: 1, 1, 2.
+ *
+ * @example
+ * sales.window({ order: "day" }, { result: rank() }).map((row) => row.result)
+ * // 1, 1, 3
+ */
 export function rank(options?: { readonly dense?: boolean }): WindowFunction<unknown, number> {
   return called("rank", options);
 }
 
-/** Returns a field of the row that comes `rows` rows earlier in the group (default 1); `undefined` if there is none. */
+/**
+ * Returns a field of the row that comes `rows` rows earlier in the group (default 1); `undefined` if there is
+ * none.
+ *
+ * @example
+ * sales.window({ order: "price" }, { result: lag("price") }).map((row) => row.result)
+ * // undefined, 2, 5
+ */
 export function lag<T, F extends keyof T & string>(
   field: F,
   rows?: number,
@@ -40,7 +60,14 @@ export function lag<T, F extends keyof T & string>(
   return called("lag", field, rows);
 }
 
-/** Returns a field of the row that comes `rows` rows later in the group (default 1); `undefined` if there is none. */
+/**
+ * Returns a field of the row that comes `rows` rows later in the group (default 1); `undefined` if there is
+ * none.
+ *
+ * @example
+ * sales.window({ order: "price" }, { result: lead("price") }).map((row) => row.result)
+ * // 5, 8, undefined
+ */
 export function lead<T, F extends keyof T & string>(
   field: F,
   rows?: number,
@@ -48,14 +75,25 @@ export function lead<T, F extends keyof T & string>(
   return called("lead", field, rows);
 }
 
-/** Aggregates the rows from the first of the group to this one, like SQL's `ROWS UNBOUNDED PRECEDING`. */
+/**
+ * Aggregates the rows from the first of the group to this one, like SQL's `ROWS UNBOUNDED PRECEDING`.
+ *
+ * @example
+ * sales.window({ order: "price" }, { result: running(sum("price")) }).map((row) => row.result)
+ * // 2, 7, 15
+ */
 export function running<T, R>(by: Aggregator<T, R>): WindowFunction<T, R> {
   return called("running", by);
 }
 
 /**
- * Aggregates the last `rows` rows, including this one. With `range`, it aggregates the rows whose `order` field is less than that far before
- * this row's, including all ties: `"7d"` is this day and the six before it. The range of dates is a duration, and that of numbers a number.
+ * Aggregates the last `rows` rows, including this one. With `range`, it aggregates the rows whose `order`
+ * field is less than that far before this row's, including all ties: `"7d"` is this day and the six before
+ * it. The range of dates is a duration, and that of numbers a number.
+ *
+ * @example
+ * sales.window({ order: "price" }, { result: rolling(sum("price"), { rows: 2 }) }).map((row) => row.result)
+ * // 2, 7, 13
  */
 export function rolling<T, R>(
   by: Aggregator<T, R>,
