@@ -54,10 +54,10 @@ const ownUse: ReadonlySet<string> = new Set([
 /** Types whose members a page of the manual describes, all of them: the reference links there instead of repeating them. */
 export const describedElsewhere: ReadonlyMap<string, string> = new Map([
   ["FixedRecord", "job-api.md#readers"],
-  ["InFoldersOptions", "files.md#folders-by-date"],
+  ["InFoldersOptions", "partitioned-tables.md"],
   ["JobDefinition", "job-api.md"],
   ["LawOptions", "testing-jobs.md#the-laws"],
-  ["ParquetOptions", "files.md#parquet"],
+  ["ParquetOptions", "parquet.md"],
   ["PipelineLawOptions", "testing-jobs.md#pipelines"],
   ["PipelineTestOptions", "testing-jobs.md#pipelines"],
   ["PostgresOptions", "databases.md#reading"],

@@ -21,12 +21,16 @@ const root = fileURLToPath(new URL("../../", import.meta.url));
 const dir = join(root, ".fanfold", `samples-${process.pid}`);
 const pages = [
   "README.md",
+  "docs/arrow.md",
   "docs/async-steps.md",
   "docs/cli.md",
+  "docs/csv.md",
   "docs/databases.md",
+  "docs/dates.md",
   "docs/extending.md",
-  "docs/files.md",
   "docs/job-api.md",
+  "docs/parquet.md",
+  "docs/partitioned-tables.md",
   "docs/pipelines.md",
   "docs/testing-jobs.md",
   "docs/tutorial.md",

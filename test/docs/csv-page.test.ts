@@ -1,4 +1,4 @@
-/** Each line of the table in `docs/files.md` reads what the program that it names writes. */
+/** Each line of the table in `docs/csv.md` reads what the program that it names writes. */
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,7 +7,7 @@ import { createRecordSource } from "@fanfold/storage";
 import { csv, type Reader, splitFields } from "fanfold";
 import { afterAll, expect, it } from "vitest";
 
-const page = readFileSync(fileURLToPath(new URL("../../docs/files.md", import.meta.url)), "utf8");
+const page = readFileSync(fileURLToPath(new URL("../../docs/csv.md", import.meta.url)), "utf8");
 const table = page.slice(page.indexOf("| Source of the file |"), page.indexOf("`csv()` rejects XML"));
 const lines = [...table.matchAll(/^\| (.+?) \| `(.+)` \|$/gm)].map(
   ([, from = "", code = ""]) => [from, code] as const,
