@@ -26,7 +26,7 @@ export interface Administered {
   readonly log: CommandLog;
   /** `undefined` in an embedded cluster. */
   readonly changes: MemberChanges | undefined;
-  /** Logs a change; `undefined` in a cluster that gives no certificates. */
+  /** Logs a change of access. `undefined` in a cluster that issues no certificates. */
   readonly changeAccess: ((change: AccessChange) => Promise<void>) | undefined;
   readonly nowMs: number;
   readonly bundles: BundleReplicas;
@@ -34,7 +34,7 @@ export interface Administered {
   view(): ClusterSummary;
 }
 
-/** The rest of a frame is left for the digests of the bundles. */
+/** The maximum size of the table in a backup. The rest of the frame is reserved for the bundles' digests. */
 const tableBytesMax: number = frameBytesMax - 2 * 1024 * 1024;
 
 export async function administer(request: AdminRequest, cluster: Administered): Promise<ClientResult> {

@@ -86,7 +86,7 @@ export class BundleReplicas {
     };
     const send = (): void => this.#peers.broadcast({ type: "storeBundle", digest, code });
     if (isQuorum(new Set())) {
-      // For a coordinator that is being added.
+      // Send it anyway, because a coordinator may be joining.
       send();
       return Promise.resolve();
     }

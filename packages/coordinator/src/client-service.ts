@@ -38,11 +38,11 @@ import { assertOwner, type Caller, nameOf } from "./ownership.js";
 import type { JobVerb } from "./watcher.js";
 
 export const clientPath = "/v1/client";
-/** Watchers get at most one update of a job per interval; it includes all changes. */
+/** The minimum interval between updates of a job to its watchers. Each update includes all changes. */
 const watchIntervalMs = 100;
 /** A client that does not read its messages is disconnected above this limit. */
 const unsentBytesMax: number = 16 * 1024 * 1024;
-/** The limit for large answers, each of which the client has requested. */
+/** A higher limit for large answers that the client has requested. */
 const answersBytesMax: number = 2 * frameBytesMax;
 
 export interface ClientServiceDependencies {
@@ -104,11 +104,11 @@ export class ClientService {
   readonly #token: string;
   readonly #dependencies: ClientServiceDependencies;
   readonly #waiting = new Map<string, { readonly link: ClientLink; readonly requestId: number }>();
-  /** Requests that did not come over a link. */
+  /** The callbacks of requests that were made in this process, by request id. */
   readonly #callers = new Map<string, (outcome: RequestOutcome) => void>();
   readonly #watchers = new Map<string, Set<ClientLink>>();
   readonly #dirty = new Set<string>();
-  /** Links that follow the events, with the function that stops it. */
+  /** Links that follow the cluster's events, each with the function that unsubscribes it. */
   readonly #followers = new Map<ClientLink, () => void>();
   readonly #logs = new JobLogRing();
   #requests = 0;
@@ -146,7 +146,10 @@ export class ClientService {
     });
   }
 
-  /** With this key, a button that is pressed twice starts one job. */
+  /**
+   * Builds the submission of a retry. Its key ensures that a button that is pressed twice starts only one
+   * job.
+   */
   #retryOf(jobId: string, caller: Caller): { type: "submit"; jobId: string; key: string; spec: JobSpec } {
     const spec = this.#dependencies.specOf(jobId);
     if (spec === undefined) throw unknownJob(jobId);
@@ -206,7 +209,7 @@ export class ClientService {
       this.#stopTimer ??= this.#dependencies.surroundings.clock.after(watchIntervalMs, () => this.#flush());
   }
 
-  /** Returns watched jobs, whose progress is worth sending. */
+  /** Returns the ids of the jobs that clients are watching. */
   watchedJobs(): readonly string[] {
     return [...this.#watchers.keys()];
   }

@@ -2,7 +2,10 @@
 import { type Clock, clockSkewText, clockSkewToldMs } from "@fanfold/transport";
 import type { NodeLog } from "./ports.js";
 
-/** A message that was delayed makes its sender's clock look late, so the largest difference within this time counts. */
+/**
+ * The skew is the largest difference within this window, because a delayed message makes its sender's clock
+ * look late.
+ */
 const windowMs = 2_000;
 
 export class ClockSkew {
@@ -19,7 +22,7 @@ export class ClockSkew {
     this.#log = log;
   }
 
-  /** Returns the field for a description of the node; none while the clocks agree. */
+  /** Returns the skew as a field of the node's description; empty while the clocks agree. */
   get field(): { readonly clockSkewMs?: number } {
     return this.#skewMs === undefined ? {} : { clockSkewMs: this.#skewMs };
   }

@@ -15,16 +15,19 @@ type Step = Exclude<Probe["step"], "reach">;
 
 /** How long each step waits for a worker. Listing many files takes longest. */
 const timeoutsMs: Readonly<Record<Step, number>> = { write: 10_000, read: 60_000, remove: 2_000 };
-/** Each worker connects to this many of the workers after it, so that the cost grows only with their number. */
+/**
+ * Each worker connects to at most this many others, so that the cost grows linearly with the number of
+ * workers.
+ */
 const peersMax = 32;
-/** How many workers one problem names. */
+/** The maximum number of workers that one problem lists. */
 const namedMax = 10;
 
 export interface ClusterChecksDependencies {
   readonly surroundings: Surroundings;
   workers(): readonly WorkerInfo[];
   send(workerId: string, order: Probe | QuestionAsked): void;
-  /** Nobody needs to reach such a worker. */
+  /** Whether a worker is an edge worker, which others do not need to reach. */
   isEdge(workerId: string): boolean;
 }
 
@@ -36,7 +39,7 @@ interface Answer extends Probed {
 type Answers = ReadonlyMap<string, Answer>;
 
 export class ClusterChecks {
-  /** Single questions of clients, which go to the workers the same way. */
+  /** Forwards clients' questions to workers, over the same links. */
   readonly questions: WorkerQuestions;
   readonly #with: ClusterChecksDependencies;
   readonly #open = new Map<string, (workerId: string, answer: Probed) => void>();

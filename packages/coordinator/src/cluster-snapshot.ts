@@ -19,7 +19,7 @@ import { SnapshotCollector, type SnapshotName } from "@fanfold/snapshot";
 import { type Cancel, type Clock, SnapshotChannels } from "@fanfold/transport";
 import type { PeerLinks } from "./replica-network.js";
 
-/** Snapshots taken at the same time; each costs every node a record. */
+/** The maximum number of concurrent snapshots. Each costs every node a copy of its state. */
 const takingMax = 4;
 /** How many missing nodes an aborted snapshot names. */
 const namedMax = 5;
@@ -42,7 +42,7 @@ interface Taking {
 
 export class ClusterSnapshot implements PeerLinks {
   readonly #id: string;
-  /** The node's id differs after each restart. */
+  /** Distinguishes this process from earlier runs of the same coordinator. */
   readonly #life: string;
   readonly #dependencies: ClusterSnapshotDependencies;
   readonly #channels: SnapshotChannels;
@@ -109,13 +109,16 @@ export class ClusterSnapshot implements PeerLinks {
     taking.resolve(collected.snapshot);
   }
 
-  /** A worker has said hello and will be welcomed next. If it brings running work, it was there before the cut. */
+  /**
+   * Called when a worker has said hello, before its welcome. If it brings running work, it existed before the
+   * cut, so snapshots are aborted.
+   */
   workerComes(workerId: string, hello: Extract<WorkerToCoordinator, { type: "workerHello" }>): void {
     if (hello.running.length > 0 || hello.heldJobs.length > 0)
       this.#channels.abortAll(`${workerId} came back`);
   }
 
-  /** The welcome has been sent, with `names`. */
+  /** Called after the welcome, which includes `names`, has been sent. */
   workerJoined(workerId: string, send: (message: CoordinatorToWorker) => void): void {
     this.#channels.open(workerId, {
       peer: workerId,
@@ -127,7 +130,10 @@ export class ClusterSnapshot implements PeerLinks {
     this.#channels.close(workerId, false, `${workerId} was lost: ${reason}`);
   }
 
-  /** Processes every message first. Returns true for messages that are meant for snapshots. */
+  /**
+   * Must see every message first. Returns true if the message belongs to a snapshot and needs no other
+   * handling.
+   */
   heardWorker(workerId: string, message: WorkerToCoordinator): boolean {
     if (message.type === "snapshotSignal") {
       this.#channels.signal(workerId, message.signal);

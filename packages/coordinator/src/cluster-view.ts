@@ -1,6 +1,6 @@
 /**
- * Decides what can truly still fail. A replica counts only if it and this one hear each other: one that is merely
- * heard may be deaf, or at an address where nobody can call it, and then it is of no use to a leader.
+ * Summarizes the cluster's health, including how many more failures it tolerates. A replica counts only if it
+ * and this one hear each other, because a one-way link is of no use to a leader.
  */
 import type { ClusterReplica, ClusterSummary, ClusterWorker } from "@fanfold/protocol";
 import type { LogSummary } from "./ports.js";
@@ -10,7 +10,7 @@ export interface ClusterViewSources {
   readonly log: LogSummary;
   readonly clusterId: string | null;
   readonly formerClusters?: readonly string[];
-  /** Undefined where this coordinator does not lead. */
+  /** Undefined if this coordinator does not lead. */
   readonly epoch: number | undefined;
   readonly url: string;
   readonly slackMs?: number;
@@ -28,7 +28,7 @@ export function clusterView(sources: ClusterViewSources): ClusterSummary {
     ({ reachable, role }) => reachable && role !== "rejoining" && role !== "halted",
   );
   const quorum = Math.floor(replicas.length / 2) + 1;
-  // A leader that cannot be heard of is nobody's leader.
+  // Report a leader only if it is reachable and a quorum exists.
   const believed = replicas.find(({ id }) => id === log.believedLeader);
   return {
     clusterId,
@@ -67,7 +67,7 @@ function replicaView(id: string, sources: ClusterViewSources): ClusterReplica {
   };
 }
 
-/** Why there is nobody to ask, naming the replicas that are missing. */
+/** Explains why this coordinator cannot serve a request: it names the leader, or the missing replicas. */
 export function leaderText(view: ClusterSummary): string {
   if (view.leader !== null) return `not the leader: the leader is ${view.leader}`;
   const missing = view.replicas.filter(({ reachable }) => !reachable).map(({ id }) => id);

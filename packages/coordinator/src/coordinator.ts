@@ -65,7 +65,7 @@ export class Coordinator implements CommandLogEvents {
   readonly #log: CommandLog;
   readonly #network: ReplicaNetwork | undefined;
   readonly #replicated: ReplicatedLog | undefined;
-  /** The names under which it may be called; its own address adds one. */
+  /** The host names that clients may use, including that of its own address. */
   readonly #hostNames: Set<string>;
   readonly #checks: ClusterChecks;
   readonly #bundles: BundleReplicas;
@@ -75,7 +75,7 @@ export class Coordinator implements CommandLogEvents {
   readonly #events = new EventHistory();
   readonly #lateness = new Lateness();
   readonly #authenticator: Authenticator;
-  /** The list whose revocations the authenticator has. */
+  /** The access list whose revocations were last passed to the authenticator. */
   #access: AccessList | undefined;
   #listener: Listener | undefined;
   #lock: FolderLock | undefined;
@@ -192,7 +192,7 @@ export class Coordinator implements CommandLogEvents {
     return this.#listener?.url ?? "";
   }
 
-  /** Takes a new secret. The surroundings must dial with it from now on. */
+  /** Switches to a new secret. From now on, the surroundings must dial with it. */
   renewSecret(secret: string): void {
     this.#authenticator.renewSecret(secret);
     this.#workers.renewCredentials();
@@ -237,10 +237,7 @@ export class Coordinator implements CommandLogEvents {
     for (const wake of this.#wakers.splice(0)) wake();
   }
 
-  /**
-   * Resolves when a finished job is also over for its further folders and sinks. If the job failed, each of them has
-   * aborted.
-   */
+  /** Resolves when all folders and sinks of a finished job have committed or aborted. */
   async settled(jobId: string): Promise<void> {
     while ((this.#log.table.job(jobId)?.owedAborts.length ?? 0) > 0)
       await new Promise<void>((resolve) => this.#wakers.push(resolve));

@@ -22,7 +22,7 @@ export interface EngineDependencies {
   readonly log: CommandLog;
   readonly epoch: number;
   readonly clock: Pick<Clock, "nowMs" | "elapsedMs">;
-  /** The time to add to timeouts because the cluster is overloaded. */
+  /** Returns the time to add to timeouts because the cluster is overloaded. */
   slackMs?(): number;
   perform(effect: OutwardEffect): void;
 }
@@ -39,7 +39,7 @@ export class Engine {
   readonly #clock: EngineDependencies["clock"];
   /** The scheduler's time is the monotonic clock plus this, so a step of the system's clock changes no duration. */
   readonly #originMs: number;
-  /** How far the system's clock has been set ahead since. Times for people and for the log include it. */
+  /** How far the system clock has been moved since the term began. Displayed and logged times include it. */
   #stepMs = 0;
   readonly #perform: (effect: OutwardEffect) => void;
   readonly #slackMs: () => number;

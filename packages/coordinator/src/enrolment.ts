@@ -1,6 +1,7 @@
 /**
- * Gives certificates to newcomers with an invitation, renews them, and gives tokens to their holders. Newcomers have no
- * credentials for a link yet, so these are plain HTTPS requests. Only the leader admits; every coordinator renews.
+ * Issues certificates to machines and users with an invitation, renews them, and issues tokens to their
+ * holders. Newcomers have no credentials for a link yet, so these are plain HTTPS requests. Only the leader
+ * admits newcomers; every coordinator renews.
  */
 import { createHash, createPublicKey, type KeyObject } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -23,7 +24,7 @@ export interface CertificateWish {
   readonly name: string;
   readonly role: InvitedRole;
   readonly publicKey: KeyObject;
-  /** Counts only for a coordinator. */
+  /** Used only for a coordinator's certificate. */
   readonly host?: string | undefined;
 }
 
@@ -67,7 +68,7 @@ export class Enrolment {
     this.#with = dependencies;
   }
 
-  /** Returns false if the request is for somebody else. */
+  /** Serves an enrolment request. Returns false for any other request. */
   serve(request: IncomingMessage, response: ServerResponse): boolean {
     if (request.method !== "POST" || !Object.values<string>(enrolmentPaths).includes(request.url ?? ""))
       return false;
@@ -127,7 +128,7 @@ export class Enrolment {
     if (!isJoinRequest(body)) throw malformed();
     this.#checkRate(address);
     await log.confirm();
-    // Requests that came together have all passed the first check.
+    // Check again, because concurrent requests have all passed the first check.
     this.#checkRate(address);
     const { publicKey, id } = keyIn(body);
     const invitation = log.table.access.invitations.find((each) => each.id === body.invitation);

@@ -64,7 +64,7 @@ export class EventHistory {
     this.#note("workerDraining", atMs, `worker ${workerId} was told to drain by ${by}`);
   }
 
-  /** Notes that the scheduler has quarantined a worker, or tries it again. */
+  /** Records that a worker's quarantine has begun or ended. */
   quarantined(workerId: string, quarantine: Quarantine | undefined, atMs: number): void {
     if (quarantine === undefined) {
       this.#note("quarantineEnded", atMs, `worker ${workerId} is out of quarantine`);
@@ -180,8 +180,8 @@ function ofCommand(command: Command, events: readonly TableEvent[], table: JobTa
 }
 
 /**
- * Returns an event for outputs that are made again because several readers could not fetch them, although their
- * worker may be alive.
+ * Returns events for map outputs that are recomputed because several readers could not fetch them, although
+ * their worker may be alive.
  */
 function unfetched(events: readonly TableEvent[], atMs: number): Told[] {
   const lost = new Map<string, number>();

@@ -1,5 +1,5 @@
 /**
- * What the log of a replica needs from a file system: one flat directory, and a say in when things are on the disk.
+ * The file system interface of a replica's log: one flat directory, with explicit control over durability.
  *
  * Nothing here is durable by itself. Written bytes are durable after `sync` of their file; a created, renamed or
  * removed name is durable after `syncDirectory`. Until then a crash may keep any part of them.
@@ -7,10 +7,13 @@
 
 /** A file open for writing. */
 export interface LogFile {
-  /** Writes all of `bytes` at `position`, over what is there. */
+  /** Writes all of `bytes` at `position`, overwriting existing data. */
   write(position: number, bytes: Uint8Array): Promise<void>;
   truncate(size: number): Promise<void>;
-  /** Makes contents and size durable. After a failure nobody knows what is on the disk: give up, do not repeat. */
+  /**
+   * Makes contents and size durable. Never retry after a failure, because the state of the disk is then
+   * unknown.
+   */
   sync(): Promise<void>;
   close(): Promise<void>;
 }
@@ -19,11 +22,11 @@ export interface LogFile {
 export interface LogFiles {
   list(): Promise<string[]>;
   read(name: string): Promise<Uint8Array>;
-  /** Opens an empty file, in place of one that has the name already. */
+  /** Creates an empty file, replacing any file of that name. */
   create(name: string): Promise<LogFile>;
   /** Opens a file that exists. */
   open(name: string): Promise<LogFile>;
-  /** Replaces `to` in one step. */
+  /** Renames a file, replacing `to` atomically. */
   rename(from: string, to: string): Promise<void>;
   remove(name: string): Promise<void>;
   syncDirectory(): Promise<void>;
@@ -31,14 +34,14 @@ export interface LogFiles {
 
 const temporarySuffix = ".tmp";
 
-/** Whether a crash left the file half made: nothing refers to it. */
+/** Whether this is a temporary file, which only a crash leaves behind. */
 export function isTemporary(name: string): boolean {
   return name.endsWith(temporarySuffix);
 }
 
 /**
- * Makes a file appear under its name with all of `bytes`, or not at all, and returns it open. Durable on return: a
- * name that a crash leaves behind always has its whole contents.
+ * Creates a file with its contents atomically and durably, and returns it open. After a crash, the file is
+ * either complete or absent.
  */
 export async function createWhole(files: LogFiles, name: string, bytes: Uint8Array): Promise<LogFile> {
   const temporary = `${name}${temporarySuffix}`;

@@ -1,11 +1,11 @@
 /**
- * Decides what a log of another build means: which formats are read, what an older one lacks, and that anything else
- * is refused before a byte of the folder is changed.
+ * Checks the formats of a stored log. It fills in the fields that older formats lack, and rejects unknown
+ * formats before the folder is changed.
  *
- * Two numbers cover everything in a replica's folder. The *log format* is the layout of segments, of their records and
- * of snapshot files: the eighth byte of every segment says it. The *table format* is what the commands in the log mean
- * and how a table is put down in a snapshot: every segment's first record says it. Bundles beside the log are named by
- * their SHA-256 and have no format.
+ * Two version numbers cover a replica's folder. The *log format* is the layout of segments, records and
+ * snapshot files, and is stored in the eighth byte of every segment. The *table format* defines the commands
+ * and the table's snapshot, and is stored in every segment's first record. Bundles are named by their SHA-256
+ * and have no format.
  */
 import { FanfoldError } from "@fanfold/job";
 import { tableFormat, tableFormatsRead } from "@fanfold/scheduler";
@@ -13,10 +13,7 @@ import type { LogOwner, ReplicaFacts, StoredRecord } from "./stored-record.js";
 
 /** The format that is written. */
 export const logFormat = 3;
-/**
- * Those that are read. Format 2 did not say its table format, and had been written by builds that did not yet count
- * the writes of a disk.
- */
+/** The formats that can be read. Format 2 lacks the table format and the count of writes. */
 export const logFormatsRead: readonly number[] = [2, logFormat];
 
 const magicStart = "FFPAXOS";
@@ -24,14 +21,14 @@ const magicStart = "FFPAXOS";
 /** The first bytes of a segment. */
 export const logMagic: Buffer = Buffer.from(`${magicStart}${logFormat}`, "latin1");
 
-/** The format that a segment's first bytes name; undefined when they are not the start of one. */
+/** Returns the format in a segment's first bytes, or undefined if they are not a segment header. */
 export function logFormatOf(bytes: Buffer): number | undefined {
   const magic = bytes.toString("latin1", 0, logMagic.length);
   const digit = magic.slice(magicStart.length);
   return magic.startsWith(magicStart) && /^\d$/.test(digit) ? Number(digit) : undefined;
 }
 
-/** What is to be read is of a format that this build does not know. */
+/** Returns the error for stored data in an unknown format. */
 export function formatUnsupported(
   file: string,
   what: string,
@@ -45,7 +42,7 @@ export function formatUnsupported(
   });
 }
 
-/** For whoever starts a build on the folder of another. */
+/** The advice for someone who starts a build on the data folder of an incompatible one. */
 const formatAdvice =
   "Nothing was changed. Run the build that wrote it. To switch builds, let its jobs finish, then start this build on all coordinators with an empty --data-dir (after `fanfold cluster up`: fanfold cluster down --purge).";
 
@@ -68,10 +65,10 @@ const recordTypes: { readonly [K in RecordType]: true } = {
 };
 
 /**
- * The records of one frame, as this build knows them.
+ * Validates the records of one frame, and upgrades them to the current format.
  *
- * @throws `FORMAT_UNSUPPORTED` for a kind of record, or facts, that it does not know: to pass over one would be to
- * forget what a replica has promised.
+ * @throws `FORMAT_UNSUPPORTED` for an unknown kind of record or invalid facts. Skipping one could lose a
+ *   promise that the replica has made.
  */
 export function knownRecords(file: string, format: number, group: unknown): StoredRecord[] {
   if (!Array.isArray(group)) throw unknownRecord(file, "a frame without records");
@@ -84,7 +81,7 @@ export function knownRecords(file: string, format: number, group: unknown): Stor
   });
 }
 
-/** The facts with what an older format did not say. */
+/** Returns the stored facts, with defaults for those that an older format lacks. */
 function factsOf(file: string, format: number, stored: Partial<ReplicaFacts>): ReplicaFacts {
   const told: Partial<ReplicaFacts> = format < logFormat ? { tableFormat, writes: 0, ...stored } : stored;
   const missing = Object.entries(factChecks).find(([name, isSound]) => {

@@ -1,26 +1,27 @@
 /**
- * Decides which bytes of a log file count. A frame is what one write and one sync put there: whole, or not at all.
+ * Frames, the atomic unit of a log file. Each frame is written by one write and one sync, and counts only if
+ * it is complete.
  *
- * A frame is CRC-32 (u32), payload length (u32), sequence number (u64), payload. The sum covers everything after
- * itself and starts from a number that is random for each file. So neither the remains of another file nor bytes
- * that a client had put into a command look like a frame.
+ * A frame consists of a CRC-32 (u32), the payload length (u32), a sequence number (u64) and the payload. The
+ * checksum covers everything after it, and is salted with a random number per file. So neither the remains of
+ * another file nor bytes in a client's command can pass for a frame.
  *
- * Only one frame is ever written and not yet synced. Hence the rule that tells a torn tail from damage: a crash can
- * spoil the last frame alone, in any of its bytes, so a bad frame with a sound later one behind it is damage.
+ * At most one frame is written but not yet synced, so a crash can damage only the last frame. A bad last
+ * frame is therefore a torn write, but a bad frame that is followed by a valid one is corruption.
  */
 import { crc32 } from "node:zlib";
 import { FanfoldError } from "@fanfold/job";
 
 export const frameHeaderBytes = 16;
 
-/** A replica's records of one step are a few megabytes at most; a length beyond this is damage, not data. */
+/** The records of one step take a few megabytes at most, so a larger length means corruption. */
 export const framePayloadBytesMax: number = 256 * 1024 * 1024;
 
 export interface Frame {
   readonly sequence: number;
   /** A view of the file's bytes. */
   readonly payload: Uint8Array;
-  /** Position behind the frame. */
+  /** The position after the frame. */
   readonly end: number;
 }
 
@@ -40,7 +41,7 @@ export function encodeFrame(salt: number, sequence: number, payload: Uint8Array)
   return frame;
 }
 
-/** The frame at `position`, or undefined where there is no whole and sound one. */
+/** Returns the frame at `position`, or undefined if it is incomplete or invalid. */
 export function frameAt(bytes: Buffer, position: number, salt: number): Frame | undefined {
   if (position + frameHeaderBytes > bytes.length) return undefined;
   const length = bytes.readUInt32LE(position + 4);
@@ -51,7 +52,7 @@ export function frameAt(bytes: Buffer, position: number, salt: number): Frame | 
   return { sequence: sequenceAt(bytes, position), payload, end };
 }
 
-/** Whether there is a sound frame with a sequence number above `above` anywhere behind `position`. */
+/** Whether a valid frame with a sequence number above `above` starts anywhere after `position`. */
 export function hasLaterFrame(
   bytes: Buffer,
   position: number,
@@ -59,7 +60,7 @@ export function hasLaterFrame(
 ): boolean {
   for (let at = position + 1; at + frameHeaderBytes <= bytes.length; at += 1) {
     const ahead = sequenceAt(bytes, at) - above;
-    // A look at the number first: taking the sum at every byte would cost the square of the file's size.
+    // Check the sequence number first. Computing a checksum at every byte would take quadratic time.
     if (ahead < 1 || ahead > (at - position) / frameHeaderBytes + 1) continue;
     if (frameAt(bytes, at, salt) !== undefined) return true;
   }

@@ -1,10 +1,9 @@
 /**
- * Decides what a segment file of the log holds: its frames, where they end, and whether what lies behind is a torn
- * tail or damage.
+ * Encodes and reads the log's segment files, and distinguishes a torn last frame from corruption.
  *
- * A segment is magic (8 bytes, the last of which is the format's digit), salt (u32), frames. The first frame is a checkpoint of the facts. Behind the last
- * frame may lie a mark, an empty frame with the next number: it says that every frame before it was synced. The next
- * frame overwrites it.
+ * A segment consists of a magic string (8 bytes, ending in the format's digit), a salt (u32) and frames. The
+ * first frame is a checkpoint of the facts. The last frame may be followed by a *mark*: an empty frame with
+ * the next number, which shows that all earlier frames were synced. The next frame overwrites it.
  */
 import { FanfoldError } from "@fanfold/job";
 import { tableFormat } from "@fanfold/scheduler";
@@ -24,15 +23,15 @@ const segmentHeaderBytes: number = logMagic.length + 4;
 export interface Segment {
   readonly name: string;
   readonly format: number;
-  /** Of its commands. Its facts name the present format, in which the log goes on. */
+  /** The table format of its commands. `facts` has the current format instead, in which the log continues. */
   readonly tableFormat: number;
   /** Sequence number of the first frame. */
   readonly first: number;
   readonly salt: number;
   readonly facts: ReplicaFacts;
-  /** The records of the frames behind the checkpoint. */
+  /** The records of the frames after the checkpoint. */
   readonly records: readonly StoredRecord[];
-  /** Position behind the last frame that counts; a mark or a seal does not. */
+  /** The position after the last frame, not counting a mark or a seal. */
   readonly end: number;
   /** Sequence number that the next frame has. */
   readonly next: number;
@@ -49,7 +48,7 @@ export function firstSequenceOf(name: string): number | undefined {
   return digits === undefined ? undefined : Number(digits);
 }
 
-/** A segment with a checkpoint and nothing else. */
+/** Encodes a new segment, which contains only a checkpoint. */
 export function encodeNewSegment(salt: number, first: number, facts: ReplicaFacts): Buffer {
   const header = Buffer.alloc(segmentHeaderBytes, logMagic);
   header.writeUInt32LE(salt, logMagic.length);
@@ -60,12 +59,15 @@ export function encodeRecords(salt: number, sequence: number, records: readonly 
   return encodeFrame(salt, sequence, encodeStored(records));
 }
 
-/** Says that every frame before `sequence` was synced; as long as the shortest frame, so the next one covers it. */
+/**
+ * Encodes a mark, which shows that every frame before `sequence` was synced. No frame is shorter, so the next
+ * one overwrites it completely.
+ */
 export function encodeMark(salt: number, sequence: number): Buffer {
   return encodeFrame(salt, sequence, new Uint8Array());
 }
 
-/** @throws `LOG_CORRUPT` for anything that a crash cannot have left; `FORMAT_UNSUPPORTED` for another build's. */
+/** @throws `LOG_CORRUPT` for damage that a crash cannot cause; `FORMAT_UNSUPPORTED` for an unknown format. */
 export function readSegment(name: string, first: number, bytes: Buffer): Segment {
   const format = logFormatOf(bytes);
   if (bytes.length < segmentHeaderBytes || format === undefined) {
@@ -94,7 +96,7 @@ export function readSegment(name: string, first: number, bytes: Buffer): Segment
     throw logDamage(name, end, `entry ${next} is unreadable, and it was followed by others`);
   }
   const checkpoint = records.shift();
-  // The file got its name after its first frame was durable: no crash leaves it without.
+  // A segment gets its name only after its first frame is durable, so a crash cannot cause this.
   if (checkpoint?.type !== "checkpoint")
     throw logDamage(name, segmentHeaderBytes, "the first entry is unreadable");
   const facts = { ...checkpoint.facts, tableFormat };
@@ -102,7 +104,9 @@ export function readSegment(name: string, first: number, bytes: Buffer): Segment
   return { name, format, tableFormat: stored, first, salt, facts, records, end, next, isSealed };
 }
 
-/** The frame has its checksum, so what cannot be decoded was written in a layout of values that is not known here. */
+/**
+ * Decodes a frame's payload. Its checksum was valid, so a failure means an unknown encoding, not corruption.
+ */
 function decodeFrame(name: string, payload: Uint8Array): unknown {
   try {
     return decodeStored(payload);
@@ -112,12 +116,14 @@ function decodeFrame(name: string, payload: Uint8Array): unknown {
   }
 }
 
-/** Whether a log that ends with this segment goes on in it: frames of one segment, and their commands, are of one format. */
+/**
+ * Whether a segment has the current formats, so that the log can append to it. A segment never mixes formats.
+ */
 export function isOfPresentFormat(segment: Segment): boolean {
   return segment.format === logFormat && segment.tableFormat === tableFormat;
 }
 
-/** The error for damage in a file of the log, by name. */
+/** Returns the error for a corrupt log file. */
 export function logDamage(file: string, offset: number, reason: string): FanfoldError {
   const message = `The replica's log is damaged: ${file}, byte ${offset}: ${reason}.`;
   return new FanfoldError("LOG_CORRUPT", message, { details: { file, offset, reason } });

@@ -15,11 +15,11 @@ import type { PaxosLog } from "./paxos-log.js";
 import type { NodeLog } from "./ports.js";
 import type { ReplicaNetwork } from "./replica-network.js";
 
-/** With more replicas, every command waits for more disks than it is worth. */
+/** More replicas would slow down every command for little benefit. */
 export const replicasMax = 9;
 /** How long a change waits for the coordinators that it needs, while nothing is transferred to them. */
 const readyTimeoutMs = 10_000;
-/** Members that are not new have had their time to connect. */
+/** Existing members have already had time to connect, so they get this shorter wait. */
 const settleMs = 2_000;
 const pollMs = 50;
 
@@ -41,7 +41,7 @@ export class MemberChanges {
     this.#with = dependencies;
   }
 
-  /** Logs the roster if it differs from the voters. Call it now and then on the leader. */
+  /** Logs a new roster if it differs from the voters. The leader calls this periodically. */
   reconcile(): void {
     const { log, members } = this.#with;
     const { roster } = log.table;
@@ -75,7 +75,7 @@ export class MemberChanges {
     if (joining !== undefined) await this.#record(before, joining);
     if (step === undefined) {
       const moved = after.find((member) => !before.some((old) => isDeepStrictEqual(old, member)));
-      // A coordinator with a new address is out of reach until it runs there.
+      // A coordinator that moves cannot be reached until it runs at its new address.
       if (moved !== undefined && after.length > 1) await this.#ready(after, undefined, moved.id);
     } else {
       const ready = await this.#ready(after, joining);

@@ -11,11 +11,13 @@ export interface MemberFile {
   readonly members: readonly Member[];
   /** The cluster that the replica was started to join. It is not among `members` then. */
   readonly joins?: string;
-  /** The replica has been added to the cluster that it was started to join. */
+  /** Set once the replica has been added to the cluster in `joins`. */
   readonly hasJoined?: true;
   /** The cluster that has replaced this replica's, in a restore or a recovery. The replica must not run again. */
   readonly fencedBy?: string;
-  /** The cluster that this replica has replaced in a recovery. Its other members are called until that time. */
+  /**
+   * The cluster that this replica has replaced in a recovery. Its other members are told so until `untilMs`.
+   */
   readonly replaces?: {
     readonly clusterId: string;
     readonly urls: readonly string[];
@@ -40,7 +42,7 @@ export async function readMemberFile(files: LogFiles, dir: string): Promise<Memb
   throw new FanfoldError("LOG_CORRUPT", `The list of members in ${path} is damaged.`, { details: { path } });
 }
 
-/** Durable on return. */
+/** Writes the file atomically and durably. */
 export async function writeMemberFile(files: LogFiles, file: MemberFile): Promise<void> {
   const text = `${JSON.stringify({ format: memberFileFormat, ...file })}\n`;
   await (await createWhole(files, memberFileName, Buffer.from(text))).close();

@@ -1,7 +1,7 @@
 /**
- * A replica's view of the coordinators. Paxos decides who votes, and the roster in the job table has their addresses.
- * The addresses that the replica started with take precedence until it is up to date and the log agrees with them: while
- * it catches up, it passes through rosters of the past.
+ * A replica's view of the coordinators. Paxos decides who votes, and the roster in the job table has their
+ * addresses. While the replica catches up, it passes through outdated rosters. So the addresses that it
+ * started with take precedence until it is up to date and the log agrees with them.
  */
 import { isIP } from "node:net";
 import type { Member, Roster } from "@fanfold/scheduler";
@@ -59,7 +59,7 @@ export class Members {
     return this.#log.voters().map((id) => ({ id, url: addresses.get(id) ?? "" }));
   }
 
-  /** Whether the log has dropped this replica, or has never had it. */
+  /** Whether this replica was removed from the cluster, or has not been added yet. */
   get isOutside(): boolean {
     const { id } = this.#place;
     return !this.#log.voters().includes(id) && !this.#logged().some((member) => member.id === id);

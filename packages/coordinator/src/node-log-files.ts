@@ -11,7 +11,7 @@ export class NodeLogFiles implements LogFiles {
     this.#directory = directory;
   }
 
-  /** Makes the directory durably, with those above it, if it is not there. */
+  /** Opens the directory, first creating it and its parents durably if needed. */
   static async open(directory: string): Promise<NodeLogFiles> {
     const path = resolve(directory);
     const highestMade = (await mkdir(path, { recursive: true, mode: 0o700 })) ?? path;
@@ -68,7 +68,7 @@ class NodeLogFile implements LogFile {
     await this.#handle.truncate(size);
   }
 
-  /** fdatasync: it leaves out the times of a file, never its size. */
+  /** Uses fdatasync, which skips the file's timestamps but not its size. */
   async sync(): Promise<void> {
     await this.#handle.datasync();
   }

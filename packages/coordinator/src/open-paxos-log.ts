@@ -1,4 +1,4 @@
-/** Puts a replica together: its storage on disk, its log, its members, and its links to the others. */
+/** Assembles a replica from its storage, its log, its members, and its links to the others. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
@@ -35,7 +35,7 @@ interface Dependencies {
 interface Handlers {
   onBundle(from: string, message: Extract<ReplicaMessage, { digest: string }>): void;
   onJobLog(entries: readonly JobLogEntry[]): void;
-  /** A record is durable, so long after it was handed over. */
+  /** Called when a record is durable, with the time since it was appended. */
   onSynced(elapsedMs: number): void;
   onMembersChanged(): void;
   readonly snapshot: PeerLinks;
@@ -93,7 +93,7 @@ export async function openPaxosLog(
       peers: members.plan.peers,
       token,
       surroundings,
-      // What the disk says counts until the log has been replayed.
+      // Use the stored cluster id until the log has been replayed.
       clusterId: () => paxosLog.clusterId ?? storage.cluster ?? file.joins ?? null,
       formerClusters: () => paxosLog.table.formerClusters,
     },

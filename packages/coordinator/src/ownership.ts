@@ -5,7 +5,7 @@ import type { Peer } from "@fanfold/transport";
 
 export type Caller = Pick<Peer, "role" | "name">;
 
-/** Holders of the secret are `admin`, and those of a client's token without a name are `client`. */
+/** Returns the caller's name, or its role (`admin` or `client`) if its credentials have no name. */
 export function nameOf({ role, name }: Caller): string {
   return name ?? role;
 }

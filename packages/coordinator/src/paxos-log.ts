@@ -24,13 +24,19 @@ import type { CommandLog, CommandLogEvents, LogSummary, NodeLog } from "./ports.
 
 /** A tick of the replica's clock. An election timeout has ten ticks, so a dead leader is replaced within a second. */
 const tickMs = 20;
-/** About as many splits as a new leader takes over in a tick. A checksum or a snapshot of the table takes a similar time. */
+/**
+ * The approximate number of splits that a new leader adopts in one tick. A checksum or a snapshot of the
+ * table takes a similar time.
+ */
 const splitsPerTick = 5_000;
-/** Two seconds: a dead leader must still be replaced while clients wait for one. */
+/**
+ * The maximum allowance for a busy leader, two seconds. A dead leader must still be replaced before clients
+ * give up.
+ */
 const busyTicksMax = 100;
 /** A leader is replaced after two silent rounds of the election, so each gets this fraction of the slack. */
 const slackShare = 0.5;
-/** Several times as long as an election takes. */
+/** How long a replica that has resigned stays out of elections: several times the length of one. */
 const abstentionMs = 3_000;
 
 export interface PaxosLogOptions {
@@ -76,9 +82,9 @@ export class PaxosLog implements CommandLog {
   #clusterId: string | null = null;
   #tickedMs = 0;
   #ballot = "";
-  /** The time that the coordinators add to timeouts because they are late. */
+  /** The time that the coordinators add to timeouts because they are overloaded. */
   slackMs = 0;
-  /** Why this replica cannot apply a decided command. It does nothing after that. */
+  /** Set when this replica cannot apply a decided command. It then stops all work. */
   #stuck: FanfoldError | undefined;
 
   constructor(options: PaxosLogOptions, dependencies: PaxosLogDependencies) {
@@ -242,7 +248,7 @@ export class PaxosLog implements CommandLog {
     try {
       step();
     } catch (error) {
-      // The code that started this replica has been told, and ends it.
+      // This error was already reported to the replica's owner, which stops it.
       if (error !== this.#stuck) throw error;
     }
   }

@@ -1,4 +1,4 @@
-/** Messages of Paxos as bytes: plain msgpack, and nothing reaches the replica that has not the shape of a message. */
+/** Encodes Paxos messages as msgpack, and validates their shape before they reach the replica. */
 import { FanfoldError } from "@fanfold/job";
 import { type Message, messageShape, type Trail } from "@fanfold/paxos";
 import { decodePlain, encodePlain, isCommand } from "@fanfold/protocol";
@@ -24,14 +24,14 @@ export function decodeMessage(bytes: Uint8Array): Message {
     throw new FanfoldError("MESSAGE_INVALID", "a Paxos message is not valid msgpack", { cause });
   }
   if (isMessage(message)) return message;
-  // Asked again for the reason: the trail costs something, and nearly every message is well.
+  // Validate again to find the reason. Recording the path costs time, and nearly all messages are valid.
   const trail: Trail = [];
   isMessage(message, trail);
   const where = trail.reverse().join(" > ");
   throw new FanfoldError("MESSAGE_INVALID", `a Paxos message is malformed at ${where || "its start"}`);
 }
 
-/** Whether a job table can be restored from it. Snapshots are seldom sent, so they may as well be tried. */
+/** Whether a job table can be restored from the bytes. Snapshots are rare, so it simply tries. */
 function isTable(bytes: Uint8Array, trail?: Trail): boolean {
   try {
     JobTable.fromSnapshot(decodePlain(bytes) as TableSnapshot).checksum();

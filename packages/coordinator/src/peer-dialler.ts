@@ -12,9 +12,9 @@ const redialMaxMs = 1_000;
 /** A peer that accepts a connection but does not answer the greeting is frozen, or not a coordinator. */
 const welcomeTimeoutMs = 5_000;
 /**
- * When packets are lost on a path, TCP repeats them at growing intervals. After the path is repaired, it may wait
- * about as long as the path was broken; a new connection does not. So a link is replaced when the peer has not heard
- * this replica for several heartbeats.
+ * A link is replaced if the peer has not heard this replica for this long. After a network outage, TCP's
+ * back-off can delay an old connection for about as long as the outage lasted. A new connection works at
+ * once.
  */
 const unheardMaxMs = 4_000;
 
@@ -79,8 +79,9 @@ export class PeerDialler {
   }
 
   /**
-   * A dial whose packets were lost hangs for seconds, even if the path is repaired meanwhile. So a second one is started
-   * beside it, and replaced at every interval. The first one keeps its full time, which a slow peer needs.
+   * Dials the peer. A dial whose packets were lost hangs for seconds even if the network recovers, so a
+   * second one runs beside it and is restarted at every interval. The first keeps its full timeout, which a
+   * slow peer needs.
    */
   #dial(): void {
     const { url, path, token, frameBytesMax, surroundings } = this.#options;
@@ -112,7 +113,7 @@ export class PeerDialler {
       );
   }
 
-  /** The peer has called, so it can probably be reached: a pause or a hanging dial is cut short. */
+  /** Dials at once, because the peer has just connected to this replica and so is probably reachable. */
   hurry(): void {
     if (this.#dialled !== undefined || this.#health.state.type === "refused") return;
     this.#stopTimer?.();
@@ -190,7 +191,9 @@ export class PeerDialler {
     this.#again();
   }
 
-  /** A peer that closes at once will do so again, so the pauses grow. */
+  /**
+   * Schedules the next dial. The pauses grow, because a peer that closes the link at once will do so again.
+   */
   #again(): void {
     if (this.#isClosed) return;
     this.#stopTimer = this.#options.surroundings.clock.after(this.#pauseMs, () => this.start());

@@ -1,20 +1,20 @@
 /**
- * Decides what to say about the way to a peer, and when: once for each change of its state, however often it is
- * tried. A peer that merely starts a moment later than its dialler is no news; one that refuses is news at once.
+ * Tracks whether a peer is reachable, so that each change of state is logged once. A refusal is reported at
+ * once. Silence is reported only after a delay, because the peer may just be starting.
  */
 
 export type PeerState =
   | { readonly type: "up" }
-  /** Nobody answers, so far without a word about it. */
+  /** The peer does not answer, and this has not been reported yet. */
   | { readonly type: "trying"; readonly sinceMs: number; readonly reason: string }
-  /** And it has been said. */
+  /** The peer does not answer, and this has been reported. */
   | { readonly type: "unreachable"; readonly reason: string }
-  /** Somebody answers, and does not want us. */
+  /** The peer answers, but refuses this replica. */
   | { readonly type: "refused"; readonly reason: string };
 
 export type PeerNews = "unreachable" | "refused" | "up" | undefined;
 
-/** How long nobody may answer before it is worth a warning: a process starts in much less. */
+/** How long a peer may be silent before a warning. A process starts in much less time. */
 export const unreachableAfterMs = 5_000;
 
 export class PeerHealth {
@@ -28,26 +28,26 @@ export class PeerHealth {
     return this.#state;
   }
 
-  /** What to tell people of the peer; undefined while there is nothing to tell. */
+  /** Describes the problem with the peer; undefined if there is none to report. */
   get problem(): string | undefined {
     const state = this.#state;
     if (state.type === "unreachable") return `cannot be reached: ${state.reason}`;
     return state.type === "refused" ? `refuses: ${state.reason}` : undefined;
   }
 
-  /** The peer has welcomed us. */
+  /** Records that the peer has accepted this replica. */
   welcomed(): PeerNews {
     const wasTold = this.#state.type === "unreachable" || this.#state.type === "refused";
     this.#state = { type: "up" };
     return wasTold ? "up" : undefined;
   }
 
-  /** A link that had been up is gone. */
+  /** Records that an established link was lost. */
   lost(reason: string, nowMs: number): void {
     if (this.#state.type === "up") this.#state = { type: "trying", sinceMs: nowMs, reason };
   }
 
-  /** A try to reach it has failed. */
+  /** Records a failed dial. */
   failed(reason: string, nowMs: number): PeerNews {
     const state = this.#state;
     if (state.type === "unreachable") {
@@ -63,7 +63,7 @@ export class PeerHealth {
     return "unreachable";
   }
 
-  /** It has answered that it does not want us. */
+  /** Records that the peer has refused this replica. */
   refused(reason: string): PeerNews {
     if (this.#state.type === "refused" && this.#state.reason === reason) return undefined;
     this.#state = { type: "refused", reason };

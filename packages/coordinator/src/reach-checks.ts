@@ -95,7 +95,10 @@ export class ReachChecks {
     this.#targets.clear();
   }
 
-  /** Returns workers on other hosts: the latest, which have had the fewest checks, but at least one that is reachable. */
+  /**
+   * Chooses workers on other hosts to dial this one. It prefers the newest, which have had the fewest checks,
+   * but includes at least one that is known to be reachable.
+   */
   #partnersOf({ info }: Target): Target[] {
     const others = [...this.#targets.values()].filter((other) => other.info.hostId !== info.hostId);
     const open = others.findLast((other) => this.#isReachedByAll(other.info.workerId));
@@ -125,7 +128,8 @@ export class ReachChecks {
   }
 
   #verdictOn({ dials, reach }: Target): Reach {
-    // Alone on its host, a worker needs nobody to reach it. An earlier verdict still holds for the next one that joins.
+    // No worker on another host has to reach it yet. An earlier "edge" verdict is kept for the next one that
+    // joins.
     if (dials.size === 0) return reach === "edge" ? reach : "open";
     const all = [...dials];
     if (all.some(([from, { isReached }]) => isReached === false && this.#isReachedByAll(from))) return "edge";

@@ -3,8 +3,9 @@
  * each direction has its own link, and a half-open one does no harm. Messages for a peer that is away are dropped,
  * because Paxos repeats them.
  *
- * A replica of the same cluster that is not in the list is dialled back as long as it stays connected. It is new, was
- * removed, or was added while this one was down; either way one of the two has to learn it from the other's log.
+ * A replica of the same cluster that is not in the list is dialled back as long as it stays connected. It is
+ * new, was removed, or was added while this one was down. In each case, one of the two must learn that from
+ * the other's log.
  */
 import { type ErrorReport, FanfoldError } from "@fanfold/job";
 import {
@@ -33,16 +34,16 @@ import { isOtherCluster, type OwnPlace, type ReplicaHello, refusalOf } from "./r
 
 export const replicaPath = "/v1/replica";
 /**
- * A peer that has been silent for this long, and for this many of this replica's own heartbeats, is shown as
- * unreachable. Heartbeats count because a process that was stopped or starved has not read yet what arrived meanwhile.
+ * A peer is shown as unreachable after this much silence, and this many of this replica's own heartbeats. The
+ * heartbeats matter because a process that was paused has not yet read the messages that arrived meanwhile.
  */
 const statusAgeMaxMs = 2_000;
 const silentBeatsMax = 3;
 /** How many bytes may wait for a slow peer. Further messages are dropped, as in a network. */
 const unsentBytesMax: number = 64 * 1024 * 1024;
 /**
- * How many bytes of large Paxos messages may wait; a single message may be larger. So a slow peer does not get the
- * same messages again and again.
+ * The limit on queued bytes of large Paxos messages, although a single message may be larger. It keeps
+ * repeats of the same message from piling up for a slow peer.
  */
 const largePaxosBytesMax: number = 4 * 1024 * 1024;
 /** The largest Paxos message. Its frame has a few bytes more. */
@@ -78,7 +79,7 @@ export interface ReplicaNetworkHandlers {
   onFatal(error: Error): void;
 }
 
-/** Snapshots of the cluster. Each direction between two replicas has its own links. */
+/** The events that cluster snapshots need about links between replicas. Each direction has its own link. */
 export interface PeerLinks {
   /** A link on which this replica sends. */
   peerReached(id: string, send: (message: ReplicaMessage) => void): void;
@@ -86,7 +87,7 @@ export interface PeerLinks {
   /** A link on which the other replica sends. Returns its name here. */
   peerCame(id: string): string;
   peerLeft(link: string, reason: string): void;
-  /** Processes every message after the greeting first. Returns true for messages that are meant for snapshots. */
+  /** Must see every message after the greeting first. Returns true if the message belongs to a snapshot. */
   heardPeer(link: string, message: ReplicaMessage): boolean;
 }
 
@@ -152,7 +153,7 @@ export class ReplicaNetwork {
     this.#redial();
   }
 
-  /** Dials new members, and lets go of former ones. */
+  /** Dials new members, and disconnects from former ones. */
   follow(plan: PeerPlan): void {
     this.#plan = plan;
     // Links that were accepted before the cluster had its name were not checked against it.
@@ -285,7 +286,7 @@ export class ReplicaNetwork {
     return this.#diallers.get(id)?.link?.transferredBytes ?? 0;
   }
 
-  /** Returns why a peer cannot be reached, for people. */
+  /** Describes why a peer cannot be reached. */
   problemOf(id: string): string | undefined {
     return this.#diallers.get(id)?.problem;
   }
@@ -403,7 +404,10 @@ export class ReplicaNetwork {
     return undefined;
   }
 
-  /** If one peer is of another cluster, that peer has the wrong folder. If a quorum is, this replica has it. */
+  /**
+   * If one peer belongs to another cluster, that peer has the wrong data folder. If a quorum does, this
+   * replica has the wrong one.
+   */
   #refusedBy(peer: string, error: ErrorReport, theirs: string | null): void {
     const { id, clusterId, peers } = this.#own();
     if (error.details?.["reason"] === "superseded" && theirs !== null) this.#handlers.onSuperseded?.(theirs);

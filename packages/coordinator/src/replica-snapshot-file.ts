@@ -1,6 +1,6 @@
 /**
- * A log snapshot as a file of its own, named by what is in it: `snapshot-<index>-<digest>`. A second snapshot of the
- * same index never replaces the first under the feet of a log that still names that one.
+ * Stores a log snapshot in a file named `snapshot-<index>-<digest>`. Because of the digest, a second snapshot
+ * of the same index never overwrites one that the log still refers to.
  */
 import { createHash } from "node:crypto";
 import type { LogSnapshot } from "@fanfold/paxos";
@@ -18,12 +18,12 @@ export function snapshotName(snapshot: SnapshotReference): string {
   return `${snapshotPrefix(snapshot.index)}-${snapshot.digest.slice(0, 16)}`;
 }
 
-/** How the names of an index's snapshots begin. */
+/** Returns the file name prefix of the snapshots at an index. */
 export function snapshotPrefix(index: number): string {
   return `snapshot-${String(index).padStart(16, "0")}`;
 }
 
-/** Durable on return. */
+/** Writes a snapshot durably. */
 export async function writeSnapshot(files: LogFiles, snapshot: LogSnapshot): Promise<SnapshotReference> {
   const bytes = encodeStored(snapshot);
   const reference = { index: snapshot.index, digest: digestOf(bytes) };

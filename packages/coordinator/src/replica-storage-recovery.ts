@@ -1,9 +1,9 @@
 /**
- * Decides what a replica's directory says after any crash, and refuses to say anything if part of it is missing.
+ * Recovers a replica's state from its directory, after a normal stop or a crash.
  *
- * A crash may leave: a torn last frame, half-made files, and files that were about to be removed. All of these are
- * cut or passed over. Everything else that does not fit is damage: a replica that starts with less than it
- * acknowledged could break its promises, so the caller has to halt or to let it join anew.
+ * A crash may leave a torn last frame, temporary files, and files that were about to be removed. These are
+ * truncated or ignored. Any other inconsistency is corruption. A replica that starts with less than it
+ * acknowledged could break its promises, so the caller must then stop it or let it join as a new member.
  */
 import { isDeepStrictEqual } from "node:util";
 import type { DurableState, Slot } from "@fanfold/paxos";
@@ -15,14 +15,14 @@ import { noteRecord, type ReplicaFacts, slotsOf } from "./stored-record.js";
 export interface RecoveredReplica {
   readonly stored: DurableState;
   readonly facts: ReplicaFacts;
-  /** Oldest first; the last one is to be continued. */
+  /** The segments, oldest first. The log continues in the last one. */
   readonly segments: readonly Segment[];
-  /** Files that mean nothing any more. */
+  /** Files that are no longer needed. */
   readonly leftovers: readonly string[];
 }
 
 /**
- * What the directory holds; undefined for no log.
+ * Reads the log in a directory. Returns undefined if there is none.
  *
  * @throws `LOG_CORRUPT` with `file` and `offset` for anything that a crash cannot have left.
  */
@@ -64,21 +64,21 @@ async function read(files: LogFiles, first: number): Promise<Segment> {
   return readSegment(name, first, Buffer.from(buffer, byteOffset, byteLength));
 }
 
-/** Where the log starts, by its newest segment: earlier ones may be gone, or about to go. */
+/** Returns the log's first sequence number according to its newest segment. Earlier segments are obsolete. */
 function startOf(newest: Segment): number {
   const facts = { ...newest.facts, remembered: new Map(newest.facts.remembered) };
   for (const record of newest.records) noteRecord(facts, record);
   return facts.firstSequence;
 }
 
-/** The segments from `start` on, none missing. */
+/** Reads the segments from `start` on, and checks that none is missing. */
 async function readRow(files: LogFiles, start: number, firsts: readonly number[]): Promise<Segment[]> {
   const segments: Segment[] = [];
   let next = start;
   for (const first of firsts) {
     if (first < start) continue;
     const before = segments.at(-1);
-    // Frames are missing at the end of the segment before, or whole segments behind it.
+    // Frames are missing at the end of the previous segment, or whole segments after it.
     if (first !== next && before !== undefined && !before.isSealed) {
       throw logDamage(before.name, before.end, `entries ${next} to ${first - 1} are missing`);
     }

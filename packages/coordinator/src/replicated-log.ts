@@ -28,7 +28,10 @@ interface ReplicatedLogDependencies {
   onFatal(error: Error): void;
 }
 
-/** A removed replica stays so long, to tell the new members to workers and clients that know no other address. */
+/**
+ * A removed replica keeps running this long, to give the new members' addresses to workers and clients that
+ * know only this one.
+ */
 const lingerMs = 3_000;
 const fenceIntervalMs = 2_000;
 
@@ -95,7 +98,10 @@ export class ReplicatedLog {
     this.log.resign();
   }
 
-  /** An old majority may come back at any time, and may not know or reach this replica's address. */
+  /**
+   * Tells the members of a replaced cluster to stop. A majority of them may restart at any time, and may be
+   * unable to reach this replica themselves.
+   */
   #fenceFormerMembers(): void {
     const { replaces } = this.#file;
     const { clock } = this.#with;
@@ -116,7 +122,7 @@ export class ReplicatedLog {
     this.#with.onMembersChanged();
   }
 
-  /** Ends this replica for good, because another cluster has taken the place of its own. */
+  /** Stops this replica permanently, because another cluster has replaced its own. */
   fence(successor: string): void {
     if (this.#isOver) return;
     this.#isOver = true;

@@ -1,11 +1,11 @@
 /**
- * Decides when a leader should make way, because the workers cannot reach it although they can reach another coordinator. Paxos sees
- * only the links between coordinators, so it would keep such a leader for ever.
+ * Decides when a leader should step down because the workers can reach another coordinator, but not the
+ * leader. Paxos sees only the links between coordinators, so it would keep such a leader forever.
  */
 
 /** The imbalance must last this long. Workers that have just found a new leader are still counted as searching. */
 const confirmMs = 1_000;
-/** If the next leader is no better, leadership does not go round in circles faster than this. */
+/** The minimum time between resignations, in case the next leader is no better. */
 const pauseMs = 30_000;
 
 export class Resignation {

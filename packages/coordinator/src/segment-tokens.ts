@@ -28,7 +28,10 @@ export class SegmentTokens {
     this.#ofJobs.clear();
   }
 
-  /** Returns false also if the clock has been set back since: others would refuse a token from the future. */
+  /**
+   * Whether a token is recent enough to reuse. It is not if the clock was set back, because others refuse a
+   * token from the future.
+   */
   isFresh(madeMs: number): boolean {
     const ageMs = this.#clock.nowMs() - madeMs;
     return ageMs >= 0 && ageMs < ttlMs / renewals;

@@ -1,9 +1,9 @@
 /**
- * Decides which file the next frame goes to, and which files can go.
+ * Appends frames to a series of segment files, and removes the old ones.
  *
- * The log is a row of segments; only the last is written to. A full one is followed by a new one that starts with a
- * checkpoint: everything but slots that the log says so far. So a segment can be dropped as soon as nobody needs its
- * slots, whatever else is in it. The oldest goes first, or an old vote would come to light behind a newer one.
+ * Only the last segment is written to. When it is full, a new one starts with a checkpoint of everything in
+ * the log except the slots. So a segment can be removed as soon as its slots are not needed. Segments are
+ * removed oldest first; otherwise an old vote could reappear after a newer one was removed.
  */
 import { createWhole, type LogFile, type LogFiles } from "./log-files.js";
 import {
@@ -17,13 +17,13 @@ import {
 import { highestSlotOf, type ReplicaFacts, type StoredRecord } from "./stored-record.js";
 
 export interface SegmentedLogOptions {
-  /** A segment that has grown beyond this is the last one no longer. */
+  /** When a segment exceeds this size, a new one starts. */
   readonly segmentBytesMax: number;
   /** 32 random bits. */
   readonly random: () => number;
 }
 
-/** What is remembered of a segment that is not read any more. */
+/** The metadata that is kept of a closed segment. */
 interface SegmentExtent {
   readonly first: number;
   readonly highestSlot: number;
@@ -43,7 +43,7 @@ export class SegmentedLog {
   readonly #options: SegmentedLogOptions;
   readonly #closed: SegmentExtent[];
   #active: ActiveSegment;
-  /** Of the next frame. */
+  /** The sequence number of the next frame. */
   #sequence: number;
 
   private constructor(
@@ -69,9 +69,9 @@ export class SegmentedLog {
   }
 
   /**
-   * Goes on behind the last frame of `segments`, oldest first. On return everything read is durable: it may have
-   * been in the cache of the system only, and the replica is about to rely on it. Behind segments of an older format
-   * begins a new one.
+   * Continues the log after the last frame of `segments`, which are oldest first. It syncs what was read,
+   * because that may have been only in the page cache, and the replica is about to rely on it. After a
+   * segment in an older format, it starts a new one.
    */
   static async resume(
     files: LogFiles,
@@ -108,21 +108,21 @@ export class SegmentedLog {
   }
 
   /**
-   * Notes that the last frame was synced, for whoever reads the log. Without it, a last frame that goes bad later
-   * could not be told from one that a crash tore. Not synced itself: a lost mark loses no record.
+   * Writes a mark that shows that the last frame was synced. Without it, later corruption of that frame would
+   * look like a torn write. The mark itself is not synced, because losing it loses no record.
    */
   async mark(): Promise<void> {
     const { file, position, salt } = this.#active;
     await file.write(position, encodeMark(salt, this.#sequence));
   }
 
-  /** Where the log could start if slots up to `upTo` are not needed. */
+  /** Returns the first segment that is still needed if the slots up to `upTo` are not. */
   firstNeeded(upTo: number): number {
     const needed = this.#closed.find(({ highestSlot }) => highestSlot > upTo);
     return (needed ?? this.#active).first;
   }
 
-  /** Removes the segments before `first`; only after a record that says so is durable. */
+  /** Removes the segments before `first`. Call it only after the `startsAt` record is durable. */
   async removeBefore(first: number): Promise<void> {
     while (this.#closed[0] !== undefined && this.#closed[0].first < first) {
       await this.#files.remove(segmentName(this.#closed[0].first));
@@ -137,7 +137,7 @@ export class SegmentedLog {
   async #beginSegment(facts: ReplicaFacts): Promise<void> {
     const before = this.#active;
     this.#active = await createSegment(this.#files, this.#options, this.#sequence, facts);
-    // Only now: a seal says that the next segment is durable.
+    // Seal the old segment last, because a seal promises that the next segment is durable.
     await before.file.write(
       before.position,
       encodeRecords(before.salt, this.#sequence, [{ type: "sealed" }]),

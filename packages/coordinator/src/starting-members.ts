@@ -63,8 +63,8 @@ const growAdvice =
   "Start it without --peers. To change the members of a running cluster, use: fanfold cluster add, remove or replace";
 
 /**
- * Compares `--peers` with the members in the folder. Other addresses are accepted only if this replica's own is new as well:
- * the whole cluster may have moved, and the others check the list when it calls.
+ * Compares `--peers` with the members in the folder. Different addresses are accepted only if this replica's
+ * own has changed too. The whole cluster may then have moved, and the others check the list in the handshake.
  *
  * @throws `FOLDER_MISMATCH`
  */
@@ -81,7 +81,7 @@ export function checkPeers(place: ReplicaPlace, members: readonly Member[], isLo
   throw contradiction(place, fact, `Start it without --peers. If ${first.id} has moved, run: ${command}`);
 }
 
-/** Turning on TLS changes the scheme, but is no move. */
+/** Removes the scheme from a URL, because turning on TLS does not change the address. */
 function addressOf(url: string): string {
   return url.replace(/^\w+:\/\//, "");
 }

@@ -1,7 +1,6 @@
 /**
- * Decides whether what a replica finds on its disk is a log of job tables that this build can go on with: every command
- * is of a kind it knows and fits that kind, and the snapshot is a table. Asked before the replica joins the others, and
- * before anything in the folder is changed.
+ * Checks that this build can read a stored log: that every command is known and well formed, and that the
+ * snapshot is a job table. It runs before the replica joins the others or changes its folder.
  */
 import { join } from "node:path";
 import type { FanfoldError } from "@fanfold/job";
@@ -11,7 +10,7 @@ import { JobTable, type TableSnapshot, tableFormatsRead } from "@fanfold/schedul
 import { formatUnsupported } from "./log-format.js";
 import { snapshotPrefix } from "./replica-snapshot-file.js";
 
-/** @throws `FORMAT_UNSUPPORTED` with the `path` and the `index` of what another build has written. */
+/** @throws `FORMAT_UNSUPPORTED` with the `path` and `index` of the unreadable entry. */
 export function checkStoredTable(directory: string, { slots, snapshot }: DurableState): void {
   const covered = snapshot?.index ?? 0;
   if (snapshot !== undefined) {
@@ -20,7 +19,7 @@ export function checkStoredTable(directory: string, { slots, snapshot }: Durable
     if (problem !== undefined) throw unreadable(path, problem);
   }
   for (const [index, { entry }] of slots) {
-    // Behind a snapshot, slots only wait to be dropped.
+    // Slots that the snapshot covers are never applied again.
     if (entry.type !== "command" || index <= covered) continue;
     const problem = commandProblem(entry.command);
     if (problem !== undefined) throw unreadable(directory, `entry ${index}, ${problem}`);

@@ -1,6 +1,7 @@
 /**
- * Makes the data folder of a new cluster that continues an old one: from a backup, or from the log of a surviving
- * replica. The new cluster has one member and a name of its own, so the old members are refused and workers start afresh.
+ * Creates the data folder of a new cluster that continues an old one, from a backup or from the log of a
+ * surviving replica. The new cluster has one member and a new id, so the old members are refused and workers
+ * start afresh.
  */
 import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -36,10 +37,16 @@ export interface Survivor extends Predecessor {
 
 /** The log that a recovery has replaced. */
 const oldLogFolder = "replica.old";
-/** Epochs are indexes of the log and part of file names. The new log starts far behind any that the old cluster has used since. */
+/**
+ * The new log starts this far after the old one, so that it reuses none of the old cluster's epochs. Epochs
+ * are log indexes, and appear in file names.
+ */
 const indexGap = 10_000_000;
 
-/** Each call carries the secret, and addresses are given to other machines in the end. */
+/**
+ * How long the old members are contacted. This is limited, because each call carries the secret and addresses
+ * are eventually reassigned.
+ */
 const fencingMs: number = 30 * 24 * 3_600_000;
 
 /** Reads the table that `takeBackup` has returned. @throws `FORMAT_UNSUPPORTED` */
@@ -83,8 +90,8 @@ export async function readSurvivor(dataDir: string): Promise<Survivor> {
 }
 
 /**
- * Applies also the entries that the replica has only voted for, since a client may have been told of them. If one was
- * never decided it does no harm, because every command is valid in every state.
+ * Rebuilds the table, including the entries that the replica has only voted for, since a client may have been
+ * told of them. An entry that was never decided does no harm, because every command is valid in every state.
  */
 function replay({ snapshot, slots }: DurableState): Omit<Survivor, "id" | "members"> {
   const table =

@@ -1,4 +1,4 @@
-/** The same storage, with every append timed: from a record being handed over to its being durable. */
+/** Wraps a storage to measure the time from each append until it is durable. */
 import type { PaxosStorage } from "@fanfold/paxos";
 import type { Clock } from "@fanfold/transport";
 

@@ -44,7 +44,7 @@ export interface CoordinatorInside {
   readonly id: string;
   /** The address of each replica; empty for a coordinator without replicas. It changes with the members. */
   readonly peers: ReadonlyMap<string, string>;
-  /** The names under which it may be called, besides loopback and bare addresses. */
+  /** The host names that clients may use, besides loopback and bare addresses. */
   readonly hostNames: ReadonlySet<string>;
   /** Identifies callers. */
   readonly authenticator: Authenticator;

@@ -4,15 +4,18 @@
  */
 
 export interface WorkerLateness {
-  /** From the regularity of its heartbeats so far. */
+  /** The slack that the regularity of its past heartbeats calls for. */
   readonly slackMs: number;
   /** Whether its link is open, and silent for longer than it should be. */
   readonly isLate: boolean;
 }
 
-/** This fraction of the workers is many, but never a single one. */
+/** The fraction of the workers that counts as "many". It is always at least two workers. */
 const manyShare = 0.25;
-/** How many further leases are granted while many workers are silent. They may all have lost power. */
+/**
+ * How many extra leases to wait while many workers are silent. The wait is limited, because they may all have
+ * lost power.
+ */
 const leasesWhileManySilent = 3;
 
 export class WorkerPatience {
@@ -29,7 +32,7 @@ export class WorkerPatience {
   update(workers: readonly WorkerLateness[], ownSlackMs: number, nowMs: number): void {
     const many = Math.max(2, Math.ceil(manyShare * workers.length));
     const usualMs = workers.map(({ slackMs }) => slackMs).sort((a, b) => b - a)[many - 1] ?? 0;
-    // The last of them need some time to come back too.
+    // Extend the wait a little, so that the last of them have time to return.
     if (workers.filter(({ isLate }) => isLate).length >= many) this.#manyLateUntilMs = nowMs + this.#leaseMs;
     const burstMs = nowMs < this.#manyLateUntilMs ? leasesWhileManySilent * this.#leaseMs : 0;
     this.slackMs = Math.max(ownSlackMs, usualMs, burstMs);

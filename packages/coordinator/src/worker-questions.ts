@@ -1,4 +1,4 @@
-/** Passes a client's question on to the workers, and returns the first yes. */
+/** Forwards a client's question to the workers, and returns the first positive answer. */
 import {
   profileMsMax,
   profileSlackMs,

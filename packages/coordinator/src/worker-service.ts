@@ -31,9 +31,11 @@ import { WorkerPatience } from "./worker-patience.js";
 
 export const workerPath = "/v1/worker";
 
-/** A worker counts as lost at this value of phi, which is wrong once in a hundred million silences. */
+/** A worker counts as lost at this value of phi, which means a chance of 10^-8 that it is only late. */
 const deadPhi = 8;
-/** The fraction of the lease below which silence is never suspicious, however regular a worker was before. */
+/**
+ * A silence shorter than this fraction of the lease is never suspicious, however regular a worker was before.
+ */
 const patienceShare = 0.5;
 
 /**
@@ -69,7 +71,7 @@ export interface WorkerServiceDependencies {
   confirmLeading(): Promise<void>;
   onProbed(workerId: string, answer: Probed): void;
   onAnswered(workerId: string, answer: QuestionAnswered): void;
-  /** Describes the leader, for people. */
+  /** Describes the current leader, for messages. */
   leaderText(): string;
   handle(input: SchedulerInput): void;
   onJobLog(entries: readonly JobLogEntry[]): void;
@@ -191,7 +193,7 @@ export class WorkerService {
     return this.#sessions.get(workerId)?.skew.field ?? {};
   }
 
-  /** Returns how certainly a worker is dead: 0 when it has just been heard. */
+  /** Returns the suspicion level (phi) of a worker: 0 if it has just been heard. */
   phiOf(workerId: string, nowMs: number): number {
     const session = this.#sessions.get(workerId);
     return session === undefined ? Number.POSITIVE_INFINITY : this.#phiOf(session, nowMs);
@@ -216,7 +218,7 @@ export class WorkerService {
     return nowMs - heardMs > lateIntervals * this.#options.heartbeatIntervalMs;
   }
 
-  /** Takes any message as a sign of life, whether it was due or not. */
+  /** Any message counts as a sign of life, not only heartbeats. */
   #phiOf({ detector, heardMs }: Session, nowMs: number): number {
     const atMs = nowMs - this.slackMs;
     return atMs - heardMs < this.#options.leaseMs * patienceShare ? 0 : detector.phi(atMs);
@@ -237,7 +239,8 @@ export class WorkerService {
     const late = new Set(sessions.filter((each) => each.link !== undefined && this.#isLate(each, nowMs)));
     const workers = sessions.map((each) => ({ slackMs: each.lateness.slackMs, isLate: late.has(each) }));
     this.#patience.update(workers, ownSlackMs, nowMs);
-    // If most are silent while the coordinators are in time, the way to this one may be broken.
+    // If most workers are silent while the coordinators are on time, this coordinator may be cut off from
+    // them.
     const isCutOff = !wasFrozen && ownSlackMs === 0 && 2 * late.size > sessions.length;
     for (const session of sessions) {
       const isDead = !wasFrozen && this.#phiOf(session, nowMs) >= deadPhi;
@@ -348,7 +351,8 @@ export class WorkerService {
     const { epoch, members, confirmLeading, leaderText } = this.#dependencies;
     const isBehind =
       followed?.clusterId === members().clusterId && followed.epoch > (epoch() ?? Number.POSITIVE_INFINITY);
-    // Either this leader has been replaced and does not know it, or the log was put back to a copy. Only a quorum can tell.
+    // Either this leader has been replaced and does not know it, or the log was restored from an older copy.
+    // Only a quorum can tell.
     if (isBehind)
       confirmLeading().then(
         () => link.isOpen && welcome(true),
