@@ -111,6 +111,7 @@ const floors: Readonly<Record<string, readonly string[]>> = {
   ],
   storage: ["survey", "output", "input", "formats", "stores", "bytes"],
   scheduler: ["leader", "health", "view", "attempts", "table", "messages"],
+  coordinator: ["admin", "clients", "view", "workers", "bundles", "log", "peers", "disk"],
   worker: ["daemon", "pool", "executor", "shuffle"],
   fanfold: ["workbench", "client", "submission", "testing", "laws"],
 };

@@ -18,8 +18,8 @@ import {
   workerCodec,
 } from "@fanfold/protocol";
 import { readRecords } from "@fanfold/storage";
-import { encodeNewSegment, encodeRecords, readSegment } from "../../packages/coordinator/src/log-segment.js";
-import { noFacts } from "../../packages/coordinator/src/stored-record.js";
+import { encodeNewSegment, encodeRecords, readSegment } from "../../packages/coordinator/src/disk/log-segment.js";
+import { noFacts } from "../../packages/coordinator/src/disk/stored-record.js";
 import { SegmentReader } from "../../packages/dataflow/src/segment/segment-reader.js";
 import { SegmentWriter } from "../../packages/dataflow/src/segment/segment-writer.js";
 import { RecordFileSink } from "../../packages/storage/src/formats/binary/record-file.js";

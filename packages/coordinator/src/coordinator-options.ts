@@ -1,9 +1,9 @@
 /** The options and dependencies of a coordinator. */
 import type { Surroundings } from "@fanfold/transport";
-import type { Issuer } from "./enrolment.js";
-import type { LogFiles } from "./log-files.js";
+import type { Issuer } from "./admin/enrolment.js";
+import type { LogFiles } from "./disk/log-files.js";
 import type { NodeLog } from "./ports.js";
-import type { ReplicaPlace } from "./starting-members.js";
+import type { ReplicaPlace } from "./log/starting-members.js";
 import type { CoordinatorWatcher } from "./watcher.js";
 
 export interface CoordinatorOptions {

@@ -30,28 +30,28 @@ import {
   type Surroundings,
   systemSurroundings,
 } from "@fanfold/transport";
-import { type AdminRequest, administer } from "./administration.js";
-import { BundleReplicas } from "./bundle-replicas.js";
-import { BundleStore } from "./bundle-store.js";
-import { ClientService } from "./client-service.js";
-import { ClusterChecks } from "./cluster-checks.js";
+import { type AdminRequest, administer } from "./admin/administration.js";
+import { BundleReplicas } from "./bundles/bundle-replicas.js";
+import { BundleStore } from "./bundles/bundle-store.js";
+import { ClientService } from "./clients/client-service.js";
+import { ClusterChecks } from "./admin/cluster-checks.js";
 import { newClusterId } from "./cluster-id.js";
-import { ClusterSnapshot } from "./cluster-snapshot.js";
-import { clusterView, leaderText } from "./cluster-view.js";
-import { clusterWorkers } from "./cluster-workers.js";
+import { ClusterSnapshot } from "./view/cluster-snapshot.js";
+import { clusterView, leaderText } from "./view/cluster-view.js";
+import { clusterWorkers } from "./view/cluster-workers.js";
 import type { CoordinatorDependencies, CoordinatorOptions } from "./coordinator-options.js";
-import { coordinatorState } from "./coordinator-state.js";
+import { coordinatorState } from "./view/coordinator-state.js";
 import { Engine } from "./engine.js";
-import { Enrolment } from "./enrolment.js";
-import { EventHistory } from "./event-history.js";
-import { MemoryLog } from "./memory-log.js";
-import { openPaxosLog } from "./open-paxos-log.js";
+import { Enrolment } from "./admin/enrolment.js";
+import { EventHistory } from "./view/event-history.js";
+import { MemoryLog } from "./log/memory-log.js";
+import { openPaxosLog } from "./log/open-paxos-log.js";
 import { performEffect } from "./perform-effect.js";
 import type { CommandLog, CommandLogEvents } from "./ports.js";
-import type { ReplicaNetwork } from "./replica-network.js";
-import type { ReplicatedLog } from "./replicated-log.js";
+import type { ReplicaNetwork } from "./peers/replica-network.js";
+import type { ReplicatedLog } from "./log/replicated-log.js";
 import type { CoordinatorInside, CoordinatorWatcher } from "./watcher.js";
-import { WorkerService } from "./worker-service.js";
+import { WorkerService } from "./workers/worker-service.js";
 
 const defaultHeartbeatIntervalMs = 500;
 /** Ten heartbeats, because a machine under full load may miss several. */

@@ -1,9 +1,9 @@
-export { BundleStore } from "./bundle-store.js";
+export { BundleStore } from "./bundles/bundle-store.js";
 export { Coordinator } from "./coordinator.js";
-export type { CertificateWish, Issuer } from "./enrolment.js";
-export type { LogFile, LogFiles } from "./log-files.js";
-export { replicasMax } from "./member-changes.js";
-export type { Caller } from "./ownership.js";
+export type { CertificateWish, Issuer } from "./admin/enrolment.js";
+export type { LogFile, LogFiles } from "./disk/log-files.js";
+export { replicasMax } from "./log/member-changes.js";
+export type { Caller } from "./clients/ownership.js";
 export type { NodeLog } from "./ports.js";
 export {
   hasLog,
@@ -12,5 +12,5 @@ export {
   type Survivor,
   tableOfBackup,
   writeSuccessor,
-} from "./successor-folder.js";
+} from "./admin/successor-folder.js";
 export type { CoordinatorInside, CoordinatorWatcher, JobVerb, WatchedEvent } from "./watcher.js";

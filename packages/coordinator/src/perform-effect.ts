@@ -1,10 +1,10 @@
 /** Sends the scheduler's effects to workers and clients. */
 import type { Clock } from "@fanfold/transport";
-import type { ClientService } from "./client-service.js";
+import type { ClientService } from "./clients/client-service.js";
 import type { OutwardEffect } from "./engine.js";
-import type { EventHistory } from "./event-history.js";
+import type { EventHistory } from "./view/event-history.js";
 import type { NodeLog } from "./ports.js";
-import type { WorkerService } from "./worker-service.js";
+import type { WorkerService } from "./workers/worker-service.js";
 
 export interface EffectTargets {
   readonly workers: WorkerService;

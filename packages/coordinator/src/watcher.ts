@@ -8,8 +8,8 @@ import type { ClusterSummary, HostLoad, JobLogEntry, WorkerQuestion, WorkersAnsw
 import type { JobSummary, JobTable, RequestOutcome, SchedulerInput, WorkerSummary } from "@fanfold/scheduler";
 import type { Authenticator, LinkCut } from "@fanfold/transport";
 import type { OutwardEffect } from "./engine.js";
-import type { EventHistory } from "./event-history.js";
-import type { Caller } from "./ownership.js";
+import type { EventHistory } from "./view/event-history.js";
+import type { Caller } from "./clients/ownership.js";
 
 /** Requests that can be made for a job. */
 export type JobVerb = "cancel" | "pause" | "resume" | "retry";

@@ -3,8 +3,8 @@ import { createHash } from "node:crypto";
 import type { ReplicaMessage } from "@fanfold/protocol";
 import type { Clock } from "@fanfold/transport";
 import { beforeEach, describe, expect, it } from "vitest";
-import { BundleReplicas } from "../src/bundle-replicas.js";
-import { BundleStore } from "../src/bundle-store.js";
+import { BundleReplicas } from "../src/bundles/bundle-replicas.js";
+import { BundleStore } from "../src/bundles/bundle-store.js";
 
 const code = Buffer.from("export default {};");
 const digest = createHash("sha256").update(code).digest("hex");

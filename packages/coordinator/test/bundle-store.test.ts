@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { BundleStore } from "../src/bundle-store.js";
+import { BundleStore } from "../src/bundles/bundle-store.js";
 
 const code = Buffer.from("export default {};");
 const digest = createHash("sha256").update(code).digest("hex");

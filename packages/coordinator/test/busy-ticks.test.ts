@@ -1,6 +1,6 @@
 import type { JobTable } from "@fanfold/scheduler";
 import { expect, it } from "vitest";
-import { busyTicksOf } from "../src/paxos-log.js";
+import { busyTicksOf } from "../src/log/paxos-log.js";
 
 it.each([
   [[16, 256], 0],

@@ -1,5 +1,5 @@
 // Promises one ballot after the other in the folder it is given, and prints each once it is acknowledged, until killed.
-import { ReplicaStorage } from "../dist/replica-storage.js";
+import { ReplicaStorage } from "../dist/disk/replica-storage.js";
 
 const { storage } = await ReplicaStorage.open(
   process.argv[2],

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { splits } from "../../scheduler/test/driver.js";
 import { spec } from "../../scheduler/test/specs.js";
 import { Engine } from "../src/engine.js";
-import { MemoryLog } from "../src/memory-log.js";
+import { MemoryLog } from "../src/log/memory-log.js";
 
 it("logs which workers have left after draining, so that every replica knows", () => {
   const proposed: Command[] = [];

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { createWhole, type LogFiles } from "../src/log-files.js";
-import { NodeLogFiles } from "../src/node-log-files.js";
+import { createWhole, type LogFiles } from "../src/disk/log-files.js";
+import { NodeLogFiles } from "../src/disk/node-log-files.js";
 import { randomOf, SimulatedDisk } from "./simulated-disk.js";
 
 let directory: string;

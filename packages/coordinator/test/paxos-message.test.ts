@@ -5,8 +5,8 @@ import type { Command } from "@fanfold/scheduler";
 import type { Clock } from "@fanfold/transport";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { PaxosLog } from "../src/paxos-log.js";
-import { decodeMessage, encodeMessage } from "../src/paxos-message.js";
+import { PaxosLog } from "../src/log/paxos-log.js";
+import { decodeMessage, encodeMessage } from "../src/log/paxos-message.js";
 
 const members = ["a", "b", "c"];
 const silent = { debug: nothing, info: nothing, warn: nothing, error: nothing };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { PeerHealth, unreachableAfterMs } from "../src/peer-health.js";
+import { PeerHealth, unreachableAfterMs } from "../src/peers/peer-health.js";
 
 describe("the way to a peer", () => {
   it("is no news while the peer may merely be starting", () => {

@@ -1,6 +1,6 @@
 import { systemSurroundings } from "@fanfold/transport";
 import { expect, it } from "vitest";
-import { ReachChecks } from "../src/reach-checks.js";
+import { ReachChecks } from "../src/workers/reach-checks.js";
 
 /** Returns the workers that count as edge when all have joined, and again after the network was repaired. */
 function edgesOf(ids: readonly string[], reaches: (from: string, to: string) => boolean): string[][] {

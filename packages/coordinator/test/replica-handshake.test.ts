@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { helloTo, type OwnPlace, refusalOf } from "../src/replica-handshake.js";
+import { helloTo, type OwnPlace, refusalOf } from "../src/peers/replica-handshake.js";
 
 const peers = new Map([
   ["a", "ws://127.0.0.1:1"],

@@ -1,7 +1,7 @@
 /** A replica's storage over several lives on one simulated disk, judged by what it acknowledged. */
 import { isDeepStrictEqual } from "node:util";
 import { type DurableRecord, type DurableState, emptyStorage, recoverState } from "@fanfold/paxos";
-import { ReplicaStorage } from "../src/replica-storage.js";
+import { ReplicaStorage } from "../src/disk/replica-storage.js";
 import type { Fault, Random, SimulatedDisk } from "./simulated-disk.js";
 import type { Action } from "./stored-values.js";
 

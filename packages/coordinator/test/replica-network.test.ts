@@ -4,7 +4,7 @@ import { FanfoldError } from "@fanfold/job";
 import { frameBytesMax, type PeerMessage } from "@fanfold/protocol";
 import { type Listener, listen, refusedPeerText, systemSurroundings } from "@fanfold/transport";
 import { afterEach, describe, expect, it } from "vitest";
-import { ReplicaNetwork } from "../src/replica-network.js";
+import { ReplicaNetwork } from "../src/peers/replica-network.js";
 
 interface Settings {
   readonly token?: string;

@@ -1,6 +1,6 @@
 import { type Answer, MemoryNetwork, PaxosNode } from "@fanfold/paxos";
 import { describe, expect, it } from "vitest";
-import { ReplicaStorage } from "../src/replica-storage.js";
+import { ReplicaStorage } from "../src/disk/replica-storage.js";
 import { type Random, randomOf, SimulatedDisk } from "./simulated-disk.js";
 
 const ids = ["a", "b", "c"];

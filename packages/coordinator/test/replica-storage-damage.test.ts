@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { type DurableRecord, type DurableState, recoverState } from "@fanfold/paxos";
 import { describe, expect, it } from "vitest";
-import { frameAt } from "../src/log-frame.js";
-import { readSegment } from "../src/log-segment.js";
-import { type OpenedReplicaStorage, ReplicaStorage } from "../src/replica-storage.js";
+import { frameAt } from "../src/disk/log-frame.js";
+import { readSegment } from "../src/disk/log-segment.js";
+import { type OpenedReplicaStorage, ReplicaStorage } from "../src/disk/replica-storage.js";
 import { randomOf, SimulatedDisk } from "./simulated-disk.js";
 
 const segmentBytesMax = 900;

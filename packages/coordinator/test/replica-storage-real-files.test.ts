@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { ReplicaStorage } from "../src/replica-storage.js";
+import { ReplicaStorage } from "../src/disk/replica-storage.js";
 
 let dir: string;
 

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { type DurableRecord, recoverState } from "@fanfold/paxos";
 import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { ReplicaStorage } from "../src/replica-storage.js";
-import { decodeStored, encodeStored } from "../src/stored-record.js";
+import { ReplicaStorage } from "../src/disk/replica-storage.js";
+import { decodeStored, encodeStored } from "../src/disk/stored-record.js";
 import { randomOf, SimulatedDisk } from "./simulated-disk.js";
 import { durableRecord } from "./stored-values.js";
 

@@ -3,7 +3,7 @@
  * cut into pieces of which any subset arrives, in a file of any size between; each change of a name arrives or not,
  * independently. A crash of the process alone keeps everything. The n-th operation can be the last one, or fail.
  */
-import type { LogFile, LogFiles } from "../src/log-files.js";
+import type { LogFile, LogFiles } from "../src/disk/log-files.js";
 
 type Change =
   | { readonly type: "write"; readonly position: number; readonly bytes: Uint8Array }

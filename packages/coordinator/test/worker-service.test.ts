@@ -4,8 +4,8 @@ import { protocolVersion } from "@fanfold/protocol";
 import type { SchedulerInput } from "@fanfold/scheduler";
 import type { Link, LinkHandlers, Peer } from "@fanfold/transport";
 import { describe, expect, it } from "vitest";
-import { ClusterSnapshot } from "../src/cluster-snapshot.js";
-import { WorkerService } from "../src/worker-service.js";
+import { ClusterSnapshot } from "../src/view/cluster-snapshot.js";
+import { WorkerService } from "../src/workers/worker-service.js";
 
 const intervalMs = 500;
 const insider = { role: "admin", name: undefined, expiresMs: undefined } as const;

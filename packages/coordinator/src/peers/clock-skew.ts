@@ -1,6 +1,6 @@
 /** Measures how far the clock at the other end of a link is ahead of this one, from the times in its heartbeats. */
 import { type Clock, clockSkewText, clockSkewToldMs } from "@fanfold/transport";
-import type { NodeLog } from "./ports.js";
+import type { NodeLog } from "../ports.js";
 
 /**
  * The skew is the largest difference within this window, because a delayed message makes its sender's clock

@@ -29,7 +29,7 @@ import {
 } from "@fanfold/transport";
 import { ClockSkew } from "./clock-skew.js";
 import { PeerDialler } from "./peer-dialler.js";
-import type { NodeLog } from "./ports.js";
+import type { NodeLog } from "../ports.js";
 import { isOtherCluster, type OwnPlace, type ReplicaHello, refusalOf } from "./replica-handshake.js";
 
 export const replicaPath = "/v1/replica";

@@ -17,8 +17,8 @@ import {
 } from "@fanfold/protocol";
 import { admissionRefusal, type InvitedRole } from "@fanfold/scheduler";
 import { type Authenticator, type Clock, grantOf, isSameToken, type Peer } from "@fanfold/transport";
-import type { PaxosLog } from "./paxos-log.js";
-import type { NodeLog } from "./ports.js";
+import type { PaxosLog } from "../log/paxos-log.js";
+import type { NodeLog } from "../ports.js";
 
 export interface CertificateWish {
   readonly name: string;

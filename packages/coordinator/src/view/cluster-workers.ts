@@ -2,7 +2,7 @@
 import { resourceText } from "@fanfold/job";
 import type { ClusterWorker } from "@fanfold/protocol";
 import type { WorkerSummary } from "@fanfold/scheduler";
-import type { WorkerService } from "./worker-service.js";
+import type { WorkerService } from "../workers/worker-service.js";
 
 export function clusterWorkers(
   service: WorkerService,

@@ -9,7 +9,7 @@ import type {
 } from "@fanfold/protocol";
 import type { WorkerInfo } from "@fanfold/scheduler";
 import { clockSkewText, clockSkewToldMs, type Surroundings } from "@fanfold/transport";
-import { WorkerQuestions } from "./worker-questions.js";
+import { WorkerQuestions } from "../workers/worker-questions.js";
 
 type Step = Exclude<Probe["step"], "reach">;
 

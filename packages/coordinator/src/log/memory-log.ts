@@ -3,7 +3,7 @@
  * runs.
  */
 import { type Command, JobTable } from "@fanfold/scheduler";
-import type { CommandLog, CommandLogEvents, LogSummary } from "./ports.js";
+import type { CommandLog, CommandLogEvents, LogSummary } from "../ports.js";
 
 export class MemoryLog implements CommandLog {
   readonly table: JobTable = new JobTable();

@@ -12,14 +12,14 @@ import { decodeCommand, decodePlain, encodePlain } from "@fanfold/protocol";
 import { JobTable, type Member, successorTable, type TableSnapshot } from "@fanfold/scheduler";
 import { syncFolder } from "@fanfold/storage";
 import { type Surroundings, systemSurroundings } from "@fanfold/transport";
-import { newClusterId } from "./cluster-id.js";
-import { type MemberFile, memberFileName, readMemberFile, writeMemberFile } from "./member-file.js";
-import { NodeLogFiles } from "./node-log-files.js";
-import { logFolder, newLogFolder } from "./open-paxos-log.js";
-import { ReplicaStorage } from "./replica-storage.js";
-import { recoverReplica } from "./replica-storage-recovery.js";
-import { fenced } from "./starting-members.js";
-import { checkStoredTable } from "./stored-table.js";
+import { newClusterId } from "../cluster-id.js";
+import { type MemberFile, memberFileName, readMemberFile, writeMemberFile } from "../disk/member-file.js";
+import { NodeLogFiles } from "../disk/node-log-files.js";
+import { logFolder, newLogFolder } from "../log/open-paxos-log.js";
+import { ReplicaStorage } from "../disk/replica-storage.js";
+import { recoverReplica } from "../disk/replica-storage-recovery.js";
+import { fenced } from "../log/starting-members.js";
+import { checkStoredTable } from "../disk/stored-table.js";
 
 /** The state of the old cluster. */
 export interface Predecessor {

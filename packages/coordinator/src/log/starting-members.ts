@@ -3,7 +3,7 @@ import { FanfoldError } from "@fanfold/job";
 import type { DurableState } from "@fanfold/paxos";
 import type { ClusterMembers } from "@fanfold/protocol";
 import type { Member } from "@fanfold/scheduler";
-import type { MemberFile } from "./member-file.js";
+import type { MemberFile } from "../disk/member-file.js";
 
 export interface ReplicaPlace {
   readonly id: string;

@@ -21,9 +21,9 @@ import {
   type Peer,
   type Route,
 } from "@fanfold/transport";
-import { ClockSkew } from "./clock-skew.js";
-import type { ClusterSnapshot } from "./cluster-snapshot.js";
-import type { NodeLog } from "./ports.js";
+import { ClockSkew } from "../peers/clock-skew.js";
+import type { ClusterSnapshot } from "../view/cluster-snapshot.js";
+import type { NodeLog } from "../ports.js";
 import { ReachChecks } from "./reach-checks.js";
 import { SegmentTokens } from "./segment-tokens.js";
 import { type Hello, helloRefusal, schedulerInputOf } from "./worker-inputs.js";

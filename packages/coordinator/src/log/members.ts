@@ -6,8 +6,8 @@
 import { isIP } from "node:net";
 import type { Member, Roster } from "@fanfold/scheduler";
 import { hostOfUrl, isWildcardUrl } from "@fanfold/transport";
-import type { MemberFile } from "./member-file.js";
-import type { PeerPlan } from "./replica-network.js";
+import type { MemberFile } from "../disk/member-file.js";
+import type { PeerPlan } from "../peers/replica-network.js";
 import type { ReplicaPlace } from "./starting-members.js";
 
 export interface LoggedMembers {

@@ -1,9 +1,9 @@
 /** Describes a coordinator for a snapshot of the cluster. */
 import type { CoordinatorState } from "@fanfold/protocol";
 import { shownState } from "@fanfold/scheduler";
-import type { Engine } from "./engine.js";
-import type { CommandLog } from "./ports.js";
-import type { WorkerService } from "./worker-service.js";
+import type { Engine } from "../engine.js";
+import type { CommandLog } from "../ports.js";
+import type { WorkerService } from "../workers/worker-service.js";
 
 export function coordinatorState(
   log: CommandLog,

@@ -20,7 +20,7 @@ import {
 import { decodeCommand, decodePlain, encodeCommand, encodePlain } from "@fanfold/protocol";
 import { type Command, JobTable, type TableEvent, type TableSnapshot } from "@fanfold/scheduler";
 import type { Cancel, Clock } from "@fanfold/transport";
-import type { CommandLog, CommandLogEvents, LogSummary, NodeLog } from "./ports.js";
+import type { CommandLog, CommandLogEvents, LogSummary, NodeLog } from "../ports.js";
 
 /** A tick of the replica's clock. An election timeout has ten ticks, so a dead leader is replaced within a second. */
 const tickMs = 20;
