@@ -1,9 +1,9 @@
 /**
  * Decides what this replica promises and accepts: the acceptor of "Paxos Made Simple" §2.2, for all slots at once.
  *
- * One promise covers the whole log, so a leader runs phase 1 once per term. `promised` and the ballot of each vote are
- * kept apart. Acknowledgements are cumulative within a term: one number says how far this replica has voted, so
- * the leader keeps one number a follower, and a lost acknowledgement is made good by the next.
+ * One promise covers the whole log, so a leader runs phase 1 once per term. `promised` is stored separately
+ * from the ballot of each vote. Acknowledgements are cumulative within a term, so the leader keeps one number
+ * per follower, and a later acknowledgement makes up for a lost one.
  */
 import { type Ballot, compareBallots, zeroBallot } from "./ballot.js";
 import type { DurableState } from "./durable.js";
@@ -12,7 +12,7 @@ import type { Accept, Slot } from "./messages.js";
 import type { Outbox } from "./outbox.js";
 import type { Rules } from "./rules.js";
 
-/** The term this acceptor votes in: its ballot, and how far the votes reach. */
+/** The term that this acceptor votes in: its ballot, and the extent of its votes. */
 interface Term {
   readonly ballot: Ballot;
   /** Every slot from the term's first up to here has this acceptor's vote, or the leader has a quorum without it. */
@@ -85,7 +85,10 @@ export class ReplicaAcceptor {
     return this.#with.rules.acknowledged(this.#term.runEnd, this.#term.lastReceived);
   }
 
-  /** `counted`: the last slot for which the term's leader has a quorum of votes without this one. */
+  /**
+   * Extends the gapless run of votes. `counted` is the last slot for which the leader has a quorum without
+   * this vote.
+   */
   #extendRun(counted: number): void {
     const term = this.#term;
     term.runEnd = Math.max(term.runEnd, counted);

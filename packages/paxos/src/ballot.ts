@@ -1,9 +1,9 @@
 /**
- * Decides which of two attempts to lead is the later one.
+ * Ballots, which order the attempts of replicas to lead.
  *
- * A ballot is a proposal number of "Paxos Made Simple" §2.2: totally ordered, and never used by two replicas,
- * because the replica's name breaks ties. It doubles as the epoch that fences a leader's orders: whoever has seen a
- * later ballot refuses the earlier one.
+ * A ballot is a proposal number of "Paxos Made Simple" §2.2. Ballots are totally ordered, and unique to one
+ * replica because its name breaks ties. A ballot also fences a leader's orders: a node that has seen a later
+ * ballot refuses the earlier one.
  */
 
 /** The name of a replica; unique in a cluster, never reused for another machine. */
@@ -30,7 +30,7 @@ export function laterBallot(a: Ballot, b: Ballot): Ballot {
   return compareBallots(a, b) >= 0 ? a : b;
 }
 
-/** `round.replica`, for logs and messages to people. */
+/** Formats a ballot as `round.replica`, for logs and messages. */
 export function formatBallot(ballot: Ballot): string {
   return `${ballot.round}.${ballot.replica}`;
 }

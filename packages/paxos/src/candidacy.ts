@@ -22,9 +22,9 @@ export interface CandidacyDependencies {
   readonly learner: Learner;
   readonly acceptor: ReplicaAcceptor;
   readonly members: () => readonly ReplicaId[];
-  /** Whether this replica has its full state. */
+  /** Whether this replica may vote, which requires its full state. */
   readonly votes: () => boolean;
-  /** As the state machine says. */
+  /** The state machine's `busyTicks`. */
   readonly busyTicks: () => number;
   /** Returns this replica's own promise to the ballot. */
   readonly promiseOf: (ballot: Ballot) => Promised;
@@ -39,7 +39,7 @@ export class Candidacy {
   readonly #grant: LeaseGrant;
   #lease = new Lease();
   #leader: Leader | undefined;
-  /** This replica's next ballot, which is not durable yet. */
+  /** This replica's next ballot, while it waits for it to become durable. */
   #ballotToBe: Ballot | undefined;
   /** Whether it should campaign as soon as the lease that it granted is over. */
   #isWaiting = false;
@@ -71,7 +71,8 @@ export class Candidacy {
   }
 
   tick(count: number, now: number): void {
-    // A replica that was stopped has not read its messages of that time, and must not take this for silence.
+    // Count only a few of the ticks after a pause. The replica has not read its messages yet, and must not
+    // mistake that for silence.
     const lived = Math.min(count, heartbeatTicks(this.#with.settings));
     if (this.#election.tick(lived, this.#round.ticks(now) + this.#with.busyTicks())) this.#endRound(now);
     if (this.#isWaiting && now >= this.#abstainsUntil) this.#campaignWhenFree(now);
@@ -139,7 +140,9 @@ export class Candidacy {
     this.#election.follow(ballot);
   }
 
-  /** Entries of this term are decided. */
+  /**
+   * Called when entries of the term `ballot` turn out to be decided. It ends an earlier term of this replica.
+   */
   onLaterTerm(ballot: Ballot): void {
     this.#election.notice(ballot);
     if (this.#leader && this.#with.rules.endsTerm(this.#leader.ballot, ballot)) this.stepDown();

@@ -1,9 +1,9 @@
 /**
- * Decides whom to ask for decided entries that this replica lacks, and when to ask again.
+ * Decides which peer to ask for decided entries that this replica lacks, and when to ask again.
  *
- * Every replica says how far it knows the log, so one that is behind can ask any that is ahead, not the leader
- * alone: in a chain of links that is the only way. It waits a moment first, since what is on its way from the leader
- * need not be asked for; and it asks one peer at a time, by chance, so that one dead peer cannot hold it up.
+ * Every replica reports its decided index, so one that is behind can ask any peer that is ahead. That matters
+ * when it cannot reach the leader. It waits briefly first, because the entries may already be in flight. It
+ * then asks one random peer at a time, so that a dead peer cannot block it.
  */
 import type { ReplicaId } from "./ballot.js";
 import type { Random } from "./random.js";
@@ -21,19 +21,19 @@ export class CatchUp {
     this.#random = random;
   }
 
-  /** `from` knows the log to be decided up to `index`. */
+  /** Records that `from` knows the log to be decided up to `index`. */
   heard(from: ReplicaId, index: number, now: number): void {
     if (index <= this.#lastIndex) return;
     if (this.#known.size === 0) this.#progressAt = now;
     if (index > (this.#known.get(from) ?? 0)) this.#known.set(from, index);
   }
 
-  /** An answer came: the next question need not wait. */
+  /** Records an answer, so that the next request can be sent at once. */
   answered(): void {
     this.#askedAt = undefined;
   }
 
-  /** The peer to ask now, given that this replica knows the log up to `decidedIndex`. */
+  /** Returns the peer to ask now, if any. */
   poll(now: number, decidedIndex: number, urgent: boolean): ReplicaId | undefined {
     if (decidedIndex > this.#lastIndex) {
       this.#lastIndex = decidedIndex;

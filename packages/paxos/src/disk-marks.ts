@@ -1,16 +1,17 @@
 /**
- * Decides whether a peer's disk went back in time: a backup, or an image of a machine, put in place of the disk.
+ * Detects that a peer's disk was rolled back, for example by restoring a backup or a machine image.
  *
- * A replica counts the writes its disk has made durable and keeps the count on the disk. Every message that counts
- * says three numbers ({@link DiskMark}): which start of the replica speaks, how many writes it found on the disk, and how
- * many are durable by now. What was told as durable before a start must be found by it. So a start that finds fewer
- * writes than an *other* start told this replica of has lost some, and with them promises or votes. Within one start
- * nothing is compared: there, an earlier number is but a message that took longer.
+ * A replica counts its durable writes, and stores the count on its disk. Every message that counts for a
+ * quorum carries a {@link DiskMark}: an id of the sender's current boot, the writes that it found at boot,
+ * and the writes that are durable now. A boot must find every write that an earlier boot reported as durable.
+ * If it finds fewer, it has lost promises or votes. Marks of the same boot are not compared, because a lower
+ * count then only means a delayed message.
  *
- * A count is the same whatever is truncated, replaced by a snapshot or learned from a peer, and whoever is a member. A
- * message of an earlier start that comes late may be turned away with the others; that is like losing it.
+ * The count is unaffected by truncation, snapshots, catching up and membership changes. A delayed message
+ * from an earlier boot may be rejected too, which is the same as losing it.
  *
- * Two numbers a peer are enough: the most that any start told, and the most that any start but that one told.
+ * Two numbers per peer are enough: the highest count that any boot reported, and the highest that any other
+ * boot reported.
  */
 import type { ReplicaId } from "./ballot.js";
 import type { Incarnations } from "./incarnations.js";
@@ -19,12 +20,12 @@ import type { Outbox } from "./outbox.js";
 import type { Rules } from "./rules.js";
 
 interface Heard {
-  /** A replica that rejoined begins anew. */
+  /** The counts start over when the peer rejoins as a new incarnation. */
   readonly incarnation: number;
   boot: number;
-  /** The most writes that `boot` told of; no other start told of more. */
+  /** The highest count that `boot` reported. No other boot reported more. */
   writes: number;
-  /** The most that any other start told of. */
+  /** The highest count that any other boot reported. */
   others: number;
 }
 
@@ -42,14 +43,17 @@ export class DiskMarks {
     this.#with = dependencies;
   }
 
-  /** False if the sender's disk has lost writes: the message must not count. The sender is told. */
+  /**
+   * Returns false if the sender's disk has lost writes, and tells the sender. Its message must then be
+   * ignored.
+   */
   vouchFor(from: ReplicaId, message: Message): boolean {
     const disk = "disk" in message ? message.disk : undefined;
     if (disk === undefined) return true;
     const { incarnations, outbox } = this.#with;
     const named = "incarnation" in message ? message.incarnation : undefined;
     if (named === 0) return true;
-    // A message that names no incarnation may come from before a rejoin: it is judged, but nothing is learned from it.
+    // A message without an incarnation may predate a rejoin, so it is checked but not recorded.
     if (named !== undefined) this.#hear(from, named, disk);
     const heard = this.#heard.get(from);
     const incarnation = named ?? incarnations.of(from);

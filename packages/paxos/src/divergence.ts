@@ -1,8 +1,10 @@
 /**
- * Decides whether this replica's state has gone astray: a bug in the state machine, or a bad memory.
+ * Detects that this replica's state differs from its peers', because of a bug in the state machine or faulty
+ * memory.
  *
- * Replicas tell each other a checksum of the state after the same entry. One that differs from a majority must stop,
- * as must one of two that differ when no majority can be asked for a long time: it is better to be down than wrong.
+ * Replicas exchange checksums of the state after the same entry. A replica that differs from a majority must
+ * halt. If two differ and no majority answers for a long time, they halt too, because it is better to be down
+ * than wrong.
  */
 import type { ReplicaId } from "./ballot.js";
 import type { StateChecksum } from "./messages.js";

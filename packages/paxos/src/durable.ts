@@ -1,15 +1,18 @@
 /**
- * Decides what a replica must find again after a crash, and how a storage rebuilds it from the records it kept.
+ * The records that a replica must find again after a crash, and how its state is rebuilt from them.
  *
- * A storage appends the records of each `persist` effect in order and may lose only a suffix of what it has not yet
- * acknowledged. Reading them back through {@link applyRecord} gives the state to restart from. A storage that
- * keeps something cleverer than a list (a table, a compacted file) must end at the same state.
+ * A storage appends the records of each `persist` effect in order, and may lose only a suffix of those that
+ * it has not acknowledged. Replaying them through {@link applyRecord} gives the state to restart from. A
+ * storage with another layout, such as a table or a compacted file, must produce the same state.
  */
 import { type Ballot, type ReplicaId, zeroBallot } from "./ballot.js";
 import type { LogSnapshot, Slot } from "./messages.js";
 
 export type DurableRecord =
-  /** This storage belongs to the given incarnation of its replica; `voting` is false until its memory is whole. */
+  /**
+   * This storage belongs to the given incarnation of its replica. `voting` is false until it has recovered
+   * its full state.
+   */
   | { readonly type: "incarnation"; readonly incarnation: number; readonly voting: boolean }
   /** A peer has announced itself as this incarnation. */
   | { readonly type: "remembered"; readonly replica: ReplicaId; readonly incarnation: number }
@@ -18,18 +21,19 @@ export type DurableRecord =
   /** A vote. Replaces an earlier one of the same index. */
   | { readonly type: "accepted"; readonly index: number; readonly slot: Slot }
   /**
-   * The slots `first, first + 1, …` and all before are chosen: taken over from a peer. One record on purpose: such a
-   * slot without the knowledge that it is chosen would pass for a vote, in a ballot that is not this replica's.
+   * The slots `first, first + 1, …` were learned from a peer, and they and all earlier ones are chosen. This
+   * must be one record: without the knowledge that it is chosen, such a slot would be mistaken for a vote of
+   * this replica.
    */
   | { readonly type: "learned"; readonly first: number; readonly slots: readonly Slot[] }
   /** Every slot up to `index` is chosen as stored. */
   | { readonly type: "decided"; readonly index: number }
-  /** Stands for every entry up to its index. */
+  /** Replaces all entries up to the snapshot's index. */
   | { readonly type: "snapshot"; readonly snapshot: LogSnapshot }
-  /** Ends each write: how many there were, this one included. Tells a disk from an older image of it. */
+  /** Ends each write with the number of writes so far. It reveals a disk that was rolled back. */
   | { readonly type: "mark"; readonly writes: number };
 
-/** What the records add up to. */
+/** The state that results from replaying the records. */
 export interface DurableState {
   /** 0 for an empty storage. */
   readonly incarnation: number;
@@ -39,7 +43,7 @@ export interface DurableState {
   readonly slots: ReadonlyMap<number, Slot>;
   readonly decidedIndex: number;
   readonly snapshot: LogSnapshot | undefined;
-  /** Writes since the storage was new. */
+  /** The number of writes since the storage was created. */
   readonly writes: number;
 }
 

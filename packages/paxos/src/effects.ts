@@ -1,15 +1,18 @@
 /**
- * The two sides of a replica's one door, `step(input): Effect[]`.
+ * The inputs and effects of a replica's only entry point, `step(input): Effect[]`.
  *
- * The effects of a step are one list and its order is the contract: carry them out in order, or at least never a
- * later one before an earlier one of the same kind. A `persist` may be carried out slowly; the replica goes on and
- * holds back by itself whatever depends on it, until `persisted` comes.
+ * Carry out the effects of a step in order, or at least keep the order among effects of the same kind. A
+ * `persist` may be slow. The replica continues meanwhile, and holds back whatever depends on it until it gets
+ * `persisted`.
  */
 import type { Ballot, ReplicaId } from "./ballot.js";
 import type { DurableRecord } from "./durable.js";
 import type { Entry, LogSnapshot, Message, Outcome } from "./messages.js";
 
-/** A change of who decides, one at a time. `replace` is both steps in one, for a machine that will not come back. */
+/**
+ * A change of the members. Only one runs at a time. `replace` removes and adds in one step, for a machine
+ * that will not return.
+ */
 export type MembershipChange =
   | { readonly type: "add"; readonly replica: ReplicaId }
   | { readonly type: "remove"; readonly replica: ReplicaId }
@@ -17,8 +20,8 @@ export type MembershipChange =
 
 export type Input =
   /**
-   * `count` ticks of this machine's monotonic clock went by (default 1). After a pause, the ticks that went by come
-   * before any other input: leases rest on it.
+   * `count` ticks of the monotonic clock have passed (default 1). After a pause, this must come before any
+   * other input, because leases depend on it.
    */
   | { readonly type: "tick"; readonly count?: number }
   | { readonly type: "message"; readonly from: ReplicaId; readonly message: Message }
@@ -31,15 +34,18 @@ export type Input =
       readonly sequence: number;
       readonly command: unknown;
     }
-  /** A client asks for a session; `request` names the question in the reply. */
+  /** A client asks for a session. The reply carries the same `request`. */
   | { readonly type: "openSession"; readonly request: string }
-  /** Stop leading, and do not campaign for so many ticks, so that another replica takes over. */
+  /** Stop leading, and do not campaign for `ticks`, so that another replica takes over. */
   | { readonly type: "resign"; readonly ticks: number }
   /** A linearizable read; answered by `readReady` with this id. */
   | { readonly type: "read"; readonly id: string }
   | { readonly type: "changeMembership"; readonly id: string; readonly change: MembershipChange };
 
-/** Why a request was not carried out here. After `leadershipLost` it may still be: retry with the same sequence. */
+/**
+ * The reason why a request was refused. After `leadershipLost` it may still be decided, so retry with the
+ * same sequence number.
+ */
 export type Refusal =
   | { readonly type: "notLeader"; readonly believedLeader: ReplicaId | undefined }
   | { readonly type: "leadershipLost"; readonly believedLeader: ReplicaId | undefined }
@@ -47,7 +53,7 @@ export type Refusal =
   /** Another change is under way, this leader is too new, or the change would change nothing. */
   | { readonly type: "membershipRefused"; readonly reason: "inProgress" | "notYetLeading" | "noChange" };
 
-/** What a `reply` answers. */
+/** Identifies the request that a `reply` answers. */
 export type Request =
   | { readonly type: "propose"; readonly session: number; readonly sequence: number }
   | { readonly type: "openSession"; readonly request: string }
@@ -55,17 +61,23 @@ export type Request =
   | { readonly type: "changeMembership"; readonly id: string };
 
 export type HaltReason =
-  /** A majority of the members has another state after the same entry. This one must be thrown away. */
+  /**
+   * A majority of the members has a different state after the same entry. This replica's state must be
+   * discarded.
+   */
   | { readonly type: "stateDiverged"; readonly index: number }
   /** The stored records contradict each other: an entry that should be there is not. */
   | { readonly type: "logDamaged"; readonly index: number };
 
 export type Effect =
-  /** Append these and make them durable, then give `persisted {upTo}`. There is never more than one under way. */
+  /** Append these records durably, then pass in `persisted {upTo}`. At most one `persist` is outstanding. */
   | { readonly type: "persist"; readonly upTo: number; readonly records: readonly DurableRecord[] }
-  /** Send, or drop: no delivery is promised to or expected from the network. */
+  /** Send a message. It may be dropped, because the replica expects no delivery guarantee. */
   | { readonly type: "send"; readonly to: ReplicaId; readonly message: Message }
-  /** Entry `index` is decided, and applied to the state machine. Each index once a life, in order. */
+  /**
+   * Entry `index` is decided, and has been applied to the state machine. Emitted in order, once per index and
+   * process.
+   */
   | {
       readonly type: "decide";
       readonly index: number;
@@ -77,19 +89,27 @@ export type Effect =
   | { readonly type: "reply"; readonly request: Request; readonly outcome: Outcome }
   /** The membership change is decided at `index`. */
   | { readonly type: "membershipChanged"; readonly index: number; readonly members: readonly ReplicaId[] }
-  /** The state machine as it is now answers the read: carry it out before any further input. */
+  /**
+   * The read can be answered from the state machine's current state. Do so before passing in further input.
+   */
   | { readonly type: "readReady"; readonly id: string; readonly index: number }
   | { readonly type: "refuse"; readonly request: Request; readonly refusal: Refusal }
-  /** The state machine was put to this snapshot, received from a peer; indexes up to its own are not decided singly. */
+  /**
+   * The state machine was restored from a peer's snapshot. The entries that it covers get no `decide`
+   * effects.
+   */
   | { readonly type: "installSnapshot"; readonly snapshot: LogSnapshot }
-  /** Storage may drop the records of slots up to this index: a durable snapshot stands for them. */
+  /** The storage may drop the slots up to this index, because a durable snapshot covers them. */
   | { readonly type: "truncate"; readonly upTo: number }
-  /** `isLeader` is a belief; orders given on the strength of it carry `ballot`, and receivers refuse earlier ones. */
+  /**
+   * `isLeader` may be outdated. Orders that rely on it must carry `ballot`, so that receivers can refuse
+   * earlier ones.
+   */
   | {
       readonly type: "leaderChanged";
       readonly ballot: Ballot;
       readonly believedLeader: ReplicaId | undefined;
       readonly isLeader: boolean;
     }
-  /** This replica does nothing any more. Keep its storage for inspection. */
+  /** This replica has stopped for good. Keep its storage for inspection. */
   | { readonly type: "halt"; readonly reason: HaltReason };

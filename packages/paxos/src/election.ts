@@ -1,25 +1,29 @@
 /**
- * Decides who should lead: some replica that a quorum can talk to. Safety never rests on this; only progress does.
+ * Elects a leader that can talk to a quorum. Only progress depends on the election, never safety.
  *
- * The idea is Omni-Paxos's (Ng, Haridi, Carbone: EuroSys '23, §4 "Ballot Leader Election"): what makes a good leader
- * is being connected to a quorum, not having the longest log. Replicas ask each other round by round. Each answer
- * says which ballot the replier follows and whether it is *happy*: it leads with a quorum that does not oppose it,
- * or hears from its leader that this is so. A replica campaigns only if it is unhappy, connected to a quorum, and
- * everybody it hears is unhappy too. So a replica that merely lost sight of a leader which serves the others keeps
- * quiet (no livelock in a chain), and one whose leader is alive but cut off from its quorum does not wait for it.
- * A replica that comes back after a partition is no candidate until nobody is happy: leadership is stable.
+ * The idea comes from Omni-Paxos (Ng, Haridi, Carbone: EuroSys '23, §4 "Ballot Leader Election"): a good
+ * leader is one that is connected to a quorum, not one with the longest log. Replicas poll each other in
+ * rounds. Each answer says which ballot the replier follows, and whether it is *happy*: it leads with a
+ * quorum that does not oppose it, or its leader says so. A replica campaigns only if it is unhappy, is
+ * connected to a quorum, and hears only unhappy peers.
+ *
+ * So a replica that has merely lost contact with a working leader keeps quiet, which avoids a livelock when
+ * the links form a chain. A leader that is alive but cut off from its quorum is replaced. A replica that
+ * returns after a partition does not campaign while anyone is happy, so leadership is stable.
  */
 import { type Ballot, compareBallots, laterBallot, type ReplicaId } from "./ballot.js";
 
-/** What one answer of the present round said. */
+/** A peer's answer in the current round. */
 export interface PeerView {
   readonly leader: Ballot;
   readonly happy: boolean;
-  /** Whether it leads itself, promised by a quorum; one that only tries to may be waiting for a lease to end. */
+  /**
+   * Whether it leads with the promises of a quorum. A mere candidate may still be waiting for a lease to end.
+   */
   readonly leads: boolean;
 }
 
-/** What the election must know of its replica at the end of a round. */
+/** The replica's state, as the election needs it at the end of a round. */
 export interface Standing {
   readonly self: ReplicaId;
   readonly members: readonly ReplicaId[];
@@ -38,7 +42,7 @@ export class Election {
   #happy = false;
   #connected = false;
 
-  /** `promised`: where to begin; the ballot of an earlier life is never led again. */
+  /** Starts from the stored promise. A ballot from before a restart is never led again. */
   constructor(promised: Ballot) {
     this.#leader = promised;
     this.#latest = promised;
@@ -63,7 +67,7 @@ export class Election {
     return this.#connected;
   }
 
-  /** A ballot exists. It is outbid by the next campaign here, and changes nothing else. */
+  /** Records that a ballot exists, so that the next campaign uses a later one. */
   notice(ballot: Ballot): void {
     this.#latest = laterBallot(this.#latest, ballot);
   }
@@ -86,7 +90,7 @@ export class Election {
     this.notice(view.leader);
   }
 
-  /** Lets time pass; true when a round of `roundTicks` ends, and {@link endRound} is due. */
+  /** Advances the time. Returns true when a round has ended, and {@link endRound} must be called. */
   tick(count: number, roundTicks: number): boolean {
     this.#ticks += count;
     if (this.#ticks < roundTicks) return false;
@@ -94,7 +98,7 @@ export class Election {
     return true;
   }
 
-  /** Weighs the answers of the round; true if this replica should campaign. */
+  /** Evaluates the round's answers. Returns true if this replica should campaign. */
   endRound(standing: Standing): boolean {
     const { self, members, quorum, leads, votes } = standing;
     const views = [...this.#views].filter(([id]) => id !== self && members.includes(id));
@@ -112,14 +116,14 @@ export class Election {
   }
 
   /**
-   * Whether some replica has promised a later ballot that came to nothing. It votes for nobody until its leader runs
-   * phase 1 again above that ballot; left alone, it would be one failure less that the cluster survives.
+   * Whether a replica has promised a later ballot whose campaign failed. It cannot vote until the leader
+   * repeats phase 1 above that ballot, so the cluster tolerates one failure less until then.
    */
   #hasStray(views: readonly (readonly [ReplicaId, PeerView])[]): boolean {
     return views.some(([, view]) => !view.happy && compareBallots(view.leader, this.#leader) > 0);
   }
 
-  /** Follows the latest of those that say they lead with a quorum behind them. */
+  /** Follows the latest ballot among the peers that report leading with a quorum. */
   #adoptLeader(views: readonly (readonly [ReplicaId, PeerView])[]): void {
     for (const [id, view] of views) {
       const leadsItself = view.leads && view.happy && view.leader.replica === id;
@@ -127,7 +131,7 @@ export class Election {
     }
   }
 
-  /** Members, this one included, that follow nobody later than it. */
+  /** Counts the members, including this one, that follow no later ballot than this replica does. */
   #supporters(views: readonly (readonly [ReplicaId, PeerView])[]): number {
     return 1 + views.filter(([, view]) => compareBallots(view.leader, this.#leader) <= 0).length;
   }

@@ -1,5 +1,6 @@
 /**
- * Decides whose word counts: remembers, durably, the latest incarnation of each replica that was heard of.
+ * Durably remembers the latest known incarnation of each replica, so that messages of earlier ones are
+ * ignored.
  *
  * A replica whose storage was lost forgets what it promised. It returns as a new incarnation, and from then on the
  * promises of the old one are void wherever a quorum is counted. (The idea is the crash vector of Michael et al.,
@@ -22,7 +23,10 @@ export class Incarnations {
     return this.#latest.get(replica) ?? 0;
   }
 
-  /** Remembers an incarnation, durably in time. False if a later one is known: the sender is a ghost. */
+  /**
+   * Records an incarnation with the next write. Returns false if a later one is known, so the message is
+   * outdated.
+   */
   meet(replica: ReplicaId, incarnation: number): boolean {
     const known = this.of(replica);
     if (incarnation > known) {

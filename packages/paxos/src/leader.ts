@@ -1,11 +1,13 @@
 /**
  * Decides what is proposed in which slot during one term, from the first `prepare` to the step down.
  *
- * A term goes through three phases. *Preparing*: promises gather; slots that others know to be decided are learned.
- * *Adopting*: what earlier ballots may have chosen is proposed again, gaps are filled. *Leading*: the term's own
- * first entry, then clients' commands. A membership change is a barrier in the last two: nothing is proposed beyond
- * it until it is decided, and then a quorum of the new members must have promised too. So each slot is decided by
- * the members that the entries before it name, whoever leads, and changes of any size are safe.
+ * A term has three phases. In *preparing*, the leader collects promises and learns the slots that others know
+ * to be decided. In *adopting*, it proposes again what earlier ballots may have chosen, and fills gaps. In
+ * *leading*, it proposes the term's own first entry, then clients' commands.
+ *
+ * A membership change is a barrier in the last two phases. Nothing is proposed beyond it until it is decided,
+ * and a quorum of the new members has promised too. So each slot is decided by the members that the earlier
+ * entries name, whoever leads, and changes of any size are safe.
  */
 
 import type { ReplicaAcceptor } from "./acceptor.js";

@@ -1,9 +1,9 @@
 /**
  * Decides when an entry is known to be chosen, and applies the chosen ones in order.
  *
- * Chosen is a fact of the cluster; knowing it is a matter of each replica. There are three ways to know: the leader
- * counts a quorum of votes; a leader says how far its log is decided and the slot here was accepted in its ballot;
- * a peer hands over slots it knows to be decided, or a snapshot of them.
+ * A replica can learn that an entry is chosen in three ways. The leader counts a quorum of votes. A follower
+ * hears the leader's decided index, and has accepted the slot in that leader's ballot. Or a peer sends
+ * decided slots, or a snapshot of them.
  */
 
 import type { Applier } from "./applier.js";
@@ -45,12 +45,15 @@ export class Learner {
     return this.#decidedIndex;
   }
 
-  /** The latest snapshot taken or installed; durable or on its way to be. */
+  /** The latest snapshot that was taken or installed. It may not be durable yet. */
   get snapshot(): LogSnapshot | undefined {
     return this.#snapshot;
   }
 
-  /** Applies the slots up to `index`, all of which are chosen as they stand in the log. Returns the first missing. */
+  /**
+   * Applies the slots up to `index`, which must all be chosen as stored. Returns the first missing index, if
+   * any.
+   */
   decideUpTo(index: number): number | undefined {
     while (this.#decidedIndex < index) {
       const next = this.#decidedIndex + 1;
@@ -66,7 +69,9 @@ export class Learner {
     return undefined;
   }
 
-  /** The leader of `ballot` knows the log to be decided up to `index`: so are the slots accepted here in its ballot. */
+  /**
+   * Applies the slots up to the leader's decided `index`, as far as they were accepted here in its `ballot`.
+   */
   decideAsLed(ballot: Ballot, index: number): void {
     let last = this.#decidedIndex;
     while (last < index) {

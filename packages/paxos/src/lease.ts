@@ -1,20 +1,23 @@
 /**
- * Decides whether a leader may answer a read by itself, without asking anybody.
+ * Leases, which let a leader answer reads without contacting other replicas.
  *
  * An acceptor that grants a lease to a leader promises nothing to another replica for `leaseTicks` of its own
- * clock. While a quorum stands by such grants no other leader can come to be, so nothing is decided that this
- * leader does not know. The leader counts from the moment it *asked*, which is before any acceptor answered, and
- * shortens the time by the bound on clock drift; so its lease ends first, whatever the network does. A lease rests
- * on clocks running at nearly the same rate, never on their showing the same time.
+ * clock. While a quorum's grants are valid, no other leader can be elected, so this leader knows every
+ * decided entry. The leader counts from the moment it *asked*, and shortens the time by the bound on clock
+ * drift. So its lease ends first, whatever the network does. Clocks must run at nearly the same rate, but
+ * need not show the same time.
  */
 import type { ReplicaId } from "./ballot.js";
 
-/** An acceptor's side: to whom it is bound, and until when. */
+/** The acceptor's side of a lease: its holder and its expiry. */
 export class LeaseGrant {
   #holder: ReplicaId | undefined;
   #until = 0;
 
-  /** Until `tick` nobody can be told apart: `holder` "" stands for any leader of a forgotten life. */
+  /**
+   * After a restart, `holder` is "", which stands for an unknown leader and blocks all promises until
+   * `until`.
+   */
   constructor(holder: ReplicaId | undefined, until: number) {
     this.#holder = holder;
     this.#until = until;
@@ -31,7 +34,7 @@ export class LeaseGrant {
   }
 }
 
-/** A leader's side: when each member was last asked with success. */
+/** The leader's side of a lease: the start of each member's latest grant. */
 export class Lease {
   readonly #asked = new Map<ReplicaId, number>();
 
@@ -40,7 +43,7 @@ export class Lease {
     this.#asked.set(replica, Math.max(start, this.#asked.get(replica) ?? 0));
   }
 
-  /** The tick since when a quorum of `members` stands by the lease, or undefined. */
+  /** Returns the tick from which a quorum of `members` has granted the lease, or undefined. */
   heldSince(members: readonly ReplicaId[], quorum: number): number | undefined {
     const starts = members
       .map((id) => this.#asked.get(id))

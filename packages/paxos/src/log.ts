@@ -1,10 +1,12 @@
 /**
- * Decides nothing: holds the slots of the log that are not truncated, accepted and decided ones alike. Gaps are
- * possible above the decided index only.
+ * Holds the log's untruncated slots, both accepted and decided. Gaps can occur only above the decided index.
  */
 import type { Slot } from "./messages.js";
 
-/** A message is encoded in one go, again for each repetition. A large one would delay heartbeats, and cost its sender the lead. */
+/**
+ * The size limit for the entries of one message. Encoding a larger one would delay heartbeats, and could cost
+ * the sender its leadership.
+ */
 const runBytesMax: number = 256 * 1024;
 
 export class Log {
@@ -35,7 +37,10 @@ export class Log {
     if (index > this.#truncatedTo) this.#slots.set(index, slot);
   }
 
-  /** The slots from `first` on without a gap, at most `limit`, none above `last`. Ends with the slot that reaches `runBytesMax`. */
+  /**
+   * Returns up to `limit` consecutive slots from `first` to at most `last`. Stops after the slot that reaches
+   * `runBytesMax`.
+   */
   run(first: number, last: number, limit: number): Slot[] {
     const slots: Slot[] = [];
     let bytes = 0;

@@ -1,4 +1,4 @@
-/** Decides what members a change leads to. That it is safe is the leader's business: see the barrier in `leader.ts`. */
+/** Computes the members after a change. The barrier in `leader.ts` makes the change safe. */
 import type { ReplicaId } from "./ballot.js";
 import type { MembershipChange } from "./effects.js";
 

@@ -1,4 +1,4 @@
-/** The ports in memory: for examples, for users' tests, and to show how little a port must do. */
+/** In-memory implementations of the ports, for examples and tests. */
 import type { ReplicaId } from "./ballot.js";
 import {
   applyRecord,
@@ -10,7 +10,7 @@ import {
 import type { Message } from "./messages.js";
 import type { PaxosStorage, PaxosTransport } from "./node.js";
 
-/** Whatever takes messages; a `PaxosNode` does. */
+/** A receiver of messages, such as a `PaxosNode`. */
 export interface Receiver {
   receive(from: ReplicaId, message: Message): void;
 }
@@ -41,7 +41,7 @@ export class MemoryNetwork {
   }
 }
 
-/** A disk that survives the node but not the process. */
+/** A storage that survives the restart of a node, but not of the process. */
 export class MemoryStorage implements PaxosStorage {
   readonly #state: DurableStateDraft = {
     ...recoverState([]),
@@ -58,7 +58,7 @@ export class MemoryStorage implements PaxosStorage {
     for (const index of this.#state.slots.keys()) if (index <= upTo) this.#state.slots.delete(index);
   }
 
-  /** What a restarted node finds. */
+  /** Returns the state with which to restart the node. */
   stored(): DurableState {
     return { ...this.#state, remembered: new Map(this.#state.remembered), slots: new Map(this.#state.slots) };
   }

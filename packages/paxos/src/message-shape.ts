@@ -1,8 +1,8 @@
 /**
- * Decides whether something that came over a wire has the shape of a message. The replica trusts what its peers say,
- * but not that it arrived as it was said: a shell hands over only what passes here.
+ * Validates the shape of messages from the network. The replica trusts its peers, so the caller must pass it
+ * only messages that this check accepts.
  *
- * Commands, results and states belong to the user's state machine, so the user says what those look like.
+ * Commands, results and states belong to the user's state machine, so the user supplies their checks.
  */
 import type { Ballot } from "./ballot.js";
 import type {
@@ -16,27 +16,27 @@ import type {
   StateChecksum,
 } from "./messages.js";
 
-/** What the opaque values in messages look like. Each may say in `trail` what is wrong. */
+/** Checks for the opaque values in messages. Each may add the reason for a failure to `trail`. */
 export interface ValueShapes {
   isCommand(value: unknown, trail?: Trail): boolean;
   isResult(value: unknown, trail?: Trail): boolean;
   isState(value: unknown, trail?: Trail): boolean;
 }
 
-/** Where a value is not what it should be, for people: the innermost field first. Left empty by what is well. */
+/** The path to an invalid value, innermost field first. It stays empty for a valid one. */
 export type Trail = string[];
 
 type Check = (value: unknown, trail?: Trail) => boolean;
 type Fields<T> = { readonly [K in keyof T]-?: Check };
 type Kind<T extends { type: string }, K extends T["type"]> = Extract<T, { type: K }>;
 
-/** Names of replicas and of requests. */
+/** The maximum length of a replica's or request's name. */
 const nameCharsMax = 1_000;
-/** Entries of any one list, and slots between the first and the last that one message may speak of. */
+/** The maximum length of a list, and the maximum range of slots that one message may refer to. */
 const spanMax = 1_000_000;
-/** What is shown of one name in a trail: it came over a wire. */
+/** Names in a trail are truncated to this length, because they come from the network. */
 const trailPartCharsMax = 200;
-/** Far above any ballot, and far below where numbers stop counting one by one. */
+/** Far above any real round, and far below the limit of safe integers. */
 const roundMax: number = 2 ** 48;
 
 const whole: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0;
@@ -67,12 +67,12 @@ function failed(trail: Trail | undefined, where: string): false {
   return false;
 }
 
-/** Exactly these fields; one that may be `undefined` may be absent. */
+/** Checks for exactly these fields. One that may be `undefined` may also be absent. */
 function record<T>(fields: Fields<T>): Check {
   const names = Object.keys(fields);
   const known = new Set(names);
   const checks = Object.values<Check>(fields);
-  // Plain loops: every message of every peer passes here.
+  // Plain loops, because this runs for every message.
   return (value, trail) => {
     if (typeof value !== "object" || value === null || Array.isArray(value)) return false;
     const given = value as Readonly<Record<string, unknown>>;
@@ -127,7 +127,7 @@ const heartbeatReply: Check = record<Kind<Message, "heartbeatReply">>({
 });
 
 /**
- * A function that tells messages from everything else. Given a second argument, it says there what is wrong.
+ * Returns a type guard for messages. If it is given a `trail`, it records there what is wrong.
  *
  * @example
  * ```ts
@@ -200,7 +200,10 @@ export function messageShape(values: ValueShapes): (value: unknown, trail?: Trai
     check(value, trail) && (isNear(value as Message) || failed(trail, "slots too far apart"));
 }
 
-/** Slots lie near each other: a leader fills every gap up to the last one that a promise speaks of. */
+/**
+ * Whether a message's slots are close together. A leader fills every gap up to the last slot in a promise, so
+ * a huge index would stall it.
+ */
 function isNear(message: Message): boolean {
   if (message.type === "promise") {
     return message.accepted.every(([at]) => at - message.decidedIndex <= spanMax);

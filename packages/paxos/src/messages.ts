@@ -71,9 +71,9 @@ export interface StateChecksum {
  * counts for a quorum. Messages of a replica that does not count its writes lack it, and are accepted as they are.
  */
 export interface DiskMark {
-  /** A random number that identifies the current start of the replica. It is not stored. */
+  /** A random id of the replica's current boot. It is not stored. */
   readonly boot: number;
-  /** How many writes this start found on the disk. */
+  /** The number of writes that were on the disk at boot. */
   readonly found: number;
   /** How many writes are durable now. */
   readonly durable: number;
@@ -84,8 +84,8 @@ interface Marked {
 }
 
 /**
- * Any replica → every member, several times an election timeout. The receiver answers at once.
- * `sentAt` is the sender's clock in ticks; the reply echoes it, so that a lease counts from the question.
+ * Any replica → every member, several times per election timeout. The receiver answers at once. `sentAt` is
+ * the sender's clock in ticks. The reply echoes it, so that a lease counts from the request.
  */
 export interface Heartbeat extends Marked {
   readonly type: "heartbeat";
@@ -100,7 +100,7 @@ export interface Heartbeat extends Marked {
 export interface HeartbeatReply extends Marked {
   readonly type: "heartbeatReply";
   readonly sentAt: number;
-  /** The start of the replica that is answered. */
+  /** The boot id of the replica that sent the heartbeat. */
   readonly asker?: number;
   /** The latest ballot the replier promised or follows. */
   readonly leader: Ballot;
@@ -131,7 +131,10 @@ export interface Prepare extends Marked {
 export interface Promised extends Marked {
   readonly type: "promise";
   readonly ballot: Ballot;
-  /** The start of the candidate that is answered. After its disk went back in time, it may use a ballot again. */
+  /**
+   * The boot id of the candidate. It is needed because a candidate whose disk was rolled back may reuse a
+   * ballot.
+   */
   readonly asker?: number;
   readonly decidedIndex: number;
   readonly accepted: readonly (readonly [index: number, slot: Slot])[];
@@ -170,7 +173,7 @@ export interface Rejected {
   readonly promised: Ballot;
 }
 
-/** Leader → a member that gets no other message now: `decidedIndex` as in {@link Accept}. */
+/** Leader → a member that has no entries to receive. It carries `decidedIndex`, as {@link Accept} does. */
 export interface Decided {
   readonly type: "decided";
   readonly ballot: Ballot;
@@ -210,8 +213,8 @@ export interface JoinReply {
 }
 
 /**
- * A replica that lost its memory → all others: "I am a new incarnation, void what the old one promised". `above`:
- * it may vote once it has seen a term later than this; a leader in an earlier one begins a new term for it.
+ * A replica that lost its state → all others: "I am a new incarnation; void the old one's promises". It may
+ * vote once it has seen a term later than `above`, so a leader in an earlier term starts a new one for it.
  */
 export interface Announce {
   readonly type: "announce";
@@ -227,8 +230,8 @@ export interface AnnounceReply {
 }
 
 /**
- * To a replica whose storage went back in time: it spoke as an earlier incarnation than the one remembered, or as a
- * start, `boot`, that found fewer writes on its disk than were told before.
+ * Sent to a replica whose storage was rolled back. Either its incarnation is older than the remembered one,
+ * or its `boot` found fewer writes than it had reported before.
  */
 export interface Stale {
   readonly type: "stale";

@@ -1,7 +1,7 @@
 /**
- * The generic face: a replicated state machine as one object with callbacks, for users who want to give commands and
- * get results and not read effects. It carries out a replica's effects through three small ports and matches answers
- * to questions. It adds no behaviour of its own.
+ * `PaxosNode`: a replicated state machine as one object with callbacks, for users who do not want to handle
+ * effects. It carries out a replica's effects through three small ports, and matches replies to requests. It
+ * adds no behaviour of its own.
  */
 import type { Ballot, ReplicaId } from "./ballot.js";
 import type { DurableRecord, DurableState } from "./durable.js";
@@ -19,13 +19,16 @@ export interface PaxosTransport {
 
 /** Where a node keeps its records. */
 export interface PaxosStorage {
-  /** Appends the records, makes them durable, then calls `done`; in order. Never calls it if that failed: stop then. */
+  /**
+   * Appends the records durably, then calls `done`, in order. After a failure, never call `done`, and stop
+   * the node.
+   */
   append(records: readonly DurableRecord[], done: () => void): void;
   /** `accepted` and `learned` slots up to this index may be dropped. */
   truncate(upTo: number): void;
 }
 
-/** What a node tells without being asked. All optional. */
+/** Optional callbacks for changes of the node's state. */
 export interface PaxosEvents {
   leaderChanged?(leader: {
     readonly ballot: Ballot;
@@ -36,14 +39,20 @@ export interface PaxosEvents {
   halted?(reason: HaltReason): void;
 }
 
-/** What became of a command. After `refused` with `leadershipLost` it may still be decided: retry in a session. */
+/**
+ * The result of a request. After `refused` with `leadershipLost`, a command may still be decided, so retry it
+ * in a session.
+ */
 export type Answer<Result> =
   | { readonly type: "decided"; readonly index: number; readonly result: Result }
   | { readonly type: "refused"; readonly refusal: Refusal }
   /** The session was evicted, or the sequence number is below its window: nothing was applied by this call. */
   | { readonly type: "expired" };
 
-/** A client's numbering, for commands that must be applied exactly once however often they are retried. */
+/**
+ * Identifies a command within a client's session, so that it is applied exactly once however often it is
+ * retried.
+ */
 export interface CommandId {
   readonly session: number;
   readonly sequence: number;
@@ -87,17 +96,17 @@ export class PaxosNode<Command, Result, State> {
     this.#events = dependencies.events ?? {};
   }
 
-  /** What this replica believes. */
+  /** This replica's view of the cluster. */
   get status(): ReplicaStatus {
     return this.#replica.status;
   }
 
-  /** `count` ticks of a monotonic clock went by. After a pause, call this before anything else. */
+  /** Advances the monotonic clock by `count` ticks. After a pause, call this before anything else. */
   tick(count = 1): void {
     this.#give({ type: "tick", count });
   }
 
-  /** A message came. Its contents must have been checked: this trusts its peers. */
+  /** Processes a peer's message. Validate it with `messageShape` first, because the node trusts its input. */
   receive(from: ReplicaId, message: Message): void {
     this.#give({ type: "message", from, message });
   }
@@ -111,13 +120,19 @@ export class PaxosNode<Command, Result, State> {
     this.#give({ type: "propose", session, sequence, command });
   }
 
-  /** Opens a session for exactly-once commands. `request` is unique to this wish, and the same on its retries. */
+  /**
+   * Opens a session for exactly-once commands. `request` must be unique, and the same when the call is
+   * retried.
+   */
   openSession(request: string, done: (answer: Answer<number>) => void): void {
     this.#ask(`open ${request}`, (outcome, refusal) => done(answerOf<number>(outcome, refusal)));
     this.#give({ type: "openSession", request });
   }
 
-  /** Calls `done` at a moment when the state machine is at least as late as any answer given before this call. */
+  /**
+   * A linearizable read. Calls `done` when the state machine includes every command that was answered before
+   * this call.
+   */
   read(done: (answer: Answer<undefined>) => void): void {
     const id = `${++this.#asked}`;
     this.#ask(`read ${id}`, (_outcome, refusal, index) => {
@@ -144,7 +159,10 @@ export class PaxosNode<Command, Result, State> {
     else this.#askers.set(key, [asker]);
   }
 
-  /** Inputs that callbacks cause wait until the present step's effects are carried out. */
+  /**
+   * Processes an input. Inputs from callbacks are queued until the current step's effects have been carried
+   * out.
+   */
   #give(input: Input): void {
     this.#inputs.push(input);
     if (this.#isStepping) return;
@@ -189,7 +207,7 @@ export class PaxosNode<Command, Result, State> {
         break;
       case "decide":
       case "installSnapshot":
-        // The state machine has them already.
+        // These effects have already been applied to the state machine.
         break;
     }
   }
@@ -214,7 +232,10 @@ function keyOf(request: (Effect & { type: "reply" })["request"]): string {
   }
 }
 
-/** The replica only carries results: that this one is a `Result` is what the state machine promised. */
+/**
+ * The replica does not know the result's type. The state machine's signature guarantees that it is a
+ * `Result`.
+ */
 function answerOf<Result>(outcome: Outcome | undefined, refusal: Refusal | undefined): Answer<Result> {
   if (refusal) return { type: "refused", refusal };
   if (outcome?.type === "applied") {

@@ -1,4 +1,4 @@
-/** What a replica is told once: who it is, whom it starts with, and a limit on everything. */
+/** A replica's options: its name, the initial members, and its timeouts and limits. */
 import type { ReplicaId } from "./ballot.js";
 
 export interface ReplicaOptions {
@@ -6,13 +6,14 @@ export interface ReplicaOptions {
   /** The members the cluster starts with; once entries are decided, the log says who they are. */
   readonly members: readonly ReplicaId[];
   /**
-   * Where this replica's random choices begin. Give each start its own: it also tells one start from another, without
-   * which peers cannot notice that this replica's disk was put back to an earlier state.
+   * The seed of this replica's random numbers. Use a new one for each start: it also identifies the boot,
+   * which lets peers detect that the disk was rolled back.
    */
   readonly seed: number;
   /**
-   * True when the operator creates a cluster, or starts a replica of a name never used before: an empty storage is
-   * then believed, unless a peer remembers this replica. Default false: an empty storage is a lost one.
+   * Set it when creating a cluster, or when starting a replica with a new name. An empty storage is then
+   * trusted, unless a peer remembers this replica. Default false: an empty storage is assumed to be a lost
+   * one.
    */
   readonly bootstrap?: boolean;
   /**
@@ -25,19 +26,25 @@ export interface ReplicaOptions {
    * replaced within four rounds. Default 10.
    */
   readonly electionTimeoutTicks?: number;
-  /** How long an acceptor stands by a lease it granted, by its own clock. Default two election timeouts. */
+  /** The duration of a lease, by the acceptor's clock. Default two election timeouts. */
   readonly leaseTicks?: number;
   /** The bound on clock drift: any clock's rate is within `1 ± clockDrift` of true. Default 0.05. */
   readonly clockDrift?: number;
   /** Ticks without an answer before something is sent again. Default 3. */
   readonly retransmitTicks?: number;
-  /** Slots proposed and not yet decided, at most. Default 1024: some milliseconds of work at full speed. */
+  /**
+   * The maximum number of proposed but undecided slots. Default 1024, a few milliseconds of work at full
+   * speed.
+   */
   readonly openSlotsMax?: number;
-  /** Proposals waiting for a slot, at most; more are refused as overload. Default 4096. */
+  /** The maximum number of proposals that wait for a slot. More are refused as `overloaded`. Default 4096. */
   readonly queueMax?: number;
-  /** Entries in one message, at most. Default 256: large enough to amortise a write, small enough to interleave. */
+  /**
+   * The maximum number of entries per message. Default 256: large enough to amortise a write, small enough to
+   * interleave.
+   */
   readonly batchMax?: number;
-  /** Messages to one follower that are not yet acknowledged, at most; beyond it, entries gather into batches. Default 4. */
+  /** The maximum number of unacknowledged messages per follower. Further entries are batched. Default 4. */
   readonly pipelineMax?: number;
   /** A log snapshot is taken each time this many entries were applied. Default 10,000. */
   readonly snapshotEvery?: number;
@@ -45,7 +52,10 @@ export interface ReplicaOptions {
   readonly entriesKept?: number;
   /** Client sessions remembered; the least recently used is evicted. Default 10,000. */
   readonly sessionsMax?: number;
-  /** Outcomes remembered a session, and so the commands a client may have open at once. Default 16. */
+  /**
+   * The number of outcomes that each session remembers, which limits a client's outstanding commands. Default
+   * 16.
+   */
   readonly outcomesPerSession?: number;
   /** Checksums of the state are compared each time this many entries were applied. Default 1000. */
   readonly checksumEvery?: number;
@@ -53,7 +63,7 @@ export interface ReplicaOptions {
 
 export type Settings = Required<ReplicaOptions>;
 
-/** Between two heartbeats: three to a round, so that one may be lost. */
+/** Returns the heartbeat interval: three per round, so that one may be lost. */
 export function heartbeatTicks({ electionTimeoutTicks }: Settings): number {
   return Math.max(1, Math.floor((electionTimeoutTicks + 1) / 3));
 }

@@ -1,8 +1,8 @@
 /**
- * Decides when a message may leave: after everything it rests on is durable.
+ * Holds back each message until the records that it depends on are durable.
  *
- * Records gather while a write is under way and go out together in the next (group commit), so one fsync serves
- * many proposals. Whatever depends on a record waits in line for its number.
+ * Records accumulate while a write is in progress, and share the next one (group commit), so one fsync serves
+ * many proposals. Actions that depend on a record are queued under its sequence number.
  */
 import type { ReplicaId } from "./ballot.js";
 import type { DurableRecord } from "./durable.js";
@@ -24,12 +24,12 @@ export class Outbox {
   #writing = 0;
   #waiting: Waiting[] = [];
   readonly #boot: number;
-  /** Writes the disk held at the start, has been given, and has made durable. */
+  /** The number of writes that were on the disk at boot, that were started, and that are durable. */
   readonly #found: number;
   #written: number;
   #durableWrites: number;
 
-  /** `boot` names this start; `found` is the number of writes on the disk. */
+  /** `boot` is the id of this boot, and `found` the number of writes on the disk. */
   constructor(rules: Rules, boot: number, found: number) {
     this.#rules = rules;
     this.#boot = boot;
@@ -74,7 +74,10 @@ export class Outbox {
     else this.#waiting.push({ after: this.#recorded, run: action });
   }
 
-  /** The storage's acknowledgement. Numbers it never was given are ignored: they belong to an earlier life. */
+  /**
+   * Processes the storage's acknowledgement. Unknown numbers are ignored, because they are from before a
+   * restart.
+   */
   persisted(upTo: number): void {
     if (upTo > this.#writing || upTo <= this.#durable) return;
     this.#durable = upTo;
@@ -84,7 +87,7 @@ export class Outbox {
     for (const { run } of ready) run();
   }
 
-  /** The effects since the last call, with the next write if none is under way. */
+  /** Returns the effects since the last call, and starts the next write if none is in progress. */
   drain(): Effect[] {
     if (this.#staged.length > 0 && this.#writing === this.#durable) {
       this.#writing = this.#recorded;
@@ -98,14 +101,14 @@ export class Outbox {
     return effects;
   }
 
-  /** Nothing is told of a write before it is durable: a peer would miss it after a crash. */
+  /** Reports only durable writes. After a crash, a peer would mistake a missing one for a rollback. */
   #mark(): DiskMark {
     const durable = this.#rules.toldWrites(this.#durableWrites, this.#written);
     return { boot: this.#boot, found: this.#found, durable };
   }
 }
 
-/** Whether a message rests on the disk of its sender. */
+/** Whether a message depends on its sender's disk, and so carries a `DiskMark`. */
 function isMarked(message: Message): message is Extract<Message, { readonly disk?: DiskMark }> {
   switch (message.type) {
     case "heartbeat":

@@ -1,4 +1,4 @@
-/** Decides nothing: remembers what each peer last said of itself, for people who ask how the cluster is. */
+/** Remembers the last reported state of each peer, for status displays. */
 import type { ReplicaId } from "./ballot.js";
 import type { HeartbeatReply } from "./messages.js";
 

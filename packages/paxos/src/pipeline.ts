@@ -1,8 +1,8 @@
 /**
  * Decides when to send which entries to each follower: phase 2, pipelined and batched.
  *
- * A few messages may be on their way to a follower at once; while they are, new entries gather and leave together. A
- * follower that stops answering gets one message now and then, so a dead one costs nearly nothing.
+ * A few messages may be in flight to each follower. Meanwhile, new entries accumulate and are sent together.
+ * A follower that stops answering gets only an occasional message, so a dead one costs almost nothing.
  */
 import type { Ballot, ReplicaId } from "./ballot.js";
 import type { Learner } from "./learner.js";
@@ -15,7 +15,7 @@ interface Follower {
   acked: number;
   /** The next slot to send. */
   next: number;
-  /** Last slots of the messages that are not acknowledged. */
+  /** The last slot of each unacknowledged message. */
   onTheWay: number[];
   /** The follower has not answered the last try, so it gets one message at a time. */
   silent: boolean;

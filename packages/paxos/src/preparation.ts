@@ -1,10 +1,10 @@
 /**
  * Decides what a new leader must propose: phase 1 of "Paxos Made Simple" §2.2 for all slots at once (§3).
  *
- * Promises gather here. With a quorum of them, every slot that an earlier ballot may have chosen was reported by
- * somebody: as decided (then it must be learned before this term proposes anything above) or as a vote (then the
- * vote of the latest ballot must be proposed again). A slot below a reported one that nobody reported was not
- * chosen and gets a no-op.
+ * This class collects the promises. Given a quorum of them, every slot that an earlier ballot may have chosen
+ * is reported by someone. If it is reported as decided, it must be learned before this term proposes anything
+ * above it. If it is reported as a vote, the vote of the latest ballot must be proposed again. An unreported
+ * slot below a reported one was not chosen, and gets a no-op.
  */
 import type { Ballot, ReplicaId } from "./ballot.js";
 import type { Entry, Promised, Slot } from "./messages.js";

@@ -1,4 +1,4 @@
-/** Chance that can be replayed: a 32-bit generator (the "mulberry32" recurrence) whose whole state is one number. */
+/** A seeded 32-bit random number generator (mulberry32), whose whole state is one number. */
 export class Random {
   #state: number;
 

@@ -1,16 +1,20 @@
 /**
  * Decides when a replica with an empty, or an older, storage may vote again.
  *
- * Such a replica may have promised and accepted things it no longer knows, so its vote could let a chosen value be
- * forgotten. It therefore (1) asks a quorum of the *others* which incarnation of it they remember; (2) announces a
- * later one to a quorum of the others, who remember it durably and say what they have promised: from now on its old
- * promises are void; (3) waits until a term later than all those promises has decided its first entry, and until
- * it has that entry and all before it. That term ran phase 1 with a quorum of others after the return, so
- * whatever the lost votes had helped to choose is in what it decided; and whatever they had not yet helped to choose
- * can no longer be chosen in an earlier ballot.
+ * Such a replica may have forgotten promises and votes, so letting it vote could lose a chosen value. It
+ * rejoins in three steps:
  *
- * Only when a cluster is created (`bootstrap`) is an empty storage believed, and even then not if one of those
- * asked remembers its owner.
+ * 1. It asks a quorum of the *others* which incarnation of it they remember.
+ * 2. It announces a later incarnation to a quorum of the others. They store it durably, which voids its old
+ *    promises, and report their own promises.
+ * 3. It waits until a term later than all those promises has decided its first entry, and until it has
+ *    learned the log up to that entry.
+ *
+ * That term ran phase 1 with a quorum of others after the replica's return. So everything that the lost votes
+ * helped to choose is in its decided log, and nothing else can still be chosen in an earlier ballot.
+ *
+ * An empty storage is trusted only when a cluster is created (`bootstrap`), and only if no peer that was
+ * asked remembers the replica.
  */
 import { type Ballot, compareBallots, laterBallot, type ReplicaId, zeroBallot } from "./ballot.js";
 import type { DurableState } from "./durable.js";
@@ -28,7 +32,7 @@ type Stage =
   | { readonly type: "announcing"; readonly replies: Map<ReplicaId, Ballot> }
   /** Waits until a term later than `above` is learned. */
   | { readonly type: "waiting"; readonly above: Ballot }
-  /** Waits until the record that ends it is durable. */
+  /** Waits until the record that allows voting is durable. */
   | { readonly type: "settling" };
 
 export interface RejoinDependencies {
@@ -68,7 +72,7 @@ export class Rejoin {
     return this.votes ? this.#incarnation : 0;
   }
 
-  /** The storage is older than the one that a peer remembers. */
+  /** Starts a rejoin, because the storage is older than a peer remembers. */
   begin(): void {
     this.#isNewcomer = false;
     this.#stage = { type: "asking", replies: new Map() };

@@ -1,8 +1,8 @@
-/** Decides nothing: what a replica tells of itself. */
+/** The status that a replica reports. */
 import { type Ballot, compareBallots, type ReplicaId } from "./ballot.js";
 import type { PeerStatus } from "./peers.js";
 
-/** What a replica believes, for people and for dashboards. */
+/** A replica's view of the cluster, for display. */
 export interface ReplicaStatus {
   readonly id: ReplicaId;
   readonly role: "follower" | "preparing" | "leader" | "rejoining" | "halted";
@@ -22,7 +22,7 @@ export interface ReplicaStatus {
   readonly failuresTolerated: number;
 }
 
-/** What was last told of who leads. */
+/** The content of the last `leaderChanged` effect. */
 export interface Announced {
   readonly ballot: Ballot;
   readonly isLeader: boolean;

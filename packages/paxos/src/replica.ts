@@ -2,7 +2,7 @@
  * Connects the parts of a replica: it passes each input to the part that decides, and returns the effects. A replica
  * is one member of a Multi-Paxos log ("Paxos Made Simple", §3) with a state machine on top.
  *
- * This code knows no time, uses no disk or socket, and never waits.
+ * This code has no clock, uses no disk or socket, and never waits.
  */
 import { ReplicaAcceptor } from "./acceptor.js";
 import { Applier } from "./applier.js";
@@ -45,11 +45,11 @@ export interface ReplicaDependencies {
   readonly machine: AnyStateMachine;
   /** The result of `recoverState` for the stored records. Default: an empty storage. */
   readonly storage?: DurableState;
-  /** For tests that plant mistakes. Default: {@link paxosRules}. */
+  /** Lets tests inject bugs. Default: {@link paxosRules}. */
   readonly rules?: Rules;
 }
 
-/** A random number below this identifies each start of a replica. */
+/** Each boot of a replica gets a random id below this. */
 const bootsMax: number = 2 ** 32;
 
 export class Replica {
@@ -184,7 +184,7 @@ export class Replica {
     }
   }
 
-  /** Does what follows every input. */
+  /** Runs the work that follows every input. */
   #settle(): void {
     this.#candidacy.leader?.advance(this.#now);
     this.#intake.serveReads(this.#now);
@@ -403,7 +403,7 @@ export class Replica {
     else if (this.#learner.install(message.snapshot)) this.#onMembersChanged();
   }
 
-  // ---- returning without memory
+  // ---- rejoining after a lost disk
 
   #onAnnounce(from: ReplicaId, { incarnation, above }: Announce): void {
     if (!this.#isKnownIncarnation(from, incarnation)) return;
@@ -440,7 +440,7 @@ export class Replica {
     this.#rejoin.end();
   }
 
-  // ---- what was decided
+  // ---- decided entries
 
   #onDecided(index: number, slot: Slot, outcome: Outcome | undefined): void {
     const { checksum, members } = this.#applier;
@@ -462,7 +462,7 @@ export class Replica {
     if (missing !== undefined) this.#halt({ type: "logDamaged", index: missing });
   }
 
-  // ---- beliefs
+  // ---- status
 
   /** Returns whether this replica has its full state, as far as it and its peers know. */
   #mayVote(): boolean {

@@ -1,10 +1,11 @@
 /**
- * Decides when a replica that has just started may vote: once every other member has heard what it found on its disk
- * and has not objected, or has been silent for an election timeout.
+ * Delays the voting of a replica that has just started. It may vote once every other member has accepted its
+ * `DiskMark`, or has been silent for an election timeout.
  *
- * A peer that knows better says so in its answer ({@link DiskMarks}). Without the wait, a replica whose disk went back in
- * time could vote among those that do not know. The wait is bounded, since a peer that is down must not keep a whole
- * cluster from voting; and it costs little, since an acceptor that restarted waits a lease out anyway.
+ * A peer that remembers more writes objects in its answer ({@link DiskMarks}). Without the wait, a replica
+ * whose disk was rolled back could form a quorum with peers that do not know. The wait is bounded, so that a
+ * dead peer cannot block the cluster. It costs little, because a restarted acceptor waits for a lease to
+ * expire anyway.
  */
 import type { ReplicaId } from "./ballot.js";
 
@@ -14,7 +15,7 @@ export class RollCall {
   readonly #answered = new Set<ReplicaId>();
   #isOver: boolean;
 
-  /** `isNeeded` is false for a disk with nothing on it that could have been lost. */
+  /** `isNeeded` is false for a new disk, which cannot have lost anything. */
   constructor(boot: number, patienceTicks: number, isNeeded: boolean) {
     this.#boot = boot;
     this.#patienceTicks = patienceTicks;
@@ -25,7 +26,7 @@ export class RollCall {
     return this.#isOver;
   }
 
-  /** `from` answered a heartbeat of the start `boot`. */
+  /** Records that `from` has answered a heartbeat of the given boot. */
   heard(from: ReplicaId, boot: number | undefined): void {
     if (boot === this.#boot) this.#answered.add(from);
   }

@@ -1,19 +1,21 @@
 /**
- * Decides how long a round of the election lasts: long enough that whoever is alive has answered in it.
+ * Adapts the length of an election round, so that every live replica can answer within it.
  *
- * A fixed length is wrong twice. On a loaded machine a process may not run for longer than that, and a leader is
- * replaced that only was slow; on an idle one there is no reason to wait. So the slowest answer of late is remembered,
- * and half forgotten in every so many ticks: what stalled once will again, but not for ever. An answer that was late
- * without missing its round widens the rounds to come before one is missed. (Chandra and Toueg, "Unreliable Failure
- * Detectors for Reliable Distributed Systems", JACM 1996, section 10: a timeout that grows with each mistake is what
- * makes a detector eventually right where delays have a bound that nobody knows.)
+ * A fixed length would be too short on a loaded machine, where a leader that is only slow would be replaced,
+ * and needlessly long on an idle one. So the round follows the slowest recent answer, which decays
+ * exponentially. A late answer thus lengthens the following rounds before one is missed. (Chandra and Toueg,
+ * "Unreliable Failure Detectors for Reliable Distributed Systems", JACM 1996, section 10: a growing timeout
+ * makes a detector eventually accurate if delays have an unknown bound.)
  */
 
-/** Rounds are at most so many times their usual length: a dead leader is replaced within four of them. */
+/**
+ * The maximum length of a round, as a multiple of the usual one. A dead leader is replaced within four
+ * rounds.
+ */
 const stretchMax = 2;
-/** An answer may take so many times as long as the slowest of late. */
+/** An answer may take this many times as long as the slowest recent one. */
 const allowance = 1.5;
-/** Of what was remembered, half is forgotten in so many usual rounds. */
+/** The half-life of the slowest answer, in usual rounds. */
 const halfLifeRounds = 150;
 
 export class RoundLength {
@@ -28,13 +30,13 @@ export class RoundLength {
     this.#heartbeatTicks = heartbeatTicks;
   }
 
-  /** A heartbeat was answered after `roundTripTicks`; more than the longest round says no more than that. */
+  /** Records a heartbeat's round-trip time, capped at the longest round. */
   answered(roundTripTicks: number, now: number): void {
     this.#slowest = Math.max(this.#remembered(now), Math.min(roundTripTicks, this.#mostTicks));
     this.#at = now;
   }
 
-  /** From the usual length up to twice as much. */
+  /** Returns the current length of a round: between one and two usual lengths. */
   ticks(now: number): number {
     const needed = this.#heartbeatTicks + Math.ceil(allowance * this.#remembered(now));
     return Math.min(Math.max(needed, this.#usualTicks), this.#mostTicks);

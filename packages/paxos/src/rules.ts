@@ -17,7 +17,7 @@ export interface Rules {
 
   /** Phase 1b: a promise is only ever raised. Repeating the promised ballot repeats the promise. */
   mayPromise(promised: Ballot, ballot: Ballot): boolean;
-  /** Phase 2b: nothing before the promise is accepted. */
+  /** Phase 2b: no ballot earlier than the promised one is accepted. */
   mayAccept(promised: Ballot, ballot: Ballot): boolean;
   /** Accepting is promising: otherwise an earlier ballot could still be accepted over a later one. */
   promisedAfterAccept(promised: Ballot, ballot: Ballot): Ballot;
@@ -30,67 +30,82 @@ export interface Rules {
   adopt(reports: Reports): Entry | undefined;
   /** A term proposes only above everything that any promise says is decided: those slots must be learned. */
   decidedFloor(own: number, reported: number): number;
-  /** A ballot nobody has used: later than all heard of, in this life or, by what is durable, an earlier one. */
+  /** Returns an unused ballot: later than all known ones, including those stored before a restart. */
   nextBallot(floor: Ballot, self: ReplicaId): Ballot;
-  /** A promise counts for the ballot it names alone. */
+  /** A promise counts only for the ballot that it names. */
   countsPromise(ballot: Ballot, own: Ballot): boolean;
-  /** A vote counts for the ballot it names alone. */
+  /** A vote counts only for the ballot that it names. */
   countsVote(ballot: Ballot, own: Ballot): boolean;
   /** A promise is void once its sender has come back without its memory. */
   isPromiseVoid(incarnation: number, remembered: number): boolean;
-  /** How far an acceptor may say it accepted: the end of the run without a gap, not the last slot it has. */
+  /**
+   * An acceptor acknowledges only up to the end of its gapless run of votes, not the last slot that it has.
+   */
   acknowledged(runEnd: number, lastReceived: number): number;
   /** A slot has this term's vote only if it was voted for in its ballot; that it is decided proves nothing. */
   isVote(slotBallot: Ballot, termBallot: Ballot, isDecided: boolean): boolean;
-  /** A slot a leader calls decided is the one of its own ballot; another vote in that slot may be a loser. */
+  /**
+   * A leader's decided index applies only to slots of its own ballot. A vote from another ballot may have
+   * lost.
+   */
   isDecidedSlot(slotBallot: Ballot, leaderBallot: Ballot): boolean;
   /**
-   * How far a leader may tell its followers that its proposals are decided: as far as it counted votes for them. What
-   * it learned from others may be a later term's entries, where its own proposals lost.
+   * A leader announces as decided only the slots whose votes it counted. Slots that it learned from others
+   * may be from a later term, in which its own proposals lost.
    */
   announcedIndex(counted: number, decided: number): number;
 
-  /** Whether a replica campaigns though the election does not ask it to. Safety must not rest on the election. */
+  /**
+   * Whether a replica campaigns even if the election does not ask it to. Safety must not depend on the
+   * election.
+   */
   campaignsUnasked(): boolean;
   /** A leader that sees an entry decided in a later term leads no more. */
   endsTerm(own: Ballot, decidedIn: Ballot): boolean;
 
   /** Whether a message must wait until everything recorded before it is durable. */
   waitsForDisk(message: Message): boolean;
-  /** The leader's own vote counts when it is on its own disk, like everybody's. */
+  /** The leader's own vote counts only once it is durable, like any other. */
   ownVoteWaitsForDisk(): boolean;
-  /** Old slots go only after the snapshot that stands for them is durable. */
+  /** Old slots are dropped only after the snapshot that covers them is durable. */
   truncationWaitsForDisk(): boolean;
 
-  /** Nothing is proposed, or counted, beyond a membership change until it is decided: by whom is not known before. */
+  /**
+   * Nothing beyond a membership change is proposed or counted until it is decided, because the voters are
+   * unknown until then.
+   */
   waitsForMembers(): boolean;
   /** Slots after a membership change need promises of the new members' quorum too. */
   mustAskNewMembers(): boolean;
-  /** An empty storage is believed only when the cluster is being created and nobody remembers its owner. */
+  /** An empty storage is trusted only when the cluster is being created and no peer remembers the replica. */
   trustsEmptyStorage(bootstrap: boolean, remembered: number): boolean;
-  /** A start must find every write that an earlier one told of. */
+  /** A boot must find every write that an earlier boot reported. */
   isDiskLost(found: number, told: number): boolean;
-  /** Writes that a start reports after its beginning say nothing about the state that it found. */
+  /** Writes that a boot reports later say nothing about the state that it found. */
   judgesWithinStart(): boolean;
   /** A replica reports only the durable writes of its disk, because a crash may lose the others. */
   toldWrites(durable: number, written: number): number;
-  /** A replica that has just started lets the others hear what it found before it votes. */
+  /** A replica that has just started reports its `DiskMark` to the others before it votes. */
   answersRollCall(): boolean;
 
   /** While a lease it granted runs, an acceptor promises nothing to another replica. */
   withholdsPromise(leaseHeldBy: ReplicaId | undefined, candidate: ReplicaId): boolean;
-  /** An acceptor that restarted has forgotten the leases it granted, so it waits one out. */
+  /**
+   * A restarted acceptor has forgotten the leases that it granted, so it waits until they must have expired.
+   */
   restartHoldTicks(leaseTicks: number): number;
   /** The tick a lease counts from: when the question was sent, not when the answer came. */
   leaseStart(sentAt: number, receivedAt: number): number;
   /** The ticks a leader may rely on a lease of `leaseTicks`, when clocks' rates differ by up to `drift`. */
   usableLeaseTicks(leaseTicks: number, drift: number): number;
   /**
-   * A leader that hears no quorum for a round steps down, so that clients look elsewhere. Safety must not rest on
-   * this: leases have to hold without.
+   * A leader that hears no quorum for a round steps down, so that clients look elsewhere. Safety must not
+   * depend on this; leases must be correct without it.
    */
   stepsDownUnheard(): boolean;
-  /** Reads see nothing until the term's own first entry is decided: only then is the state as late as any. */
+  /**
+   * Reads wait until the term's first entry is decided, because only then is the state known to be current.
+   */
   readsWaitForTerm(): boolean;
   /** Without a lease, a read must go through the log. */
   mayReadWithoutLease(): boolean;
@@ -99,7 +114,7 @@ export interface Rules {
   remembersOutcome(outcome: Outcome | undefined): boolean;
   /** Retries must be recognised after truncation too, so a snapshot carries the sessions. */
   sessionsInSnapshot(sessions: readonly SessionRecord[]): readonly SessionRecord[];
-  /** The index that a snapshot may stand for. */
+  /** Returns the index that a snapshot may claim to cover. */
   snapshotIndex(appliedIndex: number): number;
 }
 

@@ -1,24 +1,28 @@
-/** What the user of this library brings: the thing that is to be the same on every replica. */
+/** The interface of the replicated state machine, which the user of this library implements. */
 
 /**
- * A deterministic state machine. Replicas that apply the same commands in the same order must end in the same
- * state: no clock, no chance, no iteration over unordered things inside.
+ * A deterministic state machine. Replicas that apply the same commands in the same order must reach the same
+ * state, so it must not use clocks, random numbers or unordered iteration.
  */
 export interface StateMachine<Command, Result, State> {
   /** Carries out a decided command. `index` is its place in the log. Refusals are results, never exceptions. */
   apply(command: Command, index: number): Result;
-  /** The state as a value that later commands do not change. */
+  /** Returns a copy of the state, which later commands must not change. */
   snapshot(): State;
   /** Forgets the present state and takes over one that `snapshot()` returned, here or on another replica. */
   restore(state: State): void;
-  /** A 32-bit checksum of the state, compared between replicas. Leave it out to go without. */
+  /**
+   * Returns a 32-bit checksum of the state, which replicas compare. If it is omitted, divergence is not
+   * detected.
+   */
   checksum?(): number;
   /**
-   * How long work on the whole state may keep a replica from answering, such as a snapshot. Election rounds are that much
-   * longer: otherwise each leader of a large state would be replaced before it has begun.
+   * Returns how long an operation on the whole state, such as a snapshot, may block a replica. Election
+   * rounds are extended by that time; otherwise every leader with a large state would be replaced before it
+   * could start.
    */
   busyTicks?(): number;
 }
 
-/** A state machine whose values the replica only carries. */
+/** A state machine with opaque values, as the replica sees it. */
 export type AnyStateMachine = StateMachine<unknown, unknown, unknown>;

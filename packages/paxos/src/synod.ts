@@ -1,14 +1,14 @@
 /**
- * Decides one value, once, among processes that crash and messages that get lost: the single-decree synod of
- * Lamport's "Paxos Made Simple" (2001), §2, in its own words.
+ * Single-decree Paxos: chooses one value despite crashes and lost messages. It follows Lamport's "Paxos Made
+ * Simple" (2001), §2, and uses its terms.
  *
  * The intuition: a proposer first asks a majority what they have accepted so far and makes them promise to ignore
  * earlier proposals (phase 1). Any two majorities share a member, so if a value may have been chosen already, the
  * proposer hears of it and must propose that one (phase 2). The replicated log in `replica.ts` runs phase 1 for all
  * its slots at once; this file is the form to learn from and to use for a single decision.
  *
- * Everything is a value: each function takes a state and returns the next one. Whoever stores an acceptor must
- * have written the returned state to disk before its reply leaves.
+ * All functions are pure: each takes a state and returns the next. The caller must write an acceptor's new
+ * state to disk before sending its reply.
  */
 import { type Ballot, compareBallots, type ReplicaId } from "./ballot.js";
 
@@ -47,7 +47,10 @@ export interface SynodVote<V> {
   readonly value: V;
 }
 
-/** An acceptor's whole memory. `promised` and `accepted` are two fields: a promise must not renumber a vote. */
+/**
+ * An acceptor's whole state. `promised` and `accepted` are separate, because a promise must not change the
+ * ballot of a vote.
+ */
 export interface Acceptor<V> {
   readonly id: ReplicaId;
   readonly promised: Ballot | undefined;
@@ -101,7 +104,7 @@ export function onAccept<V>(
   };
 }
 
-/** Phase 1a: begins `ballot`, which nobody may have used before, hoping for `value`. */
+/** Phase 1a: starts `ballot`, which must be unused, in order to propose `value`. */
 export function propose<V>(
   ballot: Ballot,
   value: V,
@@ -159,7 +162,7 @@ export function onVote<V>(learner: Learner<V>, vote: SynodVote<V>): Learner<V> {
   return { ...learner, votes, chosen: chosen ? { ballot: vote.ballot, value: vote.value } : learner.chosen };
 }
 
-/** The smallest number of members any two sets of which share one. */
+/** Returns the smallest size at which any two sets of members overlap. */
 export function majorityOf(members: number): number {
   return Math.floor(members / 2) + 1;
 }
