@@ -1,11 +1,12 @@
 /**
  * Decides which member an item belongs to, such that nearly everything stays where it is when members come and go.
  *
- * Members stand at many points of a circle of 32-bit hashes; an item belongs to the first member clockwise from its
- * own hash (Karger et al., "Consistent Hashing and Random Trees", STOC 1997). A member that joins takes only what lies
- * just before its points: its fair share, from everybody. With a bound on load, an item whose member is full goes on
- * clockwise to the first that is not (Mirrokni, Thorup, Zadimoghaddam, "Consistent Hashing with Bounded Loads",
- * SODA 2018, section 2): nobody gets more than `capacityFactor` times its share, and few items move for it.
+ * Each member has many points on a circle of 32-bit hashes. An item belongs to the first member clockwise
+ * from its hash (Karger et al., "Consistent Hashing and Random Trees", STOC 1997). A new member takes only
+ * the items just before its points, which is a fair share from every other member. With bounded loads, an
+ * item whose member is full moves clockwise to the next one with room (Mirrokni, Thorup, Zadimoghaddam,
+ * "Consistent Hashing with Bounded Loads", SODA 2018, section 2). No member then gets more than
+ * `capacityFactor` times its share, and few items move.
  */
 import {
   buildPoints,
@@ -19,14 +20,14 @@ import {
 
 export interface RingMember {
   readonly id: string;
-  /** Share relative to the others', above 0; for workers, their slots. */
+  /** The member's relative share, above 0. For a worker, this is its number of slots. */
   readonly weight: number;
 }
 
 export interface RingOptions {
   /**
-   * Points that a weight of 1 stands for. The standard deviation of a member's load is about one over their square
-   * root: 1,024 keep the fullest of 100 members within 10 % of the mean.
+   * The number of points per unit of weight. The relative standard deviation of a member's load is about 1 /
+   * √points, so 1,024 keep the fullest of 100 members within 10 % of the mean.
    */
   readonly pointsPerWeight?: number;
 }
@@ -34,7 +35,7 @@ export interface RingOptions {
 export interface AssignOptions {
   /** Items that members have already, by id; default none. */
   readonly loads?: ReadonlyMap<string, number>;
-  /** Most that a member may hold, relative to its fair share; at least 1, default 1.25. */
+  /** The maximum load of a member, relative to its fair share. At least 1, default 1.25. */
   readonly capacityFactor?: number;
 }
 
@@ -47,7 +48,7 @@ export interface RingArc {
 const defaultPointsPerWeight = 1024;
 const defaultCapacityFactor = 1.25;
 
-/** A consistent-hash ring: a value that never changes; members in any order make the same ring. */
+/** An immutable consistent-hash ring. The order in which members are added does not matter. */
 export class HashRing {
   /** Ordered by id. */
   readonly members: readonly RingMember[];
@@ -124,7 +125,7 @@ export class HashRing {
     return [...found];
   }
 
-  /** The parts of the circle that belong to a member; none for a stranger. */
+  /** Returns the arcs of the circle that belong to a member; none for an unknown id. */
   arcsOf(id: string): RingArc[] {
     const rank = this.#rankOf(id);
     const member = this.members[rank];
@@ -140,8 +141,8 @@ export class HashRing {
   }
 
   /**
-   * Deals items out, in their order, with no member above its bound: `capacityFactor` times its share (by weight) of
-   * all items, those in `loads` included, rounded up. Gives the owner's id for each hash.
+   * Assigns items in order, and returns the owner's id for each hash. No member exceeds `capacityFactor`
+   * times its weighted share of all items (including those in `loads`), rounded up.
    *
    * @throws `RangeError` for a factor below 1, or an empty ring and at least one item.
    */
@@ -192,7 +193,7 @@ export class HashRing {
     return point + 1 === this.#table.positions.length ? 0 : point + 1;
   }
 
-  /** Where `id` stands, or would stand, among the members. */
+  /** Returns the index at which `id` is, or would be inserted, in `members`. */
   #rankOf(id: string): number {
     let low = 0;
     let high = this.members.length;

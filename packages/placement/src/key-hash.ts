@@ -1,6 +1,6 @@
 /**
- * A stable 32-bit hash of bytes: MurmurHash3 x86_32 (Austin Appleby, public domain). Every node must agree on it,
- * for ever: output files are named after it.
+ * A stable 32-bit hash of bytes: MurmurHash3 x86_32 (Austin Appleby, public domain). It must never change,
+ * because it decides which output file a key goes to.
  */
 
 const c1 = 0xcc9e2d51;
@@ -41,7 +41,7 @@ function finish(mixed: number): number {
   return hash >>> 0;
 }
 
-/** The partition, out of `partitions`, that a key with this hash belongs to: an even cut of the hash's range. */
+/** Maps a hash to a partition, by dividing the range of hashes evenly. */
 export function partitionOfHash(hash: number, partitions: number): number {
   return Math.floor((hash * partitions) / 0x1_0000_0000);
 }

@@ -2,13 +2,14 @@
  * Cuts the keys of a total order into ranges: the boundaries are quantiles of a sample (DeWitt, Naughton, Schneider,
  * "Parallel Sorting on a Shared-Nothing Architecture using Probabilistic Splitting", PDIS 1991).
  *
- * A sample is packed: all its keys in one piece of bytes, each behind its length in four bytes, little-endian. It passes
- * through several processes and a log, where thousands of small values would cost more than taking the sample did.
+ * A sample is packed into one byte array, with a four-byte little-endian length before each key. It passes
+ * through several processes and the log, where thousands of small values would cost more than taking the
+ * sample.
  */
 
 const lengthBytes = 4;
 
-/** One sample of encoded keys. */
+/** Packs encoded keys into one sample. */
 export function packKeys(keys: readonly Uint8Array[]): Uint8Array {
   const packed = new Uint8Array(keys.reduce((bytes, key) => bytes + lengthBytes + key.length, 0));
   const view = new DataView(packed.buffer);
@@ -21,7 +22,9 @@ export function packKeys(keys: readonly Uint8Array[]): Uint8Array {
   return packed;
 }
 
-/** The keys of a packed sample, as views of it. Of a damaged one, those before the damage. */
+/**
+ * Returns the keys of a packed sample as views into it. If it is damaged, returns the keys before the damage.
+ */
 export function unpackKeys(packed: Uint8Array): Uint8Array[] {
   const keys: Uint8Array[] = [];
   const view = new DataView(packed.buffer, packed.byteOffset, packed.length);
@@ -56,7 +59,7 @@ export function boundariesOf(samples: Iterable<Uint8Array>, partitions: number):
     // Step back to the first copy, so that `from` counts the whole run of this key.
     const boundary = keys[cut]!;
     while (cut > from && compareBytes(keys[cut - 1]!, boundary) === 0) cut -= 1;
-    // A copy, so that the sample can go.
+    // Copy the key, so that the sample can be garbage collected.
     boundaries.push(boundary.slice());
     from = cut;
   }

@@ -1,6 +1,6 @@
 /**
- * Where on the ring a member stands. Points follow from the member's id and their number alone, so that every node
- * computes the same ring, and a member's points can be found again without searching for them.
+ * The positions of members on the ring. They depend only on the member's id and the point's number, so every
+ * node computes the same ring, and a member's points can be recomputed without a search.
  */
 import { textHash } from "./text-hash.js";
 
