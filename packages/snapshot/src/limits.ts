@@ -1,12 +1,15 @@
-/** What one node keeps for snapshots, at most. */
+/** Limits on the state that one node keeps for snapshots. */
 export interface SnapshotLimits {
-  /** Snapshots under way at a time; a further one is aborted. Each multiplies the recording of a busy channel. */
+  /**
+   * The maximum number of concurrent snapshots; further ones are aborted. Each records busy channels
+   * separately.
+   */
   readonly activeMax: number;
   /** Messages recorded for one snapshot, over all channels; one that needs more is aborted. */
   readonly messagesMax: number;
   /** Ended snapshots that are remembered, so that a late marker of one does not begin it again. */
   readonly endedMax: number;
-  /** Ticks after which a snapshot of which no end has been heard is aborted. */
+  /** A snapshot that has not ended after this many ticks is aborted. */
   readonly lifetimeTicks: number;
 }
 

@@ -1,4 +1,4 @@
-/** One snapshot at one node, from its record to its end. */
+/** One node's recording of one snapshot, from saving its state until the snapshot ends. */
 import type { ChannelPart, SnapshotPart } from "./snapshot-part.js";
 
 export interface OpenChannel {
@@ -27,7 +27,9 @@ export class Recording<State, Message> {
   #awaited = 0;
   #isReported = false;
 
-  /** Of a node that records now: every open channel is in the cut, and every incoming one is awaited. */
+  /**
+   * Starts a recording. Every open channel is part of the cut, and a marker is awaited on every incoming one.
+   */
   constructor(
     name: { readonly snapshot: string; readonly initiator: string },
     state: State,
@@ -43,7 +45,10 @@ export class Recording<State, Message> {
     }
   }
 
-  /** Whether the channel was open at the record. Those opened later carry nothing from before it. */
+  /**
+   * Whether the channel was open when the state was recorded. Later channels carry no messages from before
+   * the cut.
+   */
   has(channel: string): boolean {
     return this.#channels.has(channel);
   }
@@ -53,7 +58,7 @@ export class Recording<State, Message> {
     return known !== undefined && known.end === undefined;
   }
 
-  /** At the other ends of the channels whose marker has not come; a channel's name where its peer has none. */
+  /** The peers whose markers have not arrived. A channel with an unknown peer is listed by its own name. */
   get awaited(): readonly string[] {
     const open = [...this.#channels.values()].filter(({ end }) => end === undefined);
     return open.map(({ open: { channel, peer } }) => peer ?? channel);
@@ -71,12 +76,12 @@ export class Recording<State, Message> {
     this.#awaited -= 1;
   }
 
-  /** This node leaves: what it has not received by now it never will. */
+  /** Ends all channels, because this node is leaving and will receive nothing more. */
   endAll(): void {
     for (const channel of this.#channels.keys()) this.end(channel, "left");
   }
 
-  /** The node's part, once: when the last awaited channel has ended. */
+  /** Returns the node's part once, when the last awaited channel has ended. */
   takePart(node: string): SnapshotPart<State, Message> | undefined {
     if (this.#awaited > 0 || this.#isReported) return undefined;
     this.#isReported = true;

@@ -1,24 +1,27 @@
-/** What nodes say to each other about snapshots: in-band, on the channels that also carry the application's messages. */
+/**
+ * The control messages of snapshots. They are sent in-band, on the same channels as the application's
+ * messages.
+ */
 
 export type SnapshotSignal =
   /**
-   * Sent on every outgoing channel the moment a node has recorded its state, before any other message. What came
-   * before it on the channel was sent before the sender's record, what comes after it afterwards.
+   * Sent on every outgoing channel as soon as a node has recorded its state, before any other message. It
+   * separates the messages that were sent before the recording from those sent after it.
    */
   | {
       readonly type: "marker";
       readonly snapshot: string;
-      /** Where parts go. */
+      /** The node that collects the parts. */
       readonly initiator: string;
       /** The node that sends this marker. */
       readonly from: string;
     }
-  /** Passed on once by everybody: nothing of this snapshot is to be used. */
+  /** The snapshot has failed, and must be discarded. Every node forwards this once. */
   | { readonly type: "aborted"; readonly snapshot: string; readonly reason: string }
-  /** Passed on once by everybody: the initiator has all parts, and nobody need remember it. */
+  /** The initiator has all parts, so nodes can forget the snapshot. Every node forwards this once. */
   | { readonly type: "completed"; readonly snapshot: string };
 
-/** A snapshot that a node has recorded its state for; what a greeting lists. */
+/** Identifies a snapshot for which a node has recorded its state. Greetings list these. */
 export interface SnapshotName {
   readonly snapshot: string;
   readonly initiator: string;

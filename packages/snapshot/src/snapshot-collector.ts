@@ -1,6 +1,6 @@
 /**
- * Puts the parts of a snapshot together, at its initiator. Nobody knows all nodes beforehand: each part names the nodes
- * at the other ends of its channels, and the snapshot is complete when all who are named have given theirs.
+ * Assembles a snapshot from its parts, at the initiator. The set of nodes is not known in advance. Each part
+ * names the peers of its channels, and the snapshot is complete when all named nodes have reported.
  */
 import type { Snapshot, SnapshotPart } from "./snapshot-part.js";
 
@@ -45,8 +45,9 @@ export class SnapshotCollector<State, Message> {
   }
 
   /**
-   * Every channel must have been open at both ends. Only one whose acceptor had nothing more to say may have been closed
-   * at the other end already, and one on which nothing had been said may not yet have been open there.
+   * Returns why the parts do not fit together, if they do not. Every channel must have been open at both
+   * ends, with two exceptions. If the acceptor had nothing more to send, the other end may already have been
+   * closed. If nothing had been sent, the other end may not have been open yet.
    */
   #misfit(): string | undefined {
     for (const from of this.#parts.values()) {

@@ -1,20 +1,23 @@
 /**
- * Decides when a node records its state, and which messages it records as having been on their way, so that the
- * records of all nodes fit together: whatever one of them shows as received, another shows as sent.
+ * Decides when a node records its state, and which messages it records as in flight. The result is
+ * consistent: a message that one node shows as received, another shows as sent.
  *
- * The intuition: a marker on a channel draws a line between what was sent before the sender's record and what was sent
- * after it. A node records the moment it hears of a snapshot, before it acts on anything sent after somebody else's
- * record; and what then still arrives on a channel before that channel's marker was on its way at the time of the cut.
- * (Chandy, Lamport, "Distributed Snapshots: Determining Global States of Distributed Systems", TOCS 1985, section 3:
+ * The intuition: a marker on a channel separates the messages sent before the sender recorded its state from
+ * those sent after. A node records its state as soon as it hears of a snapshot, before it processes any later
+ * message. Messages that then arrive on a channel before its marker were in flight at the cut. (Chandy,
+ * Lamport, "Distributed Snapshots: Determining Global States of Distributed Systems", TOCS 1985, section 3:
  * the marker-sending and the marker-receiving rule.)
  *
- * Beyond the paper, whose channels are given and never fail:
- * - Channels open at any time. The acceptor speaks first and names the snapshots it has recorded (`names`); the dialler,
- *   which sends nothing before that, records for them, and then sends its own markers first of all; only when it has
- *   spoken does the acceptor say more. So nothing that is sent before a cut is received on a channel that opened after it.
- * - A node may join by such a channel, which then is all it has: `names` of the greeting are behind it from its birth.
- * - A channel closed in order ends as by a marker. One that breaks aborts every snapshot that it is part of, everywhere.
- * - Several snapshots go on at once, each as if it were alone.
+ * The paper assumes fixed channels that never fail. This implementation extends it:
+ * - Channels may open at any time. The acceptor first sends a greeting with the snapshots that it has
+ *   recorded (`names`). The dialler records its state for those, and then sends its own markers before
+ *   anything else. The acceptor sends nothing more until it has heard from the dialler. So no message from
+ *   before a cut is received on a channel that opened after it.
+ * - A new node may join through such a channel, as its only one. It counts as created after the snapshots in
+ *   the greeting.
+ * - An orderly close of a channel counts as a marker. A broken channel aborts every snapshot that it is part
+ *   of, on all nodes.
+ * - Several snapshots may run at once, independently.
  */
 import { defaultLimits, type SnapshotLimits } from "./limits.js";
 import { type OpenChannel, Recording } from "./recording.js";
@@ -22,12 +25,15 @@ import type { SnapshotName, SnapshotSignal } from "./signal.js";
 import type { SnapshotPart } from "./snapshot-part.js";
 
 export type SnapshotInput<Message> =
-  /** This node is to start one. `snapshot` must be new in the whole system: put the node's name and a count into it. */
+  /**
+   * Starts a snapshot at this node. `snapshot` must be globally unique, such as the node's name and a
+   * counter.
+   */
   | { readonly type: "start"; readonly snapshot: string }
   /**
-   * A channel is there, before anything else is sent or received on it. At the dialler, when it has heard the acceptor's
-   * greeting: `greeting` is what that said, `names` of the acceptor's node. At the acceptor, when it sends its greeting;
-   * `awaitsDialler` means that it will say nothing more until it has heard from the dialler.
+   * A channel has opened, and nothing else has been sent or received on it. The dialler passes this in when
+   * it receives the greeting, with the acceptor's `names` as `greeting`. The acceptor passes it in when it
+   * sends the greeting; `awaitsDialler` means that it sends nothing more until it has heard from the dialler.
    */
   | {
       readonly type: "channelOpened";
@@ -38,45 +44,55 @@ export type SnapshotInput<Message> =
       readonly greeting?: readonly SnapshotName[];
       readonly awaitsDialler?: boolean;
     }
-  /** The dialler of an accepted channel has spoken, and said who it is. */
+  /** The dialler of an accepted channel has identified itself. */
   | { readonly type: "peerNamed"; readonly channel: string; readonly peer: string }
-  /** `inOrder`: its sender had nothing more to say, and everything it said has been received. */
+  /**
+   * A channel has closed. `inOrder` means that its sender had finished, and all its messages were received.
+   */
   | {
       readonly type: "channelClosed";
       readonly channel: string;
       readonly inOrder: boolean;
       readonly reason: string;
     }
-  /** The application has received this; give it **before** the application acts on it. */
+  /** The application has received a message. Pass it in **before** the application processes it. */
   | { readonly type: "message"; readonly channel: string; readonly message: Message }
   /** A signal has been received, in its place among the channel's messages. */
   | { readonly type: "signal"; readonly channel: string; readonly signal: SnapshotSignal }
   | { readonly type: "abort"; readonly snapshot: string; readonly reason: string }
   /** The initiator has all parts. */
   | { readonly type: "complete"; readonly snapshot: string }
-  /** This node ends in order: it gives the parts it still owes, and its channels are closed. */
+  /**
+   * This node is shutting down in an orderly way. It reports its outstanding parts, and closes its channels.
+   */
   | { readonly type: "leave" }
-  /** Some time has passed; snapshots whose end nobody tells are aborted after `lifetimeTicks`. */
+  /** Time has passed. Snapshots that have not ended are aborted after `lifetimeTicks`. */
   | { readonly type: "tick" };
 
-/** In order, and at once: before the application sends or receives anything else. */
+/** Effects must be carried out in order, before the application sends or receives anything else. */
 export type SnapshotEffect<State, Message> =
-  /** On that channel, in-band. */
+  /** Send a signal on the channel, in order with its other messages. */
   | { readonly type: "send"; readonly channel: string; readonly signal: SnapshotSignal }
-  /** This node's part is complete; bring it to the initiator, by any way, unless it is aborted meanwhile. */
+  /**
+   * This node's part is complete. Deliver it to the initiator by any route, unless the snapshot is aborted
+   * first.
+   */
   | { readonly type: "report"; readonly initiator: string; readonly part: SnapshotPart<State, Message> }
-  /** Drop what there is of it. Also said of one that this node has only heard of. */
+  /** Discard all data of this snapshot. Also emitted for a snapshot that this node has only heard of. */
   | { readonly type: "aborted"; readonly snapshot: string; readonly reason: string };
 
 export interface SnapshotNodeOptions {
   readonly id: string;
   readonly limits?: Partial<SnapshotLimits>;
-  /** The names in the greeting or order that brought this node to life: it was born after those cuts. */
+  /**
+   * The snapshots that were in progress when this node was created, from the greeting or order that created
+   * it.
+   */
   readonly bornAfter?: readonly SnapshotName[];
 }
 
 export interface SnapshotNodeDependencies<State> {
-  /** The node's state as of now, which later changes must not change. Called in the midst of `step`. */
+  /** Returns a copy of the node's current state. Called during `step`. */
   recordState(): State;
 }
 
@@ -86,9 +102,9 @@ export class SnapshotNode<State, Message> {
   readonly #recordState: () => State;
   readonly #channels = new Map<string, OpenChannel>();
   readonly #active = new Map<string, Recording<State, Message>>();
-  /** Under way, but this node was born after its record. */
+  /** Snapshots in progress whose cut is before this node's creation. */
   readonly #bornAfter = new Map<string, SnapshotName>();
-  /** In order of their end. */
+  /** The ended snapshots, oldest first. */
   readonly #ended = new Set<string>();
   #effects: SnapshotEffect<State, Message>[] = [];
 
@@ -99,18 +115,21 @@ export class SnapshotNode<State, Message> {
     for (const name of options.bornAfter ?? []) this.#bornAfter.set(name.snapshot, name);
   }
 
-  /** Snapshots under way that this node has recorded: what it greets with, first of all, on a channel it accepts. */
+  /**
+   * The snapshots in progress that this node has recorded. Send them as the greeting on every accepted
+   * channel.
+   */
   get names(): readonly SnapshotName[] {
     const recorded = [...this.#active.values()].map(({ snapshot, initiator }) => ({ snapshot, initiator }));
     return [...recorded, ...this.#bornAfter.values()];
   }
 
-  /** Whether messages are looked at now. */
+  /** Whether a snapshot is in progress, so that received messages may have to be recorded. */
   get isRecording(): boolean {
     return this.#active.size > 0;
   }
 
-  /** Whose markers this node waits for: what to say when a snapshot takes too long. */
+  /** Returns the peers whose markers are missing, for the error message of a timeout. */
   awaited(snapshot: string): readonly string[] {
     return this.#active.get(snapshot)?.awaited ?? [];
   }
@@ -177,7 +196,7 @@ export class SnapshotNode<State, Message> {
   }
 
   #open(input: Extract<SnapshotInput<Message>, { type: "channelOpened" }>): void {
-    // Recorded before the channel is there: it opens after the cut here, as it did at the other end.
+    // Record first, so that the channel opens after the cut here, as it did at the other end.
     for (const name of input.greeting ?? []) this.#hear(name);
     const { channel, peer = null, sends, receives, awaitsDialler = false } = input;
     this.#channels.set(channel, { channel, peer, sends, receives, isSilent: awaitsDialler });
@@ -227,11 +246,12 @@ export class SnapshotNode<State, Message> {
     const { snapshot } = marker;
     const known = this.#channels.get(channel);
     if (known === undefined) return;
-    // It does not end a channel's silence: a dialler's first markers come for cuts before which it had not opened it.
+    // A marker leaves `isSilent` set, because a dialler's first markers are for cuts from before it opened
+    // the channel.
     known.peer = marker.from;
     this.#hear(marker);
     const recording = this.#active.get(snapshot);
-    // A channel that opened after the record is not awaited: it brings markers that say nothing new.
+    // A channel that opened after the recording is not awaited, so its markers are ignored.
     if (recording === undefined || !recording.has(channel)) return;
     if (!recording.isAwaited(channel)) {
       this.#end(snapshot, `a second marker from ${marker.from} to ${this.#id}`);
@@ -266,7 +286,10 @@ export class SnapshotNode<State, Message> {
     }
   }
 
-  /** Once a snapshot; everybody passes it on once, so that it reaches all whom a marker could reach. */
+  /**
+   * Ends a snapshot once. Every node forwards the signal once, so it reaches all nodes that a marker could
+   * reach.
+   */
   #end(snapshot: string, abortReason: string | undefined): void {
     if (this.#ended.has(snapshot)) return;
     this.#ended.add(snapshot);

@@ -1,8 +1,8 @@
-/** What one node contributes to a snapshot. */
+/** One node's contribution to a snapshot. */
 export interface SnapshotPart<State, Message> {
   readonly snapshot: string;
   readonly node: string;
-  /** As it was at the moment of the record. */
+  /** The node's state when it was recorded. */
   readonly state: State;
   /** The channels that were open at that moment. */
   readonly channels: readonly ChannelPart<Message>[];
@@ -11,22 +11,30 @@ export interface SnapshotPart<State, Message> {
 export interface ChannelPart<Message> {
   /** This node's own name for it. */
   readonly channel: string;
-  /** The node at the other end; null when it was never told. */
+  /** The node at the other end; null if it never identified itself. */
   readonly peer: string | null;
   readonly sends: boolean;
   readonly receives: boolean;
-  /** This node had accepted it, and its dialler may not have known: it need not be open there. */
+  /**
+   * This node had accepted the channel but heard nothing on it, so it may not have been open at the dialler.
+   */
   readonly wasSilent: boolean;
-  /** Sent to this node before the sender's record, and received after its own: on their way at the time of the cut. */
+  /**
+   * The messages in flight at the cut: sent before the sender recorded its state, and received after this
+   * node did.
+   */
   readonly inFlight: readonly Message[];
-  /** `left`: the sender closed the channel in order, with nothing more to say; it need not be part of the snapshot. */
+  /**
+   * `left` means that the sender closed the channel in an orderly way, so it need not be part of the
+   * snapshot.
+   */
   readonly end: "marker" | "left";
 }
 
-/** A complete one. There is no type for an incomplete one: those are never handed out. */
+/** A complete snapshot. Incomplete ones are never returned. */
 export interface Snapshot<State, Message> {
   readonly snapshot: string;
   readonly initiator: string;
-  /** By node, sorted. */
+  /** The parts, sorted by node. */
   readonly parts: readonly SnapshotPart<State, Message>[];
 }
