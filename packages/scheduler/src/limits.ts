@@ -4,8 +4,8 @@
 export const failedAttemptsMax = 4;
 
 /**
- * Delays before the second, third and fourth try of a task whose code failed for a reason that may pass. Together
- * they outlast the restart of a database. Later tries wait as long as the last one.
+ * Delays before the second, third and fourth try of a task after a transient error. Together they outlast the
+ * restart of a database. Later tries wait as long as the last one.
  */
 export const retryDelaysMs: readonly number[] = [500, 4_000, 8_000];
 
@@ -63,22 +63,25 @@ export const keepMsDefault: number = 24 * 3_600_000;
  */
 export const keptJobsMax = 100;
 
-/** Rows of a step that are shown at once. */
+/** The maximum number of rows in a preview of a step. */
 export const shownRowsMax = 1_000;
 
-/** Unfinished jobs. Each costs the leader a few kilobytes, and time in every round. */
+/** The maximum number of unfinished jobs. Each costs the leader a few kilobytes, and time in every round. */
 export const unfinishedJobsMax = 10_000;
 
-/** Tasks of one stage. The planner limits splits to the same number. */
+/** The maximum number of tasks per stage. The planner limits splits to the same number. */
 export const tasksPerStageMax = 1_000_000;
 
-/** Splits in one log entry, so that a replica has checked it well before the leader repeats it. */
+/**
+ * The maximum number of splits per log entry, so that a replica has checked it well before the leader resends
+ * it.
+ */
 export const splitsPerCommandMax = 1_000;
 
-/** Results in one log entry, for the same reason. */
+/** The maximum number of results per log entry, for the same reason. */
 export const resultsPerCommandMax = 1_000;
 
-/** Distinct user counters of a job, kept as long as the job. Further names are dropped. */
+/** The maximum number of counters per job. Further names are dropped. */
 export const counterNamesMax = 1_000;
 
 /** How often a participant tries to commit or abort before it is given up. A vote is tried once. */
@@ -90,7 +93,7 @@ export const publicationRetryMs = 2_000;
 /** How many skipped records an error names when there were too many. The attempts' files have all of them. */
 export const skippedNamedMax = 5;
 
-/** Characters of an error message or stack that the table keeps. */
+/** The maximum length of an error message or stack in the table. */
 export const errorTextMax = 8_192;
 
 /**
@@ -111,10 +114,10 @@ export const noStorageWaitMs = 30_000;
 /** Partitions per slot by default. Two rounds of reduce tasks even out unequal partitions. */
 export const partitionsPerSlot = 2;
 
-/** A part of a partition that a task of its own reads is not smaller: the task costs more than it gains. */
+/** The minimum size of a piece of a split partition. A task for a smaller one costs more than it gains. */
 export const pieceBytesMin: number = 4 * 1024 * 1024;
 
-/** A partition is cut if it has so many times what one task is to read. */
+/** A partition is split if it is this many times the target size of a task. */
 export const cutShare = 1.5;
 
 /**

@@ -1,4 +1,4 @@
-/** Puts together what executors and publishers are told, from the table alone. */
+/** Builds the orders for executors and publishers, from the job table alone. */
 import {
   exchangeStart,
   isPipelinePlan,
@@ -88,8 +88,9 @@ function readOf(job: JobRecord, read: StageRead, partition: number): AssignedRea
 }
 
 /**
- * The boundaries of a range-partitioned job, before a worker's first map task of it: once a worker, since there are as
- * many of them as reduce tasks. `undefined` when there are none, or it has them.
+ * Returns the range boundaries to send before a worker's first map task of the stage. They are sent once per
+ * worker, because there is one per reduce task. Returns `undefined` if there are none, or the worker has
+ * them.
  */
 export function boundariesFor(
   worker: PoolWorker,
@@ -138,7 +139,10 @@ export function publicationOf(
   };
 }
 
-/** With the files that go to this participant: its own output's, or for the job's folder all that nobody else takes. */
+/**
+ * Returns the winners with the files of one participant: those of its named output or, for the job's folder,
+ * all remaining files.
+ */
 function winnersFor(
   job: JobRecord,
   index: number,
@@ -153,7 +157,10 @@ function winnersFor(
     .filter(({ outputs }) => outputs.length > 0);
 }
 
-/** A map task whose segment is lost but no longer needed still has its named outputs: they count. */
+/**
+ * Returns a stage's winners. A map task whose segment was lost but is no longer needed still counts, for its
+ * named outputs.
+ */
 function winnersOf(job: JobRecord, { stage, columns, pieces }: StageTable): PublicationWinner[] {
   const { kind, id } = stage;
   if (kind === "sample") return [];

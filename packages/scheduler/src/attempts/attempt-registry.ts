@@ -62,7 +62,7 @@ export class AttemptRegistry {
     return backup !== undefined && isSameAttempt(backup.id, id) ? backup : undefined;
   }
 
-  /** Starts a task that was just taken from the pending ones, or a backup of a slow attempt. */
+  /** Starts an attempt: the first of a pending task, or a backup of a slow one. */
   start(run: JobRun, stage: StageRun, task: number, worker: PoolWorker): void {
     stage.noteAttempt(task, stage.attempts[task]! + 1);
     const id: AttemptId = {
@@ -132,35 +132,38 @@ export class AttemptRegistry {
     return this.#register(run, stage, known);
   }
 
-  /** The attempt waits for the locations of more map outputs. */
+  /** Marks an attempt as waiting for the locations of more map outputs. */
   markPrefetching(attempt: AttemptRun): void {
     if (attempt.hasReported) return;
     attempt.isPrefetching = true;
     this.prefetching.add(attempt);
   }
 
-  /** The attempt knows the locations of all map outputs: from here on it is an attempt like others. */
+  /** Ends an attempt's prefetching, because it now knows the locations of all map outputs. */
   markComplete(attempt: AttemptRun): void {
     this.prefetching.delete(attempt);
     attempt.isPrefetching = false;
     attempt.sinceMs = this.#clock.nowMs;
   }
 
-  /** Takes the slot from an attempt, and lets its task wait again. That is not a failure. */
+  /** Stops an attempt and requeues its task. This does not count as a failure. */
   preempt(attempt: AttemptRun, reason: StopReason = "preempted"): void {
     this.stop(attempt, reason);
     this.requeue(attempt.job, attempt.stage, attempt.id.task);
   }
 
-  /** The attempt has ended but still counts as its task's: the log will decide what its report means. */
+  /**
+   * Frees the slot of an attempt that has reported its end. It stays its task's attempt until the report is
+   * logged.
+   */
   markReported(attempt: AttemptRun): void {
     this.#freeSlot(attempt);
     attempt.hasReported = true;
   }
 
   /**
-   * Removes an attempt from its task; a backup takes its place. Without one, the task does not wait for a slot until
-   * `requeue`.
+   * Removes an attempt from its task; a backup takes its place. Without one, the caller must `requeue` the
+   * task.
    */
   forget(attempt: AttemptRun): void {
     this.#freeSlot(attempt);

@@ -45,7 +45,7 @@ export interface AttemptRun {
 
 export class JobRun {
   readonly job: JobRecord;
-  /** The plan that it was made for. The table may have another one by now. */
+  /** The plan that this run was created for. The table may have switched to another one since. */
   readonly plan: Plan;
   stages: StageRun[] = [];
   /** Attempts that use a slot. */
@@ -56,13 +56,18 @@ export class JobRun {
   readonly dropped: Set<string>;
   /** Readers that failed to fetch an output, by the output's reference; see `PeerReach`. */
   readonly unfetched: Map<string, Set<string>> = new Map();
-  /** Taken over from another leader: nothing starts before its workers have had time to report what they run. */
+  /**
+   * Set for a job that was taken over from another leader. Nothing starts until its workers have had time to
+   * report their attempts.
+   */
   isRecovering: boolean;
   /** While no worker can be dialled: the only one that runs the job, or `null` if none has all that it needs. */
   soleWorkerId: string | null | undefined = undefined;
   /** The worker that lists the input. */
   listerId: string | undefined = undefined;
-  /** Outputs that a returning worker has offered are on their way through the log. No task starts meanwhile. */
+  /**
+   * The number of `outputsFound` commands that are proposed but not yet decided. No task starts meanwhile.
+   */
   findsInFlight = 0;
   readonly access: StorageAccess;
   isPlanProposed = false;
@@ -72,7 +77,7 @@ export class JobRun {
   isDecisionProposed = false;
   isOutcomeProposed = false;
 
-  /** `before`: how this leader ran the job until it failed. */
+  /** `before` is this leader's previous run of the job, if it is resumed after a failure. */
   constructor(job: JobRecord, isRecovering: boolean, before?: JobRun) {
     this.job = job;
     this.plan = job.spec.plan;
@@ -99,12 +104,12 @@ export class JobRun {
     return Math.max(1, this.job.spec.options.priority ?? 1);
   }
 
-  /** Whether it has all the slots that it may have. */
+  /** Whether the job has reached its `maxSlots`. */
   get isCapped(): boolean {
     return this.running >= (this.job.spec.options.maxSlots ?? Number.POSITIVE_INFINITY);
   }
 
-  /** The first stage that waits without any slot, if a later one has some. */
+  /** The first stage that could start but has no slot, while a later stage has some. */
   get starvedStage(): StageRun | undefined {
     const index = this.stages.findIndex((stage) => stage.running === 0 && this.canStart(stage));
     return this.stages.findLastIndex(({ running }) => running > 0) > index ? this.stages[index] : undefined;
@@ -221,7 +226,9 @@ export class StageRun {
   readonly replicas: OutputHolders | undefined;
   /** Tasks whose outputs were made, or made again, under this leader. Its length is the version of the locations. */
   readonly made: number[] = [];
-  /** Tasks that are done, as of the log events processed here. The table may already be some commands ahead. */
+  /**
+   * The number of finished tasks, as of the log events processed here. The table may be some commands ahead.
+   */
   doneHeard: number;
   /** Losses of outputs that are proposed but not decided. No reader of this stage may start meanwhile. */
   lossesInFlight = 0;
@@ -229,8 +236,8 @@ export class StageRun {
   /** Sizes as reported to this leader; only for a stage that feeds a shuffle. */
   readonly partitionSizes: PartitionSizes = new PartitionSizes();
   /**
-   * How much of the input was known when the waiting tasks were last ordered by size; only for a stage that reads a
-   * shuffle.
+   * How much of the input's size was known when the waiting tasks were last sorted. Used only if the stage
+   * reads a shuffle.
    */
   sizedUp: "not" | "partly" | "fully" = "not";
   readonly live: Progress = emptyProgress();
@@ -260,7 +267,7 @@ export class StageRun {
     });
   }
 
-  /** Sets the sizes of all tasks, which are now known or known better. */
+  /** Updates the estimated sizes of all tasks. */
   resize(bytes: Float64Array): void {
     this.sizes = new TaskSizes(bytes);
     this.pending.resize(bytes);

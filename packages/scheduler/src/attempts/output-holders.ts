@@ -1,6 +1,6 @@
 /**
- * Which tasks' outputs each worker holds, so that the death of a worker costs as many steps as it held outputs and
- * not as the stage has tasks: a doubly linked list a worker, threaded through two columns.
+ * An index from each worker to the tasks whose outputs it holds, so that handling a worker's death does not
+ * scan the whole stage. Each worker has a doubly linked list, stored in two arrays.
  */
 const none = -1;
 
@@ -16,7 +16,7 @@ export class OutputHolders {
     this.#holder = new Array(tasks).fill(undefined);
   }
 
-  /** The task's output is there now, and nowhere else. */
+  /** Records the only holder of a task's output. */
   set(task: number, workerId: string): void {
     this.clear(task);
     const first = this.#first.get(workerId) ?? none;
@@ -27,7 +27,7 @@ export class OutputHolders {
     this.#first.set(workerId, task);
   }
 
-  /** The task has no output. */
+  /** Records that a task has no output. */
   clear(task: number): void {
     const workerId = this.#holder[task];
     if (workerId === undefined) return;
@@ -44,7 +44,7 @@ export class OutputHolders {
     return this.#holder[task];
   }
 
-  /** Ascending. */
+  /** Returns the tasks whose outputs a worker holds, in ascending order. */
   tasksOf(workerId: string): number[] {
     const tasks: number[] = [];
     for (let task = this.#first.get(workerId) ?? none; task !== none; task = this.#next[task]!)
@@ -59,12 +59,12 @@ export class OutputHolders {
     return false;
   }
 
-  /** How many the worker holds. */
+  /** Returns how many outputs the worker holds. */
   countOf(workerId: string): number {
     return this.tasksOf(workerId).length;
   }
 
-  /** Whether the worker holds any. */
+  /** Whether the worker holds any output. */
   has(workerId: string): boolean {
     return this.#first.has(workerId);
   }

@@ -101,7 +101,7 @@ function knownLocations(stage: StageRun, pool: WorkerPool): KnownLocations {
   return stage.locations;
 }
 
-/** All outputs of a stage that are there. */
+/** Returns the locations of all available outputs of a stage. */
 export function locationsOf(job: JobRecord, stage: StageTable, pool: WorkerPool): OutputLocations {
   return locate(job, stage, stage.columns.state.keys(), pool);
 }

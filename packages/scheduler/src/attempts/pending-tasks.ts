@@ -1,36 +1,36 @@
 /**
- * The tasks of one stage that wait for a slot, and which of them a worker should take.
+ * Holds a stage's tasks that wait for a slot, and chooses the next one for a worker.
  *
- * A worker first takes what was started before and came back, then what the ring gives it (so that a task that is
- * read again finds its input in the same worker's cache), then what comes next clockwise on the ring: work that others
- * are too busy for. This is bounded load with slots as the bound. Of what it may choose from, it takes the largest
- * first, so that what is left for the end is small and no slot waits for another's long last task (Graham 1969: within
- * a third of the best that is possible). Sizes are told apart in tiers, about a quarter wide.
+ * A worker first takes requeued tasks. Then it takes the tasks in its part of the ring, so that a rerun finds
+ * its input in the same worker's cache. Then it takes the next tasks clockwise, for which other workers are
+ * too busy. This is consistent hashing with slots as the load bound. Large tasks go first, so that the stage
+ * does not end with one long task (Graham 1969: within a third of the optimum). Sizes are grouped into tiers
+ * about 25 % wide.
  *
- * Within a tier, waiting tasks stand in the order of their hashes, so a worker's share is a few ranges of that order,
- * and workers may come and go without anything being re-sorted; a range's next waiting task is found by union-find over
- * the taken ones (Tarjan 1975), in near-constant time.
+ * Within a tier, tasks are sorted by hash. A worker's share is thus a few ranges, and workers can come and go
+ * without a new sort. Union-find over the taken tasks (Tarjan 1975) finds a range's next waiting task in
+ * near-constant time.
  */
 
-/** Hashes `[from, to]`, both ends in it. */
+/** The hashes from `from` to `to`, inclusive. */
 export interface HashRange {
   readonly from: number;
   readonly to: number;
 }
 
-/** What is asked of the worker that takes a task. */
+/** The worker that asks for a task. */
 export interface Taker {
   readonly workerId: string;
   /** Its part of the ring. */
   readonly ranges: readonly HashRange[];
-  /** Whether there is a worker that is none of these; if not, they need not be avoided. */
+  /** Whether any worker is not in `avoided`. If none is, the task may run on an avoided worker. */
   hasOtherThan(avoided: ReadonlySet<string>): boolean;
 }
 
-/** Tasks looked at among those that came back; more than this many that avoid one worker are not worth a search. */
+/** The maximum number of requeued tasks to search for one that this worker may run. */
 const retriesLookedAt = 64;
 
-/** Sizes that differ by less than this factor count as equal: where a task's place is then says more. */
+/** Sizes that differ by less than this factor count as equal, so that ring position decides among them. */
 const tierFactor = 1.25;
 /** The last tier has everything below a thousandth of the largest. */
 const tiersMax = 32;
@@ -39,9 +39,9 @@ const tiersMax = 32;
 const taskLimit = 2 ** 21;
 
 export interface PendingOptions {
-  /** Bytes that each task reads, as far as they are known; default: all alike. */
+  /** The input bytes of each task, if known. Default: all equal. */
   readonly sizes?: ArrayLike<number> | undefined;
-  /** The ring says nothing of where these tasks belong, so that large ones go first, whoever asks. */
+  /** Set if the tasks have no preferred worker, so that the largest goes first to any worker. */
   readonly isPlaceless?: boolean;
 }
 
@@ -51,20 +51,23 @@ export class PendingTasks {
   readonly #hashes: Uint32Array;
   readonly #tasks: Uint32Array;
   readonly #positions: Uint32Array;
-  /** At each position, the position itself or one nearer to the next waiting task; one more than there are tasks. */
+  /**
+   * Union-find pointers: each is its own position, or one closer to the next waiting task. The last entry is
+   * a sentinel.
+   */
   readonly #next: Uint32Array;
   readonly #isFresh: Uint8Array;
   #freshCount = 0;
-  /** Where each tier begins, and after the last one its end; empty tiers are left out. */
+  /** The start of each non-empty tier, followed by the end of the last. */
   #tierStarts: readonly number[] = [0];
-  /** Tasks that came back, oldest first. */
+  /** Requeued tasks, oldest first. */
   readonly #retries: Set<number> = new Set();
   readonly #avoided: Map<number, Set<string>> = new Map();
   /** How many of its ranges each worker has emptied, by tier. */
   readonly #cursors: Map<string, { readonly ranges: readonly HashRange[]; readonly indexes: Uint32Array }> =
     new Map();
 
-  /** All tasks wait at first; `hashes[task]` says where on the ring each stands. */
+  /** Initially all tasks wait. `hashes[task]` is each task's position on the ring. */
   constructor(hashes: Uint32Array, { sizes, isPlaceless = false }: PendingOptions = {}) {
     const count = hashes.length;
     this.#taskHashes = hashes;
@@ -82,7 +85,7 @@ export class PendingTasks {
     return this.#freshCount + this.#retries.size;
   }
 
-  /** Sizes are known now, or better than before. */
+  /** Reorders the tasks by new size estimates. */
   resize(sizes: ArrayLike<number>): void {
     this.#cursors.clear();
     this.#arrange(sizes);
@@ -117,13 +120,13 @@ export class PendingTasks {
     return this.#isFresh[task] === 1 || this.#retries.has(task);
   }
 
-  /** The task is somebody's, or done: it waits no longer. */
+  /** Removes a task that has been assigned or is done. */
   remove(task: number): void {
     if (this.#isFresh[task] === 1) this.#takeAt(this.#positions[task]!);
     else this.#retries.delete(task);
   }
 
-  /** The task is to be run by another than this worker, as long as there is one. */
+  /** Keeps a task away from this worker, as long as another one is available. */
   avoid(task: number, workerId: string): void {
     const avoided = this.#avoided.get(task) ?? new Set();
     this.#avoided.set(task, avoided.add(workerId));
@@ -133,12 +136,12 @@ export class PendingTasks {
     return this.#avoided.get(task)?.has(workerId) === true;
   }
 
-  /** The task waits (again). */
+  /** Makes a task wait for a slot again. */
   requeue(task: number): void {
     if (!this.has(task)) this.#retries.add(task);
   }
 
-  /** Whether there is one that this worker may run. */
+  /** Whether any waiting task may run on this worker. */
   hasFor(taker: Taker): boolean {
     return this.#freshCount > 0 || this.#retryFor(taker) !== undefined;
   }
@@ -151,9 +154,9 @@ export class PendingTasks {
   }
 
   /**
-   * Takes a task that has failed elsewhere and not on this worker, if nobody else is there to take it.
+   * Takes a task that has failed on other workers but not on this one, if no other worker can take it.
    *
-   * @param hasTaker whether there is a worker that is none of these
+   * @param hasTaker whether any suitable worker is not in `avoided`
    */
   takeShunned({ workerId }: Taker, hasTaker: (avoided: ReadonlySet<string>) => boolean): number | undefined {
     let looked = 0;
@@ -197,7 +200,7 @@ export class PendingTasks {
     }
     const { indexes } = cursor;
     const end = this.#tierStarts[tier + 1]!;
-    // Fresh tasks only ever become fewer, so a range once empty stays so.
+    // The set of fresh tasks only shrinks, so an empty range stays empty.
     for (; indexes[tier]! < ranges.length; indexes[tier]! += 1) {
       const { from, to } = ranges[indexes[tier]!]!;
       const position = this.#waitingFrom(this.#positionOf(from, tier));
@@ -251,7 +254,7 @@ function firstOf(tiers: readonly number[], take: (tier: number) => number | unde
   return undefined;
 }
 
-/** 0 for the largest. */
+/** Returns the size tier of each task. Tier 0 has the largest. */
 function tiersOf(count: number, sizes: ArrayLike<number> | undefined): Uint8Array {
   const tiers = new Uint8Array(count);
   if (sizes === undefined) return tiers;

@@ -1,34 +1,37 @@
 /**
- * How fast the attempts of one stage get on, and which of them is a straggler worth a second attempt.
+ * Measures the progress rates of a stage's attempts, and finds the stragglers that deserve a backup.
  *
- * An attempt's rate is the share of its work that it does a second; what is left of its work over that rate is the
- * estimated time to its end. The one that will end last is the one that holds up the job, so it is the one to back up;
- * but only if it is slow compared with the stage's others (a stage whose tasks are all long has no straggler), and if
- * a fresh attempt can be expected to end before it. Progress by bytes read may lie, as when a reduce task has all its
- * input in memory, so an attempt that has taken twice the median is late whatever it tells. (Zaharia, Konwinski, Joseph, Katz, Stoica, "Improving MapReduce
- * Performance in Heterogeneous Environments", OSDI 2008, section 4: LATE.) Where the paper takes the 25th percentile
- * of nodes, a worker here is slow when it is slower than half the median worker: percentiles of three workers say
- * nothing.
+ * An attempt's remaining time is its remaining work divided by its rate. The attempt that will end last holds
+ * up the job, so it gets the backup. It must also be slow compared with the stage's other attempts, and a
+ * fresh attempt must be expected to end sooner. Progress in bytes can mislead, as when a reduce task has read
+ * all its input into memory. So an attempt that has taken twice the median time is late whatever it reports.
+ *
+ * This is LATE (Zaharia, Konwinski, Joseph, Katz, Stoica, "Improving MapReduce Performance in Heterogeneous
+ * Environments", OSDI 2008, section 4). The paper calls the slowest 25 % of nodes slow. Here, a slow worker
+ * has less than half the median speed, because percentiles of three workers mean nothing.
  */
 import { backupAfterMs, slowTaskQuantile, slowWorkerShare } from "../limits.js";
 
-/** What the estimate needs to know of a running attempt. */
+/** The state of a running attempt that the estimate uses. */
 export interface PacedAttempt {
   readonly workerId: string;
-  /** When this leader first knew it at work, and how much of it was done then. */
+  /**
+   * When this leader first saw the attempt running. `fractionThen` is the fraction that was done at that
+   * time.
+   */
   readonly sinceMs: number;
   readonly fractionThen: number;
   /** Share of its work that is done, 0 to 1. */
   readonly fraction: number;
 }
 
-/** A running attempt, and for how long, as if its task were of ordinary size. */
+/** A running attempt and its running time, scaled to a task of average size. */
 export interface RunningPace {
   readonly workerId: string;
   readonly elapsedMs: number;
 }
 
-/** Finished attempts whose rates are remembered, the latest ones. */
+/** The number of recently finished attempts whose rates are kept. */
 const finishedMax = 1_000;
 
 interface WorkerPace {
@@ -42,9 +45,9 @@ export class StagePace {
   readonly #workers: Map<string, WorkerPace> = new Map();
 
   /**
-   * An attempt has ended with a result; what was adopted half done says little and is left out by the caller.
+   * Records a successful attempt. The caller omits adopted attempts, whose running time is unknown.
    *
-   * @param ordinaryMs as it would have been for a task of ordinary size
+   * @param ordinaryMs the running time, scaled to a task of average size
    */
   noteFinished(workerId: string, elapsedMs: number, ordinaryMs: number = elapsedMs): void {
     this.#finished[this.#count % finishedMax] = 1 / Math.max(1, elapsedMs);
@@ -52,19 +55,19 @@ export class StagePace {
     addRate(this.#workers, workerId, 1 / Math.max(1, ordinaryMs));
   }
 
-  /** An attempt was stopped after so long, since its backup has won; it would have taken longer still. */
+  /** Records an attempt that was stopped because its backup won. `elapsedMs` is a lower bound of its time. */
   noteOvertaken(workerId: string, elapsedMs: number): void {
     addRate(this.#workers, workerId, 1 / Math.max(1, elapsedMs));
   }
 
-  /** Whether an attempt of this stage has ended there. */
+  /** Whether an attempt of this stage has ended on the worker. */
   hasSeen(workerId: string): boolean {
     return this.#workers.has(workerId);
   }
 
   /**
-   * The slow workers, and how many times slower than the median worker each is: as far as attempts have ended, and by
-   * those that run for as long as they have taken already. Of workers whose attempts are short nothing is said.
+   * Returns the slow workers, each with its slowdown relative to the median worker. It uses finished
+   * attempts, and the time so far of running ones. Workers with short attempts are never reported.
    */
   slowWorkers(running: readonly RunningPace[]): ReadonlyMap<string, number> {
     const slow = new Map<string, number>();
@@ -82,14 +85,12 @@ export class StagePace {
     return slow;
   }
 
-  /**
-   * Looks at all running attempts of the stage once, and answers questions about them.
-   */
+  /** Compares all running attempts of the stage, and returns the result for queries. */
   survey(attempts: readonly PacedAttempt[], nowMs: number): StageSurvey {
     const workers = copyOf(this.#workers);
     const rates = [...this.#finished.subarray(0, Math.min(this.#count, finishedMax))];
     for (const attempt of attempts) {
-      // Too young to have a rate that means anything.
+      // The attempt is too young to have a meaningful rate.
       if (nowMs - attempt.sinceMs < backupAfterMs) continue;
       const rate = rateOf(attempt, nowMs);
       rates.push(rate);
@@ -117,25 +118,25 @@ export class StageSurvey {
   lateness(attempt: PacedAttempt, nowMs: number): number | undefined {
     if (nowMs - attempt.sinceMs < backupAfterMs || this.#medianRate === 0) return undefined;
     const rate = rateOf(attempt, nowMs);
-    // Strictly below, but a stage of few tasks has its slowest at the quantile itself.
+    // An attempt exactly at the quantile counts as slow, because with few tasks that is the slowest one.
     if (rate > this.#slowRate) return undefined;
     const leftMs = Math.max(
       rate === 0 ? Number.POSITIVE_INFINITY : (1 - attempt.fraction) / rate,
-      // Whatever it tells: what takes long beyond expectation will take about as long again.
+      // Whatever it reports, assume that an overdue attempt needs as long again as it is overdue.
       nowMs - attempt.sinceMs - 1 / this.#medianRate,
     );
     const freshMs = 1 / this.#medianRate;
     return leftMs > freshMs ? leftMs : undefined;
   }
 
-  /** Whether a backup would be as slow there as what it is to overtake. Unknown workers are given the chance. */
+  /** Whether a worker is too slow to run a backup. Unknown workers are not. */
   isSlow(workerId: string): boolean {
     const known = this.#workers.get(workerId);
     return known !== undefined && meanOf(known) < this.#slowWorkerRate;
   }
 }
 
-/** Share of the work a millisecond. An attempt that shows no progress may have done all but one of anything. */
+/** Returns the fraction of its work that an attempt does per millisecond. */
 function rateOf({ sinceMs, fractionThen, fraction }: PacedAttempt, nowMs: number): number {
   const elapsedMs = Math.max(1, nowMs - sinceMs);
   return Math.max(0, fraction - fractionThen) / elapsedMs;
@@ -156,12 +157,12 @@ function meanOf({ rates, attempts }: WorkerPace): number {
   return rates / attempts;
 }
 
-/** Of the workers' mean rates. */
+/** Returns the median of the workers' mean rates. */
 function medianOf(workers: ReadonlyMap<string, WorkerPace>): number {
   return quantileOf(Float64Array.from(workers.values(), meanOf).sort(), 0.5);
 }
 
-/** Of ascending numbers; 0 when there are none. */
+/** Returns a quantile of sorted numbers; 0 if there are none. */
 function quantileOf(sorted: Float64Array, share: number): number {
   return sorted[Math.floor(share * (sorted.length - 1))] ?? 0;
 }

@@ -1,4 +1,4 @@
-/** How fast a stage goes, smoothed for people to read. */
+/** The throughput of a stage, smoothed for display. */
 
 /** The figures that a progress display needs, as absolute values. */
 export interface Progress {
@@ -22,7 +22,7 @@ export function progressOf(metrics: Readonly<Record<string, number>>): Progress 
   };
 }
 
-/** Share of an attempt's work that is done, 0 to 1; 0 when it does not tell. */
+/** Returns the fraction of an attempt's work that is done, 0 to 1; 0 if it is not reported. */
 export function fractionOf(metrics: Readonly<Record<string, number>>): number {
   const { bytesIn = 0, bytesTotal = 0 } = metrics;
   if (!(bytesTotal > 0)) return 0;
@@ -42,7 +42,7 @@ const sampleMs = 500;
 /** Time in which an old rate loses about two thirds of its weight. */
 const smoothingMs = 3_000;
 
-/** Exponentially smoothed records and bytes a second. */
+/** Exponentially smoothed records and bytes per second. */
 export class StageRates {
   recordsInPerSecond = 0;
   bytesInPerSecond = 0;
@@ -50,7 +50,7 @@ export class StageRates {
   #lastRecords = 0;
   #lastBytes = 0;
 
-  /** Takes the totals so far; a total that has fallen (work was lost) counts as standing still. */
+  /** Adds a sample of the totals. If a total has fallen because work was lost, it counts as unchanged. */
   sample(nowMs: number, records: number, bytes: number): void {
     const elapsedMs = nowMs - (this.#lastMs ?? nowMs);
     if (this.#lastMs !== undefined && elapsedMs < sampleMs) return;

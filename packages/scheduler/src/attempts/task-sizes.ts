@@ -1,4 +1,4 @@
-/** How large the tasks of a stage are, as far as is known: bytes that each reads. */
+/** The estimated input bytes of each task of a stage. */
 export class TaskSizes {
   readonly bytes: ArrayLike<number> | undefined;
   readonly #meanBytes: number;
@@ -9,8 +9,8 @@ export class TaskSizes {
   }
 
   /**
-   * By how much a task may take longer than others without anybody being slow: its size by the mean, and 1 for one that
-   * is smaller, since what a task costs however small it is, is the same for all.
+   * Returns how many times longer than average a task may take because of its size. It is at least 1, because
+   * small tasks have the same fixed costs.
    */
   allowanceOf(task: number): number {
     if (this.bytes === undefined || !(this.#meanBytes > 0)) return 1;

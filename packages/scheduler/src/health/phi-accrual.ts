@@ -1,10 +1,10 @@
 /**
- * Grades how surely a silent node is dead, instead of answering yes or no after a fixed time.
+ * A failure detector that gives a level of suspicion, instead of a yes or no after a fixed timeout.
  *
- * The longer a node has been silent, measured against how regularly it used to be heard, the higher phi: the negative
- * decimal logarithm of the probability that it is merely late. At phi 1 one suspicion in ten is wrong, at phi 8 one in
- * a hundred million. (Hayashibara, Défago, Yared, Katayama, "The φ Accrual Failure Detector", SRDS 2004, section 4;
- * the normal distribution's tail by the logistic approximation, as in Cassandra and Akka.)
+ * Phi is -log10 of the probability that a silent node is only late, given the intervals of its past
+ * heartbeats. At phi 1, one suspicion in ten is wrong; at phi 8, one in a hundred million. (Hayashibara,
+ * Défago, Yared, Katayama, "The φ Accrual Failure Detector", SRDS 2004, section 4. The normal tail uses the
+ * logistic approximation, as in Cassandra and Akka.)
  *
  * Statistics alone are brittle at both ends: after an hour of perfect regularity a pause of a second is "impossible",
  * and after a chaotic hour a dead node seems merely late. Hence a floor below which silence is never suspicious, and a
@@ -24,7 +24,7 @@ export interface PhiAccrualOptions {
   readonly window?: number;
 }
 
-/** A failure detector for one node: a value that is replaced on every heartbeat. */
+/** An immutable failure detector for one node. Each heartbeat returns a new one. */
 export class PhiAccrual {
   readonly #options: PhiAccrualOptions;
   readonly #lastMs: number;
@@ -36,19 +36,19 @@ export class PhiAccrual {
     this.#intervals = intervals;
   }
 
-  /** The node has just been heard of for the first time. */
+  /** Creates a detector when a node is first heard. */
   static start(options: PhiAccrualOptions, nowMs: number): PhiAccrual {
     return new PhiAccrual(options, nowMs, [options.firstIntervalMs]);
   }
 
-  /** The node has been heard. A time before the last one counts as the same moment. */
+  /** Records a heartbeat. A time before the previous one counts as the same moment. */
   heard(nowMs: number): PhiAccrual {
     const interval = Math.max(0, nowMs - this.#lastMs);
     const intervals = [...this.#intervals, interval].slice(-(this.#options.window ?? 100));
     return new PhiAccrual(this.#options, Math.max(nowMs, this.#lastMs), intervals);
   }
 
-  /** From 0 (just heard) to `Infinity`. */
+  /** Returns the level of suspicion, from 0 (just heard) to `Infinity`. */
   phi(nowMs: number): number {
     const silenceMs = nowMs - this.#lastMs;
     if (silenceMs <= this.#options.floorMs) return 0;

@@ -1,12 +1,12 @@
 /**
- * Decides whether failures are a machine's fault: of data and code, a task fails wherever it is tried; of a machine
- * (a full disk, a missing file, broken memory), tasks fail there and nowhere else. Such a machine is worse than a dead
- * one, since it fails fast, is free again at once, and draws one task after the other to it.
+ * Quarantines workers whose machine causes failures. Bad data or code makes a task fail everywhere, but a
+ * full disk or a missing file makes tasks fail on one machine only. Such a machine is worse than a dead one:
+ * it fails fast, so it is always free, and attracts one task after another.
  *
- * A worker is held to be at fault when several different tasks have failed on it and on no other, more have failed
- * there than ended well since, and others have ended tasks well in the same time. It is then left out for a while that
- * doubles from time to time, and tried again. At most half of the workers can be out at once: when most seem broken,
- * it is not the machines. All this is one leader's opinion, and is lost with it.
+ * A worker is blamed if several different tasks have failed only on it, it has had more failures than
+ * successes since then, and other workers have had successes meanwhile. It then gets no tasks for a time that
+ * doubles with each quarantine. At most half of the workers can be quarantined at once, because if most seem
+ * broken, the machines are not the cause. This state is not logged, and is lost with the leader.
  */
 import { quarantineFailures, quarantineMaxMs, quarantineMs, quarantineWindowMs } from "../limits.js";
 import type { Outbox } from "../messages/outbox.js";
@@ -20,9 +20,9 @@ export interface FailedTask {
 }
 
 interface Conduct {
-  /** When each task that has failed on this worker alone did so. */
+  /** The time of failure of each task that has failed only on this worker. */
   readonly failures: Map<string, number>;
-  /** Tasks that ended well since the oldest of those. */
+  /** The number of successes since the oldest of those failures. */
   wins: number;
   lastWinMs: number;
   untilMs: number;
@@ -38,10 +38,10 @@ export class WorkerHealth {
   readonly #pool: WorkerPool;
   readonly #outbox: Outbox;
   readonly #conducts: Map<string, Conduct> = new Map();
-  /** The one worker that a task has failed on, by task, as long as it is one. */
+  /** Maps each task that has failed on exactly one worker to that worker. */
   readonly #blamed: Map<string, string> = new Map();
   readonly #quarantined: Set<string> = new Set();
-  /** Workers with enough failures to be judged whenever another one does well. */
+  /** Workers with enough failures to be judged again whenever another worker succeeds. */
   readonly #suspects: Set<string> = new Set();
 
   constructor(pool: WorkerPool, outbox: Outbox) {
@@ -53,7 +53,7 @@ export class WorkerHealth {
     const task = `${failed.jobId}/${failed.stage}/${failed.task}`;
     const other = this.#blamed.get(task);
     if (other !== undefined && other !== workerId) {
-      // Here too: the task is to blame, or its data.
+      // The task has failed on a second worker, so its code or data is to blame.
       this.#conducts.get(other)?.failures.delete(task);
       return;
     }
@@ -73,7 +73,10 @@ export class WorkerHealth {
     }
   }
 
-  /** Its code or data are to blame: tasks that failed on one worker alone were not tried on others. */
+  /**
+   * Forgets a failed job's failures. Its code or data is to blame, and its tasks were not tried on other
+   * workers.
+   */
   jobFailed(jobId: string): void {
     for (const [task, workerId] of this.#blamed) {
       if (!task.startsWith(`${jobId}/`)) continue;
@@ -94,7 +97,7 @@ export class WorkerHealth {
     }
   }
 
-  /** A worker's id is of one run of its daemon: what went with it does not come back. */
+  /** Forgets a worker. A restarted daemon has a new id, so this one never returns. */
   workerLost(workerId: string): void {
     this.#clear(workerId);
     this.#conducts.delete(workerId);
@@ -105,7 +108,7 @@ export class WorkerHealth {
     return this.#quarantined.has(workerId);
   }
 
-  /** Why the worker gets no tasks, and until when; `undefined` when it does get some. */
+  /** Returns a worker's quarantine; `undefined` if it has none. */
   quarantineOf(workerId: string): Quarantine | undefined {
     const conduct = this.#quarantined.has(workerId) ? this.#conducts.get(workerId) : undefined;
     if (conduct === undefined) return undefined;
@@ -130,7 +133,7 @@ export class WorkerHealth {
     this.#quarantine(workerId, conduct, nowMs, { why: "failures", text, failedTasks });
   }
 
-  /** Leaves out a worker for as long as its heartbeats report a problem. */
+  /** Quarantines a worker for as long as its heartbeats report a problem. */
   noteProblem(workerId: string, problem: string | undefined, nowMs: number): void {
     const quarantine = this.quarantineOf(workerId);
     if (problem === undefined) {
@@ -144,7 +147,7 @@ export class WorkerHealth {
     else this.#conductOf(workerId).untilMs = Math.max(quarantine.untilMs, nowMs + quarantineMs);
   }
 
-  /** Leaves out a worker whose peers cannot be reached by it; false when most are out already. */
+  /** Quarantines a worker that cannot reach its peers. Returns false if too many are quarantined already. */
   quarantineCutOff(workerId: string, nowMs: number): boolean {
     if (this.#pool.get(workerId) === undefined || this.#quarantined.has(workerId)) return false;
     const text = "it and its peers cannot fetch from each other";
@@ -155,7 +158,7 @@ export class WorkerHealth {
     });
   }
 
-  /** It has turned out not to be to blame. */
+  /** Ends a quarantine early, because the worker was not to blame. */
   endQuarantine(workerId: string): void {
     const conduct = this.#conducts.get(workerId);
     if (conduct === undefined || !this.#quarantined.has(workerId)) return;
@@ -167,7 +170,7 @@ export class WorkerHealth {
   #quarantine(workerId: string, conduct: Conduct, nowMs: number, reason: Reason): boolean {
     const worker = this.#pool.get(workerId);
     if (worker === undefined || 2 * (this.#quarantined.size + 1) > this.#poolSize()) return false;
-    // Long without a quarantine, and it starts from the beginning.
+    // After a long time without a quarantine, the back-off starts over.
     if (nowMs - conduct.untilMs > quarantineMaxMs) conduct.times = 0;
     conduct.times += 1;
     conduct.untilMs = nowMs + Math.min(quarantineMaxMs, quarantineMs * 2 ** (conduct.times - 1));

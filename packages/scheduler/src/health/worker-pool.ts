@@ -84,7 +84,7 @@ export class WorkerPool {
   /** Workers with free slots, by load; each worker is in one level at most. */
   readonly #byLoad: Set<PoolWorker>[] = Array.from({ length: loadSteps }, () => new Set());
   readonly #stepOf: Map<PoolWorker, number> = new Map();
-  /** Workers that take new tasks, so neither draining nor quarantined ones. */
+  /** The ring of the workers that take new tasks, which excludes draining and quarantined ones. */
   ring: HashRing = HashRing.of([], { pointsPerWeight: pointsPerSlot });
   /** Increases when a worker joins or leaves. */
   version = 0;
@@ -114,7 +114,10 @@ export class WorkerPool {
     return this.#reachable.workers;
   }
 
-  /** Chooses the worker that keeps a map output of one that others may not reach; `undefined` if it keeps it itself. */
+  /**
+   * Chooses the worker that stores a map output for an unreachable `worker`. Returns `undefined` if it stores
+   * the output itself.
+   */
   keeperFor(hash: number, worker: PoolWorker): WorkerInfo | undefined {
     if (worker.reach === "open") return undefined;
     const open = this.reachable.filter(({ reach }) => reach === "open");

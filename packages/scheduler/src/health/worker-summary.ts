@@ -1,4 +1,4 @@
-/** A worker for people to read: what the leader's scheduler thinks of it. */
+/** The scheduler's view of a worker, for display. */
 import type { WorkerHealth } from "./worker-health.js";
 import type { PoolWorker } from "./worker-pool.js";
 
@@ -9,20 +9,20 @@ export type WorkerState = "active" | "draining" | "quarantined";
 export interface Quarantine {
   /** `cutOff`: it and its peers cannot fetch from each other. `unfit`: it reports a problem itself, such as a full disk. */
   readonly why: "failures" | "cutOff" | "unfit";
-  /** The same in words, without a full stop. */
+  /** The reason as text, without a full stop. */
   readonly text: string;
-  /** Milliseconds since 1970; then it is tried again. */
+  /** The end of the quarantine, in milliseconds since 1970. */
   readonly untilMs: number;
   /** Different tasks that failed there and nowhere else. */
   readonly failedTasks: number;
-  /** Whether it is the first time, the second, … */
+  /** The number of consecutive quarantines, including this one. */
   readonly times: number;
 }
 
 export interface WorkerSummary {
   readonly workerId: string;
   readonly state: WorkerState;
-  /** `null` when it is not quarantined; also of a draining worker, which gets no tasks anyway. */
+  /** `null` if it is not quarantined, or is draining and gets no tasks anyway. */
   readonly quarantine: Quarantine | null;
 }
 

@@ -13,13 +13,13 @@ import { type Listing, placesOf, type StorageChecks, storageMismatch } from "./s
 type InputsListed = Extract<SchedulerInput, { type: "inputsListed" }>;
 type OutputPublished = Extract<SchedulerInput, { type: "outputPublished" }>;
 
-/** The search for a worker whose listing of a job's input counts. */
+/** The state of listing a job's input, which may be tried on several workers. */
 interface Planning {
   /** Workers whose listing failed, or differed from that of most others. */
   readonly tried: Set<string>;
   /** The workers to try next; `undefined` for any. */
   candidates: readonly string[] | undefined;
-  /** The job fails with it if no worker succeeds. */
+  /** The error with which the job fails if no worker succeeds. */
   error: ErrorReport | undefined;
   askedMs: number;
 }

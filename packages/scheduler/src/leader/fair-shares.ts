@@ -2,9 +2,10 @@
  * Decides which job gets a slot, and which attempts give theirs up. Slots are shared evenly between owners, and between the jobs
  * of one owner by their priorities (max-min fairness, in two levels).
  *
- * Short tasks free their slots by themselves. So a job preempts only when it has been below its share for a moment, and it takes the
- * youngest attempts, which loses the least work. A move must leave the loser no worse off than the winner, so it is never undone.
- * The exception is a new job without any slot. The oldest attempt of a stage yields only a few times, so every job gets on.
+ * Short tasks free their slots soon anyway. So a job preempts only after it has been below its share for a
+ * moment. It takes the youngest attempts, which loses the least work. The loser must remain at least as well
+ * off as the winner, so a move is never undone; the exception is a new job without any slot. The oldest
+ * attempt of a stage yields only a few times, so every job makes progress.
  */
 import type { AttemptRegistry } from "../attempts/attempt-registry.js";
 import type { AttemptRun, JobRun } from "../attempts/job-run.js";
@@ -14,7 +15,10 @@ const patienceMs = 250;
 const checkIntervalMs = 100;
 /** After this many preemptions, a task keeps its slot while it has the oldest attempt of its stage. */
 const yieldsMax = 3;
-/** With more jobs than slots, a job that has waited for less than this may take the only attempt of an older one, if that is as young. */
+/**
+ * With more jobs than slots, a job younger than this may take the only slot of an older job, if that attempt
+ * is also this young.
+ */
 const youngMs = 30_000;
 /** How many waiting jobs are looked at in one check. */
 const claimantsMax = 64;
@@ -111,7 +115,10 @@ export class FairShares {
   }
 }
 
-/** Protecting every task that has yielded often would soon give a job with long tasks all slots, for as long as they run. */
+/**
+ * Whether an attempt is protected from preemption. Only the stage's oldest can be; otherwise a job with long
+ * tasks would soon hold all slots.
+ */
 function keepsSlot(attempt: AttemptRun): boolean {
   const { stage, id, sinceMs } = attempt;
   if ((stage.yields.get(id.task) ?? 0) < yieldsMax) return false;

@@ -1,7 +1,7 @@
 /**
- * Keeps the log's list of workers in step with those that are here, so that a new leader knows whom to wait for: once
- * all of them have reported what they run, nothing more can be on its way, and tasks may go out. While one change is on
- * its way through the log, later ones gather; so a thousand workers that join at once make two entries.
+ * Keeps the log's list of workers up to date, so that a new leader knows whom to wait for. Once they have all
+ * reported their attempts, it can assign tasks. Changes accumulate while one is being logged, so a thousand
+ * workers that join at once need two entries.
  */
 
 import type { WorkerPool } from "../health/worker-pool.js";
@@ -39,7 +39,7 @@ export class Fleet {
     this.#mayDiffer = true;
   }
 
-  /** Whether everybody whom the leader before knew is here. A log that names nobody tells nothing. */
+  /** Whether all workers of the previous leader have connected. It is false if the log lists none. */
   get isComplete(): boolean {
     const { fleet } = this.#table;
     return fleet.size > 0 && [...fleet].every((workerId) => this.#pool.get(workerId) !== undefined);

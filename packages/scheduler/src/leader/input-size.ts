@@ -1,4 +1,6 @@
-/** Tells the error of a full disk how much the job reads: what it writes is not known while none of its tasks is done. */
+/**
+ * Adds a job's input size to the error of a full disk. The output size is unknown until a task has finished.
+ */
 import { type ErrorReport, inputBytesOf } from "@fanfold/job";
 import type { JobRecord } from "../table/job-record.js";
 

@@ -1,19 +1,22 @@
 /**
- * Failed jobs whose results are kept, so that they can go on (`table/resume-rules.ts`). Releases them when their time is over,
- * and forgets old finished jobs.
+ * Manages failed jobs that keep their results for a resume (`table/resume-rules.ts`). It releases them when
+ * their time is over, and forgets old finished jobs.
  */
 import { JobRun } from "../attempts/job-run.js";
 import type { Outbox } from "../messages/outbox.js";
 import { keepMsOf } from "../table/job-spec.js";
 import type { JobTable } from "../table/job-table.js";
 
-/** How often it is looked whether a job's time is over. */
+/** The interval between checks for expired jobs. */
 const checkMs = 1_000;
 
 export class KeptJobs {
   readonly #table: JobTable;
   readonly #outbox: Outbox;
-  /** How the jobs that failed under this leader were run: an attempt after that may not have the number of one before. */
+  /**
+   * The runs of the jobs that failed under this leader, so that a resume does not reuse their attempt
+   * numbers.
+   */
   readonly #before: Map<string, JobRun> = new Map();
   /** Jobs whose discarding is proposed and not yet decided. */
   readonly #discarding: Set<string> = new Set();
@@ -47,7 +50,7 @@ export class KeptJobs {
     return this.#idleRuns.get(run.job.id) === run && run.job.isKept && run.plan === run.job.spec.plan;
   }
 
-  /** The job goes on. With `isRecovering`, its workers have yet to connect. */
+  /** Creates the run of a resumed job. `isRecovering` means that its workers have yet to connect. */
   resume(jobId: string, isRecovering: boolean): JobRun {
     const run = new JobRun(this.#table.job(jobId)!, isRecovering, this.#before.get(jobId));
     this.#before.delete(jobId);
@@ -61,7 +64,7 @@ export class KeptJobs {
     this.#before.delete(jobId);
   }
 
-  /** `stepMs`: as in a tick. The times in the table are those of the system's clock. */
+  /** `stepMs` comes from the tick. It converts `nowMs` to the system clock, which the table uses. */
   tick(nowMs: number, stepMs: number): void {
     if (nowMs - this.#checkedMs < checkMs) return;
     this.#checkedMs = nowMs;

@@ -45,7 +45,7 @@ export class LeaderState {
   nowMs = 0;
   /** As in the latest tick. */
   slackMs = 0;
-  /** Whether workers that have not connected are lost. Before, they may still be on their way to this leader. */
+  /** Whether the grace period has ended, so that workers that have not connected count as lost. */
   isGraceOver: boolean;
 
   constructor(table: JobTable, epoch: number) {

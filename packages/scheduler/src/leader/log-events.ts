@@ -134,7 +134,7 @@ export class LogEvents {
     this.#stageDone(jobId);
   }
 
-  /** What is under way there is of no use any more. */
+  /** Stops the attempts of a skipped stage. */
   #stageSkipped({ jobId, stage }: Extract<TableEvent, { type: "stageSkipped" }>): void {
     const run = this.#leader.runs.get(jobId);
     for (const attempt of run?.stages[stage]?.allAttempts() ?? [])
@@ -142,7 +142,10 @@ export class LogEvents {
     this.#stageDone(jobId);
   }
 
-  /** The stage has other tasks. Where the table was ahead of this event, some may have begun: their numbers are not used again. */
+  /**
+   * Rebuilds a stage whose partitions were split. If the table was ahead of this event, some attempts may
+   * have started; their numbers are not reused.
+   */
   #stageCut({ jobId, stage: id }: Extract<TableEvent, { type: "stageCut" }>): void {
     const run = this.#leader.runs.get(jobId);
     const before = run?.stages[id];
@@ -155,7 +158,7 @@ export class LogEvents {
     this.#stageDone(jobId);
   }
 
-  /** Later stages may be ready now, or the whole job. */
+  /** Advances the job, because later stages or the publication may be ready now. */
   #stageDone(jobId: string): void {
     const run = this.#leader.runs.get(jobId);
     if (run === undefined) return;
@@ -195,7 +198,7 @@ export class LogEvents {
     }
   }
 
-  /** Takes up a failed job that goes on, as a new leader would. */
+  /** Takes over a resumed job, as a new leader would. */
   #resumed(jobId: string): JobRun {
     const { runs, keptJobs, isGraceOver, lostOutputs } = this.#leader;
     const run = keptJobs.resume(jobId, !isGraceOver);
@@ -318,7 +321,7 @@ export class LogEvents {
       stage.doneHeard -= 1;
       stage.holders?.clear(event.task);
       stage.replicas?.clear(event.task);
-      // What it reads may be lost as well, and was of no use until now.
+      // Its inputs may be lost too, which did not matter until now.
       if (this.#leader.isGraceOver) this.#leader.lostOutputs.sweepLater(run);
     }
     if (event.avoidWorkerId !== undefined && (event.reason === "failed" || event.reason === "exited")) {

@@ -54,7 +54,7 @@ export class LostOutputs {
     }
   }
 
-  /** The same at the end of the step: many tasks may be opened again at once. */
+  /** Like `sweep`, but once at the end of the step, because many tasks may be reopened together. */
   sweepLater(run: JobRun): void {
     this.#toSweep.add(run);
   }
@@ -128,7 +128,7 @@ export class LostOutputs {
     }
   }
 
-  /** The table has applied a loss, or taken one back. */
+  /** Updates the counts of proposals in flight, when a loss or a find is decided. */
   noteDecided(command: Command, run: JobRun | undefined): void {
     if (command.type === "outputsFound" && run !== undefined && run.findsInFlight > 0) {
       run.findsInFlight -= 1;

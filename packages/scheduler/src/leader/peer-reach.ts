@@ -1,9 +1,9 @@
 /**
- * Decides whose network is at fault when outputs cannot be fetched. A worker may reach the coordinator but not its
- * peers: then all fetches from it fail, and all of its own. Each failed fetch gives a pair of reader and holder, one
- * of which is at fault. A worker is at fault if it has pairs with at least two others, with half of all workers, and
- * with more than any other worker. It gets no tasks for a while, its outputs are made again elsewhere, and its own
- * reports count against no one. With only two workers, the holder is at fault at the third report.
+ * Decides whose network is at fault when outputs cannot be fetched. A worker may reach the coordinator but
+ * not its peers; then all fetches to and from it fail. Each failed fetch gives a pair of reader and holder. A
+ * worker is blamed if it is paired with at least two others, with half of all workers, and with more than any
+ * other worker is. It is then quarantined, its outputs are recomputed elsewhere, and its own reports are
+ * ignored. With only two workers, the holder is blamed at the third report.
  *
  * A single link between two workers may also fail. So one reader counts once per output, as long as another worker
  * has not tried: the task moves to that one. This state belongs to one leader and is lost with it.

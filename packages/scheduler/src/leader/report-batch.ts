@@ -1,7 +1,6 @@
 /**
- * Gathers results and failures into few log entries. While one entry of results is on its way through the log, those
- * that come in wait for the next: under load entries grow by themselves, and without load nothing waits (the same idea
- * as group commit).
+ * Batches results and failures into few log entries. While one entry is being logged, new results wait for
+ * the next. So entries grow under load, and nothing waits without load, as in group commit.
  */
 import { type AttemptId, isSameAttempt } from "../attempt-id.js";
 import { resultsPerCommandMax } from "../limits.js";
@@ -12,7 +11,7 @@ import type { FailedAttempt, FinishedAttempt } from "../table/task-result.js";
 export class ReportBatch {
   #results: FinishedAttempt[] = [];
   #failures: FailedAttempt[] = [];
-  /** The first attempt of the entry that is on its way. */
+  /** The first attempt of the entry that is being logged. */
   #inFlight: AttemptId | undefined = undefined;
 
   addResult(result: FinishedAttempt): void {
@@ -23,7 +22,7 @@ export class ReportBatch {
     this.#failures.push(failure);
   }
 
-  /** To be told of every decided command, so that the next entry can go. */
+  /** Call it for every decided command, so that the next entry can be proposed. */
   noteDecided(command: Command): void {
     if (command.type !== "tasksFinished" || this.#inFlight === undefined) return;
     const first = command.results[0];

@@ -1,4 +1,4 @@
-/** Clients that wait for the log to say what has become of their request. */
+/** Tracks client requests until the log has decided their outcome. */
 
 import type { RequestOutcome } from "../messages/effect.js";
 import type { Outbox } from "../messages/outbox.js";
@@ -15,7 +15,7 @@ const commandOf = { cancel: "jobCancelRequested", pause: "jobPaused", resume: "j
 export class Requests {
   readonly #table: JobTable;
   readonly #outbox: Outbox;
-  /** Request ids by what they wait for. */
+  /** The ids of waiting requests, by command type and job id. */
   readonly #waiting: Map<string, string[]> = new Map();
 
   constructor(table: JobTable, outbox: Outbox) {

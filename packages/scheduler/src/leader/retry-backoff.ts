@@ -1,6 +1,6 @@
 /**
- * Delays the retry of a task whose code failed for a reason that may pass, such as a service that restarts. Without a
- * delay, the task would use up its attempts before the service is back. Other tasks run meanwhile.
+ * Delays the retry of a task after a transient error, such as a service that restarts. Without a delay, the
+ * task would use up its attempts before the service is back. Other tasks run meanwhile.
  *
  * Delays exist only in the leader's memory. A new leader may start such a task at once, which costs one attempt at
  * worst.

@@ -1,6 +1,6 @@
 /**
- * Shows people the rows of a pipeline's step: has a worker run one task of its stage again, to write some rows and nothing else. Its result
- * goes to whoever has asked, and never into the log.
+ * Previews the rows of a pipeline step. A worker reruns one task of its stage, and writes only a few rows.
+ * The result goes to the client, and is never logged.
  */
 import { FanfoldError, isPipelinePlan, readsOf, type StageSteps } from "@fanfold/job";
 import { type AttemptId, formatAttemptId } from "../attempt-id.js";
@@ -22,7 +22,7 @@ interface Asked {
   readonly jobId: string;
 }
 
-/** Attempts of the job itself never have such a number. */
+/** The first attempt number of previews, far above those of the job's own attempts. */
 const firstAttempt = 1_000_000_000;
 
 export class ShownRows {
@@ -53,7 +53,7 @@ export class ShownRows {
     return this.#asked.has(formatAttemptId(attempt));
   }
 
-  /** The attempt has ended; nothing of it is kept. */
+  /** Answers the client when a preview has ended, and has its files deleted. */
   reported(report: AttemptReport): void {
     const name = formatAttemptId(report.attempt);
     const asked = this.#asked.get(name);
@@ -120,7 +120,7 @@ export class ShownRows {
     this.#outbox.add({ type: "assignTask", workerId, assignment: { ...all, out: null, pipeline } });
   }
 
-  /** @throws `USAGE` where what the stage reads is not there, not yet or not any more. */
+  /** @throws `USAGE` if the stage's input does not exist yet, or was already deleted. */
   #checkInputs(job: JobRecord, stage: StageTable): void {
     const label = stageLabel(stage.stage);
     if (stage.isSkipped) throw new FanfoldError("USAGE", `${label} was not run: the loop ended earlier.`);

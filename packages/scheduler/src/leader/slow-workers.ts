@@ -1,12 +1,12 @@
 /**
- * Decides which tasks a slow worker should not get: those that the other workers would end earlier, even after their
- * current tasks. A task goes where it ends first, not where a slot is free first. So the last tasks of a stage do not
- * wait for one machine and need no backup. (List scheduling on machines of unequal speed, by earliest end: Ibarra,
- * Kim, JACM 1977. LATE only keeps backups off slow machines, and pays for one with each task that started there.)
+ * Keeps a task away from a slow worker if other workers would finish it sooner, even after their current
+ * tasks. So the last tasks of a stage do not wait for one machine, and need no backup. (This is list
+ * scheduling by earliest finish on machines of unequal speed: Ibarra, Kim, JACM 1977. LATE keeps only backups
+ * off slow machines, so each task that starts there costs a backup.)
  *
- * Time is measured in tasks of an ordinary worker. The next task ends after `slowness` here; elsewhere it ends after
- * its own time plus that of the tasks before it, which all other slots share. Slowness is measured from the job's own
- * attempts, at first from earlier stages.
+ * Time is measured in task durations on an average worker. On the slow worker, the next task ends after
+ * `slowness`. Elsewhere, it ends after its own time plus that of the tasks before it, which all other slots
+ * share. Slowness is measured from the job's own attempts, initially from earlier stages.
  */
 import type { JobRun, StageRun } from "../attempts/job-run.js";
 import { fits, suits } from "../attempts/task-needs.js";

@@ -2,7 +2,7 @@
 import type { Split } from "@fanfold/job";
 import { splitsPerCommandMax } from "../limits.js";
 
-/** What a range with a path of usual length takes in the log. */
+/** The approximate logged size of a range with a typical path. */
 const rangeBytes = 150;
 
 /** Returns at least one batch. A split of many files counts as several. */

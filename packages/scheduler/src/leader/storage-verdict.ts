@@ -1,8 +1,8 @@
 /**
  * Decides whose storage counts when workers see different files under one path.
  *
- * The lister's view counts if most workers share it and none of the others has newer or more files. A worker that has
- * them may be the only one that is up to date, so nobody can tell which result is wanted.
+ * The lister's view is accepted if most workers share it, and none of the others has newer or more files. A
+ * worker that has them may be the only one that is up to date, so the intended input is unclear.
  */
 import type { StorageView } from "../table/storage-view.js";
 

@@ -86,7 +86,7 @@ export class WorkerEvents {
     else this.#leader.registry.stopStray(run, id, workerId, reason);
   }
 
-  /** Also of a failed job that has kept its results. */
+  /** Whether an attempt has won. This includes failed jobs that keep their results. */
   #hasWon(id: AttemptId): boolean {
     return this.#leader.table.job(id.jobId)?.stages[id.stage]?.columns.isWinner(id) === true;
   }
@@ -206,7 +206,7 @@ export class WorkerEvents {
     if (current !== undefined && current.workerId !== workerId) return undefined;
     // It has been reported before, and the log's decision is still to come.
     if (current !== undefined) return current.hasReported ? undefined : current;
-    // Before the job failed and went on, its code may have been other code.
+    // An attempt from before a resume may have run different code.
     const isOld = "inputsVersion" in report && (report.inputsVersion ?? 0) < (run?.job.firstVersion ?? 0);
     if (run !== undefined && report.type !== "stopped" && !isOld && this.#isOpen(run, id)) {
       // It ended while there was no leader, or after it was given up, and its task has not been started again.

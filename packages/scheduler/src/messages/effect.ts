@@ -45,7 +45,10 @@ export type Effect =
   | SendBoundaries
   | ListInputs
   | CheckStorage
-  /** The worker sees other storage than the job was planned on. It logs the reason, also as a warning of the job. */
+  /**
+   * The worker sees different storage than the job was planned on. It logs the reason, which also becomes a
+   * warning of the job.
+   */
   | { readonly type: "leaveOut"; readonly workerId: string; readonly jobId: string; readonly reason: string }
   | PublishOutput
   /**
@@ -109,7 +112,7 @@ export type RequestOutcome =
       readonly jobId: string;
       readonly state: JobState;
       readonly isNew: boolean;
-      /** Answers `showRows`: see `TaskResult`. */
+      /** Set in the reply to `showRows`; see `TaskResult`. */
       readonly shown?: Uint8Array;
     }
   | { readonly ok: false; readonly error: ErrorReport };
@@ -186,7 +189,7 @@ export interface ListInputs {
   readonly folders: readonly string[];
   readonly force: boolean;
   readonly mode?: OutputMode;
-  /** The job's own code, where it has a part in this: its sources have splits, or its sinks something to check. */
+  /** Set if the worker must load the job's code, to list the splits of a source or to check a sink. */
   readonly code?: { readonly bundle: string; readonly jobName: string; readonly params: unknown };
   /** Names a file to put into each staging folder, by which other workers recognise the folder. */
   readonly mark?: string;
@@ -223,7 +226,7 @@ export interface PublishOutput {
   readonly name: string;
   /** The participant's folder; `null` for a sink, or if nothing is published. */
   readonly out: string | null;
-  /** The job's own output folder. All that its tasks have written lies next to it. */
+  /** The job's main output folder. The tasks' files are staged next to it. */
   readonly main: string | null;
   /** For the job's own folder: the folders that are published with it, and before it. */
   readonly others: readonly string[];
@@ -234,7 +237,7 @@ export interface PublishOutput {
   readonly params: unknown;
   /** When the output was complete, in milliseconds since 1970. It is the same for every repetition. */
   readonly createdMs: number;
-  /** Each output gets a folder of its own: of a pipeline. */
+  /** Set for a pipeline, whose outputs each get their own folder. */
   readonly inFolders: boolean;
   /** The outputs of a pipeline that this participant has a folder for, even if they have no rows. */
   readonly outputNames?: readonly string[];
@@ -248,7 +251,7 @@ export interface PublicationWinner {
   readonly attempt: AttemptId;
   readonly kind: "map" | "reduce";
   readonly isSink: boolean;
-  /** Where several tasks may have read one partition: which one this task has read. */
+  /** The partition that the task read. Set if the stage's partitions may have been split. */
   readonly partition?: number;
   readonly outputs: readonly OutputFile[];
 }

@@ -14,7 +14,7 @@ export class Outbox {
     this.add({ type: "propose", command });
   }
 
-  /** Something that people watch has changed; told once, at the end of the step. */
+  /** Marks a job as changed. One `jobChanged` effect is emitted for it at the end of the step. */
   changed(jobId: string): void {
     this.#changedJobs.add(jobId);
   }

@@ -1,4 +1,4 @@
-/** What the leader's scheduler is told. Whoever drives it hands inputs over one by one, in the order they came. */
+/** The inputs of the scheduler. The caller passes them in one at a time, in the order of their arrival. */
 import type { CallRequest, ErrorReport, Resources, Split } from "@fanfold/job";
 import type { AttemptId } from "../attempt-id.js";
 import type { Command, JobChange, ManifestSummary } from "../table/command.js";
@@ -10,12 +10,15 @@ import type { MapOutputRef, OutputCopy, TaskResult } from "../table/task-result.
 
 export type SchedulerInput =
   /**
-   * The time, a few times a second; rates and grace periods go by it, and commands are stamped with the latest. It never
-   * jumps. `stepMs` is how far the system's clock has been set ahead of it during this term. `slackMs` is added to timeouts while the cluster is overloaded.
+   * The current time, a few times per second. It drives rates and grace periods, and is stamped on commands.
+   * It is monotonic; `stepMs` is how far the system clock has been moved from it during this term. `slackMs`
+   * is added to timeouts while the cluster is overloaded.
    */
   | { readonly type: "tick"; readonly nowMs: number; readonly stepMs?: number; readonly slackMs?: number }
   | WorkerJoined
-  /** The worker is given up: silent for too long, or it has drained and announced its exit (`isDrained`). */
+  /**
+   * The worker is gone: it was silent for too long, or it has drained and announced its exit (`isDrained`).
+   */
   | { readonly type: "workerLost"; readonly workerId: string; readonly isDrained?: true }
   | { readonly type: "reachChanged"; readonly workerId: string; readonly reach: Reach }
   /** The worker finishes what it runs and takes nothing new. */
@@ -37,14 +40,20 @@ export type SchedulerInput =
     }
   /** The end of an attempt. Workers repeat it to each new leader until it is settled. */
   | { readonly type: "attemptReported"; readonly workerId: string; readonly report: AttemptReport }
-  /** A command was decided and the table has applied it, with these events. Every command, whoever proposed it. */
+  /**
+   * A command was decided, and applying it to the table produced these events. Sent for every command,
+   * whoever proposed it.
+   */
   | {
       readonly type: "decided";
       readonly index: number;
       readonly command: Command;
       readonly events: readonly TableEvent[];
     }
-  /** A client's submit. `jobId` is fresh, chosen by the caller; the reply says which job it became. */
+  /**
+   * A client submits a job. The caller generates `jobId`; the reply has the actual id, which differs if `key`
+   * is known.
+   */
   | {
       readonly type: "submit";
       readonly requestId: string;
@@ -52,7 +61,7 @@ export type SchedulerInput =
       readonly key?: string;
       readonly spec: JobSpec;
     }
-  /** `by`: who asks. */
+  /** `by` is the name of the user who asks. */
   | { readonly type: "cancel"; readonly requestId: string; readonly jobId: string; readonly by?: string }
   | { readonly type: "pause"; readonly requestId: string; readonly jobId: string; readonly by?: string }
   | {
@@ -60,10 +69,10 @@ export type SchedulerInput =
       readonly requestId: string;
       readonly jobId: string;
       readonly by?: string;
-      /** Of a failed job that goes on otherwise. */
+      /** Set if a failed job is resumed with other code or options. */
       readonly change?: JobChange;
     }
-  /** Asks for rows that a task of a pipeline's stage begins with. The reply has them. */
+  /** Asks for a preview of the rows of one task of a pipeline stage. The reply contains them. */
   | {
       readonly type: "showRows";
       readonly requestId: string;
@@ -114,11 +123,11 @@ export type SchedulerInput =
 export type Reach = "open" | "edge" | "unknown";
 
 export interface WorkerInfo {
-  /** Names one run of one daemon: a daemon that starts again has a new id, since what it held may be gone. */
+  /** Identifies one run of a daemon. A restarted daemon has a new id, because its files may be gone. */
   readonly workerId: string;
-  /** For people; stays the same over restarts. */
+  /** The name for display, which stays the same across restarts. */
   readonly name: string;
-  /** Attempts it can run at a time. */
+  /** The number of attempts that it can run at a time. */
   readonly slots: number;
   /** Workers of one host can read each other's segments as files. */
   readonly hostId: string;
@@ -128,14 +137,14 @@ export interface WorkerInfo {
   readonly has?: Resources;
 }
 
-/** A worker connected, for the first time or again: all that is believed about its attempts is replaced by `running`. */
+/** A worker has connected or reconnected. `running` replaces the leader's view of its attempts. */
 export interface WorkerJoined {
   readonly type: "workerJoined";
   readonly worker: WorkerInfo;
   /** Default `open`. */
   readonly reach?: Reach;
   readonly running: readonly RunningAttempt[];
-  /** Jobs of which it keeps files; those that are over are answered with `discardJob`. */
+  /** The jobs for which it has files. Those that have ended are answered with `discardJob`. */
   readonly heldJobs: readonly string[];
   /** The map outputs that it has. Those that were counted as lost need not be made again. */
   readonly heldOutputs?: readonly AttemptId[] | undefined;
@@ -144,7 +153,7 @@ export interface WorkerJoined {
 export interface RunningAttempt {
   readonly attempt: AttemptId;
   readonly inputsVersion: number;
-  /** It has not been told of all outputs that it reads. */
+  /** The attempt does not know the locations of all its inputs yet. */
   readonly isWaiting?: true;
   /** It needs no slot any more, and its report follows. */
   readonly hasEnded?: true;
@@ -176,5 +185,5 @@ export type AttemptReport =
       readonly error: ErrorReport;
       readonly missing: readonly MapOutputRef[];
     }
-  /** The worker ended it for its own reasons (it drains, or `stopAttempt` has been obeyed). */
+  /** The worker stopped the attempt, because it is draining or was told to. */
   | { readonly type: "stopped"; readonly attempt: AttemptId };

@@ -1,4 +1,4 @@
-/** All that an executor needs to know to run one attempt. */
+/** Everything that an executor needs to run one attempt. */
 import type { PartitionPiece, Split, Stage } from "@fanfold/job";
 import type { AttemptId } from "../attempt-id.js";
 import type { JobSpec, SpecOptions } from "../table/job-spec.js";
@@ -17,30 +17,32 @@ export interface TaskAssignment {
   readonly folders?: NonNullable<JobSpec["folders"]>;
   /** Partitions of the shuffle; 0 for a map-only job. */
   readonly partitions: number;
-  /** To be echoed in the attempt's report: which state of its inputs the attempt was started on. */
+  /** The version of the attempt's inputs when it started. Its report must repeat it. */
   readonly inputsVersion: number;
-  /** An attempt that shows no progress for so long is ended, and counts as failed. */
+  /** An attempt that shows no progress for this long is stopped, and counts as failed. */
   readonly stallTimeoutMs: number;
   /** The cluster is overloaded, so the attempt waits this much longer for other workers. */
   readonly slackMs?: number;
   /**
-   * Note each record before user code gets it, where the daemon can read it after the executor's death: an earlier
-   * attempt ended without telling where it was. Costs a system call a record.
+   * Set after an executor died at an unknown record. The attempt then notes each record where the daemon can
+   * read it after a crash, which costs one system call per record.
    */
   readonly tracesRecords?: true;
-  /** Of a task that reads files. */
+  /** Set if the task reads files. */
   readonly split?: Split;
-  /** Of a task that reads shuffled rows: which partition. */
+  /** Set if the task reads a shuffle: the partition that it reads. */
   readonly partition?: number;
-  /** Other tasks read the rest of the partition. */
+  /** Set if the partition is split among several tasks. */
   readonly piece?: PartitionPiece;
-  /** What it fetches of earlier stages, in the order of `readsOf`; their places came in `sendMapOutputs` before. */
+  /**
+   * The shuffles to fetch, in the order of `readsOf`. Their locations were sent earlier in `sendMapOutputs`.
+   */
   readonly reads?: readonly AssignedRead[];
-  /** Of a sample: records that this one task may take. */
+  /** Set for a sample task: the maximum number of records to take. */
   readonly sampleRecordsMax?: number;
-  /** Who is to get a copy of the segment before the result is reported. */
+  /** The worker that must get a copy of the segment before the result is reported. */
   readonly replica?: ReplicaTarget;
-  /** Range partitioning: how many boundaries there are; they came in `sendBoundaries` before. */
+  /** The number of range boundaries, which were sent earlier in `sendBoundaries`. */
   readonly boundaryCount?: number;
   /** For an async step: the attempt whose output was lost, and must be made again from the same results. */
   readonly winner?: AttemptId;
@@ -56,12 +58,12 @@ export interface TaskAssignment {
   };
 }
 
-/** A part of every segment of a stage. */
+/** One partition, to be read from every segment of a stage. */
 export interface AssignedRead {
   readonly stage: number;
   /** How many tasks that stage has. */
   readonly tasks: number;
-  /** Which partition, counted over all exchanges of the stage. */
+  /** The partition's index, counted over all exchanges of the stage. */
   readonly partition: number;
 }
 

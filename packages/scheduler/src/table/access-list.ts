@@ -13,14 +13,14 @@ export interface Invitation {
   /** SHA-256, in hex. */
   readonly secretHash: string;
   readonly expiresMs: number;
-  /** The only name that it admits. It may be in use already. */
+  /** The only name that it admits. That name may already be in use. */
   readonly name?: string;
   /** Absent if there is no limit. */
   readonly usesLeft?: number;
   readonly revokedMs?: number;
 }
 
-/** One key that may have certificates. */
+/** An admitted key, for which certificates may be issued. */
 export interface Grant {
   readonly id: string;
   readonly role: InvitedRole;
@@ -50,7 +50,10 @@ const dayMs = 24 * 3_600_000;
 const invitationKeptMs: number = 7 * dayMs;
 /** No certificate of a revoked grant is valid any more after this time. */
 const revocationKeptMs: number = 400 * dayMs;
-/** These stand for holders of the secret, and of tokens without a name, as owners of jobs. */
+/**
+ * These names are reserved for the owners of jobs that are submitted with the secret, or with an unnamed
+ * token.
+ */
 const reservedNames: ReadonlySet<string> = new Set(["admin", "client"]);
 
 /** Returns the list after a change. A change that is not allowed leaves it as it is. */

@@ -41,7 +41,7 @@ interface JobCommand {
 }
 
 interface JobRequest extends JobCommand {
-  /** Who has asked for it. */
+  /** The user who made the request. */
   readonly by?: string;
 }
 
@@ -119,13 +119,13 @@ export interface JobPaused extends JobRequest {
 /** Continues a paused job, or one that has failed and kept its results. */
 export interface JobResumed extends JobRequest {
   readonly type: "jobResumed";
-  /** Of a failed job: what is other than before. */
+  /** Set if a failed job is resumed with other code or options. */
   readonly change?: JobChange;
 }
 
-/** How a failed job goes on. Its input, parameters and output stay. */
+/** The changes with which a failed job is resumed. Its input, parameters and output stay the same. */
 export interface JobChange extends Pick<JobSpec, "bundle" | "plan" | "options"> {
-  /** Stages whose results do not count any more. Neither do those of stages that come after them. */
+  /** The stages to run again, together with all stages that depend on them. */
   readonly anew: readonly number[];
 }
 

@@ -1,13 +1,17 @@
 /**
- * Decides what a failure costs. A *lost* attempt costs nothing: its worker went away. A *failed* one counts against
- * the task's tries, an *exited* one against a limit of its own. One that could not *fetch* counts against the outputs
- * it names: enough reports and the output is held to be lost and made again, in a bounded number of rounds.
+ * Decides the consequences of a failure. A *lost* attempt, whose worker went away, costs nothing. A *failed*
+ * attempt counts against the task's attempt limit, and an *exited* one against a separate limit. A failed
+ * *fetch* counts against the outputs that it names. After enough reports, an output counts as lost and is
+ * recomputed, for a bounded number of rounds.
  *
- * More tries of what is wrong in code or data only cost time. Attempts know what they threw, and say in the error's field
- * `retry` what it deserves. After "never" the job ends at once; after "once" it ends when the task fails a second time at
- * the same record and with the same message. After "atOnce" it has all its tries, without delays.
- * Without the field, as after a lost connection, the task has all its tries,
- * which go to different workers while there are others, after delays (`leader/retry-backoff.ts`); they too end when the same record has failed on several.
+ * Retrying a bug or bad data only wastes time, so an attempt classifies its error in the field `retry`:
+ *
+ * - "never": the job fails at once.
+ * - "once": the job fails if the task fails a second time at the same record with the same message.
+ * - "atOnce": the task gets all its attempts, without delays.
+ * - Absent, as after a lost connection: the task gets all its attempts, on different workers if possible, and
+ *   with delays (`leader/retry-backoff.ts`). They also end when the same record has failed on several
+ *   workers.
  */
 import type { ErrorDetails, ErrorReport } from "@fanfold/job";
 import {
@@ -24,7 +28,7 @@ import type { TableEvent } from "./table-event.js";
 import { taskDone, taskOutputLost } from "./task-columns.js";
 import type { FailedAttempt, MapOutputRef } from "./task-result.js";
 
-/** Characters of a message kept for the history of a task; the job's own error is kept whole. */
+/** The maximum length of a message in a task's history. The job's own error is kept whole. */
 const historyTextMax = 500;
 
 /** Applies one logged failure. `job` is `undefined` if it is not known (any more). */
@@ -35,7 +39,8 @@ export function applyFailure(
   events: TableEvent[],
 ): void {
   const { attempt, workerId } = failure;
-  // Nobody waits to hear of a lost attempt; it may even have come back with its worker.
+  // No worker waits for the acknowledgement of a lost attempt, and the attempt may have returned with its
+  // worker.
   if (failure.kind !== "lost") events.push({ type: "failureRecorded", attempt, workerId });
   const stage = job?.stages[attempt.stage];
   if (job === undefined || stage === undefined || !stage.hasTask(attempt.task)) return;
@@ -71,12 +76,15 @@ export function applyFailure(
   if (kind === "fetchFailed") countFetchFailures(job, failure, atMs, events);
 }
 
-/** Whether the attempt has found a broadcast side too large. That is no failure of its task. */
+/** Whether the attempt found a broadcast side too large. That does not count as a failure of its task. */
 export function asksForFallback(failure: FailedAttempt): boolean {
   return failure.error.details?.["fallsBack"] === true;
 }
 
-/** Whether the same try may succeed after a while, as when a service was away. What is wrong with a machine, another one mends. */
+/**
+ * Whether a retry may succeed after a delay, as when a service was down. A faulty machine needs no delay,
+ * only another worker.
+ */
 function mayPass({ kind, error }: FailedAttempt): boolean {
   return kind === "failed" && error.code === "USER_CODE_FAILED" && error.details?.["retry"] === undefined;
 }
@@ -86,7 +94,7 @@ function triesMax(job: JobRecord, kind: "failed" | "exited" | "fetchFailed"): nu
   return job.spec.options.maxAttempts ?? (kind === "failed" ? failedAttemptsMax : executorExitsMax);
 }
 
-/** The record or key that user code was at, by the fields of its error. */
+/** Returns the record or key at which user code failed, from the error's details. */
 function recordOf({ details }: ErrorReport): string | undefined {
   if (details === undefined) return undefined;
   const { path, offset, key } = details as { readonly [name: string]: unknown };
@@ -103,12 +111,15 @@ function isFinal(stage: StageTable, task: number, error: ErrorReport, record: st
   return failures.some((known) => known.record === record && wordsOf(known.message) === words);
 }
 
-/** A message as it is kept, without numbers: times and addresses in it differ from try to try. */
+/**
+ * Normalizes a message for comparison. Numbers are masked, because times and addresses differ between
+ * attempts.
+ */
 function wordsOf(message: string): string {
   return message.slice(0, historyTextMax).replace(/\b(?:0x)?[\da-f]*\d[\da-f]*\b/gi, "#");
 }
 
-/** Whether the same record has failed on several workers, or as often on the few there are. */
+/** Whether the same record has failed on several workers, or as many times if there are fewer workers. */
 function isHopeless(stage: StageTable, task: number, record: string | undefined): boolean {
   if (record === undefined) return false;
   const failures = (stage.failures.get(task) ?? []).filter(({ kind }) => kind !== "fetchFailed");
@@ -126,18 +137,21 @@ const verdicts: Readonly<Record<Cause, (workerId: string) => string>> = {
   unknown: (workerId) => ` (last on worker ${workerId})`,
 };
 
-/** Who is to blame, judged by all failures of the task. Once is no evidence. */
+/** Returns the likely cause, from all failures of the task. A single failure is not enough evidence. */
 function causeOf(stage: StageTable, task: number, record: string | undefined): Cause {
   const failures = (stage.failures.get(task) ?? []).filter(({ kind }) => kind !== "fetchFailed");
   if (failures.length < 2) return "unknown";
-  // An attempt whose process died with the record may not have told.
+  // An attempt whose process died may not have reported its record.
   const told = failures.filter((failure) => failure.record !== undefined);
   if (told.length >= 2 && told.every((failure) => failure.record === record)) return "dataOrCode";
   const workers = new Set(failures.map(({ workerId }) => workerId));
   return workers.size === 1 && stage.done > 0 ? "machine" : "unknown";
 }
 
-/** The last error of the task that ended the job; its code stays, so that callers can tell causes apart. */
+/**
+ * Returns the job's error, from the last failure of a task. It keeps that error's code, so that callers can
+ * tell causes apart.
+ */
 function taskError(
   stage: StageTable,
   { attempt, workerId, error }: FailedAttempt,
@@ -199,7 +213,7 @@ function distinctRefs(refs: readonly MapOutputRef[]): Iterable<MapOutputRef> {
   return new Map(refs.map((ref) => [`${ref.stage}/${ref.task}`, ref])).values();
 }
 
-/** Whether the output that was not had is the one that would be read now; a report on an older one says nothing. */
+/** Whether a reported output is the task's current one. A report about an older output is ignored. */
 function isAtHand(stage: StageTable, ref: MapOutputRef): boolean {
   return stage.columns.state[ref.task] === taskDone && stage.columns.isWinner(ref);
 }
@@ -216,7 +230,10 @@ function unreachable(stage: StageTable, tasks: readonly number[], { error }: Fai
   };
 }
 
-/** Opens tasks again whose outputs are gone, unless nobody needs them; and tasks before them whose outputs were dropped. */
+/**
+ * Reopens the tasks whose lost outputs are still needed, and earlier tasks whose outputs they need but were
+ * dropped.
+ */
 export function loseOutputs(
   job: JobRecord,
   stage: StageTable,

@@ -32,17 +32,17 @@ export class JobRecord {
   /** Who has paused or cancelled it. */
   stoppedBy: string | undefined = undefined;
   stages: StageTable[] = [];
-  /** Workers that hold or made something of this job; columns name them by index. */
+  /** The workers that hold or produced outputs of this job. Task columns refer to them by index. */
   readonly workers: string[] = [];
-  /** It has failed, and what its finished tasks have made is still there: see `resume-rules.ts`. */
+  /** Set if the job has failed and keeps the results of its finished tasks; see `resume-rules.ts`. */
   isKept = false;
-  /** No attempt on an earlier version of its inputs counts: those were begun before the job failed and went on. */
+  /** Attempts with a lower inputs version started before the job was resumed, and do not count. */
   firstVersion = 0;
   /** How often its sinks were aborted before it was resumed. Each round is a new transaction for them. */
   publicationRound = 0;
   readonly counters: Totals = new Map();
   readonly skips: Skips = new Map();
-  /** Texts by topic. */
+  /** The text of each warning, by topic. */
   readonly warnings: Map<string, string> = new Map();
   error: ErrorReport | undefined = undefined;
   manifest: ManifestSummary | undefined = undefined;
@@ -78,9 +78,9 @@ export class JobRecord {
   }
 
   /**
-   * Participants of a job that came to nothing who have not been told so. That of the output folder goes with the job, and sinks have
-   * nothing before they are asked to prepare. A job that can be resumed aborts its sinks, which may hold locks, but its folders
-   * stay: they have the tasks' files.
+   * The participants of a failed or cancelled job that have yet to abort. The main folder is cleaned up with
+   * the job, and sinks have nothing to abort before they prepare. A resumable job aborts its sinks, which may
+   * hold locks, but keeps its folders, which contain the tasks' files.
    */
   get owedAborts(): number[] {
     if (!this.isFinished || this.state === "succeeded" || this.committedMs !== null) return [];
@@ -117,7 +117,7 @@ export class JobRecord {
     return this.workers[stage.columns.replica[task] ?? -1];
   }
 
-  /** What its stages get their tasks from. */
+  /** The numbers of splits and partitions, which determine the stages' tasks. */
   get planned(): PlannedInput {
     const { splits, partitions } = this;
     if (this.#planned?.splits !== splits || this.#planned.partitions !== partitions)
@@ -140,7 +140,7 @@ export class JobRecord {
     );
   }
 
-  /** Of a loop's rounds, one that was followed by another is not read. */
+  /** Whether `read` may use this stage. It does not if a later round of the loop has run. */
   #mayRead({ from }: StageRead, { stage }: StageTable): boolean {
     const at = from.findLastIndex((place) => place.stage === stage.id);
     const later = from.slice(at + 1).map((place) => this.stages[place.stage]!);
@@ -155,12 +155,12 @@ export class JobRecord {
     return stage.sources.map((id) => this.stages[id]!);
   }
 
-  /** Of the rounds of a loop that rows may come from, the last one that was run. */
+  /** Returns the exchange to read. For a loop, that is the last round that ran. */
   placeOf({ from }: StageRead): ExchangePlace {
     return from.findLast((place) => !this.stages[place.stage]!.isSkipped) ?? from[0]!;
   }
 
-  /** The version of what a stage reads; attempts that were started on another do not count. */
+  /** Returns the version of a stage's inputs. Attempts that started with another version do not count. */
   inputsVersionOf(stage: StageTable): number {
     return this.sourcesOf(stage).reduce((sum, { inputsVersion }) => sum + inputsVersion, this.firstVersion);
   }
@@ -185,7 +185,7 @@ export class JobRecord {
     this.changeState("failed", atMs, events);
   }
 
-  /** The results that a failed job has kept are to go. */
+  /** Releases the results that a failed job has kept. */
   release(events: TableEvent[]): void {
     this.isKept = false;
     this.#forgetTasks();
@@ -197,7 +197,7 @@ export class JobRecord {
     if (!this.isKept) this.#forgetTasks();
   }
 
-  /** What is left of a finished job is small, so that many can be remembered. */
+  /** Drops the per-task data of a finished job, so that many jobs can be remembered. */
   #forgetTasks(): void {
     this.splits = [];
     this.storage = undefined;

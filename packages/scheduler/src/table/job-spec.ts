@@ -1,4 +1,7 @@
-/** What a submitted job is, as plain data: the log carries it, so it names the bundle and never holds it. */
+/**
+ * The spec of a submitted job, as plain data. It is stored in the log, so it has only the digest of the
+ * bundle.
+ */
 
 import type { InputSpec, JobOptions, OutputMode, Plan } from "@fanfold/job";
 import { isPipelinePlan } from "@fanfold/job";
@@ -15,7 +18,7 @@ export type JobState =
   | "failed"
   | "cancelled";
 
-/** Files, and what reads them. */
+/** One input: its files and their reader. */
 export interface JobSource {
   /** Absolute paths and globs, not yet listed. */
   readonly inputs: readonly string[];
@@ -23,9 +26,12 @@ export interface JobSource {
 }
 
 export interface JobSpec {
-  /** Name of the job's definition, for people. */
+  /** The name in the job's definition, for display. */
   readonly name: string;
-  /** Who has submitted it. The leader sets this, whatever the client says. Absent in jobs of earlier builds. */
+  /**
+   * The user who submitted it. The leader sets this, whatever the client says. Absent in jobs of earlier
+   * builds.
+   */
   readonly owner?: string;
   /** SHA-256 of the bundled code, in hex. */
   readonly bundle: string;
@@ -33,7 +39,10 @@ export interface JobSpec {
   /** Absolute paths and globs, not yet listed. */
   readonly inputs: readonly string[];
   readonly reader: InputSpec;
-  /** Of a pipeline: its inputs, in the order that its stages count them in; then `inputs` and `reader` are those of the first one. */
+  /**
+   * Set for a pipeline: its inputs, in the order of their indexes. `inputs` and `reader` then repeat the
+   * first one.
+   */
   readonly sources?: readonly JobSource[];
   /** Absolute path of the output folder; `null` when nothing is to be published. */
   readonly out: string | null;
@@ -43,25 +52,27 @@ export interface JobSpec {
   readonly sinks?: readonly string[];
   /** Whether a sink has something to check before the first task. */
   readonly checksSinks?: true;
-  /** Doubts about the definition, which the client found. */
+  /** Warnings about the definition, which the client found. */
   readonly warnings?: readonly string[];
   readonly options: SpecOptions;
   /** Validated parameters: an opaque plain value, handed to the executors as it is. */
   readonly params: unknown;
 }
 
-/** What the caller wishes, and what is known of the job when it is submitted. */
+/** The caller's options, and facts that the client derives from the job's definition. */
 export interface SpecOptions extends JobOptions {
   readonly memoryBytes: number;
   /** Replace an existing output folder, at publication only. */
   readonly force: boolean;
   /** Update an existing output. */
   readonly mode?: OutputMode;
-  /** Maps keep a number or two of each key, whatever the size of their splits. */
+  /**
+   * Set if map tasks keep only one or two numbers per key, so their output does not grow with their splits.
+   */
   readonly keepsNumbers?: boolean;
   /** Also keep the main pairs as typed records, for the programmatic interface. */
   readonly collectRecords: boolean;
-  /** Workers keep those records for the client to fetch; without them, all output files. */
+  /** Workers keep the records for the client to fetch or, without `collectRecords`, all output files. */
   readonly holdsOutput?: true;
 }
 

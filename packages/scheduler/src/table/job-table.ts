@@ -253,7 +253,10 @@ export class JobTable {
     }
   }
 
-  /** A job that has failed can go on, or give that up. Meanwhile, its outputs can move to other workers. */
+  /**
+   * Applies a command to a failed job that keeps its results. It can be resumed or cancelled, and its outputs
+   * can move to other workers.
+   */
   #applyToKept(job: JobRecord, command: JobCommand, events: TableEvent[]): void {
     if (command.type === "jobCancelRequested") job.release(events);
     if (command.type === "outputsCopied") addCopies(job, command, events);
@@ -287,7 +290,7 @@ export class JobTable {
     events.push({ type: "jobAccepted", requestedJobId, jobId: requestedJobId, isNew: true });
   }
 
-  /** Why no job may start with this specification now. */
+  /** Returns the reason why a job with this spec cannot be accepted now, if there is one. */
   #refusal(spec: JobSpec): ErrorReport | undefined {
     try {
       checkPlan(spec.plan);

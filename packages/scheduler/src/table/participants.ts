@@ -1,10 +1,10 @@
 /**
- * Who takes part in the publication of a job: its output folder, the folders and sinks that named outputs go to.
+ * The participants in a job's publication: its output folder, and the folders and sinks of its named outputs.
  *
- * All of it appears or nothing does. That is atomic commit, and it is decided as in Gray and Lamport's "Consensus on
- * Transaction Commit" (ACM TODS 2006): every participant's vote is a value chosen by Paxos, here an entry of the
- * replicated log; the transaction commits if and only if all have voted `prepared`. Whoever leads can read the votes
- * and go on, so nobody waits for a coordinator that is gone, as in classic two-phase commit.
+ * Either all of them commit, or none does. The protocol follows Gray and Lamport's "Consensus on Transaction
+ * Commit" (ACM TODS 2006). Every participant's vote is chosen by Paxos, here as an entry of the replicated
+ * log, and the transaction commits if and only if all have voted `prepared`. Any leader can read the votes
+ * and continue, so unlike in two-phase commit, nobody waits for a dead coordinator.
  *
  * | step | asked of | log entry that ends it | repeatable since |
  * |---|---|---|---|
@@ -25,17 +25,20 @@ export type ParticipantState = "open" | "prepared" | "committed" | "aborted";
 
 export type PublicationStep = "prepare" | "commit" | "abort";
 
-/** Index of the job's own output folder, which is published last: whoever sees it sees all the rest too. */
+/**
+ * The index of the job's main output folder. It is published last, so if it is visible, everything else is
+ * too.
+ */
 export const mainParticipant = 0;
 
 /** Votes and outcomes, by participant. */
 export interface ParticipantRecord {
   state: ParticipantState;
-  /** Told with its vote. */
+  /** The files that it reported with its vote. */
   files: readonly PublishedFile[];
 }
 
-/** The job's own folder first. */
+/** Returns a job's participants, the main output folder first. */
 export function participantsOf(spec: JobSpec): Participant[] {
   const folders = (spec.folders ?? []).map(({ output, out }) => ({
     kind: "folder" as const,

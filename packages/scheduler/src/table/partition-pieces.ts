@@ -1,7 +1,7 @@
 /**
- * Decides which partitions of a stage are read by several tasks: those that are much larger than the others, such as one with half of all
- * rows. It is decided once, when all that the stage reads is there and nothing of the stage has begun. How large partitions are is in the
- * log, so every replica decides the same.
+ * Decides which partitions of a stage are split among several tasks: those that are much larger than the
+ * others. The decision is made once, when the stage's inputs are complete and none of its tasks has started.
+ * The partition sizes are in the log, so every replica decides the same.
  */
 import { readsOf, type Stage, type StageRead, taskPlace } from "@fanfold/job";
 import { cutShare, pieceBytesMin } from "../limits.js";
@@ -9,15 +9,15 @@ import type { JobRecord } from "./job-record.js";
 import { foldersOf } from "./participants.js";
 import type { StageTable } from "./stage-table.js";
 
-/** What the tasks of a stage read of their own partition. */
+/** Returns a stage's shuffle inputs, without its side values. */
 export function shuffledReads(stage: Stage): readonly StageRead[] {
   return readsOf(stage).slice(stage.values?.length ?? 0);
 }
 
-/** How many tasks read each partition; `undefined` where one reads each. */
+/** Returns the number of tasks for each partition; `undefined` if none is split. */
 export function piecesOf(job: JobRecord, { stage }: StageTable): readonly number[] | undefined {
   const isWritten = (stage.steps?.outputs.length ?? 0) > 0;
-  // The parts of a file are put together when it is published, and an object store cannot do that.
+  // The pieces of a file are concatenated when it is published, which an object store cannot do.
   if (stage.cut === undefined || (isWritten && foldersOf(job.spec).some(isObject))) return undefined;
   const bytes = partitionBytes(job, stage);
   const mean = bytes.reduce((sum, own) => sum + own, 0) / Math.max(1, job.partitions);
@@ -26,7 +26,9 @@ export function piecesOf(job: JobRecord, { stage }: StageTable): readonly number
   return pieces.some((count) => count > 1) ? pieces : undefined;
 }
 
-/** What each task of a stage reads, as far as that is known: it is where the stage may be cut. */
+/**
+ * Returns the estimated input bytes of each task. They are known only if the stage's partitions can be split.
+ */
 export function taskBytes(job: JobRecord, { stage, tasks, pieces }: StageTable): Float64Array {
   const bytes = partitionBytes(job, stage);
   return Float64Array.from({ length: tasks }, (_, task) => {

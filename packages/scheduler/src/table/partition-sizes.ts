@@ -1,17 +1,17 @@
 /**
- * How large the partitions of a shuffle are, as far as map attempts have told: what its reduce tasks will have to read. An estimate: it
- * decides what goes first and what is cut, not what is right.
+ * Estimates the partition sizes of a shuffle from the reports of map attempts. The estimates affect only the
+ * order of tasks and which partitions are split, never the result.
  *
- * A map attempt reports its partition sizes as one byte each, the exponent of 1.1 (as Spark's MapStatus does): the
- * log carries them, so they must be small, and a size that is right within a tenth is enough for what they are for.
+ * A map attempt reports each size as one byte, the exponent of 1.1, as Spark's MapStatus does. The sizes are
+ * stored in the log, so they must be small, and an accuracy of 10 % is enough.
  */
 
-/** Sizes in one report: neighbouring partitions share one when there are more. */
+/** The maximum number of sizes in one report. With more partitions, neighbours share one. */
 export const partitionGroupsMax = 64;
 
 const base = Math.log(1.1);
 
-/** 0 for nothing, else rounded up to a power of 1.1; at most 1.1^254, 32 GB. */
+/** Encodes a size as the nearest power of 1.1, up to 1.1^254 (32 GB). An empty partition is 0. */
 export function encodeSize(bytes: number): number {
   if (bytes <= 0) return 0;
   return Math.max(1, Math.min(255, 1 + Math.round(Math.log(Math.max(1, bytes)) / base)));
@@ -42,13 +42,13 @@ export function partitionsPerGroup(partitions: number): number {
 export class PartitionSizes {
   readonly #groups: Float64Array;
 
-  /** `taken`: what `take` gave. */
+  /** `taken` is an earlier result of `take`. */
   constructor(taken: readonly number[] = []) {
     this.#groups = new Float64Array(partitionGroupsMax);
     this.#groups.set(taken);
   }
 
-  /** As plain data. */
+  /** Returns the sizes as plain data, for a snapshot. */
   take(): readonly number[] {
     return [...this.#groups];
   }
@@ -58,7 +58,7 @@ export class PartitionSizes {
     for (let group = 0; group < count; group++) this.#groups[group]! += decodeSize(codes[group]!);
   }
 
-  /** One a partition; those that share a report count as equally large. */
+  /** Returns one size per partition. Partitions that share a reported size count as equally large. */
   list(partitions: number): Float64Array {
     const perGroup = partitionsPerGroup(partitions);
     return Float64Array.from({ length: partitions }, (_, partition) => {

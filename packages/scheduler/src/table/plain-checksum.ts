@@ -2,8 +2,8 @@
 import { keyHash } from "@fanfold/placement";
 
 /**
- * 16 hex digits over objects (their keys in order of code units; `undefined` fields are as good as absent), arrays,
- * bytes and primitives. Guards against replicas drifting apart by accident, not against malice.
+ * Returns 16 hex digits for objects, arrays, bytes and primitives. Keys are sorted, and `undefined` fields
+ * count as absent. It detects accidental divergence of replicas, and is not cryptographic.
  */
 export function plainChecksum(value: unknown): string {
   const sum = new Checksum();
@@ -71,7 +71,7 @@ class Checksum {
       this.#addText(name);
       this.add(fields[name]);
     }
-    // Dates have no fields, but a number.
+    // A `Date` has no fields, so add its value.
     if (names.length === 0) this.#addOther(String(value.valueOf()));
   }
 

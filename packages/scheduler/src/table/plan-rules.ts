@@ -1,4 +1,7 @@
-/** What a job's plan comes to, once its input is listed: how many tasks, which may start, and what they read. */
+/**
+ * Applies a job's plan once its input is listed: the number of tasks, which stages may start, and what they
+ * read.
+ */
 
 import {
   errorOfStage,
@@ -24,7 +27,7 @@ import { StageTable } from "./stage-table.js";
 import type { TableEvent } from "./table-event.js";
 
 /**
- * Refuses a plan that is no plan, before it is in the log for good.
+ * Rejects a malformed plan before it is stored in the log.
  *
  * @throws `JOB_INVALID`.
  */
@@ -45,7 +48,7 @@ export function checkPlan(plan: Plan): void {
   }
 }
 
-/** Whether all that a stage needs comes before it, and is what it takes it for. */
+/** Whether a stage refers only to earlier stages, and to outputs of the right kind. */
 function isSound(stage: Stage, { stages }: Plan): boolean {
   const { id, after, output, unless } = stage;
   const isEarlier = (other: number): boolean => Number.isInteger(other) && other >= 0 && other < id;
@@ -62,7 +65,7 @@ function isSound(stage: Stage, { stages }: Plan): boolean {
   );
 }
 
-/** How many partitions a job's shuffle has: what it asks for, else two a slot of the cluster, at least two. */
+/** Returns the number of partitions: `reducers` if it is set, and otherwise two per slot, at least two. */
 export function partitionsFor(plan: Plan, reducers: number | undefined, slots: number): number {
   if (!plan.stages.some((stage) => stage.output.type === "shuffle")) return 0;
   return Math.max(1, Math.floor(reducers ?? Math.max(2, partitionsPerSlot * slots)));
@@ -103,7 +106,7 @@ export function openStages(job: JobRecord, atMs: number, events: TableEvent[]): 
   }
 }
 
-/** Now that it is known how large its partitions are, several tasks may be given one. */
+/** Splits a stage's large partitions, now that their sizes are known. */
 function cutStage(job: JobRecord, stage: StageTable, events: TableEvent[]): void {
   const pieces = piecesOf(job, stage);
   if (pieces === undefined) return;
@@ -146,9 +149,10 @@ export function closeStage(job: JobRecord, stage: StageTable, atMs: number, even
 }
 
 /**
- * Drops what the stages before the one that is done have written, so that a loop takes disk for some rounds only. What a stage
- * to come reads is kept, and what that is made of: so a lost output costs a stage or two, and not all of them. Where a failed job would
- * keep its results, only rounds of loops are dropped: other steps can then be shown, and done again from any of them.
+ * Drops the outputs of stages before `done`, so that a loop needs disk space for only a few rounds. It keeps
+ * the inputs of future stages and the inputs of those, so a lost output costs only a stage or two. If the job
+ * keeps its results after a failure, only rounds of loops are dropped, so that any other step can be
+ * previewed and resumed from.
  */
 function dropOutputs(job: JobRecord, done: StageTable, events: TableEvent[]): void {
   const before = new Set(job.sourcesOf(done));

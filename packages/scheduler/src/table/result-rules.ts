@@ -1,10 +1,11 @@
 /**
- * Decides which results count: the first of a task to be logged, made from inputs that are still the inputs.
+ * Decides which results count: the first logged result of each task, provided that its inputs have not
+ * changed.
  *
- * A map that is run again may give other data than before, when user code is not deterministic. Then what reduce
- * tasks made of the old data does not fit the new. If none of them has finished, all that run are started over (their
- * results carry the version of the inputs, and older versions are refused here); if one has, the job fails.
- * But if an earlier release made the old data, the code is not to blame, and the whole job starts over.
+ * If user code is not deterministic, a rerun map task may produce different data, which does not fit what
+ * reduce tasks have read. If no reduce task has finished, the running ones start over: results carry the
+ * version of their inputs, and older versions are refused here. If one has finished, the job fails. But if an
+ * earlier release wrote the old data, the code is not to blame, and the whole job starts over.
  */
 
 import { counterNamesMax } from "../limits.js";
@@ -18,9 +19,9 @@ import { taskDone } from "./task-columns.js";
 import { type FinishedAttempt, segmentLayoutMark } from "./task-result.js";
 import { addTotals } from "./totals.js";
 
-/** Distinct metrics of a stage; the executor has about a dozen. */
+/** The maximum number of metric names per stage. The executor reports about a dozen. */
 const metricNamesMax = 64;
-/** Distinct observations of a stage: a few per key and field of its steps. */
+/** The maximum number of distinct observations per stage. There are a few per key and field of its steps. */
 const observationsMax = 4_096;
 
 /** Applies one logged result. `job` is `undefined` if it is not known (any more). */
@@ -132,7 +133,7 @@ function acceptWinner(
   else if (stage.done === stage.tasks) closeStage(job, stage, atMs, events);
 }
 
-/** Counters and metrics are those of winners alone, so the earlier winner's go. */
+/** Subtracts a task's earlier winner from the counters and metrics. */
 export function takeOut(job: JobRecord, stage: StageTable, task: number): void {
   const before = stage.columns.contributions[task];
   if (before === undefined) return;

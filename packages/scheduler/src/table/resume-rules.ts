@@ -1,10 +1,10 @@
 /**
- * Lets a failed job go on that has kept its results, from the task that failed: what is done stays done, and every other task has all
- * its tries again.
+ * Resumes a failed job that has kept its results. Finished tasks stay finished, and all others get their full
+ * attempt limit again.
  *
- * The code may have been mended. Results that it has changed begin anew, with all that was made of them: those that the user names,
- * and those of stages that have never been complete, since half of a stage by one code and half by another would fit nobody.
- * Attempts that were begun before are refused by the version of their inputs (`firstVersion`).
+ * The code may have been fixed. The stages that the user names then run again, and so do incomplete stages,
+ * because a stage must not mix the results of two versions. All stages that depend on them also run again.
+ * Attempts from before the resume are refused by the version of their inputs (`firstVersion`).
  */
 import type { ErrorReport, Plan, Stage } from "@fanfold/job";
 import type { JobChange, JobResumed } from "./command.js";
@@ -45,7 +45,7 @@ export function resumeFailed(job: JobRecord, { atMs, change }: JobResumed, event
   const skips = change !== undefined && (change.options.skipBadRecords ?? 0) > 0;
   restart(job, skips ? withoutBroadcasts(job, change) : change, atMs, events);
   if (job.isFinished) return;
-  // Last, since the leader takes the job up as it is then.
+  // This event comes last, because the leader takes over the job in its state at that point.
   events.push({ type: "jobStateChanged", jobId: job.id, from: "failed", state: "running" });
 }
 
@@ -53,7 +53,7 @@ export function resumeFailed(job: JobRecord, { atMs, change }: JobResumed, event
 function withoutBroadcasts(job: JobRecord, change: JobChange): JobChange {
   const { fallback: stages, ...plan } = change.plan;
   if (stages === undefined) return change;
-  // A round that begins anew would not know that an earlier one has ended its loop.
+  // A rerun round would not know that an earlier one has ended its loop, so a plan with a loop starts over.
   const hasLoop = stages.some(({ unless }) => unless !== undefined);
   const isSame = (stage: Stage): boolean =>
     plainChecksum(stage) === plainChecksum(job.spec.plan.stages[stage.id] ?? null);
@@ -84,7 +84,7 @@ export function startOver(job: JobRecord, atMs: number, events: TableEvent[]): v
 function changeRunning(job: JobRecord, change: JobChange, atMs: number, events: TableEvent[]): void {
   const restarted: TableEvent[] = [];
   restart(job, change, atMs, restarted);
-  // The leader takes the job up after the old outputs are dropped, and before the job can end.
+  // The leader must take over the job after the old outputs are dropped, and before the job can end.
   const isDrop = ({ type }: TableEvent): boolean => type === "outputsDropped";
   events.push(...restarted.filter(isDrop), { type: "jobFellBack", jobId: job.id });
   events.push(...restarted.filter(({ type }) => type === "jobStateChanged"));
@@ -99,7 +99,7 @@ function restart(job: JobRecord, change: JobChange | undefined, atMs: number, ev
     stage.fetchRounds = 0;
   }
   for (const stage of job.stages) reopenSources(job, stage, events);
-  // The failure came before what follows from the last result of the stage.
+  // Close the stages whose last result was logged after the failure.
   for (const stage of job.stages) {
     if (job.isFinished) break;
     if (stage.isDone && !stage.isSkipped && stage.finishedMs === null) closeStage(job, stage, atMs, events);
@@ -144,7 +144,7 @@ function changePlan(job: JobRecord, change: JobChange, events: TableEvent[]): vo
   }
 }
 
-/** Those that begin anew, and all that come after one of them. */
+/** Returns the stages for which `isFirst` holds, and all that depend on them. */
 function stagesToReset({ stages }: Plan, isFirst: (id: number) => boolean): ReadonlySet<number> {
   const reset = new Set<number>();
   for (const { id, after } of stages) {
@@ -153,7 +153,7 @@ function stagesToReset({ stages }: Plan, isFirst: (id: number) => boolean): Read
   return reset;
 }
 
-/** The results of a stage that begins anew do not count in the job's sums. */
+/** Subtracts the results of a stage that will run again from the job's totals. */
 function forgetResults(job: JobRecord, stage: StageTable): void {
   for (let task = 0; task < stage.columns.length; task++) {
     takeOut(job, stage, task);
@@ -161,7 +161,7 @@ function forgetResults(job: JobRecord, stage: StageTable): void {
   }
 }
 
-/** What a stage reads may have been deleted when it was done, and is made again if the stage is to run again. */
+/** Reopens the stages whose dropped outputs this stage needs in order to run again. */
 function reopenSources(job: JobRecord, stage: StageTable, events: TableEvent[]): void {
   if (stage.isDone) return;
   for (const source of job.sourcesOf(stage)) {

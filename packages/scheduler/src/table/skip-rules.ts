@@ -1,6 +1,6 @@
 /**
- * Counts the bad records that a job has skipped: those of winning attempts alone, so that each counts once however
- * often its task is run. A task that is made again brings its own anew. One record too many fails the job.
+ * Counts the bad records that a job has skipped. Only winning attempts count, so a record counts once however
+ * often its task runs. The job fails when the count exceeds its limit.
  */
 import type { ErrorReport } from "@fanfold/job";
 import { skippedNamedMax } from "../limits.js";
@@ -9,7 +9,7 @@ import type { SkippedRecords } from "./task-result.js";
 /** By `stage/task`; only tasks that have skipped something. */
 export type Skips = Map<string, SkippedRecords>;
 
-/** Takes in what a task's winner has skipped, in place of what its earlier winner had. */
+/** Records the skipped records of a task's winner, replacing those of an earlier winner. */
 export function noteSkipped(
   skips: Skips,
   id: { readonly stage: number; readonly task: number },
@@ -26,14 +26,14 @@ export function skippedCount(skips: Skips): number {
   return count;
 }
 
-/** When the job is over its number is all that matters. */
+/** Keeps only the total, once the job is over. */
 export function forgetSkippedTasks(skips: Skips): void {
   const count = skippedCount(skips);
   skips.clear();
   if (count > 0) skips.set("all", { count, first: [] });
 }
 
-/** Of a job that has skipped more than `max`; `undefined` if it has not. */
+/** Returns the error if a job has skipped more than `max` records, and otherwise `undefined`. */
 export function skipError(skips: Skips, max: number): ErrorReport | undefined {
   const count = skippedCount(skips);
   if (count <= max) return undefined;

@@ -1,6 +1,6 @@
 /**
- * Decides whether a table that was put down, here or by a peer, is of this build: the same format, and the same fields,
- * since a field may have come or gone without anybody thinking of the format.
+ * Checks that a table snapshot, from disk or from a peer, fits this build. It checks the fields as well as
+ * the format number, in case a field was changed without raising the format.
  */
 import { FanfoldError } from "@fanfold/job";
 import {
@@ -105,8 +105,8 @@ const columnFields: { readonly [K in keyof ColumnsSnapshot]: true } = {
 };
 
 /**
- * Refuses what another build put down, before any of it is used: a field that is missing would become a state that no
- * other replica has.
+ * Rejects an incompatible snapshot before it is used. A missing field would give this replica a state that no
+ * other has.
  *
  * @throws `FORMAT_UNSUPPORTED`
  */

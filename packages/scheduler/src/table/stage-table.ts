@@ -1,4 +1,4 @@
-/** One stage of one job in the replicated table: its tasks, its counts, and what its failures have come to. */
+/** One stage of a job in the replicated table: its tasks, counts and failures. */
 import type { Stage } from "@fanfold/job";
 import type { AttemptId } from "../attempt-id.js";
 import type { PartitionSizes } from "./partition-sizes.js";
@@ -6,7 +6,7 @@ import { TaskColumns } from "./task-columns.js";
 import type { FailureKind } from "./task-result.js";
 import type { Totals } from "./totals.js";
 
-/** Recorded so that a report that comes twice counts once, and for people to read. */
+/** A failed attempt. It is recorded for display, and so that a repeated report counts once. */
 export interface FailureRecord {
   readonly attempt: number;
   readonly epoch: number;
@@ -18,45 +18,48 @@ export interface FailureRecord {
 }
 
 export class StageTable {
-  /** A failed job may go on with a plan that has another one in its place. */
+  /** The stage's plan. It may be replaced when a failed job is resumed. */
   stage: Stage;
   tasks: number;
   columns: TaskColumns;
-  /** How many tasks read each partition, where it is not one for all; see `partition-pieces.ts`. */
+  /** The number of tasks for each partition, if any was split; see `partition-pieces.ts`. */
   pieces: readonly number[] | undefined = undefined;
-  /** Of a stage that another one reads which may be cut: how large its partitions are. */
+  /** Partition sizes, recorded if the next stage can split large partitions. */
   sizes: PartitionSizes | undefined = undefined;
   /** Tasks in state `taskDone`. */
   done = 0;
   /** Tasks that have ever had a winner. Never falls. */
   won = 0;
-  /** Attempts that ended badly, those lost not included. */
+  /** The number of failed attempts, excluding lost ones. */
   failedAttempts = 0;
   lostAttempts = 0;
   /** Outputs that were lost, and have been made again. */
   remade = 0;
-  /** Second attempts that have overtaken the first. */
+  /** The number of backups that finished before the original attempt. */
   backupsWon = 0;
-  /** Since when tasks may run; `null` while stages before it are not done for the first time. */
+  /** When its tasks first became ready to run; `null` until then. */
   startedMs: number | null = null;
   finishedMs: number | null = null;
-  /** Of the few tasks that have failed. */
+  /** The failures of each task that has any. */
   readonly failures: Map<number, FailureRecord[]> = new Map();
-  /** Reports against the output at hand of a task. */
+  /** The number of failed fetches of each task's current output. */
   readonly fetchFailures: Map<number, number> = new Map();
-  /** How often the stage was done and had to be opened again since its outputs could not be fetched. */
+  /** How often the finished stage was reopened because its outputs could not be fetched. */
   fetchRounds = 0;
-  /** How often a re-made output differed from the one before: the version of what consumers read. */
+  /** The version of its outputs. It increases when a recomputed output differs from the previous one. */
   inputsVersion = 0;
   /** Sample stages: keys by task, until the boundaries are computed from them. */
   readonly keySamples: Map<number, Uint8Array> = new Map();
-  /** Of a stage that a sample is taken for. */
+  /** The range boundaries, if the stage is preceded by a sample. */
   boundaries: readonly Uint8Array[] | undefined = undefined;
-  /** The loop that it belongs to ended before its round: it has nothing to do, and counts as done. */
+  /** Set if its loop ended before this round. It then counts as done. */
   isSkipped = false;
-  /** Its outputs are deleted, as nothing reads them any more. They are made again if those of its readers are lost. */
+  /**
+   * Set if its outputs were deleted because nothing reads them any more. They are recomputed if a reader's
+   * outputs are lost.
+   */
   isDropped = false;
-  /** Ids of the stages that it reads, and of those that read it, once somebody has asked. */
+  /** The ids of the stages that it reads, and of those that read it. Both are computed on first use. */
   sources: readonly number[] | undefined = undefined;
   consumers: readonly number[] | undefined = undefined;
   readonly metrics: Totals = new Map();
@@ -69,14 +72,14 @@ export class StageTable {
     this.columns = new TaskColumns(tasks);
   }
 
-  /** Has several tasks read some partitions. No task of the stage may have begun. */
+  /** Splits partitions among several tasks. No task of the stage may have started. */
   cut(pieces: readonly number[]): void {
     this.pieces = pieces;
     this.tasks = pieces.reduce((sum, count) => sum + count, 0);
     this.columns = new TaskColumns(this.tasks);
   }
 
-  /** How many tasks the plan gives it: one for each partition, however many read it. */
+  /** The number of tasks before any partition was split. */
   get plannedTasks(): number {
     return this.pieces?.length ?? this.tasks;
   }
@@ -89,7 +92,7 @@ export class StageTable {
     return this.stage.output.type === "shuffle";
   }
 
-  /** Whether it has a task of this number, and still knows about it. */
+  /** Whether the task exists, and its data has not been dropped by `compact`. */
   hasTask(task: number): boolean {
     return Number.isInteger(task) && task >= 0 && task < this.columns.length;
   }
@@ -104,7 +107,10 @@ export class StageTable {
     this.boundaries = undefined;
   }
 
-  /** What all its tasks write, judged by those that are done; undefined while there are none. */
+  /**
+   * The estimated output bytes of the whole stage, extrapolated from finished tasks; undefined if there are
+   * none.
+   */
   get expectedBytesOut(): number | undefined {
     const bytes = this.metrics.get("bytesOut");
     return bytes === undefined || this.won === 0 ? undefined : Math.round((bytes / this.won) * this.tasks);
@@ -120,7 +126,7 @@ export class StageTable {
     return true;
   }
 
-  /** Whether an attempt at the task ended with its process, and nobody knows at which record. */
+  /** Whether an attempt of the task failed at an unknown record, as when its process died. */
   hasUntoldFailure(task: number): boolean {
     const records = this.failures.get(task);
     return records?.some(({ kind, record }) => kind !== "fetchFailed" && record === undefined) ?? false;
@@ -132,12 +138,12 @@ export class StageTable {
   }
 }
 
-/** What people call a stage: its step's name, or what it does. */
+/** Returns a stage's label for messages: the name of its step, or its kind. */
 export function stageLabel({ name, kind }: Pick<Stage, "name" | "kind">): string {
   return name === undefined ? kind : `"${name}"`;
 }
 
-/** What people call a task. */
+/** Returns a task's label for messages. */
 export function taskLabel(stage: Pick<Stage, "name" | "kind">, task: number): string {
   return stage.name === undefined ? `${stage.kind} task ${task}` : `task ${task} of ${stageLabel(stage)}`;
 }

@@ -1,9 +1,10 @@
 /**
  * Makes the table of a cluster that continues another one, from a backup or from a surviving replica.
  *
- * The old cluster may have gone on for a while, so nothing is known about the files of unfinished jobs. They start again,
- * unless their commit is decided: that is idempotent. A job that replaces an output or writes to a sink may have done so
- * already, and later jobs may have written there since. It is paused, for a person to decide.
+ * The old cluster may have kept running for a while, so the files of unfinished jobs are in an unknown state.
+ * Those jobs start over, unless their commit is decided, which is idempotent. A job that replaces an output
+ * or writes to a sink may already have done so, and later jobs may have written there since. It is paused,
+ * for a person to decide.
  */
 import { JobRecord } from "./job-record.js";
 import type { JobTable } from "./job-table.js";

@@ -1,13 +1,13 @@
 /**
- * What a command changed. Events are for the leader's scheduler (and watchers); a replica that only follows may drop
- * them, since everything in them can be read from the table.
+ * The changes that a command made. The leader's scheduler and watchers use them. A follower may ignore them,
+ * because the table has the same information.
  */
 import type { ErrorReport } from "@fanfold/job";
 import type { AttemptId } from "../attempt-id.js";
 import type { JobState } from "./job-spec.js";
 
 export type TableEvent =
-  /** A submit took effect as `jobId`: the job asked for, or with `isNew: false` an earlier one of the same key. */
+  /** A submission was accepted as `jobId`. With `isNew: false`, that is an earlier job with the same key. */
   | {
       readonly type: "jobAccepted";
       readonly requestedJobId: string;
@@ -23,7 +23,7 @@ export type TableEvent =
     }
   /** The loop that the stage belongs to has ended before its round. */
   | { readonly type: "stageSkipped"; readonly jobId: string; readonly stage: number }
-  /** Some partitions of the stage are read by several tasks, so that it has others than planned. None of them has begun. */
+  /** Some partitions of the stage were split, so it has more tasks than planned. None of them has started. */
   | { readonly type: "stageCut"; readonly jobId: string; readonly stage: number }
   /** A failed job has given up the results that it had kept. */
   | { readonly type: "jobReleased"; readonly jobId: string; readonly out: string | null }
@@ -31,17 +31,20 @@ export type TableEvent =
   | { readonly type: "jobFellBack"; readonly jobId: string }
   /** The stages exist now. */
   | { readonly type: "jobPlanned"; readonly jobId: string }
-  /** The attempt is its task's winner. `isRepeat`: it had been already. `isRemade`: an earlier winner's output was lost. */
+  /**
+   * The attempt has won its task. `isRepeat` means that it had won before, and `isRemade` that it replaces a
+   * lost output.
+   */
   | {
       readonly type: "attemptWon";
       readonly attempt: AttemptId;
       readonly workerId: string;
       readonly isRepeat: boolean;
       readonly isRemade: boolean;
-      /** Of a task that feeds a shuffle, the first time: see `PartitionSizes`. */
+      /** Set for the first result of a task that writes a shuffle; see `PartitionSizes`. */
       readonly partitionSizes?: Uint8Array;
     }
-  /** The attempt's result counts for nothing; its files may go. */
+  /** The attempt's result is ignored, and its files can be deleted. */
   | {
       readonly type: "attemptRefused";
       readonly attempt: AttemptId;
@@ -51,8 +54,8 @@ export type TableEvent =
   /** The attempt's failure is recorded; its report may be forgotten. */
   | { readonly type: "failureRecorded"; readonly attempt: AttemptId; readonly workerId: string }
   /**
-   * The task is to be run again. `attempt` is the one whose end is the reason, absent when it is a lost output;
-   * `avoidWorkerId` is where it has just failed. `mayPass`: user code failed for a reason that may be gone after a while.
+   * The task must run again. `attempt` is the failed attempt, or absent for a lost output. `avoidWorkerId` is
+   * the worker on which it failed. `mayPass` is set if user code failed with a transient error.
    */
   | {
       readonly type: "taskRequeued";
@@ -76,9 +79,12 @@ export type TableEvent =
   | { readonly type: "outputFound"; readonly jobId: string; readonly stage: number; readonly task: number }
   /** All tasks of the stage have winners whose outputs are there. */
   | { readonly type: "stageDone"; readonly jobId: string; readonly stage: number }
-  /** Nothing reads the outputs of the stage any more: they may go. */
+  /** Nothing reads the stage's outputs any more, so they can be deleted. */
   | { readonly type: "outputsDropped"; readonly jobId: string; readonly stage: number }
-  /** A re-made output of this stage differs and nobody had finished with the old one: attempts that read it start over. */
+  /**
+   * A recomputed output of this stage differs from the old one, and no reader had finished. Its readers start
+   * over.
+   */
   | { readonly type: "outputsChanged"; readonly jobId: string; readonly stage: number }
   /** A participant of the publication has voted, committed or aborted. */
   | { readonly type: "participantChanged"; readonly jobId: string; readonly participant: number }

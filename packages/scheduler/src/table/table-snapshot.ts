@@ -21,9 +21,9 @@ import type { OutputFile, SkippedRecords } from "./task-result.js";
  */
 export const tableFormat = 6;
 /**
- * Formats that are read. What format 4 has besides is optional, and its absence means what format 3 meant: plans of pipelines, and stages
- * that were skipped, whose outputs were dropped, or whose partitions were cut. Format 5 adds the roster, former clusters, the access list, and a job's
- * storage and owner, also as optional fields. Format 6 adds the command `outputsCopied`.
+ * The formats that can be read. Each adds only optional fields, whose absence keeps the old meaning. Format 4
+ * adds pipeline plans, and stages that were skipped, dropped or split. Format 5 adds the roster, former
+ * clusters, the access list, and a job's storage and owner. Format 6 adds the command `outputsCopied`.
  */
 export const tableFormatsRead: readonly number[] = [3, 4, 5, tableFormat];
 
@@ -64,7 +64,7 @@ export interface JobSnapshot {
   readonly plannedMs: number | null;
   readonly committedMs: number | null;
   readonly finishedMs: number | null;
-  /** Only where it is so; format 3 knew no jobs that go on after a failure. */
+  /** Present only if true, because format 3 had no resumable jobs. */
   readonly isKept?: true;
   readonly firstVersion?: number;
   readonly warnings?: readonly (readonly [topic: string, text: string])[];
@@ -89,10 +89,10 @@ export interface StageSnapshot {
   readonly inputsVersion: number;
   readonly keySamples: readonly (readonly [number, Uint8Array])[];
   readonly boundaries: readonly Uint8Array[] | null;
-  /** Only where it is so; format 3 knew no loops. */
+  /** Present only if true, because format 3 had no loops. */
   readonly isSkipped?: true;
   readonly isDropped?: true;
-  /** Only where partitions are cut, or may be. */
+  /** Present only if the stage's partitions are or can be split. */
   readonly pieces?: readonly number[];
   readonly sizes?: readonly number[];
   readonly observed?: readonly (readonly [string, number])[];

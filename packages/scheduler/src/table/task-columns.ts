@@ -1,6 +1,6 @@
 /**
- * What the table knows of a stage's tasks, a column a fact: 200,000 tasks are a few typed arrays and not 200,000
- * objects with a dozen fields each.
+ * The state of a stage's tasks, stored as columns, so that 200,000 tasks are a few typed arrays instead of
+ * 200,000 objects.
  */
 import type { AttemptId } from "../attempt-id.js";
 import type { OutputFile, TaskResult } from "./task-result.js";
@@ -12,7 +12,7 @@ export const taskDone = 1;
 /** Has a winner, but its output is lost: it is to be run again. */
 export const taskOutputLost = 2;
 
-/** What a winner added to the job's totals, kept where it may have to be taken out again. */
+/** A winner's contribution to the job's totals. It is kept if it may have to be subtracted again. */
 export interface Contribution {
   readonly counters: Readonly<Record<string, number>>;
   readonly metrics: Readonly<Record<string, number>>;
@@ -26,19 +26,24 @@ export class TaskColumns {
   readonly length: number;
   /** `taskPending`, `taskDone` or `taskOutputLost`. */
   readonly state: Uint8Array;
-  /** Of the winner, 0 before there is one. A lost output leaves its winner here: its named outputs still count. */
+  /**
+   * The winner's attempt number, or 0. It stays when the output is lost, because the named outputs still
+   * count.
+   */
   readonly attempt: Uint32Array;
   readonly epoch: Float64Array;
   /** Index in the job's list of workers. */
   readonly worker: Int32Array;
   readonly segmentBytes: Float64Array;
   readonly segmentPath: (string | undefined)[];
-  /** Of the segment's second holder: index in the job's list of workers, -1 where there is none. */
+  /**
+   * The holder of the segment's second copy, as an index in the job's list of workers; -1 if there is none.
+   */
   readonly replica: Int32Array;
   readonly replicaPath: (string | undefined)[];
   readonly segmentDigest: (string | undefined)[];
   readonly outputs: (readonly OutputFile[] | undefined)[];
-  /** Only where outputs can be lost, or the job can go on after a failure. */
+  /** Set only if the stage's outputs can be lost, or the job can be resumed. */
   readonly contributions: (Contribution | undefined)[];
 
   constructor(length: number) {

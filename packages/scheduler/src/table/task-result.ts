@@ -1,10 +1,10 @@
-/** What attempts report, and in which form the log keeps it. */
+/** The results and failures that attempts report, in the form in which they are logged. */
 import type { ErrorReport, JobWarning, Observed } from "@fanfold/job";
 import type { AttemptId } from "../attempt-id.js";
 
 /** One staged output file of one attempt. */
 export interface OutputFile {
-  /** `part` for the main output, the name of a typed twin, or that of a named output. */
+  /** `part` for the main output; otherwise the name of a named output, or of the typed records file. */
   readonly name: string;
   readonly path: string;
   readonly bytes: number;
@@ -19,17 +19,17 @@ export interface OutputFile {
  */
 export const segmentLayoutMark = "layout2:";
 
-/** Where a map attempt left the data of the shuffle, on its own worker. */
+/** The location of a map attempt's shuffle output. */
 export interface SegmentSummary {
   readonly path: string;
   readonly bytes: number;
-  /** Of the logical content: two runs of a deterministic task have the same. */
+  /** A digest of the logical content, which is the same for two runs of a deterministic task. */
   readonly digest: string;
   /** The worker that has the file at `path`, if it is not the one that made it. */
   readonly holder?: string;
-  /** Another worker that holds the same file, and where: what is read when the first is gone. */
+  /** A second copy on another worker, which is read if the first is gone. */
   readonly replica?: SegmentReplica;
-  /** Partitions of the shuffle, and roughly how large each (or each group of neighbours) is; for people to read. */
+  /** The number of partitions. `partitionSizes` has their approximate sizes; see `PartitionSizes`. */
   readonly partitions?: number;
   readonly partitionSizes?: Uint8Array;
 }
@@ -41,18 +41,18 @@ export interface SegmentReplica {
 
 export interface SkippedRecords {
   readonly count: number;
-  /** The first few, as text for people. */
+  /** Descriptions of the first few, for messages. */
   readonly first: readonly string[];
 }
 
 export interface TaskResult {
-  /** Of a task whose stage feeds a shuffle. */
+  /** Set only if the task's stage writes a shuffle. */
   readonly segment?: SegmentSummary;
-  /** Of a sample task: encoded keys, packed as `placement` does. */
+  /** Set for a sample task: its encoded keys, packed by `packKeys`. */
   readonly keySample?: Uint8Array;
-  /** Of a step that looks whether a loop goes on: it does not. */
+  /** Set if the task has evaluated a loop's `done` as true. */
   readonly endsLoop?: true;
-  /** Rows as lines of JSON, for people who look at a step; never logged. */
+  /** The rows of a preview, as JSON lines. They are never logged. */
   readonly shown?: Uint8Array;
   readonly outputs: readonly OutputFile[];
   /** The user's counters. */
@@ -72,15 +72,15 @@ export interface FinishedAttempt {
   readonly workerId: string;
   /** `inputsVersion` of the attempt's assignment. */
   readonly inputsVersion: number;
-  /** The task's first attempt was still at it. */
+  /** Set if the attempt was a backup, and the original was still running. */
   readonly isBackup?: true;
   readonly result: TaskResult;
 }
 
 /**
- * Why an attempt ended without a result.
- * `failed`: the code threw. `exited`: the executor's process died with it. `lost`: its worker went away, or we
- * stopped it. `fetchFailed`: map outputs could not be fetched; says nothing against the task itself.
+ * Why an attempt ended without a result. `failed`: the code threw. `exited`: the executor's process died.
+ * `lost`: its worker went away, or it was stopped. `fetchFailed`: map outputs could not be fetched, which is
+ * not the task's fault.
  */
 export type FailureKind = "failed" | "exited" | "lost" | "fetchFailed";
 
@@ -103,6 +103,6 @@ export interface FailedAttempt {
   readonly workerId: string;
   readonly kind: FailureKind;
   readonly error: ErrorReport;
-  /** Of `fetchFailed`: the outputs that could not be had. */
+  /** Set for `fetchFailed`: the outputs that could not be fetched. */
   readonly missing?: readonly MapOutputRef[];
 }

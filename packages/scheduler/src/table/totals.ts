@@ -1,7 +1,7 @@
-/** Sums by name. A `Map`, since users name counters `__proto__` sooner or later. */
+/** Sums by name. It is a `Map`, because a user may name a counter `__proto__`. */
 export type Totals = Map<string, number>;
 
-/** Adds `sign` times every finite number; names beyond `namesMax` are dropped, here and in later calls alike. */
+/** Adds `sign` times each finite value. New names are dropped once there are `namesMax`. */
 export function addTotals(
   totals: Totals,
   values: Readonly<Record<string, number>>,

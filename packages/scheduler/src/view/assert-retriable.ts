@@ -1,4 +1,4 @@
-/** Which jobs may be run again as they were submitted: those that ended without an output. */
+/** Checks that a job can be retried: it must have ended without an output. */
 import { FanfoldError } from "@fanfold/job";
 import type { JobSummary } from "./job-summary.js";
 

@@ -1,4 +1,4 @@
-/** A job for people to read: the table's facts, and what is going on if the leader is asked. */
+/** Builds a job's summary from the table and, on the leader, from the running attempts. */
 import type { ErrorReport } from "@fanfold/job";
 import type { StageRun } from "../attempts/job-run.js";
 import { addProgress, emptyProgress, progressOf } from "../attempts/stage-rates.js";
@@ -9,7 +9,7 @@ import { skippedCount } from "../table/skip-rules.js";
 import type { StageTable } from "../table/stage-table.js";
 import type { CommitStep, JobSummary, ShownJobState, SlowWorker, StageSummary } from "./job-summary.js";
 
-/** `live[stage]` is what this leader knows of the stage beyond the table; a follower has nothing to add. */
+/** `live` has the leader's state of each stage. It is empty on a follower. */
 export function describeJob(job: JobRecord, live: readonly StageRun[] = []): JobSummary {
   const warnings = [...(job.spec.warnings ?? []), ...job.warnings.values()];
   return {
@@ -49,7 +49,10 @@ function notBefore(atMs: number | null, earliestMs: number | null): number | nul
   return atMs === null ? null : Math.max(atMs, earliestMs ?? atMs);
 }
 
-/** A full disk is told with what the stage needs there. Not kept in the table: it follows from the rest. */
+/**
+ * Adds the stage's estimated output size to the error of a full disk. It is derived, so it is not stored in
+ * the table.
+ */
 function withNeed(error: ErrorReport, stages: readonly StageTable[]): ErrorReport {
   const { use, stageId } = (error.details ?? {}) as { readonly [name: string]: unknown };
   const stage = stages[Number(stageId)];
@@ -60,7 +63,7 @@ function withNeed(error: ErrorReport, stages: readonly StageTable[]): ErrorRepor
   return { ...error, details: { ...error.details, neededBytes } };
 }
 
-/** The table's states as they are shown everywhere: see `ShownJobState`. */
+/** Maps the table's states to the public ones; see `ShownJobState`. */
 export function shownState(state: JobState): ShownJobState {
   return state === "preparing" ? "committing" : state;
 }

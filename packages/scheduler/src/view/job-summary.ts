@@ -1,12 +1,12 @@
-/** A job as people see it: plain data for `status --json`, progress displays and the dashboard. */
+/** A job's summary: plain data for `status --json`, progress displays and the web page. */
 import type { CallCounts, ErrorReport } from "@fanfold/job";
 import type { ManifestSummary, PublishedFile } from "../table/command.js";
 import type { JobState } from "../table/job-spec.js";
 
-/** What programs outside are promised: the vote on a publication is a step of committing to them. */
+/** The public states of a job. `preparing` is shown as `committing`. */
 export type ShownJobState = Exclude<JobState, "preparing">;
 
-/** How far the publication of a job's output is. Until it is `decided` the job may still be cancelled, or fail. */
+/** The progress of a job's publication. Until it is `decided`, the job may still be cancelled or fail. */
 export type CommitStep = "preparing" | "decided";
 
 export interface JobSummary {
@@ -49,7 +49,7 @@ export interface JobTimes {
 
 export interface SlowWorker {
   readonly workerId: string;
-  /** Its time for a task by the median worker's: 2 and more. */
+  /** Its time per task relative to the median worker; at least 2. */
   readonly slowness: number;
 }
 

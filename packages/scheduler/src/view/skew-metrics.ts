@@ -1,14 +1,18 @@
 /**
- * Names of the metrics that tell of a key which makes a partition too large. Metrics of a stage are added up by name, in
- * the log's own table: what each map task found of one key comes together, on every replica, at no further cost.
+ * The names of the metrics that report heavy keys. A stage's metrics are summed by name in the job table, so
+ * the counts of all map tasks are combined on every replica at no extra cost.
  */
 
-/** Records of this key in this partition. `key` is text for people. */
+/**
+ * Returns the name of the metric that counts a key's records in a partition. `key` is the key's display text.
+ */
 export function heavyKeyMetric(partition: number, key: string): string {
   return `heavyKey ${partition} ${key}`;
 }
 
-/** Records of the partition, in the segments where a key of it was heavy. */
+/**
+ * Returns the name of the metric that counts a partition's records, in the segments where it had a heavy key.
+ */
 export function heavyPartitionMetric(partition: number): string {
   return `heavyPartition ${partition}`;
 }
@@ -16,7 +20,7 @@ export function heavyPartitionMetric(partition: number): string {
 export interface KeySkew {
   readonly partition: number;
   readonly key: string;
-  /** Of the partition's records, from 0 to 1, as far as it was looked at. */
+  /** The key's share of the partition's counted records, from 0 to 1. */
   readonly share: number;
 }
 
