@@ -33,15 +33,10 @@ export const workerPath = "/v1/worker";
 
 /** A worker counts as lost at this value of phi, which means a chance of 10^-8 that it is only late. */
 const deadPhi = 8;
-/**
- * A silence shorter than this fraction of the lease is never suspicious, however regular a worker was before.
- */
+/** A silence below this fraction of the lease is never suspicious, however regular a worker was before. */
 const patienceShare = 0.5;
 
-/**
- * If a heartbeat interval lasts this many times too long, this process itself was stopped, which says nothing about
- * workers.
- */
+/** A heartbeat interval this many times too long means that this process was paused, not the workers. */
 const frozenIntervals = 4;
 /** A worker is late after this many heartbeat intervals of silence. */
 const lateIntervals = 3;

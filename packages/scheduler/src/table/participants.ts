@@ -6,13 +6,13 @@
  * log, and the transaction commits if and only if all have voted `prepared`. Any leader can read the votes
  * and continue, so unlike in two-phase commit, nobody waits for a dead coordinator.
  *
- * | step | asked of | log entry that ends it | repeatable since |
+ * | step | asked of | log entry that ends it | idempotent because |
  * |---|---|---|---|
- * | prepare | all participants at once | `participantPrepared` each, or `jobFailed` (a vote against) | a participant looks what it has already |
+ * | prepare | all participants at once | `participantPrepared` each, or `jobFailed` (a vote against) | a participant checks what it has prepared |
  * | decision | – | `jobCommitDecided`, when all are prepared | the log |
- * | commit | all but the output folder, then that | `participantCommitted` each | what is there already is left |
+ * | commit | all but the output folder, then that | `participantCommitted` each | published files are left as they are |
  * | end | – | `jobPublished` | the log |
- * | abort | all but the output folder, whose staging goes with the job | `participantAborted` each | nothing there is fine |
+ * | abort | all but the output folder, which is cleaned up with the job | `participantAborted` each | missing files are ignored |
  */
 import type { PublishedFile } from "./command.js";
 import type { JobSpec } from "./job-spec.js";
