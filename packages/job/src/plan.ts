@@ -150,7 +150,7 @@ export interface Stage {
    * itself.
    */
   readonly unless?: number;
-  /** The round of the innermost loop that it belongs to, from 1. Plans of 0f7a39b have it only in the name. */
+  /** The round of the innermost loop that it belongs to, from 1. Plans of 0.2.0 have it only in the name. */
   readonly round?: number;
 }
 
@@ -318,7 +318,7 @@ function firstPartitionOf(exchanges: readonly Exchange[], exchange: number, part
   return exchanges.slice(0, exchange).reduce((sum, each) => sum + partitionsOf(each, partitions), 0);
 }
 
-/** The error of a job with a stage that reads a skipped round of a loop. The planner refuses such plans, but 0f7a39b stored them. */
+/** The error of a job with a stage that reads a skipped round of a loop. The planner refuses such plans, but 0.2.0 stored them. */
 export function skippedSourceError({ name }: Stage): ErrorReport {
   const message = `A step needs the result of "${name}", but its loop ended before that round. Use the result of repeat() instead.`;
   return { code: "JOB_INVALID", message };

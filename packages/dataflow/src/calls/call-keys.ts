@@ -65,7 +65,7 @@ export function digestOfSides(sides: SideValues): string {
 export interface CodeDigest {
   /** Covers their syntax trees, and the parameters whose names occur in them. */
   readonly current: string;
-  /** The digest that journals of release 1a45e431 have for the same text. */
+  /** The digest that journals of release 0.3.0 have for the same text. */
   readonly released: string;
 }
 

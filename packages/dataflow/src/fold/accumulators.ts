@@ -89,7 +89,7 @@ export class Accumulators {
     for (let i = 0; i < parts.length; i++) parts[i]!.merge(group, bytes);
   }
 
-  /** A job that 1a45e431 began may still have its segments. They hold saved states, or what the parts take of one row. */
+  /** A job that 0.3.0 began may still have its segments. They hold saved states, or what the parts take of one row. */
   #mergeReleased(group: number, value: unknown): void {
     const values = this.#resultOf === undefined ? [value] : (value as readonly unknown[]);
     for (const [n, part] of this.parts.entries()) {

@@ -30,7 +30,7 @@ function recordsOf(output: string): string {
 
 /**
  * Whose typed twin an output is: `records` for that of a job's main output. `undefined` for an output of the user's own.
- * Tasks that finished at e699c5b called the twin `records`, as a user's output may be; its extension tells them apart.
+ * Tasks that finished at 0.1.0 called the twin `records`, as a user's output may be; its extension tells them apart.
  */
 export function twinOf({ name, path }: { readonly name: string; readonly path: string }): string | undefined {
   if (name === recordsName || (name === "records" && path.endsWith(".records"))) return "records";

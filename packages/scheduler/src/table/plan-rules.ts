@@ -167,7 +167,7 @@ function dropOutputs(job: JobRecord, done: StageTable, events: TableEvent[]): vo
   }
 }
 
-/** Plans of 0f7a39b have the round only in the name, as in `ranks/gifts#7`. */
+/** Plans of 0.2.0 have the round only in the name, as in `ranks/gifts#7`. */
 function isOfRound({ stage: { name, round } }: StageTable): boolean {
   return name === undefined || round !== undefined || /#\d+$/.test(name);
 }

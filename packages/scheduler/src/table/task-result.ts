@@ -15,7 +15,7 @@ export interface OutputFile {
 
 /**
  * Begins each digest of a segment. Change it when a task writes other bytes for the same rows than the last release did. Releases up to
- * 1a45e431 have no mark.
+ * 0.3.0 have no mark.
  */
 export const segmentLayoutMark = "layout2:";
 
