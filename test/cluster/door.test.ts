@@ -1,4 +1,4 @@
-/** X1, X2, X10 and X11 of the catalogue with real processes: who gets in, and what a job's code gets hold of. */
+/** Authentication with real processes, and the credentials that a job's code can get. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { request as httpsRequest } from "node:https";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Links that are slow, lossy, or read from by the byte: cases N4 and N6. */
+/** Links that are slow, lossy, or read one byte at a time. */
 import { randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,7 +10,7 @@ import { findRelayProblem, losePackets } from "./relay.js";
 
 const shape = ["--reducers", "6", "--split-size", "1K"];
 const longMs = 300_000;
-/** As in the catalogue: 25 to 125 ms, one way. */
+/** A one-way delay of 25 to 125 ms. */
 const late = { type: "delay", meanMs: 75, spreadMs: 50 } as const;
 /** The fraction of packets that are lost. */
 const lossShare = 0.01;

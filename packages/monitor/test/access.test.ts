@@ -1,4 +1,4 @@
-/** X2: every HTTP route × role × {none, wrong, expired, of another cluster}, against the one table. */
+/** Checks every HTTP route against the access table, for each role and for tokens that are missing, wrong, expired or from another cluster. */
 import type { IncomingMessage } from "node:http";
 import { Authenticator, accessTable, roles, TokenSigner } from "@fanfold/transport";
 import { describe, expect, it } from "vitest";

@@ -1,4 +1,4 @@
-/** The partial partitions of Omni-Paxos (EuroSys '23), §2 and §7, and what the test catalogue calls L1 to L5. */
+/** Elections under partial network partitions, including the cases of Omni-Paxos (EuroSys '23), §2 and §7. */
 import { beforeEach, describe, expect, it } from "vitest";
 import { Lockstep } from "./lockstep.js";
 
@@ -51,14 +51,14 @@ describe("the election", () => {
     expect(decides(cluster.leader()!, "after")).toBe(true);
   });
 
-  it("L1 quorum loss: everybody sees one replica only, which is not the leader: it takes over", () => {
+  it("quorum loss: everybody sees one replica only, which is not the leader: it takes over", () => {
     expect(cluster.leader()).toBe("e");
     cluster.onlyLinks("ab", "ac", "ad", "ae");
     cluster.until(() => cluster.leader() === "a", 4 * electionTimeoutTicks);
     expect(decides("a", "x")).toBe(true);
   });
 
-  it("L2 constrained election: the only replica that sees a quorum is behind: it is elected and catches up first", () => {
+  it("constrained election: the only replica that sees a quorum is behind: it is elected and catches up first", () => {
     cluster.crash("a");
     for (let i = 1; i <= 20; i++) expect(decides("e", `v${i}`)).toBe(true);
     cluster.start("a");
@@ -68,7 +68,7 @@ describe("the election", () => {
     expect(decides("a", "mine")).toBe(true);
   });
 
-  it("L3 chain: of three replicas in a row nobody outbids a leader that serves the middle", () => {
+  it("chain: of three replicas in a row nobody outbids a leader that serves the middle", () => {
     cluster = new Lockstep(["a", "b", "c"], { electionTimeoutTicks });
     cluster.until(() => cluster.leader() === "c", 4 * electionTimeoutTicks);
     cluster.onlyLinks("ab", "bc");
@@ -79,7 +79,7 @@ describe("the election", () => {
     expect(cluster.member("a").machine.get("k")).toBe("x");
   });
 
-  it("L3 chain: a leader at one end that loses everybody but its neighbour is left for one with a quorum", () => {
+  it("chain: a leader at one end that loses everybody but its neighbour is left for one with a quorum", () => {
     cluster.onlyLinks("ab", "bc", "cd", "de");
     cluster.until(() => decides(cluster.leader() ?? "a", "x"), 4 * electionTimeoutTicks);
     const changes = changesOfLeader();
@@ -87,7 +87,7 @@ describe("the election", () => {
     expect(changesOfLeader() - changes).toBeLessThanOrEqual(1);
   });
 
-  it("L4 an old leader that comes and goes does not unseat the new one", () => {
+  it("an old leader that comes and goes does not unseat the new one", () => {
     cluster.onlyLinks("ab", "ac", "ad", "bc", "bd", "cd");
     cluster.until(() => cluster.leader() === "d", 5 * electionTimeoutTicks);
     const changes = changesOfLeader();
@@ -170,7 +170,7 @@ describe("the election", () => {
     expect(stretched).toBeLessThanOrEqual(2 * 4 * electionTimeoutTicks);
   });
 
-  it("L6 without a quorum the leader steps down, requests are refused, and nothing grows", () => {
+  it("without a quorum the leader steps down, requests are refused, and nothing grows", () => {
     const leader = cluster.leader()!;
     for (const id of ["a", "b", "c"]) cluster.crash(id);
     expect(cluster.propose(leader, "x")).toEqual([]);

@@ -33,7 +33,7 @@ describe("promises and votes", () => {
   const from = (replica: Replica, sender: string, message: Message) =>
     replica.step({ type: "message", from: sender, message });
 
-  it("S1 a promise leaves only after it is durable, and is found again after a crash", () => {
+  it("a promise leaves only after it is durable, and is found again after a crash", () => {
     const replica = voter();
     const effects = from(replica, "b", { type: "prepare", ballot: ballot(5) });
     const [persist] = effects.filter((effect) => effect.type === "persist");
@@ -44,7 +44,7 @@ describe("promises and votes", () => {
     expect(recoverState(persist!.records).promised).toEqual(ballot(5));
   });
 
-  it("S3 accepted at 1, promised 2, prepared 3: the promise reports ballot 1", () => {
+  it("accepted at 1, promised 2, prepared 3: the promise reports ballot 1", () => {
     const replica = voter();
     const persistAll = (effects: Effect[]): Effect[] =>
       effects.flatMap((e) =>
@@ -85,7 +85,7 @@ describe("promises and votes", () => {
     expect(none).toEqual([]);
   });
 
-  it("S2 after a restart the next ballot is later than every ballot used before", () => {
+  it("after a restart the next ballot is later than every ballot used before", () => {
     const { cluster, leader } = led();
     const before = cluster.member(leader).replica.status.ballot;
     for (const id of abc) cluster.crash(id);
@@ -262,7 +262,7 @@ describe("catching up", () => {
   });
 });
 
-describe("exactly-once commands (S7)", () => {
+describe("exactly-once commands", () => {
   function withSession(options = {}): { cluster: Lockstep; leader: string; session: number } {
     const { cluster, leader } = led(options);
     const effects = cluster.give(leader, { type: "openSession", request: "me" });
@@ -302,7 +302,7 @@ describe("exactly-once commands (S7)", () => {
   });
 });
 
-describe("reads (S8)", () => {
+describe("reads", () => {
   it("are answered at once under a lease, without a message", () => {
     const { cluster, leader } = led();
     const { replica } = cluster.member(leader);
@@ -341,7 +341,7 @@ describe("reads (S8)", () => {
   });
 });
 
-describe("membership (S9)", () => {
+describe("membership", () => {
   const change = (cluster: Lockstep, id: string, to: "add" | "remove", replica: string) =>
     cluster.give(id, { type: "changeMembership", id: "m", change: { type: to, replica } });
 
@@ -397,7 +397,7 @@ describe("membership (S9)", () => {
   });
 });
 
-describe("a lost or older disk (D6)", () => {
+describe("a lost or older disk", () => {
   it("does not vote until a term begun after its return is decided and learned", () => {
     const { cluster, leader } = led();
     for (let i = 0; i < 5; i++) cluster.propose(leader, `v${i}`, 0, i);

@@ -1,4 +1,4 @@
-/** X6: frames that are none, or that would take the process along, are refused before they are decoded. */
+/** Frames that are malformed, or that would crash the process, are refused before they are decoded. */
 import { Packr } from "msgpackr";
 import { describe, expect, it } from "vitest";
 import {

@@ -1,4 +1,4 @@
-/** X1–X5 of the catalogue at one listener: who is let in, and what hostile callers can do to it. */
+/** Authentication at one listener, and its limits on hostile callers. */
 
 import { createPrivateKey, hkdfSync } from "node:crypto";
 import { connect, type Socket } from "node:net";
