@@ -10,11 +10,11 @@
  * After two "yes" some user code goes on, most likely. But it may also be a connection that stays open in a program that
  * keeps `emit` in a variable, and nobody can tell the two apart; so the wait has an end.
  */
+import { type Backoff, backoffMs } from "@fanfold/job";
 
 /** A service that takes longer is rare; a program that waits here for nothing has to bear it, once. */
 const waitMsMax = 10_000;
-const pauseMsLeast = 5;
-const pauseMsMost = 250;
+const polling: Backoff = { firstMs: 5, maxMs: 250 };
 /**
  * Share of the time that collections may take where nothing is open but connections that were found harmless: a program with
  * a large heap and short tasks would wait for little else.
@@ -75,7 +75,7 @@ export class PendingWork {
     if (startMs < this.#restsUntilMs && !this.#isBusy(this.#harmless)) return;
     // What a weak reference was made of, or looked at through it, is kept until the turn ends.
     await pause(0);
-    for (let pauseMs = pauseMsLeast; this.#isBusy(); pauseMs = Math.min(2 * pauseMs, pauseMsMost)) {
+    for (let polls = 0; this.#isBusy(); polls += 1) {
       this.#collect();
       if (reach.deref() === undefined || signal.aborted) return;
       if (elapsedMs() - startMs >= waitMsMax) {
@@ -83,7 +83,7 @@ export class PendingWork {
         onGivenUp();
         return;
       }
-      await pause(pauseMs);
+      await pause(backoffMs(polling, polls));
       onWaiting();
     }
   }

@@ -11,6 +11,7 @@ export {
 } from "./aggregator.js";
 export { collect, count, countDistinct, distinct, first, mean, sum } from "./aggregators.js";
 export { approxDistinct } from "./approx-distinct.js";
+export { type Backoff, backoffMs } from "./backoff.js";
 export {
   type CallCounts,
   type CallLease,

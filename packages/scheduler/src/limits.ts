@@ -1,4 +1,5 @@
 /** The limits and defaults of the scheduler, with their reasons. */
+import type { Backoff } from "@fanfold/job";
 
 /** How often a task whose code throws is tried by default. Hadoop and Spark have the same default. */
 export const failedAttemptsMax = 4;
@@ -29,8 +30,7 @@ export const copyOutputsMax = 128;
 export const copyBytesMax: number = 64 * 1024 * 1024;
 
 /** The pause after a failed copy between two workers. It doubles with each further failure, up to the maximum. */
-export const copyRetryMs = 500;
-export const copyRetryMaxMs = 60_000;
+export const copyBackoff: Backoff = { firstMs: 500, maxMs: 60_000 };
 
 /** How long a worker stays after a hand-over, so that running readers learn the new locations before the old ones fail. */
 export const handOverLingerMs = 1_000;
@@ -154,8 +154,7 @@ export const quarantineFailures = 3;
 export const quarantineWindowMs = 300_000;
 
 /** How long a quarantined worker gets no tasks. The time doubles with each quarantine, up to the maximum. */
-export const quarantineMs = 30_000;
-export const quarantineMaxMs = 600_000;
+export const quarantineBackoff: Backoff = { firstMs: 30_000, maxMs: 600_000 };
 
 /** When one record has failed on this many workers, more tries are pointless. */
 export const recordFailureWorkers = 3;

@@ -1,5 +1,5 @@
 /** Keeps a link to one peer: dials it, does the handshake, and dials again when the link is lost or refused. */
-import { type ErrorReport, FanfoldError } from "@fanfold/job";
+import { type Backoff, backoffMs, type ErrorReport, FanfoldError } from "@fanfold/job";
 import { type ReplicaMessage, replicaCodec } from "@fanfold/protocol";
 import { type Cancel, dialReason, type Link, type Surroundings } from "@fanfold/transport";
 import { PeerHealth, type PeerNews } from "./peer-health.js";
@@ -7,8 +7,7 @@ import type { NodeLog } from "../ports.js";
 import { helloTo, type OwnPlace } from "./replica-handshake.js";
 
 /** The pauses between attempts to reach a peer. */
-const redialMinMs = 50;
-const redialMaxMs = 1_000;
+const redial: Backoff = { firstMs: 50, maxMs: 1_000 };
 /** A peer that accepts a connection but does not answer the greeting is frozen, or not a coordinator. */
 const welcomeTimeoutMs = 5_000;
 /**
@@ -46,7 +45,7 @@ export class PeerDialler {
   /** Dials that have not ended, the oldest first. */
   readonly #dials: AbortController[] = [];
   #isWelcome = false;
-  #pauseMs = redialMinMs;
+  #redials = 0;
   /** When the peer last reported that it hears this replica. */
   #heardUsMs = 0;
   #slackMs = 0;
@@ -75,7 +74,7 @@ export class PeerDialler {
 
   start(): void {
     this.#dial();
-    this.#stopTimer = this.#options.surroundings.clock.every(redialMaxMs, () => this.#dial());
+    this.#stopTimer = this.#options.surroundings.clock.every(redial.maxMs, () => this.#dial());
   }
 
   /**
@@ -158,7 +157,7 @@ export class PeerDialler {
       this.#stopTimer?.();
       this.#isWelcome = true;
       this.#heardUsMs = this.#now();
-      this.#pauseMs = redialMinMs;
+      this.#redials = 0;
       this.#tell(this.#health.welcomed(), "");
       this.#handlers.onWelcome();
     } else if (message.type === "replicaRefused") {
@@ -196,8 +195,9 @@ export class PeerDialler {
    */
   #again(): void {
     if (this.#isClosed) return;
-    this.#stopTimer = this.#options.surroundings.clock.after(this.#pauseMs, () => this.start());
-    this.#pauseMs = Math.min(this.#pauseMs * 2, redialMaxMs);
+    const pauseMs = backoffMs(redial, this.#redials);
+    this.#stopTimer = this.#options.surroundings.clock.after(pauseMs, () => this.start());
+    this.#redials += 1;
   }
 
   #now(): number {

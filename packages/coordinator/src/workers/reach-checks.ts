@@ -5,6 +5,7 @@
  * A failure may be the fault of either side. So it counts only if nobody has reached the worker, or if the one that failed is
  * itself reached by all that have tried.
  */
+import { type Backoff, backoffMs } from "@fanfold/job";
 import type { Probe, Probed } from "@fanfold/protocol";
 import type { Reach, WorkerInfo } from "@fanfold/scheduler";
 import type { Clock } from "@fanfold/transport";
@@ -13,7 +14,7 @@ const partnersMax = 3;
 /** A dial that gets no answer fails after 5 s. */
 const answerTimeoutMs = 10_000;
 /** The pause before a failed dial is repeated. It doubles each time. */
-const retryMs = { least: 2_000, most: 60_000 } as const;
+const retry: Backoff = { firstMs: 2_000, maxMs: 60_000 };
 
 export interface ReachChecksDependencies {
   readonly clock: Clock;
@@ -27,7 +28,7 @@ interface Dial {
   isReached: boolean | undefined;
   /** When it is repeated, unless it has succeeded. */
   dueMs: number;
-  pauseMs: number;
+  answers: number;
 }
 
 interface Target {
@@ -81,8 +82,8 @@ export class ReachChecks {
     // Two private networks may use the same address, and then a worker reaches only itself.
     dial.isReached =
       unreached.length === 0 && this.#targets.get(from)?.info.shuffleUrl !== target.info.shuffleUrl;
-    dial.dueMs = this.#with.clock.elapsedMs() + dial.pauseMs;
-    dial.pauseMs = Math.min(2 * dial.pauseMs, retryMs.most);
+    dial.dueMs = this.#with.clock.elapsedMs() + backoffMs(retry, dial.answers);
+    dial.answers += 1;
     this.#judge(target);
   }
 
@@ -110,7 +111,7 @@ export class ReachChecks {
 
   #dial(from: string, { info: { workerId, shuffleUrl }, dials }: Target): void {
     const dueMs = this.#with.clock.elapsedMs() + answerTimeoutMs;
-    dials.set(from, { isReached: undefined, pauseMs: retryMs.least, ...dials.get(from), dueMs });
+    dials.set(from, { isReached: undefined, answers: 0, ...dials.get(from), dueMs });
     this.#with.send(from, {
       type: "probe",
       probe: workerId,

@@ -1,7 +1,7 @@
 /** How long to wait before a failed call is repeated. */
-import { chainOf, responseHeaderOf } from "@fanfold/job";
+import { type Backoff, backoffMs, chainOf, responseHeaderOf } from "@fanfold/job";
 
-const backoffMs = { first: 250, most: 30_000 } as const;
+const backoff: Backoff = { firstMs: 250, maxMs: 30_000 };
 /** A longer pause is more likely a wrong header than a wish of the service. */
 const pauseMsMax = 3_600_000;
 
@@ -9,7 +9,7 @@ type Fields = { readonly [name: string]: unknown };
 
 /** Doubles with each try. Half of it is random, so that calls which failed together are not repeated together. */
 export function backoffAfter(tries: number): number {
-  return (Math.min(backoffMs.most, backoffMs.first * 2 ** (tries - 1)) * (1 + Math.random())) / 2;
+  return (backoffMs(backoff, tries - 1) * (1 + Math.random())) / 2;
 }
 
 /** Returns the pause that an error or one of its causes asks for, by `retryAfterMs` or a `Retry-After` header. */

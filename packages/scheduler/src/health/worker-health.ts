@@ -8,7 +8,8 @@
  * doubles with each quarantine. At most half of the workers can be quarantined at once, because if most seem
  * broken, the machines are not the cause. This state is not logged, and is lost with the leader.
  */
-import { quarantineFailures, quarantineMaxMs, quarantineMs, quarantineWindowMs } from "../limits.js";
+import { backoffMs } from "@fanfold/job";
+import { quarantineBackoff, quarantineFailures, quarantineWindowMs } from "../limits.js";
 import type { Outbox } from "../messages/outbox.js";
 import type { WorkerPool } from "./worker-pool.js";
 import type { Quarantine } from "./worker-summary.js";
@@ -144,7 +145,7 @@ export class WorkerHealth {
         text: problem,
         failedTasks: 0,
       });
-    else this.#conductOf(workerId).untilMs = Math.max(quarantine.untilMs, nowMs + quarantineMs);
+    else this.#conductOf(workerId).untilMs = Math.max(quarantine.untilMs, nowMs + quarantineBackoff.firstMs);
   }
 
   /** Quarantines a worker that cannot reach its peers. Returns false if too many are quarantined already. */
@@ -171,9 +172,9 @@ export class WorkerHealth {
     const worker = this.#pool.get(workerId);
     if (worker === undefined || 2 * (this.#quarantined.size + 1) > this.#poolSize()) return false;
     // After a long time without a quarantine, the back-off starts over.
-    if (nowMs - conduct.untilMs > quarantineMaxMs) conduct.times = 0;
+    if (nowMs - conduct.untilMs > quarantineBackoff.maxMs) conduct.times = 0;
     conduct.times += 1;
-    conduct.untilMs = nowMs + Math.min(quarantineMaxMs, quarantineMs * 2 ** (conduct.times - 1));
+    conduct.untilMs = nowMs + backoffMs(quarantineBackoff, conduct.times - 1);
     conduct.reason = reason;
     this.#quarantined.add(workerId);
     this.#clear(workerId);

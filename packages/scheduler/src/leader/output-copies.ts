@@ -6,9 +6,10 @@
  * One worker sends a batch of outputs to another and says so, and only then is the copy logged. So the log never names a copy that
  * does not exist. Open orders are lost with the leader: the next one repeats them, and a receiver keeps the files that it has.
  */
+import { backoffMs } from "@fanfold/job";
 import { type JobRun, type StageRun, taskHash } from "../attempts/job-run.js";
 import type { PoolWorker, WorkerPool } from "../health/worker-pool.js";
-import { copyBytesMax, copyOutputsMax, copyRetryMaxMs, copyRetryMs } from "../limits.js";
+import { copyBackoff, copyBytesMax, copyOutputsMax } from "../limits.js";
 import type { Outbox } from "../messages/outbox.js";
 import type { SchedulerInput, WorkerInfo } from "../messages/scheduler-input.js";
 import { addressOf } from "../messages/task-assignment.js";
@@ -230,7 +231,7 @@ export class OutputCopies {
     const failures = this.#failures.get(source) ?? new Map();
     this.#failures.set(source, failures);
     const count = failures.get(target.workerId)?.count ?? 0;
-    const retryMs = this.#leader.nowMs + Math.min(copyRetryMaxMs, copyRetryMs * 2 ** count);
+    const retryMs = this.#leader.nowMs + backoffMs(copyBackoff, count);
     if (hasSucceeded) failures.delete(target.workerId);
     else failures.set(target.workerId, { count: count + 1, retryMs });
   }
