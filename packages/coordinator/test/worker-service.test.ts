@@ -46,7 +46,7 @@ class Bench {
       every: () => () => undefined,
     };
     const recordState = (): never => {
-      throw new Error("nobody takes a picture here");
+      throw new Error("nobody takes a snapshot here");
     };
     this.service = new WorkerService(
       { token: "secret", heartbeatIntervalMs: intervalMs, leaseMs: 5_000, reconnectGraceMs: 1_000 },

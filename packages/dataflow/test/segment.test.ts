@@ -93,11 +93,11 @@ describe("a segment file", () => {
   });
 
   test("is smaller when its records compress, with the same digest", () => {
-    const packed = writeRows("packed", large, "auto");
+    const compressed = writeRows("compressed", large, "auto");
     const stored = writeRows("stored", large, "none");
-    expect(packed.bytes).toBeLessThan(stored.bytes / 2);
-    expect(packed.digest).toBe(stored.digest);
-    expect(readSegmentIndex(packed.path).digest).toBe(packed.digest);
+    expect(compressed.bytes).toBeLessThan(stored.bytes / 2);
+    expect(compressed.digest).toBe(stored.digest);
+    expect(readSegmentIndex(compressed.path).digest).toBe(compressed.digest);
   });
 
   test("has another digest when a value, an order or a partition differs", () => {

@@ -211,7 +211,7 @@ export {
   type RangePartitioner,
   rangePartitioner,
 } from "./partitioners.js";
-export { mayPass } from "./passing-fault.js";
+export { mayPass } from "./transient-error.js";
 export type { AsyncOptions, BatchOptions, CallContext, Duration } from "./pipeline/async-steps.js";
 export type { JoinOnKind } from "./pipeline/flat-rows.js";
 export { checkPipeline, definePipeline, isPipeline } from "./pipeline/pipeline.js";

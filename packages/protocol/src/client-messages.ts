@@ -12,7 +12,7 @@ import type {
 import { accessList, invitedRole } from "./access-messages.js";
 import { type ClusterEvent, clusterEvent } from "./cluster-events.js";
 import { type MembersChange, member } from "./cluster-members.js";
-import { type ClusterPicture, clusterPicture } from "./cluster-picture.js";
+import { type ClusterPicture, clusterPicture } from "./cluster-snapshot.js";
 import { createCodec, defaultLane, type MessageCodec } from "./codec.js";
 import { type JobLogEntry, jobLogEntry } from "./job-log-schema.js";
 import { jobSummary } from "./job-summary-schema.js";

@@ -7,10 +7,10 @@ import {
   type LinkCount,
   linkCounts,
   type PicturePart,
-  picturePart,
+  clusterSnapshotPart,
   snapshotNames,
   snapshotSignal,
-} from "./cluster-picture.js";
+} from "./cluster-snapshot.js";
 import { createCodec, type MessageCodec } from "./codec.js";
 import { type JobLogLevel, jobLogLevel } from "./job-log-schema.js";
 import * as s from "./schemas.js";
@@ -182,7 +182,7 @@ const executorToDaemon = s.variant<ExecutorToDaemon>("type", [
     type: s.literal("snapshotPart"),
     attempt: s.attemptId,
     initiator: s.path,
-    part: picturePart,
+    part: clusterSnapshotPart,
   }),
   s.record<FromExecutor<"fetched">>({ type: s.literal("fetched"), attempt: s.attemptId, counts: linkCounts }),
   callsRequested,

@@ -31,7 +31,7 @@ export {
   type NodeState,
   type PicturePart,
   type WorkerState,
-} from "./cluster-picture.js";
+} from "./cluster-snapshot.js";
 export {
   decodeCommand,
   decodePlain,
@@ -85,7 +85,7 @@ export { JobLogRing, logLinesMax } from "./job-log-ring.js";
 export { type JobLogEntry, linesLeftOut } from "./job-log-schema.js";
 export { ListingJoiner, listingParts } from "./listing-parts.js";
 export { type NodeMessage, summarize } from "./message-summary.js";
-export { checkPicture, type Violation } from "./picture-invariants.js";
+export { checkPicture, type Violation } from "./snapshot-invariants.js";
 export {
   type PeerAddress,
   type PeerMessage,

@@ -1,6 +1,6 @@
 /** What a picture of the cluster keeps of the messages that were on their way. */
 import { formatAttemptId } from "@fanfold/scheduler";
-import type { MessageSummary } from "./cluster-picture.js";
+import type { MessageSummary } from "./cluster-snapshot.js";
 import type { ExecutorToDaemon } from "./executor-messages.js";
 import type { ReplicaMessage } from "./replica-messages.js";
 import type { ShuffleReply, ShuffleRequest } from "./shuffle-messages.js";

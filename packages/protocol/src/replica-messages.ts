@@ -4,7 +4,7 @@
  */
 import type { ErrorReport } from "@fanfold/job";
 import { memberList, membersMax as peersMax } from "./cluster-members.js";
-import { type PartMessage, partMessage, type SignalMessage, signalMessage } from "./cluster-picture.js";
+import { type PartMessage, partMessage, type SignalMessage, signalMessage } from "./cluster-snapshot.js";
 import { createCodec, defaultLane, type MessageCodec } from "./codec.js";
 import { type JobLogEntry, jobLogEntry } from "./job-log-schema.js";
 import { type ReplicaRole, replicaRole } from "./replica-role.js";

@@ -3,7 +3,7 @@ import type { ErrorReport } from "@fanfold/job";
 import type { AttemptId } from "@fanfold/scheduler";
 import type { SnapshotName } from "@fanfold/snapshot";
 import * as v from "valibot";
-import { type SignalMessage, signalMessage, snapshotNames } from "./cluster-picture.js";
+import { type SignalMessage, signalMessage, snapshotNames } from "./cluster-snapshot.js";
 import { createCodec, type MessageCodec } from "./codec.js";
 import * as s from "./schemas.js";
 

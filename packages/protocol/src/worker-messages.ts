@@ -32,7 +32,7 @@ import {
   type SignalMessage,
   signalMessage,
   snapshotNames,
-} from "./cluster-picture.js";
+} from "./cluster-snapshot.js";
 import { createCodec, defaultLane, type MessageCodec } from "./codec.js";
 import type { HostLoad } from "./http-views.js";
 import { type JobLogEntry, jobLogEntry } from "./job-log-schema.js";

@@ -128,18 +128,18 @@ describe("what clients ask for", () => {
   it("publishes an output that was decided on though its disk fails it at first, and gives up in the end", () => {
     const full = { code: "DISK_FULL", message: "no space left" } as const;
     let failures = 3;
-    const passing = new Driver({
+    const transient = new Driver({
       publish: ({ out }) => (failures-- > 0 ? { error: full } : { manifest: { out, files: [] } }),
     });
     const lasting = new Driver({ publish: () => ({ error: full }) });
-    for (const driver of [passing, lasting]) {
+    for (const driver of [transient, lasting]) {
       driver.join("w1", 1);
       driver.submit(spec(1, 0));
       driver.finishAll();
       expect(driver.job().state).toBe("committing");
       for (let tick = 0; tick < 10; tick += 1) driver.tick(2_000);
     }
-    expect(passing.job().state).toBe("succeeded");
+    expect(transient.job().state).toBe("succeeded");
     expect(lasting.job()).toMatchObject({ state: "failed", error: full });
   });
 

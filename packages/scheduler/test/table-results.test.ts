@@ -179,8 +179,8 @@ describe("an error that says what another try is worth", () => {
   });
 
   it("does not when it may pass, or the process died in between", () => {
-    const passing = threw(undefined, "read ECONNRESET", undefined);
-    expect(states(passing, passing, passing, passing)).toEqual(["running", "running", "running", "failed"]);
+    const transient = threw(undefined, "read ECONNRESET", undefined);
+    expect(states(transient, transient, transient, transient)).toEqual(["running", "running", "running", "failed"]);
     const died = { kind: "exited", ...threw(undefined, "the process exited", undefined) };
     expect(states(threw("once", "no price"), died)).toEqual(["running", "running"]);
   });

@@ -11,7 +11,7 @@ import { type Cluster, clusterToken } from "./cluster.js";
 /** Between two pictures. */
 const restMs = { least: 50, most: 800 } as const;
 /** For one; cut links hold it up. */
-const pictureTimeoutMs = 1_500;
+const snapshotTimeoutMs = 1_500;
 
 export class Onlooker {
   readonly #cluster: Cluster;
@@ -43,7 +43,7 @@ export class Onlooker {
   }
 
   async #take(client: CoordinatorClient): Promise<void> {
-    const answer = await client.request({ type: "takeSnapshot", timeoutMs: pictureTimeoutMs });
+    const answer = await client.request({ type: "takeSnapshot", timeoutMs: snapshotTimeoutMs });
     if (answer.type !== "snapshot") return;
     this.pictures += 1;
     const [violation] = checkPicture(answer.picture);

@@ -426,7 +426,7 @@ export class Bank {
   }
 }
 
-/** All money in a picture: held, and on its way. */
+/** All money in a snapshot: held, and on its way. */
 export function moneyIn(snapshot: Snapshot<Account, number>): number {
   return snapshot.parts.reduce((sum, { state, channels }) => {
     const onTheWay = channels.flatMap(({ inFlight }) => inFlight);

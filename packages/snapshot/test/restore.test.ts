@@ -1,4 +1,4 @@
-/** A shuffle in small: mappers send words to counters. Cut in its middle and started anew from the picture, it ends alike. */
+/** A shuffle in small: mappers send words to counters. Cut in its middle and started anew from the snapshot, it ends alike. */
 import {
   type Snapshot,
   SnapshotCollector,
@@ -23,7 +23,7 @@ class Shuffle {
   readonly wires = new Map<string, Frame[]>();
   readonly nodes = new Map<string, SnapshotNode<State, string>>();
   readonly collector = new SnapshotCollector<State, string>("m1/1", "m1");
-  picture: Snapshot<State, string> | undefined;
+  snapshot: Snapshot<State, string> | undefined;
 
   constructor(from: Snapshot<State, string> | readonly string[]) {
     for (const name of [...mappers, ...counters]) {
@@ -79,7 +79,7 @@ class Shuffle {
         this.wires.get(`${name}-${effect.channel}`)!.push({ signal: effect.signal });
       if (effect.type !== "report") continue;
       const collected = this.collector.add(effect.part);
-      if (collected.type === "complete") this.picture = collected.snapshot;
+      if (collected.type === "complete") this.snapshot = collected.snapshot;
     }
   }
 
@@ -95,7 +95,7 @@ class Shuffle {
   }
 }
 
-it("a computation restored from a picture of its middle, messages in flight and all, gives the same output", () => {
+it("a computation restored from a snapshot of its middle, messages in flight and all, gives the same output", () => {
   const words = Array.from({ length: 200 }, (_, n) => "abcdefg".slice(0, 1 + (n % 7)));
   for (let cutAt = 1; cutAt < 90; cutAt += 8) {
     const shuffle = new Shuffle(words);
@@ -106,10 +106,10 @@ it("a computation restored from a picture of its middle, messages in flight and 
       shuffle.deliver([...shuffle.wires.keys()][(step * 5) % shuffle.wires.size]!);
     }
     const answer = shuffle.finish();
-    const picture = shuffle.picture!;
+    const snapshot = shuffle.snapshot!;
     expect(
-      picture.parts.flatMap(({ channels }) => channels.flatMap(({ inFlight }) => inFlight)).length,
+      snapshot.parts.flatMap(({ channels }) => channels.flatMap(({ inFlight }) => inFlight)).length,
     ).toBeGreaterThan(0);
-    expect(new Shuffle(picture).finish()).toEqual(answer);
+    expect(new Shuffle(snapshot).finish()).toEqual(answer);
   }
 });

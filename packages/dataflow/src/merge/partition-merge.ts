@@ -230,12 +230,12 @@ function openAll(slices: readonly ProbedSlice[], options: MergeOptions): Opened 
   const share = Math.floor(Math.min(mergeWindowsBytesMax, memoryBytes) / Math.max(1, slices.length));
   // A window that is hardly larger than a block would mostly read the same bytes twice.
   const windowBytes = share < 2 * blockBytes ? blockHeaderBytes : Math.min(mergeWindowBytesMax, share);
-  const packed = windowBytes === blockHeaderBytes ? new Room() : undefined;
+  const compressed = windowBytes === blockHeaderBytes ? new Room() : undefined;
   const readerOptions = (slice: SegmentSlice, index: number): BlockReaderOptions => {
     return {
       partition,
       windowBytes: isTiny(slice) ? tinySourceBytesMax : windowBytes,
-      packed,
+      compressed,
       memory: kernel,
       keepsFileOpen: index < mergeFilesMax,
     };

@@ -44,8 +44,8 @@ export interface BlockReaderOptions {
   readonly windowBytes: number;
   /** Space for file bytes, shared by readers that are used one after the other. Default: a buffer of its own. */
   readonly window?: Room | undefined;
-  /** Space for compressed bytes while a block is unpacked, shared by readers that read block by block. */
-  readonly packed?: Room | undefined;
+  /** Space for compressed bytes while a block is decompressed, shared by readers that read block by block. */
+  readonly compressed?: Room | undefined;
   readonly keepsFileOpen: boolean;
   /** The memory for blocks. Default: a buffer of its own. */
   readonly memory?: GrowingMemory | undefined;
@@ -146,10 +146,10 @@ export class BlockReader {
 
   #openPayload(header: BlockHeader, payloadAt: number): Block {
     const { records, rawBytes, storedBytes, isGrouped } = header;
-    const { packed } = this.#options;
-    const room = packed !== undefined && header.codec === codecLz4 ? packed : this.#window;
+    const { compressed } = this.#options;
+    const room = compressed !== undefined && header.codec === codecLz4 ? compressed : this.#window;
     const at =
-      room === packed ? this.#fillPacked(packed, payloadAt, storedBytes) : this.#fill(payloadAt, storedBytes);
+      room === compressed ? this.#fillCompressed(compressed, payloadAt, storedBytes) : this.#fill(payloadAt, storedBytes);
     const end = at + storedBytes;
     if (checksumOf(room.bytes, at, end) !== header.payloadCrc)
       throw this.#corrupt("a block does not match its checksum");
@@ -189,9 +189,9 @@ export class BlockReader {
     return start;
   }
 
-  #fillPacked(packed: Room, from: number, length: number): number {
-    const at = packed.reserve(length);
-    if (this.#read(from, packed.bytes, at, length) < length) throw this.#corrupt("the file ends early");
+  #fillCompressed(compressed: Room, from: number, length: number): number {
+    const at = compressed.reserve(length);
+    if (this.#read(from, compressed.bytes, at, length) < length) throw this.#corrupt("the file ends early");
     return at;
   }
 

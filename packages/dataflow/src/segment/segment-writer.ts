@@ -209,8 +209,8 @@ export class SegmentWriter {
   #writeBlock(raw: Buffer, records: number, isLast: boolean): void {
     this.#records += records;
     this.#recordCounts[this.#partition] = this.#recordCounts[this.#partition]! + records;
-    const packed = this.#compress(raw);
-    const stored = packed ?? raw;
+    const compressed = this.#compress(raw);
+    const stored = compressed ?? raw;
     const payloadCrc = checksumOf(stored, 0, stored.length);
     writeBlockHeader(this.#header, 0, {
       partition: this.#partition,
@@ -218,13 +218,13 @@ export class SegmentWriter {
       records,
       rawBytes: raw.length,
       storedBytes: stored.length,
-      codec: packed === undefined ? codecStored : codecLz4,
+      codec: compressed === undefined ? codecStored : codecLz4,
       isLast,
       isGrouped: this.isGrouped,
       payloadCrc,
     });
     if (this.#hash !== undefined) {
-      this.#digest(raw.length, records, packed === undefined ? payloadCrc : checksumOf(raw, 0, raw.length));
+      this.#digest(raw.length, records, compressed === undefined ? payloadCrc : checksumOf(raw, 0, raw.length));
     }
     this.#output.append(this.#header, 0, blockHeaderBytes);
     this.#output.append(stored, 0, stored.length);
@@ -251,9 +251,9 @@ export class SegmentWriter {
       this.#storeFor -= 1;
       return undefined;
     }
-    const packed = lz4().compressSync(raw);
-    this.#isCompressing = packed.length * compressionRatioMin <= raw.length;
-    if (this.#isCompressing) return packed;
+    const compressed = lz4().compressSync(raw);
+    this.#isCompressing = compressed.length * compressionRatioMin <= raw.length;
+    if (this.#isCompressing) return compressed;
     this.#storeFor = compressionRetryBlocks;
     return undefined;
   }

@@ -10,15 +10,15 @@ export const compareRecomputed: Rule = {
   name: "compare-recomputed",
   apply(graph, decided) {
     const layout = new Layout(graph, decided);
-    const doubtful = new Set<number>();
+    const unproven = new Set<number>();
     for (const id of graph.needed) {
       const needs = layout.needs[id]!;
       const isSource =
         needs.type === "source" && graph.pipeline.sources[needs.source]!.reader.kind === "source";
-      if (isSource || doubtful.has(layout.parentOf(id) ?? -1) || !layout.isPureAt(id)) doubtful.add(id);
+      if (isSource || unproven.has(layout.parentOf(id) ?? -1) || !layout.isPureAt(id)) unproven.add(id);
     }
     const isFork = (id: number): boolean =>
       layout.stagesOf(id).length > 1 && layout.onlyFollowerOf(id) === undefined;
-    return { compared: new Set([...doubtful].filter(isFork)) };
+    return { compared: new Set([...unproven].filter(isFork)) };
   },
 };

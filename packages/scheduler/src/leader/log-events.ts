@@ -328,7 +328,7 @@ export class LogEvents {
       this.#leader.health.noteFailure(event.avoidWorkerId, event, this.#leader.nowMs);
     }
     this.#leader.registry.requeue(run, stage, event.task, event.avoidWorkerId);
-    if (event.mayPass) this.#leader.retryBackoff.delay(run, stage, event.task, this.#leader.nowMs);
+    if (event.isTransient) this.#leader.retryBackoff.delay(run, stage, event.task, this.#leader.nowMs);
     this.#leader.registry.review(run);
   }
 

@@ -71,7 +71,7 @@ export function applyFailure(
     reason: kind,
     attempt,
     avoidWorkerId: workerId,
-    ...(mayPass(failure) ? { mayPass: true as const } : {}),
+    ...(isTransient(failure) ? { isTransient: true as const } : {}),
   });
   if (kind === "fetchFailed") countFetchFailures(job, failure, atMs, events);
 }
@@ -85,7 +85,7 @@ export function asksForFallback(failure: FailedAttempt): boolean {
  * Whether a retry may succeed after a delay, as when a service was down. A faulty machine needs no delay,
  * only another worker.
  */
-function mayPass({ kind, error }: FailedAttempt): boolean {
+function isTransient({ kind, error }: FailedAttempt): boolean {
   return kind === "failed" && error.code === "USER_CODE_FAILED" && error.details?.["retry"] === undefined;
 }
 

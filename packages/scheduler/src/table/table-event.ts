@@ -55,7 +55,7 @@ export type TableEvent =
   | { readonly type: "failureRecorded"; readonly attempt: AttemptId; readonly workerId: string }
   /**
    * The task must run again. `attempt` is the failed attempt, or absent for a lost output. `avoidWorkerId` is
-   * the worker on which it failed. `mayPass` is set if user code failed with a transient error.
+   * the worker on which it failed. `isTransient` is set if user code failed with a transient error.
    */
   | {
       readonly type: "taskRequeued";
@@ -65,7 +65,7 @@ export type TableEvent =
       readonly reason: "failed" | "exited" | "fetchFailed" | "outputLost" | "inputsChanged";
       readonly attempt: AttemptId | undefined;
       readonly avoidWorkerId: string | undefined;
-      readonly mayPass?: true;
+      readonly isTransient?: true;
     }
   /** The holders of the output have changed. Readers ask this worker first. */
   | {

@@ -73,7 +73,7 @@ const retryFields = ["$retryable", "retryable", "retriable", "isRetryable"];
  */
 export function mayPass(thrown: unknown): boolean {
   const chain = chainOf(thrown);
-  return chain.map(serviceVerdict).find((verdict) => verdict !== undefined) ?? chain.some(isPassing);
+  return chain.map(serviceVerdict).find((verdict) => verdict !== undefined) ?? chain.some(looksTransient);
 }
 
 /** OpenAI and Anthropic say in a header whether to try again. */
@@ -87,13 +87,13 @@ function serviceVerdict(thrown: unknown): boolean | undefined {
   }
 }
 
-function isPassing(thrown: unknown): boolean {
-  if (typeof thrown === "string") return isPassingText(thrown);
+function looksTransient(thrown: unknown): boolean {
+  if (typeof thrown === "string") return isTransientText(thrown);
   if (typeof thrown !== "object" || thrown === null) return false;
   try {
     const error = thrown as Fields;
     const name = String(error["name"]);
-    if (retryFields.some((field) => isSet(error[field])) || statusesOf(error).some(isPassingStatus))
+    if (retryFields.some((field) => isSet(error[field])) || statusesOf(error).some(isTransientStatus))
       return true;
     // This check comes after the status, because the AWS SDK throws a SyntaxError for a gateway's HTML error
     // page.
@@ -101,11 +101,11 @@ function isPassing(thrown: unknown): boolean {
     // Errors of OpenAI and Anthropic have `requestID`, and use status 409 for a lock timeout.
     if (error["status"] === 409 && "requestID" in error) return true;
     if (error["status"] === undefined && streamErrorTypes.has(error["type"])) return true;
-    if ([error["code"], error["sqlState"]].some(isPassingCode)) return true;
+    if ([error["code"], error["sqlState"]].some(isTransientCode)) return true;
     if (!isErrorLike(thrown)) return false;
     const message = String(error["message"]);
     if (name === "TypeError") return fetchMessages.test(message) || codes.test(message);
-    return names.has(name) || words.test(spaced(name)) || isPassingText(message);
+    return names.has(name) || words.test(spaced(name)) || isTransientText(message);
   } catch {
     // A getter that throws.
     return false;
@@ -130,16 +130,16 @@ function fieldsOf(value: unknown): Fields | undefined {
   return typeof value === "object" && value !== null ? (value as Fields) : undefined;
 }
 
-function isPassingCode(code: unknown): boolean {
+function isTransientCode(code: unknown): boolean {
   return (
     typeof code === "string" &&
     (codes.test(code) || names.has(code) || sqlStates.test(code) || words.test(spaced(code)))
   );
 }
 
-function isPassingText(text: string): boolean {
+function isTransientText(text: string): boolean {
   const status = /\b(?:HTTP|status)\D{0,12}(\d{3})\b/i.exec(text)?.[1];
-  return codes.test(text) || redisStates.test(text) || words.test(spaced(text)) || isPassingStatus(status);
+  return codes.test(text) || redisStates.test(text) || words.test(spaced(text)) || isTransientStatus(status);
 }
 
 /** Splits names such as `TooManyRequestsException` and `RESOURCE_EXHAUSTED` into words. */
@@ -147,7 +147,7 @@ function spaced(text: string): string {
   return text.replace(/([a-z])(?=[A-Z])/g, "$1 ").replaceAll("_", " ");
 }
 
-function isPassingStatus(status: unknown): boolean {
+function isTransientStatus(status: unknown): boolean {
   if (typeof status !== "number" && (typeof status !== "string" || !/^\d{3}$/.test(status))) return false;
   const value = Number(status);
   return statuses.has(value) || (value >= 500 && value < 600);

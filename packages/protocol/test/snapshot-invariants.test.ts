@@ -39,7 +39,7 @@ interface Flight {
   readonly messages: readonly MessageSummary[];
 }
 
-function picture(
+function snapshot(
   states: Readonly<Record<string, NodeState>>,
   flights: readonly Flight[] = [],
 ): ClusterPicture {
@@ -67,27 +67,27 @@ const toWorker = (type: string): Flight => ({ from: "a", to: "w1", messages: [{ 
 const toLeader = (type: string): Flight => ({ from: "w1", to: "a", messages: [{ type, attempt }] });
 
 it("takes an attempt at its worker, or assigned and on its way, or reported and on its way", () => {
-  expect(rules(picture({ a: leader, w1: at("running"), w2: worker }))).toEqual([]);
-  expect(rules(picture({ a: leader, w1: worker, w2: worker }, [toWorker("assignTask")]))).toEqual([]);
+  expect(rules(snapshot({ a: leader, w1: at("running"), w2: worker }))).toEqual([]);
+  expect(rules(snapshot({ a: leader, w1: worker, w2: worker }, [toWorker("assignTask")]))).toEqual([]);
   const ended = [toLeader("attemptReported finished")];
-  expect(rules(picture({ a: leader, w1: at("ended"), w2: worker }, ended))).toEqual([]);
+  expect(rules(snapshot({ a: leader, w1: at("ended"), w2: worker }, ended))).toEqual([]);
 });
 
 it("finds an attempt that is nowhere, in two places, or at two workers", () => {
-  expect(rules(picture({ a: leader, w1: worker, w2: worker }))).toEqual(["attempts"]);
-  expect(rules(picture({ a: leader, w1: at("running"), w2: worker }, [toWorker("assignTask")]))).toEqual([
+  expect(rules(snapshot({ a: leader, w1: worker, w2: worker }))).toEqual(["attempts"]);
+  expect(rules(snapshot({ a: leader, w1: at("running"), w2: worker }, [toWorker("assignTask")]))).toEqual([
     "attempts",
   ]);
-  expect(rules(picture({ a: leader, w1: at("running"), w2: at("stopping") }))).toEqual(["attempts"]);
+  expect(rules(snapshot({ a: leader, w1: at("running"), w2: at("stopping") }))).toEqual(["attempts"]);
 });
 
 it("finds an attempt that its leader knows nothing of, unless it is told to stop", () => {
   const idle = { ...leader, attempts: [] };
-  expect(rules(picture({ a: idle, w1: at("running"), w2: worker }))).toEqual(["attempts"]);
-  expect(rules(picture({ a: idle, w1: at("stopping"), w2: worker }))).toEqual([]);
-  expect(rules(picture({ a: idle, w1: at("running"), w2: worker }, [toWorker("stopAttempt")]))).toEqual([]);
+  expect(rules(snapshot({ a: idle, w1: at("running"), w2: worker }))).toEqual(["attempts"]);
+  expect(rules(snapshot({ a: idle, w1: at("stopping"), w2: worker }))).toEqual([]);
+  expect(rules(snapshot({ a: idle, w1: at("running"), w2: worker }, [toWorker("stopAttempt")]))).toEqual([]);
   const discard = { from: "a", to: "w1", messages: [{ type: "discardJob", jobId: "j1" }] };
-  expect(rules(picture({ a: idle, w1: at("running"), w2: worker }, [discard]))).toEqual([]);
+  expect(rules(snapshot({ a: idle, w1: at("running"), w2: worker }, [discard]))).toEqual([]);
 });
 
 const idle = { ...leader, attempts: [] };
@@ -109,9 +109,9 @@ it("adds what is on its way to what a fetch has received", () => {
     { type: "chunk", bytes: 40 },
   ];
   const flight = { from: "w1", to: "w2/f", channel: "j1-1-0-1-7#1", messages: coming };
-  expect(rules(picture(states, [flight]))).toEqual([]);
+  expect(rules(snapshot(states, [flight]))).toEqual([]);
   const lost = { ...flight, messages: coming.slice(0, 1) };
-  expect(checkPicture(picture(states, [lost]))).toEqual([
+  expect(checkPicture(snapshot(states, [lost]))).toEqual([
     {
       rule: "conservation",
       message: "bytes over j1-1-0-1-7#1 from w1 to w2/f: 100 sent, 60 received or in flight",
@@ -122,11 +122,11 @@ it("adds what is on its way to what a fetch has received", () => {
 it("counts what an ended fetch tells its worker, held or on its way, and not what broke", () => {
   const sender = { ...worker, sent: [count(100, 30, { state: "done" })] };
   const received = count(100, 30, { state: "done" });
-  expect(rules(picture({ a: idle, w1: sender, w2: { ...worker, received: [received] } }))).toEqual([]);
+  expect(rules(snapshot({ a: idle, w1: sender, w2: { ...worker, received: [received] } }))).toEqual([]);
   const telling = { from: "w2/f", to: "w2", messages: [{ type: "fetched", counts: [count(90, 30)] }] };
-  expect(rules(picture({ a: idle, w1: sender, w2: worker }, [telling]))).toEqual(["conservation"]);
+  expect(rules(snapshot({ a: idle, w1: sender, w2: worker }, [telling]))).toEqual(["conservation"]);
   const broken = { ...worker, received: [count(10, 3, { state: "broken" })] };
-  expect(rules(picture({ a: idle, w1: sender, w2: broken }))).toEqual([]);
+  expect(rules(snapshot({ a: idle, w1: sender, w2: broken }))).toEqual([]);
 });
 
 it("adds up a copy of a segment over the channel that it comes by", () => {
@@ -134,14 +134,14 @@ it("adds up a copy of a segment over the channel that it comes by", () => {
   const sender = { ...worker, sent: [count(50, 0, copy)] };
   const keeper = { ...worker, received: [count(20, 0, { ...copy, channel: "accepted-1" })] };
   const coming = { from: "w1", to: "w2", channel: "accepted-1", messages: [{ type: "part", bytes: 30 }] };
-  expect(rules(picture({ a: idle, w1: sender, w2: keeper }, [coming]))).toEqual([]);
-  expect(rules(picture({ a: idle, w1: sender, w2: keeper }))).toEqual(["conservation"]);
+  expect(rules(snapshot({ a: idle, w1: sender, w2: keeper }, [coming]))).toEqual([]);
+  expect(rules(snapshot({ a: idle, w1: sender, w2: keeper }))).toEqual(["conservation"]);
 });
 
 it("finds two leaders of one epoch, a worker ahead of its leader, and replicas that differ", () => {
-  expect(rules(picture({ a: idle, b: { ...idle, connected: [] } }))).toEqual(["epochs"]);
-  expect(rules(picture({ a: idle, w1: { ...worker, epoch: 9 } }))).toEqual(["epochs"]);
+  expect(rules(snapshot({ a: idle, b: { ...idle, connected: [] } }))).toEqual(["epochs"]);
+  expect(rules(snapshot({ a: idle, w1: { ...worker, epoch: 9 } }))).toEqual(["epochs"]);
   const follower = { ...idle, role: "follower" as const, epoch: 0, tableDigest: "d2" };
-  expect(rules(picture({ a: idle, b: follower }))).toEqual(["replicas"]);
-  expect(rules(picture({ a: idle, b: { ...follower, decidedIndex: 39 } }))).toEqual([]);
+  expect(rules(snapshot({ a: idle, b: follower }))).toEqual(["replicas"]);
+  expect(rules(snapshot({ a: idle, b: { ...follower, decidedIndex: 39 } }))).toEqual([]);
 });

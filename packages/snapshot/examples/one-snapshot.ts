@@ -1,4 +1,4 @@
-/** Three shops pay each other while a picture of them all is taken: no coin is in two places, none is nowhere. */
+/** Three shops pay each other while a snapshot of them all is taken: no coin is in two places, none is nowhere. */
 import { SnapshotCollector, type SnapshotEffect, SnapshotNode, type SnapshotSignal } from "@fanfold/snapshot";
 
 type Frame = { readonly coins: number } | { readonly signal: SnapshotSignal };
@@ -45,7 +45,7 @@ function deliver(from: string, to: string): void {
     perform(to, node.step({ type: "signal", channel: from, signal: frame.signal }));
     return;
   }
-  // First the picture, then the till.
+  // First the snapshot, then the till.
   perform(to, node.step({ type: "message", channel: from, message: frame.coins }));
   coins.set(to, coins.get(to)! + frame.coins);
 }

@@ -156,7 +156,7 @@ const messageSummary = s.record<MessageSummary>({
   counts: s.optional(linkCounts),
 });
 
-export const picturePart: s.SchemaOf<PicturePart> = s.record<PicturePart>({
+export const clusterSnapshotPart: s.SchemaOf<PicturePart> = s.record<PicturePart>({
   snapshot: idText,
   node: idText,
   state: nodeState,
@@ -176,7 +176,7 @@ export const picturePart: s.SchemaOf<PicturePart> = s.record<PicturePart>({
 export const clusterPicture: s.SchemaOf<ClusterPicture> = s.record<ClusterPicture>({
   snapshot: idText,
   initiator: idText,
-  parts: s.list(picturePart, nodesMax),
+  parts: s.list(clusterSnapshotPart, nodesMax),
 });
 
 export const snapshotNames: s.SchemaOf<readonly SnapshotName[]> = s.list(
@@ -218,5 +218,5 @@ export const signalMessage: s.SchemaOf<SignalMessage> = s.record<SignalMessage>(
 export const partMessage: s.SchemaOf<PartMessage> = s.record<PartMessage>({
   type: s.literal("snapshotPart"),
   initiator: idText,
-  part: picturePart,
+  part: clusterSnapshotPart,
 });
