@@ -34,7 +34,7 @@ export type ClientRequest =
   /** Submits a job whose bundle is stored. If a known job has the same `key`, the answer refers to that job. */
   | { readonly type: "submit"; readonly key?: string; readonly spec: JobSpec }
   | { readonly type: "cancel" | "pause"; readonly jobId: string }
-  /** `change`: of a failed job that goes on otherwise. */
+  /** `change` is set if a failed job is resumed with other code or options. */
   | { readonly type: "resume"; readonly jobId: string; readonly change?: JobChange }
   | { readonly type: "getJob"; readonly jobId: string }
   | { readonly type: "listJobs" }
@@ -72,7 +72,10 @@ export type ClientRequest =
     }
   /** Adds, removes or replaces a coordinator. The answer is `cluster`, when the change is logged. */
   | { readonly type: "changeMembers"; readonly change: MembersChange }
-  /** Logs an invitation whose secret the caller has made. These three are answered by `access`. */
+  /**
+   * Logs an invitation whose secret the caller has generated. `invite`, `revoke` and `listAccess` are
+   * answered with `access`.
+   */
   | {
       readonly type: "invite";
       readonly id: string;
@@ -90,7 +93,7 @@ export type ClientRequest =
   | { readonly type: "checkCluster"; readonly path: string }
   /** Asks all workers, or this one. The result is `workersAnswer`. */
   | { readonly type: "askWorkers"; readonly question: WorkerQuestion; readonly workerId?: string | undefined }
-  /** Asks for a consistent snapshot of the whole cluster. It is aborted when it takes longer. */
+  /** Asks for a consistent snapshot of the whole cluster. It is aborted after `timeoutMs`. */
   | { readonly type: "takeSnapshot"; readonly timeoutMs: number };
 
 /** The cluster as one coordinator sees it. Any coordinator answers. */
@@ -125,7 +128,7 @@ export interface ClusterReplica {
   readonly role: ReplicaRole;
   /** Whether it and the coordinator that answers can send to each other. */
   readonly reachable: boolean;
-  /** Why they cannot, if known; for people. */
+  /** The reason why they cannot, if known, for display. */
   readonly problem: string | null;
   /** The index up to which it knows the log to be decided; `null` if it has not been heard. */
   readonly decidedIndex: number | null;
@@ -139,14 +142,14 @@ export interface ClusterWorker {
   readonly slots: number;
   /** Other workers cannot dial it, so it sends its map outputs to them. */
   readonly isEdge?: boolean;
-  /** Its resources and labels, as the command takes them, such as `gpu=1`. */
+  /** Its resources and labels in the syntax of the command line, such as `gpu=1`. */
   readonly has?: readonly string[];
   readonly running: number;
   /** `quarantined`: its failures look like a fault of its machine, and it gets no tasks for a while. */
   readonly state: WorkerState;
   /** Why it gets no tasks, and until when; `null` if it is not quarantined. */
   readonly quarantine: Quarantine | null;
-  /** How certainly it is dead: 0 when it has just been heard; 8 is wrong once in a hundred million. */
+  /** The suspicion level: 0 if it has just been heard, and 8 if the chance that it is only late is 10^-8. */
   readonly phi: number;
   /** How far its clock is ahead of the leader's; absent below 5 s. */
   readonly clockSkewMs?: number;
@@ -174,7 +177,7 @@ export type ClientResult =
   | { readonly type: "checked"; readonly check: ClusterCheck }
   | { readonly type: "spec"; readonly spec: JobSpec }
   | { readonly type: "bundle"; readonly code: Uint8Array }
-  /** Answers `showRows`, by lines of JSON. */
+  /** Answers `showRows` with JSON lines. */
   | { readonly type: "rows"; readonly lines: Uint8Array }
   | WorkersAnswer
   | { readonly type: "events"; readonly events: readonly ClusterEvent[] }
@@ -265,7 +268,7 @@ const clientToCoordinator = s.record<ClientToCoordinator>({
   request: clientRequest,
 });
 
-/** Answers that may be large and that no later message depends on. */
+/** The lane for answers that may be large and that no later message depends on. */
 export const answersLane = "answers";
 
 function laneToClient(message: CoordinatorToClient): string {

@@ -1,4 +1,4 @@
-/** What has happened in a cluster, for people: `fanfold events`, and whoever else wants to tell. */
+/** The cluster events that `fanfold events` shows. */
 import * as s from "./schemas.js";
 
 export const clusterEventTypes = [
@@ -32,15 +32,15 @@ export type ClusterEventType = (typeof clusterEventTypes)[number];
 
 export interface ClusterEvent {
   /**
-   * Of the log entry that made it. Events of workers are the leader's own and in no log: they have the index of the
-   * entry before them.
+   * The index of the log entry that caused it. Worker events are not logged, and have the index of the
+   * preceding entry.
    */
   readonly index: number;
   readonly atMs: number;
   readonly type: ClusterEventType;
-  /** The job it belongs to; null for what concerns the whole cluster. */
+  /** The job that it belongs to; null if it concerns the whole cluster. */
   readonly jobId: string | null;
-  /** A sentence. */
+  /** A description, as one sentence. */
   readonly text: string;
 }
 

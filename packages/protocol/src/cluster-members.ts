@@ -16,7 +16,7 @@ export interface MembersChange {
   readonly add?: Member;
 }
 
-/** Replicas in one list; far more than a cluster has. */
+/** The maximum length of a member list, far above the size of any cluster. */
 export const membersMax = 100;
 
 export const member: s.SchemaOf<Member> = s.record<Member>({ id: s.name, url: s.path });

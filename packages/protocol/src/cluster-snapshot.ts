@@ -90,7 +90,7 @@ export interface MessageSummary {
 export type PicturePart = SnapshotPart<NodeState, MessageSummary>;
 export type ClusterPicture = Snapshot<NodeState, MessageSummary>;
 
-/** Nodes of one snapshot: 2,000 workers, and their fetches. */
+/** The maximum number of nodes in a snapshot: enough for 2,000 workers and their fetches. */
 const nodesMax = 100_000;
 const idText: s.SchemaOf<string> = s.path;
 

@@ -1,5 +1,6 @@
 /**
- * Messages as frames: msgpack, checked by schema on arrival. Nothing that has not passed its schema is used.
+ * Encodes messages as msgpack frames. Each incoming message is validated against its schema before it is
+ * used.
  *
  * Only plain data travels: objects, arrays, strings, numbers, booleans, null and bytes. User data (params, keys,
  * values) travels as bytes in its own encoding, never as msgpack, which would lose `-0`, lone surrogates and Maps.
@@ -19,7 +20,7 @@ export interface MessageCodec<In, Out> {
   readonly messageBytesMax?: number;
 }
 
-/** Messages that keep their order with most others. */
+/** The lane of all messages that have no lane of their own. */
 export const defaultLane = "";
 
 /**
@@ -40,7 +41,7 @@ const packr = new Packr({
   int64AsType: "number",
 });
 
-/** A codec that sends anything of `Out` and takes in only what fits `schema`. */
+/** Creates a codec that encodes any `Out`, and decodes only messages that match `schema`. */
 export function createCodec<In, Out>(
   schema: v.GenericSchema<unknown, In>,
   parts: Pick<MessageCodec<In, Out>, "laneOf" | "messageBytesMax"> = {},
@@ -73,7 +74,9 @@ function describeIssue(plain: unknown, issue: v.BaseIssue<unknown>): string {
   return `A "${type.slice(0, 40)}" message is malformed at "${path.slice(0, 80)}": ${issue.message.slice(0, 120)}.`;
 }
 
-/** A command as a log entry. Entries are read back by the node that wrote them, under a checksum of their own. */
+/**
+ * Encodes a command as a log entry. It is decoded without validation, because the log has its own checksums.
+ */
 export function encodeCommand(command: Command): Uint8Array {
   return encodePlain(command);
 }

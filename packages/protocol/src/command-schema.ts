@@ -1,4 +1,4 @@
-/** Commands of the job table as other replicas send them: checked like everything else that comes over a wire. */
+/** Validates the job table commands that other replicas send. */
 import type { Command, FailedAttempt, FinishedAttempt } from "@fanfold/scheduler";
 import * as v from "valibot";
 import { accessChange } from "./access-messages.js";
@@ -29,7 +29,7 @@ const failed = s.record<FailedAttempt>({
   missing: s.optional(s.mapOutputRefs),
 });
 
-/** One for each type of command: the compiler misses one that is not here. */
+/** One schema per type of command. The compiler reports a missing one. */
 const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
   jobSubmitted: s.record<Kind<"jobSubmitted">>({
     type: s.literal("jobSubmitted"),
@@ -165,7 +165,7 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
 
 const command = s.variant<Command>("type", Object.values<s.SchemaOf<Command>>(kinds as never));
 
-/** Why this build cannot apply what `encodeCommand` is said to have written, for people; undefined when it can. */
+/** Returns why this build cannot apply an encoded command, or undefined if it can. */
 export function commandProblem(bytes: unknown): string | undefined {
   const plain = plainCommand(bytes);
   if (plain === undefined) return "it is not a command";
@@ -173,9 +173,9 @@ export function commandProblem(bytes: unknown): string | undefined {
 }
 
 /**
- * Whether a replica may take in the bytes as a command: those of a kind that it knows, if they fit that kind; those of
- * another kind, which a newer build may have proposed, as they are. To vote for a command needs no knowledge of it;
- * whoever has to apply it stops.
+ * Whether a replica may accept these bytes as a command. A known kind must match its schema. An unknown kind
+ * may come from a newer build and is accepted, because voting does not need its meaning. A replica that has
+ * to apply it stops.
  */
 export function isCommand(bytes: unknown, trail?: string[]): boolean {
   const plain = plainCommand(bytes);

@@ -11,7 +11,7 @@ export const profileSlackMs = 10_000;
 /** Above the size of a profile with the most nodes, each with the longest name and path. */
 export const profileBytesMax: number = 16 * 1024 * 1024;
 
-/** A function. */
+/** A function in the profile. */
 export interface ProfileFrame {
   readonly name: string;
   /** A `file:` or `node:` URL; empty for native and generated code. */

@@ -1,4 +1,4 @@
-/** What a worker's daemon and its executor processes say to each other, over loopback. */
+/** Messages between a worker's daemon and its executor processes, over loopback. */
 import type { ErrorReport } from "@fanfold/job";
 import type { AttemptId, MapOutputEntry, MapOutputRef, TaskAssignment, TaskResult } from "@fanfold/scheduler";
 import type { SnapshotName, SnapshotSignal } from "@fanfold/snapshot";
@@ -18,7 +18,7 @@ import * as s from "./schemas.js";
 /** Where a reduce attempt finds its segments. */
 export interface SegmentSources {
   readonly holders: readonly SegmentHolder[];
-  /** One a map task. */
+  /** One entry per map task. */
   readonly entries: readonly MapOutputEntry[];
 }
 
@@ -44,32 +44,38 @@ export interface FetchNode {
 }
 
 export type DaemonToExecutor =
-  /** While a reduce attempt fetches, it is a node of its own in pictures of the cluster. */
+  /** A fetching reduce attempt is a separate node in cluster snapshots. */
   | { readonly type: "snapshotSignal"; readonly attempt: AttemptId; readonly signal: SnapshotSignal }
-  /** Load a job's code before its first task is there. */
+  /** Load a job's code before its first task arrives. */
   | { readonly type: "preload"; readonly bundlePath: string; readonly jobName: string }
   | {
       readonly type: "run";
       readonly assignment: TaskAssignment;
       readonly bundlePath: string;
-      /** Empty, of this attempt alone: spills and the segment. */
+      /** An empty folder for this attempt's spills and segment. */
       readonly workDir: string;
-      /** Of this attempt alone: output files. */
+      /** A folder for this attempt's output files. */
       readonly outputDir: string;
-      /** Takes the files that the client will read from this worker. */
+      /** The folder for the files that the client will read from this worker. */
       readonly heldDir?: string;
       /** For each of the assignment's reads: the segments known so far. */
       readonly sources?: readonly FirstSources[];
       /** For an attempt whose keys are cut into ranges. */
       readonly boundaries?: readonly Uint8Array[];
-      /** Of a map attempt: its segment never leaves this machine, so compressing it would cost more than it saves. */
+      /** Set if a map attempt's segment never leaves this machine, so that compressing it would not pay. */
       readonly isLocal?: boolean;
-      /** Of an attempt with data on S3: how to reach it, as JSON. Its process may have no other way to know. */
+      /**
+       * The S3 settings and credentials as JSON, if the attempt uses S3. The executor may have no other
+       * source for them.
+       */
       readonly s3Access?: string;
-      /** Of a reduce attempt: its node in pictures, and the snapshots after whose cut it is born. */
+      /**
+       * Set for a reduce attempt: its node in cluster snapshots, and the snapshots that were in progress when
+       * it started.
+       */
       readonly node?: FetchNode;
     }
-  /** To a reduce attempt that began before all maps were done: places that it was not told of, or that have changed. */
+  /** New or changed segment locations, for a reduce attempt that started before all maps were done. */
   | {
       readonly type: "sources";
       readonly attempt: AttemptId;
@@ -82,7 +88,7 @@ export type DaemonToExecutor =
   | { readonly type: "releaseJob"; readonly jobId: string }
   /** The worker has renewed the credentials that it gave to the attempt. */
   | { readonly type: "s3Access"; readonly attempt: AttemptId; readonly s3Access: string }
-  /** Abort the attempt at hand; answered by nothing. An executor that does not end it in time is killed. */
+  /** Abort the running attempt. There is no answer; an executor that does not stop in time is killed. */
   | { readonly type: "stop"; readonly attempt: AttemptId };
 
 export type ExecutorToDaemon =
@@ -93,7 +99,10 @@ export type ExecutorToDaemon =
       readonly initiator: string;
       readonly part: PicturePart;
     }
-  /** A reduce attempt has all its segments, or gives up: from here on its node is gone, and this is what it received. */
+  /**
+   * A reduce attempt has finished or abandoned its fetch. Its snapshot node ends, and `counts` says what it
+   * received.
+   */
   | { readonly type: "fetched"; readonly attempt: AttemptId; readonly counts: readonly LinkCount[] }
   | CallsRequested
   | { readonly type: "jobReleased"; readonly jobId: string }
@@ -106,8 +115,9 @@ export type ExecutorToDaemon =
       readonly metrics: Readonly<Record<string, number>>;
     }
   /**
-   * Before the attempt's end, if anything was printed: the bytes that the process has written to each stream since it
-   * began. They come another way, and the daemon waits for them before it takes the end.
+   * Sent before the attempt's end if anything was printed: the total bytes that the process has written to
+   * each stream. The output arrives through pipes, and the daemon waits for all of it before it handles the
+   * end.
    */
   | {
       readonly type: "printed";

@@ -1,18 +1,18 @@
 /**
- * Looks at a frame before it is decoded. A few bytes of msgpack can announce an array of four thousand million
- * elements, or nest a hundred thousand deep; a decoder that believes them takes the memory or the stack of the whole
- * process. One walk over the bytes, which makes nothing, tells what decoding would come to.
+ * Checks a frame's structure before it is decoded. A few bytes of msgpack can announce an array of four
+ * billion elements, or nest a hundred thousand levels deep, which would exhaust the decoder's memory or
+ * stack. One pass over the bytes detects that without building any values.
  */
 
 /** Our deepest message, a job's specification, nests nine deep. */
 export const depthMax = 32;
 /**
- * Values in one frame. A job of a million splits is listed by 16 million of them; each costs some ten bytes of heap and
- * more, so that a frame may not come to more than it could carry honestly.
+ * The maximum number of values in a frame. Listing a million splits takes 16 million. Each needs at least ten
+ * bytes of heap, so the limit is close to the largest legitimate frame.
  */
 export const valuesMax = 20_000_000;
 
-/** What is wrong with the frame, for people; undefined when it may be decoded. */
+/** Returns what is wrong with the frame, or undefined if it is safe to decode. */
 export function shapeProblem(frame: Uint8Array): string | undefined {
   return new Walk(frame).problem();
 }
@@ -29,7 +29,8 @@ class Walk {
   }
 
   problem(): string | undefined {
-    // Values still to come at each depth; a stack of our own, since the real one is what is at stake.
+    // The number of remaining values at each depth. An explicit stack is used, because recursion could
+    // overflow.
     const open: number[] = [1];
     while (open.length > 0) {
       const left = open.at(-1) ?? 0;
@@ -50,7 +51,7 @@ class Walk {
     return this.#at === this.#frame.length ? undefined : "trailing bytes after the message";
   }
 
-  /** Passes over one value's own bytes; gives how many values are inside it, or what is wrong. */
+  /** Skips one value's own bytes. Returns the number of values nested in it, or an error text. */
   #next(): number | string {
     const tag = this.#frame[this.#at];
     if (tag === undefined) return "cut short";
@@ -96,7 +97,7 @@ class Walk {
       case 0xdf:
         return this.#pairs(4);
       case 0xd4:
-        // The one extension we send: `undefined`, as type 0 with a zero.
+        // The only extension that Fanfold sends is `undefined`: type 0 with a zero byte.
         return this.#frame[this.#at] === 0 && this.#frame[this.#at + 1] === 0
           ? this.#skip(2)
           : "an extension";

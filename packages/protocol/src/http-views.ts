@@ -1,6 +1,6 @@
 /**
- * The JSON of a coordinator's HTTP side, as the page and scripts read it. Attempts, stages and shuffles have their
- * shapes in package `history`. All times are milliseconds since 1970, all sizes bytes.
+ * The JSON of a coordinator's HTTP API. The types for attempts, stages and shuffles are in package `history`.
+ * All times are milliseconds since 1970, and all sizes are bytes.
  */
 import type { Plan } from "@fanfold/job";
 import type { JobSpec, JobSummary, Quarantine, WorkerState } from "@fanfold/scheduler";
@@ -9,32 +9,32 @@ import type { CpuProfile } from "./cpu-profile.js";
 import type { JobLogEntry } from "./job-log-schema.js";
 import type { ReplicaRole } from "./replica-role.js";
 
-/** Who answered, and how far to trust it. */
+/** Identifies the replica that answered. */
 export interface AnswerSource {
   readonly replica: string;
-  /** Whether that one leads. Where it does not, what runs right now is not known to it. */
+  /** Whether it is the leader. A follower does not know which attempts are running. */
   readonly isLeader: boolean;
   readonly leader: string | null;
 }
 
-/** `GET /v1/me`: what the token or certificate of the asker is good for. */
+/** `GET /v1/me`: the identity and rights that the caller's token or certificate gives. */
 export interface MeView {
-  /** Null for nobody known. */
+  /** Null if the caller is not authenticated. */
   readonly role: string | null;
   readonly name: string | null;
   readonly expiresMs: number | null;
-  /** Whether cancel, pause and resume are for them. */
+  /** Whether the caller may cancel, pause and resume jobs. */
   readonly mayControl: boolean;
 }
 
 /** `GET /v1/jobs`: newest first. */
 export interface JobsView {
   readonly jobs: readonly JobSummary[];
-  /** Those that fit the search, on all pages. */
+  /** The number of jobs that match the search, on all pages. */
   readonly total: number;
-  /** Ask for `before` this id to go on; null at the end. */
+  /** The value of `before` for the next page; null on the last page. */
   readonly next: string | null;
-  /** Of all jobs, whatever was searched for. */
+  /** The number of jobs in each state, ignoring the search. */
   readonly byState: Readonly<Record<string, number>>;
 }
 
@@ -44,17 +44,17 @@ export interface JobView {
   readonly spec: JobSpecView;
   /** The DAG of stages. */
   readonly plan: Plan["stages"];
-  /** Both null once the job is over. */
+  /** Null once the job is over, as is `partitions`. */
   readonly splits: number | null;
   readonly partitions: number | null;
-  /** Of attempts; ask for more by `/attempts`. */
+  /** The number of attempts. `/attempts` has their details. */
   readonly attempts: number;
 }
 
 export interface JobSpecView {
   /** SHA-256 of the code. */
   readonly bundle: string;
-  /** The first hundred. */
+  /** The first hundred inputs. */
   readonly inputs: readonly string[];
   readonly inputsTotal: number;
   readonly reader: string;
@@ -79,10 +79,13 @@ export interface ProfileView {
   readonly profile: CpuProfile;
 }
 
-/** `GET /v1/jobs/:id/logs`: the latest lines that fit, by time. A line's name is its `workerId` and `sequence`. */
+/**
+ * `GET /v1/jobs/:id/logs`: the latest matching lines, sorted by time. `workerId` and `sequence` identify a
+ * line.
+ */
 export interface LogsView {
   readonly jobId: string;
-  /** Those that fit, whether here or not. */
+  /** The number of matching lines, including those not returned. */
   readonly total: number;
   readonly entries: readonly JobLogEntry[];
 }
@@ -96,7 +99,7 @@ export interface DaemonLogEntry {
   readonly atMs: number;
   readonly level: "debug" | "info" | "warn" | "error";
   readonly message: string;
-  /** Further fields as JSON; empty where there are none. */
+  /** Further fields as JSON; empty if there are none. */
   readonly fields: string;
 }
 
@@ -105,13 +108,13 @@ export interface WorkersView {
   readonly workers: readonly WorkerView[];
 }
 
-/** What a worker says of its machine in each heartbeat. */
+/** The machine's load, which a worker reports in its heartbeats. */
 export interface HostLoad {
-  /** Of the daemon and its executors. */
+  /** The resident memory of the daemon and its executors. */
   readonly rssBytes: number;
   readonly hostBytes: number;
   readonly hostAvailableBytes: number;
-  /** Average over the last minute of processes that ran or wanted to. */
+  /** The load average over the last minute. */
   readonly load1: number;
   readonly cores: number;
   /** The file system of the data folder; absent if it reports no size. */
@@ -128,11 +131,11 @@ export interface WorkerView {
   readonly url: string;
   readonly slots: number;
   readonly running: number;
-  /** What the scheduler thinks of it: `quarantined` gets no tasks for a while. */
+  /** Its state in the scheduler. A `quarantined` worker gets no tasks for a while. */
   readonly state: WorkerState;
   /** Why it gets no tasks, and until when; null when it is not quarantined. */
   readonly quarantine: Quarantine | null;
-  /** How surely it is dead: 0 just heard, 1 one wrong suspicion in ten, 8 one in a hundred million; at most 99. */
+  /** The suspicion level, at most 99. The chance that the worker is only late is 10^-phi. */
   readonly phi: number;
   readonly silenceMs: number;
   readonly joinedMs: number;
@@ -149,14 +152,14 @@ export interface ClusterView {
 /** `GET /v1/consensus` */
 export interface ConsensusView {
   readonly cluster: ClusterSummary;
-  /** In words: what may still fail. */
+  /** A sentence that says how many more coordinators may fail. */
   readonly tolerance: string;
   readonly reigns: readonly { readonly epoch: number; readonly leader: string; readonly atMs: number }[];
-  /** What each replica that answered has seen. */
+  /** The view of each replica that answered. */
   readonly replicas: readonly ReplicaView[];
 }
 
-/** `GET /v1/replica`: this one alone. */
+/** `GET /v1/replica`: the view of the replica that answers. */
 export interface ReplicaView {
   readonly id: string;
   readonly role: ReplicaRole;
@@ -165,10 +168,13 @@ export interface ReplicaView {
     readonly ballot: string;
     readonly leader: string | null;
   }[];
-  /** The last minutes, oldest first; `decided` by replica, in the order of `members`. */
+  /**
+   * The replica ids, in the order in which each sample lists their `decided` indexes. `samples` covers the
+   * last minutes, oldest first.
+   */
   readonly members: readonly string[];
   readonly samples: readonly { readonly atMs: number; readonly decided: readonly (number | null)[] }[];
-  /** From a record handed to the disk to its being durable. */
+  /** The time from appending a record until it is durable. */
   readonly syncMs: {
     readonly count: number;
     readonly p50: number;

@@ -1,29 +1,29 @@
 /**
- * Decides which lines of jobs are kept, and which are known already. Workers keep what they told, coordinators what
- * they heard, clients what they have shown; so a new leader can be told again, and nobody sees a line twice.
+ * Keeps the latest log lines of each job, and drops duplicates. Workers, coordinators and clients each have
+ * one. So lines can be resent to a new leader, and nobody sees a line twice.
  */
 import { type JobLogEntry, linesLeftOut } from "./job-log-schema.js";
 
-/** Lines kept a job; the latest. */
+/** The maximum number of lines per job. The latest are kept. */
 export const logLinesMax = 10_000;
-/** And their length in UTF-16 units, so that a job of long lines stays in bounds too. */
+/** The maximum total length of a job's lines, in UTF-16 units. */
 export const logCharsMax: number = 2 * 1024 * 1024;
-/** Jobs whose lines are kept: those that logged last. */
+/** The maximum number of jobs. Those that logged most recently are kept. */
 export const loggedJobsMax = 100;
 
 interface JobLines {
-  /** By worker and sequence; in the order they came. */
+  /** The lines by worker and sequence number, in the order of arrival. */
   readonly lines: Map<string, JobLogEntry>;
   chars: number;
-  /** Stands for those that were dropped. */
+  /** A placeholder entry for the dropped lines. */
   gap: JobLogEntry | undefined;
 }
 
 export class JobLogRing {
-  /** The job that logged last comes last. */
+  /** Ordered by the time of each job's latest line. */
   readonly #jobs = new Map<string, JobLines>();
 
-  /** Keeps what is new, and returns it by job. */
+  /** Stores the entries, and returns the new ones by job. */
   add(entries: readonly JobLogEntry[]): ReadonlyMap<string, readonly JobLogEntry[]> {
     const news = new Map<string, JobLogEntry[]>();
     for (const entry of entries) {

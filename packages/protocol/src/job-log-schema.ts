@@ -6,7 +6,10 @@ export type JobLogLevel = "debug" | "info" | "warn" | "error";
 
 export interface JobLogEntry {
   readonly attempt: AttemptId;
-  /** Who tells. With `sequence`, which counts what it tells, the name of the line: nobody keeps or shows one twice. */
+  /**
+   * The worker that sent the line. Together with `sequence`, it identifies the line, so that duplicates can
+   * be dropped.
+   */
   readonly workerId: string;
   readonly sequence: number;
   readonly atMs: number;
@@ -19,11 +22,11 @@ export interface JobLogEntry {
   readonly message: string;
   /** Fields as JSON text. */
   readonly fields?: string;
-  /** This entry stands for so many lines before the next one, of which only the number is known. */
+  /** Set if this entry is a placeholder for that many dropped lines. */
   readonly leftOut?: number;
 }
 
-/** What stands in the place of `count` lines, of which `last` was the last. */
+/** Returns a placeholder for `count` dropped lines, the last of which was `last`. */
 export function linesLeftOut(last: JobLogEntry, count: number): JobLogEntry {
   const { fields: _fields, ...rest } = last;
   const message = `… ${count.toLocaleString("en")} ${count === 1 ? "line" : "lines"} left out …`;

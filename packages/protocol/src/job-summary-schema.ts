@@ -1,4 +1,4 @@
-/** The schema of a job as people see it. */
+/** The schema of `JobSummary`. */
 import type { JobSummary } from "@fanfold/scheduler";
 import * as s from "./schemas.js";
 

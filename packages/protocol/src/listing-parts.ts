@@ -6,7 +6,10 @@ import type { Split } from "@fanfold/job";
 import { splitBatches, tasksPerStageMax } from "@fanfold/scheduler";
 import type { WorkerToCoordinator } from "./worker-messages.js";
 
-/** Returns the messages to send instead: all at once, so that they go over one link with no other listing between them. */
+/**
+ * Splits a listing into parts. Send them together, so that they use one link with no other listing between
+ * them.
+ */
 export function listingParts(message: WorkerToCoordinator): WorkerToCoordinator[] {
   if (message.type !== "inputsListed" || message.splits === undefined) return [message];
   return splitBatches(message.splits).map((splits, index, { length }) =>

@@ -1,4 +1,4 @@
-/** What a picture of the cluster keeps of the messages that were on their way. */
+/** Summarizes the messages in flight for a cluster snapshot. */
 import { formatAttemptId } from "@fanfold/scheduler";
 import type { MessageSummary } from "./cluster-snapshot.js";
 import type { ExecutorToDaemon } from "./executor-messages.js";

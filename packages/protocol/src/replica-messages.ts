@@ -1,6 +1,6 @@
 /**
- * What coordinators say to each other: Paxos, and the bundles that the log only names. Each dials all others, and
- * sends on the links it dialled; on those it is answered only whether it is welcome.
+ * Messages between coordinators: Paxos, and the transfer of bundles. Each coordinator dials all others and
+ * sends on the links that it dialled. The only reply on such a link is a welcome or a refusal.
  */
 import type { ErrorReport } from "@fanfold/job";
 import { memberList, membersMax as peersMax } from "./cluster-members.js";
@@ -19,15 +19,21 @@ export interface PeerAddress {
 export type ReplicaMessage =
   | SignalMessage
   | PartMessage
-  /** First on a link: who dialled, whom it means to reach, and what it takes the cluster to be. */
+  /**
+   * The first message on a link: the dialler, the replica that it wants to reach, and its view of the
+   * cluster.
+   */
   | {
       readonly type: "replicaHello";
       readonly protocolVersion: number;
-      /** Of the job table that the dialler keeps: replicas of two formats would make two tables of one log. */
+      /**
+       * The dialler's table format. Replicas with different formats would build different tables from one
+       * log.
+       */
       readonly tableFormat: number;
       readonly id: string;
       readonly to: string;
-      /** Null while the dialler does not know: it is new, or its disk is. */
+      /** Null if the dialler does not know it yet, because it or its disk is new. */
       readonly clusterId: string | null;
       readonly peers: readonly PeerAddress[];
       /** The version of the roster that `peers` is from; 0 if the log has none yet. */
@@ -37,18 +43,18 @@ export type ReplicaMessage =
     }
   /** The only message of its link: the sender's cluster has replaced this one in a recovery. */
   | { readonly type: "replicaFence"; readonly clusterId: string; readonly successor: string }
-  /** The answer, on the same link: from now on the dialler is heard. */
+  /** Accepts a `replicaHello`, on the same link. */
   | { readonly type: "replicaWelcome"; readonly id: string; readonly clusterId: string | null }
-  /** Or why not; the link is closed behind it. */
+  /** Refuses a `replicaHello`. The link is then closed. */
   | {
       readonly type: "replicaRefused";
       readonly id: string;
       readonly clusterId: string | null;
       readonly error: ErrorReport;
     }
-  /** A message of package `paxos`, encoded by itself. */
+  /** A message of package `paxos`, encoded separately. */
   | { readonly type: "paxos"; readonly message: Uint8Array }
-  /** A few times a second, for people and for `cluster`. `hears` names the replicas that the sender hears of. */
+  /** Sent a few times per second, for status displays. `hears` lists the replicas that the sender hears. */
   | {
       readonly type: "replicaStatus";
       readonly role: ReplicaRole;
@@ -56,7 +62,7 @@ export type ReplicaMessage =
       readonly hears: readonly string[];
       /** How many workers ask the sender for a leader, because they hear none. */
       readonly searchingWorkers: number;
-      /** The time that the sender adds to timeouts because it is late itself. */
+      /** The time that the sender adds to timeouts because it is overloaded. */
       readonly slackMs: number;
       /** The sender's clock, in milliseconds since 1970. */
       readonly clockMs: number;
@@ -64,14 +70,16 @@ export type ReplicaMessage =
   /** Keep this bundle; answered by `bundleStored`. */
   | { readonly type: "storeBundle"; readonly digest: string; readonly code: Uint8Array }
   | { readonly type: "bundleStored"; readonly digest: string }
-  /** Lines of jobs that the leader heard from a worker: whoever leads next has them too. May be lost. */
+  /**
+   * Job log lines that the leader got from a worker, so that the next leader has them too. They may be lost.
+   */
   | { readonly type: "jobLog"; readonly entries: readonly JobLogEntry[] }
   /** Asks whether the bundle is stored; answered by `bundleStored` or `wantBundle`. */
   | { readonly type: "offerBundle"; readonly digest: string }
-  /** Asks for a bundle; whoever has it answers by `storeBundle`. */
+  /** Asks for a bundle. A replica that has it answers with `storeBundle`. */
   | { readonly type: "wantBundle"; readonly digest: string };
 
-/** What a link carries once both sides have agreed on who they are. */
+/** The messages that a link carries after the handshake. */
 export type PeerMessage = Exclude<
   ReplicaMessage,
   {
@@ -131,14 +139,16 @@ const replicaMessage = s.variant<ReplicaMessage>("type", [
   s.record<Kind<"wantBundle">>({ type: s.literal("wantBundle"), digest: s.digest }),
 ]);
 
-/** Paxos messages above this size wait for each other, and for nothing else. */
+/** Paxos messages above this size use their own lane. */
 export const smallPaxosBytesMax: number = 32 * 1024;
-/** A log snapshot may be larger than any frame; this is what it may take of a receiver's memory. */
+/** The maximum size of a message in parts. A log snapshot may be larger than any frame. */
 export const replicaMessageBytesMax: number = 512 * 1024 * 1024;
-/** Of large Paxos messages. */
+/** The lane of large Paxos messages. */
 export const paxosLane = "largePaxos";
 
-/** Paxos takes its messages in any order, but an election does not wait for a log snapshot. */
+/**
+ * Paxos accepts messages in any order, so separate lanes keep an election from waiting behind a log snapshot.
+ */
 function laneToReplica(message: ReplicaMessage): string {
   switch (message.type) {
     case "paxos":

@@ -1,4 +1,7 @@
-/** Schemas of the plain data that several messages carry; each is held to its type in `job` or `scheduler`. */
+/**
+ * Schemas of the data that several messages share. The compiler checks each against its type in `job` or
+ * `scheduler`.
+ */
 import {
   type ErrorReport,
   type Exchange,
@@ -43,18 +46,18 @@ import type {
 } from "@fanfold/scheduler";
 import * as v from "valibot";
 
-/** A schema whose output is `T`. Inputs are anything: that is what they are for. */
+/** A schema that accepts unknown input and outputs `T`. */
 export type SchemaOf<T> = v.GenericSchema<unknown, T>;
 
-/** Names that become file names and URLs somewhere. */
+/** The maximum length of names that are used in file names and URLs. */
 const nameCharsMax = 100;
-/** Paths, URLs and globs. */
+/** The maximum length of paths, URLs and globs. */
 const pathCharsMax = 8_192;
 const textCharsMax = 65_536;
-/** Elements of any one list; a stage has at most a million tasks. */
+/** The maximum length of any list. A stage has at most a million tasks. */
 const listLengthMax = 1_000_000;
 
-/** `v.strictObject` with its output type forgotten and asserted: the compiler still checks every use of `T`. */
+/** Like `v.strictObject`, with the output type `T`. The compiler requires a schema for every field of `T`. */
 export function record<T>(
   entries: { readonly [K in keyof T]-?: v.GenericSchema<unknown, T[K]> },
 ): SchemaOf<T> {
@@ -73,7 +76,7 @@ export const name: SchemaOf<string> = v.pipe(
   v.maxLength(nameCharsMax),
   v.regex(/^[A-Za-z0-9_][A-Za-z0-9._-]*$/, "must be letters, digits, '.', '_' or '-'"),
 ) as SchemaOf<string>;
-/** 32 bytes in base64url, which may begin with any of its characters: no name. */
+/** 32 bytes in base64url. It is not a `name`, because it may begin with a hyphen. */
 export const key: SchemaOf<string> = v.pipe(v.string(), v.regex(/^[A-Za-z0-9_-]{43}$/)) as SchemaOf<string>;
 export const digest: SchemaOf<string> = v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/)) as SchemaOf<string>;
 
@@ -113,7 +116,7 @@ export function either<T>(options: readonly SchemaOf<T>[]): SchemaOf<T> {
   return v.union(options as never) as unknown as SchemaOf<T>;
 }
 
-/** Numbers by name. Names are data: `__proto__` cannot be one. */
+/** Numbers by name. The key `__proto__` is not preserved. */
 export const numbersByName: SchemaOf<Readonly<Record<string, number>>> = v.record(
   v.pipe(v.string(), v.maxLength(1_024)),
   v.number(),
@@ -154,10 +157,13 @@ export const split: SchemaOf<Split> = record<Split>({
   source: optional(whole),
 });
 
-/** Only `storage` knows formats. Whatever else a reader says is carried as it is, so that new options need no new protocol. */
+/**
+ * Only `storage` knows formats, so a reader's options pass through unchecked. New options then need no new
+ * protocol version.
+ */
 export const reader: SchemaOf<InputSpec> = v.looseObject({ kind: name }) as unknown as SchemaOf<InputSpec>;
 
-/** What one stage reads, writes or is given; a step of a pipeline names each of it. */
+/** The maximum number of exchanges, outputs or values of one stage. */
 const readsMax = 1_000;
 
 const stageRead: SchemaOf<StageRead> = record<StageRead>({
@@ -245,12 +251,12 @@ const stage: SchemaOf<Stage> = record<Stage>({
   cut: optional(oneOf(["keys", "rows"])),
 });
 
-/** Inputs named by one submit; folders and globs stand for more. */
+/** The maximum number of paths in one submission. Folders and globs can match more files. */
 const inputsMax = 100_000;
 
 export const jobSource: SchemaOf<JobSource> = record<JobSource>({ inputs: list(path, inputsMax), reader });
 
-/** Folders and sinks beside the output folder. */
+/** The maximum number of further folders, and of sinks. */
 const participantsMax = 100;
 const furtherFolders: SchemaOf<NonNullable<JobSpec["folders"]>> = list(
   record<{ readonly output: string; readonly out: string }>({ output: name, out: path }),
@@ -318,11 +324,14 @@ const outputFile: SchemaOf<OutputFile> = record<OutputFile>({
   sha256: digest,
 });
 
-/** Outputs of a task. One in folders named by values counts once, because a list stands for its files. */
+/**
+ * The maximum number of output files per task. A partitioned output counts once, because one list file stands
+ * for its files.
+ */
 const outputFilesMax = 12_000;
-/** Skipped records that a result names. */
+/** The maximum number of skipped records that a result describes. */
 const skippedTextsMax = 10;
-/** One byte for each of at most so many groups of partitions. */
+/** The maximum number of partition sizes in a result, at one byte each. */
 const partitionGroupsMax = 64;
 const partitionSizes: SchemaOf<Uint8Array> = v.pipe(
   v.instance(Uint8Array),

@@ -1,4 +1,4 @@
-/** How reduce tasks fetch segments from the workers that hold them. The holder is the sender of the bulk. */
+/** Messages with which reduce tasks fetch segments from the workers that hold them. */
 import type { ErrorReport } from "@fanfold/job";
 import type { AttemptId } from "@fanfold/scheduler";
 import type { SnapshotName } from "@fanfold/snapshot";
@@ -7,10 +7,10 @@ import { type SignalMessage, signalMessage, snapshotNames } from "./cluster-snap
 import { createCodec, type MessageCodec } from "./codec.js";
 import * as s from "./schemas.js";
 
-/** Payload of one `chunk`. */
+/** The maximum payload of one `chunk`. */
 export const chunkBytesMax: number = 1024 * 1024;
 
-/** First with every request: names this link, and who dialled, in pictures of the cluster. */
+/** Part of every request. It identifies the link and its dialler in cluster snapshots. */
 interface Dialled {
   readonly link: string;
   readonly node: string;
@@ -23,7 +23,7 @@ export interface StoredSegment {
 
 export type ShuffleRequest =
   | SignalMessage
-  /** The partition's part of these segments, in this order. One request a link at a time. */
+  /** Asks for one partition of these segments, in this order. A link has one open request at a time. */
   | (Dialled & {
       readonly type: "fetch";
       readonly partition: number;
@@ -38,14 +38,20 @@ export type ShuffleRequest =
 
 export type ShuffleReply =
   | SignalMessage
-  /** First on a link, before which nothing is asked: the snapshots after whose cut it opens. */
+  /**
+   * The first message on a link, before any request. It lists the snapshots in progress, after whose cut the
+   * link opens.
+   */
   | { readonly type: "holderHello"; readonly snapshots: readonly SnapshotName[] }
-  /** The next segments have these many bytes of the partition, and `records` in all. Their bytes follow in chunks, as one stream. */
+  /**
+   * Announces the next segments: the size of the partition in each, and their total records. Their bytes
+   * follow in chunks, as one stream.
+   */
   | { readonly type: "segments"; readonly sizes: readonly number[]; readonly records: number }
   | { readonly type: "chunk"; readonly data: Uint8Array }
-  /** This segment cannot be had here; the others still come. */
+  /** This segment is not available here. The others still follow. */
   | { readonly type: "missing"; readonly attempt: AttemptId; readonly error: ErrorReport }
-  /** That was all of the request. */
+  /** The request is complete. */
   | { readonly type: "done" }
   /** All copies are held, in these files. */
   | { readonly type: "stored"; readonly paths: readonly string[] }

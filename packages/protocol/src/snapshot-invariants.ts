@@ -1,6 +1,6 @@
 /**
- * What must hold in every picture of a cluster, whatever was going on. A consistent cut shows each message as not yet
- * sent, on its way, or received; so what two nodes know of each other must add up, message by message.
+ * Checks the invariants of a cluster snapshot. A consistent cut shows each message as not yet sent, in
+ * flight, or received. So the states of two nodes must agree once the messages between them are counted.
  */
 import type {
   ClusterPicture,
@@ -18,7 +18,7 @@ export interface Violation {
   readonly message: string;
 }
 
-/** Empty for a picture in which all holds. */
+/** Returns the violated invariants; none for a consistent snapshot. */
 export function checkPicture(picture: ClusterPicture): readonly Violation[] {
   const view = viewOf(picture);
   return [...checkAttempts(view), ...checkLinks(view), ...checkEpochs(view), ...checkReplicas(view)];
@@ -29,7 +29,7 @@ interface View {
   readonly coordinators: ReadonlyMap<string, CoordinatorState>;
   readonly workers: ReadonlyMap<string, WorkerState>;
   readonly fetches: ReadonlyMap<string, FetchState>;
-  /** The one of the highest epoch. */
+  /** The coordinator with the highest epoch. */
   readonly leader: { readonly node: string; readonly state: CoordinatorState } | undefined;
 }
 
@@ -48,7 +48,7 @@ function viewOf({ parts }: ClusterPicture): View {
   return { parts, coordinators, workers, fetches, leader };
 }
 
-/** What is on its way from one node to another. */
+/** Returns the messages in flight from one node to another. */
 export function inFlightBetween(
   parts: readonly PicturePart[],
   from: string,
@@ -79,7 +79,7 @@ function checkAttempts(view: View): Violation[] {
   return violations;
 }
 
-/** Each attempt that one side takes for running is known to the other, or a message that makes it so is on its way. */
+/** Checks that the leader and a worker agree on the running attempts, except for messages in flight. */
 function checkWorker(
   view: View,
   leader: NonNullable<View["leader"]>,
@@ -168,7 +168,10 @@ function hasFetcherOf(view: View, link: string): boolean {
   return [...view.fetches.values()].some((fetch) => fetch.attempt === attempt);
 }
 
-/** What each link has brought: to a fetch, to a worker by fetches that are over, or on its way to either. */
+/**
+ * Returns the traffic that each link has delivered, to running or finished fetches, including messages in
+ * flight.
+ */
 function receivedByLink(view: View): Map<string, Received> {
   const received = new Map<string, Received>();
   const add = (count: LinkCount, by: string): void => {
@@ -212,7 +215,7 @@ function checkEpochs(view: View): Violation[] {
   return messages.map((message) => ({ rule: "epochs", message }));
 }
 
-/** Replicas that have decided as much hold the same table. */
+/** Checks that replicas with the same decided index have the same table. */
 function checkReplicas(view: View): Violation[] {
   const byIndex = new Map<number, { readonly node: string; readonly digest: string }>();
   const violations: Violation[] = [];

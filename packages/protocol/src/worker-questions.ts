@@ -33,9 +33,9 @@ export interface QuestionAnswered {
 /** From the leader to the client. */
 export interface WorkersAnswer {
   readonly type: "workersAnswer";
-  /** The first yes. */
+  /** The first positive answer. */
   readonly found?: { readonly workerId: string; readonly bytes: Uint8Array } | undefined;
-  /** How many workers have said no, and how many nothing. */
+  /** The number of workers that answered no. `silent` counts those that did not answer. */
   readonly refusals: number;
   readonly silent: number;
 }
