@@ -1,6 +1,7 @@
 /**
- * Attempts as columns: a hundred thousand of them are a few typed arrays. Rows are never moved, so that a reader can
- * name one by its number; `version` says when a row last changed, so that a reader can ask for what is new.
+ * Stores attempts as columns, so that a hundred thousand of them are a few typed arrays. Rows never move, so
+ * readers can refer to them by number. Each row has the `version` of its last change, so readers can ask for
+ * only what is new.
  */
 import type { AttemptId } from "@fanfold/scheduler";
 import type { StoredColumns } from "./stored-history.js";
@@ -15,7 +16,10 @@ export type AttemptState =
   | "lost"
   | "stopped";
 
-/** How an attempt stands, by number in the `state` column. `refused`: it finished, but another had won. */
+/**
+ * The attempt states, indexed by the values in the `state` column. `refused` means that it finished, but
+ * another attempt had won.
+ */
 export const attemptStates: readonly AttemptState[] = [
   "running",
   "won",
@@ -27,7 +31,7 @@ export const attemptStates: readonly AttemptState[] = [
   "stopped",
 ];
 
-/** What a row holds besides its identity; all absolute values. */
+/** The metrics that each row has, as absolute values. */
 export const metricColumns: readonly MetricColumn[] = [
   "recordsIn",
   "bytesIn",
@@ -86,7 +90,7 @@ export class AttemptColumns {
     this.touch(row);
   }
 
-  /** Rows that have changed after `version`, those that changed first in front; at most `limit`. */
+  /** Returns up to `limit` rows that changed after `version`, in the order of their changes. */
   changedSince(version: number, limit: number): number[] {
     const rows: number[] = [];
     for (let row = 0; row < this.length; row++) if (this.changed[row]! > version) rows.push(row);
@@ -99,7 +103,7 @@ export class AttemptColumns {
     this.changed[row] = this.version;
   }
 
-  /** Returns the used part of each column, which changes with it. */
+  /** Returns views of the used part of each column, not copies. */
   stored(): StoredColumns {
     const { length, version, metrics } = this;
     return {

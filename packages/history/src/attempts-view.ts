@@ -1,25 +1,28 @@
-/** Attempts in the form that travels: columns again, of the rows that are new to the reader. */
+/** The JSON form of attempts: columns of the rows that are new to the reader. */
 import { AttemptColumns, attemptStates, type MetricColumn, metricColumns } from "./attempt-columns.js";
 import type { JobHistory } from "./job-history.js";
 import { attemptsPerAnswerMax } from "./limits.js";
 
 export interface AttemptsView {
   readonly jobId: string;
-  /** Row numbers and versions mean something only to the replica that gave them; another has another name here. */
+  /** Identifies the replica that answered. Row numbers and versions are valid only for that replica. */
   readonly source: string;
-  /** Ask for what has changed since then. */
+  /** Pass this in the next request to get only later changes. */
   readonly version: number;
   readonly hasMore: boolean;
-  /** Rows there are in all. */
+  /** The total number of rows. */
   readonly total: number;
   readonly unrecorded: number;
-  /** By the numbers in the `worker` column. */
+  /** The worker ids, indexed by the values in the `worker` column. */
   readonly workers: readonly string[];
   readonly states: readonly string[];
   readonly rows: AttemptRows;
 }
 
-/** Each list has one entry a row. Times are in milliseconds since 1970, `null` where not known or not yet. */
+/**
+ * Each list has one entry per row. Times are in milliseconds since 1970, or `null` if unknown or still to
+ * come.
+ */
 export type AttemptRows = Readonly<
   Record<"row" | "stage" | "task" | "attempt" | "worker" | "slot" | "state" | MetricColumn, readonly number[]>
 > & { readonly startMs: readonly (number | null)[]; readonly endMs: readonly (number | null)[] };

@@ -50,7 +50,7 @@ export interface HistoryListener {
   eventAdded(event: HistoryEvent): void;
 }
 
-/** The texts of the steps towards the output; other states are shown by name. */
+/** The event text for each job state. */
 const stateTexts: Readonly<Record<JobState, string>> = {
   pending: "is pending",
   running: "is running",
@@ -93,7 +93,7 @@ export class ClusterHistory {
     return this.#index;
   }
 
-  /** Returns data that changes with the history: it must be written or copied at once. */
+  /** Returns the history's live data, which must be written or copied at once. */
   stored(): StoredHistory {
     const jobs = [...this.#jobs.values()].filter(({ jobId }) => this.#listener.isKnown(jobId));
     return {
@@ -108,7 +108,7 @@ export class ClusterHistory {
     };
   }
 
-  /** Goes on from a stored history. Call it before anything is observed. */
+  /** Continues from a stored history. Call it before anything is observed. */
   restore(stored: StoredHistory): void {
     this.#index = stored.index;
     this.#atMs = stored.atMs;
@@ -150,7 +150,7 @@ export class ClusterHistory {
 
   /** An order to start a task is being sent. */
   assigned(workerId: string, { attempt, pipeline }: TaskAssignment, atMs: number): void {
-    // Somebody looks at the stage: that is no part of the job.
+    // A preview of a stage is not part of the job.
     if (pipeline?.stage.steps?.shows !== undefined) return;
     this.#jobOf(attempt.jobId).started(attempt, workerId, atMs);
     this.#listener.attemptsChanged(attempt.jobId);
@@ -371,7 +371,7 @@ export class ClusterHistory {
     this.#hasNotEnded(jobId);
   }
 
-  /** Also of a failed job that goes on. */
+  /** Removes a job from the finished ones, because it was resumed or forgotten. */
   #hasNotEnded(jobId: string): void {
     const at = this.#ended.indexOf(jobId);
     if (at >= 0) this.#ended.splice(at, 1);

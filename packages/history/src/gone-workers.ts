@@ -1,6 +1,6 @@
 /**
- * Remembers the workers that are gone, and what became of their tasks. It learns this from the log alone, so every
- * replica knows the same, and a new leader too.
+ * Remembers departed workers, and what became of their tasks. It uses only the log, so all replicas have the
+ * same information.
  */
 import { type AttemptId, type Command, isFinalState, type TableEvent } from "@fanfold/scheduler";
 import { goneWorkersMax } from "./limits.js";
@@ -14,14 +14,14 @@ export interface GoneWorker {
   readonly losses: readonly LostTasks[];
 }
 
-/** What a job lost with a worker. */
+/** The tasks that a job lost with a worker. */
 export interface LostTasks {
   readonly jobId: string;
   /** Tasks that ran on the worker. */
   readonly running: number;
   /** Finished tasks whose output only this worker had and that are run again. */
   readonly finished: number;
-  /** Of both: how many have finished since, on other workers. */
+  /** How many of the lost tasks have since finished on other workers. */
   readonly redone: number;
 }
 
@@ -43,7 +43,7 @@ interface Worker {
 }
 
 export class GoneWorkers {
-  /** In the order of their first loss. Those without a time are still here. */
+  /** In the order of their first loss. Those without `goneMs` are still connected. */
   readonly #workers = new Map<string, Worker>();
 
   /** Returns those that are gone, the latest first. */

@@ -1,12 +1,12 @@
-/** What has happened, in a line each, for people to read. */
+/** Events of the history, each with one line of text for display. */
 import { eventTextMax } from "./limits.js";
 
 export type EventLevel = "info" | "warn" | "error";
 
 export interface HistoryEvent {
   /**
-   * `index.n`: the log index of the command that it came with (or the last one before it), and a number. Those that
-   * come from the log have the same id at every replica, so that a reader can go on at another one.
+   * `index.n`: the log index of the command that caused or preceded it, and a counter. Events from the log
+   * have the same id on every replica, so a reader can switch replicas.
    */
   readonly id: string;
   readonly atMs: number;
@@ -14,7 +14,7 @@ export interface HistoryEvent {
   readonly level: EventLevel;
   readonly jobId: string | null;
   readonly text: string;
-  /** Of an event that is one attempt's. */
+  /** Set if the event concerns one attempt. */
   readonly attempt?: {
     readonly stage: number;
     readonly task: number;
@@ -45,7 +45,7 @@ export class EventList {
   }
 }
 
-/** Orders ids as the log orders what they name. */
+/** Compares two event ids in log order. */
 export function compareEventIds(a: string, b: string): number {
   const [aIndex, aNumber] = partsOf(a);
   const [bIndex, bNumber] = partsOf(b);

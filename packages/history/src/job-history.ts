@@ -1,4 +1,4 @@
-/** What is remembered of one job: its attempts, its events, and where the bytes of its shuffles lie. */
+/** The history of one job: its attempts, its events, and the distribution of its shuffle bytes. */
 import { type AttemptId, formatAttemptId } from "@fanfold/scheduler";
 import { AttemptColumns, type AttemptState, attemptStates, metricColumns } from "./attempt-columns.js";
 import { EventList } from "./history-event.js";
@@ -24,15 +24,17 @@ export class JobHistory {
   readonly events: EventList = new EventList(eventsPerJobMax);
   /** Ids of the workers that the attempts name by number. */
   readonly workers: string[] = [];
-  /** Attempts that came when there was no more room. */
+  /** The number of attempts that were not recorded because of the limits. */
   unrecorded = 0;
-  /** Whether rows were given up, to make room for other jobs. */
+  /** Whether its rows were dropped to make room for other jobs. */
   isEvicted = false;
   readonly #lanes: SlotLanes;
   readonly #running = new Map<string, number>();
   readonly #adopted = new Set<string>();
   readonly #workerIndexes = new Map<string, number>();
-  /** Failed attempts can be reported again by a new leader's log; one row each. */
+  /**
+   * The failed attempts that have a row. A new leader may log a failure again, which must not add another.
+   */
   readonly #endedBadly = new Set<string>();
   readonly #shuffles = new Map<number, ShuffleMatrix>();
 
@@ -69,7 +71,7 @@ export class JobHistory {
     }
   }
 
-  /** The workers have kept running it while no coordinator was there. */
+  /** Marks a restored attempt as running, because its worker continued while the coordinator was down. */
   #goesOn(row: number): void {
     const { stage, task, attempt, epoch, worker, slot, endMs } = this.attempts;
     const id = { stage: stage[row]!, task: task[row]!, attempt: attempt[row]!, epoch: epoch[row]! };
@@ -84,7 +86,7 @@ export class JobHistory {
     this.#running.set(key, this.attempts.add(id, this.#workerIndex(workerId), slot, startMs));
   }
 
-  /** It has ended, and its slot is free; the log will say what its result is worth. */
+  /** Records that an attempt has ended and freed its slot. Its outcome is set when the log decides it. */
   reported(id: AttemptId, workerId: string, atMs: number): void {
     const row = this.#running.get(formatAttemptId(id));
     if (row === undefined || !Number.isNaN(this.attempts.endMs[row]!)) return;
@@ -93,7 +95,9 @@ export class JobHistory {
     this.#lanes.release(workerId, this.attempts.slot[row]!, atMs);
   }
 
-  /** It was started under another leader, some time ago; when, it says when it ends. */
+  /**
+   * Records an attempt that another leader started. Its true start is computed when it reports its duration.
+   */
   adopted(id: AttemptId, workerId: string, seenMs: number): void {
     this.started(id, workerId, seenMs);
     this.#adopted.add(formatAttemptId(id));
@@ -121,7 +125,10 @@ export class JobHistory {
     return this.#running.has(formatAttemptId(id));
   }
 
-  /** An attempt that nobody saw starting gets the time it says that it took. Gives its start, if there is a row for it. */
+  /**
+   * Records an attempt's outcome, and returns its start if it has a row. An unknown start is derived from the
+   * reported duration.
+   */
   ended(id: AttemptId, workerId: string, end: AttemptEnd): number | undefined {
     const key = formatAttemptId(id);
     const row = this.#running.get(key) ?? this.#lateRow(id, key, workerId, end);
@@ -138,7 +145,9 @@ export class JobHistory {
     return this.attempts.startMs[row];
   }
 
-  /** The job is over, or its workers belong to another leader: whatever still runs here has been stopped. */
+  /**
+   * Marks all running attempts as stopped, because the job is over or its workers now follow another leader.
+   */
   stopAll(endMs: number): void {
     for (const row of this.#running.values()) {
       const reportedMs = this.attempts.endMs[row]!;
@@ -151,7 +160,7 @@ export class JobHistory {
     this.#running.clear();
   }
 
-  /** Gives up the attempts; the events stay. */
+  /** Drops the attempts, and keeps the events. */
   evict(): void {
     if (this.isEvicted) return;
     this.unrecorded += this.attempts.length;

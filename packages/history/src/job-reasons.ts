@@ -1,6 +1,6 @@
 /**
- * Says in words what a job waits for, from what the leader tells of it and of the cluster. Decides only: the command
- * (`fanfold why`) and the page ask for it and show it.
+ * Explains what a job is waiting for, from the summaries of the job and the cluster. `fanfold why` and the
+ * web page show the result.
  */
 import {
   type JobSummary,
@@ -12,7 +12,7 @@ import {
 import { type QuorumView, quorumState, quorumText } from "./quorum-text.js";
 
 export interface Reason {
-  /** For programs; stable. */
+  /** A stable code for programs. */
   readonly code:
     | "ended"
     | "noQuorum"
@@ -39,7 +39,7 @@ export interface Reason {
   readonly text: string;
 }
 
-/** What is looked at of the cluster. */
+/** The part of the cluster's summary that is used here. */
 export interface ReasonCluster extends QuorumView {
   readonly workers: readonly ReasonWorker[];
 }
@@ -53,23 +53,23 @@ export interface ReasonWorker {
 }
 
 export interface ReasonSources {
-  /** Undefined when nobody leads, and nobody can tell. */
+  /** Undefined if there is no leader to ask. */
   readonly job: JobSummary | undefined;
   readonly cluster: ReasonCluster;
-  /** What is said of the job's latest failed attempt. */
+  /** The description of the job's latest failed attempt. */
   readonly lastFailure: string | undefined;
   readonly nowMs: number;
-  /** How whoever shows it writes figures. */
+  /** The caller's formatting of numbers. */
   readonly figures: ReasonFigures;
 }
 
 export interface ReasonFigures {
   count(value: number): string;
-  /** Of milliseconds. */
+  /** Formats milliseconds. */
   duration(ms: number): string;
 }
 
-/** What holds the job up comes first, then what slows it, then what may. */
+/** Returns the reasons, most serious first: what blocks the job, what slows it, and what might. */
 export function jobReasons(sources: ReasonSources): Reason[] {
   const { job, cluster } = sources;
   if (quorumState(cluster) !== "led") {
@@ -123,7 +123,7 @@ function holdUps(job: JobSummary, sources: ReasonSources): Reason[] {
     return [{ code: "preparing", text: "all tasks are done; the output is being assembled" }];
   }
   if (state === "committing") return [{ code: "publishing", text: "the output is being published" }];
-  // Of the many stages of a pipeline, the next one says enough.
+  // Among the stages that have not started, show only the next one.
   const next = job.stages.find(({ startedMs, isSkipped }) => startedMs === null && isSkipped !== true);
   const shown = job.stages.filter(
     (stage) => stage === next || (stage.startedMs !== null && !stage.isSkipped),
@@ -225,7 +225,7 @@ function ordinal(n: number): string {
   return `${n}${suffix}`;
 }
 
-/** Also of a job that has ended: it says what made it slow. */
+/** Reports heavy keys. This applies to finished jobs too, to explain why they were slow. */
 function skews({ stages }: JobSummary): Reason[] {
   return stages.flatMap((stage) => {
     const from = stage.name === undefined ? "" : ` from ${stageLabel(stage)}`;

@@ -1,6 +1,6 @@
 /** Turns a CPU profile into a call tree, a list of hot functions, and a `.cpuprofile` file, for the page and the terminal. */
 
-/** The shapes of package `protocol`, which this one does not import. */
+/** The same shape as in package `protocol`, which this package may not import. */
 export interface SampledFunction {
   readonly name: string;
   readonly url: string;
@@ -32,7 +32,10 @@ export interface CallNode extends FunctionSamples {
 
 const engineFrame: SampledFunction = { name: "Fanfold", url: "", line: 0, column: 0, origin: "fanfold" };
 
-/** With `foldsEngine`, each run of Fanfold's own calls, and of Node's that are not the user's, is one node. */
+/**
+ * Builds the call tree. With `foldsEngine`, consecutive calls within Fanfold, and Node's calls on its behalf,
+ * become one node.
+ */
 export function callTree({ frames, nodes, samples }: Samples, foldsEngine: boolean): CallNode {
   const root: CallNode = { frame: frames[nodes[0]!.frame]!, self: 0, total: 0, children: [] };
   const parents = new Map<CallNode, CallNode>();

@@ -1,4 +1,4 @@
-/** Sums up many numbers in a few. */
+/** Quantiles and histograms of a list of numbers. */
 
 export interface Quantiles {
   readonly count: number;
@@ -12,7 +12,7 @@ export interface Quantiles {
 }
 
 export interface Histogram {
-  /** Where each bar begins; one more than there are counts, the last is the end. */
+  /** The start of each bar, followed by the end of the last. */
   readonly edges: readonly number[];
   readonly counts: readonly number[];
 }
@@ -20,7 +20,7 @@ export interface Histogram {
 const bars = 24;
 const alikeShare = 0.01;
 
-/** Values by rank (nearest rank, so each is one that occurs); all 0 of nothing. */
+/** Returns nearest-rank quantiles, so each is a value that occurs. All are 0 for an empty list. */
 export function quantilesOf(values: Float64Array): Quantiles {
   const sorted = values.slice().sort();
   const count = sorted.length;
@@ -39,7 +39,7 @@ export function histogramOf(values: Float64Array): Histogram {
     min = Math.min(min, value);
     max = Math.max(max, value);
   }
-  // Values that differ by less than this are one bar: two towers would look like two kinds of tasks.
+  // Nearly equal values get one bar, because two peaks would suggest two kinds of tasks.
   const used = max - min <= Math.abs(max) * alikeShare ? 1 : bars;
   const width = (max - min) / used || 1;
   const counts = new Array<number>(used).fill(0);

@@ -5,7 +5,7 @@
 
 export interface QuorumView {
   readonly leader: string | null;
-  /** Below 0: too few can be reached. */
+  /** Negative if too few coordinators can be reached. */
   readonly toleratedFailures: number;
   readonly replicas: readonly QuorumReplica[];
 }
@@ -35,7 +35,7 @@ export function quorumState({ leader, toleratedFailures, replicas }: QuorumView)
   return replicas.length - away >= quorumOf(replicas) ? "connecting" : "outOfReach";
 }
 
-/** A sentence for people. */
+/** Describes the state of the quorum in one sentence. */
 export function quorumText(view: QuorumView): string {
   const { toleratedFailures: left, replicas } = view;
   const reached = `${replicas.filter(({ reachable }) => reachable).length} of ${replicas.length} coordinators can be reached`;
@@ -59,7 +59,10 @@ function quorumOf(replicas: readonly QuorumReplica[]): number {
   return Math.floor(replicas.length / 2) + 1;
 }
 
-/** One that is heard, but does not hear this one yet, is there: after a start, each direction has its own link. */
+/**
+ * Whether a replica is down. One that is heard but does not hear this one yet is not, because each direction
+ * connects separately after a start.
+ */
 function isAway({ reachable, role, problem }: QuorumReplica): boolean {
   if (role === "halted") return true;
   return !reachable && problem !== null && (role === undefined || role === "unknown");

@@ -1,6 +1,6 @@
 /**
- * How many bytes of a map stage's output lie where, and for which partition: a row a worker, a column a partition or
- * a group of neighbouring ones. An uneven column is a hot key; an uneven row is a worker that holds too much.
+ * The bytes of a map stage's output, with one row per worker and one column per partition or group of
+ * partitions. A heavy column means a hot key, and a heavy row a worker that holds too much.
  */
 import { decodeSize, partitionsPerGroup } from "@fanfold/scheduler";
 import { shuffleWorkersMax } from "./limits.js";
@@ -8,9 +8,9 @@ import { shuffleWorkersMax } from "./limits.js";
 export interface ShuffleMatrixView {
   readonly stage: number;
   readonly partitions: number;
-  /** Partitions in each column but perhaps the last. */
+  /** The number of partitions per column. The last column may have fewer. */
   readonly partitionsPerColumn: number;
-  /** By row. */
+  /** The worker of each row. */
   readonly workers: readonly string[];
   /** Bytes, row by row; each column is a group of partitions. */
   readonly bytes: readonly (readonly number[])[];

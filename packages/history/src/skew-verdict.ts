@@ -1,7 +1,7 @@
 /**
- * Says in words whether a stage's tasks are even, and if not, whether the data or the machine is to blame. A task that
- * takes long for what it reads sits on a slow worker; one that reads much is skew in the data, which no faster worker
- * cures.
+ * Describes whether a stage's tasks take similar times and, if not, whether the data or a machine is the
+ * cause. A task that is slow for its input size ran on a slow worker. A task with a large input means skewed
+ * data, which a faster worker does not fix.
  */
 import type { Quantiles } from "./quantiles.js";
 
@@ -20,22 +20,22 @@ export interface SkewVerdict {
 
 /** Fewer tasks than this have no usual duration to compare with. */
 const tasksMin = 4;
-/** The slowest task against the median: below this nobody would call it skew. */
+/** The minimum ratio of the slowest task to the median that counts as skew. */
 const skewRatioMin = 2;
-/** Differences shorter than this do not matter to anybody. */
+/** Differences shorter than this are ignored. */
 const slackMsMin = 250;
 /** Reading this much more than the median explains a long task. */
 const sizeRatioMin = 1.5;
-/** Of a worker's tasks' medians against the stage's. */
+/** The minimum ratio of a worker's median task time to the stage's that makes it a slow worker. */
 const workerRatioMin = 1.5;
 
-/** Returns how many times the median the slowest task took; undefined where nobody would call that skew. */
+/** Returns the ratio of the slowest task to the median; undefined if that does not count as skew. */
 export function skewRatio({ count, max, p50 }: Pick<Quantiles, "count" | "max" | "p50">): number | undefined {
   const ratio = max / Math.max(1, p50);
   return count < tasksMin || ratio < skewRatioMin || max - p50 < slackMsMin ? undefined : ratio;
 }
 
-/** `pieces`: how many tasks read each partition, where it is not one for all. */
+/** Judges the skew of a stage. `pieces` is the number of tasks per partition, if any was split. */
 export function skewVerdict(
   { kind, pieces }: { readonly kind: "sample" | "map" | "reduce"; readonly pieces?: readonly number[] },
   tasks: readonly FinishedTask[],

@@ -1,12 +1,12 @@
 /**
- * Which of a worker's slots an attempt is drawn in. Workers do not say; an attempt takes the lowest slot that is free
- * when it starts, so a worker never shows more rows than it ever ran attempts at a time.
+ * Assigns each attempt to a lane in its worker's timeline. Workers do not report slots, so an attempt takes
+ * the lowest free lane. A worker thus never shows more lanes than it ran attempts at once.
  */
 export class SlotLanes {
   /** By worker: until when each lane is taken; Infinity while an attempt runs in it. */
   readonly #lanes = new Map<string, number[]>();
 
-  /** For an attempt that starts now. */
+  /** Takes a lane for an attempt that starts now. */
   take(workerId: string, startMs: number): number {
     const lanes = this.#of(workerId);
     const free = lanes.findIndex((until) => until <= startMs);
@@ -15,7 +15,7 @@ export class SlotLanes {
     return lane;
   }
 
-  /** For an attempt that was running when this process started. */
+  /** Reserves the lane of an attempt that was running when this process started. */
   hold(workerId: string, lane: number): void {
     const lanes = this.#of(workerId);
     while (lanes.length < lane) lanes.push(Number.NEGATIVE_INFINITY);
@@ -27,7 +27,10 @@ export class SlotLanes {
     if (lane < lanes.length) lanes[lane] = endMs;
   }
 
-  /** For an attempt that is heard of when it has ended: the lane that has been free for the shortest time. */
+  /**
+   * Finds a lane for an attempt that is first seen after it ended: the one that has been free for the
+   * shortest time.
+   */
   place(workerId: string, startMs: number, endMs: number): number {
     const lanes = this.#of(workerId);
     let best = -1;

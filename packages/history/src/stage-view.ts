@@ -1,4 +1,4 @@
-/** One stage in figures: how long its tasks took, how much they read, and what to make of it. */
+/** The statistics of one stage: the durations and input sizes of its tasks, and a verdict on skew. */
 import { attemptStates } from "./attempt-columns.js";
 import type { JobHistory } from "./job-history.js";
 import { type Histogram, histogramOf, type Quantiles, quantilesOf } from "./quantiles.js";
@@ -13,14 +13,17 @@ export interface StageView {
   readonly jobId: string;
   readonly stage: number;
   readonly kind: "sample" | "map" | "reduce";
-  /** Of winning attempts whose start is known. */
+  /** The durations of the winning attempts whose start is known. */
   readonly durationsMs: Distribution;
   readonly bytesIn: Distribution;
   readonly recordsIn: Distribution;
   readonly verdict: SkewVerdict;
   readonly slowest: readonly FinishedTask[];
   readonly byState: Readonly<Record<string, number>>;
-  /** Finished attempts that are not in these figures, since there was no room for them or they were before this replica's time. */
+  /**
+   * The number of finished attempts that these figures omit, because of the limits or because they predate
+   * this replica.
+   */
   readonly missing: number;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The history as plain data, for a file. The log is cut behind snapshots of the job table, which have no attempts and
- * events, so a replica that starts again cannot get them from there.
+ * The history as plain data, for a file. A restarted replica cannot rebuild it from the log, which is
+ * truncated after snapshots that contain no attempts or events.
  */
 import type { AttemptColumns } from "./attempt-columns.js";
 import type { Term } from "./cluster-history.js";
@@ -8,7 +8,10 @@ import type { StoredWorkers } from "./gone-workers.js";
 import type { HistoryEvent } from "./history-event.js";
 import type { StoredShuffle } from "./shuffle-matrix.js";
 
-/** Changes with the shape of {@link StoredHistory}. Another format is not read: only the display is poorer without it. */
+/**
+ * Raise it when the shape of {@link StoredHistory} changes. Other formats are ignored, which only affects the
+ * display.
+ */
 export const storedHistoryFormat = 1;
 
 export interface StoredHistory {
