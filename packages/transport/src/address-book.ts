@@ -67,7 +67,10 @@ export class AddressBook {
       this.#memory?.write(this.#given, cluster);
   }
 
-  /** The token is sent to every address. So none may mean another machine from here, or lack the encryption of the given ones. */
+  /**
+   * Whether a learned address is safe to send the token to. It must not be a wildcard, another machine's
+   * loopback, or less encrypted than the given addresses.
+   */
   #isUsable(url: string): boolean {
     if (isWildcardUrl(url) || (url.startsWith("ws:") && this.#given.some((each) => each.startsWith("wss:"))))
       return false;
@@ -80,7 +83,7 @@ function areRelated(a: ClusterMembers, b: ClusterMembers): boolean {
   return [b.clusterId, ...b.formerClusters].some((name) => name !== null && names.includes(name));
 }
 
-/** Returns `ws://[::1]:7101` as `::1`. */
+/** Returns the host of a URL: `::1` for `ws://[::1]:7101`. */
 export function hostOfUrl(url: string): string {
   return hostNameOf(url.replace(/^\w+:\/\//, "").replace(/\/.*$/, ""));
 }

@@ -118,7 +118,7 @@ function identityCheck({ tls, believedRole }: DialOptions): typeof checkServerId
   };
 }
 
-/** Returns `http://h:1/` and `h:1` as `ws://h:1`. */
+/** Normalizes an address: `http://h:1/` and `h:1` become `ws://h:1`. */
 export function webSocketUrl(url: string): string {
   const withScheme = /^[a-z]+:\/\//i.test(url) ? url : `ws://${url}`;
   return withScheme.replace(/^http/i, "ws").replace(/\/+$/, "");

@@ -1,6 +1,6 @@
 /**
- * A folder belongs to one process: two coordinators that append to one log would each destroy what the other has
- * acknowledged.
+ * Locks a data folder for one process. Two coordinators that append to one log would destroy each other's
+ * acknowledged records.
  *
  * The lock is a pair of sockets, which the kernel closes with the process, however that ends. One has a path in the
  * folder (`owner-socket.ts`), and also keeps out processes of other containers that share the volume. The other is named
@@ -15,15 +15,15 @@ import { leaveFolder, type Ownership, ownFolder } from "./owner-socket.js";
 
 /** Held until it is released or the process ends. */
 export interface FolderLock {
-  /** Whom it does not keep out, for the log; undefined where it keeps out everybody. */
+  /** Describes which processes the lock cannot exclude, for the log; undefined if it excludes all. */
   readonly gap?: string;
   release(): Promise<void>;
 }
 
-/** In the data folder; holds nothing but the owner's socket. */
+/** The subfolder of the data folder that holds the owner's socket. */
 const lockDir = "lock";
 
-/** Makes the folder if it is not there, and locks it. @throws `USAGE` when another process has it. */
+/** Creates the folder if it is missing, and locks it. @throws `USAGE` if another process holds the lock. */
 export async function lockFolder(dir: string): Promise<FolderLock> {
   const abstractName = abstractNameOf(dir);
   if (process.platform !== "linux") return { release: () => Promise.resolve() };
@@ -73,7 +73,9 @@ async function listenAt(name: string, dir: string): Promise<Server> {
   return server.unref();
 }
 
-/** Through an open handle, the path is short however deep the folder lies. */
+/**
+ * Locks the folder through an open handle, which keeps the socket's path short however deep the folder is.
+ */
 async function ownThroughHandle(dir: string): Promise<Ownership | undefined> {
   mkdirSync(dir, { recursive: true });
   const handle = openSync(dir, "r");

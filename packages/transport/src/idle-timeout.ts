@@ -1,4 +1,7 @@
-/** A timeout for silence instead of duration: a large message over a slow line must not fail. */
+/**
+ * An idle timeout, which limits silence instead of total time, so that a large message on a slow network does
+ * not fail.
+ */
 import type { Cancel, Clock } from "./surroundings.js";
 
 /** Calls back once when nothing has moved for `limitMs`, that is, `movedBytes` has not changed in that time. */

@@ -1,6 +1,6 @@
 /**
- * The in-memory twin of a WebSocket: a pair of links in one process. Messages still go through the codec, so that
- * what cannot travel over the wire cannot travel here either; they arrive when `deliver` is called, in order.
+ * A pair of links within one process. Messages still go through the codec, so anything that could not cross a
+ * network fails here too. They arrive in order when `deliver` is called.
  */
 import { FanfoldError } from "@fanfold/job";
 import type { Codec, Link, LinkHandlers } from "./ports.js";
@@ -8,7 +8,7 @@ import type { Codec, Link, LinkHandlers } from "./ports.js";
 export interface InMemoryPair<A, B> {
   readonly left: Link<A>;
   readonly right: Link<B>;
-  /** Hands over everything sent so far, and what is sent meanwhile; returns how many messages that were. */
+  /** Delivers all queued messages, including those sent meanwhile, and returns their number. */
   deliver(): number;
 }
 
@@ -28,8 +28,8 @@ export function connectInMemory<A, B>(
     if (state.isAwake) wake?.(deliverPresent);
   };
   /**
-   * What is sent meanwhile waits: two ends that keep answering each other must not hold up everybody else. So does what follows a
-   * message whose receiver throws.
+   * Deliver only the messages that are queued now, so that two ends that keep answering each other cannot
+   * block the process. If a handler throws, the remaining messages also wait for the next call.
    */
   const deliverPresent = (): void => {
     try {
@@ -73,7 +73,7 @@ export function connectInMemory<A, B>(
     close,
     cut: close,
     bufferedBytes: 0,
-    // Here messages come whole, and tell by themselves.
+    // Messages arrive whole here, so there is no partial progress to report.
     receivedBytes: 0,
     transferredBytes: 0,
     pendingBytes: () => 0,

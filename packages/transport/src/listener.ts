@@ -27,7 +27,7 @@ const requestTimeoutMs = 10_000;
 /** Further connections are refused. A laptop, or a fleet of 2,000 workers, needs fewer. */
 const connectionsMax = 10_000;
 
-/** How often connections are checked for that. */
+/** How often connections are checked for that timeout. */
 const connectionCheckMs = 1_000;
 /** Our own requests have some 300 bytes of headers. */
 const headerBytesMax: number = 8 * 1024;
@@ -57,7 +57,7 @@ export interface ListenOptions {
   readonly protocolVersion?: number;
   /** Called once for each peer that is refused, and again if it was accepted in between. */
   readonly onRefused?: (refused: RefusedPeer) => void;
-  /** The message rates that links may have. Default `linkRates`. */
+  /** The rate limits of links. Default `linkRates`. */
   readonly rates?: Partial<Readonly<Record<Access, RateLimit>>>;
   /** Called for each link that is closed because of what its peer sent, or did not send. */
   readonly onLinkCut?: (cut: LinkCut) => void;

@@ -1,11 +1,11 @@
 /**
- * Decides whether a peer says more than it may: a token bucket (Turner, "New directions in communications", 1986).
+ * Limits a peer's message rate with a token bucket (Turner, "New directions in communications", 1986).
  *
- * Intuition: a bucket holds `burst` tokens and is filled at `perSecond`; whatever is said takes one. Short storms pass,
- * such as a worker that reports all it has after a new leader was found; who goes on like that finds it empty.
+ * The bucket holds `burst` tokens and refills at `perSecond`, and each message takes one. So short bursts
+ * pass, as when a worker reports everything to a new leader, but a sustained flood does not.
  *
- * The rates are some ten times what the busiest honest peer of each kind was measured to need. They are there so that
- * one link cannot take the process from all others, and not to share anything fairly.
+ * The rates are about ten times the measured need of the busiest legitimate peer of each kind. They keep one
+ * link from starving all others, and are not meant for fair sharing.
  */
 import type { Access } from "./roles.js";
 
@@ -14,23 +14,26 @@ export interface RateLimit {
   readonly burst: number;
 }
 
-/** Messages and pings of one link, by what its route is for. */
+/** The limits on messages and pings per link, by the access level of its route. */
 export const linkRates: Readonly<Record<Access, RateLimit>> = {
   open: { perSecond: 100, burst: 200 },
-  // A client asks, waits, and asks again; a program that submits thousands of jobs still keeps below this.
+  // A client waits for its answers, so even one that submits thousands of jobs stays below this.
   read: { perSecond: 2_000, burst: 10_000 },
   control: { perSecond: 2_000, burst: 10_000 },
-  // Reports of short tasks, heartbeats, lines of jobs.
+  // Enough for the reports of short tasks, heartbeats and log lines.
   work: { perSecond: 10_000, burst: 50_000 },
-  // Every command of the log, and its answer, at the rate of a fast disk.
+  // Enough for every log command and its answer, at the rate of a fast disk.
   replicate: { perSecond: 50_000, burst: 200_000 },
   // A chunk of a megabyte is one message.
   fetch: { perSecond: 10_000, burst: 20_000 },
-  // A job's code may log as fast as it can. It is slowed down, not cut off: see `throttledAccess`.
+  // A job's code may log as fast as it can. It is throttled instead of disconnected; see `throttledAccess`.
   execute: { perSecond: 20_000, burst: 100_000 },
 };
 
-/** Links of these are not read from while they are over their rate: who is at the other end is ours, and may wait. */
+/**
+ * Links with these access levels are paused instead of closed when they exceed their rate, because the peer
+ * is Fanfold's own process.
+ */
 export const throttledAccess: ReadonlySet<Access> = new Set(["execute"]);
 
 export class MessageRate {
@@ -47,7 +50,7 @@ export class MessageRate {
   /** Takes a token; false when there is none. */
   take(nowMs: number): boolean {
     const { perSecond, burst } = this.#limit;
-    // A clock that went back fills nothing.
+    // A clock that was set back adds no tokens.
     const passedMs = Math.max(0, nowMs - this.#filledMs);
     this.#tokens = Math.min(burst, this.#tokens + (passedMs * perSecond) / 1_000);
     this.#filledMs = nowMs;

@@ -1,6 +1,6 @@
 /**
- * The network of a cluster that is a single process: links between its own parts stay in memory, and skip the handshake and frames of a
- * WebSocket, which are a tenth of a small job. Whoever comes from outside, as executors do, is served as ever.
+ * The network of an embedded cluster. Links within the process stay in memory and skip WebSocket handshakes
+ * and frames, which take a tenth of a small job's time. Other processes, such as executors, connect as usual.
  */
 import { FanfoldError } from "@fanfold/job";
 import { dial } from "./dial.js";
@@ -14,7 +14,7 @@ import { isSameToken } from "./token.js";
 interface Endpoint {
   readonly options: ListenOptions;
   readonly routes: readonly Route[];
-  /** Ends of links that are open. */
+  /** The functions that close the open links. */
   readonly closers: Set<(reason: string) => void>;
 }
 
@@ -43,7 +43,7 @@ export function nearNetwork(): Network {
   };
 }
 
-/** Who holds the token, if the route is open to them: as a listener decides. */
+/** Returns the token's holder if the route admits it, by the same rules as a listener. */
 function peerOf({ token, access }: Route, shown: string, { authenticator }: ListenOptions): Peer | undefined {
   if (authenticator === undefined || access === undefined || access === "execute")
     return isSameToken(shown, token) ? { role: "admin", name: undefined, expiresMs: undefined } : undefined;
@@ -84,7 +84,7 @@ function connect<In, Out>(
           onClose: (reason) => theirs?.onClose(reason),
         },
       },
-      // As over a network: nothing is heard while it is being said.
+      // Deliver asynchronously, as a network does.
       (deliver) => void setImmediate(deliver),
     );
     theirs = open(pair.right as unknown as Link<never>) as unknown as LinkHandlers<Out>;

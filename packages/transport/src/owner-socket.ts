@@ -1,11 +1,13 @@
 /**
  * Decides which process owns a folder, among all that see it, whatever network and mount namespaces they are in.
  *
- * Intuition: an owner listens on a Unix socket in the folder, which any process that sees the folder can connect to,
- * and which the kernel closes with its process. The file of a dead owner stays behind, and replacing it would be a race:
- * two starters could both find it dead, and the slower one would remove the lock of the faster one. So nothing is replaced.
- * Each owner's socket has the next higher number, linked to that name only when it is listening; `link` fails for all but
- * one. The highest number is never removed, so a process that was slow in between finds that it has been overtaken.
+ * The owner listens on a Unix socket in the folder. Any process that sees the folder can connect to it, and
+ * the kernel closes it when its process ends. A dead owner's file stays behind. Replacing it would be a race:
+ * two processes could both find it dead, and the slower would remove the lock of the faster.
+ *
+ * So nothing is replaced. Each owner links its listening socket to the next higher number, and `link`
+ * succeeds for only one process. The highest number is never removed, so a slow process notices that it has
+ * been overtaken.
  *
  * Nothing here may call `stat` on a socket, as `rmSync` does: `require` stops following symbolic links after that
  * (nodejs/node#51142), in this whole process, which may be a user's.
@@ -15,7 +17,7 @@ import { chmodSync, existsSync, linkSync, readdirSync, renameSync, unlinkSync, w
 import { connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
 
-/** Everybody who may enter the folder may ask whether its owner lives. */
+/** Anyone who can enter the folder may test whether its owner is alive. */
 const socketMode = 0o666;
 
 export interface Ownership {
@@ -26,10 +28,10 @@ export interface Ownership {
 }
 
 /**
- * Makes this process the owner of the folder; undefined when another process is. `dir` has a short path: a socket's may
- * have 107 bytes.
+ * Makes this process the owner of the folder. Returns undefined if another process is. `dir` must be short,
+ * because a socket's path is limited to 107 bytes.
  *
- * @throws what the system says when the file system has no sockets or hard links.
+ * @throws the system's error if the file system has no sockets or hard links.
  */
 export async function ownFolder(dir: string): Promise<Ownership | undefined> {
   const own = join(dir, randomUUID());
@@ -49,8 +51,8 @@ export async function ownFolder(dir: string): Promise<Ownership | undefined> {
 }
 
 /**
- * To be called before an owner closes its server. The name stays, since it is the highest number, but becomes that of an
- * empty file: whoever removes the folder then meets no socket.
+ * Replaces the owner's socket with an empty file; call it before closing the server. The name must stay
+ * because it is the highest number, but code that removes the folder must not meet a socket.
  */
 export function leaveFolder(dir: string, name: string): void {
   const empty = join(dir, randomUUID());
@@ -58,11 +60,11 @@ export function leaveFolder(dir: string, name: string): void {
     writeFileSync(empty, "");
     renameSync(empty, join(dir, name));
   } catch {
-    // The folder is gone or cannot be written: the socket of a dead owner says the same.
+    // The folder is gone or read-only. A leftover socket also shows that the owner is dead.
   }
 }
 
-/** Resolves to the name that is now this process's; undefined when another one is the owner. */
+/** Claims the next number, and returns it as a name; undefined if another process is the owner. */
 async function takeNumber(dir: string, own: string): Promise<string | undefined> {
   for (;;) {
     const latest = numbersIn(dir).at(-1) ?? 0;
@@ -72,7 +74,7 @@ async function takeNumber(dir: string, own: string): Promise<string | undefined>
       chmodSync(own, socketMode);
       linkSync(own, join(dir, name));
     } catch (error) {
-      // Somebody else was faster: is it still there?
+      // Another process took the number first. Check whether it is still alive.
       if (codeOf(error) === "EEXIST") continue;
       // A new owner has swept the folder.
       if (codeOf(error) === "ENOENT") return undefined;
@@ -110,7 +112,7 @@ function isNumber(name: string): boolean {
   return /^\d{1,15}$/.test(name);
 }
 
-/** Whether a process listens there: one that is frozen does, too. */
+/** Whether a process listens on the socket. A frozen process still does. */
 function isAlive(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(path, () => {
@@ -121,7 +123,7 @@ function isAlive(path: string): Promise<boolean> {
   });
 }
 
-/** What the kernel says of a socket without a process, and of one that was removed since it was listed. */
+/** The error codes for a socket without a process, and for one that was removed since it was listed. */
 const deadCodes: ReadonlySet<string | undefined> = new Set(["ECONNREFUSED", "ENOENT"]);
 
 function codeOf(error: unknown): string | undefined {

@@ -1,8 +1,8 @@
 /**
- * What a large message looks like on the way: parts that other messages may pass between, and the receiver's word on
- * each that has come. No ordinary frame begins as these do: it is msgpack, which never uses the first byte.
+ * The frames of large messages: parts, between which other messages may pass, and an acknowledgement for each
+ * part. They start with a byte that msgpack never uses, so they cannot be confused with ordinary frames.
  *
- * One byte of mark, one of kind, four of a number (big-endian), then the part's bytes.
+ * A frame has a marker byte, a kind byte, a big-endian 32-bit number, and then the part's bytes.
  */
 import { FanfoldError } from "@fanfold/job";
 
@@ -10,13 +10,16 @@ const mark = 0xc1;
 const headBytes = 6;
 const kinds = ["part", "lastPart", "taken"] as const;
 
-/** Least bytes of every part but the last: on a fast line they have more. Small enough for a slow line: an eighth of a second at 1 Mbit/s. */
+/**
+ * The minimum size of every part but the last; fast networks use larger parts. It takes an eighth of a second
+ * at 1 Mbit/s.
+ */
 export const partBytes: number = 16 * 1024;
 
 export type PartFrame =
-  /** `number` is that of the message, among those of this link and direction. */
+  /** `number` identifies the message within this link and direction. */
   | { readonly type: "part" | "lastPart"; readonly number: number; readonly bytes: Uint8Array }
-  /** The receiver has so many bytes more; every part is answered by one. */
+  /** Acknowledges one part of `count` bytes. */
   | { readonly type: "taken"; readonly count: number };
 
 export function isPartFrame(frame: Uint8Array): boolean {
@@ -24,8 +27,8 @@ export function isPartFrame(frame: Uint8Array): boolean {
 }
 
 /**
- * Whether a frame is only the progress of a large message. There are as many as its size demands: parts have a least size, and what
- * is confirmed was sent, or the link is closed.
+ * Whether a frame is an acknowledgement, or a part other than the last. These need no rate limit, because
+ * parts have a minimum size, and an unexpected acknowledgement closes the link.
  */
 export function isProgress(frame: Uint8Array): boolean {
   return isPartFrame(frame) && kinds[frame[1] ?? kinds.length] !== "lastPart";
@@ -49,21 +52,21 @@ export function decodePart(frame: Buffer): PartFrame {
   return type === "taken" ? { type, count: number } : { type, number, bytes: frame.subarray(headBytes) };
 }
 
-/** Puts messages together again. */
+/** Reassembles messages from their parts. */
 export class PartAssembler {
   readonly #bytesMax: number;
   readonly #messages = new Map<number, Uint8Array[]>();
   #bytes = 0;
 
-  /** `bytesMax`: of all messages that are not whole yet. */
+  /** `bytesMax` limits the total size of all incomplete messages. */
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
   }
 
-  /** The whole message when this was its last part. @throws `MESSAGE_INVALID` */
+  /** Adds a part. Returns the whole message if it was the last one. @throws `MESSAGE_INVALID` */
   add({ type, number, bytes }: Extract<PartFrame, { bytes: Uint8Array }>): Uint8Array | undefined {
     const isLast = type === "lastPart";
-    // Else a peer could make this process keep millions of parts with nothing in them.
+    // Otherwise a peer could make this process keep millions of empty parts.
     if (!isLast && bytes.length < partBytes) throw invalid(`A part has ${bytes.length} bytes.`);
     this.#bytes += bytes.length;
     if (this.#bytes > this.#bytesMax)

@@ -1,5 +1,6 @@
 /**
- * Decides what of a link's messages leaves when: small ones at once, large ones in parts with room between them.
+ * Schedules a link's outgoing messages. Small ones are sent at once, and large ones in parts, so that others
+ * can pass between them.
  *
  * Messages of one lane keep their order. Lanes do not wait for each other, and take turns part by part.
  */
@@ -12,12 +13,12 @@ export const wholeBytesMax: number = 4 * partBytes;
 
 interface Lane {
   readonly name: string;
-  /** What waits, in order; the first may be under way. */
+  /** The queued messages, in order. The first may be partly sent. */
   readonly frames: Uint8Array[];
-  /** Of the message under way. */
+  /** The number of the message that is being sent. */
   number: number;
   sentBytes: number;
-  /** What waits, and of large messages also what the other side has not taken. */
+  /** The queued bytes, plus the unacknowledged bytes of large messages. */
   pendingBytes: number;
 }
 
@@ -28,7 +29,7 @@ interface Sent {
 }
 
 export interface PartSenderOptions {
-  /** What the other side keeps of messages that are not whole yet. */
+  /** The receiver's limit on the total size of incomplete messages. */
   readonly bytesMax: number;
   readonly nowMs: () => number;
   readonly send: (frame: Uint8Array) => void;
@@ -37,14 +38,14 @@ export interface PartSenderOptions {
 export class PartSender {
   readonly #options: PartSenderOptions;
   readonly #window = new SendWindow();
-  /** Those with something that waits or was not taken; whose turn is next comes first. */
+  /** The lanes with queued or unacknowledged data, in round-robin order. */
   readonly #lanes = new Map<string, Lane>();
-  /** Parts that were not taken yet, the oldest first. */
+  /** The unacknowledged parts, oldest first. */
   readonly #onTheWay: Sent[] = [];
   #onTheWayBytes = 0;
   #waitingBytes = 0;
   #pendingBytes = 0;
-  /** Of the messages that are under way. */
+  /** The total size of the messages that are being sent. */
   #startedBytes = 0;
   #takenBytes = 0;
   #lastNumber = 0;
@@ -53,12 +54,12 @@ export class PartSender {
     this.#options = options;
   }
 
-  /** What the other side has taken of large messages, in all. */
+  /** The total acknowledged bytes of large messages. */
   get takenBytes(): number {
     return this.#takenBytes;
   }
 
-  /** What waits, and of large messages also what the other side has not taken; of one lane or of all. */
+  /** Returns the queued bytes plus the unacknowledged bytes of large messages, for one lane or for all. */
   pendingBytes(lane?: string): number {
     return lane === undefined ? this.#pendingBytes : (this.#lanes.get(lane)?.pendingBytes ?? 0);
   }
@@ -76,7 +77,7 @@ export class PartSender {
     this.#fill();
   }
 
-  /** The other side has so many bytes more. @throws `MESSAGE_INVALID` when it was not sent them. */
+  /** Processes the acknowledgement of a part. @throws `MESSAGE_INVALID` if no such part was sent. */
   taken(count: number): void {
     const sent = this.#onTheWay.shift();
     if (sent === undefined || sent.bytes !== count)
@@ -90,7 +91,7 @@ export class PartSender {
     this.#fill();
   }
 
-  /** Sends at once what waits in a lane: there will be no later. */
+  /** Sends everything that is queued in a lane at once, because the link is about to close. */
   flush(name: string): void {
     const lane = this.#lanes.get(name);
     while (lane !== undefined && lane.frames.length > 0) this.#sendPart(lane);
@@ -100,14 +101,17 @@ export class PartSender {
     while (this.#onTheWayBytes === 0 || this.#onTheWayBytes + this.#window.partBytes <= this.#window.bytes) {
       const lane = this.#next();
       if (lane === undefined) return;
-      // Behind the others.
+      // Move the lane to the end of the round-robin order.
       this.#lanes.delete(lane.name);
       this.#lanes.set(lane.name, lane);
       this.#sendPart(lane);
     }
   }
 
-  /** A message is begun when the other side can keep it beside those that are under way. */
+  /**
+   * Returns the next lane that may send. A new message starts only if the receiver has room for it besides
+   * the incomplete ones.
+   */
   #next(): Lane | undefined {
     for (const lane of this.#lanes.values()) {
       const bytes = lane.frames[0]?.length;
@@ -139,7 +143,7 @@ export class PartSender {
     this.#sendSmall(lane);
   }
 
-  /** Those that had to wait for a large one. */
+  /** Sends the small messages that were queued behind a large one. */
   #sendSmall(lane: Lane): void {
     for (
       let next = lane.frames[0];

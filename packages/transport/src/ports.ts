@@ -10,33 +10,36 @@ export interface Codec<In, Out> {
   /** Decodes without validating, for frames that this process has encoded itself. */
   decodeOwn?(frame: Uint8Array): In;
   /**
-   * Which messages keep their order: those of one lane. A large one travels in parts, and those of other lanes pass between
-   * them. Without it, every message travels whole, behind all before it.
+   * Returns a message's lane. Messages of one lane stay in order. Large ones are sent in parts, between which
+   * other lanes can pass. Without this function, all messages are sent whole and in order.
    */
   laneOf?(message: Out): string;
-  /** Of messages in parts that are not whole yet, together; default what a frame may have. */
+  /** The limit on the total size of incomplete messages. Default: the maximum frame size. */
   readonly messageBytesMax?: number;
 }
 
 export interface Link<Out> {
-  /** Queues a message. A message sent on a closed link is dropped: `onClose` has told, or will tell. */
+  /** Queues a message. On a closed link it is dropped; `onClose` reports the closure. */
   send(message: Out): void;
-  /** Says why, and closes. `onClose` is called once, also for a close from here. */
+  /** Closes the link, and sends the reason. `onClose` is called once in this case too. */
   close(reason: string): void;
-  /** Ends a link whose other side has not answered for too long: at once, without a farewell that nobody would take. */
+  /** Closes the link at once, without a closing handshake. Use it if the peer has stopped answering. */
   cut(reason: string): void;
-  /** Bytes accepted by `send` that the network has not taken; what back-pressure looks at. */
+  /** The bytes that `send` has accepted but the network has not taken yet. Use it for back-pressure. */
   readonly bufferedBytes: number;
   /**
-   * Bytes of large messages, and of what waits behind them, that were not given to the network or that the other side has
-   * not confirmed: of one lane, or of all. 0 where messages do not travel in parts.
+   * Returns the unsent or unacknowledged bytes of large messages and of those queued behind them, for one
+   * lane or for all. It is 0 on links that do not send parts.
    */
   pendingBytes(lane?: string): number;
-  /** Bytes that have come in, also of a message that is not whole yet: a link that moves slowly is not a silent one. */
+  /**
+   * The bytes received so far, including those of incomplete messages, so that a slow link is not mistaken
+   * for a silent one.
+   */
   readonly receivedBytes: number;
   /**
-   * Grows while a large message is on its way, in either direction, by what the receiver has. Whoever waits for it, or for
-   * the answer to it, waits no longer than this stands still.
+   * The delivered bytes of large messages, in both directions. Timeouts use it to wait as long as a transfer
+   * makes progress.
    */
   readonly transferredBytes: number;
   /** Resolves when `bufferedBytes` has fallen to `bytesMax` or below, or the link has closed. */
@@ -46,6 +49,6 @@ export interface Link<Out> {
 
 export interface LinkHandlers<In> {
   onMessage(message: In): void;
-  /** Exactly once. `reason` is for people. */
+  /** Called exactly once. `reason` is for display. */
   onClose(reason: string): void;
 }

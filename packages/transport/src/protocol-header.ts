@@ -1,6 +1,6 @@
 /**
- * Which protocol a dialler speaks: said in its request, so that two versions of Fanfold that could misread each other
- * part before the first message, whoever would have spoken first, and both can say why.
+ * The header with the dialler's protocol version. Incompatible versions disconnect before the first message,
+ * and both can report why.
  */
 import { FanfoldError } from "@fanfold/job";
 import { protocolVersion } from "@fanfold/protocol";
@@ -10,12 +10,12 @@ export const protocolHeader = "x-fanfold-protocol";
 /** "Upgrade Required" (RFC 9110, section 15.5.22). */
 export const mismatchStatus = 426;
 
-/** As a peer says it; a peer may say anything. */
+/** Validates the version in a peer's header, which is untrusted. */
 export function spokenProtocol(header: unknown): string {
   return typeof header === "string" && /^\d{1,9}$/.test(header) ? header : "unknown";
 }
 
-/** What two of different versions have to be told. */
+/** Returns the message for a version mismatch. */
 export function mismatchText(theirs: string, own: number = protocolVersion): string {
   return `protocol ${theirs} there, protocol ${own} here: the same version of Fanfold must run everywhere`;
 }

@@ -1,32 +1,35 @@
 /**
- * Who may do what: the one table that every route of every listener is checked against. What is not in it is refused.
+ * The access table, against which every route of every listener is checked. Anything that it does not allow
+ * is refused.
  */
 
-/** `admin` is whoever shows the cluster's secret itself; the others come from signed tokens and certificates. */
+/**
+ * `admin` is any holder of the cluster's secret. The other roles come from signed tokens and certificates.
+ */
 export const roles = ["admin", "coordinator", "worker", "client", "read-only", "segments"] as const;
 
 export type Role = (typeof roles)[number];
 
-/** Roles that a token or certificate can be made out to. */
+/** The roles for which a token or certificate can be issued. */
 export const grantedRoles = ["coordinator", "worker", "client", "read-only", "segments"] as const;
 
 export type GrantedRole = (typeof grantedRoles)[number];
 
-/** What a route lets those do who come in. */
+/** The access level that a route requires. */
 export type Access =
-  /** The page's files and the probes: they tell nothing about jobs. */
+  /** The web page's files and the health probes, which reveal nothing about jobs. */
   | "open"
-  /** Jobs, workers, logs, metrics: to look at. */
+  /** Read jobs, workers, logs and metrics. */
   | "read"
-  /** Submit, cancel, drain; and a job's code and parameters. */
+  /** Submit, cancel and drain, and read a job's code and parameters. */
   | "control"
-  /** Run tasks, and report how they went. */
+  /** Run tasks and report their results. */
   | "work"
   /** Take part in consensus. */
   | "replicate"
   /** Fetch map outputs, and leave copies of them. */
   | "fetch"
-  /** Be an executor: each daemon has a secret of its own for that, and no role will do. */
+  /** Connect as an executor. This needs the daemon's own secret, and no role allows it. */
   | "execute";
 
 export const accessTable: Readonly<Record<Access, readonly Role[]>> = {
@@ -39,12 +42,12 @@ export const accessTable: Readonly<Record<Access, readonly Role[]>> = {
   execute: [],
 };
 
-/** Somebody who has shown who they are. */
+/** An authenticated peer. */
 export interface Peer {
   readonly role: Role;
-  /** What the token or certificate calls its holder; for logs. */
+  /** The holder's name in the token or certificate, for logs. */
   readonly name: string | undefined;
-  /** The one job that the token is for, where it says so. */
+  /** The only job that the token is valid for, if it is restricted. */
   readonly job?: string | undefined;
   /** The key to which its certificate or token was given, by which it can be revoked. */
   readonly grant?: string | undefined;
@@ -52,7 +55,9 @@ export interface Peer {
   readonly expiresMs: number | undefined;
 }
 
-/** The HTTP status to refuse with: 401 for a stranger, 403 for a peer of another role; undefined lets in. */
+/**
+ * Returns 401 for an unauthenticated peer, 403 for a role without access, and undefined if access is allowed.
+ */
 export function authorize(access: Access, peer: Peer | undefined): 401 | 403 | undefined {
   if (access === "open") return undefined;
   if (peer === undefined) return 401;

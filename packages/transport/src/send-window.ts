@@ -1,42 +1,48 @@
 /**
- * Decides how much of large messages may be on its way at once: enough to use the line, too little to fill its queues,
- * in which every other message would have to wait.
+ * Limits the bytes of large messages in flight: enough to use the bandwidth, but too few to fill the
+ * network's queues, where all other messages would have to wait.
  *
- * Intuition: what is sent beyond what the line holds only waits, and shows as a longer time until it is taken. So the
- * window grows while that time is near the shortest that was seen, and shrinks as it grows: the rule of FAST TCP (Wei et
- * al., 2006) with LEDBAT's bound on the delay it causes (RFC 6817). TCP's own window would not do: it fills the queues,
- * and the kernel takes megabytes that nothing can overtake.
+ * Data beyond the network's capacity only queues, which lengthens the round trip. So the window grows while
+ * the round trip is near its minimum, and shrinks as it rises. This is the rule of FAST TCP (Wei et al.,
+ * 2006) with LEDBAT's bound on the added delay (RFC 6817). TCP's own window is not enough: it fills the
+ * queues, and the kernel buffers megabytes that nothing can overtake.
  */
 import { partBytes } from "./part-frame.js";
 
-/** How long parts may wait on their way for each other, and so hold up anything else. */
+/** The target queueing delay that parts may add for other messages. */
 const queueMs = 50;
 const partsPerWindow = 32;
 const firstBytes: number = 2 * partBytes;
-/** A line of 600 Mbit/s around the world. */
+/** The largest window: enough for 600 Mbit/s at a round trip around the world. */
 const bytesMax: number = 16 * 1024 * 1024;
-/** One part may be late for reasons of its own, such as a busy process; a queue delays all. */
+/**
+ * The minimum of this many round trips is used, because one part may be late for other reasons, such as a
+ * busy process.
+ */
 const recentTrips = 4;
-/** A clock's least step; some takings take less. */
+/** The lower bound of a measured round trip, which can be below the clock's resolution. */
 const tookMinMs = 0.01;
 
 export class SendWindow {
   #bytes = firstBytes;
   #leastMs = Number.POSITIVE_INFINITY;
   readonly #recentMs: number[] = [];
-  /** Until parts wait for each other for the first time, the window doubles in every round trip. */
+  /** The window doubles with every round trip until queueing is first detected. */
   #isStarting = true;
 
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** Of the next part: few parts on a fast line, and on any line a small share of what is on its way. */
+  /** The size of the next part. It grows with the window, so fast networks need few parts. */
   get partBytes(): number {
     return Math.max(partBytes, Math.floor(this.#bytes / partsPerWindow));
   }
 
-  /** So many bytes were taken so long after they were sent. `isWanted`: more would have been sent, had it been allowed. */
+  /**
+   * Records that `bytes` were acknowledged after `tookMs`. `isWanted` means that the window was limiting the
+   * sender.
+   */
   taken(bytes: number, tookMs: number, isWanted: boolean): void {
     this.#recentMs.push(Math.max(tookMs, tookMinMs));
     if (this.#recentMs.length > recentTrips) this.#recentMs.shift();

@@ -81,7 +81,10 @@ interface SigningKeys {
   readonly publicKey: string;
 }
 
-/** The latest signers. A process knows one secret but may have many nodes, each with its own authenticator. */
+/**
+ * A cache of the latest keys. A process has one secret but may have many nodes, each with its own
+ * authenticator.
+ */
 let lastKeys: SigningKeys | undefined;
 
 function keysOf(secret: string): SigningKeys {
@@ -127,7 +130,7 @@ export function readToken(token: string): TokenClaims {
   };
 }
 
-/** A holder of the secret may create tokens with other tools, so tokens without an end are refused. */
+/** Validates an optional name in a token, which a holder of the secret may have created with another tool. */
 function isNameOrNone(claim: unknown): claim is string | undefined {
   return claim === undefined || (typeof claim === "string" && claim.length <= 100);
 }

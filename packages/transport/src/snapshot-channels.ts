@@ -1,6 +1,6 @@
 /**
- * Carries the signals of cluster pictures over real links: the shell around `SnapshotNode`. A node has one; every link
- * of it is opened here before anything else passes, and everything that arrives is shown here first.
+ * Connects `SnapshotNode` to real links. Each node has one instance. Every link must be opened here before it
+ * is used, and every incoming message must be passed here first.
  */
 import {
   type MessageSummary,
@@ -18,25 +18,25 @@ import {
 } from "@fanfold/snapshot";
 
 export interface SnapshotChannelsOptions {
-  /** Unlike that of any other node. */
+  /** The node's id, unique in the cluster. */
   readonly id: string;
   readonly bornAfter?: readonly SnapshotName[];
 }
 
 export interface SnapshotChannelsHandlers {
-  /** The node's state as of now. */
+  /** Returns the node's current state. */
   recordState(): NodeState;
-  /** Bring this to the initiator. */
+  /** Must deliver this node's part to the initiator. */
   onPart(initiator: string, part: PicturePart): void;
   onAborted(snapshot: string, reason: string): void;
 }
 
-/** Most of the time nobody takes a picture: what a message is about need not be put into words. */
+/** A placeholder that saves summarizing each message while no snapshot is in progress. */
 const unseen: MessageSummary = { type: "unseen" };
 
 export interface OpenedChannel {
   readonly peer?: string;
-  /** Sends a signal on it, behind what has been sent before. Left out where nothing is sent on it. */
+  /** Sends a signal on the channel, after its earlier messages. Omit it for a channel that only receives. */
   readonly send?: (signal: SnapshotSignal) => void;
   /** Default true. */
   readonly receives?: boolean;
@@ -54,7 +54,7 @@ export class SnapshotChannels {
     this.#node = new SnapshotNode(options, { recordState: () => handlers.recordState() });
   }
 
-  /** Snapshots under way: what a greeting says. */
+  /** The snapshots in progress, for a greeting. */
   get names(): readonly SnapshotName[] {
     return this.#node.names;
   }
@@ -81,7 +81,7 @@ export class SnapshotChannels {
     this.#step({ type: "peerNamed", channel, peer });
   }
 
-  /** Before the message is acted on. */
+  /** Call it before the message is processed. */
   received(channel: string, message: NodeMessage): void {
     this.#step({ type: "message", channel, message: this.#node.isRecording ? summarize(message) : unseen });
   }

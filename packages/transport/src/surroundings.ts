@@ -1,7 +1,7 @@
 /**
- * What a node has around it: time, chance, the network, and a hold on its folder. Coordinators, workers and clients
- * reach for these through here alone, so that a whole cluster of them runs on virtual time and a simulated network
- * with nothing of their own code replaced (package `simulation`).
+ * A node's environment: the clock, random numbers, the network and folder locks. Coordinators, workers and
+ * clients use these only through this interface. So package `simulation` can run a whole cluster of their
+ * unchanged code in virtual time.
  */
 import { randomBytes } from "node:crypto";
 import { type MemberMemory, processMemory } from "./address-book.js";
@@ -9,13 +9,13 @@ import { dial } from "./dial.js";
 import { type FolderLock, lockFolder } from "./folder-lock.js";
 import { listen } from "./listener.js";
 
-/** Takes back a timer; harmless when it has gone off. */
+/** Cancels a timer. It does nothing if the timer has fired. */
 export type Cancel = () => void;
 
 export interface Clock {
-  /** Milliseconds since 1970: for people, and for what outlives the process. */
+  /** Milliseconds since 1970, for display and for stored times. */
   nowMs(): number;
-  /** Milliseconds since some moment; never goes back. Intervals are measured by it. */
+  /** Monotonic milliseconds, for measuring intervals. */
   elapsedMs(): number;
   /** Calls once. A timer `inBackground` does not keep the process alive. */
   after(delayMs: number, call: () => void, inBackground?: boolean): Cancel;
@@ -51,7 +51,7 @@ const systemClock: Clock = {
   },
 };
 
-/** Those of this machine. */
+/** The real clock, network and locks of this machine. */
 export const systemSurroundings: Surroundings = {
   clock: systemClock,
   network: { dial, listen },

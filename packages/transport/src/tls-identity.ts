@@ -1,14 +1,17 @@
-/** Encrypted links: what a process shows of itself, and whom it believes. */
+/** TLS settings: a process's own certificate, and the authority that it trusts. */
 import { type Network, type Surroundings, systemSurroundings } from "./surroundings.js";
 
-/** PEM texts. */
+/** Certificates and a key, as PEM strings. */
 export interface TlsIdentity {
-  /** The authority that the cluster's certificates are signed by; default those that Node knows. */
+  /** The authority that signs the cluster's certificates. Default: the authorities that Node trusts. */
   readonly ca?: string;
-  /** This process's own certificate and its key: a listener needs them, a dialler may show them instead of a token. */
+  /**
+   * This process's certificate; `key` is its private key. A listener needs both, and a client may present
+   * them instead of a token.
+   */
   readonly cert?: string;
   readonly key?: string;
-  /** The other end is this same machine: the authority is checked, the name in the certificate is not. */
+  /** Set if the peer is on this machine. The certificate's authority is then checked, but not its name. */
   readonly isSameHost?: boolean;
 }
 

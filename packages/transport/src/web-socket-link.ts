@@ -15,7 +15,7 @@ const reasonBytesMax = 123;
 /** How long a closing handshake may take before the socket is cut. */
 const closeTimeoutMs = 2_000;
 
-/** What a link asks of its connection. */
+/** The part of a socket that a link uses. */
 interface ByteStream {
   readonly bytesRead: number;
   cork(): void;
@@ -23,13 +23,13 @@ interface ByteStream {
 }
 
 export interface Connection {
-  /** What the WebSocket runs over. */
+  /** The socket underneath the WebSocket. */
   readonly stream: ByteStream;
   readonly frameBytesMax: number;
 }
 
 export interface WebSocketHandlers<In> extends LinkHandlers<In> {
-  /** Told of a message that does not fit, for which the link is closed. */
+  /** Called for an invalid message, which closes the link. */
   onInvalid?(): void;
 }
 
@@ -104,8 +104,8 @@ export class WebSocketLink<In, Out> implements Link<Out> {
   }
 
   /**
-   * The first message of a turn leaves at once, those behind it together in one system call: where many small ones are
-   * sent at a time, as a leader's answers are, the calls cost more than all else.
+   * Batches writes. The first message of an event loop turn is sent at once, and the rest share one system
+   * call. For many small messages, such as a leader's answers, system calls are the main cost.
    */
   #gather(): void {
     if (this.#isGathering) return;
@@ -140,7 +140,8 @@ export class WebSocketLink<In, Out> implements Link<Out> {
 
   #closeWith(code: number, reason: string): void {
     if (this.#closed) return;
-    // What was said before the farewell is still to be heard; the rest was asked for by somebody who no longer listens.
+    // Send the default lane's queued messages before closing. The other lanes hold answers that nobody waits
+    // for any more.
     if (this.isOpen) this.#sender.flush(defaultLane);
     this.#isClosing = true;
     this.#reason ??= reason;
@@ -151,7 +152,7 @@ export class WebSocketLink<In, Out> implements Link<Out> {
   }
 
   #receive(data: RawData, isBinary: boolean): void {
-    // What the other side sent before it heard of the close is no longer wanted.
+    // Ignore messages that the peer sent before it saw the close.
     if (this.#closed || this.#isClosing) return;
     let message: In;
     try {
@@ -168,7 +169,7 @@ export class WebSocketLink<In, Out> implements Link<Out> {
     this.#handlers.onMessage(message);
   }
 
-  /** The whole message when this was its last part. */
+  /** Processes a part or an acknowledgement. Returns the whole message if this was its last part. */
   #takePart(data: Buffer): Uint8Array | undefined {
     const part = decodePart(data);
     if (part.type === "taken") {
@@ -197,7 +198,7 @@ export class WebSocketLink<In, Out> implements Link<Out> {
   }
 }
 
-/** As much of the text as a close frame takes, in whole characters; `…` where it was cut. */
+/** Truncates a reason to fit a close frame, at a character boundary and with `…`. */
 function closeReason(text: string): string {
   if (Buffer.byteLength(text) <= reasonBytesMax) return text;
   const ellipsis = "…";
