@@ -1,8 +1,8 @@
 /**
- * Decides which HTTP requests are accepted. Browsers are the main danger, because any open page may send requests to
- * localhost. So the name in Host must be ours or a bare address. (DNS rebinding makes a foreign name point here;
- * scrapers find containers by address.) An Origin must be this server or another coordinator of the cluster. The
- * token is read only from the Authorization header, which a foreign page cannot set without knowing it.
+ * Decides which HTTP requests are accepted. Browsers are the main danger, because any open page may send
+ * requests to localhost. So the Host header must be one of this server's names, which defeats DNS rebinding,
+ * or an IP address, which scrapers use. An Origin must be this server or another coordinator of the cluster.
+ * The token is read only from the Authorization header, which a foreign page cannot set without knowing it.
  */
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import type { MeView } from "@fanfold/protocol";
@@ -66,7 +66,7 @@ export class AccessControl {
   }
 }
 
-/** Returns `ws://h:1` as `http://h:1`. */
+/** Returns the HTTP origin of a WebSocket URL: `http://h:1` for `ws://h:1`. */
 export function originOf(url: string): string {
   return url.replace(/^ws/, "http").replace(/\/+$/, "");
 }
@@ -75,7 +75,7 @@ function refusal(status: 401 | 403, message: string): Refusal {
   return { status, code: "UNAUTHORIZED", message };
 }
 
-/** All names of this machine's loopback are equal. */
+/** Normalizes an origin, so that all loopback names compare as equal. */
 function comparable(origin: string): string {
   return origin.toLowerCase().replace(/\/\/(127\.0\.0\.1|\[::1\]|localhost)(?=:|$)/, "//loopback");
 }

@@ -1,9 +1,14 @@
-/** Decides whether an address asks too often: a bucket of requests for each, strangers' included, so that guessing is slow. */
+/**
+ * Limits the request rate of each address. It also applies to unauthenticated callers, which makes guessing
+ * tokens slow.
+ */
 import { MessageRate, type RateLimit } from "@fanfold/transport";
 
-/** A page that is open asks some five times a second while a job runs; behind one address there may be many. */
+/**
+ * An open page sends about five requests per second while a job runs, and many pages may share one address.
+ */
 export const requestRate: RateLimit = { perSecond: 500, burst: 1_000 };
-/** Addresses remembered. Whoever has enough of them to be forgotten has to be kept off by a firewall. */
+/** The maximum number of tracked addresses. An attacker with more addresses must be stopped by a firewall. */
 export const callersMax = 1_000;
 
 export class CallerRates {
@@ -14,7 +19,7 @@ export class CallerRates {
     this.#limit = limit;
   }
 
-  /** False: answer with 429. */
+  /** Returns false if the request should be answered with status 429. */
   admits(address: string, nowMs: number): boolean {
     const known = this.#rates.get(address);
     const rate = known ?? new MessageRate(this.#limit, nowMs);

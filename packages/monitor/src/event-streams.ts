@@ -10,7 +10,7 @@ import type { JobLogEntry } from "@fanfold/protocol";
 import type { JobSummary } from "@fanfold/scheduler";
 import { withType } from "./event-types.js";
 
-/** Open pages at the same time, of all users of this coordinator. */
+/** The maximum number of open streams of this coordinator. */
 export const streamsMax = 200;
 /** How often changes are sent. */
 const flushMs = 250;

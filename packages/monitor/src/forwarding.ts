@@ -1,37 +1,43 @@
 /**
- * A replica that does not lead passes questions about jobs on to the one that does, with the caller's own token, and
- * the answer back: a page served by any coordinator shows the whole cluster through the one address that its user
- * can reach, a tunnel included, and never has to send a token to another origin while its own answers.
+ * Forwards requests about jobs from a follower to the leader, with the caller's token. So a page from any
+ * coordinator shows the whole cluster through one address, even through a tunnel, and need not send its token
+ * to another origin.
  */
 import { request as httpRequest, type IncomingMessage, type ServerResponse } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { checkServerIdentity } from "node:tls";
 import type { TlsIdentity } from "@fanfold/transport";
 
-/** Names the replica that passed it on: nobody passes on twice. */
+/** Names the replica that forwarded a request. Such a request is not forwarded again. */
 export const forwardedHeader = "fanfold-forwarded-by";
-/** A leader that has not begun to answer by then is taken for gone. */
+/** A leader that has not started to answer by then counts as gone. */
 const answerTimeoutMs = 3_000;
-/** Bytes of a request's body that are passed on; no route has one. */
+/** The request headers that are forwarded. No route has a body. */
 const passed = ["authorization", "last-event-id", "accept"] as const;
 
 export interface ForwardTarget {
   /** `http://host:port` of the leader, or of a daemon that is asked for its log. */
   readonly origin: string;
-  /** Where another path is to be asked than this process was. */
+  /** The path to request, if it differs from the original one. */
   readonly path?: string;
-  /** Shown in place of the caller's own token, where that must not get to. */
+  /** A token to send instead of the caller's, if the target must not get that. */
   readonly token?: string | undefined;
-  /** A certificate of this role is believed under any name: workers are reached by addresses that come and go. */
+  /** A certificate with this role is trusted under any name, because the addresses of workers change. */
   readonly believedRole?: string;
   readonly ownId: string;
   /** For a request that takes longer than usual to answer. */
   readonly timeoutMs?: number | undefined;
-  /** For https://: whom to believe. The caller's own right is in its token, so nothing is shown. */
+  /**
+   * The authority to trust for https://. No client certificate is presented, because the token identifies the
+   * caller.
+   */
   readonly tls?: TlsIdentity | undefined;
 }
 
-/** `false`: the leader could not be reached, and nothing was answered yet. */
+/**
+ * Forwards a request, and streams the answer back. Resolves to false if the target cannot be reached and
+ * nothing has been answered.
+ */
 export function forward(
   target: ForwardTarget,
   request: IncomingMessage,
@@ -57,7 +63,7 @@ export function forward(
       },
     });
     const timer = setTimeout(() => onward.destroy(), target.timeoutMs ?? answerTimeoutMs);
-    // A reader that has gone must not keep the leader writing.
+    // Stop the leader's answer if the caller disconnects.
     response.once("close", () => onward.destroy());
     onward.once("error", () => {
       clearTimeout(timer);

@@ -1,4 +1,6 @@
-/** A Grafana dashboard made from the list of metrics: a panel a metric, a row a group. */
+/**
+ * Generates a Grafana dashboard from the list of metrics, with one panel per metric and one row per group.
+ */
 import { type Metric, metricPrefix, metrics } from "./metrics-list.js";
 
 const panelWidth = 8;
@@ -86,7 +88,10 @@ function titleOf({ name }: Metric): string {
   return words.charAt(0).toUpperCase() + words.slice(1);
 }
 
-/** What only rises is shown as a rate, a histogram as three quantiles, the rest as it is. */
+/**
+ * Returns a panel's queries: a rate for a counter, three quantiles for a histogram, and the plain value
+ * otherwise.
+ */
 function targetsOf(metric: Metric): object[] {
   const full = `${metricPrefix}${metric.name}`;
   const filter = '{instance=~"$instance"}';

@@ -1,4 +1,4 @@
-/** Counts by upper bound, as Prometheus wants them. */
+/** A histogram with upper bounds, as Prometheus defines it. */
 export class Histogram {
   readonly bounds: readonly number[];
   readonly #counts: number[];
@@ -17,7 +17,7 @@ export class Histogram {
     if (bucket >= 0) this.#counts[bucket] = this.#counts[bucket]! + 1;
   }
 
-  /** Values up to each bound, and so never falling. */
+  /** Returns the number of values up to each bound. */
   cumulative(): number[] {
     let sum = 0;
     return this.#counts.map((count) => {

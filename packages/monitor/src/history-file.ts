@@ -57,7 +57,7 @@ export class HistoryFile {
     this.#writtenIndex = this.#history.index;
   }
 
-  /** Writes what is new, now and then. `nowMs` never goes back. */
+  /** Writes the history if it has changed and the pause is over. `nowMs` must be monotonic. */
   beat(nowMs: number): void {
     if (this.#isWriting || nowMs < this.#nextMs || this.#history.index === this.#writtenIndex) return;
     this.#isWriting = true;
@@ -88,7 +88,7 @@ export class HistoryFile {
     const part = `${this.#path}.part`;
     try {
       await writeFile(part, bytes);
-      // What was written on closing is newer.
+      // The file that `close` wrote is newer.
       if (this.#isClosed) rmSync(part, { force: true });
       else renameSync(part, this.#path);
     } catch (error) {

@@ -28,7 +28,7 @@ function decoded(encoded: unknown): unknown {
   try {
     return decodeParams(encoded) ?? {};
   } catch {
-    // The job's tasks report that.
+    // The parameters cannot be decoded. The job's tasks report that error.
     return undefined;
   }
 }

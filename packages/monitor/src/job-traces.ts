@@ -1,12 +1,12 @@
 /**
- * Jobs as OpenTelemetry spans, job → stage → attempt, with the times that the log and the leader know. An attempt's span
- * is written when the attempt has ended, a stage's when the stage has, and the job's at last: so a job that hangs can
- * be seen up to where it hangs.
+ * Exports jobs as OpenTelemetry spans: job → stage → attempt. Each span is written when it ends, so the trace
+ * of a job that hangs shows everything up to that point.
  *
- * Only the leader writes. Spans cannot be handed on: when another leads, what is open here ends, marked as left, and the
- * other begins a trace of its own for the rest of the job. Both have the job's id, by which they are found together.
+ * Only the leader writes spans, and they cannot be handed over. When leadership changes, the open spans end
+ * and are marked as left, and the new leader starts its own trace. Both traces have the job's id, so they can
+ * be found together.
  *
- * Only the API is used. Without an SDK that the user brings, its tracer does nothing, and neither does this.
+ * Only the OpenTelemetry API is used. Unless the user installs an SDK, nothing is recorded.
  */
 import type { AttemptEnd } from "@fanfold/history";
 import type { AttemptId, JobSummary } from "@fanfold/scheduler";
@@ -19,7 +19,10 @@ import {
   trace,
 } from "@opentelemetry/api";
 
-/** Attempts of one job that become spans, and as many again that went wrong. More would drown reader and exporter. */
+/**
+ * The maximum number of spans per job for successful attempts, and again for failed ones. More would
+ * overwhelm the exporter.
+ */
 export const attemptSpansMax = 10_000;
 
 type Stage = JobSummary["stages"][number];
@@ -27,7 +30,7 @@ type Stage = JobSummary["stages"][number];
 export interface TracedAttempt extends AttemptEnd {
   readonly attempt: AttemptId;
   readonly workerId: string;
-  /** NaN where nobody saw it start and it does not say. */
+  /** NaN if its start is unknown and it reported no duration. */
   readonly durationMs: number;
 }
 
@@ -44,15 +47,15 @@ interface OpenJob extends OpenSpan {
   omitted: number;
 }
 
-/** Jobs that are remembered to be over: attempts that outlive their job report within moments. */
+/** The number of finished jobs that are remembered, so that their late attempts do not open a new trace. */
 const writtenMax = 1_000;
 
 export class JobTraces {
   readonly #tracer: Tracer;
   readonly #jobOf: (jobId: string) => JobSummary | undefined;
-  /** Undefined for a job that nobody wants spans of. */
+  /** The open trace of each job; undefined if the job is not being traced. */
   readonly #open = new Map<string, OpenJob | undefined>();
-  /** Jobs whose trace is written, the latest: what is told of them now comes too late for it. */
+  /** The latest jobs whose trace is complete. Later events of theirs are ignored. */
   readonly #written = new Set<string>();
 
   constructor(tracer: Tracer, jobOf: (jobId: string) => JobSummary | undefined) {
@@ -60,12 +63,12 @@ export class JobTraces {
     this.#jobOf = jobOf;
   }
 
-  /** Whether spans of this job are wanted; as long as it is not known, they may be. */
+  /** Whether this job is traced. It is true while that is still unknown. */
   follows(jobId: string): boolean {
     return !this.#open.has(jobId) || this.#open.get(jobId) !== undefined;
   }
 
-  /** Begins what has begun, and ends the stages that have ended. */
+  /** Opens spans for the job and the stages that have started, and closes those of finished stages. */
   look(job: JobSummary): void {
     const open = this.#openJob(job);
     if (open === undefined) return;
@@ -84,14 +87,14 @@ export class JobTraces {
     if (!this.follows(jobId)) return;
     if (this.#open.get(jobId)?.stages.has(stage) !== true) {
       const job = this.#jobOf(jobId);
-      // The attempt that ends its job is told of when the job is over already.
+      // The attempt that ends a job is reported when the job is already over.
       if (job !== undefined && !this.#written.has(jobId)) this.look(job);
     }
     const open = this.#open.get(jobId);
     if (open !== undefined) this.#writeAttempt(end, open);
   }
 
-  /** To be called after the last of its attempts. */
+  /** Completes a job's trace. Call it after its last attempt has ended. */
   jobEnded(job: JobSummary): void {
     this.look(job);
     const open = this.#open.get(job.id);
@@ -123,7 +126,7 @@ export class JobTraces {
     if (this.#written.size > writtenMax && oldest !== undefined) this.#written.delete(oldest);
   }
 
-  /** This replica leads no longer: what is open ends here. */
+  /** Ends all open spans, because this replica is no longer the leader. */
   leave(nowMs: number): void {
     for (const open of this.#open.values()) {
       if (open === undefined) continue;

@@ -1,4 +1,4 @@
-/** Answers in JSON; errors have the shape of an `ErrorReport` and the status that fits their code. */
+/** Writes JSON responses. An error is an `ErrorReport`, with the HTTP status for its code. */
 import type { ServerResponse } from "node:http";
 import { type ErrorCode, FanfoldError } from "@fanfold/job";
 

@@ -1,8 +1,8 @@
-/** What only rises: counted as the log tells it, from the moment this process began. */
+/** The coordinator's counters, since the start of this process. */
 import type { AttemptEnd } from "@fanfold/history";
 import { Histogram } from "./histogram.js";
 
-/** Bounds by which the durations of attempts are counted. */
+/** The histogram bounds for the durations of attempts. */
 export const attemptSeconds: readonly number[] = [0.01, 0.05, 0.1, 0.5, 1, 2, 5, 10, 30, 60, 300, 900, 3_600];
 
 export class MetricsCounts {
@@ -21,7 +21,10 @@ export class MetricsCounts {
     this.#startedMs = startedMs;
   }
 
-  /** A log that is read again after a start tells of the past: it was counted then. */
+  /**
+   * Counts an attempt. Those from before this process started are being replayed from the log, and were
+   * counted already.
+   */
   attemptEnded(end: AttemptEnd & { readonly durationMs: number }): void {
     if (end.endMs < this.#startedMs) return;
     add(this.attempts, end.state);
@@ -41,7 +44,7 @@ export class MetricsCounts {
     add(this.linkCuts, why);
   }
 
-  /** `route` is a name of the allow-list, never a path. */
+  /** Counts a request. `route` is the name of a route, never a path. */
   answered(route: string, status: number): void {
     add(this.requests, `${route} ${status}`);
   }

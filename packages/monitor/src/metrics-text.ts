@@ -1,11 +1,14 @@
-/** The text format of Prometheus, version 0.0.4. Own code: it is a page of rules, and costs a short job no start-up. */
+/**
+ * Writes the Prometheus text format, version 0.0.4. The format is small, and a library would slow down the
+ * start of short jobs.
+ */
 import type { Histogram } from "./histogram.js";
 import { type Metric, type MetricSource, metricPrefix, metrics } from "./metrics-list.js";
 
 export type Labels = Readonly<Record<string, string>>;
 
 export interface Sample {
-  /** Of the list, without the prefix. */
+  /** The metric's name in the list, without the prefix. */
   readonly name: string;
   readonly labels?: Labels;
   readonly value: number | Histogram;
@@ -13,7 +16,9 @@ export interface Sample {
 
 export const metricsType = "text/plain; version=0.0.4; charset=utf-8";
 
-/** Every metric of that source's list is there, with or without samples; a sample of another name is a bug. */
+/**
+ * Formats all metrics of a source, including those without samples. A sample with an unlisted name is a bug.
+ */
 export function metricsText(samples: readonly Sample[], source: Exclude<MetricSource, "both">): string {
   const own = metrics.filter((metric) => metric.source === source || metric.source === "both");
   const known = new Set(own.map(({ name }) => name));

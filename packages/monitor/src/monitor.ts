@@ -33,7 +33,7 @@ export interface MonitorOptions {
   /** The folder of the built page. Without it, only the data is served. */
   readonly pageDir?: string;
   readonly version: string;
-  /** Where the history of jobs outlives the process; without it, it begins with the process. */
+  /** The file in which the job history survives restarts. Without it, the history starts empty. */
   readonly historyPath?: string;
   readonly expiries?: () => readonly Expiry[];
   /** For requests to other replicas by https://. */

@@ -1,4 +1,4 @@
-/** Asks the other replicas what they have seen; those that do not answer soon are left out. */
+/** Asks the other replicas for their views. Those that do not answer soon are omitted. */
 import { request as httpRequest } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { text } from "node:stream/consumers";
@@ -10,7 +10,7 @@ const answerBytesMax: number = 4 * 1024 * 1024;
 
 export interface AskOptions {
   readonly token: string;
-  /** The authority to believe, where they are asked by https://. */
+  /** The authority to trust for https://. */
   readonly ca: string | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** What stands behind the question mark, read strictly: a name or a value that is not understood is refused. */
+/** A strict parser for a URL's query string. Unknown names and invalid values are refused. */
 import { FanfoldError } from "@fanfold/job";
 
 export class Query {
@@ -26,7 +26,7 @@ export class Query {
     throw new FanfoldError("USAGE", `The parameter "${name}" must be a whole number.`);
   }
 
-  /** Call when all that is known is read. @throws `USAGE` for what is left. */
+  /** Call it after reading all known parameters. @throws `USAGE` if others remain. */
   refuseOthers(): void {
     for (const name of this.#values.keys()) {
       if (!this.#read.has(name))

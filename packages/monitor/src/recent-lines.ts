@@ -1,18 +1,18 @@
-/** The latest lines of a daemon's own log, for people who cannot get at its standard error. */
+/** Keeps the latest lines of a daemon's log, for people who cannot access its standard error. */
 import type { DaemonLogEntry, DaemonLogView } from "@fanfold/protocol";
 
-/** What an operator reads on one page; some 200 KB as a rule. */
+/** About as many lines as an operator reads on one page, typically 200 KB. */
 const linesMax = 500;
 /** Enough for an error with the stacks of its causes. */
 const lineCharsMax = 32_768;
 
-/** As pino has them. */
+/** The numeric levels of pino. */
 const levels: Readonly<Record<number, DaemonLogEntry["level"]>> = { 20: "debug", 30: "info", 40: "warn" };
 
 export class RecentLines {
   readonly #lines: string[] = [];
 
-  /** A line of JSON, as pino writes them. */
+  /** Adds one of pino's JSON lines. */
   write(line: string): void {
     if (line.length > lineCharsMax) return;
     this.#lines.push(line);

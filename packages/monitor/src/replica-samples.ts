@@ -1,9 +1,9 @@
-/** What a replica has lately seen of the consensus: ballots, how far each replica has got, how long the disk takes. */
+/** A replica's recent consensus samples: ballots, each replica's decided index, and disk latency. */
 import { quantilesOf } from "@fanfold/history";
 import type { ClusterSummary, ReplicaView } from "@fanfold/protocol";
 import type { SyncLatency } from "./sync-latency.js";
 
-/** Ten minutes at a sample a second. */
+/** Ten minutes, at one sample per second. */
 const samplesMax = 600;
 const ballotsMax = 200;
 

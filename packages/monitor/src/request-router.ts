@@ -36,7 +36,7 @@ export interface ReceptionHandlers {
   log(): DaemonLogView;
 }
 
-/** Characters of a request's path and query. */
+/** The maximum length of a request's path and query. */
 const urlCharsMax = 2_048;
 
 export class RequestRouter {

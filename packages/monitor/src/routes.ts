@@ -1,6 +1,9 @@
-/** The allow-list of routes: what is not here is answered by 404, whatever the method. */
+/** The list of all HTTP routes. Any other path gets status 404, whatever the method. */
 
-/** `open`: the page's own files and the probes, which tell nothing about jobs. The others need the token. */
+/**
+ * `open` is for the page's files and the probes, which reveal nothing about jobs. The other levels need a
+ * token.
+ */
 export type Access = "open" | "read" | "control";
 
 export type RouteName =
@@ -36,10 +39,13 @@ export type RouteName =
 export interface HttpRoute {
   readonly name: RouteName;
   readonly method: "GET" | "POST";
-  /** `:x` stands for one segment, a name. */
+  /** The path pattern, in which `:x` matches one segment. */
   readonly path: string;
   readonly access: Access;
-  /** Only the leader knows it all; another replica asks it, and answers by itself only where nobody leads. */
+  /**
+   * Whether the leader must answer. A follower forwards the request, and answers itself only if there is no
+   * leader.
+   */
   readonly isLeaders: boolean;
 }
 
@@ -78,7 +84,7 @@ export const httpRoutes: readonly HttpRoute[] = [
   { name: "drain", method: "POST", path: "/v1/workers/:worker/drain", access: "control", isLeaders: true },
 ];
 
-/** Those of a worker, which has no page: whoever asks about jobs asks a coordinator. */
+/** The routes of a worker, which has no page and no data about jobs. */
 export const workerRoutes: readonly HttpRoute[] = httpRoutes.filter(({ name }) =>
   ["health", "ready", "metrics", "log"].includes(name),
 );
@@ -90,7 +96,7 @@ export interface FoundRoute {
 
 const segmentPattern = /^[A-Za-z0-9_][A-Za-z0-9._-]{0,99}$/;
 
-/** `"method"`: the path is there, but not for this method. */
+/** Finds a request's route. Returns `"method"` if the path exists only for other methods. */
 export function findRoute(
   method: string,
   path: string,

@@ -1,7 +1,7 @@
-/** How long the replica's disk takes: from a record being handed over to its being durable, writing and waiting included. */
+/** Measures the replica's disk latency: the time from appending a record until it is durable. */
 import { Histogram } from "./histogram.js";
 
-/** Latencies that quantiles are taken over. */
+/** The number of recent latencies from which quantiles are computed. */
 const windowMax = 2_048;
 
 export interface SyncSummary {
@@ -28,7 +28,7 @@ export class SyncLatency {
     if (this.#recent.length < windowMax) this.#recent.push(ms);
   }
 
-  /** Those since the last call. */
+  /** Returns the latencies since the last call. */
   takeRecent(): Float64Array {
     const recent = Float64Array.from(this.#recent);
     this.#recent = [];

@@ -1,4 +1,4 @@
-/** What only rises at a worker, counted from the moment its process began. */
+/** The worker's counters, since the start of its process. */
 import type { AttemptReport } from "@fanfold/scheduler";
 import type { WorkerEvent } from "@fanfold/worker";
 import { Histogram } from "./histogram.js";
@@ -21,7 +21,7 @@ export class WorkerCounts {
   #servedBytes = 0;
   #storedBytes = 0;
 
-  /** `route` is a name of the allow-list, never a path. */
+  /** Counts a request. `route` is the name of a route, never a path. */
   answered(route: string, status: number): void {
     add(this.#requests, `${route} ${status}`);
   }

@@ -1,4 +1,4 @@
-/** What is known of each worker's machine and heartbeats. */
+/** Tracks each worker's machine load and heartbeats. */
 import type { HostLoad, WorkerView } from "@fanfold/protocol";
 import { PhiAccrual, type SchedulerInput, type WorkerInfo, type WorkerSummary } from "@fanfold/scheduler";
 
@@ -14,7 +14,7 @@ interface Watched {
   load: HostLoad | null;
 }
 
-/** Intervals as the coordinator's defaults have them: a beat each half second, a lease of five. */
+/** These match the coordinator's default of a heartbeat every half second. */
 const phiOptions = { firstIntervalMs: 500, floorMs: 750, ceilingMs: 60_000 };
 
 export class WorkerWatch {
@@ -35,7 +35,7 @@ export class WorkerWatch {
     else if (input.type === "heartbeat") this.#heard(input.workerId, input.progress.length, nowMs);
   }
 
-  /** Where it can be reached. */
+  /** Returns a worker's address. */
   urlOf(workerId: string): string | undefined {
     return this.#workers.get(workerId)?.info.shuffleUrl;
   }
@@ -45,7 +45,7 @@ export class WorkerWatch {
     if (worker !== undefined) worker.load = load;
   }
 
-  /** Those that the scheduler has; the rest have gone to another leader. */
+  /** Returns views of the workers that the scheduler has. Any others have moved to another leader. */
   views(summaries: readonly WorkerSummary[], nowMs: number): WorkerView[] {
     return summaries.flatMap(({ workerId, state, quarantine }) => {
       const worker = this.#workers.get(workerId);
