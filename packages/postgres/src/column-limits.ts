@@ -1,13 +1,14 @@
 /**
- * Finds values that the server would accept and store as something else. A change that cannot be meant is refused. One that the column's
- * type may be meant to make, such as rounding to its scale, gets a warning.
+ * Finds values that the server would accept but store as something else. An obviously unintended change is
+ * refused. A change that may be the purpose of the column's type, such as rounding to its scale, causes a
+ * warning.
  */
 import type { Warn } from "./column-warnings.js";
 import { PostgresError } from "./server-options.js";
 
 export interface LimitedColumn {
   readonly name: string;
-  /** As SQL calls its base type, such as `integer[]`. */
+  /** The SQL name of its base type, such as `integer[]`. */
   readonly type: string;
   /** Its length, precision or scale, encoded as in `atttypmod`. Absent or -1 for none. */
   readonly modifier?: number;
@@ -66,7 +67,9 @@ function checkBigint(value: Scalar, text: string, { warn }: LimitedColumn): void
     );
 }
 
-/** Fractions are rounded by the nature of the type. Whole numbers may be ids or counts. */
+/**
+ * Warns if a float column rounds an integer, which may be an id or a count. Rounding fractions is expected.
+ */
 function checkFloat(
   value: Scalar,
   text: string,
@@ -79,7 +82,8 @@ function checkFloat(
   const advice = "use a column of type bigint or numeric";
   if (typeof value === "bigint")
     refuse(column, `${text} without rounding it; ${advice}, or write Number(value)`);
-  // The server prints a float by its first digits, as in 3.0000001e+10, so that such a number reads back as it was.
+  // The server prints the shortest digits that identify a float, as in 3.0000001e+10, so such a number reads
+  // back unchanged.
   if (Number(stored.toPrecision(Math.min(text.replaceAll(/^-|0+$/g, "").length, 100))) === value) return;
   column.warn?.("rounded", `is of type ${column.type}, and rounds ${text} to ${BigInt(stored)}; ${advice}`);
 }
@@ -90,7 +94,7 @@ function checkScale(value: Scalar, text: string, { type, modifier = -1, warn }: 
   const scale = type === "money" ? modifier : (((modifier - headerBytes) & 0x7ff) ^ 0x400) - 0x400;
   const point = text.indexOf(".");
   if ((point < 0 ? 0 : text.length - point - 1) <= scale && !/e/i.test(text)) return;
-  // The error of binary fractions, as in 0.1 + 0.2, is no digit that anybody wants to keep.
+  // Ignore the rounding error of binary fractions, as in 0.1 + 0.2.
   const short = typeof value === "number" ? value.toPrecision(15) : text;
   const meant = /0(?:e|$)/.test(short) ? short : text;
   const [, whole = "", fraction = "", exponent = "0"] =
@@ -163,7 +167,7 @@ function checkBytes(text: string, column: LimitedColumn, bytesMax: number): void
     refuse(column, `text of more than ${bytesMax} bytes; use the type text`);
 }
 
-/** Text that begins with `\x` is the server's own form, as a column declared "string" is read. */
+/** Text that begins with `\x` is the server's hex format, which a column declared as "string" is read in. */
 function checkBytea(value: Scalar, text: string, { warn }: LimitedColumn): void {
   if (value instanceof Uint8Array || text.startsWith("\\x")) return;
   if (typeof value !== "string")

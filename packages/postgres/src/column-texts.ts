@@ -1,4 +1,4 @@
-/** JavaScript values as the text of columns, as COPY takes it. */
+/** Converts JavaScript values to the column text of COPY. */
 import { checkLimits, type LimitedColumn } from "./column-limits.js";
 import { jsonText } from "./json-text.js";
 import { PostgresError } from "./server-options.js";
@@ -6,11 +6,14 @@ import { PostgresError } from "./server-options.js";
 export interface TableColumn extends LimitedColumn {
   /** Separates the elements of an array: a comma for most types, a semicolon for `box`. */
   readonly delimiter: string;
-  /** What is left out gets a value from the server: a default, or an identity. */
+  /** Whether the server supplies a value if it is omitted: a default, or an identity. */
   readonly hasDefault: boolean;
 }
 
-/** The text of a value; null for `null` and `undefined`. @throws `PostgresError` for what the column cannot take */
+/**
+ * Returns the text of a value; null for `null` and `undefined`. @throws `PostgresError` if the column cannot
+ * hold it
+ */
 export function columnText(value: unknown, column: TableColumn): string | null {
   const { name, type } = column;
   if (value === null || value === undefined) return null;

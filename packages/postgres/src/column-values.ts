@@ -1,6 +1,6 @@
 /**
- * Columns as JavaScript values. Nothing is rounded: long whole numbers are bigints, by the rule of `parquet()` in a column and
- * by that of `jsonLines()` within JSON, and `numeric` stays text.
+ * Parses columns into JavaScript values without rounding. Large integers become bigints, as in `parquet()`
+ * for columns and as in `jsonLines()` within JSON. `numeric` stays text.
  */
 import {
   type ColumnSpec,
@@ -18,7 +18,7 @@ import { jsonValue } from "./json-text.js";
 import { PostgresError } from "./server-options.js";
 import type { ResolvedType } from "./type-catalog.js";
 
-/** Makes a value of a column's text. */
+/** Parses a column's text. */
 export type ColumnParser = (text: string) => unknown;
 
 /** Object identifiers of built-in types, which never change (`pg_type.dat`). */
@@ -103,7 +103,7 @@ const parsers: ReadonlyMap<number, ColumnParser> = new Map<number, ColumnParser>
 
 const datePattern = /^(\d{4,})-(\d\d)-(\d\d)(?: (\d\d):(\d\d):(\d\d)(?:\.(\d{1,6}))?(?:\+00)?)?( BC)?$/;
 
-/** Dates and times are written for UTC, by the settings of the session. */
+/** Parses a date or timestamp. The session's settings make the server write them in UTC. */
 function dateFrom(text: string): Date | number {
   if (text === "infinity") return Number.POSITIVE_INFINITY;
   if (text === "-infinity") return Number.NEGATIVE_INFINITY;
@@ -157,7 +157,7 @@ function wholeDigits(text: string): string | undefined {
   return /^(-?\d+)(?:\.0*)?$/.exec(text)?.[1];
 }
 
-/** Two ids must not become one number. What has a fraction is rounded, as any number with one. */
+/** Whether an integer lost digits, which could make two ids equal. Numbers with a fraction may be rounded. */
 function isRoundedWhole(text: string, value: number): boolean {
   if (!Number.isFinite(value)) return /\d/.test(text);
   const whole = wholeDigits(text);
@@ -167,7 +167,7 @@ function isRoundedWhole(text: string, value: number): boolean {
 const wholeTypes: readonly number[] = [typeIds.int2, typeIds.int4, typeIds.int8, typeIds.oid];
 const numberTypes: readonly number[] = [...wholeTypes, typeIds.float4, typeIds.float8, typeIds.numeric];
 
-/** What a declared field may be read from; undefined: every type. */
+/** The server types from which each declared type can be read; undefined means any. */
 const declarable: Readonly<Record<ColumnValueType, readonly number[] | undefined>> = {
   string: undefined,
   int32: wholeTypes,

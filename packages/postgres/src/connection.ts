@@ -87,7 +87,7 @@ async function clientFor(
   endpoint: Endpoint,
   ssl: ConnectionOptions | false,
 ): Promise<{ readonly client: Client; checkAuthentication(): void }> {
-  // Loaded with the first connection: the client of the job reads its definition only.
+  // Load the driver on first use, because the client that submits a job needs only its definition.
   const { default: pg } = await import("pg");
   const binding = chosen(settings, "channel_binding", ["disable", "prefer", "require"]);
   let method = "none";
@@ -114,7 +114,7 @@ async function clientFor(
     enableChannelBinding: binding !== "disable",
   };
   const client: Client = new pg.Client(config);
-  // A connection that breaks while nothing is asked of it: the next question fails.
+  // Ignore errors on an idle connection. The next query fails instead.
   client.on("error", () => undefined);
   client.connection
     .on("authenticationCleartextPassword", () => (method = "password"))
@@ -164,7 +164,8 @@ async function checkKind(client: Client, kind: SessionKind): Promise<void> {
     `SELECT ${isAboutWrites ? "current_setting('transaction_read_only')::bool" : "pg_is_in_recovery()"} AS answer`,
   );
   if (rows[0]!.answer === (kind === "read-only" || kind === "standby")) return;
-  // The code of a server that cannot take connections yet: after a failover, one will.
+  // Use the SQLSTATE for "cannot connect now", because a server of the right kind may appear after a
+  // failover.
   throw new PostgresError(`${placeOf(client)} is not ${kind}, as target_session_attrs requires`, "57P03");
 }
 

@@ -1,4 +1,4 @@
-/** A job's rows as the columns and lines of one COPY. */
+/** Converts a job's rows to the columns and lines of one COPY. */
 import { columnText, type TableColumn } from "./column-texts.js";
 import { encodedColumn } from "./copy-text.js";
 import { PostgresError } from "./server-options.js";
@@ -7,9 +7,12 @@ export type PostgresRow = Readonly<Record<string, unknown>> | readonly unknown[]
 
 export interface Table {
   readonly name: string;
-  /** All that can be written. */
+  /** The columns that can be written. */
   readonly columns: readonly TableColumn[];
-  /** Says why no column may be written that the rows lack, as in "is kept by an upsert". Otherwise that holds for those with a default. */
+  /**
+   * If set, only columns that the rows have may be written, and this is the reason, as in "is kept by an
+   * upsert". Otherwise that applies only to columns with a default.
+   */
   readonly whyOnlyGiven?: string | undefined;
 }
 
@@ -24,12 +27,15 @@ export function columnOf({ name, columns }: Table, column: string): TableColumn 
 }
 
 export class CopiedRows {
-  /** Those that are named; otherwise those of the first row, and those without a default, which are null where a row lacks them. */
+  /**
+   * The columns to write: the named ones or, by default, those of the first row plus those without a default,
+   * which are null if a row lacks them.
+   */
   readonly columns: readonly TableColumn[];
   readonly #table: Table;
   readonly #areNamed: boolean;
   readonly #names: ReadonlySet<string>;
-  /** COPY cannot leave a column to its default in only some rows. */
+  /** The columns that every row must have, because COPY cannot use a default for only some rows. */
   readonly #needed: readonly TableColumn[];
 
   constructor(table: Table, named: readonly string[] | undefined, first: PostgresRow) {
@@ -94,7 +100,7 @@ function isOnlyGiven({ hasDefault }: TableColumn, { whyOnlyGiven }: Table): bool
   return hasDefault || whyOnlyGiven !== undefined;
 }
 
-/** @throws `PostgresError` for what is not a row at all */
+/** @throws `PostgresError` if the value is neither an object nor an array */
 function isTuple(row: PostgresRow): row is readonly unknown[] {
   if (Array.isArray(row)) return true;
   // A Map, a Date or a promise has no fields, and would become a row of nulls.

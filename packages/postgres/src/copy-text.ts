@@ -26,7 +26,7 @@ export function encodedColumn(text: string | null): string {
     .replaceAll("\t", "\\t");
 }
 
-/** The lines of a stream of bytes, those of each chunk together. */
+/** Yields the lines of a byte stream, in one array per chunk. */
 export async function* linesOf(
   chunks: AsyncIterable<Buffer>,
 ): AsyncGenerator<readonly string[], void, undefined> {

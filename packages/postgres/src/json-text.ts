@@ -6,8 +6,9 @@ import { PostgresError } from "./server-options.js";
 const depthMax = 1_000;
 
 /**
- * Writes what JSON lacks as `jsonLines()` does: NaN and infinities as strings, bytes in base64, a Set as an array, a Map as pairs.
- * Bigints are numbers here, since PostgreSQL keeps every digit, and fields that are `undefined` are left out.
+ * Serializes a value. Types that JSON lacks are written as in `jsonLines()`: NaN and infinities as strings,
+ * bytes in base64, a Set as an array, a Map as pairs. Bigints are written as numbers, since PostgreSQL keeps
+ * every digit. Fields that are `undefined` are omitted.
  */
 export function jsonText(value: unknown, depth = 0): string {
   switch (typeof value) {
@@ -67,10 +68,12 @@ function builtInText(value: object, depth: number): string | undefined {
   return undefined;
 }
 
-/** Numbers of more digits than every double holds, or with an exponent that one may not reach. */
+/** Matches numbers that a double may not hold: those with 16 or more digits, or a three-digit exponent. */
 const hasLongNumber = /[\d.]{16}|\d[eE][+-]?\d{3}/;
 const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
-/** Marks long whole numbers on their way through `JSON.parse`. No text of a user begins with it. */
+/**
+ * A random prefix that carries large integers through `JSON.parse` as strings. No user text starts with it.
+ */
 const marked = `${randomUUID()}:`;
 
 /** Gives long whole numbers as bigints, by the rule of `jsonLines()`. Calls `onRounded` with other numbers that lose digits. */

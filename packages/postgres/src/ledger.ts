@@ -1,7 +1,8 @@
 /**
- * Which jobs have written to a schema, as a table in it: the row is inserted by the transaction that has the job's own rows. So a step
- * that runs again, on another worker or after hours, sees whether the job was committed or given up. The server itself forgets a
- * prepared transaction with its end.
+ * The ledger: a table in each schema that records which jobs have written there. Its row is inserted by the
+ * same transaction as the job's rows. So a repeated step, even on another worker or hours later, sees whether
+ * the job was committed or aborted. The server itself keeps no record of a prepared transaction that has
+ * ended.
  */
 import { createHash } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
@@ -11,11 +12,11 @@ import { quotedIdentifier } from "./quoting.js";
 import { begin, type LocalSettings } from "./server.js";
 import { PostgresError } from "./server-options.js";
 
-/** One output of one job, as the server knows it. */
+/** The names that one output of a job has on the server. */
 export interface Entry {
   readonly job: string;
   readonly output: string;
-  /** Of the prepared transaction. */
+  /** The id of its prepared transaction. */
   readonly transaction: string;
   /** The `application_name` of its transactions, which has at most 63 characters. */
   readonly session: string;
@@ -42,7 +43,7 @@ export function entryOf({ jobId, output }: Pick<SinkTransaction, "jobId" | "outp
 
 export const stagingPrefix = "fanfold_staging_";
 const tableName = "fanfold_jobs";
-/** Steps of a job do not come this late. */
+/** How long ledger rows are kept. No step of a job is repeated this late. */
 export const keptDays = 30;
 const insufficientPrivilege = "42501";
 export const lockNotAvailable = "55P03";
@@ -54,7 +55,7 @@ export class Ledger {
   readonly #columns =
     "job text, output text, state text NOT NULL, at timestamptz NOT NULL DEFAULT now(), PRIMARY KEY (job, output)";
 
-  /** @param schema of the table that the rows go to; undefined: where the server looks first */
+  /** @param schema the schema of the target table; undefined for the first one in the search path */
   constructor(client: Client, schema: string | undefined) {
     this.#client = client;
     this.#table = `${schema === undefined ? "" : `${quotedIdentifier(schema)}.`}${tableName}`;
@@ -69,7 +70,7 @@ export class Ledger {
     return rows[0]?.name;
   }
 
-  /** Makes the table if there is none, and forgets jobs of long ago. */
+  /** Creates the table if it is missing, and deletes old rows. */
   async open(): Promise<void> {
     if ((await this.schema()) === undefined) await this.#create();
     await this.#checkRights();
@@ -98,7 +99,7 @@ export class Ledger {
       await this.#client.query(statement);
     } catch (error) {
       const { code, message } = error as { readonly code?: string; readonly message: string };
-      // Two jobs that make it at once: the other one's is as good.
+      // Another job has created the table at the same time.
       if (code === "23505" || code === "42P07" || code === "42710") return;
       if (code !== insufficientPrivilege) throw error;
       throw new PostgresError(
@@ -128,7 +129,7 @@ export class Ledger {
     return rowCount === 1;
   }
 
-  /** Takes back a note of the current transaction. */
+  /** Removes a note that the current transaction has made. */
   async erase({ job, output }: Entry): Promise<void> {
     await this.#client.query(`DELETE FROM ${this.#table} WHERE job = $1 AND output = $2`, [job, output]);
   }

@@ -1,7 +1,8 @@
 /**
- * Finishes or removes what jobs that are over have left prepared. Between its steps a job has no connection, so the server cannot tell a
- * killed job from one that waits. A job that ends with a process therefore names that process in the ledger. The outputs of a cluster's job
- * are left to the cluster, unless the ledger shows that it was aborted.
+ * Commits or removes the prepared outputs that dead jobs have left. A job has no connection between its
+ * steps, so the server cannot tell a killed job from a waiting one. A job that depends on one process
+ * therefore records that process in the ledger. The outputs of a cluster's job are left to the cluster,
+ * unless the ledger shows that it was aborted.
  */
 import { createHash } from "node:crypto";
 import { readFileSync, readlinkSync } from "node:fs";
@@ -12,7 +13,10 @@ import { translated } from "./server-errors.js";
 import type { StagedOutput } from "./staging-tables.js";
 
 const hourMs = 3_600_000;
-/** A process on another machine cannot be looked at. No publication takes this long, and a nightly job comes later. */
+/**
+ * How long a process on another machine, which cannot be checked, is assumed to be alive. It is longer than
+ * any publication, and shorter than the interval of a nightly job.
+ */
 const ownerSilenceMs: number = 12 * hourMs;
 
 interface Leftover {
@@ -27,7 +31,7 @@ export async function noteOwner({ ledger }: SinkSession, { job }: Entry, pid: nu
   await ledger.note({ job, output: "" }, `run by process ${pid} on ${machineId()}`);
 }
 
-/** Warns of each leftover that it ends or cannot end. The job's own work does not depend on it. */
+/** Ends the leftovers, with a warning for each. A failure does not affect the current job. */
 export async function settleLeftovers(session: SinkSession, own: Entry): Promise<void> {
   for (const leftover of await leftoversIn(session)) {
     const { job, output } = leftover;
@@ -77,7 +81,10 @@ async function endOf(
   return staged?.isAppend === false && (await ledger.isOvertaken(job)) ? "abort" : "commit";
 }
 
-/** A job that is resumed after its sinks were aborted has the ids `ID`, `ID-2`, `ID-3` in turn. Those aborts may not have reached the server. */
+/**
+ * Whether `job` is an earlier round of this job. After its sinks were aborted, a resumed job has the ids
+ * `ID-2`, `ID-3` and so on. Those aborts may not have reached the server.
+ */
 function isEarlierRound(job: string, ownJob: string): boolean {
   const [other, own] = [job, ownJob].map((each) => /^(j[\da-z]+)(?:-(\d+))?$/.exec(each));
   return other != null && other[1] === own?.[1] && Number(other[2] ?? 1) < Number(own?.[2] ?? 1);
@@ -95,7 +102,7 @@ function isOwnerGone({ state, ageMs }: Note): boolean {
   }
 }
 
-/** Names the set of processes that share process ids with this one. Containers may have the same host name and not that. */
+/** Identifies this process's PID namespace. Containers may share a host name without sharing process ids. */
 function machineId(): string {
   try {
     const scope = readFileSync("/proc/sys/kernel/random/boot_id", "utf8") + readlinkSync("/proc/self/ns/pid");

@@ -1,4 +1,7 @@
-/** The two ends of a prepared output, whether it waits in a prepared transaction or in a staging table. Both may be repeated. */
+/**
+ * Commits or aborts a prepared output, whether it is in a prepared transaction or a staging table. Both are
+ * idempotent.
+ */
 import type { Client } from "pg";
 import {
   beginWriting,
@@ -13,14 +16,14 @@ import { codeOf, translated } from "./server-errors.js";
 import { PostgresError } from "./server-options.js";
 import type { StagingTables } from "./staging-tables.js";
 
-/** A connection, and what Fanfold keeps in the schema of the output's table. */
+/** A connection, with the ledger and the staging tables in the target's schema. */
 export interface SinkSession {
   readonly client: Client;
   readonly ledger: Ledger;
   readonly staging: StagingTables;
 }
 
-/** SQLSTATE of what a prepared transaction that is not there answers. */
+/** The SQLSTATE for a prepared transaction that does not exist. */
 const undefinedObject = "42704";
 
 export async function commitOutput({ client, ledger, staging }: SinkSession, entry: Entry): Promise<void> {
@@ -48,7 +51,7 @@ export function goneError({ transaction }: Entry): PostgresError {
   );
 }
 
-/** Also leaves a note that stops late runs of `prepare`. */
+/** Aborts an output, and leaves a note that stops late runs of `prepare`. */
 export async function abortOutput({ client, ledger, staging }: SinkSession, entry: Entry): Promise<void> {
   for (;;) {
     await endEarlierSessions(client, entry);

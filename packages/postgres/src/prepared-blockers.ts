@@ -1,6 +1,6 @@
 /**
- * Tells why a session waits. A prepared transaction keeps its locks without a session, even through a restart, so a wait for one may never
- * end, and the server sees no deadlock in it.
+ * Reports when a session waits for a prepared transaction. Such a transaction keeps its locks without a
+ * session, even through a restart. The wait may never end, and the server does not detect it as a deadlock.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import type { Client } from "pg";
@@ -12,7 +12,10 @@ import { PostgresError, type ServerOptions } from "./server-options.js";
 
 const lookEveryMs = 1_000;
 
-/** A prepared transaction's locks have no process. Among them is that on its own id, which leads to its name. */
+/**
+ * A prepared transaction's locks have no process id. One of them is on its own transaction id, which gives
+ * its name.
+ */
 const blockersQuery = `
   WITH locks AS (SELECT *, concat_ws('/', locktype, database, relation, page, tuple, transactionid, classid, objid, objsubid) AS object FROM pg_locks)
   SELECT DISTINCT gid, date_trunc('second', prepared)::text AS since
@@ -59,7 +62,7 @@ export async function watchingBlockers(
 interface Watched {
   readonly pid: number;
   readonly signal: AbortSignal;
-  /** Gets the output of the same job that the session waits for, before that wait is cancelled. */
+  /** Called with the same job's output that the session waits for, before that wait is cancelled. */
   onOwn(output: string): void;
 }
 
@@ -88,7 +91,7 @@ async function watch(server: ServerOptions, { job }: Entry, { pid, signal, onOwn
     await pause(lookEveryMs, undefined, { signal });
     await withServer(server, look);
   } catch {
-    // The work has ended, or the server has no second connection for us: the work does not depend on it.
+    // The work has ended, or a second connection was refused. The work does not depend on this watcher.
   }
 }
 

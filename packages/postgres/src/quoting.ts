@@ -1,4 +1,4 @@
-/** A name as SQL takes it, such as `"shop"."orders"` for `shop.orders`. */
+/** Quotes a table name: `shop.orders` becomes `"shop"."orders"`. */
 export function quotedName(name: string): string {
   return name.split(".").map(quotedIdentifier).join(".");
 }
@@ -7,7 +7,7 @@ export function quotedIdentifier(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
 }
 
-/** Text as SQL takes it, whatever the server's settings. */
+/** Quotes a string literal in a way that is safe under any server settings. */
 export function quotedText(text: string): string {
   const quoted = `'${text.replaceAll("'", "''")}'`;
   return text.includes("\\") ? ` E${quoted.replaceAll("\\", "\\\\")}` : quoted;

@@ -20,7 +20,10 @@ export async function hiddenRowsWarning(client: Client, relation: Relation): Pro
   return warning;
 }
 
-/** Each part runs the query anew. If that gives other rows each time, the parts together would lose some and repeat others. */
+/**
+ * Warns if a query's rows are not repeatable. Each split runs the query again, so together they would lose
+ * some rows and repeat others.
+ */
 export async function unstableRowsWarning(client: Client, relation: Relation): Promise<string | undefined> {
   const { splitBy } = relation;
   // Without it, only stored tables are split.

@@ -1,4 +1,4 @@
-/** Errors of a server, or of the way to it, in words that say what to do. */
+/** Turns server and connection errors into messages that say what to do. */
 import type { Client } from "pg";
 import { PostgresError } from "./server-options.js";
 
@@ -10,7 +10,10 @@ interface ErrorFields {
   readonly where?: string;
 }
 
-/** Where addresses come from. In a cluster, jobs see only those variables that the worker passes on. */
+/**
+ * Advice on how the server is configured. In a cluster, jobs see only the variables that the worker passes
+ * on.
+ */
 export const whereFrom: string =
   "the server is set by DATABASE_URL, or by PGHOST, PGPORT, PGUSER, PGPASSWORD and PGDATABASE, in the worker's environment; pass them to jobs with --pass-env NAME";
 
@@ -37,7 +40,7 @@ export function codeOf(error: unknown): string | undefined {
   return (error as ErrorFields).code;
 }
 
-/** Returns the error for people; that of a broken connection names the server. */
+/** Returns a readable error. For a broken connection, it names the server. */
 export function translated(error: unknown, { host, port }: Client): Error {
   const { message, code } = error as ErrorFields;
   const isLost =
@@ -48,12 +51,12 @@ export function translated(error: unknown, { host, port }: Client): Error {
     : withDetails(error);
 }
 
-/** With the server's detail, hint and place, and without the many fields that say nothing to people. */
+/** Returns the error with the server's detail, hint and location, and without its other fields. */
 function withDetails(error: unknown): Error {
   const { message, code, detail, hint, where } = error as ErrorFields;
   if (error instanceof PostgresError || typeof code !== "string")
     return error instanceof Error ? error : new PostgresError(String(message));
-  // Row and column; in other errors, it tells of the inside of the server.
+  // For COPY, the location is the row and column. For other errors, it describes server internals.
   const place = where?.startsWith("COPY") === true ? where.split("\n")[0] : undefined;
   const parts = [String(message), detail, hint, place].filter((part) => part !== undefined && part !== "");
   return new PostgresError(parts.join("; "), code);

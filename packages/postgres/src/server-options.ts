@@ -1,4 +1,7 @@
-/** What users see of the way to a server; without the types of the client for it, which they need not install. */
+/**
+ * The public connection options and errors. They avoid the driver's types, so that users need not install
+ * those.
+ */
 import { FanfoldError } from "@fanfold/job";
 
 export interface ServerOptions {
@@ -9,7 +12,10 @@ export interface ServerOptions {
   readonly urlFrom?: string;
 }
 
-/** @throws `JOB_INVALID` for what cannot be the name of a variable, without quoting it: it may be a URL with a password */
+/**
+ * @throws `JOB_INVALID` if `urlFrom` is not a variable name. The message omits the value, which may be a URL
+ *   with a password.
+ */
 export function checkServer(owner: string, { urlFrom }: ServerOptions): void {
   if (urlFrom === undefined || /^[A-Za-z_]\w*$/.test(urlFrom)) return;
   throw new FanfoldError(
@@ -27,7 +33,7 @@ export class PostgresError extends Error {
     super(message);
     this.name = "PostgresError";
     this.code = code;
-    // It is about the server or the job's options, and no line of the job's code would explain it.
+    // Omit the stack. The error concerns the server or the job's options, not a line of the job's code.
     this.stack = `${this.name}: ${message}`;
   }
 }

@@ -26,7 +26,7 @@ export async function withServer<T>(
 }
 
 interface ConnectionOptions extends ServerOptions {
-  /** How long to try again while there is no server, or it starts. Default: not at all. */
+  /** How long to retry while the server is down or starting. Default: no retries. */
   readonly waitMs?: number;
 }
 

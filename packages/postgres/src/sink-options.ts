@@ -11,8 +11,8 @@ export interface PostgresSinkOptions extends ServerOptions {
   /** Replaces all rows of the table when the job commits. By default, rows are appended. */
   readonly replace?: boolean;
   /**
-   * A row whose key is in the table updates the columns that it has; other rows are added. Names the key's columns, which need a unique
-   * index, or is `true` for the primary key.
+   * Updates the rows whose key exists, and inserts the others. Give the key's columns, which need a unique
+   * index, or `true` for the primary key.
    */
   readonly upsert?: boolean | string | readonly string[];
   /**
@@ -20,7 +20,10 @@ export interface PostgresSinkOptions extends ServerOptions {
    * the server's settings and the table.
    */
   readonly staging?: boolean;
-  /** Columns of `json` or `jsonb` whose values are JSON text already. In others, a string is written as a JSON string. */
+  /**
+   * The `json` or `jsonb` columns whose values are already JSON text. In other JSON columns, a string is
+   * written as a JSON string.
+   */
   readonly jsonText?: readonly string[];
 }
 

@@ -1,5 +1,6 @@
 /**
- * Rows that appear in a table with the job, or not at all. They wait for the commit in a prepared transaction or in a staging table.
+ * `postgresSink`: writes rows to a table atomically with the job. They wait for the commit in a prepared
+ * transaction or in a staging table.
  *
  * | step | prepared transaction | staging table | when it runs again |
  * |---|---|---|---|
@@ -37,7 +38,9 @@ import { emptying, openTarget, type TargetTable } from "./target-table.js";
  * Writes an output to a table. The rows become visible exactly once, when the job succeeds, even after failures. They can
  * be appended, replace all rows of the table, or be upserted by key.
  *
- * @throws `JOB_INVALID` for options that make no sense
+ * @throws `JOB_INVALID` for invalid options
+ * @example
+ * postgresSink({ table: "shop.totals", upsert: "country" })
  */
 export function postgresSink(options: PostgresSinkOptions): TransactionalSink<PostgresRow> {
   checkServer("postgresSink", options);
@@ -61,9 +64,12 @@ function oddOptions(options: PostgresSinkOptions): readonly string[] {
 
 const uniqueViolation = "23505";
 const featureNotSupported = "0A000";
-/** A step may take ten minutes. It waits for a server that is starting again, because the job's work is done. */
+/**
+ * How long a step waits for a restarting server. It is worth waiting, because the job's work is done, but a
+ * step is limited to ten minutes.
+ */
 const waitForServerMs: number = 5 * 60_000;
-/** An abort is tried several times, and somebody may be waiting for the end of a failed job. */
+/** An abort waits less, because it is retried, and a user may be waiting for the failed job to end. */
 const waitForAbortMs: number = 10_000;
 
 class PostgresSink implements TransactionalSink<PostgresRow> {
@@ -91,7 +97,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     await withServer({ ...this.#options, waitMs: waitForServerMs }, async (client) => {
       await this.#ledger(client).open();
       const session = (await this.#session(client))!;
-      // First, so that a late run does not end the session of the commit.
+      // Check this first, so that a late run does not terminate the session of the commit.
       if (await isDone(session, entry)) return;
       await endEarlierSessions(client, entry);
       if (await isDone(session, entry)) return;
@@ -106,7 +112,7 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
           this.#write(session, entry, values),
         );
       } else {
-        // Another run came between. This throws if it was an abort.
+        // Another run has finished in the meantime. `isDone` throws if it was an abort.
         await client.query("ROLLBACK");
         await isDone(session, entry);
       }

@@ -59,7 +59,9 @@ const optionNames: OptionNames<PostgresOptions & { readonly fields: ColumnDeclar
  *
  * The server is set in the workers' environment: `DATABASE_URL`, or `PGHOST`, `PGUSER`, `PGPASSWORD` and so on.
  *
- * @throws `JOB_INVALID` for options that make no sense
+ * @throws `JOB_INVALID` for invalid options
+ * @example
+ * postgres({ table: "shop.orders", fields: { customer: "int32", amount: "number" } })
  */
 export function postgres<const F extends ColumnDeclaration>(
   options: PostgresOptions & { readonly fields: F },
@@ -96,7 +98,7 @@ interface Reading extends PostgresOptions {
   readonly declared: readonly ColumnSpec[] | undefined;
 }
 
-/** Text that does not depend on the server's settings; and rows in the same order each time. */
+/** These make the text format independent of the server's configuration, and the row order repeatable. */
 const settings: LocalSettings = {
   datestyle: "ISO, YMD",
   timezone: "UTC",
@@ -140,9 +142,9 @@ async function splitsOf(
 interface Column {
   readonly name: string;
   readonly parse: ColumnParser;
-  /** Fails where the column is null. */
+  /** Whether a null value is an error. */
   readonly isRequired: boolean;
-  /** What null is read as. */
+  /** The value that null is read as. */
   readonly empty: null | undefined;
 }
 
@@ -199,7 +201,10 @@ async function* rowsOf(
   }
 }
 
-/** Makes an object of the columns' texts. Objects of one literal have one shape, and the code that reads them is fast. */
+/**
+ * Returns a function that builds a row from the columns' texts. It uses one object literal, so all rows have
+ * the same shape and are fast to read.
+ */
 function rowMaker(columns: readonly Column[]): (texts: readonly string[]) => unknown {
   const value = (index: number, column: string): unknown => {
     const { name, parse, isRequired, empty } = columns[index]!;

@@ -1,21 +1,21 @@
 /**
- * Cuts a table or query into parts that are read in parallel.
+ * Divides a table or query into splits that are read in parallel.
  *
- * A snapshot that all readers share (`pg_export_snapshot`) ends with the session that exported it, and a job outlives every
- * process. So each part is read in a snapshot of its own, and parts are ranges of the primary key: a row keeps its key when it is
- * updated, and is in one part whenever that is read. Its place in the table (`ctid`) would change.
+ * A shared snapshot (`pg_export_snapshot`) ends with the session that exported it, but a job can outlive any
+ * process. So each split is read in its own snapshot. Splits are ranges of the primary key, because a row
+ * keeps its key when it is updated, and so stays in one split. Its `ctid` would change.
  */
 import type { Client } from "pg";
 import { quotedIdentifier, quotedName, quotedText } from "./quoting.js";
 import { PostgresError } from "./server-options.js";
 import { partsOfTable, primaryKeyOf } from "./table-catalog.js";
 
-/** Where a part begins and ends: values of the key's columns as text, or pages of the table. It travels in the job's log. */
+/** The bounds of a split: key values as text, or page numbers. It is stored in the cluster's log. */
 export interface PostgresSplit {
   readonly by: readonly string[];
-  /** Undefined: from the first row. */
+  /** The inclusive start; undefined for the first split. */
   readonly from?: readonly string[];
-  /** Undefined: to the last row. It is not part of the range. */
+  /** The exclusive end; undefined for the last split. */
   readonly to?: readonly string[];
   /** Warnings about the whole input, which the task of the first split prints. */
   readonly warnings?: readonly string[];
@@ -33,11 +33,14 @@ export const byPlace = "ctid";
 const placeVersion = 140_000;
 
 const mebibyte = 1024 * 1024;
-/** As for files: a few parts for each slot, and none so small that starting its task costs more than reading it. */
+/**
+ * Split sizes follow those of files: a few per slot, and none so small that starting its task costs more than
+ * reading it.
+ */
 const splitBytesLeast = 4 * mebibyte;
 const splitBytesMost = 32 * mebibyte;
 const splitsAimedAt = 16;
-/** Keys that the boundaries are found from: for each part some hundreds. */
+/** The size of the sample from which boundaries are chosen: a few hundred keys per split. */
 const sampleKeysMax = 20_000;
 
 export function relationText({ table, query }: Relation): string {
@@ -89,7 +92,7 @@ interface RelationSize {
   readonly kind: string;
 }
 
-/** Undefined for what does not lie in pages, such as a view. */
+/** Returns a table's size; undefined for a relation without storage, such as a view. */
 async function tableSize(client: Client, table: string): Promise<RelationSize | undefined> {
   const { rows } = await client.query<{ kind: string; bytes: string; pages: string; rows: string }>(
     `WITH RECURSIVE ${partsOfTable}
@@ -104,12 +107,12 @@ async function tableSize(client: Client, table: string): Promise<RelationSize | 
   return { kind, bytes: Number(bytes), pages: Number(pages), rows: Math.max(1, Number(count)) };
 }
 
-/** Whether it is a table, a partitioned one or a materialized view, which lie in pages. */
+/** Whether a relation has storage: a table, a partitioned table or a materialized view. */
 function isStored(kind: string): boolean {
   return kind === "r" || kind === "p" || kind === "m";
 }
 
-/** What the planner expects. */
+/** Returns the query planner's estimate of the size. */
 async function querySize(client: Client, relation: Relation): Promise<RelationSize> {
   const { rows } = await client.query<{ "QUERY PLAN": [{ Plan: Record<string, number> }] }>(
     `EXPLAIN (FORMAT JSON) SELECT * FROM ${relationText(relation)}`,
@@ -118,7 +121,7 @@ async function querySize(client: Client, relation: Relation): Promise<RelationSi
   return { kind: "", bytes: count * width, pages: 0, rows: Math.max(1, count) };
 }
 
-/** The columns whose ranges the parts are; none for what can only be read as a whole. */
+/** Returns the columns to split by; none if the relation must be read whole. */
 async function splitColumns(
   client: Client,
   { table, splitBy }: Relation,
@@ -150,20 +153,20 @@ function pageRanges(pages: number, count: number): readonly PostgresSplit[] {
 interface BoundaryRequest {
   readonly by: readonly string[];
   readonly count: number;
-  /** Of the rows that are looked at, from 0 to 1. */
+  /** The fraction of the rows to sample, from 0 to 1. */
   readonly share: number;
   /** Whether a sample can be taken of pages, which is quick. Otherwise all rows are read for it. */
   readonly hasPages: boolean;
 }
 
-/** Keys that cut the rows evenly, from a sample. */
+/** Returns keys that divide the rows evenly, chosen from a sample. */
 async function boundaries(
   client: Client,
   relation: string,
   { by, count, share, hasPages }: BoundaryRequest,
 ): Promise<readonly (readonly string[])[]> {
   const columns = by.map(quotedIdentifier);
-  // With names of their own: ORDER BY would take a text of the column's name for the column.
+  // Use aliases. Otherwise ORDER BY would sort by the text instead of the column.
   const texts = columns.map((column, index) => `${column}::text AS "fanfold ${index}"`);
   const sample = hasPages
     ? `${relation} TABLESAMPLE SYSTEM (${share * 100}) WHERE true`

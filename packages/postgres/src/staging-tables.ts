@@ -81,7 +81,7 @@ export class StagingTables {
     });
     if (hasRows && table.key !== undefined) await this.#checkKeys(name, table.name, table.key);
     const others = await this.#othersOf(staged);
-    // Where a rollback leaves the rows, a rehearsal would write them twice.
+    // Skip the rehearsal if a foreign table ignores rollbacks, because it would write the rows twice.
     const statements = table.foreignTables.every(({ rollsBack }) => rollsBack)
       ? await this.#rehearse(others, staged.statements).catch(async (error: unknown) => {
           const upsert = hasRows ? updateThenInsertion(table, rows.columns, name) : undefined;
@@ -142,7 +142,10 @@ export class StagingTables {
     return others;
   }
 
-  /** A constraint must fail now, while the job can still be aborted. Returns `own`. */
+  /**
+   * Runs the statements and rolls them back, so that a constraint fails while the job can still be aborted.
+   * Returns `own`.
+   */
   async #rehearse(others: readonly StagedOutput[], own: readonly string[]): Promise<readonly string[]> {
     await this.#client.query("SAVEPOINT rehearsal");
     for (const statement of [...others.flatMap(({ statements }) => statements), ...own])

@@ -19,7 +19,10 @@ export async function primaryKeyOf(client: Client, table: string): Promise<reado
 export interface ForeignTable {
   readonly name: string;
   readonly wrapper: string;
-  /** Known only of `postgres_fdw`. Others, such as `mysql_fdw` and `mongo_fdw`, keep what a transaction wrote before its rollback. */
+  /**
+   * Whether a rollback undoes its writes. That is known only for `postgres_fdw`; `mysql_fdw` and `mongo_fdw`
+   * keep them.
+   */
   readonly rollsBack: boolean;
 }
 

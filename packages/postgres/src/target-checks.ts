@@ -1,4 +1,7 @@
-/** Finds what would keep a sink from writing its table, without writing a row, and chooses where the rows wait for the commit. */
+/**
+ * Checks that a sink can write its table, without writing a row, and chooses between a prepared transaction
+ * and a staging table.
+ */
 import type { Client } from "pg";
 import { quotedIdentifier, quotedName } from "./quoting.js";
 import { codeOf } from "./server-errors.js";

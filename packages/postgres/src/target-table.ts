@@ -1,4 +1,4 @@
-/** The table that a sink writes to, within one transaction: how it is made and described, and the statements that change it. */
+/** A sink's target table: creating it, describing it, and the statements that change it. */
 import type { Client } from "pg";
 import type { TableColumn } from "./column-texts.js";
 import { columnWarnings } from "./column-warnings.js";
@@ -23,12 +23,12 @@ export interface TargetTable extends Table {
   /** The columns of an upsert's key. */
   readonly key: readonly string[] | undefined;
   readonly isReplaced: boolean;
-  /** The statements that made it in this transaction; none if it was there. */
+  /** The statements that created it in this transaction; none if it existed. */
   readonly creation: readonly string[];
-  /** Whether it, a partition or a child has a trigger of a user. */
+  /** Whether it, a partition or a child table has a user-defined trigger. */
   readonly hasTriggers: boolean;
   readonly hasRowSecurity: boolean;
-  /** A view whose rows the server itself passes on to a table. */
+  /** Whether it is an automatically updatable view. */
   readonly isPlainView: boolean;
   /** The foreign tables that rows may reach: the table itself, its partitions, and the tables behind its views and rules. */
   readonly foreignTables: readonly ForeignTable[];
@@ -36,7 +36,10 @@ export interface TargetTable extends Table {
 
 type Facts = Pick<TargetTable, "sqlName" | "hasTriggers" | "hasRowSecurity" | "isPlainView">;
 
-/** Makes the table if that is asked for, and describes it. @throws `PostgresError` for options that do not fit it */
+/**
+ * Creates the table if the options ask for that, and describes it. @throws `PostgresError` if the options do
+ * not fit it
+ */
 export async function openTarget(client: Client, options: PostgresSinkOptions): Promise<TargetTable> {
   const { table: name, columns: named = [], jsonText = [], replace: isReplaced = false } = options;
   const creation = await creationOf(client, options);
@@ -92,7 +95,7 @@ export function insertion(table: TargetTable, given: readonly string[], from: st
   if (table.key === undefined) return insert;
   const updates = assignments(table, given, "EXCLUDED");
   const keys = table.key.map(quotedIdentifier).join(", ");
-  // In the order of keys, two jobs that upsert the same rows cannot deadlock.
+  // Sort by key, so that two jobs that upsert the same rows cannot deadlock.
   return `${insert} ORDER BY ${keys} ON CONFLICT (${keys}) DO ${updates === "" ? "NOTHING" : `UPDATE SET ${updates}`}`;
 }
 
