@@ -113,6 +113,7 @@ export function readToken(token: string): TokenClaims {
     iss === "fanfold" &&
     isGrantedRole(role) &&
     Number.isSafeInteger(iat) &&
+    // A holder of the secret may create tokens with other tools. Those without an expiry are refused.
     Number.isSafeInteger(exp) &&
     typeof jti === "string" &&
     isNameOrNone(sub) &&
@@ -130,7 +131,6 @@ export function readToken(token: string): TokenClaims {
   };
 }
 
-/** Validates an optional name in a token, which a holder of the secret may have created with another tool. */
 function isNameOrNone(claim: unknown): claim is string | undefined {
   return claim === undefined || (typeof claim === "string" && claim.length <= 100);
 }
