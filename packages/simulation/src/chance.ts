@@ -1,10 +1,10 @@
-/** Chance from a seed: the same seed gives the same numbers, on every machine. */
+/** Seeded random numbers, which are the same on every machine. */
 
-/** A generator of its own for each use keeps one use from shifting the numbers of another. */
+/** Use a separate generator for each purpose, so that one use cannot shift the numbers of another. */
 export class Chance {
   #state: number;
 
-  /** `stream` tells several generators of one seed apart. */
+  /** `stream` distinguishes several generators with the same seed. */
   constructor(seed: number, stream = "") {
     let state = Math.imul(seed | 0, 0x9e3779b1) ^ Math.floor(seed / 2 ** 32);
     for (let at = 0; at < stream.length; at += 1) {

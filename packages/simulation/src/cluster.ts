@@ -1,4 +1,4 @@
-/** Coordinators and workers, each on a host of its own: the production classes, in a simulated world. */
+/** A simulated cluster. Each coordinator and worker is the production class, on its own simulated host. */
 import { join } from "node:path";
 import { Coordinator, type NodeLog } from "@fanfold/coordinator";
 import type { ClusterMembers, WorkerToCoordinator } from "@fanfold/protocol";
@@ -27,9 +27,9 @@ export interface ClusterOptions {
   readonly slots: number;
   readonly taskLength: number;
   readonly leaseMs: number;
-  /** For the workers' segments and the coordinators' bundles; a real folder. */
+  /** A real folder for the workers' segments and the coordinators' bundles. */
   readonly dir: string;
-  /** Of the job. */
+  /** The job's input paths. */
   readonly inputs: readonly string[];
 }
 
@@ -50,16 +50,16 @@ interface CoordinatorHost extends Host {
 export class Cluster {
   readonly world: World;
   readonly network: SimulatedNetwork;
-  /** The founders first; also those that were removed. */
+  /** All coordinators, the founders first, including removed ones. */
   readonly coordinators: CoordinatorHost[];
   /** How often each task has begun to run, by stage and number. */
   readonly runs: Map<string, number> = new Map();
   /** The tasks that have begun on each worker. */
   readonly tasksOf: Map<string, Set<string>> = new Map();
   readonly workers: readonly Host[];
-  /** Publications that are to be cut short, each at a step of its own. */
+  /** The number of publications that are still to be interrupted, each at a random step. */
   publishCrashes = 0;
-  /** How many executors are to die of their task. */
+  /** The number of executors that are still to crash during a task. */
   executorCrashes = 0;
   readonly impurities: Impurities = new Map();
   readonly #paths: SimulatedPaths;
@@ -111,7 +111,7 @@ export class Cluster {
     return this.#options.workers * this.#options.slots;
   }
 
-  /** Who last said that it leads. */
+  /** The coordinator that last reported being the leader. */
   get believedLeader(): CoordinatorHost | undefined {
     return this.#leader;
   }
@@ -237,7 +237,7 @@ export class Cluster {
     process.enter(() => void leave().catch((error: unknown) => this.world.fail(error as Error)));
   }
 
-  /** `isPower`: the host goes with it, without a word to anybody. */
+  /** Kills a host's process. With `isPower`, the host goes silent too, so its connections are not closed. */
   kill(host: Host, isPower: boolean): void {
     this.world.note(`kill ${host.process?.name ?? host.name}${isPower ? " by power cut" : ""}`);
     if (isPower) this.network.silence(host.name, true);
@@ -254,7 +254,7 @@ export class Cluster {
     else this.startWorker(host);
   }
 
-  /** In proportion to the lease, as by default. */
+  /** Returns timings that are proportional to the lease, as the defaults are. */
   #timing(): {
     readonly heartbeatIntervalMs: number;
     readonly leaseMs: number;
@@ -298,7 +298,7 @@ export class Cluster {
     };
   }
 
-  /** Ends an executor in the middle of its attempt, if it is to be. */
+  /** May crash an executor during its attempt, if crashes are still due. */
   #mayCrash(executor: SimulatedProcess): void {
     if (this.executorCrashes === 0 || !this.#crashChance.happens(crashShare)) return;
     this.executorCrashes -= 1;
@@ -306,7 +306,7 @@ export class Cluster {
     this.world.after(this.#crashChance.between(1, 10), () => executor.end());
   }
 
-  /** Ends the process at some step of its publication, if it is to be. */
+  /** Returns a hook that kills the process at a random step of its publication, if a crash is still due. */
   #crashOf(process: SimulatedProcess): ((step: string) => void) | undefined {
     if (this.publishCrashes === 0) return undefined;
     this.publishCrashes -= 1;
@@ -337,10 +337,10 @@ export class Cluster {
   }
 }
 
-/** Of the attempts that begin while executors are to die. */
+/** The fraction of attempts that crash while executor crashes are due. */
 const crashShare = 0.2;
 
-/** More steps than a publication of a few files has: some crashes never come. */
+/** More steps than a small publication has, so some planned crashes never happen. */
 const publishStepsMax = 14;
 
 /** The real paths and times of the input must not reach the log, where they would change the course of a seed. */

@@ -1,4 +1,4 @@
-/** A message in a few words, for the trace: what it says, and the digests of what it is about. */
+/** Summarizes a message for the trace: its type, and digests of its content. */
 import { type AttemptId, formatAttemptId } from "@fanfold/scheduler";
 
 interface AnyMessage {

@@ -1,4 +1,7 @@
-/** What is to happen, by time; what is for the same time happens in the order it was asked for. */
+/**
+ * The queue of future events, ordered by time. Events with the same time run in the order in which they were
+ * added.
+ */
 
 export interface QueuedEvent {
   readonly atMs: number;

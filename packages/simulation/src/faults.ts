@@ -5,7 +5,7 @@ import type { Chance } from "./chance.js";
 export interface Faults {
   /** Workers are killed, with their host or alone, or frozen, or drained; they come back. */
   readonly killWorkers: boolean;
-  /** The leading coordinator likewise; what its disk had not synced may be lost. */
+  /** The same for the leading coordinator. Data that its disk had not synced may be lost. */
   readonly killLeader: boolean;
   /** Coordinators are added, removed and replaced. */
   readonly changeMembers?: boolean;
@@ -63,7 +63,9 @@ export interface FaultPlan {
   readonly diskSlowness: number;
   /** The copies of each segment, unless the job sets a number. */
   readonly shuffleReplicas: number;
-  /** How many executors die of their task. Where there are any, each fails the job, and its user lets it go on. */
+  /**
+   * How many executors crash during a task. Each crash fails the job, which the simulated user then resumes.
+   */
   readonly executorCrashes: number;
 }
 
@@ -74,7 +76,7 @@ const leasesMs = [800, 2_000, 5_000] as const;
 const slowDisks = 0.3;
 /** The fraction of seeds in which map outputs have two copies. */
 const replicatedShare = 0.25;
-/** The fraction of seeds in which the job fails, and goes on. */
+/** The fraction of seeds in which the job fails and is resumed. */
 const resumedShare = 0.25;
 /** Requested faults happen in nine of ten seeds; others never do. */
 const presence = 0.9;

@@ -1,4 +1,4 @@
-/** Carries out a plan of faults on a cluster, and heals it at the end. */
+/** Injects the planned faults into a cluster, and repairs everything at the end. */
 import type { Chance } from "./chance.js";
 import type { Cluster } from "./cluster.js";
 import type { FaultPlan } from "./faults.js";
@@ -10,7 +10,7 @@ const restartMs = { least: 100, most: 2_500 } as const;
 const freezeMs = { least: 300, most: 8_000 } as const;
 const cutMs = { least: 200, most: 7_000 } as const;
 const slowMs = { least: 300, most: 3_000 } as const;
-/** Of the blows to coordinators, those that hit all. */
+/** The fraction of coordinator faults that hit all coordinators at once. */
 const powerCutShare = 0.2;
 /** The time that a silenced coordinator gets to reconnect, before the next one fails. */
 const recoveryMs = 1_000;
@@ -56,7 +56,7 @@ export class Nemesis {
     this.#cluster.world.after(untilMs, () => this.heal());
   }
 
-  /** Everything that is gone comes back, and all is as it should be. */
+  /** Ends all faults, and restarts every process that is down. */
   heal(): void {
     if (this.#isOver) return;
     this.#isOver = true;
@@ -85,8 +85,8 @@ export class Nemesis {
   }
 
   /**
-   * Half of the blows wait for a word that commits its sender: an order, a reply. What it says must be true whatever
-   * comes next.
+   * Delays half of the faults until just after a coordinator has sent an order or a reply. Such a message
+   * must stay true whatever happens next.
    */
   #whenCommitted(strike: () => void): void {
     const { network, world, coordinators } = this.#cluster;
@@ -104,7 +104,10 @@ export class Nemesis {
     };
   }
 
-  /** The leader, or the power of all coordinators at once: what they have told anybody must be on their disks. */
+  /**
+   * Hits the leader, or cuts the power of all coordinators at once. Everything that they have acknowledged
+   * must be on their disks.
+   */
   #strikeCoordinators(): void {
     if (this.#plan.sparesWorkers) {
       this.#silenceLeader();

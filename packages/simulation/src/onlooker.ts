@@ -1,6 +1,6 @@
 /**
- * Somebody who takes one picture of the running cluster after the other (Chandy and Lamport), by the same command as
- * users do, and checks that each adds up. A picture may be aborted at any time; one that comes must be right.
+ * Takes cluster snapshots (Chandy–Lamport) repeatedly, with the same request as users, and checks their
+ * invariants. A snapshot may be aborted at any time, but a completed one must be consistent.
  */
 import { FanfoldError } from "@fanfold/job";
 import { checkPicture } from "@fanfold/protocol";
@@ -8,15 +8,15 @@ import { pause } from "@fanfold/transport";
 import { CoordinatorClient, isPassing } from "fanfold";
 import { type Cluster, clusterToken } from "./cluster.js";
 
-/** Between two pictures. */
+/** The pause between two snapshots. */
 const restMs = { least: 50, most: 800 } as const;
-/** For one; cut links hold it up. */
+/** The time limit of one snapshot, which a cut link can block. */
 const snapshotTimeoutMs = 1_500;
 
 export class Onlooker {
   readonly #cluster: Cluster;
   pictures = 0;
-  /** The first thing that did not add up, in words. */
+  /** The description of the first violated invariant. */
   violation: string | undefined;
 
   constructor(cluster: Cluster) {

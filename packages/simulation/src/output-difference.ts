@@ -1,12 +1,12 @@
-/** Says where two outputs differ, in words; undefined when they are the same. */
+/** Describes the first difference between two outputs. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { manifestName } from "@fanfold/storage";
 
-/** What is shown of a line. */
+/** The maximum length of a line in the description. */
 const shownCharsMax = 120;
 
-/** Byte by byte, file by file. */
+/** Compares two output folders byte by byte. Returns undefined if they are equal. */
 export function outputDifference(expected: string, found: string): string | undefined {
   const ours = filesIn(expected);
   const theirs = filesIn(found);

@@ -1,9 +1,12 @@
 /**
- * Node's `process` as a job's code sees it in the simulation. To end it is to end the simulated executor that the code
- * runs in, as in production, and not the command with all its seeds.
+ * Node's `process` as a job's code sees it in the simulation. `process.exit` ends only the simulated
+ * executor, as in production, and not the whole simulation.
  */
 
-/** Thrown where the code would not go on: nothing behind it is to happen. Whoever catches it is in no process any more. */
+/**
+ * Thrown in place of exiting, so that the following code does not run. Code that catches it no longer belongs
+ * to a live process.
+ */
 export class ProcessEnded extends Error {
   constructor(how: string) {
     super(`the process ${how}`);
@@ -11,7 +14,7 @@ export class ProcessEnded extends Error {
   }
 }
 
-/** `onExit` is told how the process ended, in words like "exited with code 1". */
+/** `onExit` gets a description of how the process ended, such as "exited with code 1". */
 export function simulatedProcessGlobal(onExit: (how: string) => void): object {
   let exitCode: unknown;
   const end = (how: string): never => {
@@ -33,7 +36,7 @@ export function simulatedProcessGlobal(onExit: (how: string) => void): object {
       return Reflect.get(target, name) as unknown;
     },
     set: (target, name, value) => {
-      // The command has an exit code of its own to end with.
+      // Keep the job's exit code apart from that of the real process.
       if (name === "exitCode") exitCode = value;
       else return Reflect.set(target, name, value);
       return true;

@@ -30,9 +30,9 @@ const stepMs = 100;
 /** Node's default. Error stacks are logged, so a test runner with longer ones must not change the course. */
 const stackFrames = 10;
 const pollMs = 100;
-/** Of the seeds with cuts, the fraction in which some or all workers can only dial out. */
+/** Among the seeds with network cuts, the fraction in which some or all workers can only dial out. */
 const edgeShare = 0.2;
-/** Of the seeds with slow hosts and long tasks, the fraction with a second job. */
+/** Among the seeds with slow hosts and long tasks, the fraction with a second job. */
 const rivalShare = 0.6;
 
 export interface SeedOptions {
@@ -129,9 +129,12 @@ function repeatsOf({ runs }: Cluster): number {
   return [...runs.values()].reduce((sum, count) => sum + count - 1, 0);
 }
 
-/** The first failure ends the job, which can go on. */
+/** Options with which the first failure ends the job, and it can be resumed. */
 const resumable = { maxAttempts: 1, keepMs: 24 * 3_600_000 } as const;
-/** The user then gives up. Fewer executors die by chance: the others do by the job's own code. */
+/**
+ * The maximum number of resumes. Fewer crashes than this are injected, so further ones come from the job's
+ * own code.
+ */
 const resumedMax = 10;
 
 class Life {
@@ -140,7 +143,7 @@ class Life {
   readonly #out: string;
   readonly #nemesis: Nemesis;
   readonly #plan: FaultPlan;
-  /** How often the user has let the failed job go on. */
+  /** How often the job has been resumed. */
   #resumed = 0;
   #jobId: string | undefined;
   /** The fault that the second job has shown; `null` while it runs. */

@@ -1,4 +1,4 @@
-/** Many seeds on several threads; what comes of each does not depend on which thread it was. */
+/** Runs many seeds on several threads. A seed's result does not depend on its thread. */
 import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
 import { type ErrorReport, FanfoldError } from "@fanfold/job";
@@ -20,13 +20,13 @@ export type FromThread =
 export interface SeedsRequest extends ThreadData {
   readonly first: number;
   readonly count: number;
-  /** Default one a core. */
+  /** Default: one per core. */
   readonly threads?: number;
-  /** Called as seeds come in, in any order; false ends the run. */
+  /** Called with each result, in any order. Returning false ends the run. */
   onResult(result: SeedResult): boolean;
 }
 
-/** A file of its own, wherever this one has been bundled to. */
+/** Returns the thread's entry file, which stays a separate file when this one is bundled. */
 function threadEntry(): string {
   return fileURLToPath(import.meta.resolve("@fanfold/simulation/seed-thread"));
 }
@@ -79,7 +79,10 @@ async function runThread(
   });
 }
 
-/** By means that the simulation does not stand in for, such as those of compiled code. */
+/**
+ * Returns the error for a thread that ended in a way that the simulation cannot intercept, such as native
+ * code.
+ */
 function threadEnded(code: number): FanfoldError {
   const message = `The job's code ended a simulation thread with exit code ${code}.`;
   return new FanfoldError("EXECUTOR_EXITED", message);

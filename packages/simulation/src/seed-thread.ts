@@ -1,4 +1,4 @@
-/** Entry of a thread that runs seeds of one job, one after the other, as it is told to. */
+/** The entry point of a thread that runs the seeds that it is sent, one after the other. */
 import { parentPort, workerData } from "node:worker_threads";
 import { FanfoldError } from "@fanfold/job";
 import type { FromThread, ThreadData, ToThread } from "./run-seeds.js";

@@ -1,6 +1,6 @@
 /**
- * The answer to compare with: the job's tasks one after the other in this process, each once. Without coordinators,
- * workers, scheduling or a shuffle over the network: what they may get wrong is not in here.
+ * Computes the expected output by running each task once, in order, in this process. It uses no coordinators,
+ * workers, scheduler or network, so it cannot share their bugs.
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -75,7 +75,7 @@ export async function ownSplitsOf(job: AnyJob | AnyPipeline, spec: JobSpec): Pro
   );
 }
 
-/** Of all inputs, one after the other. */
+/** Returns the splits of all inputs, in order. */
 export async function splitsOf(spec: JobSpec, ownSplits: OwnSplits = []): Promise<readonly Split[]> {
   const { splitBytes, keepsNumbers } = spec.options;
   const splits: Split[] = [];
@@ -183,5 +183,5 @@ class Run {
 }
 
 function nothing(): void {
-  // Nobody watches.
+  // Logs and progress are ignored.
 }

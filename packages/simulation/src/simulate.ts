@@ -1,4 +1,4 @@
-/** Many seeds of one job: the face of this package. */
+/** `Simulation`, the entry point of this package, which runs one job with many seeds. */
 import { mkdirSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -22,24 +22,27 @@ export interface SimulationOptions extends Omit<SubmitOptions, "out" | "force" |
   readonly coordinators?: number;
   /** Default 3. */
   readonly workers?: number;
-  /** Attempts a worker runs at a time; default 2. */
+  /** The number of slots per worker. Default 2. */
   readonly slots?: number;
-  /** For files of the simulated hosts; default in memory where the system has such a folder. */
+  /** The folder for the files of the simulated hosts. Default: a folder in memory, if the system has one. */
   readonly tempDir?: string;
 }
 
-/** Small enough for a few tasks from a few kilobytes. */
+/** The target number of splits, so that even a few kilobytes give several tasks. */
 const splitsAimedAt = 6;
 const reducersDefault = 3;
 const memoryBytes: number = 8 * 1024 * 1024;
 /** Files in memory are an order of magnitude faster to make durable. */
 const memoryDir = "/dev/shm";
 
-/** A job made ready to live through any number of seeds. */
+/** A job that is prepared to run with any number of seeds. */
 export class Simulation {
-  /** What the job's code asks for that differs from run to run; empty for a job whose output depends on nothing else. */
+  /**
+   * The nondeterministic functions that the job's code calls, with their call counts. Empty for a
+   * deterministic job.
+   */
   readonly impurities: ReadonlyMap<string, number>;
-  /** How two undisturbed runs differ, in words; undefined when they are the same, as they should be. */
+  /** How two runs without faults differ; undefined if they are the same, as they should be. */
   readonly nonDeterminism: string | undefined;
   readonly splits: number;
   readonly #job: SimulatedJob;
@@ -49,7 +52,8 @@ export class Simulation {
   /**
    * Bundles the job, and runs it twice from start to end, one task after the other.
    *
-   * @throws as `runJob` does before any work, and what the job's code throws without any fault.
+   * @throws the errors that `runJob` reports before the job starts, and any error of the job's code in a run
+   *   without faults.
    */
   static async prepare(jobFile: string, options: SimulationOptions): Promise<Simulation> {
     const dir = makeTemporaryFolder("fanfold-sim-", options.tempDir ?? scratchDir());
@@ -71,7 +75,7 @@ export class Simulation {
     this.splits = prepared.job.expected.splits.length;
   }
 
-  /** One life of a cluster. The same seed goes the same way each time. */
+  /** Runs the job on one simulated cluster. The same seed always gives the same run. */
   run(seed: number, keepsTrace = false): Promise<SeedResult> {
     const { faults = allFaults, coordinators = 3, workers = 3, slots = 2 } = this.#options;
     const dir = join(this.#dir, "seed");
@@ -131,7 +135,7 @@ async function sequentially(
   try {
     const job = code.load({ chance: new Chance(seed), clock, impurities, onExit });
     const run = await runSequentially(job, spec, dir, code);
-    // Code that caught what was thrown in the place of its end has gone on as it could not have.
+    // Code that caught the simulated exit has kept running, which a real process could not have.
     if (ended === undefined) return run;
   } catch (error) {
     if (ended === undefined) throw error;
@@ -140,7 +144,10 @@ async function sequentially(
   throw endedError(ended, undefined);
 }
 
-/** Where the record was, and the user's own lines, are those of the error that ended the code. */
+/**
+ * Returns the error for an exit. It takes the record's position and the stack from the error that ended the
+ * code.
+ */
 function endedError(how: string, error: unknown): FanfoldError {
   const { details, cause = error } = FanfoldError.from(error);
   const where = "function" in details ? recordText(details) : "";
@@ -148,7 +155,10 @@ function endedError(how: string, error: unknown): FanfoldError {
   return new FanfoldError("EXECUTOR_EXITED", message, { details, cause });
 }
 
-/** A handful of tasks even from a small input; as many partitions whatever number of slots there is. */
+/**
+ * Sets options that give several tasks even for a small input, and a number of partitions that does not
+ * depend on the slots.
+ */
 async function withSmallTasks(spec: JobSpec, { ownSplits }: UserCode): Promise<JobSpec> {
   const { options } = spec;
   const reducers = options.reducers ?? reducersDefault;
@@ -168,7 +178,7 @@ function scratchDir(): string {
   }
 }
 
-/** @throws `USAGE` for a number of hosts that no cluster has. */
+/** @throws `USAGE` for an invalid number of hosts. */
 export function checkSizes({ coordinators = 3, workers = 3 }: SimulationOptions): void {
   if (![1, 3, 5].includes(coordinators))
     throw new FanfoldError("USAGE", "A simulation needs 1, 3 or 5 coordinators.");

@@ -25,7 +25,10 @@ export class SimulatedDisk {
     this.#chance = chance;
   }
 
-  /** The power goes. A rename is atomic, but names come back in order or not at all, as on a journalled file system. */
+  /**
+   * Simulates a power failure. A rename is atomic, and changes of names survive in order or not at all, as on
+   * a journalled file system.
+   */
   cutPower(): void {
     if (this.#chance.happens(0.5)) this.#names = new Map(this.#durableNames);
     else this.#durableNames = new Map(this.#names);
@@ -41,7 +44,10 @@ export class SimulatedDisk {
     }
   }
 
-  /** As the process that now runs has it. A process that is gone stays in its waits. */
+  /**
+   * Returns the disk's files for the running process. The pending operations of a dead process never
+   * complete.
+   */
   mount(clock: Clock): LogFiles {
     const synced = (): Promise<void> =>
       new Promise((resolve) => {
@@ -108,7 +114,7 @@ class Contents {
   #bytes = new Uint8Array(0);
   #size = 0;
 
-  /** `bytes` at `position`; without bytes, cuts or stretches to there. */
+  /** Writes `bytes` at `position`. Without bytes, truncates or extends the file to that size. */
   write(position: number, bytes: Uint8Array | undefined): void {
     const end = position + (bytes?.length ?? 0);
     const size = bytes === undefined ? position : Math.max(this.#size, end);
@@ -128,7 +134,7 @@ class Contents {
     return copy;
   }
 
-  /** A copy. */
+  /** Returns a copy of the contents. */
   read(): Uint8Array {
     return this.#bytes.slice(0, this.#size);
   }

@@ -1,6 +1,6 @@
 /**
- * An executor process in the simulation: the production `Executor`, whose attempts really run, on the user's real
- * records, in no virtual time, and are then told to have taken as long as the seed says.
+ * A simulated executor process. The production `Executor` really runs each attempt on the user's records, in
+ * no virtual time. The attempt then appears to take as long as the seed decides.
  */
 import { basename } from "node:path";
 import { type AttemptProgress, runTask } from "@fanfold/dataflow";
@@ -22,7 +22,7 @@ import type { World } from "./world.js";
 
 const startMs = { least: 20, most: 90 } as const;
 const attemptMs = { least: 10, most: 130 } as const;
-/** Progress is told in so many steps on the way. */
+/** The number of progress reports per attempt. */
 const progressSteps = 3;
 
 export interface ExecutorHost {
@@ -31,7 +31,7 @@ export interface ExecutorHost {
   readonly daemon: SimulatedProcess;
   readonly code: UserCode;
   readonly impurities: Impurities;
-  /** How many times the usual time things take on this host now. */
+  /** Returns the factor by which this host is currently slowed down. */
   slowness(): number;
   /** Called as an attempt begins to run the job's code. `task` is the same for all attempts of a task. */
   onAttempt(executor: SimulatedProcess, task: string): void;
@@ -62,7 +62,7 @@ export function executorStarter(host: ExecutorHost): PoolDependencies["startExec
 interface ExecutorLife {
   readonly process: SimulatedProcess;
   readonly chance: Chance;
-  /** The process ends by itself, in words like "exited with code 1". */
+  /** Ends the process from within. `how` is a description such as "exited with code 1". */
   exit(how: string): void;
 }
 
@@ -130,7 +130,7 @@ function meansOf(host: ExecutorHost, { process, chance, exit }: ExecutorLife): E
   };
 }
 
-/** As if much had been written, most of it for one partition, so that the steps of pipelines are cut. */
+/** Reports large, skewed partition sizes, so that the scheduler splits the partitions of pipelines. */
 function skewedSizes(partitions: number): ReturnType<NonNullable<ExecutorMeans["partitionSizes"]>> {
   const bytesOf = (partition: number): number => (partition === 0 ? 64 : 1) * 2 ** 20;
   return { partitions, partitionSizes: encodePartitionSizes(partitions, bytesOf) };

@@ -1,23 +1,23 @@
 /**
- * The paths that a simulated cluster talks about. Files really lie where the run put them: in a scratch folder with a
- * random name, in the user's checkout. But a path is hashed (which worker is nearest to a split), logged and counted in
- * bytes, so a cluster that knew the real ones would go another way in every folder. What leaves a worker's or a client's
- * host is therefore told with simulated paths, and what arrives there with real ones; coordinators know no others.
+ * Maps real paths to simulated ones. The real files are in a temporary folder with a random name, and in the
+ * user's checkout. But paths are hashed to place tasks, logged, and counted in bytes, so real paths would
+ * make a seed behave differently in every folder. Messages that leave a worker or client therefore carry
+ * simulated paths, which are mapped back on arrival. Coordinators see only simulated paths.
  */
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 
-/** Where a path given as a glob stops being literal. */
+/** Matches the first special character of a glob. */
 const special = /[*?[\]{}()\\]/;
 
-/** A message as it is looked through: plain values, lists, bytes. */
+/** A message as plain data. */
 type Fields = Record<string, unknown>;
 
 export interface RealPlaces {
-  /** Of the simulated hosts, and of the output. */
+  /** The folder of the simulated hosts and of the output. */
   readonly dir: string;
   readonly jobFile: string;
-  /** As the job names them: files, folders, globs. */
+  /** The job's inputs: files, folders and globs. */
   readonly inputs: readonly string[];
 }
 
@@ -26,8 +26,8 @@ export class SimulatedPaths {
   readonly #leaving: Replacement;
   readonly #entering: Replacement;
   /**
-   * When the inputs were changed last and their inode numbers, by real path. A checkout makes them, and they would make
-   * messages of other sizes.
+   * The modification times and inode numbers of the inputs, by real path. They differ between checkouts, and
+   * would change the sizes of messages.
    */
   readonly #states = new Map<string, Fields>();
 
@@ -39,19 +39,19 @@ export class SimulatedPaths {
       [this.#jobDir, "/simulated/job"],
       ...inputDirs.map((inputDir, n): [string, string] => [inputDir, `/simulated/input-${n + 1}`]),
     ];
-    // The root folder is the same everywhere. A folder that is two of them has the name of the last.
+    // The root folder needs no mapping. A folder that is listed twice gets its last name.
     const named = new Map(places.filter(([real]) => real !== "/"));
     this.#leaving = new Replacement([...named]);
     this.#entering = new Replacement([...named].map(([real, simulated]) => [simulated, real]));
   }
 
-  /** What a host says, as the cluster is to hear it. The message itself stays as it is. */
+  /** Returns a copy of a host's outgoing message with simulated paths. */
   leaving<T>(message: T): T {
     if (isPathless(message)) return message;
     return this.#translated(message, (text, name) => this.#left(text, name), this.#forget) as T;
   }
 
-  /** What the cluster says, as the host is to hear it. */
+  /** Returns a copy of an incoming message with real paths. */
   entering<T>(message: T): T {
     if (isPathless(message)) return message;
     return this.#translated(message, (text) => this.#entering.of(text), this.#recall) as T;
@@ -61,7 +61,10 @@ export class SimulatedPaths {
     return this.#leaving.of(name === "stack" ? this.#jobFramesOf(text) : text);
   }
 
-  /** Where the engine's own code lies depends on how it was installed. */
+  /**
+   * Keeps only the job's own frames of a stack, because the engine's location depends on how it was
+   * installed.
+   */
   #jobFramesOf(stack: string): string {
     const lines = stack.split("\n");
     return lines.filter((line) => !/^\s+at /.test(line) || line.includes(`${this.#jobDir}/`)).join("\n");
@@ -95,7 +98,7 @@ export class SimulatedPaths {
   }
 }
 
-/** Most of what is said by number, and nothing in it is a path. */
+/** The most frequent types of messages, which contain no paths. */
 const pathless: ReadonlySet<string> = new Set(["heartbeat", "snapshotSignal", "chunk"]);
 
 function isPathless(message: unknown): boolean {
@@ -114,7 +117,7 @@ class Replacement {
   constructor(pairs: readonly (readonly [string, string])[]) {
     this.#byPlace = new Map(pairs);
     const places = [...this.#byPlace.keys()].sort((a, b) => b.length - a.length).map(escaped);
-    // Not the first letters of a longer name.
+    // Match only whole folder names.
     this.#pattern = new RegExp(`(?:${places.join("|")})(?=$|[/\\s"':,;)])`, "g");
   }
 
@@ -128,7 +131,10 @@ function escaped(text: string): string {
   return text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
 }
 
-/** The folder around an input: what is named below it is the user's doing, what is above it the machine's. */
+/**
+ * Returns the folder that contains an input. The path below it is the user's choice, and the path above it
+ * depends on the machine.
+ */
 function literalDir(input: string): string {
   const at = existsSync(input) ? -1 : input.search(special);
   return dirname(at < 0 ? input : `${input.slice(0, at)}x`);

@@ -11,7 +11,7 @@ import type { World } from "./world.js";
 const epochMs: number = Date.UTC(2030, 0, 1);
 
 export class SimulatedProcess {
-  /** The host and the life, such as `w1#2`. */
+  /** The host and the number of its start, such as `w1#2`. */
   readonly name: string;
   readonly host: string;
   readonly surroundings: Surroundings;

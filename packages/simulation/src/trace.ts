@@ -1,7 +1,7 @@
-/** What happened, event by event. Two runs with the same hash went the same way. */
+/** The trace of all events. Two runs with the same hash behaved the same. */
 import { createHash } from "node:crypto";
 
-/** Lines hashed at a time: a call each would take longer than the run. */
+/** Lines are hashed in batches, because one call per line would take longer than the run. */
 const linesPerUpdate = 256;
 
 export class Trace {

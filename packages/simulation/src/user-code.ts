@@ -1,8 +1,8 @@
 /**
- * The user's job in the simulation. Its bundle is compiled once, and run anew for each simulated executor process, so
- * that what a module keeps for itself lives as long as it would there. Chance and the time come from the simulation:
- * the same seed gives the job the same, and another attempt of a task gets others, as on a real cluster. So does
- * `process`: code that ends its process ends a simulated one. What it throws names the user's own files and lines.
+ * Loads the user's job in the simulation. The bundle is compiled once, and evaluated again for each simulated
+ * executor, so module state lives as long as it would in production. Random numbers and the time come from
+ * the simulation: they are the same for the same seed, and differ between attempts. `process` is simulated
+ * too. Stack traces name the user's own files and lines.
  */
 import { createHash } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -26,17 +26,19 @@ import type { Chance } from "./chance.js";
 import { simulatedProcessGlobal } from "./process-global.js";
 import type { OwnSplits } from "./sequential-run.js";
 
-/** Calls of `Date.now` that advance the time by a millisecond: code that waits for it goes on. */
+/**
+ * This many calls of `Date.now` advance the time by a millisecond, so that code which busy-waits can finish.
+ */
 const callsPerMs = 16;
 
-/** What the job's code asked for that is not the same in every run, by name, with the number of times. */
+/** The number of calls of each nondeterministic function by the job's code. */
 export type Impurities = Map<string, number>;
 
 export interface UserSurroundings {
   readonly chance: Chance;
   readonly clock: Clock;
   readonly impurities: Impurities;
-  /** The code ends its process; `how` reads like "exited with code 1". */
+  /** Called when the code exits its process. `how` is a description such as "exited with code 1". */
   onExit(how: string): void;
 }
 
@@ -47,8 +49,8 @@ const globalNames = ["globalThis", "global", "Date", "Math", "performance", "cry
 
 export class UserCode {
   /**
-   * What travels in the bundle's place: the simulated hosts have no use for its megabytes, only for its name. One name
-   * for all jobs: a bundle's own depends on the folder it was made in.
+   * A small placeholder that is sent instead of the bundle. It is the same for all jobs, because a real
+   * digest depends on the folder in which the bundle was built.
    */
   readonly token: Uint8Array;
   readonly digest: string;
@@ -71,7 +73,8 @@ export class UserCode {
   }
 
   /**
-   * Compiles a bundle, by a file in `dir`: Node maps the stacks of modules that it has loaded from one.
+   * Compiles a bundle. It is written to a file in `dir`, because Node applies source maps only to modules
+   * loaded from files.
    *
    * @throws `JOB_BUNDLE_FAILED` for code that cannot be simulated: a top-level `await`.
    */
@@ -97,13 +100,16 @@ export class UserCode {
     const inline = `//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString("base64")}`;
     mkdirSync(dir, { recursive: true });
     const path = join(dir, "user-code.cjs");
-    // Nothing before the code but on its own first line, or the map would be of other lines.
+    // The wrapper must stay on the first line, so that the source map's line numbers remain valid.
     writeFileSync(path, `module.exports = (function (${parameters}) {${code}\n});\n${inline}\n`);
     process.setSourceMapsEnabled(true);
     return new UserCode(createRequire(pathToFileURL(path))(path) as Body, bundle.jobFile, dir);
   }
 
-  /** The job or pipeline, as a process that has just started sees it. @throws `JOB_LOAD_FAILED`, `JOB_INVALID`, `EXECUTOR_EXITED` */
+  /**
+   * Evaluates the bundle as a new process would, and returns its job or pipeline. @throws `JOB_LOAD_FAILED`,
+   * `JOB_INVALID`, `EXECUTOR_EXITED`
+   */
   load(surroundings: UserSurroundings): AnyJob | AnyPipeline {
     const module: Module = { exports: {} };
     const globals = simulatedGlobals(surroundings);
@@ -119,7 +125,8 @@ export class UserCode {
     }
     const definition = defaultExportOf(module.exports) as AnyJob | AnyPipeline;
     if (isPipeline(definition)) return checkPipeline(definition);
-    // Its sinks are somebody's real stores: what is meant for them goes to the output folder, where it can be compared.
+    // Remove the sinks, which write to real systems. Their data goes to the output folder instead, where it
+    // can be compared.
     const { sinks: _sinks, ...job } = checkJob(definition);
     return job;
   }

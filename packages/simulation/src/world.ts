@@ -1,10 +1,9 @@
 /**
- * Virtual time: one event after the other, each carried to its end before the next.
+ * Virtual time. Events run one at a time, each to completion.
  *
- * Production code runs in here unchanged, promises included. After an event, everything it set off in this turn is
- * let run out; then time jumps to the next event. Work that really takes the machine's time (user code over real
- * files) is awaited on the spot and takes no virtual time by itself, so nothing in the order of events depends on how
- * fast the machine is.
+ * Production code runs here unchanged, including its promises. After each event, all microtasks run, and then
+ * time jumps to the next event. Work that needs real time, such as user code over real files, is awaited at
+ * once and takes no virtual time. So the order of events does not depend on the machine's speed.
  */
 import { Chance } from "./chance.js";
 import { EventQueue } from "./event-queue.js";
@@ -16,7 +15,7 @@ export class World {
   readonly #queue = new EventQueue();
   #nowMs = 0;
   #work: Promise<unknown> | undefined;
-  /** Whose code is running in real time. */
+  /** The owner of the code that is currently running in real time. */
   #worker: object | undefined;
   readonly #blamed = new WeakMap<object, (thrown: unknown) => void>();
   #failure: Error | undefined;
@@ -26,7 +25,7 @@ export class World {
     this.trace = trace;
   }
 
-  /** Since the world began. */
+  /** The virtual time since the start. */
   get nowMs(): number {
     return this.#nowMs;
   }
@@ -43,7 +42,7 @@ export class World {
     this.#queue.push(this.#nowMs + Math.max(0, delayMs), run);
   }
 
-  /** Runs what takes real time, alone; the world stands still until it is done. */
+  /** Runs a task that needs real time. Virtual time stands still until it is done. */
   work<T>(task: () => Promise<T>, worker?: object): Promise<T> {
     const before = this.#work ?? Promise.resolve();
     const begin = (): Promise<T> => {
@@ -56,26 +55,26 @@ export class World {
     return done;
   }
 
-  /** Says who is to be told of errors in promises that `worker` leaves lying about. */
+  /** Registers the handler for unhandled rejections in the code of `worker`. */
   adopt(worker: object, blame: (thrown: unknown) => void): void {
     this.#blamed.set(worker, blame);
   }
 
-  /** A promise was rejected and nobody looked. */
+  /** Handles an unhandled rejection. */
   stray(thrown: unknown): void {
     const blame = this.#worker === undefined ? undefined : this.#blamed.get(this.#worker);
     if (blame !== undefined) blame(thrown);
     else this.fail(thrown instanceof Error ? thrown : new Error(String(thrown)));
   }
 
-  /** An error that nothing in production would have caught: the run ends with it. */
+  /** Ends the run with an error that production code would not have caught. */
   fail(error: Error): void {
     this.#failure ??= error;
   }
 
-  /** Lets events happen until `isOver`, or the time is up; true when it was over. */
+  /** Runs events until `isOver` returns true or the time is up. Returns whether `isOver` did. */
   async run(isOver: () => boolean, untilMs: number): Promise<boolean> {
-    // Whoever calls from a timer or a message must not be a case of its own: there, ticks come before microtasks.
+    // Always start from a microtask. In a timer or message callback, Node would run ticks before microtasks.
     await Promise.resolve();
     await this.#settle();
     while (!isOver()) {
@@ -93,7 +92,7 @@ export class World {
     return true;
   }
 
-  /** Until no promise of this turn has anything left to do. */
+  /** Waits until all pending microtasks and real-time work are done. */
   async #settle(): Promise<void> {
     await endOfMicrotasks();
     while (this.#work !== undefined) {
@@ -106,11 +105,11 @@ export class World {
   }
 }
 
-/** Ticks come when the microtasks, and those that they make, are through. */
+/** Resolves when the microtask queue is empty, because only then does Node run ticks. */
 function endOfMicrotasks(): Promise<void> {
   return new Promise((resolve) => process.nextTick(resolve));
 }
 
 function nothing(): void {
-  // The task's own promise tells what became of it.
+  // The task's own promise reports its result.
 }
