@@ -1,7 +1,7 @@
 /**
- * Blocks on their way between tasks, as Hadoop's `rawbytes` has them: the length of the key, the key, the length of the value, the
- * value. The key begins with the route, the value is a piece of a task's output for that route. Behind that, a key may have the number
- * of the read that the block answers, and then the task that it goes to.
+ * The format of blocks between tasks, which is Hadoop's `rawbytes`: key length, key, value length, value. The
+ * key begins with the route, and the value is a piece of a task's output for that route. The key may also
+ * have the index of the read that the block is for, and then its target task.
  */
 
 /** A piece of what one task has written for one route. */
@@ -9,11 +9,11 @@ export interface Block {
   readonly route: number;
   /** The task that wrote it. */
   readonly task: number;
-  /** Where the piece belongs in the task's output for this route, and how long that is. */
+  /** The piece's position in the task's output for this route. `total` is the length of that output. */
   readonly offset: number;
   readonly total: number;
   readonly bytes: Buffer;
-  /** Which of the reads of the stage it answers; set on the way. */
+  /** The index of the stage's read that it is for. The engine sets it. */
   readonly read: number;
 }
 
@@ -22,20 +22,23 @@ export type WrittenBlock = Omit<Block, "read">;
 /** The route of an empty block by which a task tells the engine that its loop has ended. No task reads it. */
 export const loopEndRoute = 0xffff_ffff;
 
-/** Where a block goes that Hadoop's partitioner is to move. */
+/** The destination of a block that Hadoop's partitioner routes. */
 export interface Address {
   readonly read: number;
   readonly task: number;
 }
 
 const keyBytes = 24;
-/** Of the address: the number of the read, and bytes by which the partitioner finds the task. */
+/**
+ * The sizes of an address's parts: the read's index, and the salt from which the partitioner computes the
+ * task.
+ */
 const readBytes = 1;
 const saltBytes = 4;
 const keySizes: readonly number[] = [keyBytes, keyBytes + readBytes, keyBytes + readBytes + saltBytes];
-/** Larger values make engines hold more at a time. */
+/** The maximum size of a block. Larger ones would make engines buffer more. */
 export const blockBytesMax: number = 128 * 1024;
-/** A length beyond this is no length. */
+/** A larger length means that the stream is corrupt. */
 const valueBytesMax: number = 16 * 1024 * 1024;
 
 export function encodeBlock({ route, task, offset, total, bytes }: WrittenBlock, address?: Address): Buffer {
@@ -68,7 +71,7 @@ function writeSalt(head: Buffer, at: number, task: number): void {
   }
 }
 
-/** The blocks of a stream, whose chunks may end anywhere. @throws for one that is cut or no stream of blocks */
+/** Yields the blocks of a byte stream. @throws if the stream is truncated or malformed */
 export async function* readBlocks(chunks: AsyncIterable<Buffer>): AsyncGenerator<Block, void, undefined> {
   let held: Buffer = Buffer.alloc(0);
   for await (const chunk of chunks) {
@@ -84,7 +87,7 @@ export async function* readBlocks(chunks: AsyncIterable<Buffer>): AsyncGenerator
     throw new Error(`the stream of blocks ends within a block, after ${held.length} bytes`);
 }
 
-/** Where the block at `start` ends; undefined if not all of it is there. */
+/** Returns the end of the block at `start`; undefined if it is incomplete. */
 function blockEnd(bytes: Buffer, start: number): number | undefined {
   if (bytes.length < start + 4) return undefined;
   const key = bytes.readUInt32BE(start);

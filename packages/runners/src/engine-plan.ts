@@ -1,6 +1,6 @@
 /**
- * What another engine has to know of a job: how many tasks each stage has, and which of the blocks that earlier tasks wrote go to
- * which task. It never looks into a block.
+ * The plan as another engine needs it: the number of tasks in each stage, and which blocks go to which task.
+ * The engine never looks inside a block.
  */
 import {
   type ExchangePlace,
@@ -30,10 +30,10 @@ export interface EngineRead extends EngineRoutes {
 
 export interface EngineStage {
   readonly id: number;
-  /** For people. */
+  /** The name for display. */
   readonly name: string;
   readonly tasks: number;
-  /** In this order, a task finds its blocks marked. */
+  /** The stage's reads. Each block is marked with its index in this list. */
   readonly reads: readonly EngineRead[];
   /** All its tasks must have ended before a task of the next stage begins, which needs what they report. */
   readonly isAwaited: boolean;

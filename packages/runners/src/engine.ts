@@ -1,14 +1,14 @@
-/** What runs the tasks of a job instead of Fanfold's own workers. */
+/** An engine, such as Spark, that runs a job's tasks instead of Fanfold's own workers. */
 export interface Engine {
   /** For messages. */
   readonly name: string;
   /** Whether it can skip stages while the job runs, which a loop needs. */
   readonly runsLoops?: boolean;
-  /** Refuses what cannot work, before anything is done. @throws `USAGE` */
+  /** Checks that the engine can be used, before any work starts. @throws `USAGE` */
   check(): void;
   /**
-   * Probes the machines, then runs all stages of the job in `folder`. Resolves when the engine has ended, whatever became of the
-   * tasks: they report by themselves.
+   * Probes the machines, then runs all stages of the job in `folder`. The run ends when the engine does;
+   * tasks report their results separately.
    */
   start(folder: string): EngineRun;
 }
@@ -21,7 +21,7 @@ export interface EngineRun {
 
 export interface EngineEnd {
   readonly isDone: boolean;
-  /** How it ended, and the last that it has printed. */
+  /** A description of how it ended, with its last output. */
   readonly how: string;
   /** Why a probe has refused the job. No task has run then. */
   readonly refusal?: string;

@@ -1,8 +1,10 @@
-/** The commands of engines, which users have already. */
+/** Locates the installed commands of engines. */
 import { accessSync, constants } from "node:fs";
 import { delimiter, join } from "node:path";
 
-/** In the folder `bin` of `home`, or in the `PATH`; undefined if it is in neither. */
+/**
+ * Looks for a program in `home/bin` or, without `home`, in the `PATH`. Returns undefined if it is not found.
+ */
 export function findProgram(
   name: string,
   home: string | undefined,

@@ -15,7 +15,7 @@ import type { EngineStage } from "./engine-plan.js";
 export interface EngineJob {
   readonly jobId: string;
   readonly name: string;
-  /** In the job folder. */
+  /** The bundle's file name in the job folder. */
   readonly bundle: string;
   readonly out: string;
   readonly folders?: JobSpec["folders"];
@@ -32,7 +32,7 @@ export interface EngineJob {
   readonly params: unknown;
 }
 
-/** What `plan.json` says, in a form that any program reads. */
+/** The content of `plan.json`, which programs in other languages read. */
 export interface EngineOrder {
   readonly name: string;
   /** A JavaScript program in the job folder: `node PROGRAM FOLDER STAGE TASK ATTEMPT ID`. */

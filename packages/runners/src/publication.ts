@@ -1,6 +1,7 @@
 /**
- * Publishes the output of a job whose tasks are done: its folder, and the folders and sinks of named outputs. All of them prepare first, so
- * nothing appears if one of them cannot. The client decides, which a cluster's coordinators do elsewhere.
+ * Publishes the output of a job whose tasks are done: its folder, and the folders and sinks of named outputs.
+ * All of them prepare first, so nothing appears if one fails. Here the client decides the commit, in place of
+ * a cluster's coordinators.
  */
 
 import { dirname, join } from "node:path";
@@ -25,12 +26,12 @@ export interface Publication {
   /** The job's code for its sinks, in a temporary folder of this machine. */
   readonly bundlePath: string;
   readonly createdMs: number;
-  /** With all their files. */
+  /** The winning attempts, with all their files. */
   readonly winners: readonly PublicationWinner[];
   readonly counters: Readonly<Record<string, number>>;
 }
 
-/** A commit may be repeated, and must be when a database is away for a moment. */
+/** A commit is idempotent, and is retried in case a database is briefly unavailable. */
 const commitTriesMax = 8;
 const commitPauseMs = 1_000;
 
@@ -44,7 +45,7 @@ export async function publishAll(publication: Publication): Promise<readonly Pub
     throw error;
   }
   const further: PublishedFile[] = [];
-  // Who sees the job's folder sees all the rest.
+  // Commit the job's folder last, so that if it is visible, everything else is too.
   for (const participant of others) {
     const files = await commit(participant, publication);
     if (participant.kind !== "folder") continue;
@@ -116,7 +117,10 @@ async function valuePaths(
   return downloadValues({ out: spec.out, jobId, files, dir, signal: new AbortController().signal });
 }
 
-/** With the files that go to this participant: its own output's, or for the job's folder all that nobody else takes. */
+/**
+ * Returns the winners with the files of one participant: those of its named output or, for the job's folder,
+ * all remaining files.
+ */
 function winnersFor(participant: Participant, { spec, winners }: Publication): readonly PublicationWinner[] {
   const [main, ...others] = participantsOf(spec);
   const isHere = (name: string): boolean =>

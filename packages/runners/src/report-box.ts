@@ -1,6 +1,7 @@
 /**
- * Where attempts leave their reports, for the client and for later tasks. It lies with the job's output, the one place that all of them
- * can write to: in the staging folder, or under a hidden prefix in the object store.
+ * Stores the reports of attempts, for the client and for later tasks. They are kept with the job's output,
+ * the only place that all tasks can write to: in the staging folder, or under a hidden prefix in an object
+ * store.
  */
 import { randomUUID } from "node:crypto";
 import { mkdir, readdir, readFile, rename, writeFile } from "node:fs/promises";
@@ -16,7 +17,7 @@ export interface AttemptReport {
   readonly attempt: number;
   readonly outcome?: Omit<TaskOutcome, "segment"> & { readonly digest: string };
   readonly error?: ErrorReport;
-  /** Of readers and of the job's code. */
+  /** Warnings from readers and from the job's code. */
   readonly warnings?: readonly string[];
 }
 
@@ -25,7 +26,7 @@ interface ReportFile {
   read(): Promise<Uint8Array>;
 }
 
-/** A file appears whole or not at all. */
+/** The storage of reports. Each file must appear atomically. */
 interface ReportFiles {
   write(name: string, bytes: Uint8Array): Promise<void>;
   list(prefix: string): Promise<readonly ReportFile[]>;

@@ -38,21 +38,21 @@ export interface EngineOptions extends SubmitOptions {
   readonly onWarning?: (text: string) => void;
 }
 
-/** Partitions of a job that does not say how many: an engine does not tell how many cores it has. */
+/** The default number of partitions. An engine does not report how many cores it has. */
 const partitionsDefault = 16;
-/** Each task may have its own to tell. */
+/** The maximum number of warnings shown, because each task may have different ones. */
 const warningsMax = 100;
 /** Intervals between two listings of the reports. An object store charges for each. */
 const folderPollMs = 250;
 const storePollMs = 1_000;
-/** How long a report may take to be seen that a task has written on another machine. */
+/** How long a report that was written on another machine may take to become visible. */
 const lateReportsMs = 10_000;
-/** In the job's folder. */
+/** The file name of the task program in the job's folder. */
 const taskProgram = "task.mjs";
 
 type Prepared = Awaited<ReturnType<typeof prepareRun>>;
 
-/** @throws as `runJob`; `USAGE` for what the engine cannot do, before any work */
+/** @throws the errors of `runJob`; `USAGE`, before any work, if the engine cannot run the job */
 export async function runOnEngine(
   jobFile: string,
   engine: Engine,
@@ -122,7 +122,9 @@ async function runFrom(
   }
 }
 
-/** Also has the job's own code begin: its sources say what there is to read, and its sinks whether they can take the output. */
+/**
+ * Lists the job's splits. It also runs the job's own code, to list the splits of sources and to check sinks.
+ */
 async function splitsOf(
   spec: JobSpec,
   { jobId, bundlePath }: { readonly jobId: string; readonly bundlePath: string },

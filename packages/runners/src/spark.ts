@@ -1,4 +1,4 @@
-/** Spark, by its own `spark-submit`: standalone, YARN, Kubernetes, or this machine. */
+/** Runs jobs on Spark with `spark-submit`: standalone, on YARN, on Kubernetes, or on this machine. */
 import { readFileSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { FanfoldError } from "@fanfold/job";

@@ -1,4 +1,4 @@
-/** What is known of a job on another engine: by the reports of its tasks. */
+/** Tracks a job on another engine through the reports of its tasks. */
 import type { OutputFile } from "@fanfold/dataflow";
 import { type ErrorReport, errorOfStage, type ObservedStage, warningsOfStage } from "@fanfold/job";
 import { type JobSummary, noteSkipped, type Skips, skipError } from "@fanfold/scheduler";
@@ -8,7 +8,7 @@ import type { AttemptReport } from "./report-box.js";
 
 type StageSummary = JobSummary["stages"][number];
 
-/** A task that has ended well. */
+/** A task that has succeeded. */
 export interface DoneTask {
   readonly report: AttemptReport;
   readonly outcome: NonNullable<AttemptReport["outcome"]>;
@@ -52,7 +52,7 @@ export class TaskReports {
       this.error ??= differs(this.#nameOf(report));
     if (outcome.endsLoop === true) this.#skipped = skippedStages(this.#stages, this.#loopEnds.add(stage));
     noteSkipped(this.#skips, report, outcome.skipped);
-    // Each task keeps to the limit by itself, and it is one for the whole job.
+    // Each task checks the limit only for itself, but it applies to the whole job.
     this.error ??= skipError(this.#skips, this.#job.options.skipBadRecords ?? 0);
     for (const { topic, text } of outcome.warnings ?? [])
       this.warnings.set(topic, this.warnings.get(topic) ?? text);
@@ -71,12 +71,12 @@ export class TaskReports {
     this.#observed.push(stage);
   }
 
-  /** Whether each task has ended well. */
+  /** Whether all tasks have succeeded. */
   get areAllDone(): boolean {
     return this.#stages.every(({ id }) => this.#doneOf(id).length === this.#tasksOf(id));
   }
 
-  /** The first error of a task that has not ended well since. */
+  /** The latest error of the first task that has failed and not succeeded since. */
   get lastError(): ErrorReport | undefined {
     return [...this.#errors].find(([name]) => !this.#done.has(name))?.[1].at(-1);
   }
@@ -144,7 +144,10 @@ export class TaskReports {
     };
   }
 
-  /** What cannot pass by itself ends the job the first or the second time, as on Fanfold's own workers; for the rest, the engine counts. */
+  /**
+   * Records an error. One that is not transient fails the job at its first or second occurrence, as on
+   * Fanfold's own workers. For the others, the engine limits the attempts.
+   */
   #addError(name: string, error: ErrorReport): void {
     const errors = this.#errors.get(name) ?? [];
     this.#errors.set(name, [...errors, error]);
@@ -169,7 +172,10 @@ export class TaskReports {
   }
 }
 
-/** What must be the same whenever the task runs: others may have read what either attempt has written. */
+/**
+ * Returns the parts of a result that must be the same for all attempts, because other tasks may have read
+ * either one.
+ */
 function fingerprintOf({ digest, outputs, endsLoop }: DoneTask["outcome"]): string {
   return JSON.stringify([digest, endsLoop, outputs.map(({ name, sha256 }: OutputFile) => [name, sha256])]);
 }

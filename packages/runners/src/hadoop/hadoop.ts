@@ -1,4 +1,4 @@
-/** Hadoop, by its own command `mapred streaming`: on YARN, or in one process where Hadoop is not set up. */
+/** Runs jobs on Hadoop with `mapred streaming`: on YARN, or in one process if Hadoop is not configured. */
 
 import { pathToFileURL } from "node:url";
 import { FanfoldError } from "@fanfold/job";

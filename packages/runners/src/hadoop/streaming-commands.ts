@@ -1,4 +1,4 @@
-/** What `mapred streaming` is told for each job. */
+/** Builds the arguments of `mapred streaming` for each Hadoop job. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { memoryBytesDefault } from "@fanfold/dataflow";
@@ -7,25 +7,28 @@ import { type StreamingJob, streamingJobs } from "./streaming-jobs.js";
 
 export interface StreamingSetup {
   readonly options: EngineJob["options"];
-  /** Folder of Hadoop's file system for blocks between jobs. */
+  /** The folder on Hadoop's file system for blocks between jobs. */
   readonly stored: string;
   /** The copy of the job's folder on Hadoop's file system. */
   readonly copy: string;
   /** The name under which Hadoop's distributed cache links that copy into a task's working folder. */
   readonly link: string;
-  /** Node, on the machines of the cluster. */
+  /** The Node command on the cluster's machines. */
   readonly node: string;
-  /** The user's own. */
+  /** The user's additional arguments. */
   readonly args: readonly string[];
 }
 
 const lib = "org.apache.hadoop.mapred";
-/** What Node takes beside the buffers of a task. */
+/** The memory that Node needs besides a task's buffers. */
 const nodeMegabytes = 200;
-/** Hadoop's own process of a task: its heap, and what Java takes beside it. */
+/** The heap of Hadoop's own task process. `javaMegabytes` is what Java needs besides it. */
 const heapMegabytes = 256;
 const javaMegabytes = 256;
-/** Each takes a container. A single one might run on the client's machine. */
+/**
+ * The maximum number of probes, each of which takes a container. A single one might run on the client's
+ * machine.
+ */
 const probesMax = 4;
 
 /** Returns the arguments of each job, and writes their lists of tasks into the folder. */
@@ -96,7 +99,7 @@ function settingsOf({
   };
 }
 
-/** A line for each map task, or what earlier jobs have stored. */
+/** Returns the input options: one line per map task, or the blocks that earlier jobs have stored. */
 function inputOf(
   { maps, passes }: StreamingJob,
   folder: JobFolder,
@@ -127,7 +130,9 @@ function tasksOf(
   ];
 }
 
-/** Tasks write the job's output themselves, but Hadoop wants to know of a folder in any case. */
+/**
+ * Returns the output options. Tasks write the job's output themselves, but Hadoop always requires a folder.
+ */
 function outputOf({ stores }: StreamingJob, nothing: string, { stored }: StreamingSetup): readonly string[] {
   if (stores === undefined) return ["-output", `${stored}/${nothing}`];
   return ["-outputformat", `${lib}.SequenceFileOutputFormat`, "-output", `${stored}/${stores.id}`];

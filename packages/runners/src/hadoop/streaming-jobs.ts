@@ -5,17 +5,17 @@
 import type { EngineStage } from "../engine-plan.js";
 
 export interface StreamingJob {
-  /** Whose tasks are the map tasks. */
+  /** The stages that run as the map tasks. */
   readonly maps: readonly EngineStage[];
-  /** Whose stored blocks the map tasks pass on instead. */
+  /** The stages whose stored blocks the map tasks pass on instead. */
   readonly passes: readonly EngineStage[];
-  /** Whose tasks are the reduce tasks. */
+  /** The stage that runs as the reduce tasks. */
   readonly reduces?: EngineStage;
   /** The stage whose blocks later jobs need. */
   readonly stores?: EngineStage;
 }
 
-/** In the order in which they run. */
+/** Returns the Hadoop jobs, in the order in which they run. */
 export function streamingJobs(stages: readonly EngineStage[]): readonly StreamingJob[] {
   const running = stages.filter(({ tasks }) => tasks > 0);
   const sourcesOf = ({ reads }: EngineStage): readonly EngineStage[] =>

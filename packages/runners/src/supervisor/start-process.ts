@@ -2,10 +2,10 @@
 import { spawn } from "node:child_process";
 import type { EngineEnd, EngineRun } from "../engine.js";
 
-/** What is kept of what the program prints. */
+/** The number of characters kept from the program's output. */
 const printedCharsMax = 16_000;
 const linesMax = 20;
-/** Log lines that tell of no error, and where in the program an error was thrown. */
+/** Matches log lines that report no error, and stack frames. */
 const isChatter =
   /\b(?:INFO|DEBUG|WARN)\b|^WARNING: |^Using Spark's default|^packageJobJar: |^\s+at |^\s+\.\.\. \d+ more$/;
 /** How long it may take to withdraw the job before it is killed. */

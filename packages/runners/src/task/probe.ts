@@ -7,7 +7,7 @@ import type { EngineJob } from "../job-folder.js";
 import { ReportBox } from "../report-box.js";
 import { useStoresOf } from "./run-program.js";
 
-/** A table may have a folder for each hour of ten years. */
+/** The maximum number of folders to check. A table may have one for each hour of ten years. */
 const foldersMax = 100;
 
 /** Returns why the job cannot run on this machine, if it cannot. */

@@ -43,9 +43,9 @@ export interface TaskOrder {
   readonly folder: string;
   readonly stage: number;
   readonly task: number;
-  /** Tries of this task so far, this one included. */
+  /** The attempt number, from 1. */
   readonly attempt: number;
-  /** Of no other attempt of this task, even if the engine counts anew. */
+  /** Unique among the task's attempts, even if the engine restarts its count. */
   readonly id: number;
 }
 
@@ -53,7 +53,7 @@ export interface TaskLinks {
   readonly blocks: AsyncIterable<Block>;
   send(block: WrittenBlock): Promise<void>;
   readonly log: JobLog;
-  /** Called now and then while the task gets on. */
+  /** Called periodically while the task makes progress. */
   onProgress(progress: Pick<AttemptProgress, "recordsIn">): void;
 }
 
@@ -110,7 +110,10 @@ function keptWarnings(): { readonly warnings: readonly string[]; restore(): void
   return { warnings, restore: () => void Object.assign(console, { warn }) };
 }
 
-/** Variables of the task's own come first: its machine may reach the service at another address. */
+/**
+ * Applies the client's store settings. The task's own environment takes precedence, because its machine may
+ * reach the service at another address.
+ */
 export function useStoresOf({ s3, hdfsUser }: EngineJob): void {
   if (hdfsUser !== undefined) process.env["HADOOP_USER_NAME"] ||= hdfsUser;
   if (s3 === undefined) return;
@@ -221,7 +224,7 @@ function attemptOptions(
   };
 }
 
-/** Cut from what the tasks of a sample have reported, all of which have ended. */
+/** Computes the range boundaries from the reports of the sample tasks, which have all ended. */
 async function boundariesFor(
   stage: Stage,
   { plan, partitions, out }: EngineJob,

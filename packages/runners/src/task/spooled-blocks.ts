@@ -1,4 +1,7 @@
-/** What a task is sent of earlier stages, put together on disk as the segments that it would read on Fanfold's own workers. */
+/**
+ * Writes the blocks that a task receives to disk, in the form of the segment slices that it would read on
+ * Fanfold's own workers.
+ */
 import { closeSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import type { SegmentSlice } from "@fanfold/dataflow";

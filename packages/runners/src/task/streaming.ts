@@ -1,6 +1,6 @@
 /**
- * A process of Hadoop Streaming: `node task.mjs FOLDER PART STAGE`. Which task it runs, Hadoop tells it: a map task by a line on standard
- * input, a reduce task by the number of its partition, in the environment.
+ * The task process for Hadoop Streaming: `node task.mjs FOLDER PART STAGE`. A map task gets its number as a
+ * line on standard input. A reduce task gets its partition number from the environment.
  */
 import { text } from "node:stream/consumers";
 import type { JobLog } from "@fanfold/job";
@@ -29,16 +29,19 @@ export interface StreamingOrder {
 export interface StreamingLinks {
   readonly input: AsyncIterable<Buffer>;
   readonly log: JobLog;
-  /** Takes lines for Hadoop, which begin with `reporter:`. */
+  /** Sends a line that begins with `reporter:` to Hadoop. */
   tell(line: string): void;
-  /** As Hadoop has it: the settings of the job, with `_` for each point. */
+  /** The job's settings as Hadoop passes them, with `_` for each dot. */
   readonly env: Readonly<Record<string, string | undefined>>;
   send(block: WrittenBlock, address?: Address): Promise<void>;
 }
 
-/** The read of a block that says nothing: Hadoop ignores what a reduce task writes that has got no block. */
+/**
+ * The read index of an empty wake-up block. Hadoop ignores the output of a reduce task that received no
+ * block.
+ */
 const noRead = 255;
-/** Attempts of a job that is started anew count on from the next thousand. */
+/** When a job is restarted, Hadoop numbers its attempts from the next thousand. */
 const attemptsPerStart = 1_000;
 /** Hadoop ends a task that says nothing for minutes. */
 const statusIntervalMs = 5_000;
@@ -70,7 +73,7 @@ export async function runStreaming(order: StreamingOrder, links: StreamingLinks)
   await runAndTell({ ...attempt, stage: from, task }, noBlocks(), (block) => sendFrom(from, block), links);
 }
 
-/** Shows how far the task is, and its counters, where Hadoop shows tasks. */
+/** Runs a task, and reports its progress and counters to Hadoop. */
 async function runAndTell(
   order: TaskOrder,
   blocks: AsyncIterable<Block>,
@@ -116,5 +119,5 @@ async function* sentBlocks(input: AsyncIterable<Buffer>): AsyncGenerator<Block> 
 }
 
 async function* noBlocks(): AsyncGenerator<Block> {
-  // A map task reads no other.
+  // A map task reads no blocks.
 }
