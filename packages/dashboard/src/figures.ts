@@ -1,4 +1,4 @@
-/** Figures as people read them. */
+/** Formats numbers, durations and times for display. */
 
 export function countText(count: number): string {
   return Math.round(count).toLocaleString("en-US");
@@ -27,7 +27,7 @@ export function durationText(ms: number): string {
   return `${Math.floor(seconds / 3_600)} h ${Math.floor((seconds % 3_600) / 60)} min`;
 }
 
-/** `14:03:22`; the day too when it is another one. */
+/** Formats a time as `14:03:22`, with the date if it is not today. */
 export function timeText(ms: number): string {
   const date = new Date(ms);
   const time = `${two(date.getHours())}:${two(date.getMinutes())}:${two(date.getSeconds())}`;

@@ -1,4 +1,4 @@
-/** Which view stands at which address. */
+/** Maps the page's address to its view. */
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
 import { report } from "./live/data.js";

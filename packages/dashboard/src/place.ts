@@ -1,4 +1,4 @@
-/** Where in the page we are: the part of the URL behind `#`, so that the same views work in a saved report's file. */
+/** The page's current route. It is the URL's fragment, so the same views work in a saved report. */
 import { type ReadonlySignal, signal } from "@preact/signals";
 
 export interface Place {

@@ -18,7 +18,7 @@ export function reportHtml(report: object, title: string, { script, style, hash 
     "base-uri 'none'",
     "form-action 'none'",
   ].join("; ");
-  // Whatever a job's names and messages hold, they cannot end the element that they are in.
+  // Escape `<`, so that a job's names and messages cannot close the script element.
   const data = JSON.stringify(report).replaceAll("<", "\\u003c");
   return [
     "<!doctype html>",

@@ -1,4 +1,4 @@
-/** The frame around every view: where one can go, who answers, light or dark. */
+/** The frame around every view: the navigation, the answering replica, and the theme switch. */
 import type { ComponentChildren, JSX } from "preact";
 import { timeText } from "./figures.js";
 import { report } from "./live/data.js";

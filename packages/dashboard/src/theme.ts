@@ -1,4 +1,4 @@
-/** Light or dark: as the system says, unless the user has said otherwise. */
+/** The light or dark theme. It follows the system unless the user has chosen one. */
 import { type ReadonlySignal, signal } from "@preact/signals";
 
 export type Theme = "light" | "dark";
@@ -12,7 +12,7 @@ function chosen(): Theme {
   return dark?.matches === true ? "dark" : "light";
 }
 
-/** A saved report may lie where nothing can be kept. */
+/** Reads the stored choice. A saved report may be opened where storage is unavailable. */
 function readKept(): string | null {
   try {
     return localStorage.getItem(storageKey);
@@ -33,6 +33,6 @@ export function toggleTheme(): void {
   try {
     localStorage.setItem(storageKey, current.peek());
   } catch {
-    // It is kept for as long as the page is open.
+    // Without storage, the choice lasts only while the page is open.
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Lays out a directed graph from left to right, in the layered way of Sugiyama, Tagawa and Toda (1981): columns by
- * the longest path, an order with few crossings, then heights that keep edges short. Pure.
+ * Lays out a directed graph from left to right, with the layered method of Sugiyama, Tagawa and Toda (1981):
+ * columns by the longest path, an order with few crossings, then heights that keep edges short. Edges can end
+ * at a part of a node, such as one broadcast join of a step, and the order takes that into account.
  */
 
 export interface Size {
@@ -13,7 +14,7 @@ export interface Point {
   readonly y: number;
 }
 
-/** Indexes of nodes. */
+/** An edge between two nodes, given by their indexes. */
 export interface Edge {
   readonly from: number;
   readonly to: number;

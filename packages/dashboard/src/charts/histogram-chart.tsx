@@ -1,4 +1,4 @@
-/** A histogram as bars, with its table beside it for those who do not see it. */
+/** Draws a histogram as bars, with a table of the same data for screen readers. */
 import type { Distribution } from "@fanfold/history";
 import type { JSX } from "preact";
 import { countText } from "../figures.js";
@@ -12,7 +12,7 @@ interface HistogramProps {
 const width = 480;
 const height = 130;
 const foot = 20;
-/** Two names closer than this would run into each other. */
+/** The minimum distance between two labels, so that they do not overlap. */
 const marksApart = 60;
 
 export function HistogramChart({ title, distribution, text }: HistogramProps): JSX.Element {
@@ -82,7 +82,7 @@ interface SameProps {
   readonly text: (value: number) => string;
 }
 
-/** One bar would say nothing. */
+/** Shows nearly equal values as text, because a single bar would say nothing. */
 function Same({ title, quantiles: { count, min, max }, text }: SameProps): JSX.Element {
   const values = text(min) === text(max) ? text(max) : `${text(min)} to ${text(max)}`;
   return (
@@ -98,7 +98,7 @@ function summaryOf(title: string, { quantiles }: Distribution, text: (value: num
   return `${title} of ${countText(count)} tasks: median ${text(p50)}, 95th percentile ${text(p95)}, largest ${text(max)}`;
 }
 
-/** Near an edge a name would stick out. */
+/** Aligns a label so that it does not stick out at the edges. */
 function anchorOf(x: number): "start" | "middle" | "end" {
   if (x < 30) return "start";
   return x > width - 30 ? "end" : "middle";

@@ -5,7 +5,7 @@
 
 export interface StepColor {
   readonly fill: string;
-  /** For text on it. */
+  /** The colour of text on the fill. */
   readonly text: string;
 }
 

@@ -1,19 +1,19 @@
-/** Which part of the task stream is in sight: moved by mouse, wheel and keys. Pure. */
+/** The visible part of the task stream, which the mouse, wheel and keys move. Pure. */
 import { gutter, type StreamView } from "./stream-painter.js";
 
-/** No closer than a microsecond a pixel. */
+/** The maximum zoom: one microsecond per pixel. */
 const msPerPixelMin = 0.001;
 /** Space left at the right of a stream that still grows. */
 const slack = 1.02;
 
-/** All of the stream in sight. */
+/** Returns the view that shows the whole stream. */
 export function fitted(view: StreamView, fromMs: number, toMs: number): StreamView {
   const width = Math.max(1, view.width - gutter);
   const span = Math.max(1, toMs - fromMs) * slack;
   return { ...view, fromMs, msPerPixel: span / width };
 }
 
-/** Closer (`factor` below 1) or farther; what is at `x` stays there. */
+/** Zooms in (`factor` below 1) or out, keeping the point at `x` fixed. */
 export function zoomed(view: StreamView, factor: number, x: number, spanMaxMs: number): StreamView {
   const width = Math.max(1, view.width - gutter);
   const most = (spanMaxMs * 1.5) / width;

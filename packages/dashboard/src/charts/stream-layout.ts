@@ -1,4 +1,4 @@
-/** Puts attempts into lanes, a lane a slot of a worker, and finds them again by time. Pure. */
+/** Arranges attempts in lanes, one per worker slot, and looks them up by time. Pure. */
 import { durationText } from "../figures.js";
 import type { AttemptStore } from "../live/attempt-store.js";
 import type { FoldedPlan } from "../parts/plan-steps.js";
@@ -9,7 +9,7 @@ export const stateTones = ["spare", "warn", "bad"] as const;
 export interface Lane {
   readonly worker: string;
   readonly slot: number;
-  /** Rows of the store by start. */
+  /** The store's row numbers, sorted by start time. */
   readonly rows: Int32Array;
 }
 
@@ -28,7 +28,7 @@ export interface StreamLayout {
   readonly toMs: number;
 }
 
-/** `worker-2` before `worker-10`. */
+/** Sorts `worker-2` before `worker-10`. */
 const byName = new Intl.Collator("en", { numeric: true });
 
 export function layOutStream(
@@ -84,7 +84,10 @@ function toneOf(state: string): (typeof stateTones)[number] | undefined {
   }
 }
 
-/** Place in `rows` of the first attempt that ends at or after `ms`; lanes do not overlap, so ends rise as starts do. */
+/**
+ * Returns the index in `rows` of the first attempt that ends at or after `ms`. Attempts in a lane do not
+ * overlap, so their ends are sorted too.
+ */
 export function firstEnding(lane: Lane, end: Float64Array, ms: number): number {
   let low = 0;
   let high = lane.rows.length;
@@ -96,7 +99,7 @@ export function firstEnding(lane: Lane, end: Float64Array, ms: number): number {
   return low;
 }
 
-/** The attempt that ran in a lane at a time, give or take; undefined where there is none. */
+/** Returns the attempt that ran in a lane within `slackMs` of a time; undefined if there is none. */
 export function rowAt(
   layout: StreamLayout,
   lane: Lane | undefined,
@@ -108,7 +111,7 @@ export function rowAt(
   return row !== undefined && layout.start[row]! <= ms + slackMs ? row : undefined;
 }
 
-/** A mark's time, as finely as the marks are apart: `1 min 19.2 s`. */
+/** Formats an axis label with the precision of the step between labels: `1 min 19.2 s`. */
 export function markText(ms: number, stepMs: number): string {
   if (stepMs >= 1_000 || ms < 1_000) return durationText(ms);
   const decimals = stepMs >= 100 ? 1 : stepMs >= 10 ? 2 : stepMs >= 1 ? 3 : 4;

@@ -1,7 +1,7 @@
 /**
- * Draws the task stream. What keeps a hundred thousand attempts smooth: of each lane only the attempts in sight are
- * looked at, and neighbours that fall into the same pixels are drawn as one bar, so that the work is bounded by the
- * screen and not by the job.
+ * Draws the task stream. To stay smooth with a hundred thousand attempts, it visits only the visible ones,
+ * and merges neighbours that share pixels into one bar. So the work depends on the screen's size, not the
+ * job's.
  */
 
 import { type StepColor, stepColor } from "./step-colors.js";
@@ -25,10 +25,10 @@ const stripePeriod = 8;
 const dimmedAlpha = 0.15;
 
 export interface StreamView {
-  /** Time at the left edge and milliseconds a pixel. */
+  /** The time at the left edge. */
   fromMs: number;
   msPerPixel: number;
-  /** Pixels that are scrolled away above. */
+  /** The vertical scroll offset in pixels. */
   top: number;
   width: number;
   height: number;
@@ -135,7 +135,7 @@ function paintLane(
     if (tone[row] === color && x0 - to < 0.5 && end[row] !== Number.POSITIVE_INFINITY)
       to = Math.max(to, right);
     else if (x1 - x0 < 1 && x0 - from < 1 && color >= 0) {
-      // Less than a pixel, in a pixel that is taken: what went wrong is shown rather than what went well.
+      // If several attempts share a pixel, show the failed one.
       color = Math.max(color, tone[row]!);
       to = Math.max(to, right);
     } else {
@@ -200,7 +200,7 @@ function paintAxis(
   }
 }
 
-/** Over the bars, so that none runs under a name. */
+/** Draws the lanes' labels on top of the bars. */
 function paintLabels(
   canvas: CanvasRenderingContext2D,
   { lanes }: StreamLayout,

@@ -1,6 +1,7 @@
 /**
- * The task stream: every attempt of a job as a bar, by worker and slot, over time (as in Dask's, and Perfetto's way of
- * moving about). Drawn on a canvas; the table of attempts below is its twin for those who cannot see it.
+ * The task stream: every attempt of a job as a bar over time, by worker and slot. It follows Dask's chart and
+ * Perfetto's navigation. It is drawn on a canvas, so the table of attempts below gives screen readers the
+ * same data.
  */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
@@ -18,7 +19,7 @@ interface TaskStreamProps {
   /** The step whose attempts stand out. */
   readonly highlighted: number | undefined;
   readonly isRunning: boolean;
-  /** When the job ended, for those attempts that nobody saw ending. */
+  /** The job's end time, used for attempts whose own end is unknown. */
   readonly endMs: number | undefined;
   readonly onPick: (row: number | undefined) => void;
 }
@@ -80,7 +81,7 @@ export function TaskStream({ folded, highlighted, isRunning, endMs, onPick }: Ta
   );
 }
 
-/** The canvas and what is done with it; outside of components, which need not hear of every mouse move. */
+/** Controls the canvas. It is not a component, so that mouse moves cause no re-rendering. */
 class StreamStage {
   readonly #frame: HTMLDivElement;
   readonly #canvas: HTMLCanvasElement;
@@ -90,7 +91,7 @@ class StreamStage {
   readonly #growth: ReturnType<typeof setInterval>;
   #layout: StreamLayout | undefined;
   #view: StreamView = { fromMs: 0, msPerPixel: 1, top: 0, width: 0, height: 0 };
-  /** Until the user moves, all of the stream is kept in sight. */
+  /** The whole stream stays in view until the user pans or zooms. */
   #isFitted = true;
   #isRunning = false;
   #picked: number | undefined;
@@ -111,7 +112,7 @@ class StreamStage {
     this.#onDrawn = onDrawn;
     this.#watcher = new ResizeObserver(() => this.#resize());
     this.#watcher.observe(frame);
-    // A running attempt grows without any news of it.
+    // Redraw periodically, because the bars of running attempts grow without any update.
     this.#growth = setInterval(() => this.#isRunning && this.#draw(), growthMs);
     frame.addEventListener("scroll", () => {
       this.#view.top = frame.scrollTop;
@@ -152,7 +153,7 @@ class StreamStage {
     this.#draw();
   }
 
-  /** Whether the key means something here. */
+  /** Handles a key, and returns whether it was used. */
   key(key: string): boolean {
     if (key === "+" || key === "=") this.zoom(zoomStep);
     else if (key === "-") this.zoom(1 / zoomStep);
@@ -220,7 +221,7 @@ class StreamStage {
     this.#draw();
   }
 
-  /** At most once a frame; while the job runs, its bars grow. */
+  /** Schedules a repaint, at most once per frame. */
   #draw(): void {
     cancelAnimationFrame(this.#request);
     this.#request = requestAnimationFrame(() => this.#paint());
@@ -241,7 +242,7 @@ class StreamStage {
       nowMs,
     });
     const tookMs = performance.now() - startMs;
-    // For whoever waits until a move is seen, and measures it.
+    // Tests and benchmarks use these to wait for a frame and to measure it.
     this.#frame.dataset["frames"] = String(++this.#frames);
     this.#frame.dataset["frameMs"] = tookMs.toFixed(2);
     this.#onDrawn(counted(layout.tone.length, "attempt"));

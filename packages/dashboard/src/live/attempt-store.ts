@@ -1,4 +1,4 @@
-/** A job's attempts as the page keeps them: columns that grow, rows that are replaced by their number. */
+/** Stores a job's attempts in growing columns. Updates replace rows by their number. */
 import type { AttemptRows, AttemptsView } from "@fanfold/history";
 
 type NumberColumn = Exclude<keyof AttemptRows, "row">;
@@ -22,7 +22,7 @@ const numberColumns: readonly NumberColumn[] = [
 export class AttemptStore {
   length = 0;
   version = 0;
-  /** Counts what was taken in, for those who draw. */
+  /** Increases with each update, so that views know when to redraw. */
   changes = 0;
   source = "";
   workers: readonly string[] = [];
@@ -31,7 +31,7 @@ export class AttemptStore {
   /** Times that are not known are NaN. */
   readonly columns: Record<NumberColumn, Float64Array> = emptyColumns(256);
 
-  /** Takes an answer in; one of another replica begins afresh. */
+  /** Merges an answer into the store. An answer from another replica replaces all rows. */
   take(view: AttemptsView): void {
     if (view.source !== this.source || view.total < this.length) this.clear();
     this.source = view.source;

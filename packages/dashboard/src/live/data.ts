@@ -1,4 +1,4 @@
-/** What views show: answers by path, from the cluster or, in a saved report, from the file itself. */
+/** Loads the data of views by path, from the cluster or from a saved report. */
 import { type Signal, signal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { getJson, RequestError, token } from "./session.js";
@@ -31,12 +31,12 @@ export function fetchData<T>(path: string): Promise<T> {
   return Promise.reject(new RequestError(404, "USAGE", "The saved report does not include this view."));
 }
 
-/** How often what changes all the time is asked for again. */
+/** The minimum interval between two requests for the same path. */
 const refetchMs = 1_000;
 
 /**
- * The answer to a path; asked again when `version` changes, at most once a second. What was there stays until the new
- * answer is.
+ * Returns the data at a path, and fetches it again when `version` changes, at most once per second. The old
+ * data stays until the new arrives.
  */
 export function useData<T>(path: string, version: unknown = 0): Answer<T> {
   const box = useRef<Signal<Answer<T> & { path: string }> | undefined>(undefined);

@@ -1,6 +1,6 @@
 /**
- * Keeps the page up to date: one stream, opened anew as often as it ends (a leader change ends it), going on where the
- * last one left off; what it tells is put into signals that views read.
+ * Keeps the page up to date through one event stream. When the stream ends, as at a change of leader, it
+ * reconnects and continues from the last event. The updates go into signals that views read.
  */
 import type { AttemptsView, GoneWorker, HistoryEvent } from "@fanfold/history";
 import type { ClusterSummary, JobLogEntry, WorkerView } from "@fanfold/protocol";
@@ -26,7 +26,7 @@ export const workers: Signal<readonly WorkerView[]> = signal<readonly WorkerView
 export const goneWorkers: Signal<readonly GoneWorker[]> = signal<readonly GoneWorker[]>([]);
 /** Oldest first. */
 export const events: Signal<readonly HistoryEvent[]> = signal<readonly HistoryEvent[]>([]);
-/** Of the job that is looked at; lines that came since it was. */
+/** The log lines of the watched job that have arrived since it was opened. */
 export const newLines: Signal<readonly JobLogEntry[]> = signal<readonly JobLogEntry[]>([]);
 export const attempts: AttemptStore = new AttemptStore();
 /** Changes with `attempts`. */
@@ -130,7 +130,7 @@ function take({ event, id, data }: ServerEvent, jobId: string | undefined): void
 interface ClusterNews {
   readonly cluster: ClusterSummary;
   readonly workers: readonly WorkerView[];
-  /** A coordinator of an older build does not tell. */
+  /** Absent if the coordinator is an older build. */
   readonly gone?: readonly GoneWorker[];
 }
 
@@ -155,7 +155,7 @@ function addEvents(told: readonly HistoryEvent[]): void {
 
 let isCaughtUp = false;
 
-/** What happened before the page was opened. */
+/** Fetches the events from before the page was opened. */
 async function catchUpEvents(): Promise<void> {
   if (isCaughtUp) return;
   isCaughtUp = true;
@@ -181,7 +181,7 @@ async function fetchAttempts(jobId: string): Promise<void> {
       const view = await fetchData<AttemptsView>(path);
       if (watched !== jobId) break;
       if (attempts.source !== "" && view.source !== attempts.source && attempts.version > 0) {
-        // Another replica answers: its numbers are its own.
+        // Another replica is answering, and its row numbers differ.
         attempts.source = view.source;
         attempts.clear();
         continue;
@@ -192,7 +192,7 @@ async function fetchAttempts(jobId: string): Promise<void> {
     }
     await new Promise((resolve) => setTimeout(resolve, fetchAttemptsMs));
   } catch {
-    // The stream says so too, and comes again.
+    // The event stream notices the failure too, and reconnects.
   } finally {
     isFetching = false;
   }

@@ -1,6 +1,6 @@
 /**
- * Talks to the cluster. The token is asked for once and kept for this tab alone, and goes nowhere but into the
- * Authorization header. When the coordinator that served the page is gone, the others of its cluster are asked.
+ * Sends requests to the cluster. The token is stored for this tab only, and is sent only in the Authorization
+ * header. If the coordinator that served the page is gone, the other coordinators are tried.
  */
 import { type ReadonlySignal, signal } from "@preact/signals";
 
@@ -48,7 +48,7 @@ export function learnOrigins(urls: readonly string[]): void {
   origins = ["", ...others];
 }
 
-/** The next coordinator, when one does not answer. */
+/** Switches to the next coordinator, when the current one does not answer. */
 export function moveOn(): void {
   answering = (answering + 1) % origins.length;
 }
@@ -79,7 +79,7 @@ async function knowsLeader(at: string): Promise<boolean> {
   }
 }
 
-/** Where the page's questions go now. */
+/** Returns the origin that requests currently go to. */
 export function origin(): string {
   return origins[answering] ?? "";
 }

@@ -1,10 +1,10 @@
-/** A button that asks the cluster to change something, and says so where it was refused. */
+/** A button that asks the cluster to change something, and shows the error if that is refused. */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 
 interface ActionButtonProps {
   readonly name: string;
-  /** What the button says after the first press, for what cannot be undone: the second press acts. */
+  /** For actions that cannot be undone: the label after the first press. The second press then acts. */
   readonly confirm?: string;
   readonly isDisabled?: boolean;
   act(): Promise<unknown>;
@@ -15,7 +15,7 @@ export function ActionButton({ name, confirm, isDisabled, act }: ActionButtonPro
   const isBusy = useSignal(false);
   const error = useSignal("");
   const press = (event: MouseEvent): void => {
-    // A double click is no second thought.
+    // A double click does not count as a confirmation.
     if (isAsking.value && event.detail > 1) return;
     if (confirm !== undefined && !isAsking.value) {
       isAsking.value = true;

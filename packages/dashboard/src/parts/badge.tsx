@@ -1,4 +1,4 @@
-/** A state as a coloured word; the word alone says it all. */
+/** Shows a state as a coloured word. The word is enough without the colour. */
 import type { JSX } from "preact";
 
 const tones: Readonly<Record<string, string>> = {
@@ -31,7 +31,7 @@ const tones: Readonly<Record<string, string>> = {
   error: "bad",
 };
 
-/** Words for people, where the state's own name is one for programs. */
+/** Display labels for states whose internal name is unclear. */
 const labels: Readonly<Record<string, string>> = {
   won: "succeeded",
   refused: "not needed",

@@ -6,7 +6,7 @@ import { countText } from "../figures.js";
 export interface Column<Row> {
   readonly name: string;
   readonly show: (row: Row) => ComponentChildren;
-  /** What rows are sorted by; a column without it cannot be sorted by. */
+  /** Returns a row's sort key. Without it, the column is not sortable. */
   readonly sort?: (row: Row) => number | string;
   readonly isNumber?: boolean;
 }
@@ -26,7 +26,7 @@ interface DataTableProps<Row> {
   readonly rows: readonly Row[];
   readonly keyOf: (row: Row) => string | number;
   readonly empty?: string;
-  /** Rows shown before the button for more. */
+  /** The number of rows that are shown before the "more" button. */
   readonly pageRows?: number;
 }
 

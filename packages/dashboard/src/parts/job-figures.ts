@@ -1,4 +1,4 @@
-/** What a job's summary says in a few words. Pure. */
+/** Short texts and totals from a job's summary. Pure. */
 import type { LostTasks } from "@fanfold/history";
 import type { JobSummary } from "@fanfold/scheduler";
 import { countText } from "../figures.js";
@@ -56,7 +56,10 @@ export function otherMetrics(metrics: Readonly<Record<string, number>>): [string
   return Object.entries(metrics).filter(([name, value]) => !shownElsewhere.has(name) && value !== 0);
 }
 
-/** What became of the tasks that a job lost with a worker. `endState` is given once the job has ended. */
+/**
+ * Describes the tasks that a job lost with a worker, and how many were redone. `endState` is given once the
+ * job has ended.
+ */
 export function lossText({ running, finished, redone }: LostTasks, endState: string | undefined): string {
   const lost = [
     ...(running > 0 ? [`${counted(running, "task")} ran here`] : []),

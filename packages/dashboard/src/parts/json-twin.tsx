@@ -1,4 +1,4 @@
-/** Every view says where its data comes from, and shows it as it is. */
+/** Shows the API path of a view's data, and that data as raw JSON. */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { fetchData } from "../live/data.js";

@@ -33,7 +33,7 @@ export interface Loop {
 export interface FoldedPlan {
   readonly steps: readonly Step[];
   readonly loops: readonly Loop[];
-  /** Both by stage. The round is 0 outside of loops. */
+  /** Indexed by stage, as is `roundOf`. The round is 0 outside of loops. */
   readonly stepOf: readonly Step[];
   readonly roundOf: readonly number[];
 }

@@ -1,4 +1,4 @@
-/** How far something is: done, running, the rest. */
+/** A progress bar with done, running and remaining tasks. */
 import type { JSX } from "preact";
 import { countText, percentText } from "../figures.js";
 

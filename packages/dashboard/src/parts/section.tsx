@@ -23,7 +23,7 @@ export function Empty({ children }: { readonly children: ComponentChildren }): J
   return <p class="empty">{children}</p>;
 }
 
-/** What stands there while an answer is awaited, or when none will come. */
+/** A placeholder while data is loading, or its error if loading failed. */
 export function Waiting({ error }: { readonly error: string | undefined }): JSX.Element {
   if (error !== undefined)
     return (

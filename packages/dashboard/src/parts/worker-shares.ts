@@ -6,9 +6,9 @@ export interface WorkerShare {
   won: number;
   running: number;
   failed: number;
-  /** Stopped, lost, refused, or could not fetch. */
+  /** Attempts that were stopped, lost or refused, or could not fetch. */
   other: number;
-  /** Of winning attempts, as are the sizes. */
+  /** The total time of winning attempts. The sizes below also count only those. */
   wonMs: number;
   recordsIn: number;
   bytesIn: number;
@@ -18,7 +18,7 @@ export interface WorkerShare {
 
 const failures: ReadonlySet<string> = new Set(["failed", "exited"]);
 
-/** By worker's id. */
+/** Returns each worker's share, sorted by worker id. */
 export function workerShares(
   attempts: Pick<AttemptStore, "length" | "columns" | "stateOf" | "workerOf">,
   stage: number,
@@ -46,7 +46,7 @@ export function workerShares(
   return [...shares.values()].sort((a, b) => (a.workerId < b.workerId ? -1 : 1));
 }
 
-/** Nobody may have seen it start. */
+/** Treats an unknown value, such as the time of an attempt without a start, as 0. */
 function known(value: number): number {
   return Number.isNaN(value) ? 0 : Math.max(0, value);
 }

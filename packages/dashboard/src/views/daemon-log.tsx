@@ -8,7 +8,7 @@ import { Badge } from "../parts/badge.js";
 import { JsonTwin } from "../parts/json-twin.js";
 import { Empty, Waiting } from "../parts/section.js";
 
-/** What is shown is asked for again this often while the page is open. */
+/** The interval at which the log is fetched again. */
 const stepMs = 3_000;
 
 interface DaemonLogProps {
@@ -18,7 +18,7 @@ interface DaemonLogProps {
 
 export function DaemonLog({ kind, id }: DaemonLogProps): JSX.Element {
   const path = `/v1/${kind}/${id}/log`;
-  // News of the cluster come all the time: they keep the clock that says when to ask again.
+  // The frequent cluster updates re-render this view, which drives the refresh.
   const beat = cluster.value === undefined ? 0 : Math.floor(Date.now() / stepMs);
   const { data, error } = useData<DaemonLogView>(path, beat);
   return (

@@ -1,4 +1,4 @@
-/** What stands above every part of a job: its name, its state, what can be done with it. */
+/** The header of every tab of a job: its name, state and controls. */
 import type { JobView, MeView } from "@fanfold/protocol";
 import type { JobSummary } from "@fanfold/scheduler";
 import type { ComponentChildren, JSX } from "preact";
@@ -20,7 +20,7 @@ interface JobFrameProps {
   readonly children: (view: JobView, folded: FoldedPlan) => ComponentChildren;
 }
 
-/** A part of a job's page; the live summary stands in for the one that was fetched. */
+/** The frame of a job's tab. It prefers the live summary to the fetched one. */
 export function JobFrame({ jobId, children }: JobFrameProps): JSX.Element {
   const live = jobs.value.get(jobId);
   const { data, error } = useData<JobView>(`/v1/jobs/${jobId}`, `${live?.state} ${live?.stages.length}`);
@@ -71,7 +71,7 @@ function JobHead({ job }: { readonly job: JobSummary }): JSX.Element {
   );
 }
 
-/** Nothing is offered that would be refused. */
+/** Shows only the controls that the user is allowed to use. */
 function Controls({ job }: { readonly job: JobSummary }): JSX.Element | null {
   const { data: me } = useData<MeView>("/v1/me");
   if (me === undefined) return null;

@@ -54,7 +54,7 @@ function Warnings({ job: { warnings } }: { readonly job: JobSummary }): JSX.Elem
   );
 }
 
-/** What it waits for, in the words of `fanfold why`; of a job that has ended, what made it slow. */
+/** Shows what the job waits for, as `fanfold why` does. For a finished job, it shows what made it slow. */
 function Waits({ job }: { readonly job: JobSummary }): JSX.Element | null {
   if (cluster.value === undefined) return null;
   const lastFailure = events.value.findLast(
@@ -81,7 +81,7 @@ function Waits({ job }: { readonly job: JobSummary }): JSX.Element | null {
   );
 }
 
-/** Of those that somebody should look at. */
+/** The colours of the reasons that need attention. */
 const reasonTones: Readonly<Record<string, string>> = {
   noQuorum: "bad",
   noWorkers: "bad",
@@ -93,9 +93,9 @@ const reasonTones: Readonly<Record<string, string>> = {
   fewMayFail: "warn",
 };
 
-/** Failed attempts that are shown, the latest. */
+/** The number of latest failed attempts that are shown. */
 const failuresMax = 5;
-/** By the scheduler's judgement of all failures of the task. */
+/** Advice for each cause that the scheduler infers from a task's failures. */
 const adviceTexts: Readonly<Record<string, string | undefined>> = {
   dataOrCode: "The cause is in the data or the code, not in a machine.",
   machine: "That machine may be the cause.",

@@ -25,7 +25,7 @@ export function Jobs(): JSX.Element {
   const path = `/v1/jobs${asked.size === 0 ? "" : `?${asked}`}`;
   const shape = [...jobs.value.values()].map(({ id, state: now }) => id + now).join();
   const { data, error } = useData<JobsView>(path, shape);
-  // Earlier pages stay; what is live comes with the news.
+  // Earlier pages are kept as fetched; live jobs are updated by the event stream.
   const older = useSignal<JobsView | undefined>(undefined);
   useEffect(() => {
     older.value = undefined;

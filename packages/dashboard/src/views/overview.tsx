@@ -20,7 +20,7 @@ export function Overview(): JSX.Element {
   const all = [...jobs.value.values()];
   const live = all.filter((job) => !isOver(job));
   const over = all.filter(isOver);
-  // The news has the latest jobs only; the counts are of all.
+  // The event stream has only the latest jobs, but the counts must cover all.
   const shape = all.map(({ id, state }) => id + state).join();
   const { byState = {}, total = all.length } = useData<JobsView>("/v1/jobs?limit=1", shape).data ?? {};
   const ended = endStates.reduce((sum, state) => sum + (byState[state] ?? 0), 0);

@@ -1,4 +1,4 @@
-/** Where the bytes of a job's shuffles lie: by worker that holds them and partition that they are for. */
+/** Shows the bytes of a job's shuffles, by worker and partition. */
 import { bytesText, type NamedStage, type ShuffleMatrixView, stepName } from "@fanfold/history";
 import type { JSX } from "preact";
 import { percentText } from "../figures.js";

@@ -1,4 +1,4 @@
-/** Asks for the token, once a tab. */
+/** Asks for the token, once per tab. */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { restart } from "../live/news.js";

@@ -1,4 +1,4 @@
-/** What each worker did of a stage: one that is slow, or that fails alone, shows here. */
+/** Shows each worker's share of a stage, which reveals a slow or failing worker. */
 import { bytesText } from "@fanfold/history";
 import type { JSX } from "preact";
 import { countText, durationText } from "../figures.js";

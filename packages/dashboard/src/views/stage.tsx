@@ -82,7 +82,7 @@ function StageBody({ view, id }: { readonly view: JobView; readonly id: number }
   );
 }
 
-/** Of what Fanfold measures itself. */
+/** Labels for Fanfold's built-in metrics. */
 const metricNames: Readonly<Record<string, string>> = {
   wallMs: "time in tasks",
   cpuMs: "CPU time",

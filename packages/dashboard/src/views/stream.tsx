@@ -23,7 +23,7 @@ const stateLegend = [
   ["spare", "stopped or not needed"],
 ] as const;
 
-/** Rows of the table; a hundred thousand of them would help nobody. */
+/** The maximum number of rows in the table. */
 const tableRowsMax = 2_000;
 
 export function Stream({ jobId }: { readonly jobId: string }): JSX.Element {
@@ -139,7 +139,7 @@ function durationOf(row: number): number {
   return Math.max(0, end - (Number.isNaN(startMs[row]!) ? end : startMs[row]!));
 }
 
-/** Of a column that the store keeps by row. */
+/** Returns a table column for one of the store's columns. */
 function storedColumn(
   name: string,
   field: "task" | "attempt" | "recordsIn" | "bytesIn" | "spilledBytes",
@@ -182,7 +182,7 @@ function AttemptTable({ folded: { stepOf, roundOf } }: { readonly folded: Folded
     sort: stageOf,
   };
   const rows = Array.from({ length: attemptsChanged.value < 0 ? 0 : attempts.length }, (_, row) => row);
-  // By how long each took as of now, looked up once.
+  // Sort by duration, which is computed once per row.
   const tookMs = Float64Array.from(rows, durationOf);
   rows.sort((a, b) => tookMs[b]! - tookMs[a]!);
   return (

@@ -16,7 +16,7 @@ import { Tile, Tiles } from "../parts/tile.js";
 import { hrefOf } from "../place.js";
 import { GoneTable } from "./gone-workers.js";
 
-/** From here on, a silent worker is taken for dead. */
+/** From this phi on, a silent worker counts as dead. */
 const phiSuspect = 8;
 
 const columns: readonly Column<WorkerView>[] = [
@@ -109,7 +109,7 @@ function Disk({ bytes, freeBytes }: { readonly bytes: number; readonly freeBytes
   );
 }
 
-/** For those who may. */
+/** Shown only to users who may drain workers. */
 const drainColumn: Column<WorkerView> = {
   name: "Drain",
   show: ({ workerId, state }) =>
