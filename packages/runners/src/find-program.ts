@@ -3,7 +3,7 @@ import { accessSync, constants } from "node:fs";
 import { delimiter, join } from "node:path";
 
 /**
- * Looks for a program in `home/bin` or, without `home`, in the `PATH`. Returns undefined if it is not found.
+ * Looks for a program in `home/bin`, then in the `PATH`. Returns undefined if it is not found.
  */
 export function findProgram(
   name: string,
