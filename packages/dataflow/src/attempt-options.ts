@@ -1,4 +1,4 @@
-/** What an attempt is given, and what it gives back: the face of this package to the worker. */
+/** The options and results of an attempt, which are this package's interface to the worker. */
 import {
   type JobLog,
   type JobWarning,
@@ -14,23 +14,23 @@ import type { SegmentSlice } from "./segment/block-reader.js";
 import type { Compression, SegmentSummary } from "./segment/segment-writer.js";
 import type { SkipSummary } from "./task/skips.js";
 
-/** Which attempt it is, and what it may use. */
+/** The identity of an attempt, and the resources that it may use. */
 export interface AttemptSettings {
   readonly jobId: string;
   readonly stage: "sample" | "map" | "reduce";
   readonly taskIndex: number;
   readonly attempt: number;
-  /** Already validated. */
+  /** The job's parameters, already validated. */
   readonly params: unknown;
-  /** Budget for the buffers of this attempt; less than `memoryBytesMin` counts as that. */
+  /** The memory for this attempt's buffers. It is raised to `memoryBytesMin` if it is lower. */
   readonly memoryBytes: number;
-  /** Exists, empty, of this attempt alone: spills and the segment file. */
+  /** An existing, empty folder for this attempt's spills and segment file. */
   readonly workDir: string;
-  /** Exists, of this attempt alone: output files. */
+  /** An existing folder for this attempt's output files. */
   readonly outputDir: string;
   /** Whether the main pairs are also written as typed records (file stem `records`). */
   readonly collectRecords: boolean;
-  /** Bad records that the job may skip; 0 or nothing: none. */
+  /** The number of bad records that the job may skip. Default 0. */
   readonly skipBadRecords?: number | undefined;
   /** Set if the job has its own limit for the attempts of a task. */
   readonly maxAttempts?: number | undefined;
@@ -45,14 +45,14 @@ export interface AttemptOptions<P extends Program = Program> extends AttemptSett
   readonly program: P;
 }
 
-/** Bounds that tests lower, so that little data goes the ways of much. */
+/** Limits that tests lower, so that small inputs take the code paths of large ones. */
 export interface AttemptLimits {
   readonly memoryBytesMin?: number | undefined;
-  /** So many records show whether keys repeat often enough to group them. */
+  /** The number of records that show whether keys repeat often enough to group them. */
   readonly trialRecords?: number | undefined;
 }
 
-/** What the buffers of an attempt may take. */
+/** Returns the memory that an attempt's buffers may use. */
 export function budgetOf({ memoryBytes, limits }: AttemptOptions): number {
   return Math.max(memoryBytes, limits?.memoryBytesMin ?? memoryBytesMin);
 }
@@ -80,11 +80,11 @@ export interface ReduceAttemptOptions extends AttemptOptions<ReduceProgram>, Par
   readonly partition: number;
   /** One per map task, in any order. */
   readonly segments: readonly SegmentSlice[];
-  /** The same of the other side of a join. */
+  /** The segments of the other side of a join. */
   readonly others?: readonly SegmentSlice[] | undefined;
-  /** Other tasks read the rest of the partition. */
+  /** Set if the partition is split among several tasks. */
   readonly piece?: PartitionPiece | undefined;
-  /** Instead of writing its exchange, the task takes a sample of about so many of its keys. */
+  /** If set, the task samples about this many keys instead of writing its exchange. */
   readonly sampleRecordsMax?: number | undefined;
 }
 
@@ -99,7 +99,7 @@ export interface AttemptPorts {
 export interface AttemptProgress {
   readonly recordsIn: number;
   readonly bytesIn: number;
-  /** What `bytesIn` will be at the end. */
+  /** The final value of `bytesIn`. */
   readonly bytesTotal: number;
   readonly recordsOut: number;
 }
@@ -123,7 +123,10 @@ export interface AttemptMetrics {
 }
 
 export interface OutputFile extends SinkSummary {
-  /** `part` for the main output, `_records` for its typed twin, `_skipped` for bad records, or the named output's name. */
+  /**
+   * `part` for the main output, `_records` for its typed records, `_skipped` for bad records, or the named
+   * output's name.
+   */
   readonly name: string;
   readonly kind: "part" | "records" | "skipped" | "named";
 }
@@ -131,7 +134,7 @@ export interface OutputFile extends SinkSummary {
 export interface AttemptResult {
   readonly outputs: readonly OutputFile[];
   readonly counters: Readonly<Record<string, number>>;
-  /** Records that were skipped, where any were. */
+  /** Set if any records were skipped. */
   readonly skipped?: SkipSummary | undefined;
   /** Counts that are judged when the whole stage is done; see `findings.ts` in `job`. */
   readonly observed?: Observed | undefined;
@@ -145,10 +148,10 @@ export interface MapAttemptResult extends AttemptResult {
 }
 
 export interface ReduceAttemptResult extends AttemptResult {
-  /** Of a stage that others read. */
+  /** Set if the stage writes a shuffle. */
   readonly segment?: SegmentSummary | undefined;
   readonly keySample?: Uint8Array | undefined;
-  /** The loop that the stage belongs to has no further round. */
+  /** Set if the stage's loop has no further round. */
   readonly endsLoop?: true | undefined;
 }
 

@@ -3,18 +3,22 @@ import { runInNewContext } from "node:vm";
 
 let collect: (() => void) | undefined;
 
-/** Collects all that nothing can reach. */
+/** Runs a full garbage collection. */
 export function collectGarbage(): void {
   collect ??= exposedCollector();
   collect();
 }
 
-/** V8 shows it to contexts that are made while the flag is set; left set, it would make compiled code of jobs useless. */
+/**
+ * Returns V8's `gc` function, which only contexts created while the flag is set can see. The flag is cleared
+ * again, because it would invalidate the jobs' cached code.
+ */
 function exposedCollector(): () => void {
   for (;;) {
     setFlagsFromString("--expose-gc");
     const exposed = runInNewContext("globalThis.gc") as (() => void) | undefined;
-    // The flag is the process's: another thread may have cleared it just now. Each does so once, so the loop ends.
+    // The flag is process-wide, so another thread may have just cleared it. Each thread does that once, so
+    // the loop ends.
     if (exposed === undefined) continue;
     setFlagsFromString("--no-expose-gc");
     return exposed;

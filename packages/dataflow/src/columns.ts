@@ -50,7 +50,7 @@ export function columnsCode({ columns }: ColumnBatch): {
   return { head: variables.join("\n"), cells, places };
 }
 
-/** Returns the code of a value, given the code of a column's `values` and of the index. */
+/** Returns the code that reads a value, given the code of a column's `values` and of the index. */
 export function valueCode(
   { holds, hasNulls }: Pick<Column, "holds" | "hasNulls">,
   { values, index }: { readonly values: string; readonly index: string },

@@ -36,17 +36,23 @@ export interface Compiled {
   /** The definition of a job, or the steps of a pipeline, for tools that describe them. */
   readonly job?: AnyJob;
   readonly pipeline?: PipelineSteps;
-  /** Cuts the code into stages. Workers do not: they run the plan in the log. @throws `JOB_INVALID` */
+  /**
+   * Groups the code into stages. Workers do not call this; they run the plan in the log. @throws
+   * `JOB_INVALID`
+   */
   plan(hints?: PlanHints): Plan;
   /** @throws `PLAN_DIFFERS` if a plan with this digest was made from other steps */
   check(digest: string | undefined): void;
   /** Returns a pipeline with the rows of one step as its only output, even if that step is in a round of a loop. */
   upTo?(step: number, output: string): Compiled;
-  /** `given` is not needed to only look at the program. */
+  /** Returns the program of a stage. `given` is needed only to run it. */
   programOf(stage: StageOfTask, given?: TaskGiven): Program;
 }
 
-/** @param params as the definition's schema has resolved them @throws `JOB_INVALID` for a plan that makes no sense */
+/**
+ * @param params the parameters, after the definition's schema has resolved them
+ * @throws `JOB_INVALID` for an invalid plan
+ */
 export function compile(definition: AnyJob | AnyPipeline, params: unknown): Compiled {
   if (isPipeline(definition)) return compileSteps(() => stepsOfPipeline(definition, params));
   return {

@@ -1,6 +1,6 @@
 /**
- * Finds what user code does through the framework after its functions have returned, because a promise was not awaited: it
- * comes too late for the result, which therefore lacks something, and must not be used.
+ * Detects calls that user code makes after its functions have returned, because a promise was not awaited.
+ * The attempt's result lacks the effect of such a call, so it must not be used.
  */
 
 import { setTimeout as pause } from "node:timers/promises";
@@ -9,12 +9,12 @@ import type { AttemptOptions, AttemptProgress } from "./attempt-options.js";
 import { collectGarbage } from "./collect-garbage.js";
 import { PendingWork } from "./pending-work.js";
 
-/** Of this process, whose event loop all attempts in it share. */
+/** One per process, because all attempts share its event loop. */
 const pendingWork: PendingWork = new PendingWork({
   elapsedMs: () => performance.now(),
   pause,
   resources: () => {
-    // Who prints first opens them; they count from the beginning.
+    // They are opened on first use. Open them now, so that they are not counted as new work.
     void [process.stdout, process.stderr];
     return process.getActiveResourcesInfo();
   },
@@ -22,8 +22,9 @@ const pendingWork: PendingWork = new PendingWork({
 });
 
 /**
- * Notes what keeps this process alive by itself, so that it is not taken for work of user code. To be called before a job's
- * module is loaded; else the first attempt does it, and does not know what connections the module has opened.
+ * Records the process's own active resources, so that they are not mistaken for work of user code. Call it
+ * before loading a job's module. Otherwise the first attempt does it, and cannot tell which connections the
+ * module has opened.
  */
 export function noteOwnResources(): void {
   pendingWork.begin();
@@ -39,7 +40,10 @@ export class LateCall extends FanfoldError {
   }
 }
 
-/** Runs an attempt, and waits until nothing can come late. @throws {LateCall} if something did; what `run` throws. */
+/**
+ * Runs an attempt, and waits until no late call is possible.
+ * @throws {LateCall} after a late call; and whatever `run` throws
+ */
 export async function untilNothingIsLate<O extends AttemptOptions, R>(
   options: O,
   run: (options: O, late: LateCalls) => Promise<R>,
@@ -58,7 +62,7 @@ export async function untilNothingIsLate<O extends AttemptOptions, R>(
   return result;
 }
 
-/** Of one attempt. */
+/** Tracks the late calls of one attempt. */
 export class LateCalls {
   readonly #options: AttemptOptions;
   #reach: WeakRef<object> | undefined;
@@ -71,16 +75,22 @@ export class LateCalls {
     this.#failure = new Promise((_resolve, reject) => {
       this.#fail = reject;
     });
-    // An attempt that fails by itself does not ask.
+    // An attempt that fails for another reason never awaits this promise.
     this.#failure.catch(() => undefined);
   }
 
-  /** The last of the user's functions has returned. All that user code can call reaches `guard`. */
+  /**
+   * Call it when the last user function has returned. Everything that user code can call holds a reference to
+   * `guard`.
+   */
   begin(guard: object): void {
     this.#reach = new WeakRef(guard);
   }
 
-  /** `call` is what was called: `emit`, or a function of the context. @throws {LateCall} when nobody waits for it any more. */
+  /**
+   * Fails the attempt. `call` names `emit` or a function of the context.
+   * @throws {LateCall} if the attempt is no longer awaited
+   */
   refuse(call: string): void {
     const error = lateCall(call, this.#options);
     if (!this.#isAwaited) throw error;
@@ -115,7 +125,7 @@ function lateCall(call: string, options: AttemptOptions): LateCall {
   return new LateCall(options.jobId, message, { details, cause });
 }
 
-/** File and line of the innermost frame that is the user's own: `job.ts:14`. */
+/** Returns the file and line of the innermost frame of user code, such as `job.ts:14`. */
 function userLine(stack: string): string | undefined {
   return /^\s+at .*?([^/\\(\s]+:\d+):\d+\)?$/m.exec(userStack(stack))?.[1];
 }

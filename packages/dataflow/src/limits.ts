@@ -1,12 +1,12 @@
 /** Every bound of the record path, with its reason. Sizes are in bytes. */
 
-/** A key is compared, copied and sent whole; more than this is a value in the wrong place. */
+/** A key is compared, copied and sent whole. A larger one is probably a value, used as a key by mistake. */
 export const keyBytesMax: number = 1024 * 1024;
 /** Nested tuples deeper than this are a mistake, and recursion must end. */
 export const keyDepthMax: number = 32;
-/** One value is held whole in memory on its way. */
+/** A value is always held in memory whole. */
 export const valueBytesMax: number = 256 * 1024 * 1024;
-/** Values nested deeper are refused; a value that contains itself is found by this. */
+/** Also detects a value that contains itself. */
 export const valueDepthMax: number = 256;
 
 export const memoryBytesDefault: number = 256 * 1024 * 1024;
@@ -19,16 +19,22 @@ export const bufferRecordsMax: number = 2 ** 24;
 export const bufferBytesMax: number = 2 ** 30;
 /** Slots of the table of numeric combiners: positions of its words must fit 31 bits. */
 export const numericTableEntriesMax: number = 2 ** 24;
-/** Sources of one merge; more are merged in several passes, so that memory stays bounded. */
+/** Sources of one merge. More are merged in several passes, so that memory stays bounded. */
 export const mergeSourcesMax: number = 512;
 /** A source up to this size is read at once. A kernel needs so little memory for it that eight count as one source. */
 export const tinySourceBytesMax: number = 4096;
 export const tinySourceWeight: number = 1 / 8;
-/** Files held open by one merge; its other sources open theirs for every read. Some systems allow a process 256, and user code needs some. */
+/**
+ * Files that one merge keeps open. Further sources reopen their file for every read. Some systems allow a
+ * process only 256, and user code needs some.
+ */
 export const mergeFilesMax: number = 100;
 /** Reading more at once gains nothing. */
 export const mergeWindowBytesMax: number = 1024 * 1024;
-/** Of all sources of a merge together; more sources than can read ahead within it read block by block. */
+/**
+ * For all sources of a merge together. If there are too many to read ahead within this limit, they read block
+ * by block.
+ */
 export const mergeWindowsBytesMax: number = 16 * 1024 * 1024;
 /** Compression must save at least this much, or blocks are stored as they are. */
 export const compressionRatioMin: number = 1.25;
@@ -41,17 +47,20 @@ export const namedOutputsMax: number = 256;
 export const countersMax: number = 1000;
 export const counterNameMax: number = 200;
 
-/** What one record may have done and still be undone; more is let through, and the record can no longer be skipped. */
+/**
+ * The output of one record that can be rolled back. Beyond it, the output is passed on, and the record can no
+ * longer be skipped.
+ */
 export const trialBytesMax: number = 16 * 1024 * 1024;
-/** Bad records that a result names; all are in the output. */
+/** Bad records that a result lists. The output has all of them. */
 export const skipsNamedMax: number = 3;
 /** Characters of an error's message that are saved with a skipped record. */
 export const skipMessageMax: number = 1000;
 
-/** How long user code may keep the event loop before heartbeats and aborts get their turn. */
+/** How long user code may block the event loop before heartbeats and aborts are handled. */
 export const yieldIntervalMs: number = 50;
-/** The least time between two progress reports. */
+/** The minimum time between two progress reports. */
 export const progressIntervalMs: number = 100;
 
-/** Keys kept of a sample, for each record asked for: a map may emit many keys a record. */
+/** Keys kept in a sample per requested record, because a map may emit many keys for one record. */
 export const sampleKeysPerRecord: number = 4;

@@ -1,11 +1,11 @@
 /**
- * Keeps user code from owning the process: now and then an attempt gives the event loop its turn, reports how far it
- * is, and stops when it was told to.
+ * Keeps user code from blocking the process. An attempt periodically yields to the event loop, reports its
+ * progress, and stops if it was aborted.
  */
 import type { AttemptProgress } from "./attempt-options.js";
 import { progressIntervalMs, yieldIntervalMs } from "./limits.js";
 
-/** Times the interval between two turns of the event loop. */
+/** A multiple of `yieldIntervalMs`. */
 const overdueFactor = 2;
 const rowsAtOnceMax = 1024;
 
@@ -20,7 +20,7 @@ export class Pace {
   #restedAt: number = performance.now();
   #reportedAt: number = performance.now();
 
-  /** `progress` is asked only when there is somebody to tell. */
+  /** `progress` is called only when a report is due. */
   constructor(options: PaceOptions, progress: () => AttemptProgress) {
     this.#options = options;
     this.#progress = progress;
@@ -31,17 +31,23 @@ export class Pace {
     return performance.now() - this.#restedAt >= yieldIntervalMs;
   }
 
-  /** Whether the last look was far too late: whoever counts records between two looks should count fewer. */
+  /** Whether the check came far too late. The caller should then check after fewer records. */
   isOverdue(): boolean {
     return performance.now() - this.#restedAt >= overdueFactor * yieldIntervalMs;
   }
 
-  /** Returns how many rows to run before the next look at the clock, after so many. It starts small, in case rows take long. */
+  /**
+   * Returns how many rows to run before the next check of the clock, given the size of the last run. It
+   * starts small, in case rows are slow.
+   */
   rowsAfter(rows: number): number {
     return this.isOverdue() ? 1 : Math.min(2 * rows, rowsAtOnceMax);
   }
 
-  /** Lets other work run. @throws the signal's reason when the attempt is to stop. */
+  /**
+   * Yields to the event loop.
+   * @throws the signal's reason if the attempt was aborted
+   */
   async rest(): Promise<void> {
     const now = performance.now();
     if (now - this.#reportedAt >= progressIntervalMs) {
@@ -53,19 +59,19 @@ export class Pace {
     this.#restedAt = performance.now();
   }
 
-  /** `rest`, if it is time; else nothing to wait for. */
+  /** Calls `rest` if it is due; otherwise returns `undefined`. */
   restWhenDue(): Promise<void> | undefined {
     return this.isDue() ? this.rest() : undefined;
   }
 
-  /** The last report. */
+  /** Sends the last progress report. */
   finish(): void {
     this.#options.signal.throwIfAborted();
     this.#options.onProgress(this.#progress());
   }
 }
 
-/** Whether a user function went on asynchronously. */
+/** Whether a user function returned a promise. */
 export function isThenable(returned: unknown): returned is PromiseLike<unknown> {
   return (
     typeof returned === "object" &&

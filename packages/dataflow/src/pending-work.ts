@@ -1,52 +1,56 @@
 /**
- * Waits until nothing that a task's functions have started can still emit, write or count: a promise that was not awaited
- * must be found before the task is reported done, since the result lacks what it does.
+ * Waits until nothing that a task's functions have started can still emit, write or count. A promise that was
+ * not awaited must be detected before the task is reported done, because the result lacks its effects.
  *
- * Intuition: there are two questions, and a "no" to either is certain. Does anything keep the event loop open that was not
- * there before user code ran? Only that can call user code again. And can anything still reach the task's `emit` and
- * context? They share one object, so the garbage collector knows. The second question is asked only after a "yes" to the
- * first: a database connection that stays open costs a collection at the end of a task, and most jobs nothing.
+ * There are two tests, and either can prove that no call is pending. First: does a new resource keep the
+ * event loop alive? Only such a resource can call user code again. Second: are the task's `emit` and context
+ * still reachable? They share one object, so a garbage collection shows it. The second test runs only if the
+ * first finds a resource. So an open database connection costs one collection at the end of a task, and most
+ * jobs pay nothing.
  *
- * After two "yes" some user code goes on, most likely. But it may also be a connection that stays open in a program that
- * keeps `emit` in a variable, and nobody can tell the two apart; so the wait has an end.
+ * If both tests say yes, user code is probably still running. But the program may also keep a connection open
+ * and hold `emit` in a variable. The two cases cannot be told apart, so the wait has a time limit.
  */
 import { type Backoff, backoffMs } from "@fanfold/job";
 
-/** A service that takes longer is rare; a program that waits here for nothing has to bear it, once. */
+/** Few services take longer. A program that waits in vain does so only once. */
 const waitMsMax = 10_000;
 const polling: Backoff = { firstMs: 5, maxMs: 250 };
 /**
- * Share of the time that collections may take where nothing is open but connections that were found harmless: a program with
- * a large heap and short tasks would wait for little else.
+ * The share of time that collections may take if only harmless connections are open. Otherwise a program with
+ * a large heap and short tasks would do little else.
  */
 const timeShareMost = 0.05;
-/** Kinds of resources that stay open while nobody uses them. */
+/** Kinds of resources that stay open while idle. */
 const lasting = /^(?:(?:TCPSocket|TCPServer|TLS|Pipe|PipeServer|Process|UDP|TTY)Wrap|MessagePort)$/i;
 
 export interface PendingWorkParts {
   elapsedMs(): number;
   pause(delayMs: number): Promise<void>;
-  /** What keeps the event loop alive, by kind; as `process.getActiveResourcesInfo()`. */
+  /**
+   * Returns the kinds of the resources that keep the event loop alive, like
+   * `process.getActiveResourcesInfo()`.
+   */
   resources(): readonly string[];
   collectGarbage(): void;
 }
 
 export interface Wait {
-  /** Alive as long as something can reach it. */
+  /** The object that all late calls would go through. */
   readonly reach: WeakRef<object>;
   readonly signal: AbortSignal;
-  /** Called now and then while it takes long. */
+  /** Called periodically during a long wait. */
   onWaiting(): void;
-  /** Called once in the life of a process, when it took too long. */
+  /** Called when the wait times out; at most once per process. */
   onGivenUp(): void;
 }
 
 export class PendingWork {
   readonly #parts: PendingWorkParts;
   #own: Counts | undefined;
-  /** Once it was in vain, this program is one of those that need no wait. */
+  /** After one timeout, the process does not wait again. */
   #isInVain = false;
-  /** Connections that were open when nothing could reach a task any more. */
+  /** Connections that stayed open after a task had become unreachable. */
   #harmless: Counts = new Map();
   #restsUntilMs = 0;
 
@@ -55,8 +59,8 @@ export class PendingWork {
   }
 
   /**
-   * To be called before any user code has run, and again before each task: of what was there at first, the process may have closed
-   * something since, such as the timer of a test.
+   * Call it before any user code runs, and again before each task, because the process may have closed some
+   * of its initial resources, such as the timer of a test.
    */
   begin(): void {
     const open = countsOf(this.#parts.resources());
@@ -67,13 +71,13 @@ export class PendingWork {
         : new Map([...before].map(([kind, count]) => [kind, Math.min(count, open.get(kind) ?? 0)]));
   }
 
-  /** Resolves when nothing of the task can come any more, or when that took too long to wait for. */
+  /** Resolves when the task can make no more calls, or when the wait times out. */
   async ended({ reach, signal, onWaiting, onGivenUp }: Wait): Promise<void> {
     const { elapsedMs, pause } = this.#parts;
     const startMs = elapsedMs();
     if (this.#isInVain || !this.#isBusy()) return;
     if (startMs < this.#restsUntilMs && !this.#isBusy(this.#harmless)) return;
-    // What a weak reference was made of, or looked at through it, is kept until the turn ends.
+    // Creating or reading a `WeakRef` keeps its target alive until the end of the current turn.
     await pause(0);
     for (let polls = 0; this.#isBusy(); polls += 1) {
       this.#collect();
@@ -96,7 +100,7 @@ export class PendingWork {
     this.#harmless = countsOf(this.#parts.resources().filter((kind) => lasting.test(kind)));
   }
 
-  /** Whether more is open than the process's own resources, or than `known` of a kind. */
+  /** Whether more resources of some kind are open than both the process's own and `known`. */
   #isBusy(known: Counts = new Map()): boolean {
     for (const [kind, count] of countsOf(this.#parts.resources()))
       if (count > Math.max(this.#own?.get(kind) ?? 0, known.get(kind) ?? 0)) return true;

@@ -1,5 +1,5 @@
 /**
- * What the way of a record asks of the world. `storage` implements the sources and sinks for files; tests use
+ * The interfaces through which records are read and written. `storage` implements them for files; tests use
  * arrays in memory.
  */
 import type { FanfoldError, Split, WriterSpec } from "@fanfold/job";
@@ -9,8 +9,8 @@ import type { FieldLayout } from "./kernel/field-scanner.js";
 import type { WordClass } from "./kernel/word-class.js";
 
 /**
- * Some consecutive records of one file, in order. `records` are ready to hand to `map`; offsets are found only when
- * somebody asks, since most records never fail.
+ * Consecutive records of one file, ready for `map`. Offsets are computed on demand, because most records
+ * never fail.
  */
 export interface RecordBatch {
   /** Absolute path of the file they were read from. */
@@ -18,7 +18,10 @@ export interface RecordBatch {
   readonly records: readonly unknown[];
   /** Byte offset in the uncompressed file of the `index`-th record of this batch. */
   offsetOf(index: number): number;
-  /** Records that could not be read, left out of `records`: of a source that was told to go on after them. */
+  /**
+   * Errors for the records that could not be read and are missing from `records`. Set only if the source
+   * skips bad records.
+   */
   readonly malformed?: readonly FanfoldError[];
   /** Bytes read from the disk for this batch, for progress. */
   readonly inputBytes: number;
@@ -28,26 +31,26 @@ export interface RecordBatch {
   readonly columns?: ColumnBatch | undefined;
   /** Yields the same records in batches that have `columns` where possible. Each is valid until the next one is asked for. */
   readonly inColumns?: (() => Iterable<RecordBatch>) | undefined;
-  /** Set by readers that make records only when asked for them: what they are made of. */
+  /** Set by readers that create records on demand: their raw lines. */
   readonly block?: RecordBlock;
-  /** The same of records of one size, one behind the other. */
+  /** Like `block`, for contiguous records of a fixed size. */
   readonly fixed?: FixedBlock;
 }
 
 export interface FixedBlock {
   readonly bytes: Buffer;
   readonly count: number;
-  /** Bytes of a record, and how many of them, in front, are the key. */
+  /** The size of a record, and of the key at its start. */
   readonly size: number;
   readonly keyBytes: number;
 }
 
-/** What lines are made of, for mappers that need no record. */
+/** The structure of lines, for mappers that need no record objects. */
 export type BlockLayout = WordsLayout | FieldLayout;
 
 export interface WordsLayout {
   readonly kind: "words";
-  /** What words consist of; without it they are what blanks separate. */
+  /** The characters of words. Default: everything but whitespace. */
   readonly characters?: WordClass | undefined;
 }
 
@@ -60,46 +63,55 @@ export interface RecordBlock {
   readonly end: number;
   /** Position in the (uncompressed) file of the first of `bytes`. */
   readonly offset: number;
-  /** Records made by the fallback: of about so many lines from `start` on, where a record begins, and where the next one does. */
+  /**
+   * Parses about `count` lines with the fallback, from the record that begins at `start`. `end` is where the
+   * next record begins.
+   */
   linesAt(start: number, count: number): { readonly batch: RecordBatch; readonly end: number };
 }
 
 /** A split being read. Errors are `FanfoldError` with the file and offset in `details`. */
 export interface RecordSource {
-  /** Batches of some tens of kilobytes: more live records at once cost more in garbage collection. Returning early must release the file. */
+  /**
+   * Yields batches of some tens of kilobytes, because more live records make garbage collection costlier.
+   * Returning early must release the file.
+   */
   batches(split: Split): AsyncIterable<RecordBatch>;
-  /** The error with the number of the line where it names a record of `split` by its offset, for people to find it. */
+  /** Adds the line number to an error that has the offset of a record of `split`. */
   withLine?(error: FanfoldError, split: Split): Promise<FanfoldError>;
-  /** Where records are lines: tells which line of its file each of `split` is. */
+  /** For formats whose records are lines: returns a lookup of the line numbers in `split`. */
   lineNumbers?(split: Split): LineNumbers | undefined;
 }
 
-/** Cheapest where offsets are asked for in ascending order. */
+/** Fastest if offsets are looked up in ascending order. */
 export interface LineNumbers {
-  /** The number that editors show for the line of the record at `offset`; undefined where that would take long to find. */
+  /**
+   * Returns the line number of the record at `offset`, as editors show it; `undefined` if finding it would
+   * take long.
+   */
   at(path: string, offset: number): Promise<number | undefined>;
   close(): void;
 }
 
-/** One output file of one attempt, at a path of its own; nobody sees it before the job is published. */
+/** One output file of one attempt, at a private path. It becomes visible when the job is published. */
 export interface RecordSink {
   /** Appends one pair (main output). Synchronous and buffered; throws `OUTPUT_UNWRITABLE` or `DISK_FULL`. */
   writePair(key: unknown, value: unknown): void;
   /**
-   * Appends a pair whose key and value are still encoded, without their being decoded; false, and nothing done, when it
-   * cannot be told from the bytes alone how the pair looks. Sinks that could never tell leave it out.
+   * Appends a pair without decoding its key and value. Returns false, and appends nothing, if the encoded
+   * bytes are not enough to format the pair. Sinks that always need decoded values omit it.
    */
   writeRaw?(pair: RawPair): boolean;
-  /** How `writeGathered` wants its bytes. */
+  /** The layout that `writeGathered` expects. */
   readonly gathers?: GatheredLayout;
   /**
-   * Appends `bytes[start, end)`, which hold `records` pairs as this sink writes them; of pairs for which `writeRaw` would
-   * have done the same. The bytes may be reused at once.
+   * Appends `bytes[start, end)`, which hold `records` pairs in this sink's format, as `writeRaw` would have
+   * written them. The bytes may be reused at once.
    */
   writeGathered?(bytes: Buffer, start: number, end: number, records: number): void;
-  /** How this sink writes a pair of text and a whole number, where that is a line that a kernel can make. */
+  /** Set if a kernel can format this sink's line for a pair of a string and an integer. */
   readonly kernelLines?: KernelLines;
-  /** Appends `bytes[start, end)`, so many such lines. The bytes may be reused at once. */
+  /** Appends `bytes[start, end)`, which hold `lines` such lines. The bytes may be reused at once. */
   writeLines?(bytes: Buffer, start: number, end: number, lines: number): void;
   /** Appends one value (named outputs). */
   writeValue(value: unknown): void;
@@ -109,12 +121,12 @@ export interface RecordSink {
    */
   writeColumns?(batch: ColumnBatch): boolean;
   /**
-   * Finishes the sink's pending work; to be awaited before `close`. A sink that takes long awaits `rest` now and then.
+   * Finishes the sink's pending work. Await it before `close`. A slow sink awaits `rest` periodically.
    *
    * @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`
    */
   settled?(rest?: () => Promise<void> | undefined): Promise<void>;
-  /** Whether there is nothing that a file could say; it is then aborted, not closed. */
+  /** Whether there is nothing to write, not even columns. The sink is then aborted instead of closed. */
   readonly hasNothing?: boolean;
   /** Flushes, fsyncs and closes. */
   close(): SinkSummary;
@@ -122,14 +134,17 @@ export interface RecordSink {
   abort(): void;
 }
 
-/** What a kernel can put together: key and value as bytes, of one size together; or values that are text, a line each. */
+/**
+ * The layouts that a kernel can produce: key and value bytes of a fixed total size, or one text value per
+ * line.
+ */
 export type GatheredLayout =
   | { readonly kind: "fixedRecords"; readonly bytes: number }
   | { readonly kind: "textLines" };
 /** Key, tab, number; or an object of `key` and `value`. */
 export type KernelLines = "tsv" | "jsonLines";
 
-/** What the bytes of a raw key or value are: UTF-8 text, bytes, or nothing at all (`null` and `undefined`). */
+/** The content of a raw key or value: UTF-8 text, bytes, or nothing (`null` and `undefined`). */
 export type RawKind = "text" | "bytes" | "none";
 
 /** A pair as bytes; valid only while it is being written. */
@@ -151,12 +166,12 @@ export interface SinkSummary {
   readonly sha256: string;
 }
 
-/** How an output is written: as its user says, or as typed pairs in the codecs of this package (`records`). */
+/** The format of an output: the user's writer, or typed pairs in this package's encoding (`records`). */
 export type InternalWriterSpec = WriterSpec | { readonly kind: "records" };
 
 /** Opens the sink of one attempt's output; `fileStem` is the path without the writer's extension. */
 export interface SinkFactory {
-  /** Loads what sinks of these formats need; to be awaited before one is opened. */
+  /** Loads the libraries that these formats need. Await it before `open`. */
   load?(writers: readonly InternalWriterSpec[]): Promise<void> | undefined;
   open(writer: InternalWriterSpec, fileStem: string): RecordSink;
   /** Writes a file with columns and no rows, if the columns are known: from the writer, or else from `fields`. */

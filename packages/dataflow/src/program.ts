@@ -1,5 +1,5 @@
 /**
- * What one task runs: where its records come from, the code that gets them, and where its results go.
+ * The program of one task: the source of its records, the code that processes them, and its outputs.
  *
  * Jobs and pipelines both compile to programs, so the attempt knows neither. A program has functions: it is made where the task runs,
  * and is never stored or sent.
@@ -82,7 +82,7 @@ export interface RowOutput {
 export interface RunningTask {
   /** One per exchange; without exchanges, that of the main output. */
   readonly emits: readonly EmitFunction[];
-  /** By exchange: what is behind its `emit`, if generated code may add to it directly. */
+  /** By exchange: the buffer behind its `emit`, if generated code may add to it directly. */
   readonly direct: readonly (PartialGroups | RecordBuffer | undefined)[];
   readonly context: MapContext<unknown>;
   readonly observer: Observer;
@@ -101,7 +101,7 @@ export interface RunningTask {
 }
 
 interface ChainParts {
-  /** Whether further input would change nothing. The feed asks now and then. */
+  /** Whether further input would change nothing. The feed checks it periodically. */
   isDone?(): boolean;
   /** Called after the last record. Returns true if the stage's loop has ended. */
   end?(): boolean;

@@ -1,4 +1,4 @@
-/** What user functions may ask of the attempt that runs them. */
+/** The context through which user functions reach the attempt that runs them. */
 import { FanfoldError, type MapContext, type TaskContext } from "@fanfold/job";
 import type { AttemptOptions } from "./attempt-options.js";
 import type { LateCalls } from "./late-calls.js";
@@ -7,8 +7,8 @@ import type { RecordBatch } from "./ports.js";
 import type { AttemptOutputs } from "./task/attempt-outputs.js";
 
 /**
- * Remembers the first thing the framework refused or failed to do for user code, so that the attempt fails even when
- * user code catches the error.
+ * Records the first error that the framework throws to user code, so that the attempt fails even if user code
+ * catches it.
  */
 export class Guard {
   hasFailed = false;
@@ -20,7 +20,7 @@ export class Guard {
     this.#late = late;
   }
 
-  /** Runs `action`, which user code has asked for by `call`; what it throws fails the attempt. */
+  /** Runs `action` for the user's call named `call`. An error fails the attempt. */
   perform(call: string, action: (given: unknown) => void, given?: unknown): void {
     if (this.#end !== "none") {
       this.refuseLate(call);
@@ -33,7 +33,7 @@ export class Guard {
     }
   }
 
-  /** Runs `action`; what it throws fails the attempt. */
+  /** Runs `action`. An error fails the attempt. */
   run<T>(action: () => T): T {
     try {
       return action();
@@ -48,25 +48,25 @@ export class Guard {
     return thrown;
   }
 
-  /** What failed was undone. */
+  /** Clears the error, after the failed record was rolled back. */
   forgive(): void {
     this.hasFailed = false;
     this.failure = undefined;
   }
 
-  /** From now on user code can do nothing: its last function has returned, or the attempt has failed. */
+  /** Refuses all further calls, because the last user function has returned or the attempt has failed. */
   end(how: "returned" | "failed"): void {
     this.#end = how;
     if (how === "returned") this.#late?.begin(this);
   }
 
-  /** Sees to what user code does after the end. */
+  /** Handles a call after the end. */
   refuseLate(call: string): void {
     if (this.#end === "returned" && this.#late !== undefined) this.#late.refuse(call);
     else throw new FanfoldError("USER_CODE_FAILED", `${call} was called after its task had failed`);
   }
 
-  /** @throws what was remembered, if anything. */
+  /** @throws the recorded error, if any */
   check(): void {
     if (this.hasFailed) throw this.failure;
   }
@@ -75,7 +75,10 @@ export class Guard {
 export class Counters {
   readonly #values: Map<string, number> = new Map();
 
-  /** @throws `USER_CODE_FAILED` for what cannot be a name or is no finite number, `LIMIT_EXCEEDED` for too many names. */
+  /**
+   * @throws `USER_CODE_FAILED` for an invalid name or a number that is not finite, `LIMIT_EXCEEDED` for too
+   *   many names
+   */
   add(name: string, n = 1): void {
     if (typeof name !== "string" || name === "" || name.length > counterNameMax) {
       throw new FanfoldError(
@@ -83,7 +86,7 @@ export class Counters {
         `a counter's name must be 1 to ${counterNameMax} characters`,
       );
     }
-    // Messages between processes carry names as keys of objects, and this one would come back changed.
+    // Messages between processes carry names as object keys, and this one would not survive that.
     if (name === "__proto__") {
       throw new FanfoldError("USER_CODE_FAILED", 'a counter cannot be named "__proto__"');
     }
@@ -104,7 +107,7 @@ export class Counters {
     return this.#values.size === 0;
   }
 
-  /** Own properties, whatever the names. */
+  /** Every name becomes an own property. */
   toRecord(): Readonly<Record<string, number>> {
     return Object.fromEntries(this.#values);
   }
@@ -148,7 +151,7 @@ export function createTaskContext(options: AttemptOptions, parts: ContextParts):
   };
 }
 
-/** The context of `map`. The offset is worked out only when asked for. */
+/** Returns the context of `map`. The offset is computed on demand. */
 export function createMapContext(
   options: AttemptOptions,
   parts: ContextParts,

@@ -22,7 +22,10 @@ export interface AttemptName {
 
 const printedMax = 80;
 
-/** Codes of what user code does wrong through the framework; others (disks, inputs) pass as they are. */
+/**
+ * The codes for misuse of the framework by user code. Other errors, such as those of disks and inputs, are
+ * not wrapped.
+ */
 const refusals: ReadonlySet<string> = new Set([
   "USER_CODE_FAILED",
   "KEY_UNSUPPORTED",
@@ -34,10 +37,10 @@ const refusals: ReadonlySet<string> = new Set([
   "LIMIT_EXCEEDED",
 ]);
 
-/** How a function is written is wrong, whatever the record. The message goes on after the function's name. */
+/** A function is written wrongly, whatever the record. The message continues after the function's name. */
 export class Mistake extends Error {}
 
-/** Wraps what a user function threw, or what the framework refused to take from it. */
+/** Wraps an error that a user function threw, or that the framework threw to it. */
 export function thrownByUser(thrown: unknown, place: UserPlace): FanfoldError {
   if (thrown instanceof FanfoldError && (!refusals.has(thrown.code) || "function" in thrown.details))
     return thrown;
@@ -67,13 +70,15 @@ export function thrownByUser(thrown: unknown, place: UserPlace): FanfoldError {
   });
 }
 
-/** Names the function when it is one that runs within `emit`; the record is added by who called that. */
+/** Wraps an error of a function that runs within `emit`. The caller of `emit` adds the record. */
 export function thrownWithinEmit(name: "partitioner" | "groupBy", thrown: unknown): FanfoldError {
   if (thrown instanceof FanfoldError) return thrown;
   return new FanfoldError("USER_CODE_FAILED", `${name} threw ${describeThrown(thrown)}`, { cause: thrown });
 }
 
-/** Adds which attempt failed to the fields of an error of user code; other errors pass as they are. */
+/**
+ * Adds the attempt's identity to the details of an error of user code. Other errors are returned unchanged.
+ */
 export function nameAttempt(thrown: unknown, name: AttemptName): unknown {
   if (!(thrown instanceof FanfoldError) || !("function" in thrown.details)) return thrown;
   const details = { ...thrown.details, stage: name.stage, task: name.taskIndex, attempt: name.attempt };
@@ -87,7 +92,7 @@ function whereOf(place: UserPlace): string {
   return "key" in place ? `, at key ${printKey(place.key)}` : "";
 }
 
-/** A key as short text, for people. */
+/** Returns a key as short text for messages. */
 export function printKey(key: unknown): string {
   const text = print(key);
   return text.length <= printedMax ? text : `${text.slice(0, printedMax)}…`;

@@ -6,8 +6,8 @@ const unsureOrder =
   "The function of mapBatches() has changed the order of its batch. Its results were taken to be in the original order; if they are not, they belong to other rows, also in the cache. Reorder a copy, and return the results in the original order.";
 
 /**
- * Returns the results in the order of `rows`. A function that sorts its batch before it looks at it can answer only in the new order. Any
- * other may have noted the original order.
+ * Returns the results in the order of `rows`. A function that first sorts its batch can only answer in the
+ * new order. Any other function may have remembered the original order.
  */
 export function inOrderOfRows(
   returned: unknown,

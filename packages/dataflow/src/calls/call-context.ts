@@ -1,4 +1,7 @@
-/** The context of one try of a call. It has no reference to the task, so a call that outlives its timeout cannot change the output. */
+/**
+ * The context of one try of a call. It has no reference to the task, so a call that outlives its timeout
+ * cannot change the output.
+ */
 import type { CallContext, JobLog } from "@fanfold/job";
 import type { SideValues } from "@fanfold/planner";
 import { Counters } from "../task-context.js";

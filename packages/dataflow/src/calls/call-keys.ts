@@ -39,7 +39,7 @@ export function partitionOfKey(key: string, partitions: number): number {
   return Math.floor((prefixOf(key) * partitions) / prefixes);
 }
 
-/** The least and the greatest prefix of some keys. */
+/** The smallest and the largest prefix of some keys. */
 export interface KeyRange {
   readonly first: number;
   readonly last: number;

@@ -1,4 +1,7 @@
-/** The ports of a task that calls the function of an async step. Without any, it keeps the limits by itself and stores nothing. */
+/**
+ * The ports of a task that calls the function of an async step. Without them, it enforces the limits locally
+ * and stores nothing.
+ */
 import type { CallLease, CallRequest } from "@fanfold/job";
 import type { Resources } from "./resources.js";
 
@@ -18,7 +21,7 @@ export interface Journals {
   readonly jobId: string;
   /** Names this attempt among those of its job. */
   readonly attempt: string;
-  /** The attempt whose output was lost. This one must give the same. */
+  /** The attempt whose output was lost. This attempt must produce the same output. */
   readonly winner?: string | undefined;
   /** Returns a folder that is removed when the job ends. */
   temporary(name: string): JournalFolder;

@@ -28,7 +28,9 @@ interface Call<Row> {
   /** Failed tries of these rows, including those of the batch that they were part of. */
   tries: number;
   retriesLeft: number;
-  /** Its batch has had all retries, so only transient errors get more. */
+  /**
+   * Set for half of a failed batch that has used all its retries. Only transient errors are retried further.
+   */
   readonly isHalf: boolean;
   counters: Record<string, number> | undefined;
 }
@@ -52,7 +54,7 @@ export class Caller<Row extends CallRow> {
   retried = 0;
   /** The number of tries that have ended. */
   ended = 0;
-  /** A mistake in the step itself, which fails the task whatever may be skipped. */
+  /** An error in the step itself, which fails the task even if bad records may be skipped. */
   mistake: FanfoldError | undefined;
   readonly gate: CallGate<Call<Row>>;
   readonly #step: StepOf<"mapAsync">;
@@ -100,7 +102,7 @@ export class Caller<Row extends CallRow> {
     return settled;
   }
 
-  /** No more calls start. Those in progress go on. */
+  /** Stops starting calls. Those in progress continue. */
   stop(): void {
     this.#isStopped = true;
     this.#batch = [];

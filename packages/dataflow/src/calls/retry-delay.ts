@@ -1,13 +1,16 @@
-/** How long to wait before a failed call is repeated. */
+/** Computes the delay before a failed call is retried. */
 import { type Backoff, backoffMs, chainOf, responseHeaderOf } from "@fanfold/job";
 
 const backoff: Backoff = { firstMs: 250, maxMs: 30_000 };
-/** A longer pause is more likely a wrong header than a wish of the service. */
+/** The longest pause that a service can request. A longer one is more likely a wrong header. */
 const pauseMsMax = 3_600_000;
 
 type Fields = { readonly [name: string]: unknown };
 
-/** Doubles with each try. Half of it is random, so that calls which failed together are not repeated together. */
+/**
+ * Returns a delay that doubles with each try. Half of it is random, so that calls which failed together are
+ * not retried together.
+ */
 export function backoffAfter(tries: number): number {
   return (backoffMs(backoff, tries - 1) * (1 + Math.random())) / 2;
 }

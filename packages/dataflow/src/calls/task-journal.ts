@@ -26,7 +26,7 @@ export interface TaskJournalOptions {
   readonly code: CodeDigest;
 }
 
-/** Where an entry comes from. */
+/** The origin of a stored entry. */
 export interface Origin {
   readonly isOwnJob: boolean;
   readonly isOwnCode: boolean;
@@ -61,7 +61,7 @@ export class TaskJournal {
     const cached = version === undefined ? undefined : journals.cached(cacheFolderOf(name, version));
     this.#options = options;
     this.#journals = journals;
-    // Without a version, only its text tells that a resumed job has another function.
+    // Without a version, only the function's text reveals that a resumed job has changed it.
     this.#temporary = journals.temporary(cacheFolderOf(name, version ?? options.code.released));
     this.#folder = cached ?? this.#temporary;
     this.#job = digestOf(journals.jobId).slice(0, 16);

@@ -22,7 +22,10 @@ export interface Probe {
   readonly isError: boolean;
 }
 
-/** A task with so many rows warns of a field that looks misspelled. Only the whole stage can tell that no row has it. */
+/**
+ * After this many rows, a task warns about a field that looks misspelled. Only the whole stage can tell that
+ * no row has it.
+ */
 const rowsToWarn = 1_000;
 
 export class FieldCheck {

@@ -6,12 +6,15 @@ import type { Observer } from "./observer.js";
 
 type Use = Extract<Observation, { type: "keys" }>["use"];
 
-/** By position in a tuple, plus one. */
+/** The types seen at each tuple position, indexed by position + 1. */
 type KeyTypes = readonly ReadonlySet<KeyType | "long">[];
 
 /** Later parts of a tuple are not checked. */
 const positionsMax = 8;
-/** The first byte of an encoded tuple or bigint does not say all. The first of these keys are decoded, and then every n-th. */
+/**
+ * The first byte of an encoded tuple or bigint does not reveal its full type. So this many such keys are
+ * decoded, and then every `decodedInterval`-th.
+ */
 const decodedFirst = 256;
 const decodedInterval = 16;
 

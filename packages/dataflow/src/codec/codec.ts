@@ -1,4 +1,7 @@
-/** Keys and values as bytes, one at a time: for callers off the hot path, such as the `records` file format. */
+/**
+ * Encodes and decodes single keys and values, for callers off the hot path, such as the `records` file
+ * format.
+ */
 import type { Key } from "@fanfold/job";
 import { asBuffer } from "./compare-bytes.js";
 import { decodeKeyAt } from "./key-decoder.js";
@@ -11,7 +14,7 @@ const values = new ValueEncoder();
 const hashed = new ValueEncoder(0);
 
 /**
- * The order-preserving bytes of a key.
+ * Encodes a key as bytes that sort in key order.
  *
  * @throws `KEY_UNSUPPORTED`
  */
@@ -21,7 +24,7 @@ export function encodeKey(key: unknown): Uint8Array {
 }
 
 /**
- * The key of `encodeKey`.
+ * Reverses `encodeKey`.
  *
  * @throws `SEGMENT_CORRUPT` for bytes that are not an encoded key.
  */
@@ -30,7 +33,7 @@ export function decodeKey(bytes: Uint8Array): Key {
 }
 
 /**
- * The bytes of a value.
+ * Encodes a value.
  *
  * @throws `VALUE_UNSUPPORTED`, `VALUE_TOO_LARGE`
  */
@@ -46,7 +49,7 @@ export function encodeForHash(value: unknown): Uint8Array {
 }
 
 /**
- * The value of `encodeValue`.
+ * Reverses `encodeValue`.
  *
  * @throws `SEGMENT_CORRUPT` for bytes that are not an encoded value.
  */

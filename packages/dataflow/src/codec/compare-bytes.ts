@@ -1,6 +1,6 @@
 /** Byte strings: comparison, equality and copying, tuned for the short ones that keys are. */
 
-/** From this length on, the native routine wins over a loop. */
+/** From this length on, the native routine is faster than a loop. */
 const nativeFrom = 64;
 const loopedCopyMax = 24;
 const wordCopyMax = 256;
@@ -57,7 +57,10 @@ function viewOf(bytes: Buffer): DataView {
   return views[nextView]!;
 }
 
-/** Copies `source[start, end)` to `target` at `at`. Loops beat the call, and make no garbage, for all but long ranges. */
+/**
+ * Copies `source[start, end)` to `target` at `at`. Except for long ranges, a loop is faster than the native
+ * call and allocates nothing.
+ */
 export function copyBytes(target: Buffer, at: number, source: Buffer, start: number, end: number): void {
   const length = end - start;
   if (length <= loopedCopyMax) {

@@ -14,7 +14,7 @@ const double = new Float64Array(1);
 const halves = new Int32Array(double.buffer);
 
 export class DecodedColumn {
-  /** The most rows. As an index, it stands for a missing value. */
+  /** The maximum number of rows. As an index, it stands for a missing value. */
   readonly #capacity: number;
   #form: number = none;
   /** The integers, or the bounds of the texts. */
@@ -32,7 +32,7 @@ export class DecodedColumn {
     this.#capacity = capacity;
   }
 
-  /** Takes the encoded value at `at`, and returns its end; -1 if `set` refuses it. */
+  /** Reads the encoded value at `at`, and returns its end; -1 if `set` refuses it. */
   read(row: number, bytes: Buffer, view: DataView, at: number): number {
     const end = this.#readUsual(row, bytes, view, at);
     if (end >= 0) return end;
@@ -72,7 +72,10 @@ export class DecodedColumn {
     return end;
   }
 
-  /** The same for a part of an encoded key, which must then be decoded and given to `set`. `end` is that of a key that is not a tuple, and else 0. */
+  /**
+   * Like `#readUsual`, for a part of an encoded key. After -1, the caller must decode the part and call
+   * `set`. `end` is the key's end, or 0 within a tuple.
+   */
   readKeyPart(row: number, bytes: Buffer, view: DataView, at: number, end: number): number {
     const form = this.#form;
     if (form === texts && bytes[at] === tagString) {
@@ -93,7 +96,10 @@ export class DecodedColumn {
     return at + 9;
   }
 
-  /** Returns false, and takes nothing, for an object. Only a `Date` among dates is taken, of which each reader gets a new one. */
+  /**
+   * Stores a value. Returns false for an object, except for a `Date` in a column of dates, where each reader
+   * gets a new one.
+   */
   set(row: number, value: unknown): boolean {
     if (typeof value === "number") {
       const isInteger = (value | 0) === value && (value !== 0 || 1 / value > 0);

@@ -1,4 +1,4 @@
-/** Keys for orders from the largest to the smallest. */
+/** Keys for descending orders. */
 import type { Key } from "@fanfold/job";
 import { decodeKey } from "./codec.js";
 import { KeyEncoder } from "./key-encoder.js";
@@ -6,8 +6,8 @@ import { KeyEncoder } from "./key-encoder.js";
 const encoder: KeyEncoder = new KeyEncoder();
 
 /**
- * Bytes whose order is the opposite of the order of keys. An element of a tuple ends itself, so that no encoded key begins with another
- * one: complementing all bytes then turns the order around.
+ * Encodes a key as bytes that sort in reverse key order. Tuple elements are terminated, so no encoded key is
+ * a prefix of another, and complementing all bytes reverses the order.
  *
  * @throws `KEY_UNSUPPORTED`
  */

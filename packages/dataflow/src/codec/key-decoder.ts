@@ -1,4 +1,4 @@
-/** Gives back the key that `KeyEncoder` encoded, exactly; bytes of another shape are refused. */
+/** Decodes the keys that `KeyEncoder` has encoded, and rejects any other bytes. */
 import { FanfoldError, type Key } from "@fanfold/job";
 import { keyDepthMax } from "../limits.js";
 import {
@@ -21,7 +21,9 @@ import { latin1Slice, utf8Slice } from "./native-text.js";
 const doubleView = new Float64Array(1);
 const wordView = new Uint32Array(doubleView.buffer);
 
-/** Where the element just read ended; module state, so that reading an element allocates nothing but it. */
+/**
+ * The end of the last element that was read. It is module state, so that reading allocates only the element.
+ */
 let position = 0;
 
 /**
@@ -140,7 +142,7 @@ function readEscaped(bytes: Buffer, end: number): Buffer {
   return plain;
 }
 
-/** Decodes WTF-8. The native decoder takes all but lone surrogates. */
+/** Decodes WTF-8. The native decoder handles everything except lone surrogates. */
 function readText(bytes: Buffer, start: number, end: number): string {
   let isAscii = true;
   for (let i = start; i < end; i++) {

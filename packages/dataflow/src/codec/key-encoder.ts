@@ -1,10 +1,10 @@
 /**
  * Turns a key into bytes whose order is the order of keys.
  *
- * Intuition: a tag byte orders the types; within a type the bytes are arranged so that comparing them as unsigned
- * numbers, left to right, gives the documented order. A string or byte string on its own needs no end mark, since the
- * length of a key is known wherever keys are stored; inside a tuple each element ends itself, with zero bytes escaped
- * (the tuple layer of FoundationDB does likewise). The encoding is injective: different keys never share bytes.
+ * Intuition: a tag byte orders the types. Within a type, comparing the bytes as unsigned numbers gives the
+ * documented order. A string or byte string on its own needs no terminator, because a key's length is always
+ * stored with it. Inside a tuple, each element is terminated and zero bytes are escaped, as in the tuple
+ * layer of FoundationDB. Different keys never have the same bytes.
  *
  * Strings are UTF-8 generalised to lone surrogates (WTF-8), so that order is by code point and no two strings merge.
  */
@@ -34,7 +34,7 @@ const wordView = new Uint32Array(doubleView.buffer);
 const scratchBytes = 4096;
 /** Up to this length a loop over the characters beats a native call. */
 const loopedStringMax = 24;
-/** With its tag. */
+/** The size of an encoded number, including its tag. */
 const numberBytes = 9;
 /** Strings up to this length fit the smallest scratch buffer, however they are encoded. */
 const fastStringLengthMax = 1000;
@@ -44,7 +44,7 @@ export class KeyEncoder {
   /** The last key, in `[0, length)`. Replaced when a key outgrows it. */
   bytes: Buffer = Buffer.from(new ArrayBuffer(scratchBytes));
   length = 0;
-  /** The same as words. The first four have zeros after the end of a shorter key. */
+  /** A 32-bit view of `bytes`. Its first four words are zero-padded after a shorter key. */
   words: Int32Array<ArrayBufferLike> = new Int32Array(this.bytes.buffer);
 
   /**

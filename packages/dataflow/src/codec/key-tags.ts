@@ -1,6 +1,6 @@
 /**
- * First byte of an encoded key: the order of types. Never change a number: keys in files are ordered by them, and
- * partitions are hashes of them.
+ * The tags that begin encoded keys, which define the order of types. Never change one: stored keys are sorted
+ * by them, and partitions are hashes of them.
  */
 
 /** Ends a tuple, or a string or byte string within one. Less than every tag, so that prefixes sort first. */

@@ -16,7 +16,7 @@ export function latin1Slice(bytes: Buffer, start: number, end: number): string {
   return shortText(bytes, start, end - start);
 }
 
-/** A native call costs several times as much as making such a text of its characters. */
+/** Up to this length, building a string from its characters is several times faster than a native call. */
 const shortTextMax = 12;
 
 // biome-ignore format: one line per length
@@ -47,7 +47,7 @@ export function ucs2Slice(bytes: Buffer, start: number, end: number): string {
   return (bytes as unknown as NativeText).ucs2Slice(start, end);
 }
 
-/** The text of UTF-8: the usual, short ASCII, needs no decoder. */
+/** Decodes UTF-8, with a fast path for ASCII. */
 export function textAt(bytes: Buffer, start: number, end: number): string {
   for (let i = start; i < end; i++) if (bytes[i]! > 0x7f) return utf8Slice(bytes, start, end);
   return latin1Slice(bytes, start, end);

@@ -1,11 +1,14 @@
 /** The sequences of field names that decoded objects have had, as a tree. */
 import { generated, literalCode } from "@fanfold/job";
 
-/** Objects that are used as maps have ever new names, which must not fill the tree or make look-ups long. */
+/**
+ * Limits on the tree. Objects that are used as maps keep bringing new names, which must not fill it or slow
+ * down look-ups.
+ */
 const branchesMax = 8;
 const shapesMax = 10_000;
 const nameBytesMax = 200;
-/** A shape is compiled when so many objects have had it. */
+/** A shape is compiled once this many objects have had it. */
 const objectsToCompile = 64;
 
 let shapes = 0;
@@ -15,7 +18,7 @@ class Shape {
   readonly encoded: Uint8Array;
   readonly #parent: Shape | undefined;
   readonly #name: string;
-  /** It is in the tree. */
+  /** Whether it is in the tree. */
   readonly #isKept: boolean;
   readonly #branches: Shape[] = [];
   #objects = 0;

@@ -1,6 +1,6 @@
 /**
- * Prototypes of objects that are data as an object literal is. Rows of a table have one of their own, which finds columns
- * by names that are written a little differently; what is encoded of them is their fields alone.
+ * The prototypes whose objects count as plain data. Rows of a table have their own prototype, which matches
+ * similar column names; only their fields are encoded.
  */
 const prototypes: WeakSet<object> = new WeakSet();
 

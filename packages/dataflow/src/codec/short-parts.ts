@@ -11,7 +11,7 @@ import * as tag from "./value-tags.js";
 /** Longer strings are encoded faster by Node's own code. */
 const stringCharsMax = 64;
 const textBytesMax = 240;
-/** The room that each function needs. */
+/** The free space that each of these functions needs in the buffer. */
 export const partBytesMax = 256;
 
 /** Writes a part of a key that is not a number. Only a string within a tuple has an end mark. */

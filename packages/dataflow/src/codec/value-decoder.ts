@@ -1,4 +1,4 @@
-/** Gives back the value that `ValueEncoder` encoded; bytes of another shape are refused. */
+/** Decodes the values that `ValueEncoder` has encoded, and rejects any other bytes. */
 import { FanfoldError, KeyMap } from "@fanfold/job";
 import { valueDepthMax } from "../limits.js";
 import { latin1Slice, ucs2Slice, utf8Slice } from "./native-text.js";
@@ -20,7 +20,7 @@ let limit = 0;
 export function decodeValueAt(bytes: Buffer, start: number, end: number): unknown {
   const head = bytes[start]!;
   if (head >= tag.valueSmallInt && end === start + 1) return head & 0x7f;
-  // The most frequent of all others: a whole number below 16384.
+  // The next most frequent case is an integer below 16384.
   if (head === tag.valueInt && end === start + 3) {
     const low = bytes[start + 1]!;
     const high = bytes[start + 2]!;
@@ -289,7 +289,9 @@ function loadDouble(bytes: Buffer): void {
   position = at + 8;
 }
 
-/** A count of things that take at least a byte each, so that a wrong one cannot ask for endless memory. */
+/**
+ * Reads a count of items that each take at least one byte, so that a corrupt count cannot exhaust the memory.
+ */
 function readCount(bytes: Buffer): number {
   const count = readVarint(bytes);
   if (position + count > limit) throw corrupt();

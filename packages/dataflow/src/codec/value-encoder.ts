@@ -5,10 +5,11 @@
  * a tag byte, then as little as the value needs. Numbers and short strings, which most values are, take a few
  * instructions and no allocation.
  *
- * Carried: undefined, null, booleans, numbers (with -0 and NaN), bigints, strings (with lone surrogates), dates (also
- * invalid), ArrayBuffer, Buffer, typed arrays and DataView, arrays (holes become undefined), plain and null-prototype objects
- * (own enumerable string keys, in order), Map, Set, RegExp, and the built-in errors (class, message, cause). An object
- * reached twice arrives as two. All else is refused, with the path to it.
+ * Supported: undefined, null, booleans, numbers (with -0 and NaN), bigints, strings (with lone surrogates),
+ * dates (also invalid), ArrayBuffer, Buffer, typed arrays and DataView, arrays (holes become undefined),
+ * plain and null-prototype objects (own enumerable string keys, in order), Map, Set, RegExp, and the built-in
+ * errors (class, message, cause). An object that is referenced twice is decoded as two objects. Anything else
+ * is rejected, with its path.
  */
 import { FanfoldError, KeyMap } from "@fanfold/job";
 import { valueBytesMax, valueDepthMax } from "../limits.js";
@@ -60,8 +61,8 @@ export class ValueEncoder {
   }
 
   /**
-   * Encodes numbers one behind the other, and returns their length in bytes: what tasks hand on as one value of a sum, to others that
-   * know of it.
+   * Encodes several numbers in a row, and returns their length in bytes. This is the form of a partial sum in
+   * a shuffle, and only its readers can decode it.
    */
   encodeNumbers(numbers: readonly number[]): number {
     this.length = 0;
@@ -118,7 +119,7 @@ export class ValueEncoder {
     this.#writeVarint(length);
   }
 
-  /** What comes before `length` plain bytes when they are encoded as a value. */
+  /** Returns the header that precedes `length` raw bytes in an encoded value. */
   headOfBytes(length: number): Buffer {
     this.length = 0;
     this.#put(tag.valueView);

@@ -66,7 +66,7 @@ export const errorClasses: readonly (new (message: string) => Error)[] = [
   URIError,
 ];
 
-/** Whether a value is of a type that is carried whatever it is. */
+/** Whether a value is a primitive that can always be encoded. */
 export function isPlainScalar(value: unknown): boolean {
   const type = typeof value;
   return (

@@ -27,11 +27,11 @@ import { indexMask, rowWords, sortRecords } from "../segment/sort-records.js";
 const recordBytes = 20;
 /** Further memory per group: the position of its values, and its share in the sort. */
 const groupBytes = 12;
-/** This many records show whether keys repeat … */
+/** The number of records after which the trial decides whether keys repeat. */
 const trialRecordsDefault = 16384;
 /**
- * … unless their keys and values exceed this size. It is smaller than any buffer, so that the result does not depend
- * on memory.
+ * The trial also ends when keys and values reach this size. It is smaller than any buffer, so that the result
+ * does not depend on memory.
  */
 const trialBytesMax: number = 1024 * 1024;
 /**
@@ -189,7 +189,7 @@ export class GroupedBuffer {
     return group;
   }
 
-  /** Returns how many records fit, with the current keys and values. */
+  /** Computes how many records fit, with the current keys and values. */
   #fit(): void {
     const { bytesMax } = this.#options;
     this.#room = bytesMax - this.#table.bytes - this.#table.count * groupBytes - this.#arenaUsed;

@@ -47,7 +47,7 @@ export class GroupedPairs implements Strategy {
       this.#spill(buffer);
       this.emit(key, value);
     } else {
-      // It cannot tell yet, so the buffer is full of large values.
+      // The buffer filled up before the trial ended, so the values are large.
       this.leave();
       this.#single.emit(key, value);
     }

@@ -21,7 +21,7 @@ import { type Numbers, sumsAtOnce, type TextNumberer } from "./text-numberer.js"
 const valueMax = 2 ** 20;
 /** Stands for no text. */
 const none = -1;
-/** Records are counted in advance as long as at most one of this many needs a correction. */
+/** Records are counted in advance as long as at most one in this many needs a correction. */
 const recordsPerMiss = 4;
 
 /**

@@ -19,13 +19,13 @@ const heapFactor = 8;
 const statesSampled = 32;
 /** Typed arrays double when they grow, and the old one is freed later. */
 const growthFactor = 2.5;
-/** A table grows beyond this many keys only if it has found earlier keys again, and not just the latest. */
+/** A table grows beyond this many keys only if older keys recur, and not just the latest ones. */
 const trialKeys = 16_384;
-/** With fewer such values per key than this, a large table is not worth its cost. */
+/** The minimum number of such recurrences per key that makes a large table worth its cost. */
 const returnsPerKeyMin = 1 / 128;
 /** A table that does not pay is emptied at this size, so that it stays in the processor's cache. It still joins neighbours with equal keys. */
 const smallTableKeys = 256;
-/** After so many small tables, a large one is tried again. */
+/** After this many small tables, a large one is tried again. */
 const smallTables = 1024;
 /** Long keys end a batch early. */
 const stagedBytesMax = 2 ** 18;
@@ -36,7 +36,10 @@ const skippingMissing: readonly string[] = ["sum", "mean", "countWhere", "countD
 export class PartialGroups {
   /** The values that generated code has added without `emit`. */
   directPairs = 0;
-  /** Such code shows the value to this check, calls `begin`, stages the key or sets the group, and runs `putCode` for each part. */
+  /**
+   * The field check. Generated code passes the value to it, calls `begin`, stages the key or sets the group,
+   * and runs `putCode` for each part.
+   */
   readonly fields: FieldCheck;
   readonly keys: KeyTable = new KeyTable();
   /** By place in the batch: the group. */
@@ -55,7 +58,10 @@ export class PartialGroups {
   readonly #columns: readonly (Float64Array | undefined)[];
   /** By part: whether missing values change nothing. */
   readonly #skipsMissing: readonly boolean[];
-  /** The rows of the batch: all, those whose numbers are added, and the most. */
+  /**
+   * The rows in the batch. `#applied` counts those whose numbers have been added, and `#stagedMax` is the
+   * limit.
+   */
   #staged = 0;
   #applied = 0;
   #stagedMax = stagedKeysMax;

@@ -1,10 +1,10 @@
 /**
- * Holds emitted records, encoded, until they are sorted: an arena of bytes and a row of positions each, no object a
- * record.
+ * Buffers emitted records in encoded form until they are sorted. It has an arena of bytes and one row of
+ * positions per record, and no object per record.
  *
- * All lies in one piece of memory that is made at its full size at once: untouched pages cost nothing, growing would
- * copy. What is bounded is what is used: arena bytes plus a row of positions and the sort's share of each record. In the
- * memory of a kernel, a kernel sorts.
+ * All memory is allocated at once, because untouched pages cost nothing and growing would copy. The limit
+ * applies to what is used: the arena's bytes, plus each record's row and its share of the sort. If the memory
+ * belongs to a kernel, the kernel sorts.
  */
 
 import { copyBytes } from "../codec/compare-bytes.js";
@@ -23,13 +23,13 @@ import { rowWords, sortRecords } from "../segment/sort-records.js";
 import { SortedPlaces, sortHistogramBytes } from "../segment/sorted-places.js";
 import { SortedStream } from "../segment/sorted-stream.js";
 
-/** Four columns of four bytes, and twice eight for the sort. */
+/** The overhead per record: four columns of four bytes, and twice eight bytes for the sort. */
 const overheadBytes = 32;
-/** Below this many bytes a record, the budget is used up by the columns first. */
+/** Below this many bytes per record, the columns exhaust the budget first. */
 const leanRecordBytes = 16;
-/** What is looked at beyond a record when it is touched ahead of its turn. */
+/** The bytes beyond a record that may be read when it is prefetched. */
 const spareBytes = 64 + looseBytes;
-/** Bytes of a block of records taken over at once. */
+/** The maximum size of a block of records that is appended at once. */
 const inputBytesMax = 256 * 1024;
 
 export interface RecordBufferOptions {
@@ -37,9 +37,9 @@ export interface RecordBufferOptions {
   readonly bytesMax: number;
   /** At most 2^24; less only in tests. */
   readonly recordsMax?: number | undefined;
-  /** A kernel's, or a plain one. */
+  /** A kernel's memory, or plain memory. */
   readonly memory: GrowingMemory;
-  /** Where only the bytes of keys count, it is asked about all records at once before they are sorted. */
+  /** If it depends only on the keys' bytes, it is called for all records at once before they are sorted. */
   readonly chooser: PartitionChooser;
 }
 
@@ -55,7 +55,7 @@ export class RecordBuffer {
   /** The arena. */
   bytes: Buffer = Buffer.alloc(0);
   view: DataView = new DataView(new ArrayBuffer(0));
-  /** Rows in front that have their partitions. */
+  /** The number of leading rows whose partition is set. */
   #placed = 0;
   readonly #options: RecordBufferOptions;
   readonly #kernel: Kernel | undefined;
@@ -82,9 +82,10 @@ export class RecordBuffer {
     const fit = Math.floor(bytesMax / (overheadBytes + leanRecordBytes));
     this.#recordsMax = Math.max(1, Math.min(fit, options.recordsMax ?? bufferRecordsMax, bufferRecordsMax));
     const startsBytes = this.#kernel === undefined ? 0 : Math.ceil(partitions + 1) * 8 + sortHistogramBytes;
-    // A key alone always fits: memory must not move while records come that lie in it themselves, as a table's do.
+    // The arena must hold any single key without growing, because the memory must not move while records are
+    // copied from within it, such as a table's.
     this.#arenaBytes = Math.max(bytesMax, keyBytesMax + spareBytes);
-    // The arena comes first, as what is used of it is in one piece: merges will need no other pages.
+    // The arena comes first. Its used part is contiguous, so merges can reuse those pages.
     this.#ownArenaAt = memory.allocate(this.#arenaBytes + spareBytes);
     this.#rowsAt = memory.allocate(this.#recordsMax * overheadBytes + startsBytes);
     this.#spaceAt = this.#rowsAt + this.#recordsMax * rowWords * 4;
@@ -99,7 +100,7 @@ export class RecordBuffer {
     this.#look();
   }
 
-  /** Views of where things are now. */
+  /** Creates new views after the memory has moved. */
   #look(): void {
     const { buffer, byteOffset } = this.#options.memory.bytes;
     this.#rows = new Uint32Array(
@@ -111,7 +112,7 @@ export class RecordBuffer {
     this.view = new DataView(buffer, byteOffset + this.#arenaAt, this.#arenaBytes);
   }
 
-  /** Returns the position for a record of at most so many bytes, or -1 if it may not fit. */
+  /** Returns the position for a record of at most `bytes`, or -1 if it may not fit. */
   reserve(bytes: number): number {
     const needed = this.#used + bytes + (this.count + 1) * overheadBytes;
     return this.count < this.#recordsMax && needed <= this.#options.bytesMax ? this.#used : -1;
@@ -135,7 +136,10 @@ export class RecordBuffer {
     this.directPairs += 1;
   }
 
-  /** Appends a record; false, and nothing done, when the buffer is full. An empty buffer takes any record. */
+  /**
+   * Appends a record. Returns false, and does nothing, if the buffer is full. An empty buffer takes any
+   * record.
+   */
   append(
     partition: number,
     keys: Buffer,
@@ -156,7 +160,10 @@ export class RecordBuffer {
     return true;
   }
 
-  /** Appends a record whose value is a string of some length, encoded in place; false when it is not, or is full. */
+  /**
+   * Appends a record whose value is a long string, encoding it in place. Returns false for other values, or
+   * if the buffer is full.
+   */
   appendString(partition: number, keys: KeyEncoder, value: unknown, values: ValueEncoder): boolean {
     const index = this.count;
     const valueAt = this.#used + keys.length;
@@ -172,8 +179,8 @@ export class RecordBuffer {
   }
 
   /**
-   * Appends records of a block from `first` on, key and value of each as bytes, `head` being what comes before those of a
-   * value; returns how many: fewer when the buffer is full. An empty buffer takes any record.
+   * Appends a block's records from `first` on, with key and value as bytes. `head` is the header of each
+   * value. Returns how many fit; an empty buffer takes any record.
    */
   appendFixed(block: FixedBlock, first: number, head: Buffer): number {
     const { size, keyBytes, count } = block;
@@ -198,7 +205,10 @@ export class RecordBuffer {
     return taken;
   }
 
-  /** Appends scanned records `[from, to)` by a kernel, as its `useKey` was told; returns the first that it did not take. */
+  /**
+   * Appends the scanned records `[from, to)` with a kernel, which `useKey` has configured. Returns the first
+   * record that it did not take.
+   */
   appendColumns(kernel: Kernel, from: number, to: number): number {
     const fit = Math.min(to - from, this.#recordsMax - this.count);
     const most = this.#options.bytesMax - (this.count + fit) * overheadBytes;
@@ -238,11 +248,11 @@ export class RecordBuffer {
     );
     this.count += taken;
     this.#used += taken * (1 + head.length + size);
-    // Now, while the keys are in the processor's cache.
+    // Do it now, while the keys are in the processor's cache.
     this.#placeRows(kernel);
   }
 
-  /** Asks for the partitions of the rows that came since it was last done, where the chooser looks at bytes alone. */
+  /** Sets the partitions of the new rows, if they depend only on the keys' bytes. */
   #placeRows(kernel: Kernel): void {
     const { chooser, partitions } = this.#options;
     if (chooser.looksAtBytes && partitions > 1) chooser.placeRows(kernel, this.#placed, this.count);
@@ -261,7 +271,10 @@ export class RecordBuffer {
     this.#used = used + 1 + head.length + size;
   }
 
-  /** The records in order, a stream a partition, one at a time; clear the buffer before its next use. */
+  /**
+   * Sorts the records, and returns a function that gives the stream of each partition, one at a time. Clear
+   * the buffer before reusing it.
+   */
   sorted(): (partition: number) => RecordStream {
     const { chooser, partitions } = this.#options;
     const kernel = this.#kernel;
@@ -309,7 +322,8 @@ export class RecordBuffer {
     if (this.count < this.#recordsMax && needed + (this.count + 1) * overheadBytes <= bytesMax) return true;
     if (this.count > 0) return false;
     if (needed <= this.#arenaBytes) return true;
-    // Twice as much: the memory takes the last arena not back, and records may grow by a byte each time.
+    // Double the size, because the old arena is not freed, and each record may be slightly larger than the
+    // last.
     this.#arenaBytes = Math.max(needed, 2 * this.#arenaBytes);
     this.#arenaAt = memory.allocate(this.#arenaBytes + spareBytes);
     this.#look();

@@ -20,7 +20,7 @@ export class SinglePairs {
   readonly runs: SpilledRuns;
   #buffer: RecordBuffer | undefined;
 
-  /** @param buffer is otherwise created when it is first used, because a strategy may need its memory instead */
+  /** @param buffer by default created on first use, because a strategy may need its memory instead */
   constructor(
     options: RecordBufferOptions,
     combine: Combine | undefined,

@@ -13,7 +13,7 @@ export interface SpilledRunsOptions {
   readonly partitions: number;
   readonly memoryBytes: number;
   readonly workDir: string;
-  /** Where there are kernels. */
+  /** Set if kernels are available. */
   readonly gatherer: BlockGatherer | undefined;
 }
 
@@ -24,7 +24,7 @@ interface Run {
 }
 
 export class SpilledRuns {
-  /** Runs written so far, those of merges in several passes included, and their bytes. */
+  /** The number of runs written so far, including those of multi-pass merges. */
   spills = 0;
   spilledBytes = 0;
   readonly #options: SpilledRunsOptions;
@@ -34,12 +34,12 @@ export class SpilledRuns {
     this.#options = options;
   }
 
-  /** Of those written here, how many there are. */
+  /** The number of runs that `add` has written. */
   get count(): number {
     return this.#runs.length;
   }
 
-  /** Has `write` fill another run. @throws `DISK_FULL`, `OUTPUT_UNWRITABLE`, what `write` throws */
+  /** Adds a run, which `write` fills. @throws `DISK_FULL`, `OUTPUT_UNWRITABLE`, and the errors of `write` */
   add(write: (writer: SegmentWriter) => void, isGrouped: boolean): void {
     const { workDir, partitions, gatherer } = this.#options;
     const path = join(workDir, `spill-${this.#runs.length}.run`);
@@ -59,7 +59,7 @@ export class SpilledRuns {
     this.spills += 1;
   }
 
-  /** Writes all records by partition and key, those of a key in the order of the runs and combined. */
+  /** Merges the runs by partition and key. The values of a key are combined in the order of the runs. */
   async mergeTo(
     writer: SegmentWriter,
     combine: Combine | undefined,
@@ -81,7 +81,7 @@ export class SpilledRuns {
         this.spilledBytes += merge.spilledBytes;
       } finally {
         merge.close();
-        // What the writer's gatherer has got meanwhile must stay.
+        // Rewind the memory only if the gatherer has not allocated any meanwhile.
         if (mark !== undefined && grown === gatherer?.grown) kernel?.rewind(mark);
       }
     }

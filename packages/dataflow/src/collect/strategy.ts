@@ -1,4 +1,4 @@
-/** The interface of the ways in which a collector holds pairs more cheaply than one by one. */
+/** The interface of a collector's strategies, which hold pairs more cheaply than one by one. */
 import type { SegmentWriter } from "../segment/segment-writer.js";
 import type { RecordPosition } from "../task-context.js";
 import type { Numbers } from "./text-numberer.js";

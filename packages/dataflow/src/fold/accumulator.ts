@@ -1,4 +1,7 @@
-/** The interface of the states of one plain aggregator for many groups, and its form for any aggregator. */
+/**
+ * An accumulator holds the states of one plain aggregator for many groups. This file has the interface, and
+ * the general implementation.
+ */
 import {
   type Aggregator,
   type AggregatorPart,
@@ -16,7 +19,7 @@ type AnyAggregator = Aggregator<unknown, unknown>;
 export interface Accumulator {
   /** Whether some states are objects, whose size is not known. */
   readonly hasObjects: boolean;
-  /** Adds the empty groups `[from, to)`. From 0, it forgets all earlier ones. */
+  /** Adds the empty groups `[from, to)`. If `from` is 0, all earlier groups are discarded. */
   start(from: number, to: number): void;
   add(group: number, value: unknown): void;
   /** Adds `numbers[from, to)` to the groups at the same places, and leaves out `NaN`. Absent if adding a number may fail. */

@@ -13,7 +13,7 @@ import { type Accumulator, BuiltInStates, States } from "./accumulator.js";
 import { type Cells, Counts, DistinctNumbers, Extremes, rankedMax, Totals } from "./number-accumulators.js";
 import { ValueLists } from "./value-lists.js";
 
-/** Fewer numbers stay in the processor's cache. */
+/** Below this many numbers, the cells stay in the processor's cache without prefetching. */
 const prefetchedCellsMin = 2 ** 16;
 
 export class Accumulators {
@@ -40,7 +40,7 @@ export class Accumulators {
     return 8 * this.#cells.initial.length;
   }
 
-  /** Adds empty groups until there are so many. After `size = 0`, it forgets all earlier ones. */
+  /** Adds empty groups until there are `size`. After `size = 0`, all earlier groups are discarded. */
   growTo(size: number): void {
     const [cells, from, { parts }] = [this.#cells, this.size, this];
     const { initial } = cells;

@@ -4,7 +4,10 @@ type AnyAggregator = Aggregator<unknown, unknown>;
 
 const methods = ["initial", "add", "finish"] as const;
 
-/** Returns an aggregator of several with its loops over the parts unrolled, so that each call has one callee and can be inlined. */
+/**
+ * Returns a composite aggregator with its loops over the parts unrolled, so that each call has one callee and
+ * can be inlined.
+ */
 export function compiledAggregator(by: AnyAggregator): AnyAggregator {
   if (!isComposition(by)) return by;
   const { parts, resultOf } = by;
@@ -31,7 +34,7 @@ export function compiledAggregator(by: AnyAggregator): AnyAggregator {
   return { ...by, ...generated<Partial<AnyAggregator>>(source, { functions, resultOf, thrownInField }) };
 }
 
-/** A bound function is not inlined, so only those are bound that may need it. */
+/** Binds a method only if it uses `this`, because a bound function is not inlined. */
 export function methodOf<N extends (typeof methods)[number]>(by: AnyAggregator, name: N): AnyAggregator[N] {
   const method = by[name];
   return /\bthis\b/.test(String(method)) ? ((method as () => unknown).bind(by) as AnyAggregator[N]) : method;

@@ -236,8 +236,8 @@ export class ExactSums {
   }
 
   /**
-   * Returns a function that encodes an entry's settled sum into `values` and returns its length in bytes. Of `extremes`, which may be
-   * empty, the two of the entry come behind its count.
+   * Returns a function that encodes an entry's settled sum into `values`, and returns its length in bytes. If
+   * `extremes` is not empty, the entry's minimum and maximum follow its count.
    */
   encoder(values: ValueEncoder, extremes: Float64Array): (entry: number) => number {
     const rests = this.#restsByEntry();

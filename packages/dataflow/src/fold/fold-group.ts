@@ -58,7 +58,7 @@ function foldValues(groups: GroupStream, aggregator: AnyAggregator): unknown {
   return aggregator.finish(foldRest(groups, aggregator, aggregator.initial()) as never);
 }
 
-/** Numbers come summarized or one by one, and other values as they are, in any order. */
+/** Folds a group in which summaries, single numbers and other values may come in any order. */
 function foldSummaries(groups: GroupStream, aggregator: PartialAggregator): unknown {
   const { view } = groups;
   let state = aggregator.initial();

@@ -93,7 +93,7 @@ export class HashAggregation {
     return true;
   }
 
-  /** The number of different keys. */
+  /** The number of distinct keys. */
   get count(): number {
     return this.#table.count;
   }

@@ -26,7 +26,7 @@ abstract class NumberStates implements Accumulator {
   protected readonly cells: Cells;
   protected readonly offset: number;
   protected readonly length: number;
-  /** By group: the aggregator's own state, if it has one. Empty as long as no group has. */
+  /** The aggregator's own state for each group that has one. It is empty until one does. */
   protected others: unknown[] = [];
 
   constructor(part: AggregatorPart, cells: Cells, initial: readonly number[]) {

@@ -33,8 +33,8 @@ import { keyBytesMax, numericTableEntriesMax } from "../limits.js";
 import { ExactSums } from "./exact-sums.js";
 
 /**
- * The aggregations in the order of their numbers in kernels. `count` applies to records that are aggregated already;
- * `mean` is a sum with the number of its values, `all` that with the least and the greatest of them.
+ * The aggregations, in the order of their numbers in kernels. `count` applies to records that are already
+ * aggregated. `mean` is a sum with a count, and `all` adds the minimum and maximum.
  */
 export const numericFolds = ["sum", "min", "max", "count", "mean", "all"] as const;
 export type NumericFold = "sum" | "min" | "max" | "mean" | "all";
@@ -98,7 +98,7 @@ export class NumericTable {
   #doubles: Float64Array<ArrayBuffer>;
   readonly #sums: ExactSums;
   readonly #isSum: boolean;
-  /** The address of the least and the greatest value of each entry; 0 if nobody wants to know both. */
+  /** The address of each entry's minimum and maximum; 0 if they are not needed. */
   readonly #extremesAt: number;
   #extremes: Float64Array<ArrayBuffer>;
   /** The free slot for the latest key that was not found, and its hash. */

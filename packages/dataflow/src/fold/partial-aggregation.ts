@@ -15,7 +15,9 @@ import type { Shuffle } from "../program.js";
 /** A reducer whose values are partially aggregated. */
 export interface PartialAggregator extends Aggregator<unknown, unknown> {
   readonly isPartial: true;
-  /** The field that is all it takes of the values that are emitted. Only that travels, and is what `add` is given. */
+  /**
+   * The only field that it takes from the emitted values. Just that field is shuffled and passed to `add`.
+   */
   readonly field?: string | undefined;
 }
 

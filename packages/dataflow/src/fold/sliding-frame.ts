@@ -110,7 +110,10 @@ class TwoStacks implements SlidingFrame {
   }
 }
 
-/** Aggregates the whole frame for each result. A state for each row would take memory by the square of the frame's size. */
+/**
+ * Aggregates the whole frame for each result. One state per row would need memory quadratic in the frame's
+ * size.
+ */
 class HeldRows implements SlidingFrame {
   heldBytes = 0;
   readonly #by: AnyAggregator;

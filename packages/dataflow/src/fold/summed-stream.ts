@@ -1,8 +1,8 @@
 /**
- * The records of a stream with one for each key, whose value is the sum of its values, rounded once.
+ * Reduces a stream to one record per key, whose value is the sum of its values, rounded once.
  *
- * With `combine: sum()` a key comes from the maps as numbers that add up to its sum. How many they are depends on where the input was
- * split and on what the sum has lost to rounding; a reducer that does not add them up itself is to see neither.
+ * With `combine: sum()`, a key arrives from the maps as several numbers that add up to its sum. Their count
+ * depends on the splits and on rounding errors, which a custom reducer must not see.
  */
 import type { Aggregator } from "@fanfold/job";
 import { copyBytes } from "../codec/compare-bytes.js";
@@ -22,7 +22,7 @@ export class SummedStream implements RecordStream {
     this.#sum = sum;
   }
 
-  /** Records of the stream below that were passed. */
+  /** The number of records read from the underlying stream. */
   get records(): number {
     return this.#groups.records;
   }

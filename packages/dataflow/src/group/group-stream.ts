@@ -1,8 +1,8 @@
 /**
- * Cuts a sorted stream into groups: records with equal keys or, with `groupBy`, keys of an equal group key.
+ * Divides a sorted stream into groups: records with equal keys or, with `groupBy`, with equal group keys.
  *
- * Nothing is decoded to find that a group goes on: key bytes are compared. With `groupBy`, the user's function is
- * called once for each different key.
+ * Keys are compared as bytes, without decoding. With `groupBy`, the user's function is called once per
+ * distinct key.
  */
 import { FanfoldError, type Key } from "@fanfold/job";
 import { compareBytes, copyBytes, equalBytes } from "../codec/compare-bytes.js";
@@ -15,11 +15,11 @@ export type GroupBy = (key: Key) => unknown;
 
 export class GroupStream {
   readonly view: RecordView;
-  /** Whether `view` holds a record of the current group that was not passed yet. */
+  /** Whether `view` holds an unconsumed record of the current group. */
   isInGroup = false;
   /** Number of the current group, from 1. */
   group = 0;
-  /** Records passed so far, this one included. */
+  /** The number of records read so far, including the current one. */
   records = 0;
   readonly #stream: RecordStream;
   readonly #groupBy: GroupBy | undefined;
@@ -32,7 +32,7 @@ export class GroupStream {
   #groupKey: unknown;
   /** Whether `view` holds a record at all. */
   #hasRecord: boolean;
-  /** What reading threw. Kept, since it may have been thrown into user code that caught it. */
+  /** The error of a failed read. It is kept, because user code may have caught it. */
   #failure: unknown;
   #hasFailed = false;
 
@@ -44,7 +44,7 @@ export class GroupStream {
     this.#hasRecord = stream.next();
   }
 
-  /** Steps to the first record of the next group, over what is left of this one; false when there is none. */
+  /** Moves to the first record of the next group, skipping the rest of this one. Returns false at the end. */
   nextGroup(): boolean {
     while (this.isInGroup) this.advance();
     if (this.#hasFailed) throw this.#failure;
@@ -56,7 +56,7 @@ export class GroupStream {
     return true;
   }
 
-  /** Steps to the next record; `isInGroup` tells whether it belongs to the group. */
+  /** Moves to the next record. `isInGroup` then tells whether it belongs to the group. */
   advance(): void {
     try {
       this.records += 1;
@@ -71,14 +71,14 @@ export class GroupStream {
     }
   }
 
-  /** As `takeNumbers` of a stream: the last of the values is not passed yet. */
+  /** Like a stream's `takeNumbers`. The last of the values remains the current record. */
   takeNumbers(into: Float64Array): number {
     const count = this.#stream.takeNumbers?.(into) ?? 0;
     if (count > 0) this.records += count - 1;
     return count;
   }
 
-  /** The key that `reduce` sees: a fresh object each time, except for what `groupBy` gave. */
+  /** Returns the key that `reduce` gets: a new object each time, unless it comes from `groupBy`. */
   keyOfGroup(): unknown {
     return this.#groupBy === undefined ? decodeKeyAt(this.#key, 0, this.#keyLength) : this.#groupKey;
   }
@@ -125,7 +125,7 @@ export class GroupStream {
     this.#groupBytes = this.#encoder!.copy();
   }
 
-  /** Asks the user for a key's group key, leaves its bytes in the encoder, and returns it. */
+  /** Calls `groupBy` for a key, and returns the group key. Its bytes stay in the encoder. */
   #encodeGroup(key: Key): unknown {
     try {
       const groupKey = this.#groupBy!(key);

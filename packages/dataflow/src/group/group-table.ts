@@ -1,12 +1,13 @@
 /**
- * Numbers the different keys of emitted pairs, from 0 on, in the order in which they are first met.
+ * Numbers the distinct keys of emitted pairs from 0, in the order of their first appearance.
  *
- * Intuition: of pairs with few different keys, what is sorted, written and merged need be the keys alone. What finding a key
- * costs is cache misses; so the index is four bytes a slot, and entries lie in the order in which their keys were met: the
- * frequent ones, which are met first, side by side.
+ * Intuition: if there are few distinct keys, only the keys need to be sorted, written and merged. Look-ups
+ * are dominated by cache misses. So the index has four bytes per slot, and entries are stored in order of
+ * appearance, which puts the frequent keys side by side.
  *
- * A slot of the index is free when zero; else it holds the first byte of the hash and the key's number from 1. An entry is six
- * 32-bit words: the first 16 bytes of the key, zero-padded, its length, its hash. All keys lie in an arena as well, whole.
+ * A slot of the index is zero if it is free. Otherwise it holds the first byte of the hash and the key's
+ * number from 1. An entry is six 32-bit words: the first 16 bytes of the key, zero-padded, its length and its
+ * hash. The complete keys are stored in an arena.
  */
 import { keyHash } from "@fanfold/placement";
 import { copyBytes, equalBytes } from "../codec/compare-bytes.js";
@@ -17,12 +18,12 @@ import { rowWords } from "../segment/sort-records.js";
 const entryWords = 6;
 const lengthWord = 4;
 const hashWord = 5;
-/** Of a slot: the number; the rest is of the hash. */
+/** The bits of a slot that hold the number. The rest belong to the hash. */
 const numberMask = 0xffffff;
 const inlineBytesMax = 16;
-/** Linear probing stays short below this. */
+/** The largest load at which linear probing is fast. */
 const loadMax = 0.6;
-/** Slots, entry and row, where their arrays have just grown. */
+/** The memory per group for slots, entry and row, just after their arrays have grown. */
 const groupBytes: number = Math.ceil((2 * 4) / loadMax) + 2 * (entryWords + rowWords) * 4;
 const slotsAtFirst = 1 << 13;
 const arenaBytesAtFirst = 1 << 16;
@@ -30,27 +31,33 @@ const groupsAtFirst = 1 << 12;
 
 /** Larger tables are not kept for the next task. */
 const keptBytesMax = 32 * 1024 * 1024;
-/** The table of the last task, empty: tasks of a job are alike, and one that grew anew each time would leave its garbage. */
+/**
+ * The last task's table, emptied for reuse. Tasks of a job are alike, and growing a new table each time would
+ * create garbage.
+ */
 let spare: GroupTable | undefined;
 
 export class GroupTable {
   count = 0;
-  /** The keys; that of group g is at `rows[4 * g]`, its length behind that: rows as `sortRecords` takes them. */
+  /**
+   * The keys' bytes. Group g has its key's position at `rows[4 * g]`, followed by its length, as
+   * `sortRecords` expects.
+   */
   keys: Buffer = Buffer.allocUnsafeSlow(arenaBytesAtFirst);
   rows: Uint32Array = new Uint32Array(groupsAtFirst * rowWords);
-  /** Of all keys together. */
+  /** The total size of all keys. */
   keyBytes = 0;
   #index: Int32Array = new Int32Array(slotsAtFirst);
   #entries: Int32Array = new Int32Array(groupsAtFirst * entryWords);
 
-  /** An empty one: the last that was released, if that takes but a fraction of `bytesMax`. */
+  /** Returns an empty table. It reuses the last released one if that needs only a fraction of `bytesMax`. */
   static take(bytesMax: number): GroupTable {
     const table = spare;
     spare = undefined;
     return table !== undefined && table.#bytesTaken <= bytesMax / 4 ? table : new GroupTable();
   }
 
-  /** It is not to be used any more. */
+  /** Releases the table, which must not be used afterwards. */
   release(): void {
     this.clear();
     if (this.#bytesTaken <= keptBytesMax) spare = this;
@@ -61,12 +68,12 @@ export class GroupTable {
     return parts.reduce((bytes, part) => bytes + part.byteLength, 0);
   }
 
-  /** Bytes that the keys held need, with the table that they need at most. */
+  /** An upper bound of the memory that the current keys need, including the table. */
   get bytes(): number {
     return this.count * groupBytes + this.keyBytes;
   }
 
-  /** The group of a short ASCII string, kept in registers from the characters to the entry; -1 for any other key. */
+  /** Returns the group of a short ASCII string, using only registers; -1 for any other key. */
   groupOfText(key: string): number {
     const { length } = key;
     if (length >= inlineBytesMax) return -1;
@@ -119,12 +126,12 @@ export class GroupTable {
     }
   }
 
-  /** The group of the key that was just encoded; -1 when there is none. */
+  /** Returns the group of the key that was just encoded; -1 if there is none. */
   groupOf(encoder: KeyEncoder): number {
     return (this.#index[this.#slotOf(encoder)]! & numberMask) - 1;
   }
 
-  /** Makes a group of the key that was just encoded, of which there is none, in `partition`, and returns its number. */
+  /** Adds a group for the new key that was just encoded, and returns its number. */
   add(encoder: KeyEncoder, partition: number): number {
     const group = this.count;
     if (group >= Math.floor(this.#index.length * loadMax)) this.#growIndex();

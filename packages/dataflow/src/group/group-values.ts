@@ -1,19 +1,19 @@
 /**
- * The values of one key, as user code sees them: a lazy, single-pass iterable over the stream, so that a key with ten
- * million values costs no memory. What is not read is skipped.
+ * The values of one key, as user code sees them: a lazy, single-pass iterable over the stream. So a key with
+ * ten million values needs no extra memory. Unread values are skipped.
  */
 import { FanfoldError } from "@fanfold/job";
 import { decodeValueAt } from "../codec/value-decoder.js";
 import type { Guard } from "../task-context.js";
 import type { GroupStream } from "./group-stream.js";
 
-/** Numbers read at once: so many that stepping to the next ones costs next to nothing a number. */
+/** The number of values that are read at once, which makes the overhead per value negligible. */
 const numbersMax = 1024;
 
-/** Where values are read to that lie ready as numbers; one for all groups of an attempt. */
+/** A buffer for values that are stored as numbers. All groups of an attempt share it. */
 export class NumberWindow {
   readonly numbers: Float64Array = new Float64Array(numbersMax);
-  /** Whose values they are: an iterator may outlive its group. */
+  /** The group that the numbers belong to. An iterator may outlive its group. */
   owner: GroupValues | undefined;
   /** `numbers[at, end)` have not been handed out. */
   at = 0;
@@ -27,10 +27,13 @@ export class GroupValues implements Iterable<unknown> {
   #isOver = false;
   readonly #guard: Guard | undefined;
   readonly #window: NumberWindow | undefined;
-  /** Whether the record at hand was handed out: its numbers were taken, and it has to be passed. */
+  /** Whether the current record's numbers were already taken, so that it must be skipped. */
   #isTakenToEnd = false;
 
-  /** Values of the current group of `groups`. With a guard, data that cannot be read fail the attempt whoever catches. */
+  /**
+   * Iterates over the current group of `groups`. With a guard, unreadable data fails the attempt even if user
+   * code catches the error.
+   */
   constructor(groups: GroupStream, guard?: Guard, window?: NumberWindow) {
     this.#groups = groups;
     this.#guard = guard;
@@ -55,7 +58,8 @@ export class GroupValues implements Iterable<unknown> {
   }
 
   /**
-   * The next value that is not in the window, which gets more of them where they lie ready as numbers.
+   * Returns the next value when the window is empty, and refills the window if the values are stored as
+   * numbers.
    *
    * @throws `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE`
    */

@@ -52,7 +52,7 @@ export class Slots {
   }
 }
 
-/** An array by key may have this many elements per key. Hash slots take four to eight words. */
+/** The maximum length of a dense array, per key. Hash slots take four to eight words per key. */
 const spanPerKeyMax = 8;
 const noKeys = new Int32Array(0);
 

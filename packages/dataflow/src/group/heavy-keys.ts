@@ -1,7 +1,7 @@
 /**
- * Finds the key that makes a partition too large, so that somebody can be told which it is. A segment is sorted: equal
- * keys stand together, and one walk over a suspicious partition counts them exactly, with no sketch and no memory. Even
- * partitions are not read at all.
+ * Finds the key that makes a partition too large, so that it can be reported. A segment is sorted, so one
+ * pass over the partition counts equal keys exactly, without a sketch or extra memory. If the partitions are
+ * even, nothing is read.
  */
 import { decodeKey } from "../codec/codec.js";
 import { keyOfDescending } from "../codec/descending-key.js";
@@ -10,20 +10,23 @@ import { SegmentReader } from "../segment/segment-reader.js";
 
 export interface HeavyKey {
   readonly partition: number;
-  /** The key as JSON, cut short. */
+  /** The key as JSON, truncated. */
   readonly key: string;
   /** Records of the key, and of its whole partition, in this segment. */
   readonly records: number;
   readonly partitionRecords: number;
 }
 
-/** A partition with this many times the records of the mean one is suspicious; bytes say little once compressed. */
+/**
+ * A partition is checked if it has this many times the mean number of records. Bytes would be misleading
+ * after compression.
+ */
 const suspiciousTimes = 1.3;
-/** Smaller ones cost nobody time, however uneven they are. */
+/** Smaller partitions are never checked, because they take little time however uneven they are. */
 const suspiciousRecordsMin = 2_000;
-/** Larger ones are read as far as this: a tenth of a second. */
+/** The maximum number of bytes to read, which takes about a tenth of a second. */
 const bytesReadMax: number = 32 * 1024 * 1024;
-/** A key with less of its partition than this is not what is wrong with it. */
+/** A key with a smaller share of its partition is not the cause. */
 const shareMin = 0.1;
 const keyCharsMax = 60;
 const windowBytes: number = 256 * 1024;

@@ -1,6 +1,7 @@
 /**
- * Which partition a key goes to: a stable hash of its encoded bytes, the user's function, or ranges between sampled
- * boundaries. With `groupBy` the hash and the ranges look at the group's key, so that a group stays whole.
+ * Chooses the partition of a key: by a stable hash of its encoded bytes, by the user's function, or by ranges
+ * between sampled boundaries. With `groupBy`, the hash and the ranges use the group key, so that a group
+ * stays together.
  */
 import { FanfoldError, type Key, type PartitionFunction } from "@fanfold/job";
 import { keyHash, partitionOfHash } from "@fanfold/placement";
@@ -16,7 +17,7 @@ export class PartitionChooser {
   readonly #partitioner: PartitionFunction<unknown> | undefined;
   readonly #boundaries: readonly Buffer[] | undefined;
   readonly #groupBy: GroupBy | undefined;
-  /** Where a kernel has them. */
+  /** The address of the boundaries in a kernel's memory. */
   #boundariesAt = 0;
   readonly #groupEncoder: KeyEncoder = new KeyEncoder();
 
@@ -27,29 +28,29 @@ export class PartitionChooser {
     this.#groupBy = shuffle.groupBy as GroupBy | undefined;
   }
 
-  /** Whether the encoded key is all that counts: no function of the user is asked. */
+  /** Whether the partition depends only on the encoded key, without calling a user's function. */
   get looksAtBytes(): boolean {
     return this.#partitioner === undefined && this.#groupBy === undefined;
   }
 
-  /** Whether it is the hash of the encoded key. */
+  /** Whether the partition is chosen by the hash of the encoded key. */
   get isByHash(): boolean {
     return this.looksAtBytes && this.#boundaries === undefined;
   }
 
-  /** The partition of the key in `bytes[start, end)`, where `looksAtBytes`. */
+  /** Returns the partition of the key in `bytes[start, end)`. It requires `looksAtBytes`. */
   place(bytes: Buffer, start: number, end: number): number {
     if (this.#partitions === 1) return 0;
     if (this.#boundaries === undefined) return partitionOfHash(keyHash(bytes, start, end), this.#partitions);
     return rangeOf(this.#boundaries, bytes, start, end);
   }
 
-  /** Lays out in a kernel's memory what `placeRows` needs. */
+  /** Copies the data that `placeRows` needs into a kernel's memory. */
   prepare(kernel: Kernel): void {
     if (this.#boundaries !== undefined) this.#boundariesAt = putBoundaries(kernel, this.#boundaries);
   }
 
-  /** Gives the rows `[from, to)` of those that a kernel uses the partitions that `place` would give them. */
+  /** Sets the partitions of a kernel's rows `[from, to)`, with the same result as `place`. */
   placeRows(kernel: Kernel, from: number, to: number): void {
     const { calls } = kernel;
     if (this.#boundaries === undefined) {
@@ -63,7 +64,7 @@ export class PartitionChooser {
   /**
    * The partition of `key`, which is also in `bytes[0, length)`, encoded.
    *
-   * @throws `PARTITION_OUT_OF_RANGE` when the user's function gives anything but 0 to partitions - 1.
+   * @throws `PARTITION_OUT_OF_RANGE` unless the user's function returns an integer from 0 to partitions - 1.
    */
   choose(key: unknown, bytes: Buffer, length: number): number {
     if (this.#partitioner !== undefined) return this.#ask(this.#partitioner, key);
@@ -107,7 +108,10 @@ export class PartitionChooser {
   }
 }
 
-/** Puts the first eight bytes of each boundary, then place and length of each, then the boundaries into a kernel's memory. */
+/**
+ * Writes the boundaries into a kernel's memory: first their eight-byte prefixes, then their positions and
+ * lengths, then their bytes.
+ */
 function putBoundaries(kernel: Kernel, boundaries: readonly Buffer[]): number {
   const count = boundaries.length;
   const total = boundaries.reduce((bytes, boundary) => bytes + boundary.length, 0);
@@ -128,7 +132,7 @@ function putBoundaries(kernel: Kernel, boundaries: readonly Buffer[]): number {
 
 const prefixBytes = 8;
 
-/** How many boundaries are not above the key: a boundary is the first key of its partition. */
+/** Counts the boundaries that are not above the key. A boundary is the first key of its partition. */
 function rangeOf(boundaries: readonly Buffer[], bytes: Buffer, start: number, end: number): number {
   let low = 0;
   let high = boundaries.length;

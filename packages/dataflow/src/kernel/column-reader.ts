@@ -1,4 +1,4 @@
-/** Reads declared fields for JavaScript: each as a column of what a record is to have. */
+/** Reads declared fields into columns of JavaScript values. */
 import type { Column } from "../columns.js";
 import { type FieldLayout, FieldScanner, scanRecordsMax } from "./field-scanner.js";
 import type { Kernel } from "./kernel.js";
@@ -18,24 +18,26 @@ export class ColumnReader extends FieldScanner {
     this.#texts = new RecalledTexts(kernel, scanRecordsMax);
   }
 
-  /** A column of numbers, good until the next scan; NaN is a missing one. */
+  /** Returns a column of numbers, valid until the next scan. `NaN` marks a missing value. */
   numbers(field: number, records: number): Float64Array {
     const { buffer, byteOffset } = this.#kernel.bytes;
     return new Float64Array(buffer, byteOffset + this.columnAt(field), records);
   }
 
-  /** A column of whole numbers, good until the next scan; the least one that 64 bits hold is a missing one. */
+  /**
+   * Returns a column of 64-bit integers, valid until the next scan. `missingBigint` marks a missing value.
+   */
   bigints(field: number, records: number): BigInt64Array {
     const { buffer, byteOffset } = this.#kernel.bytes;
     return new BigInt64Array(buffer, byteOffset + this.columnAt(field), records);
   }
 
-  /** A column of texts; undefined is a missing one. */
+  /** Returns a column of strings. `undefined` marks a missing value. */
   texts(field: number, records: number): (string | undefined)[] {
     return this.#texts.column(field, this.columnAt(field), records);
   }
 
-  /** Returns the column of a field that is not a date, good until the next scan. */
+  /** Returns the column of a field that is not a date, valid until the next scan. */
   column(field: number, records: number): Column {
     const { name, type, isOptional } = this.#fields[field]!;
     const parts = { name, holds: "scalars" } as const;

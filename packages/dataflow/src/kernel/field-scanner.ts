@@ -1,6 +1,6 @@
 /**
- * Reads the declared fields of lines into columns, without making anything of the others: JSON objects, CSV rows,
- * delimited lines. What a kernel finds unusual in a line is left to the fallback of the format.
+ * Reads the declared fields of JSON objects, CSV rows or delimited lines into columns, and skips the other
+ * fields. The kernel leaves unusual lines to the format's fallback.
  */
 import type { FieldSpec } from "@fanfold/job";
 import type { Kernel } from "./kernel.js";
@@ -8,10 +8,13 @@ import type { Kernel } from "./kernel.js";
 /** Records read at a time. */
 export const scanRecordsMax = 4096;
 const specBytes = 16;
-/** Members of an object whose names the kernel expects to find again in the next line; as it lays them out. */
+/**
+ * How many member names of a JSON object the kernel remembers for the next line. Must match the kernel's
+ * layout.
+ */
 const membersMax = 64;
 const membersBytes: number = 16 + membersMax * 80;
-/** What the kernel keeps of each field of delimited lines. */
+/** The size of the kernel's state for each field of delimited lines. */
 const knownBytes = 16;
 /** The kernel's number for each type. It scans other types as text, which the reader converts. */
 const typeNumbers: Readonly<Partial<Record<FieldSpec["type"], number>>> = {
@@ -30,28 +33,31 @@ export type FieldLayout =
       readonly delimiter: string;
       /** For each field of a line, the number of its column, or -1. */
       readonly columns: readonly number[];
-      /** CSV: how many fields a row has at most. 0: lines of any number of fields, of which none wanted may be missing. */
+      /**
+       * CSV: the maximum number of fields in a row. With 0, a line may have any number, but must have all
+       * declared fields.
+       */
       readonly rowFields: number;
-      /** How many it has at least; those that are missing are empty. */
+      /** The minimum number of fields in a row. Missing fields are empty. */
       readonly rowFieldsMin: number;
       /** CSV: whether a quoted field may hold line breaks. */
       readonly isMultiline: boolean;
       readonly cells?: CellLayout;
     };
 
-/** How the cells of a table are written, where that is not as usual. */
+/** The notation of a table's cells, if it is not the default. */
 export interface CellLayout {
-  /** Before decimals; with a comma, points may set thousands apart. */
+  /** The decimal separator. With a comma, points may separate thousands. */
   readonly decimal: "." | ",";
-  /** Whether `1.234` is left to the fallback, as nothing tells what the point is. */
+  /** Whether `1.234` is left to the fallback, because the meaning of the point is not known yet. */
   readonly isDecimalOpen: boolean;
   /** With a decimal comma: the fields, by index, whose `1.234` is left to the fallback. */
   readonly openFields: readonly number[];
-  /** A row that has one of these names, none of them empty, in this text field is left to the fallback. */
+  /** A row is left to the fallback if this text field holds one of these names. No name is empty. */
   readonly header?: { readonly field: number; readonly names: readonly string[] } | undefined;
-  /** What stands for a missing value, besides nothing: no numbers. */
+  /** The texts that mean a missing value, besides the empty one. None of them is a number. */
   readonly nulls: readonly string[];
-  /** What lines begin with that are not rows. */
+  /** The prefix of comment lines. */
   readonly comment: string | null;
 }
 
@@ -112,8 +118,8 @@ export class FieldScanner {
   }
 
   /**
-   * Reads on from address `from`; what ends before `to` is whole lines. Its columns are good until the next scan. Text that was
-   * read is not to be read again, as escapes in it are replaced where they stand.
+   * Scans the whole lines between the addresses `from` and `to`. The columns are valid until the next scan.
+   * Text must not be scanned twice, because escapes are replaced in place.
    */
   scan(from: number, to: number): Scan {
     const { calls } = this.#kernel;
@@ -174,7 +180,7 @@ export class FieldScanner {
   }
 }
 
-/** Writes texts to a kernel's memory, each behind its length in four bytes, and returns their address. */
+/** Writes texts to a kernel's memory, each after its length in four bytes, and returns their address. */
 function putTexts(kernel: Kernel, texts: readonly string[]): number {
   const start = kernel.allocate(texts.reduce((total, text) => total + 4 + Buffer.byteLength(text), 0));
   let at = start;

@@ -16,8 +16,9 @@ export function webAssembly(): Platform | undefined {
 }
 
 /**
- * Returns the exports of a new instance of a binary in base64, with a memory of so many bytes if the system allows it. Pages that are not used
- * cost nothing. Growing does: it detaches a buffer, after which V8 checks every access to any typed array of the process for that.
+ * Instantiates a binary given in base64, and returns its exports. The memory has `memoryBytes` if the system
+ * allows it. Unused pages cost nothing, but growing is costly: it detaches a buffer, after which V8 checks
+ * every access to any typed array in the process.
  */
 export function instantiate(binary: string, memoryBytes: number): unknown {
   const { Module, Memory, Instance } = webAssembly()!;

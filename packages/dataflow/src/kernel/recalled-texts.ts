@@ -1,21 +1,21 @@
 /**
- * Strings of texts that were met lately: where fields repeat, as most of a log do, one that comes again is the same string, and
- * is not made again. A column whose texts hardly repeat is left alone, but for a look now and then.
+ * A cache of recently decoded strings. Most fields of a log repeat, and a cached string need not be created
+ * again. A column with few hits bypasses the cache, except for an occasional trial.
  */
 
 import { textAt } from "../codec/native-text.js";
 import type { Kernel } from "./kernel.js";
 
-/** Few enough for a processor's cache to hold the usual ones; as the kernel lays them out. */
+/** Small enough for the frequent slots to stay in the CPU cache. Must match the kernel's layout. */
 const slotCount = 16_384;
 const slotBytes = 64;
 const restBytes = 192;
-/** Of a text's slot: that it is new there. One without a slot has all bits. */
+/** Flags a text that is new in its slot. A text without a slot has all bits set. */
 const isNew = 0x8000;
 const noSlot = 0xffff;
-/** A look costs a tenth of making a string. */
+/** A lookup costs a tenth of creating a string. */
 const recalledShareMin = 0.2;
-/** Times that a column is left alone when too few were recalled. */
+/** How many batches of a column bypass the cache after one with too few hits. */
 const pause = 15;
 
 export class RecalledTexts {
@@ -24,7 +24,7 @@ export class RecalledTexts {
   readonly #restsAt: number;
   readonly #foundAt: number;
   readonly #strings: string[] = new Array<string>(slotCount).fill("");
-  /** By column, how many times more it is left alone. */
+  /** By column: how many more batches bypass the cache. */
   readonly #pauses: number[] = [];
 
   /** For columns of at most `recordsMax` texts. */
@@ -36,7 +36,7 @@ export class RecalledTexts {
     kernel.bytes.fill(0, this.#slotsAt, this.#slotsAt + slotCount * slotBytes);
   }
 
-  /** The texts of a column of places at `columnAt`; undefined is a missing one. */
+  /** Returns the strings of the column of positions at `columnAt`. `undefined` marks a missing value. */
   column(index: number, columnAt: number, count: number): (string | undefined)[] {
     const places = this.#kernel.words(columnAt, 2 * count);
     const pauses = this.#pauses[index] ?? 0;
@@ -68,7 +68,7 @@ export class RecalledTexts {
     return texts;
   }
 
-  /** In the order in which the kernel went, so that each slot has the string of its text at that time. */
+  /** Visits the texts in the kernel's order, because a slot may be reused within one batch. */
   #recalled(places: Uint32Array, count: number): (string | undefined)[] {
     const { bytes } = this.#kernel;
     const strings = this.#strings;

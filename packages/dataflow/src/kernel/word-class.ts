@@ -1,31 +1,36 @@
 /**
- * Words that a kernel finds though a regular expression says what they are: those of one class of characters, repeated, as
- * `/[a-z']+/i`, `/\S+/` or `/\p{L}+/u`. The expression itself is asked about each character there is, so whatever its flags
- * mean holds for the kernel as well.
+ * Lets a kernel find the words of a regular expression that repeats one character class, such as
+ * `/[a-z']+/i`, `/\S+/` or `/\p{L}+/u`. Each character is tested with the expression itself, so the kernel
+ * respects its flags.
  */
 import type { Kernel } from "./kernel.js";
 
-/** One class, in brackets or by a letter, and then `+`. */
+/** Matches one class, in brackets or as an escape, followed by `+`. */
 const repeatedClass = /^(?:\\[dDsSwW]|\[(?:[^\\\]]|\\.)*\])\+$/;
-/** The same as `\w+`: where a word ends so does its last character. */
+/** Equivalent to `\w+`, which is greedy. */
 const wholeWord = "\\b\\w+\\b";
-/** Only known to expressions with the flag `u`. */
+/** Only valid with the flag `u`. */
 const repeatedProperty = /^\\[pP]\{[^}]+\}\+$/;
 const asciiEnd = 0x80;
 const surrogates = { first: 0xd800, last: 0xdfff };
 const codePoints = 0x110000;
-/** Characters that an expression is asked about at a time, when the first of them is met; as in `assembly/marks.ts`. */
+/**
+ * Characters are tested in pages of this size, when one of them first occurs. Must match `assembly/marks.ts`.
+ */
 const pageCharacters = 0x1000;
 const pageBytes: number = pageCharacters / 8;
 const pages: number = codePoints / pageCharacters;
-/** What `markWords` returns when it met no page that is not known. */
+/** The result of `markWords` if it needed no missing page. */
 const isMarked = -1;
 
 export class WordClass {
-  /** The bit `c >> 4` of the byte `c & 15` says whether ASCII `c` is of the class. */
+  /** Bit `c >> 4` of byte `c & 15` says whether the ASCII character `c` is in the class. */
   readonly ascii: Buffer = Buffer.alloc(16);
   readonly #pattern: RegExp;
-  /** For an expression that looks at units of UTF-16: whether it takes surrogates, and so what is made of them. */
+  /**
+   * For an expression that matches UTF-16 code units: whether it matches surrogates, and thus all surrogate
+   * pairs.
+   */
   readonly #takesSurrogates: boolean | undefined;
   readonly #pages: Map<number, Buffer> = new Map();
 
@@ -39,7 +44,7 @@ export class WordClass {
     }
   }
 
-  /** The class of a pattern's words; undefined where they are not of that kind. */
+  /** Returns the character class of a pattern; `undefined` if the pattern is not one repeated class. */
   static of(given: { readonly source: string; readonly flags: string }): WordClass | undefined {
     const { flags } = given;
     const source = given.source === wholeWord ? "\\w+" : given.source;
@@ -52,11 +57,11 @@ export class WordClass {
     const { first, last } = surrogates;
     const all = textOf(first, last + 1);
     const taken = (all.match(pattern) ?? []).join("").length;
-    // Else it could take half of a character.
+    // Otherwise it could match half of a surrogate pair.
     return taken === 0 || taken === all.length ? new WordClass(pattern, taken > 0) : undefined;
   }
 
-  /** A bit for each character of the `number`-th page, good for those that are not ASCII. */
+  /** Returns one bit for each character of a page. The bits of ASCII characters are not valid. */
   page(number: number): Buffer {
     const known = this.#pages.get(number);
     if (known !== undefined) return known;
@@ -68,7 +73,7 @@ export class WordClass {
     return bits;
   }
 
-  /** Sets the bits, counted from `from`, of the characters `[from, to)` that are of the class. */
+  /** Sets the bits of the characters in `[from, to)` that are in the class. Bit 0 is `from`. */
   #ask(bits: Buffer, from: number, to: number): void {
     const units = from < 0x10000 ? 1 : 2;
     for (const { 0: found, index } of textOf(from, to).matchAll(this.#pattern)) {
@@ -86,7 +91,7 @@ function textOf(from: number, to: number): string {
 export class WordMarker {
   readonly #kernel: Kernel;
   readonly #asciiAt: number;
-  /** A byte for each page, which says whether it is there, and then the pages. */
+  /** One byte per page that says whether it is loaded, followed by the pages. */
   readonly #pagesAt: number;
   readonly #marksAt: number;
   #class: WordClass | undefined;
@@ -99,7 +104,7 @@ export class WordMarker {
     this.#marksAt = kernel.allocate(bytesMax / 8 + 16);
   }
 
-  /** Marks the text in `[from, to)`, for kernels that are told that their words are marked. */
+  /** Marks the text in `[from, to)`, for the kernel functions that read marked words. */
   mark(characters: WordClass, from: number, to: number): void {
     const { bytes, calls } = this.#kernel;
     if (characters !== this.#class) {

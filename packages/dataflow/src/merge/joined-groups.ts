@@ -1,8 +1,8 @@
 /**
- * Steps two sorted streams together, key by key: a sort-merge join.
+ * A sort-merge join: advances two sorted streams together, key by key.
  *
- * Keys are compared as bytes; only those that give rows are decoded. The left side's values are read once, one after the other. The
- * right side's are read once for each of them, so they are held, unless there is only one on the left.
+ * Keys are compared as bytes, and decoded only if they produce rows. The left side's values are streamed. The
+ * right side's are buffered, unless the left side has only one value.
  */
 import { join } from "node:path";
 import type { JoinOnKind } from "@fanfold/job";
@@ -14,7 +14,7 @@ import type { JoinFold } from "../program.js";
 import type { RecordView } from "../segment/record-view.js";
 import { RepeatedValues } from "./repeated-values.js";
 
-/** One side, and what to make one value of all that a key has there. */
+/** One side of the join, with an optional fold of all values of a key into one. */
 export interface JoinSide {
   readonly groups: GroupStream;
   readonly fold: JoinFold | undefined;
@@ -27,7 +27,7 @@ export interface JoinOptions {
   readonly keys: KeyCheck;
   /** For values that do not fit in memory. */
   readonly workDir: string;
-  /** Bytes of values that may be held, as they are encoded. */
+  /** The limit for buffered values, in encoded bytes. */
   readonly heldBytesMax: number;
 }
 
@@ -41,7 +41,7 @@ export class JoinedGroups {
   readonly #options: JoinOptions;
   #hasLeft: boolean;
   #hasRight: boolean;
-  /** Below 0 where only the left side has the current key, above 0 where only the right side has it. */
+  /** Negative if only the left side has the current key, positive if only the right side has it. */
   #order = 0;
 
   constructor(left: JoinSide, right: JoinSide, options: JoinOptions) {
@@ -52,12 +52,12 @@ export class JoinedGroups {
     this.#hasRight = right.groups.nextGroup();
   }
 
-  /** Records read of both sides. */
+  /** Records read from both sides. */
   get records(): number {
     return this.#left.groups.records + this.#right.groups.records;
   }
 
-  /** Steps to the next key of either side; false when there is none. */
+  /** Advances to the next key of either side. Returns false at the end. */
   nextGroup(): boolean {
     const left = this.#left.groups;
     const right = this.#right.groups;
@@ -88,7 +88,10 @@ export class JoinedGroups {
     return this.#left.decode === undefined ? this.keyOfGroup() : undefined;
   }
 
-  /** Gives the current key with each pair of values that it has. Pairs that share a value or their key with others go to `takeShared`. */
+  /**
+   * Passes each pair of values of the current key to `take`, or to `takeShared` if it shares a value or its
+   * key with other pairs.
+   */
   give(take: TakeJoined, takeShared: TakeJoined): void {
     const { kind } = this.#options;
     const left = this.#left;
@@ -120,7 +123,10 @@ export class JoinedGroups {
     } else this.#giveProduct(first, other, (pair) => takeShared(key, pair));
   }
 
-  /** Both sides have several values, of which the first ones are read. */
+  /**
+   * Emits the cross product of both sides. `first` and `other` are their first values, which have been read
+   * already.
+   */
   #giveProduct(first: unknown, other: unknown, take: (pair: readonly [unknown, unknown]) => void): void {
     const { workDir, heldBytesMax: bytesMax } = this.#options;
     const pathOf = (): string => join(workDir, `join-${this.group}.values`);
@@ -137,11 +143,11 @@ export class JoinedGroups {
   }
 }
 
-/** The next value of the group, which has one; all of them as one where they are folded. */
+/** Returns the next value of the group, which must have one. With a fold, returns the fold of all values. */
 function nextValue({ groups, fold, decode }: JoinSide): unknown {
   if (fold !== undefined) {
     const value = fold.fold(groups);
-    // `first()` leaves the others.
+    // `first()` does not consume the other values.
     while (groups.isInGroup) groups.advance();
     return fold.finish(value);
   }

@@ -1,4 +1,7 @@
-/** `MergedStream` in the memory of a kernel: the same order, without a call a record. One at a time in a kernel. */
+/**
+ * The kernel's version of `MergedStream`: the same order, without a call per record. A kernel runs one merge
+ * at a time.
+ */
 
 import type { Kernel } from "../kernel/kernel.js";
 import { keyBytesMax } from "../limits.js";
@@ -19,7 +22,7 @@ export class MergedPlaces implements PlaceSource {
   readonly #keptAt: number;
   #hasBegun = false;
 
-  /** `readers` read into the memory of `kernel`, and come in the order in which equal keys are to come. */
+  /** `readers` read into the memory of `kernel`. Their order is the order of equal keys. */
   constructor(kernel: Kernel, readers: readonly BlockReader[]) {
     this.kernel = kernel;
     this.#readers = readers;
@@ -29,7 +32,7 @@ export class MergedPlaces implements PlaceSource {
     this.#keptAt = kernel.allocate(keyBytesMax + looseBytes);
   }
 
-  /** Different keys given so far. */
+  /** The number of distinct keys so far. */
   get keys(): number {
     return this.#hasBegun ? this.kernel.calls.mergeKeys() : 0;
   }

@@ -1,10 +1,11 @@
 /**
- * Merges sorted streams into one, by key bytes; equal keys in the order of their sources.
+ * Merges sorted streams into one, by key bytes. Equal keys keep the order of their sources.
  *
- * Intuition: a tournament among the sources' current records. Each inner node of the tree remembers who lost there,
- * so after the winner steps on, only the matches on its path to the root are played again: log2(k) comparisons a
- * record (Knuth, The Art of Computer Programming, vol. 3, 5.4.1, "replacement selection by a tree of losers"). The
- * first seven bytes of each key are kept as a number, so that most matches touch no key.
+ * The current records of the sources play a tournament. Each inner node of the tree stores the loser of its
+ * match. When the winner advances, only the matches on its path to the root are replayed, which takes log2(k)
+ * comparisons per record (Knuth, The Art of Computer Programming, vol. 3, 5.4.1, "replacement selection by a
+ * tree of losers"). The first seven bytes of each key are cached as a number, so most matches do not read a
+ * key.
  */
 import { compareBytes } from "../codec/compare-bytes.js";
 import { type RecordStream, RecordView } from "../segment/record-view.js";
@@ -16,13 +17,13 @@ export class MergedStream implements RecordStream {
   readonly view: RecordView = new RecordView();
   readonly #sources: readonly RecordStream[];
   readonly #views: readonly RecordView[];
-  /** `#losers[n]` is who lost the match at inner node `n`, 1 to k - 1. */
+  /** `#losers[n]` is the loser at inner node `n`, from 1 to k - 1. */
   readonly #losers: Int32Array;
   /** Key prefix of each source's current record; infinite once the source has ended. */
   readonly #prefixes: Float64Array;
   #winner = -1;
 
-  /** `sources` in the order in which equal keys are to come. */
+  /** The order of `sources` is the order of equal keys. */
   constructor(sources: readonly RecordStream[]) {
     this.#sources = sources;
     this.#views = sources.map((source) => source.view);
@@ -36,7 +37,7 @@ export class MergedStream implements RecordStream {
       for (let i = 0; i < this.#sources.length; i++) this.#step(i);
       this.#winner = this.#play(1);
     } else if (this.view.repeats > 0) {
-      // Nothing comes before more of the same key from the same source.
+      // A source stays the winner while its key repeats.
       this.#sources[this.#winner]!.next();
     } else {
       this.#step(this.#winner);
@@ -88,7 +89,7 @@ export class MergedStream implements RecordStream {
     if (prefixA === Number.POSITIVE_INFINITY) return a < b;
     const viewA = this.#views[a]!;
     const viewB = this.#views[b]!;
-    // Equal prefixes need no second look, unless a key ended within them and was filled up with zeros.
+    // Equal prefixes can be skipped, unless a key is shorter and was padded with zeros.
     const isLonger =
       viewA.keyEnd - viewA.keyStart > prefixBytes && viewB.keyEnd - viewB.keyStart > prefixBytes;
     const skipped = isLonger ? prefixBytes : 0;
@@ -118,8 +119,8 @@ export class MergedStream implements RecordStream {
 }
 
 /**
- * The type's tag, which is below 16, and the six bytes after it as a number, zeros after the end: 52 bits, exact in a
- * double.
+ * Returns the type's tag, which is below 16, and the next six bytes, padded with zeros, as one number. Its 52
+ * bits are exact in a double.
  */
 function prefixOf(view: RecordView): number {
   const { bytes, keyStart, keyEnd } = view;

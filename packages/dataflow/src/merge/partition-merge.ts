@@ -34,7 +34,10 @@ export interface MergeOptions {
   readonly memoryBytes: number;
   /** The folder for the runs of extra passes. */
   readonly workDir: string;
-  /** Begins their names. A task may merge its input and its own spills in one folder. Default: `merge`. */
+  /**
+   * The prefix of their file names. A task may merge its input and its own spills in one folder. Default:
+   * `merge`.
+   */
   readonly runName?: string;
   /** Combines the records of extra runs. The result of the merge itself is not combined. */
   readonly combine: Combine | undefined;

@@ -1,12 +1,13 @@
 /**
- * Finds the part of a partition that one of several tasks reads, where the partition is too large for one.
+ * Finds the piece of a split partition that one task reads.
  *
- * Records of a partition have one order: by key, then by segment, then by place in the segment. A cut is a point in this order where a
- * block of some segment begins. Each segment is sorted, so the records between two cuts lie side by side in it, and are found by a
- * binary search over its blocks. Nothing else is read of it.
+ * The records of a partition are totally ordered: by key, then by segment, then by position in the segment. A
+ * cut is a point in this order at which a block of some segment begins. Each segment is sorted, so its
+ * records between two cuts are contiguous. A binary search over its blocks finds them without reading the
+ * rest.
  *
- * The cuts follow from the records alone, so every task finds the same ones, on any machine and after a loss: blocks are equal wherever
- * the records are (see `SegmentWriter`).
+ * The cuts depend only on the records, because equal records give equal blocks (see `SegmentWriter`). So
+ * every task finds the same cuts, on any machine, and also after an output was recomputed.
  */
 import { join } from "node:path";
 import type { PartitionPiece } from "@fanfold/job";
@@ -18,11 +19,14 @@ import { SegmentWriter } from "../segment/segment-writer.js";
 
 export interface PieceOptions {
   readonly partition: number;
-  /** For the records of blocks of which only some belong to the piece. */
+  /** For copies of the blocks that belong to the piece only in part. */
   readonly workDir: string;
 }
 
-/** Blocks whose first key is looked at, for each piece: they are of equal size within a sixteenth, where blocks are small enough. */
+/**
+ * Blocks per piece whose first key is sampled. Pieces are then equal in size within a sixteenth, if blocks
+ * are small enough.
+ */
 const samplesPerPiece = 16;
 
 /** A point in the order of all records: where a block begins. */
@@ -35,13 +39,13 @@ interface Cut {
 /** A point in one segment. */
 interface Place {
   readonly block: number;
-  /** Records of the block that lie before. */
+  /** The number of the block's records before this point. */
   readonly records: number;
 }
 
 /**
- * @param sides the segments of the partition: of one shuffle, or of both that are joined. Where pieces are cut `by` rows, they are those of the
- *   first side, and each piece gets all rows of the second side that have their keys.
+ * @param sides the segments of the partition, for one shuffle or for both sides of a join. If pieces are cut
+ *   `by` rows, the first side is cut, and each piece gets all rows of the second side with matching keys.
  * @returns the slices of each side that belong to the piece
  * @throws `SEGMENT_CORRUPT`, `SEGMENT_UNAVAILABLE`, `DISK_FULL`
  */
@@ -75,7 +79,7 @@ export function slicesOfPiece(
   );
 }
 
-/** Where one piece ends and the next begins; fewer cuts than asked for where there are hardly any records. */
+/** Returns the boundaries between pieces; fewer than requested if there are very few records. */
 function cutsOf(segments: readonly SearchedSegment[], pieces: number): readonly Cut[] {
   const blocks = segments.flatMap((segment) => segment.blocks);
   const records = blocks.reduce((sum, block) => sum + block.records, 0);
@@ -139,7 +143,7 @@ class SearchedSegment {
     }
   }
 
-  /** The place before or behind all records with this key. */
+  /** Returns the position before or after all records with this key. */
   placeOf(key: Buffer, side: "before" | "behind"): Place {
     const isPast = (order: number): boolean => (side === "before" ? order >= 0 : order > 0);
     let [low, high] = [0, this.blocks.length];
@@ -155,7 +159,7 @@ class SearchedSegment {
       : { block: low - 1, records };
   }
 
-  /** The records of one block; to be closed. */
+  /** Opens one block. The caller must close the reader. */
   read(block: number): SegmentReader {
     const { partition, slice, blocks } = this;
     const { start, end } = blocks[block]!;
@@ -194,7 +198,7 @@ function blocksOf(slice: SegmentSlice, partition: number): readonly PlacedBlock[
   }
 }
 
-/** Whole blocks are read where they lie. */
+/** Whole blocks are read in place. */
 function slicesBetween(
   segment: SearchedSegment,
   from: Place,
@@ -217,7 +221,7 @@ function slicesBetween(
   return slices;
 }
 
-/** Some records of a block, each time in a small file of their own. */
+/** Copies parts of blocks to small files. */
 class Runs {
   readonly #options: PieceOptions;
   #count = 0;

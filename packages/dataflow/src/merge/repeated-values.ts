@@ -1,6 +1,7 @@
 /**
- * The values of one key of one side of a join, which are gone through once for each value of the other side: in memory or, where they
- * are more than fit, in a file. A key that half of all rows share so costs time and disk, and no memory.
+ * Buffers one side's values of a join key, which are read once for each value of the other side. Values that
+ * do not fit in memory are spilled to a file, so a very frequent key costs time and disk space, but no
+ * memory.
  */
 import { closeSync, openSync, readSync, rmSync } from "node:fs";
 import { decodeValueAt } from "../codec/value-decoder.js";
@@ -17,8 +18,8 @@ export class RepeatedValues implements Iterable<unknown> {
   #fileBytes = 0;
 
   /**
-   * Takes the rest of the group after its first value. `pathOf` names the file: few keys need one. @throws `DISK_FULL`,
-   * `OUTPUT_UNWRITABLE`
+   * Consumes the rest of the group after its first value. `pathOf` is called only if a file is needed.
+   * @throws `DISK_FULL`, `OUTPUT_UNWRITABLE`
    */
   constructor(
     first: unknown,
@@ -42,12 +43,12 @@ export class RepeatedValues implements Iterable<unknown> {
     if (this.#fileBytes > 0) yield* this.#spilled();
   }
 
-  /** Removes what was written. */
+  /** Removes the spill file. */
   close(): void {
     if (this.#fileBytes > 0) rmSync(this.#pathOf(), { force: true });
   }
 
-  /** What does not fit goes behind the values that are held. */
+  /** Writes the remaining values to the file. */
   #spill(groups: GroupStream): void {
     const output = new FileOutput(this.#pathOf());
     const head = Buffer.alloc(lengthBytes);
@@ -71,7 +72,7 @@ export class RepeatedValues implements Iterable<unknown> {
     const file = openSync(path, "r");
     try {
       let window = Buffer.allocUnsafe(windowBytes);
-      /** `window[at, end)` is read and not yet given; the file goes on at `position`. */
+      /** `window[at, end)` is read but not yet yielded. The file continues at `position`. */
       let [at, end, position] = [0, 0, 0];
       const need = (bytes: number): void => {
         if (end - at >= bytes) return;

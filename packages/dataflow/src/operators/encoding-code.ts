@@ -106,7 +106,7 @@ export class EncodingCode {
     }
   }
 
-  /** Runs code that gives the position behind what it has written, or -1. */
+  /** Runs code that returns the position after what it has written, or -1. */
   advance(expression: string): void {
     this.#code.line(`if ((${this.at} = ${expression}) < 0) ${this.#giveUp}`);
   }

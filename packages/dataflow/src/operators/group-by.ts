@@ -142,9 +142,12 @@ export const groupBy: OperatorKind<Step> = {
 };
 
 interface Aggregation {
-  /** Gives a list of all results, or else it is the only aggregator. */
+  /** Computes a list of all results, unless there is only one aggregator. */
   readonly by: AnyAggregator;
-  /** Then the results end with a count for each key field: the rows of the group in which it is `null`, and not `undefined`. */
+  /**
+   * If set, the results end with one count per key field: the rows of the group in which it is `null` rather
+   * than `undefined`.
+   */
   readonly hasMissingKeys: boolean;
   /** Map tasks send the states of `by`, or the lists of values for its parts that have no `merge`. */
   readonly merges?: boolean;
@@ -185,7 +188,7 @@ function aggregationOf({ of, fields, aggregators }: Step, { id, pipeline, stage 
   const by = composed(parts, all.every(isOwnResult) ? (results) => results : resultOf);
   if (prefersNumbers && aggregatesNumbers(by)) return { by, hasMissingKeys };
   if (canMerge) return { by, hasMissingKeys, merges: true };
-  // The values that the aggregators take travel, and only reduce tasks call them.
+  // The aggregators' input values are shuffled, and only reduce tasks call the aggregators.
   const project = (row: unknown): unknown =>
     parts.map(({ field, of, by }) =>
       of !== undefined ? of(row) : field !== undefined ? takenOf(row, field) : by.kind === "count" ? 1 : row,

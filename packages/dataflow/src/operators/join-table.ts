@@ -26,7 +26,7 @@ type Columns = readonly Omit<Column, "name">[];
 export interface JoinTable {
   /** Whether no key has several rows. */
   readonly isUnique: boolean;
-  /** Then `next` and `row` work for any entry, at any time. */
+  /** If set, `next` and `row` work for any entry, at any time. */
   readonly isInMemory: boolean;
   first(key: unknown): number;
   /** Returns the next entry of the key that `first` was given last. */
@@ -53,7 +53,8 @@ export function joinTableAt(at: RunningPlace, step: string, keys: KeyCheck): Joi
     table.flush();
     return true;
   };
-  // The types of the keys are judged for the whole stage, but this attempt may be the only one of its process that counts.
+  // Key types are checked across the stage. Each attempt reports them, because it may be the only accepted
+  // one of its process.
   const held = sharedTable(at.table()!, () => {
     const table = new MemoryTable(bytesMax);
     return fill(table) ? Object.assign(table, { keyTypes: keys.types() }) : undefined;

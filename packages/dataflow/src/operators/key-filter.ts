@@ -13,7 +13,7 @@ import { sharedTable } from "./shared-tables.js";
 const hashesMax = 2 ** 22;
 /** With three bits set per key, about 1 in 100 rows without a match passes. */
 const bitsPerKey = 16;
-/** A filter that has passed nearly all rows is left out for a while. */
+/** A filter that has passed nearly all rows is bypassed for a while. */
 const rowsPerTrial = 2 ** 14;
 const rowsPerPause = 2 ** 18;
 

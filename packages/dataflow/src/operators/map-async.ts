@@ -32,7 +32,7 @@ export const mapAsync: OperatorKind<StepOf<"mapAsync">> = {
     };
   },
   read(step, { push }, at) {
-    // Without a later stage, someone looks at the results themselves.
+    // Without a later stage, the results are shown to the user.
     const isShown = at.stage.exchanges.length === 0;
     return {
       calls: {

@@ -89,7 +89,10 @@ export function withoutKey(emit: EmitFunction): Operator {
   return { push: (row) => emit(null, row) };
 }
 
-/** Keeps the order of rows over all partitions: neighbouring tasks write to the same partition or to neighbouring ones. */
+/**
+ * Keeps the order of rows across partitions: neighbouring tasks write to the same partition or to
+ * neighbouring ones.
+ */
 export function inTaskOrder({ taskIndex, tasks }: Place): Shuffle {
   return { partitioner: (_key: unknown, partitions: number) => Math.floor((taskIndex * partitions) / tasks) };
 }

@@ -21,7 +21,10 @@ export function packerOf(step: Step, side: number): (row: FieldValues) => Packed
   );
 }
 
-/** It takes both forms, because a job may be resumed with functions that the planner understands better or worse. */
+/**
+ * Accepts both forms, because a job may be resumed with functions whose fields the planner infers
+ * differently.
+ */
 export function unpackerOf({ schema }: Step): (packed: PackedRow) => FieldValues {
   const make = rowMaker(
     [...(schema?.keys() ?? [])].map((name, index) => ({ name, from: 0, field: index + 1 })),

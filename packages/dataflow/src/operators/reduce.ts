@@ -36,7 +36,7 @@ export const total: OperatorKind<StepOf<"total">> = {
   read: ({ by }, { push }) => onlyResult(by, push),
 };
 
-/** Takes the aggregate of all rows. No rows have a sum and a count too. */
+/** Takes the aggregate of all rows. An empty input has one too, such as a count of 0. */
 export function onlyResult(
   by: Aggregator<unknown, unknown>,
   push: (result: unknown) => void,

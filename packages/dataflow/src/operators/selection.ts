@@ -5,7 +5,10 @@ import { filter } from "./map.js";
 import type { Operator, RunningPlace } from "./operator.js";
 import { columnLoop } from "./row-code.js";
 
-/** A kernel may leave rows to the JavaScript path, which filters them again. That must not show. */
+/**
+ * A kernel may leave rows to the JavaScript path, which filters them again. So the filter must have no side
+ * effects.
+ */
 export function canSelect(step: Step): boolean {
   return step.type === "filter" && step.isHarmless === true && fieldsReadBy(step.run) !== undefined;
 }
@@ -37,7 +40,7 @@ export function selectionOf(places: readonly RunningPlace[]): Selection {
         loop?.(batch, 0, batch.count, position);
         if (loop !== null) position.index = batch.count;
       } catch {
-        // The JavaScript path meets the same error at this row, and names its place.
+        // The JavaScript path gets the same error at this row, and reports its position.
       }
       return { rows: kept.rows.subarray(0, kept.count), end: position.index };
     },

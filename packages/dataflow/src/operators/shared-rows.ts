@@ -1,6 +1,6 @@
 /**
- * Keeps apart the consumers of one row: branches, the matches of a join, and rows from one call that share an object. Changes are not undone,
- * so a function may keep the rows that it gets.
+ * Isolates the consumers of one row from each other: branches, the matches of a join, and rows from one call
+ * that share an object. Changes are not undone, so a function may keep the rows that it gets.
  *
  * A consumer that may modify the row gets a copy. But some objects cannot be copied in advance: an instance may have private state, and a
  * constant may be compared by identity, as in `row.tier === tiers.gold`. Those are *lent*. Their parts are saved first, and if a consumer
@@ -52,7 +52,7 @@ interface Saved {
   copy: object | undefined;
 }
 
-/** One of those that get a row. */
+/** A consumer of a row. */
 export interface Consumer {
   readonly push: (row: unknown) => void;
   /** It may modify the row, or keep it. */
@@ -323,7 +323,9 @@ function firstPartsOf(target: object): Parts {
     : [];
 }
 
-/** Returns the keeper for branches, or for the matches of a join. `isPlain`: the rows are plain data. */
+/**
+ * Returns the `SharedRows` for branches, or for the matches of a join. `isPlain`: the rows are plain data.
+ */
 export function sharedAmong(consumers: "branches" | "matches", isPlain: boolean | undefined): SharedRows {
   return new SharedRows(
     isPlain === true ? "all" : "outer",
@@ -332,7 +334,10 @@ export function sharedAmong(consumers: "branches" | "matches", isPlain: boolean 
   );
 }
 
-/** Returns the keeper for the rows from one call of a function. They share their nested objects until one is modified. */
+/**
+ * Returns the `SharedRows` for the rows from one call of a function. They share their nested objects until
+ * one is modified.
+ */
 export function sharedInCall(step: string, isPlain: boolean | undefined): SharedRows {
   return new SharedRows(
     "outer",

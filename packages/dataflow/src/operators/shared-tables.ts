@@ -1,4 +1,4 @@
-/** Lets the tasks of a stage that one process runs share what they build of the same segments. */
+/** Lets a stage's tasks in one process share the tables that they build from the same segments. */
 import { statSync } from "node:fs";
 import type { Given } from "./operator.js";
 

@@ -30,7 +30,7 @@ export interface GivenValues {
   readonly canFallBack?: boolean | undefined;
 }
 
-/** One of those that get the rows of a step. */
+/** A consumer of a step's rows. */
 interface Consumer {
   readonly operator: Operator;
   readonly mayModify: boolean;
@@ -47,7 +47,7 @@ export class StageChain {
   readonly #tables: GivenValues["tables"];
   readonly #task: RunningTask;
   readonly #values: StageValues;
-  /** By step: those that get its rows, in the order in which they get them. */
+  /** By step: the consumers of its rows, in the order of delivery. */
   readonly #consumers = new Map<number, Consumer[]>();
   /** In the order of the steps. */
   readonly #ends: (() => void)[] = [];

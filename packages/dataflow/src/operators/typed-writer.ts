@@ -1,4 +1,7 @@
-/** Tells the writer of a pipeline's output the types that the plan knows. What the writer declares itself comes first. */
+/**
+ * Adds the column types that the plan knows to the writer of a pipeline's output. The writer's own
+ * declarations take precedence.
+ */
 import { type ColumnSpec, type DateColumn, isExactType, type WriterSpec } from "@fanfold/job";
 
 export function typedWriter(writer: WriterSpec, planned: readonly ColumnSpec[]): WriterSpec {
@@ -7,7 +10,7 @@ export function typedWriter(writer: WriterSpec, planned: readonly ColumnSpec[]):
   if (writer.kind !== "csv" && writer.kind !== "jsonLines") return writer;
   const { dates } = writer;
   const shortensDays = writer.kind === "csv" && dates?.dateFormat === undefined;
-  // Only these types are spelled in another way than their values imply.
+  // Only these types are formatted differently than their values imply.
   const spelled = planned.flatMap(({ name, type, elements }): DateColumn[] => {
     const own = dates?.columns.find((column) => column.name === name);
     if (elements !== undefined || own?.type !== undefined) return [];

@@ -7,7 +7,7 @@ const recordsAtFirst = 4096;
 
 export class BlockBuilder {
   records = 0;
-  /** Made for the first record: where a kernel gathers blocks, there is none. */
+  /** Allocated for the first record, because it is unused if a kernel builds the blocks. */
   #keys: Buffer = nothing;
   #values: Buffer = nothing;
   #keysUsed = 0;
@@ -15,12 +15,15 @@ export class BlockBuilder {
   #keyLengths = new Uint32Array(recordsAtFirst);
   #valueLengths = new Uint32Array(recordsAtFirst);
 
-  /** Bytes gathered: a block is full when this passes `blockBytes`. */
+  /** The bytes so far. A block is full when this reaches `blockBytes`. */
   get bytes(): number {
     return this.#keysUsed + this.#valuesUsed + this.records * 2;
   }
 
-  /** Appends a record, `keys[keyStart, keyEnd)` and `values[valueStart, valueEnd)`; false, and nothing done, when full. */
+  /**
+   * Appends the record `keys[keyStart, keyEnd)`, `values[valueStart, valueEnd)`. Returns false, and appends
+   * nothing, if the block is full.
+   */
   append(
     keys: Buffer,
     keyStart: number,
@@ -103,7 +106,7 @@ function grow(buffer: Buffer, used: number, more: number): Buffer {
   return grown;
 }
 
-/** How many bytes the lengths of a column take each: none when all are `most`. */
+/** Returns the bytes per length in a column: 0 if all lengths equal `most`. */
 export function spread(lengths: Uint32Array, count: number): { width: number; most: number } {
   let least = lengths[0]!;
   let most = least;

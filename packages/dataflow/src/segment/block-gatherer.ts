@@ -1,20 +1,20 @@
 /**
- * Gathers records, which lie in the memory of a kernel, into the payload of one block: `BlockBuilder` for places. The
- * payloads are the same.
+ * The kernel's version of `BlockBuilder`: gathers records in a kernel's memory into the payload of one block.
+ * Both produce the same payload.
  */
 import type { Kernel } from "../kernel/kernel.js";
 import { blockBytes, keyBytesMax } from "../limits.js";
 import { payloadHeadBytes } from "./segment-format.js";
 
-/** A record counts as two bytes at least, so a block has no more of them. */
+/** A record counts as at least two bytes. */
 const recordsMax = blockBytes / 2;
-/** The words of a block as the kernel keeps them. */
+/** The layout of a block's state in the kernel, in words. */
 const blockWords = 9;
 const valuesMaxWord = 5;
 const keysUsedWord = 6;
 const valuesUsedWord = 7;
 const recordsWord = 8;
-/** Copies in the kernel write up to so much more than they should. */
+/** The kernel's copies may write this far past their end. */
 export const looseBytes = 16;
 
 export interface GatheredBlock {
@@ -30,7 +30,7 @@ export class BlockGatherer {
   #block: Uint32Array;
   #targetAt: number;
   #targetBytes: number;
-  /** How many times more memory was allocated than at first. */
+  /** How often it has allocated more memory. */
   grown = 0;
 
   constructor(kernel: Kernel) {
@@ -55,12 +55,12 @@ export class BlockGatherer {
     return this.#block[recordsWord]!;
   }
 
-  /** Whether the block is to be finished before anything is appended. */
+  /** Whether `finish` must be called before the next `append`. */
   get isFull(): boolean {
     return this.#bytes >= blockBytes;
   }
 
-  /** Appends the first of `count` places until the block is full; returns how many. */
+  /** Appends up to `count` places, until the block is full. Returns how many it took. */
   append(placesAt: number, count: number): number {
     const { calls } = this.kernel;
     const taken = calls.gather(this.#blockAt, placesAt, count, blockBytes);
@@ -69,7 +69,7 @@ export class BlockGatherer {
     return calls.gather(this.#blockAt, placesAt, count, blockBytes);
   }
 
-  /** The payload of what was gathered; the gatherer is empty afterwards. Valid until it is asked for the next one. */
+  /** Returns the payload, which is valid until the next call, and empties the gatherer. */
   finish(): GatheredBlock {
     const { kernel } = this;
     const needed = payloadHeadBytes + this.#bytes + this.records * 8;
@@ -89,7 +89,7 @@ export class BlockGatherer {
     return block[keysUsedWord]! + block[valuesUsedWord]! + 2 * block[recordsWord]!;
   }
 
-  /** Room for a value over the usual size. Keys always have it. */
+  /** Makes room for an unusually large value. Keys always fit. */
   #growValues(valueLength: number): void {
     const { kernel } = this;
     const used = this.#block[valuesUsedWord]!;

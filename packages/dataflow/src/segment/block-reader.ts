@@ -29,7 +29,10 @@ export interface SegmentSlice {
   readonly order: number;
   /** The index of the map task, if `order` is another number: a union reads several stages. */
   readonly mapTask?: number;
-  /** Of some blocks of a partition: the number of the first one. The last of them need not be the partition's. */
+  /**
+   * Set if the slice has only some blocks of the partition: the number of the first one. It may end before
+   * the partition's last block.
+   */
   readonly firstBlock?: number;
   /** The file's bytes from `start` on, at least to the end of the slice, if they are in memory. The file is not opened then. */
   readonly cached?: { readonly start: number; readonly bytes: Buffer };

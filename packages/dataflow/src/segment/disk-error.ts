@@ -1,4 +1,4 @@
-/** The operating system's errors, as codes that callers can branch on. */
+/** Converts the operating system's errors to codes that callers can branch on. */
 import { FanfoldError } from "@fanfold/job";
 import { diskFullError, isDiskFull } from "./full-disk.js";
 
@@ -10,7 +10,10 @@ function codeOf(thrown: unknown): unknown {
   return (thrown as { code?: unknown } | null)?.code;
 }
 
-/** A temporary file that cannot be written: `DISK_FULL` when there is no room (or quota), else `OUTPUT_UNWRITABLE`. */
+/**
+ * Returns the error for a temporary file that cannot be written: `DISK_FULL` if the disk or quota is full,
+ * otherwise `OUTPUT_UNWRITABLE`.
+ */
 export function writeError(thrown: unknown, path: string): FanfoldError {
   if (thrown instanceof FanfoldError) return thrown;
   if (isDiskFull(thrown)) return diskFullError(path, thrown, "temporary files");
@@ -22,8 +25,9 @@ export function writeError(thrown: unknown, path: string): FanfoldError {
 }
 
 /**
- * A segment file that cannot be opened or read: whoever made it must be asked again. Not so when this process, or all of
- * them together, have too many files open (`LIMIT_EXCEEDED`): another one would be as little use.
+ * Returns the error for a segment file that cannot be opened or read, so that the segment is requested again.
+ * If the process or the system has too many open files, it is `LIMIT_EXCEEDED`, because another copy would
+ * not help.
  */
 export function readError(thrown: unknown, path: string, mapTask?: number): FanfoldError {
   if (thrown instanceof FanfoldError) return thrown;
@@ -38,7 +42,7 @@ export function readError(thrown: unknown, path: string, mapTask?: number): Fanf
   });
 }
 
-/** Bytes that are not what was written. */
+/** Returns the error for bytes that differ from those written. */
 export function corruptSegment(path: string, offset: number, what: string, mapTask?: number): FanfoldError {
   return new FanfoldError("SEGMENT_CORRUPT", `the segment ${path} is damaged at byte ${offset}: ${what}`, {
     details: { path, offset, ...(mapTask === undefined ? {} : { mapTask }) },

@@ -1,18 +1,18 @@
-/** Which disk is full, how large it is, and what it was wanted for. */
+/** Builds the error for a full disk: which disk, its size, and its use. */
 import { statfsSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 
-/** What a job writes, by the option that moves it elsewhere. */
+/** The kinds of files that a job writes. Each has an option that moves it elsewhere. */
 export type DiskUse = "temporary files" | "output";
 
-/** Whether the system has refused to write for want of room. A quota is a full disk to its owner. */
+/** Whether a write failed for lack of space. An exceeded quota counts too. */
 export function isDiskFull(thrown: unknown): boolean {
   const code = (thrown as { code?: unknown } | null)?.code;
   return code === "ENOSPC" || code === "EDQUOT";
 }
 
-/** `thrown` is what the system has said when `path` was written. */
+/** `thrown` is the system's error from writing `path`. */
 export function diskFullError(path: string, thrown: unknown, use: DiskUse): FanfoldError {
   const { mount, bytes, hasRoomForFiles } = diskOf(path);
   const isQuota = (thrown as { code?: unknown } | null)?.code === "EDQUOT";
@@ -26,7 +26,7 @@ export function diskFullError(path: string, thrown: unknown, use: DiskUse): Fanf
 }
 
 interface Disk {
-  /** Where it is mounted, as `df` lists it. */
+  /** The mount point, as `df` lists it. */
   readonly mount: string;
   readonly bytes: number | undefined;
   /** Many file systems have a fixed number of files. */
@@ -45,7 +45,7 @@ function diskOf(path: string): Disk {
   }
 }
 
-/** Undefined where nothing is any more: a failed attempt's folder goes at once. */
+/** Returns `undefined` if the path no longer exists. A failed attempt's folder is removed at once. */
 function deviceOf(path: string): number | undefined {
   return statSync(path, { throwIfNoEntry: false })?.dev;
 }

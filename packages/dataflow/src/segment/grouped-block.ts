@@ -1,11 +1,11 @@
 /**
- * Gathers records of few different keys into the payload of one block: each key once, with the number of its records.
+ * Builds the payload of a block with few distinct keys. Each key is stored once, with its number of records.
  *
- * Intuition: where nothing is combined, a segment holds a frequent key thousands of times; written once it need not be
- * copied, compared or merged again. Values that are whole numbers, which positions and identifiers are, become
- * differences to the one before, mostly of one or two bytes.
+ * Without a combiner, a segment holds a frequent key thousands of times. Stored once, it need not be copied,
+ * compared or merged again. Integer values, such as positions and identifiers, are delta-encoded, mostly in
+ * one or two bytes.
  *
- * What is written depends on the records alone, however they come: one by one, or many numbers of a key at once.
+ * The payload depends only on the records, whether they are appended one by one or as many numbers at once.
  */
 
 import { copyBytes, equalBytes } from "../codec/compare-bytes.js";
@@ -15,19 +15,19 @@ import { blockBytes } from "../limits.js";
 import { spread, writeLengths } from "./block-builder.js";
 import { groupedHeadBytes, layoutGrouped, layoutNumbers, valueScratchBytes } from "./segment-format.js";
 
-/** Differences of two such numbers are exact in a double, doubled as well. */
+/** The difference of two such numbers is exact in a double, even when doubled. */
 const wholeMax = 2 ** 51;
 const groupsAtFirst = 1024;
 const recordsAtFirst = 4096;
-/** What a group adds to a block besides its key: two lengths. */
+/** A group adds two lengths to a block, besides its key. */
 const groupOverheadBytes = 4;
 const lengthBytes = 2;
-/** Of a difference, seven bits a byte. */
+/** A difference is stored with seven bits per byte. */
 const varintBytesMax = 8;
-/** Differences within this are written by 32-bit arithmetic. */
+/** Smaller differences are encoded with 32-bit arithmetic. */
 const smallMax = 2 ** 29;
 
-/** Whether a number is one that is written as a difference. */
+/** Whether a number can be delta-encoded. */
 export function isWhole(value: number): boolean {
   if ((value | 0) === value) return value !== 0 || 1 / value > 0;
   return Number.isInteger(value) && value <= wholeMax && value >= -wholeMax;
@@ -44,13 +44,13 @@ export class GroupedBlockBuilder {
   #counts: Uint32Array = new Uint32Array(groupsAtFirst);
   #values: Buffer = Buffer.allocUnsafeSlow(blockBytes);
   #valuesUsed = 0;
-  /** Of values kept as they are encoded. */
+  /** Used if the values are not delta-encoded. */
   #valueLengths: Uint32Array = new Uint32Array(recordsAtFirst);
   #areNumbers = true;
   #lastNumber = 0;
   readonly #encoder: ValueEncoder = new ValueEncoder();
 
-  /** Bytes gathered: a block is full when this passes `blockBytes`. */
+  /** The bytes so far. A block is full when this reaches `blockBytes`. */
   get bytes(): number {
     const lengths = this.#areNumbers ? 0 : this.records * lengthBytes;
     return this.#keysUsed + this.#valuesUsed + this.#groups * groupOverheadBytes + lengths;
@@ -62,7 +62,10 @@ export class GroupedBlockBuilder {
     return groupedHeadBytes + lengths + this.#keysUsed + this.#valuesUsed + valueScratchBytes;
   }
 
-  /** Appends a record; false, and nothing done, when that has to wait for the next block. An empty one takes any record. */
+  /**
+   * Appends a record. Returns false, and appends nothing, if it must go to the next block. An empty block
+   * takes any record.
+   */
   append(
     keys: Buffer,
     keyStart: number,
@@ -87,7 +90,10 @@ export class GroupedBlockBuilder {
     return true;
   }
 
-  /** Appends records of one key with the values `numbers[from, to)`, all whole, and returns up to which it took them. */
+  /**
+   * Appends records of one key with the integer values `numbers[from, to)`. Returns the index of the first
+   * one that did not fit.
+   */
   appendNumbers(
     keys: Buffer,
     keyStart: number,
@@ -150,7 +156,7 @@ export class GroupedBlockBuilder {
     if (this.#values.length > blockBytes * 16) this.#values = Buffer.allocUnsafeSlow(blockBytes);
   }
 
-  /** Makes the key the last group's: the next record is of that. */
+  /** Starts a new group, unless the last one has this key. */
   #enterGroup(keys: Buffer, keyStart: number, keyEnd: number): void {
     const group = this.#groups;
     if (group > 0 && equalBytes(this.#keys, this.#lastKeyAt, this.#keysUsed, keys, keyStart, keyEnd)) return;
@@ -170,7 +176,7 @@ export class GroupedBlockBuilder {
   }
 
   #putNumbers(numbers: Float64Array, from: number, to: number): number {
-    // So many more fit into the block, whatever they are, so that its size needs no look after each.
+    // At least this many more fit into the block, so its size need not be checked after each.
     const room = Math.max(1, Math.ceil((blockBytes - this.bytes) / varintBytesMax));
     const end = Math.min(to, from + room);
     for (let i = from; i < end; i++) this.#putNumber(numbers[i]!);

@@ -1,11 +1,11 @@
-/** Steps through the payload of a grouped block: the other side of `GroupedBlockBuilder`. */
+/** Reads the payload that `GroupedBlockBuilder` writes. */
 
 import { ValueEncoder } from "../codec/value-encoder.js";
 import type { Block } from "./block-reader.js";
 import type { RecordView } from "./record-view.js";
 import { groupedHeadBytes, layoutNumbers, readLength, valueScratchBytes } from "./segment-format.js";
 
-/** All payloads can use the same one, since nothing happens between encoding and copying. */
+/** All payloads can share it, because its result is copied at once. */
 const encoder: ValueEncoder = new ValueEncoder();
 
 export class GroupedPayload {
@@ -22,11 +22,11 @@ export class GroupedPayload {
   #keyLengthAt: number;
   #countAt: number;
   #valueLengthAt: number;
-  /** Numbers: where the next difference lies, and the number at hand. */
+  /** For numbers: the position of the next difference, and the current number. */
   #at = 0;
   #number = 0;
 
-  /** Shows a block's records in `view`, into which the first `next` steps. */
+  /** Shows the block's records in `view`. Call `next` for the first one. */
   constructor({ bytes: raw, at, end, records }: Block, view: RecordView) {
     this.#view = view;
     this.#raw = raw;
@@ -73,7 +73,7 @@ export class GroupedPayload {
     }
   }
 
-  /** As of a stream. */
+  /** See `RecordStream.takeNumbers`. */
   takeNumbers(into: Float64Array): number {
     if (!this.#areNumbers) return 0;
     const view = this.#view;
@@ -122,7 +122,7 @@ export class GroupedPayload {
     return (bits >>> 1) ^ -(bits & 1);
   }
 
-  /** Of more than three bytes, which hold `low`. */
+  /** Reads the rest of a difference that has more than three bytes. `low` holds the first three. */
   #longDifference(low: number): number {
     let bits = low;
     let unit = 2 ** 21;
@@ -135,7 +135,7 @@ export class GroupedPayload {
     return bits % 2 === 0 ? bits / 2 : -(bits + 1) / 2;
   }
 
-  /** Encodes the number at hand where the payload has room for it. */
+  /** Encodes the current number into the payload's scratch space. */
   #showNumber(): void {
     const view = this.#view;
     const at = this.#scratchAt;

@@ -1,6 +1,6 @@
 /**
- * Puts the segments of several exchanges together into one file, the partitions of the second behind those of the first: so a task has
- * one output to send, to copy and to lose, however many steps read it.
+ * Concatenates the segments of several exchanges into one file, with the partitions of the second after those
+ * of the first. So a task has one output to serve, copy or lose, however many steps read it.
  */
 import { createHash } from "node:crypto";
 import { closeSync, openSync, readSync, rmSync } from "node:fs";

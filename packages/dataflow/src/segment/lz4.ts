@@ -1,4 +1,7 @@
-/** LZ4, by a native package that is loaded with the first block to be packed or unpacked: jobs of one machine have none. */
+/**
+ * Loads the native LZ4 package when the first block is compressed or decompressed. Jobs on one machine never
+ * need it.
+ */
 import { createRequire } from "node:module";
 
 type Lz4 = Pick<typeof import("lz4-napi"), "compressSync" | "uncompressSync">;

@@ -1,23 +1,26 @@
 /**
- * Records in the memory of a kernel, in order: in batches of places for what takes them in the kernel as well, or one by
- * one for what is JavaScript.
+ * Streams sorted records from a kernel's memory: as batches of places for other kernel functions, or one by
+ * one for JavaScript.
  *
- * A place is four words: key, its length, value, its length. The highest bit of the key's length says that the key is the
- * same as that of the record before.
+ * A place is four words: the key's address and length, and the value's address and length. The highest bit of
+ * the key's length says that the key equals the previous one.
  */
 import type { Kernel } from "../kernel/kernel.js";
 import { type RecordStream, RecordView } from "./record-view.js";
 
 export const placeWords = 4;
-/** Places of a batch: few enough for them and what they point at to stay in the cache. */
+/** Places per batch: few enough to stay in the CPU cache together with their records. */
 export const placesMax = 1024;
 const lengthMask = 0x7fffffff;
 
-/** What puts records in order. */
+/** Produces the places of records in sorted order. */
 export interface PlaceSource {
   readonly kernel: Kernel;
   readonly placesAt: number;
-  /** Puts the next places, at most `placesMax`, at `placesAt`; 0 at the end. What was given before is gone. */
+  /**
+   * Writes at most `placesMax` further places at `placesAt`, and returns their number; 0 at the end. The
+   * previous batch becomes invalid.
+   */
   nextPlaces(): number;
 }
 
@@ -43,7 +46,7 @@ export class PlacesStream implements RecordStream {
     return this.#source.placesAt;
   }
 
-  /** Steps over the rest of a batch to the next one, and returns its records; 0 at the end. */
+  /** Skips to the next batch, and returns its number of records; 0 at the end. */
   nextBatch(): number {
     this.#count = this.#source.nextPlaces();
     this.#next = this.#count;
@@ -61,7 +64,7 @@ export class PlacesStream implements RecordStream {
     return true;
   }
 
-  /** Shows the record of the batch at hand at `index` in `view`. */
+  /** Points `view` at the record `index` of the current batch. */
   show(index: number): void {
     const view = this.view;
     const words = this.#words;

@@ -1,4 +1,4 @@
-/** Reads small shuffled results whole: the values that tasks of a pipeline are given beside their rows. */
+/** Reads small shuffled results whole: the side values of a pipeline's tasks. */
 import { FanfoldError } from "@fanfold/job";
 import { decodeKeyAt } from "../codec/key-decoder.js";
 import { decodeValueAt } from "../codec/value-decoder.js";

@@ -1,6 +1,6 @@
 /**
- * The record at hand of any stream. One class with plain fields, so that code that reads records sees one shape
- * whatever they come from.
+ * The current record of a stream. All streams use this one class with plain fields, so V8 sees a single shape
+ * in the code that reads records.
  */
 export class RecordView {
   /** Holds both the key and the value. Valid until the stream's next step. */
@@ -9,18 +9,19 @@ export class RecordView {
   keyEnd = 0;
   valueStart = 0;
   valueEnd = 0;
-  /** So many of the stream's next records have this key for certain: it need not be compared to theirs. */
+  /** At least this many following records have the same key, so their keys need not be compared. */
   repeats = 0;
 }
 
 /** Records in order of their keys. */
 export interface RecordStream {
   readonly view: RecordView;
-  /** Steps to the next record; false at the end, when the view holds nothing. */
+  /** Advances to the next record. Returns false at the end, where the view is invalid. */
   next(): boolean;
   /**
-   * Takes the record at hand and some of those after it with its key: their values, whole numbers, go to `into`, as many as
-   * fit, and the last of them is at hand then. Returns how many; 0, and none taken, where they do not lie ready as numbers.
+   * Copies the integer values of the current record and of following records with its key to `into`, as many
+   * as fit. The last one becomes the current record. Returns their number; 0 if the values are not stored as
+   * numbers.
    */
   takeNumbers?(into: Float64Array): number;
 }

@@ -1,15 +1,16 @@
 /**
- * The layout of a segment file: what one map attempt hands to the reducers.
+ * The layout of a segment file, which holds the output of one map attempt for the reducers.
  *
  *     partition 0: block block …   partition 1: block …   …   index   trailer
  *
- * A *block* is a header of 36 bytes and a payload, perhaps compressed. The payload is columnar: key lengths, value
- * lengths, key bytes, value bytes; lengths that are all equal are written once. A *grouped* payload has each of its keys
- * once: key lengths, records of each key, value lengths, key bytes, value bytes. Where all its values are whole numbers,
- * it has no value lengths, and for each value the difference to the one before of the same key, zigzag, seven bits a byte. Every byte is under a CRC-32: the
- * header under its own, the payload under the one in the header, the index under the one in the trailer. A block names
- * its partition, its number within it, and whether it is the last, so that a slice that was cut, doubled or mixed up
- * at a block's edge is found as well. All numbers are little-endian.
+ * A *block* is a header of 36 bytes and a payload, which may be compressed. The payload is columnar: key
+ * lengths, value lengths, key bytes, value bytes. Lengths that are all equal are written once. A *grouped*
+ * payload has each key once: key lengths, record counts, value lengths, key bytes, value bytes. If all its
+ * values are integers, it has no value lengths, and each value is the zigzag varint of its difference from
+ * the previous value of the same key. A CRC-32 covers every byte: the header has its own and the payload's,
+ * and the trailer has the index's. A block records its partition, its number within it, and whether it is the
+ * last. This detects a slice that was truncated, repeated or mixed up at a block boundary. All numbers are
+ * little-endian.
  */
 import { checksumOf } from "./checksum.js";
 
@@ -23,9 +24,12 @@ export const digestBytes = 32;
 
 /** Payload head: key width, value width (one byte each, 0 = all equal), 2 unused, common key and value length. */
 export const payloadHeadBytes = 12;
-/** Of a grouped payload: the unused bytes are its layout and the width of counts; then come groups and the common count. */
+/**
+ * In a grouped payload, the unused bytes hold the layout and the width of counts. The number of groups and
+ * the common count follow.
+ */
 export const groupedHeadBytes = 20;
-/** Zeros at the end of a payload of numbers, in which its reader encodes the one at hand. */
+/** Zeros at the end of a payload of numbers, into which its reader encodes the current number. */
 export const valueScratchBytes = 16;
 
 export const layoutGrouped = 1;
@@ -65,7 +69,7 @@ export function writeBlockHeader(target: Buffer, at: number, header: BlockHeader
   target.writeUInt32LE(checksumOf(target, at, at + 32), at + 32);
 }
 
-/** The header at `at`, or undefined when its bytes are not those of a header. */
+/** Returns the header at `at`; `undefined` if the bytes are not a valid header. */
 export function readBlockHeader(bytes: Buffer, at: number): BlockHeader | undefined {
   if (bytes.readUInt32LE(at) !== blockMagic) return undefined;
   if (bytes.readUInt32LE(at + 32) !== checksumOf(bytes, at, at + 32)) return undefined;
@@ -89,7 +93,7 @@ export function widthOf(least: number, most: number): number {
   return most < 0x100 ? 1 : most < 0x10000 ? 2 : 4;
 }
 
-/** A length of a column of this width. */
+/** Reads one length from a column of this width. */
 export function readLength(bytes: Buffer, at: number, width: number): number {
   if (width === 1) return bytes[at]!;
   if (width === 2) return bytes[at]! | (bytes[at + 1]! << 8);

@@ -1,4 +1,7 @@
-/** The footer of a segment file: where each partition lies. Enough for a shuffle server to send it as plain bytes. */
+/**
+ * The footer of a segment file, with the byte range of each partition. A shuffle server needs nothing else to
+ * send a partition.
+ */
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { crc32 } from "node:zlib";
 import { corruptSegment, readError } from "./disk-error.js";
@@ -19,7 +22,7 @@ export interface SegmentIndex {
   partition(index: number): PartitionRange;
 }
 
-/** What a segment's index says of its partitions, one after the other. */
+/** The content of a segment's index, by partition. */
 export interface SegmentContents {
   /** Where each partition's bytes end; those of the next one start there. */
   readonly ends: ArrayLike<number>;

@@ -1,11 +1,11 @@
 /**
- * Sorts the records of a buffer by partition, then key bytes, stably.
+ * A stable sort of a buffer's records by partition, then by key bytes.
  *
- * Intuition: comparing keys costs two cache misses, sorting 64-bit numbers costs none. So each record becomes one
- * number, `first five key bytes << 24 | index of the record`, and the platform's native sort of numbers does the
- * work. The index makes equal prefixes come in emission order. Runs of equal prefixes are refined on their next
- * bytes, after skipping what the whole run shares, so that long common prefixes and equal keys cost one linear
- * pass (most significant digit first radix sort with common-prefix skipping; see Kärkkäinen & Rantala, "Engineering
+ * Comparing keys costs two cache misses, while comparing 64-bit numbers costs none. So each record becomes
+ * one number, `first five key bytes << 24 | index of the record`, and the native sort of typed arrays does
+ * the work. The index keeps equal prefixes in emission order. Runs of equal prefixes are then sorted by their
+ * next bytes, after skipping the bytes that the whole run shares. So long common prefixes and equal keys cost
+ * one linear pass. This is an MSD radix sort with common-prefix skipping (Kärkkäinen & Rantala, "Engineering
  * Radix Sort for Strings", 2008).
  */
 import { compareBytes } from "../codec/compare-bytes.js";
@@ -14,8 +14,8 @@ import { compareBytes } from "../codec/compare-bytes.js";
 export interface Sortable {
   readonly bytes: Buffer;
   /**
-   * Four words a record: where its key starts, the key's length, the value's length (the value follows the key), and
-   * its partition. Side by side, since they are looked up in random order: one cache miss instead of four.
+   * Four words per record: the key's start, the key's length, the length of the value that follows the key,
+   * and the partition. They are adjacent, so a random access costs one cache miss instead of four.
    */
   readonly rows: Uint32Array;
   readonly count: number;
@@ -45,7 +45,7 @@ export function sortRecords(input: Sortable, space: BigUint64Array<ArrayBuffer>)
   return { words, starts };
 }
 
-/** How many leading bytes all keys share: the type's tag at least, when there is one type. */
+/** Returns how many leading bytes all keys share. Keys of one type share at least its tag. */
 function sharedPrefix(input: Sortable): number {
   if (input.count === 0) return 0;
   const { bytes, rows } = input;
@@ -106,7 +106,10 @@ class RunSorter {
   readonly #input: Sortable;
   readonly #space: BigUint64Array;
   readonly #words: Uint32Array;
-  /** Runs still to be sorted, as start, end, depth: a stack of its own, since keys may be a megabyte deep. */
+  /**
+   * The runs still to be sorted, as start, end and depth. An explicit stack, because keys may be a megabyte
+   * long.
+   */
   readonly #pending: number[] = [];
 
   constructor(input: Sortable, space: BigUint64Array, words: Uint32Array) {
@@ -153,7 +156,7 @@ class RunSorter {
     this.#sortPacked(from, end, shared);
   }
 
-  /** Keys that end before `depth` are prefixes of all others here: they come first, the shorter the earlier. */
+  /** Keys that end before `depth` are prefixes of all others in the run. They come first, shortest first. */
   #putEndedFirst(start: number, end: number, depth: number): number {
     const rows = this.#input.rows;
     let areAllEnded = true;
@@ -186,7 +189,7 @@ class RunSorter {
     return start + ended.length;
   }
 
-  /** Where the first difference among the run's keys lies; -1 when they are all equal. */
+  /** Returns the position of the first difference among the run's keys; -1 if they are all equal. */
   #sharedFrom(start: number, end: number, depth: number): number {
     const { bytes, rows } = this.#input;
     const head = this.#indexAt(start);

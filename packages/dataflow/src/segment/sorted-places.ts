@@ -1,4 +1,4 @@
-/** The places of what a kernel has sorted, in order. */
+/** The places of the records that a kernel has sorted, in order. */
 import type { Kernel } from "../kernel/kernel.js";
 import { type PlaceSource, placesMax, placeWords } from "./places-stream.js";
 
@@ -16,7 +16,7 @@ export class SortedPlaces implements PlaceSource {
     this.placesAt = kernel.allocate(placesMax * placeWords * 4);
   }
 
-  /** Gives those at positions `[from, to)` from now on. */
+  /** Restricts the stream to the positions `[from, to)`. */
   use(from: number, to: number): void {
     this.#at = from;
     this.#end = to;

@@ -1,9 +1,9 @@
-/** What `sortRecords` has sorted, in order. */
+/** Streams the result of `sortRecords`. */
 import type { RecordStream } from "./record-view.js";
 import { RecordView } from "./record-view.js";
 import { indexMask, rowWords, type Sortable, type SortedOrder } from "./sort-records.js";
 
-/** Records touched ahead of their turn: more than the misses that a core can have outstanding. */
+/** Records to prefetch: more than the cache misses that a core can have outstanding. */
 const fetchRecords = 32;
 const cacheLineBytes = 64;
 
@@ -43,8 +43,8 @@ export class SortedStream implements RecordStream {
   }
 
   /**
-   * Touches the next records. In key order each one is a cache miss or two; here the processor waits for many at a
-   * time instead of for one after the other.
+   * Prefetches the next records. In key order each costs a cache miss or two, and this lets the CPU wait for
+   * many misses at once.
    */
   #fetch(): void {
     const { bytes, rows } = this.#input;

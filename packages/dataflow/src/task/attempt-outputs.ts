@@ -1,5 +1,8 @@
-/** The output files of one attempt: the main one, its typed twin, and the named ones and the skipped records, opened when
- * first written. */
+/**
+ * The output files of one attempt: the main output, named outputs and skipped records. An output's *twin*
+ * holds the same records with their types, for `collect`. Named outputs and skipped records are opened on
+ * first write.
+ */
 
 import { join } from "node:path";
 import { FanfoldError, isOutputName, jsonLines, writerFacts } from "@fanfold/job";
@@ -17,7 +20,7 @@ import type {
 } from "../ports.js";
 import type { ProgramOutputs, RowOutput } from "../program.js";
 
-/** Name of the output of bad records; no user's output may begin with a sign. */
+/** The name of the output for bad records. A user's output cannot begin with `_`. */
 export const skippedOutputName = "_skipped";
 
 /** Name of the typed twin of a job's main output. */
@@ -29,8 +32,8 @@ function recordsOf(output: string): string {
 }
 
 /**
- * Whose typed twin an output is: `records` for that of a job's main output. `undefined` for an output of the user's own.
- * Tasks that finished at 0.1.0 called the twin `records`, as a user's output may be; its extension tells them apart.
+ * Returns the output whose twin this is: `records` for a job's main output, `undefined` if it is no twin. In
+ * 0.1.0 the twin was named `records`, which a user's output may be too. The extension tells them apart.
  */
 export function twinOf({ name, path }: { readonly name: string; readonly path: string }): string | undefined {
   if (name === recordsName || (name === "records" && path.endsWith(".records"))) return "records";
@@ -69,13 +72,16 @@ export class AttemptOutputs {
     this.#outputDir = outputDir;
   }
 
-  /** To be awaited before anything is opened or written. */
+  /** Await it before anything is opened or written. */
   load(): Promise<void> | undefined {
     const { main = jsonLines().writer, named = {}, rows } = this.#outputs;
     return this.#sinks.load?.([main, ...[...Object.values(named), ...rows].map(({ writer }) => writer)]);
   }
 
-  /** Opens what every task writes, so that there is a file even when it stays empty: the main output, or those of a pipeline's stage. */
+  /**
+   * Opens the outputs that every task has a file of, even an empty one: the main output, or those of a
+   * pipeline's stage.
+   */
   openAll(collectRecords: boolean, hasPairs: boolean): void {
     const { main, rows, sinks } = this.#outputs;
     for (const { name, writer } of rows)
@@ -113,34 +119,37 @@ export class AttemptOutputs {
     if (this.#records !== undefined) this.#records.writePair(key, value);
   }
 
-  /** Whether pairs may be written undecoded: nobody but the main output wants them, and it can tell some by their bytes. */
+  /** Whether pairs may be written without decoding: the main output supports that, and has no twin. */
   get takesRaw(): boolean {
     return this.#main?.writeRaw !== undefined && this.#records === undefined;
   }
 
-  /** How pairs may be written many at once, undecoded; undefined where they may not. */
+  /** The layout in which many undecoded pairs may be written at once; `undefined` if they may not. */
   get gathers(): GatheredLayout | undefined {
     return this.takesRaw && this.#main?.writeGathered !== undefined ? this.#main.gathers : undefined;
   }
 
-  /** Writes `records` pairs, put together as `gathers` says. */
+  /** Writes `records` pairs in the layout `gathers`. */
   writeGathered(bytes: Buffer, start: number, end: number, records: number): void {
     this.#main!.writeGathered!(bytes, start, end, records);
     this.records += records;
   }
 
-  /** How the main output writes pairs of text and whole numbers, where nobody else wants them. */
+  /** The main output's line format for pairs of a string and an integer, unless it has a twin. */
   get kernelLines(): KernelLines | undefined {
     return this.#records === undefined ? this.#main?.kernelLines : undefined;
   }
 
-  /** Writes so many lines as `kernelLines` says. */
+  /** Writes lines in the format `kernelLines`. */
   writeLines(bytes: Buffer, start: number, end: number, lines: number): void {
     this.#main!.writeLines!(bytes, start, end, lines);
     this.records += lines;
   }
 
-  /** Writes a pair undecoded, where `takesRaw`; false, and nothing done, when it must be decoded after all. */
+  /**
+   * Writes a pair without decoding it; requires `takesRaw`. Returns false, and writes nothing, if the pair
+   * must be decoded.
+   */
   writeRaw(pair: RawPair): boolean {
     if (this.#main?.writeRaw?.(pair) !== true) return false;
     this.records += 1;
@@ -148,7 +157,7 @@ export class AttemptOutputs {
   }
 
   /**
-   * The named output `name`; its file is opened by the first write.
+   * Returns a named output. Its file is opened on first write.
    *
    * @throws `OUTPUT_NAME_INVALID`, `LIMIT_EXCEEDED`
    */
@@ -171,7 +180,10 @@ export class AttemptOutputs {
     return output;
   }
 
-  /** Saves what is known of a bad record; the file is opened by the first. It is no output of the job's own. */
+  /**
+   * Saves the description of a bad record. The file is opened on first write, and does not count as an output
+   * of the job.
+   */
   writeSkipped(record: unknown): void {
     this.#skipped ??= this.#openSink(skippedOutputName, "skipped", jsonLines().writer);
     this.#skipped.writeValue(record);
@@ -206,7 +218,7 @@ export class AttemptOutputs {
       throw new FanfoldError("OUTPUT_NAME_INVALID", `${JSON.stringify(name)} is not a valid output name`);
     }
     const { sinks, named: declared } = this.#outputs;
-    // What a sink takes has to come to it as it was written, types and all.
+    // Records for a sink must keep their types.
     if (sinks.includes(name)) return { kind: "records" };
     if (declared === undefined) return jsonLines().writer;
     if (Object.hasOwn(declared, name)) return declared[name]!.writer;

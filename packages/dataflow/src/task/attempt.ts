@@ -157,7 +157,10 @@ export class Attempt implements RunningTask {
     return emitter.emit;
   }
 
-  /** Returns the error of user code at a place. What the framework refused comes first, because user code may have caught it. */
+  /**
+   * Wraps an error of user code with its position. An error recorded by the guard takes precedence, because
+   * user code may have caught it.
+   */
   readonly blame = (thrown: unknown, place: UserPlace): FanfoldError =>
     thrownByUser(this.guard.hasFailed ? this.guard.failure : thrown, {
       subject: this.#options.program.subject,

@@ -31,7 +31,7 @@ const space = 32;
 export interface BlockProgress {
   readonly end: number;
   readonly records: number;
-  /** Those of them that passed the filters. Default: all. */
+  /** The records that passed the filters. Default: all. */
   readonly pairs?: number;
 }
 

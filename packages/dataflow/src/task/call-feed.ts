@@ -33,7 +33,7 @@ interface Row extends CallRow {
   isCalled: boolean;
 }
 
-/** Rows that are read between two looks at the calls. */
+/** Rows that are read between two checks of the calls. */
 const rowsPerTurn = 256;
 /** The approximate memory of a waiting row besides its bytes, and of one position. */
 const [rowBytes, positionBytes] = [400, 16];

@@ -10,15 +10,15 @@ export interface EmitTarget {
 }
 
 export interface Emitter {
-  /** Passes a pair on; what is refused is thrown, and fails the attempt even when user code catches it. */
+  /** Passes a pair on. A refused pair throws, and fails the attempt even if user code catches the error. */
   readonly emit: EmitFunction;
   /** How many pairs were taken. */
   readonly pairs: () => number;
-  /** From now on every pair is refused: the attempt has ended. */
+  /** Refuses all further pairs, because the attempt has ended. */
   readonly close: () => void;
 }
 
-/** A closure over plain variables: of all forms tried, the one that costs an emit the least. */
+/** Uses a closure over plain variables, which was the fastest of the forms that were tried. */
 export function createEmitter(open: EmitTarget, guard: Guard): Emitter {
   let target = open;
   let pairs = 0;

@@ -1,4 +1,4 @@
-/** What a task leaves for others to read: a collector for each exchange, and one segment of them all. */
+/** A task's shuffle output: one collector per exchange, and one segment for all of them. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Aggregator, aggregatorName, fieldCode, generated, partitionsOf, takenOf } from "@fanfold/job";
@@ -38,7 +38,7 @@ export function exchangesOf(
 }
 
 export class Exchanges {
-  /** What pairs are emitted to, by exchange. */
+  /** The targets of `emit`, by exchange. */
   readonly targets: readonly EmitTarget[];
   readonly #collectors: readonly Collector[];
   readonly #shuffles: readonly Shuffle[];
@@ -76,7 +76,10 @@ export class Exchanges {
     return this.targets.every((target) => target instanceof LimitedTarget && target.isFull);
   }
 
-  /** For those who can fill a collector faster than by pairs; there is none where rows go to several exchanges. */
+  /**
+   * The only collector, for callers that can fill it faster than pair by pair; `undefined` if rows go to
+   * several exchanges.
+   */
   get only(): Collector | undefined {
     const [{ merges = false, limit, hashesMax } = {}] = this.#shuffles;
     const takesPairs = !merges && limit === undefined && hashesMax === undefined;
@@ -100,7 +103,7 @@ export class Exchanges {
     return this.#collectors.reduce((total, { spilledBytes }) => total + spilledBytes, 0);
   }
 
-  /** Passes on what is held in front of the collectors. To be called before `finish`. */
+  /** Flushes the tables in front of the collectors. Call it before `finish`. */
   flush(): void {
     for (const table of this.#tables) table.flush();
   }
@@ -167,7 +170,7 @@ export class Exchanges {
   }
 }
 
-/** Has each pair counted: a one takes the place of its value, which is looked at only to refuse what cannot be a value. */
+/** Counts pairs by replacing each value with 1. The value is only checked for being valid. */
 class Counted {
   readonly #collector: Collector;
   readonly #values: ValueEncoder = new ValueEncoder();
@@ -181,7 +184,7 @@ class Counted {
     this.#collector.emit(key, 1);
   }
 
-  /** As the collector does for any pair: of two that cannot be, the key is blamed. */
+  /** If both the key and the value are invalid, the key is blamed, as the collector does. */
   #refuse(key: unknown, value: unknown): void {
     try {
       this.#values.encode(value);

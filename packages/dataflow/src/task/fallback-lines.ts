@@ -1,17 +1,18 @@
 /**
- * How many lines are read without kernels when a kernel has stopped at one that it cannot read.
+ * Decides how many lines the fallback reads after a kernel has stopped at a line that it cannot read.
  *
- * Intuition: changing over costs about as much as reading a few lines. Where kernels hardly get any further in between, each time twice as
- * many lines are left out, until nearly all of such a file is read as if there were no kernels.
+ * Switching costs about as much as reading a few lines. While the kernel makes little progress between stops,
+ * the fallback gets twice as many lines each time. So it reads nearly all of a file that does not suit the
+ * kernel.
  */
 const linesMax = 512;
-/** Kernels that read so many records between two of those lines are worth it. */
+/** A kernel pays off if it reads this many records between two stops. */
 const recordsMin = 8;
 
 export class FallbackLines {
   #count = 1;
 
-  /** For the line that a kernel stopped at after reading so many records. */
+  /** Returns the fallback's number of lines, given how many records the kernel read before it stopped. */
   next(records: number): number {
     this.#count = records < recordsMin ? Math.min(this.#count * 2, linesMax) : 1;
     return this.#count;

@@ -43,7 +43,7 @@ export class JoinFeed extends PartitionFeed {
     });
   }
 
-  /** Where bad records are skipped, each joined row is one. */
+  /** If bad records are skipped, each joined row counts as a record. */
   #tried(take: TakeJoined): TakeJoined {
     const { tried } = this;
     return tried === undefined ? take : (key, pair) => tried.row(() => take(key, pair));

@@ -1,4 +1,4 @@
-/** Some of the keys that a task emits, from which the ranges of a total order are cut. */
+/** Samples the keys that a task emits, to choose the ranges of a total order. */
 
 import { packKeys } from "@fanfold/placement";
 import { KeyEncoder } from "../codec/key-encoder.js";
@@ -18,9 +18,9 @@ export class KeySample {
   readonly #options: KeySampleOptions;
   readonly #encoder: KeyEncoder = new KeyEncoder();
   readonly #keysMax: number;
-  /** A character a byte: strings like these are sorted as their bytes, and many times as fast. */
+  /** One character per byte. Such strings sort like their bytes, and many times as fast. */
   #keys: string[] = [];
-  /** One emitted key in so many is kept; doubles whenever there are too many. */
+  /** One in this many keys is kept. It doubles whenever there are too many. */
   #interval = 1;
   #seen = 0;
 

@@ -1,6 +1,6 @@
 /**
- * Chooses how `map` gets a job's records: as the bytes of the input, where a kernel can do what a built-in mapper does, or one by
- * one. Where the job keeps a kernel from it, the reason is known too.
+ * Chooses how a job's records are mapped: by a kernel on the input's bytes, if it can replace a built-in
+ * mapper, or one by one. If something in the job prevents the kernel's path, it reports what.
  */
 import {
   type CsvReaderSpec,
@@ -38,7 +38,7 @@ export type KernelPath =
   /** Records of one size are copied whole. */
   | { readonly kind: "fixedRecords" };
 
-/** What keeps a job from a faster path, which it would take without. */
+/** Something in a job that prevents a faster path. */
 export type Obstacle =
   /** `map` is a function of the job. */
   | "map"

@@ -1,6 +1,6 @@
 /**
- * The tasks of a plan one after the other in this process. Nothing of a cluster takes part, so this is what a cluster's
- * answer is compared with, and what replays, laws and single steps run by.
+ * Runs the tasks of a plan sequentially in this process, without any cluster code. It is the reference for a
+ * cluster's results, and also runs replays, law checks and single steps.
  */
 import {
   errorOfStage,
@@ -36,22 +36,22 @@ export interface PlannedJob {
   readonly splits: readonly Split[];
   /** 0 for a job without `reduce`. */
   readonly partitions: number;
-  /** Of a total order, when they are known: no sample is taken. */
+  /** The range boundaries of a total order, if they are known. No sample is taken then. */
   readonly boundaries?: readonly Uint8Array[] | undefined;
   readonly code: Compiled;
-  /** By stage: how many tasks read each partition, where it is not one for all. */
+  /** By stage: how many tasks read each partition, if some partitions are split. */
   readonly pieces?: ReadonlyMap<number, readonly number[]> | undefined;
-  /** Whoever runs it changes to `Plan.fallback` when a task asks for that. */
+  /** The caller changes to `Plan.fallback` when a task asks for that. */
   readonly canFallBack?: boolean | undefined;
 }
 
-/** What tasks run with. */
+/** The environment of the tasks. */
 export interface PlanHost {
-  /** Options of an attempt, whose folders exist and are its own. */
+  /** Returns the settings of an attempt, with existing folders of its own. */
   attempt(stage: Stage, task: number): AttemptSettings;
-  /** `split`: which one the task reads, if it does. */
+  /** `split` is the index of the split that the task reads, if any. */
   ports(task: TaskOptions, stage: Stage, split: number | undefined): AttemptPorts;
-  /** In which order the tasks of a stage run; default by number. */
+  /** Returns the order in which a stage's tasks run. Default: by number. */
   order?(tasks: readonly number[]): readonly number[];
   onOutcome?(stage: Stage, task: number, outcome: TaskOutcome): void;
   /** Called once with each warning of the job. Default: it is printed. */
@@ -64,9 +64,9 @@ export class PlanRun {
   readonly #planned: PlannedInput;
   /** Paths by task, of the stages that are done. */
   readonly #segments = new Map<number, readonly string[]>();
-  /** By the stage that cuts its keys there. */
+  /** By the stage that partitions its keys at them. */
   readonly #boundaries = new Map<number, readonly Uint8Array[]>();
-  /** Stages after which their loop has no further round, and those of such rounds. */
+  /** The stages that have ended their loop, and the stages of the skipped rounds. */
   readonly #ended = new Set<number>();
   readonly #skipped = new Set<number>();
   readonly #observed: ObservedStage[] = [];
@@ -178,7 +178,7 @@ export class PlanRun {
     return this.#job.boundaries ?? this.#boundaries.get(id);
   }
 
-  /** What a task of this partition reads of earlier stages. */
+  /** Returns the slices of earlier stages that the task of this partition reads. */
   #slicesOf({ from }: StageRead, partition: number): readonly SegmentSlice[] {
     const place = from.findLast(({ stage }) => this.#segments.has(stage));
     if (place === undefined)
@@ -209,7 +209,7 @@ export function plannedTaskOf(
   });
 }
 
-/** What a task gets of another one's segment; `index` counts the partitions of all its exchanges. */
+/** Returns one partition of a segment. `index` counts the partitions of all its exchanges. */
 export function sliceOf(path: string, index: number, order: number): SegmentSlice {
   const { offset, bytes } = readSegmentIndex(path).partition(index);
   return { path, start: offset, end: offset + bytes, order };

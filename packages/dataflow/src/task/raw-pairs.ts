@@ -1,6 +1,6 @@
 /**
- * Tells what an encoded key or value looks like as text or bytes, without decoding it: for reducers that pass pairs on.
- * Whatever is not certain from the bytes alone is left to be decoded.
+ * Shows an encoded key and value as text or bytes without decoding them, for reducers that pass pairs on. A
+ * pair whose bytes are ambiguous must be decoded.
  */
 import { tagBytes, tagNull, tagString } from "../codec/key-tags.js";
 import {
@@ -16,9 +16,9 @@ import {
 import type { RawKind, RawPair } from "../ports.js";
 import type { RecordView } from "../segment/record-view.js";
 
-/** Begins every lone surrogate of WTF-8, and some characters that are none. */
+/** The first byte of every lone surrogate in WTF-8, and of some valid characters. */
 const surrogateLead = 0xed;
-/** Class, in `viewClasses`, of plain bytes. */
+/** The index of plain bytes in `viewClasses`. */
 const plainBytes = 0;
 
 export class RawPairView implements RawPair {
@@ -30,7 +30,7 @@ export class RawPairView implements RawPair {
   valueStart = 0;
   valueEnd = 0;
 
-  /** Looks at the record at hand; false when its key or value is neither text nor bytes for certain. */
+  /** Shows the current record. Returns false unless its key and value are certainly text or bytes. */
   show(view: RecordView): boolean {
     this.bytes = view.bytes;
     return this.#showKey(view) && this.#showValue(view);
@@ -66,7 +66,7 @@ export class RawPairView implements RawPair {
     if (head >= valueShortString && head <= valueShortString + shortStringMax) {
       this.valueKind = "text";
       this.valueStart = valueStart + 1;
-      // Latin-1: beyond ASCII it is not the same as UTF-8.
+      // Latin-1 equals UTF-8 only for ASCII.
       for (let i = valueStart + 1; i < valueEnd; i++) if (bytes[i]! > 0x7f) return false;
       return true;
     }

@@ -1,10 +1,14 @@
-/** Decides whether a record that has failed gets another try before it is skipped. A busy service does not make a record bad. */
+/**
+ * Decides whether a failed record is retried before it is skipped. A busy service does not make a record bad.
+ */
 import { setTimeout as pause } from "node:timers/promises";
 import type { FanfoldError } from "@fanfold/job";
 import { backoffAfter } from "../calls/retry-delay.js";
 
 const retriesMax = 3;
-/** After this many records for which retries were in vain, with no success between them, the errors only look transient. */
+/**
+ * If retries fail for this many records without a success between them, the errors are not really transient.
+ */
 const vainRecordsMax = 10;
 
 /** Returns whether user code has thrown an error that may be gone at the next try. */

@@ -1,4 +1,4 @@
-/** One attempt of a task, wherever it runs: in an executor, a replay, the laws, the simulation. */
+/** Runs one attempt of a task, for executors, replays, law checks and the simulation. */
 import { FanfoldError } from "@fanfold/job";
 import type {
   AttemptPorts,
@@ -23,7 +23,7 @@ export interface TaskOutcome extends Omit<ReduceAttemptResult, "metrics"> {
   readonly metrics: Partial<ReduceAttemptResult["metrics"]>;
 }
 
-/** @throws what the job's code throws, named by function and record, and what its input and output do. */
+/** @throws errors of the job's code, with the function and record, and errors of the input and output */
 export async function runTask(options: TaskOptions, ports: AttemptPorts): Promise<TaskOutcome> {
   if ("segments" in options) return runReduceAttempt(options, ports);
   try {

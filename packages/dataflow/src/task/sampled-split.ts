@@ -11,7 +11,7 @@ import type { RecordBatch } from "../ports.js";
  */
 export function glimpsesOf({ split, program, sampleRecordsMax }: SampleAttemptOptions): Split {
   const { reader } = program;
-  // Between the first bytes of its row groups there is nothing to read.
+  // A format with row groups cannot be read in small byte ranges.
   if (reader.kind !== "source" && readerFacts[reader.kind].unit === "group") return split;
   // If the size of records is known, the parts have no more records than needed.
   const wanted =

@@ -37,7 +37,7 @@ export class ShuffledSide {
         combine: combineOf(options.shuffle),
       });
       if (merge.usesKernel) return new ShuffledSide(merge, kernel);
-      // What merges without it may need all the memory that it has grown to.
+      // A merge without the kernel may need the memory that the kernel has grown to.
       if (kernel !== undefined) dropKernel(kernel);
       dropNumberers();
       return new ShuffledSide(merge, undefined);
@@ -51,7 +51,7 @@ export class ShuffledSide {
     return this.#merge.stream;
   }
 
-  /** Different keys given so far, where a kernel merges. */
+  /** The number of distinct keys so far, if a kernel merges. */
   get keys(): number {
     return this.#merge.keys;
   }

@@ -1,21 +1,21 @@
 /**
- * The bad records that an attempt skips: counted, saved to a file of its own, and limited. Only those of the winning
- * attempt come to count, as with all its output.
+ * Counts, saves and limits the bad records that an attempt skips. As with all output, only those of the
+ * winning attempt count.
  */
 import { FanfoldError, userStack } from "@fanfold/job";
 import { skipMessageMax, skipsNamedMax } from "../limits.js";
 import type { LineNumbers } from "../ports.js";
 import type { AttemptOutputs } from "./attempt-outputs.js";
 
-/** What a result says of the records that were skipped. */
+/** Summary of a task's skipped records. */
 export interface SkipSummary {
   readonly count: number;
-  /** The first few, as text for people. */
+  /** Descriptions of the first few. */
   readonly first: readonly string[];
 }
 
 export interface SkipOptions {
-  /** Records that the whole job may skip: no attempt may skip more alone. */
+  /** The limit for the whole job, which one attempt must not exceed either. */
   readonly max: number;
   readonly stage: "sample" | "map" | "reduce";
   readonly task: number;
@@ -26,15 +26,15 @@ interface FilePlace {
   readonly offset: number;
 }
 
-/** Where the record was: a place in a file, or a key of a partition. */
+/** The position of a record: an offset in a file, or a key of a partition. */
 export type SkipPlace = FilePlace | { readonly partition: number; readonly key: unknown };
 
 export class Skips {
   readonly #options: SkipOptions;
-  /** Without outputs nothing is saved or counted: for samples, whose records are read again. */
+  /** Absent for samples, whose records are read again. Nothing is saved or counted then. */
   readonly #outputs: AttemptOutputs | undefined;
   readonly #first: string[] = [];
-  /** Records of files whose lines are yet to be found. */
+  /** Records of files whose line numbers have not been looked up yet. */
   #unsaved: (FilePlace & { readonly code: string })[] = [];
   #count = 0;
 
@@ -47,7 +47,10 @@ export class Skips {
     return { count: this.#count, first: this.#first };
   }
 
-  /** Skips one record. An async step gives its name as `stage`. @throws `SKIP_LIMIT_EXCEEDED` when that is one too many for the whole job. */
+  /**
+   * Skips one record. An async step passes its name as `stage`.
+   * @throws `SKIP_LIMIT_EXCEEDED` if this exceeds the job's limit
+   */
   add(place: SkipPlace, error: FanfoldError, stage: string = this.#options.stage): void {
     if (this.#outputs === undefined) return;
     this.#count += 1;
@@ -74,7 +77,7 @@ export class Skips {
     }
   }
 
-  /** The user's own line that threw, as in a stack. */
+  /** Returns the stack frame of user code that threw. */
   #userLine(error: FanfoldError): string | undefined {
     if (error.code !== "USER_CODE_FAILED" || error.causeStack === undefined) return undefined;
     const frame = /^\s+at (.*)$/m.exec(userStack(error.causeStack));

@@ -48,7 +48,7 @@ export function taskOptionsOf(
   return { ...options, program, partition, piece, segments: inTurn(sides) };
 }
 
-/** Returns the segments of several sides as one list, in which each side comes after the one before it. */
+/** Concatenates the segments of several sides, and numbers them in that order. */
 function inTurn(sides: TaskInputs["segments"]): readonly SegmentSlice[] {
   let first = 0;
   return sides.flatMap((slices) => {

@@ -1,4 +1,6 @@
-/** Runs the groups of a reduce attempt that may skip bad records: what a bad key, or one of its rows, has done is undone. */
+/**
+ * Runs the groups of a reduce attempt that may skip bad records. The effects of a bad key or row are undone.
+ */
 import type { FanfoldError } from "@fanfold/job";
 import type { GroupStream } from "../group/group-stream.js";
 import type { Pace } from "../pace.js";
@@ -31,7 +33,10 @@ export class TriedGroups {
     this.#parts = parts;
   }
 
-  /** Calls `step` for each group. @throws what is not the fault of a key; `SKIP_LIMIT_EXCEEDED` */
+  /**
+   * Calls `step` for each group.
+   * @throws errors that no key is to blame for; `SKIP_LIMIT_EXCEEDED`
+   */
   async all(step: () => PromiseLike<unknown> | undefined): Promise<void> {
     const { trial, guard, pace, groups } = this.#parts;
     while (groups.nextGroup()) {
@@ -49,7 +54,7 @@ export class TriedGroups {
     }
   }
 
-  /** Does what follows from one row of a key, where each row stands for itself. The other rows of the key stay. */
+  /** Processes one row of a key as a record of its own. Skipping it does not affect the key's other rows. */
   row(take: () => void): void {
     const { trial, guard } = this.#parts;
     try {
