@@ -1,6 +1,9 @@
-/** Byte strings, eight or sixteen bytes at a time. What is read or written may end up to fifteen bytes behind a string. */
+/**
+ * Operations on byte strings, eight or sixteen bytes at a time. They may read or write up to fifteen bytes
+ * past the end of a string.
+ */
 
-/** From here on the platform's own copy is worth its call. */
+/** From this length on, `memory.copy` is faster despite its call. */
 const longCopy: u32 = 512;
 
 /** Copies `length` bytes, and up to fifteen more. */
@@ -18,7 +21,7 @@ export function copyLoosely(target: usize, source: usize, length: u32): void {
   for (let i: u32 = 0; i < length; i += 16) v128.store(target + i, v128.load(source + i));
 }
 
-/** How many bytes two strings share in front, at most `most`. */
+/** Returns the length of the common prefix of two strings, up to `most`. */
 export function commonLength(a: usize, b: usize, most: u32): u32 {
   let i: u32 = 0;
   while (i + 8 <= most) {
@@ -30,7 +33,10 @@ export function commonLength(a: usize, b: usize, most: u32): u32 {
   return i;
 }
 
-/** Less than, equal to or greater than zero, as the first string comes before, with or after the second. */
+/**
+ * Returns a negative number, zero or a positive number if the first string sorts before, with or after the
+ * second.
+ */
 export function compareBytes(a: usize, aLength: u32, b: usize, bLength: u32): i32 {
   const most = min<u32>(aLength, bLength);
   const shared = commonLength(a, b, most);
@@ -38,7 +44,7 @@ export function compareBytes(a: usize, aLength: u32, b: usize, bLength: u32): i3
   return (load<u8>(a + shared) as i32) - (load<u8>(b + shared) as i32);
 }
 
-/** The first eight bytes as a number that sorts like them; zeros after the end. */
+/** Returns the first eight bytes, zero-padded, as a number that sorts like them. */
 // @ts-ignore: decorator
 @inline
 export function prefixOf(at: usize, length: u32): u64 {
@@ -47,7 +53,10 @@ export function prefixOf(at: usize, length: u32): u64 {
   return length == 0 ? 0 : bytes & ~(u64.MAX_VALUE >> ((length as u64) << 3));
 }
 
-/** What sixteen bytes are compared with: V8 makes a constant anew at each use, but keeps what was loaded. */
+/**
+ * Vectors for comparisons. They are loaded from memory, because V8 rebuilds a constant at each use, but keeps
+ * a loaded value.
+ */
 export const quotes: usize = memory.data<u64>([0x2222222222222222, 0x2222222222222222], 16);
 export const backslashes: usize = memory.data<u64>([0x5c5c5c5c5c5c5c5c, 0x5c5c5c5c5c5c5c5c], 16);
 export const controls: usize = memory.data<u64>([0x1f1f1f1f1f1f1f1f, 0x1f1f1f1f1f1f1f1f], 16);

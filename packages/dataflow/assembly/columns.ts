@@ -1,7 +1,7 @@
 /**
- * The columns that scanners fill, one per declared field, and the keys that are made of them. A column has eight bytes per
- * record: of a string where it starts and how long it is (a missing one starts at 0); of a number the double (a missing
- * one is NaN); of a boolean 0 or 1; of a bigint the whole number (a missing one is the least there is).
+ * The columns that scanners fill, one per declared field, and the encoding of keys from them. A column has
+ * eight bytes per record. A string is its address and length (address 0 if missing), a number is a double
+ * (NaN if missing), a boolean is 0 or 1, and a bigint is an `i64` (the minimum if missing).
  */
 
 export const typeString: u32 = 0;
@@ -10,7 +10,7 @@ export const typeNumber: u32 = 2;
 export const typeBoolean: u32 = 3;
 export const typeBigint: u32 = 4;
 
-/** The declared fields: name's place, its length, type, whether it may be missing. */
+/** For each declared field: the address and length of its name, its type, and whether it is optional. */
 export let fieldsAt: usize = 0;
 export let fieldCount: u32 = 0;
 let columnsAt: usize = 0;
@@ -49,7 +49,7 @@ export function putMissing(field: u32, record: u32): void {
   else store<f64>(cell, NaN);
 }
 
-/** Writes a number as a field of its type; false when it is not of it. */
+/** Stores a number in a field's column. Returns false if it does not fit the field's type. */
 // @ts-ignore: decorator
 @inline
 export function putNumber(field: u32, record: u32, value: f64): bool {
@@ -66,7 +66,7 @@ export function putNumber(field: u32, record: u32, value: f64): bool {
   return true;
 }
 
-/** Keys are put together here; longer ones are the caller's. */
+/** The scratch space for encoding a key. Longer keys are left to the caller. */
 export let keyAt: usize = 0;
 let keyEnd: usize = 0;
 let keyFields: usize = 0;
@@ -74,7 +74,10 @@ export let keyFieldCount: u32 = 0;
 export let isTuple: bool = false;
 export let valueField: i32 = -1;
 
-/** What the key is made of: numbers of fields at `fields`. `value` is the value's field, or -1 for 1. */
+/**
+ * Selects the key's fields, whose numbers are at `fields`. `value` is the value's field, or -1 for the
+ * constant 1.
+ */
 export function useKey(scratch: usize, scratchEnd: usize, fields: usize, count: u32, tuple: bool, value: i32): void {
   keyAt = scratch;
   keyEnd = scratchEnd;
@@ -156,7 +159,10 @@ function writeDouble(value: f64, at: usize): usize {
   return at + 9;
 }
 
-/** Big-endian, the sign flipped, all bits of negatives: as `key-encoder.ts` does. */
+/**
+ * Encodes a number as `key-encoder.ts` does: big-endian, with the sign bit flipped, or all bits if it is
+ * negative.
+ */
 // @ts-ignore: decorator
 @inline
 export function sortedBits(value: f64): u64 {

@@ -1,4 +1,4 @@
-/** The fields of delimited lines as most are: short, and each about as long as in the line before. */
+/** The fast path for fields of delimited lines. Most are short, and about as long as in the previous line. */
 import { feeds, nines, quotes, zeros } from "./bytes";
 import {
   cellAt,
@@ -18,7 +18,7 @@ import { stepTo, trustLength } from "./steps";
 const quote: u32 = 34;
 
 /**
- * What is known of each field of a line:
+ * The state of each field of a line, by byte offset:
  *
  *     0    the type of its column, or -1 where it is not wanted
  *     4    where its column begins
@@ -33,22 +33,25 @@ let columnsOfFields: usize = 0;
 const delimiters: usize = memory.data(16, 16);
 /** Whether there may be quoted fields. */
 let hasQuoted: bool = false;
-/** What ends the search for a closing quote, sixteen times: a line feed where no field may hold one, else the quote itself. */
+/**
+ * The byte that also ends the search for a closing quote, sixteen times: a line feed if fields cannot contain
+ * one, otherwise the quote.
+ */
 const quotedEnds: usize = memory.data(16, 16);
 
-/** What is before the decimals of a number. */
+/** The decimal separator. */
 let decimalSign: u32 = 46;
-/** With so many decimals, a number may be one of thousands; 0: none may. */
+/** A number with this many decimals is ambiguous, because its point may separate thousands. 0: none is. */
 let openDecimals: u32 = 0;
 /** With a decimal comma: a bit, counted modulo 32, for each column in which a point may still be a decimal one. */
 let openColumns: u32 = 0;
-/** What stands for a missing value: the length of each text, and its bytes. */
+/** The texts that mean a missing value: the length of each, followed by its bytes. */
 let nullsAt: usize = 0;
 let nullCount: u32 = 0;
-/** A string that may be one of those. */
+/** The type of a string field that may hold one of those texts. */
 const typeNullable: i32 = 8;
 
-/** How cells are written. With a comma before decimals, points may set thousands apart. */
+/** Sets the notation of cells. With a decimal comma, points may separate thousands. */
 export function useCells(sign: u32, open: u32, columns: u32, nulls: usize, count: u32): void {
   decimalSign = sign;
   openDecimals = open;
@@ -57,7 +60,9 @@ export function useCells(sign: u32, open: u32, columns: u32, nulls: usize, count
   nullCount = count;
 }
 
-/** Before lines are read, whose fields go to `columns` by their numbers, or to none. Of each, 16 bytes are kept at `known`. */
+/**
+ * Prepares a scan. `columns` maps field numbers to columns. `known` has room for 16 bytes of state per field.
+ */
 export function beginFields(
   known: usize,
   columns: usize,
@@ -85,7 +90,9 @@ export function beginFields(
 export let fieldsRead: u32 = 0;
 export let hasLineEnded: bool = false;
 
-/** Reads the first fields of the line at `at`, for as long as they are as most are. Returns where the next one begins, or the next line. */
+/**
+ * Reads fields of the line at `at` while the fast path applies. Returns the start of the next field or line.
+ */
 export function readUsual(at: usize, record: u32): usize {
   const end = knownEnd;
   const quote16 = v128.load(quotes);
@@ -141,12 +148,12 @@ export function readUsual(at: usize, record: u32): usize {
   return p;
 }
 
-/** Where the line begins that `readPlainLines` has not read. */
+/** The start of the first line that `readPlainLines` did not read. */
 export let plainEnd: usize = 0;
 
 /**
- * Reads lines of exactly the known fields, all short and without quotes, as records from `first` to before `most`; returns the number
- * of the next record. It calls nothing, so that all it needs stays in registers.
+ * Reads lines that have exactly the known fields, all short and unquoted, into the records `[first, most)`.
+ * Returns the number of the next record. It makes no calls, so its state stays in registers.
  */
 export function readPlainLines(from: usize, to: usize, starts: usize, first: u32, most: u32): u32 {
   const known = knownAt;
@@ -186,7 +193,7 @@ export function readPlainLines(from: usize, to: usize, starts: usize, first: u32
   return record;
 }
 
-/** How many bytes there are before the first of either kind: 32 where it may be further on. */
+/** Returns the distance to the first occurrence of either byte, or 32 if it is further. */
 // @ts-ignore: decorator
 @inline
 function lengthBefore(at: usize, one16: v128, other16: v128): u32 {
@@ -196,7 +203,10 @@ function lengthBefore(at: usize, one16: v128, other16: v128): u32 {
   return ctz<u32>(lows | (i8x16.bitmask(v128.or(i8x16.eq(high, one16), i8x16.eq(high, other16))) << 16));
 }
 
-/** Reads a number of a minus, up to eight digits, a point and six more; false for any other. */
+/**
+ * Reads a number with an optional minus, up to eight digits, and up to six decimals. Returns false for any
+ * other.
+ */
 // @ts-ignore: decorator
 @inline
 function readDecimal(start: usize, bytes: u32, type: i32, cell: usize, zero16: v128, nine16: v128): bool {
@@ -229,7 +239,7 @@ function readDecimal(start: usize, bytes: u32, type: i32, cell: usize, zero16: v
   return true;
 }
 
-/** Writes what a field holds, escapes replaced, to its column; false when it is not of its type. */
+/** Stores an unescaped field in its column. Returns false if it does not fit the column's type. */
 export function putCell(start: usize, end: usize, field: u32, record: u32): bool {
   let column = load<i32>(columnsOfFields + ((field as usize) << 2));
   if (column < 0) return true;
@@ -268,7 +278,7 @@ export function putCell(start: usize, end: usize, field: u32, record: u32): bool
     // Infinity is not a number that can be written in a cell.
     return readNumber(first, false) == last && isFinite(numberRead) && putNumber(column as u32, record, numberRead);
   }
-  // In any case: this bit tells small letters from capital ones.
+  // Case-insensitive: this bit converts letters to lower case.
   const word = load<u32>(first) | 0x20202020;
   if (last - first == 1) {
     const letter = word & 0xff;
@@ -293,17 +303,20 @@ function isNull(start: usize, end: usize): bool {
   return false;
 }
 
-/** False where a value may not be missing. */
+/** Returns false if the field is required. */
 function putNull(column: u32, record: u32): bool {
   if (isOptional(column)) putMissing(column, record);
   return isOptional(column);
 }
 
-/** A number without points between thousands, and with one before its decimals; some zeros behind it. */
+/**
+ * Scratch space for a number in plain notation, with a decimal point and no thousands separators, followed by
+ * some zeros.
+ */
 const plain: usize = memory.data(64, 8);
 const plainMax: usize = 48;
 
-/** Writes a number that has a comma before its decimals, and returns its end; 0 for what is none. */
+/** Converts a number with a decimal comma to plain notation, and returns its end; 0 if it is not a number. */
 function writePlain(first: usize, last: usize, isOpen: bool): usize {
   if (last - first > plainMax) return 0;
   let to = plain;
@@ -322,7 +335,7 @@ function writePlain(first: usize, last: usize, isOpen: bool): usize {
     }
     if (byte - 48 < 10) digits += 1;
     else if (p != first || (byte != 45 && byte != 43)) {
-      // Behind an exponent, there are no thousands.
+      // An exponent has no thousands separators.
       if (hasGroups) return 0;
       digits = plainMax as u32;
     }

@@ -1,6 +1,7 @@
 /**
- * Lines of delimited fields, and rows of CSV: the wanted ones go to their columns. What is malformed, or goes on behind the text, is
- * left to the caller, who puts a line feed and some zeros there. Doubled quotes are replaced where they stand.
+ * Scans delimited lines and CSV rows into columns. A line that is malformed, or continues past the text, is
+ * left to the caller. The caller puts a line feed and some zeros after the text. Doubled quotes are unescaped
+ * in place.
  */
 import { beginFields, fieldsRead, hasLineEnded, plainEnd, putCell, readPlainLines, readUsual } from "./delimited-fields";
 import { firstNamed, nameCount } from "./header-names";
@@ -17,11 +18,14 @@ export function delimitedNeedsFallback(): bool {
   return needsFallback;
 }
 
-/** Fields beyond are not looked at. */
+/** Later fields are ignored. */
 let fieldsLookedAt: u32 = 0;
-/** A row of CSV may have so many fields. 0: lines of any number, of which none wanted may be missing. */
+/**
+ * The maximum number of fields in a CSV row. With 0, a line may have any number, but must have all declared
+ * fields.
+ */
 let rowFields: u32 = 0;
-/** A row has so many at least; missing ones are empty. */
+/** The minimum number of fields in a row. Missing fields are empty. */
 let rowFieldsMin: u32 = 0;
 let delimiter: u32 = 9;
 /** A line feed where quoted fields may hold none, else the quote. */
@@ -44,7 +48,7 @@ export function useDelimited(
   beginFields(known, columns, fields, byte, row > 0, quotedEndByte);
 }
 
-/** What lines begin with that are not rows, if any do. */
+/** The prefix of comment lines, if any. */
 let commentAt: usize = 0;
 let commentLength: u32 = 0;
 
@@ -53,10 +57,10 @@ export function useComments(at: usize, length: u32): void {
   commentLength = length;
 }
 
-/** After so many lines of a scan that are not plain, the rest are taken to be like them. */
+/** After this many lines that are not plain, the scan stops trying `readPlainLines`. */
 const plainTries: u32 = 16;
 
-/** Reads lines of `[from, to)`, at most `most`; where each starts goes to `starts`. Returns how many. */
+/** Scans at most `most` lines of `[from, to)`, and returns their number. Their addresses go to `starts`. */
 export function scanDelimited(from: usize, to: usize, starts: usize, most: u32): u32 {
   let p = from;
   let records: u32 = 0;
@@ -77,7 +81,7 @@ export function scanDelimited(from: usize, to: usize, starts: usize, most: u32):
     }
     const first = load<u8>(p) as u32;
     if (rowFields > 0 && (first <= 32 || first == delimiter)) {
-      // The line feed behind the text is not one of its own.
+      // The line feed after the text is the caller's.
       if (first == 10 || (load<u16>(p) == 0x0a0d && p + 1 < to)) {
         p += first == 10 ? 1 : 2;
         continue;
@@ -129,7 +133,7 @@ function readLine(at: usize, to: usize, record: u32): usize {
       end = isWanted || isCsv ? fieldEnd(p) : lineEnd(p);
       valueEnd = end;
       if (load<u8>(end) == 10 && end > p && load<u8>(end - 1) == 13) {
-        // Without a line feed of its own behind it, a return is data.
+        // A carriage return is data unless the text's own line feed follows it.
         if (end >= to) return 0;
         valueEnd -= 1;
       }
@@ -149,10 +153,16 @@ function readLine(at: usize, to: usize, record: u32): usize {
 }
 
 const quote: u32 = 34;
-/** Where the text of the quoted field last read ends: before its closing quote, if it had quotes in it. */
+/**
+ * The end of the last quoted field's unescaped text. It lies before the closing quote if the field had
+ * doubled quotes.
+ */
 let quotedTextEnd: usize = 0;
 
-/** The delimiter or line feed behind the quoted field whose text starts at `at`; 0 when there is none, or something else before it. */
+/**
+ * Returns the address of the delimiter or line feed after the quoted field whose text starts at `at`; 0 if
+ * something else follows it.
+ */
 function quotedEnd(at: usize, to: usize): usize {
   let p = nextQuote(at, to);
   if (p < to && load<u8>(p) != quote) return 0;
@@ -160,7 +170,7 @@ function quotedEnd(at: usize, to: usize): usize {
   while (p < to && load<u8>(p, 1) == quote) {
     const next = nextQuote(p + 2, to);
     if (next >= to || load<u8>(next) != quote) return 0;
-    // One of the two, and what is before the next.
+    // Keep one of the two quotes, and the text up to the next one.
     const length = next - p - 1;
     memory.copy(quotedTextEnd, p + 1, length);
     quotedTextEnd += length;
@@ -172,7 +182,9 @@ function quotedEnd(at: usize, to: usize): usize {
   return load<u8>(p) == delimiter || load<u8>(p) == 10 ? p : 0;
 }
 
-/** Where the next quote is, or a line feed that may not be before it, or anything from `to` on. */
+/**
+ * Returns the address of the next quote or forbidden line feed, or an address from `to` on if there is none.
+ */
 // @ts-ignore: decorator
 @inline
 function nextQuote(at: usize, to: usize): usize {

@@ -1,9 +1,9 @@
 /**
- * The entries of the table in the order of their partitions and keys, and what they look like in the blocks of a segment.
+ * Sorts the table's entries by partition and key, and writes them as the blocks of a segment.
  *
- * An item is 16 bytes: eight bytes of the key, as a number that sorts like them, the entry's number, and its partition. Items are
- * dealt out by one digit after the other, the last first, which keeps equal ones in order; those that are equal in all of
- * it are then merged by their whole keys.
+ * An item is 16 bytes: eight bytes of the key as a number that sorts like them, the entry's number, and its
+ * partition. Items are sorted by a stable LSD radix sort. Those with equal prefixes are then sorted by their
+ * whole keys.
  */
 import { compareBytes } from "./bytes";
 import { countAt, entryAt, hashOfBytes, keyAtOf, keyLengthOf, lowAt } from "./table";
@@ -12,10 +12,10 @@ const itemBytes: usize = 16;
 const digitBits: u32 = 11;
 const digitMask: u64 = 0x7ff;
 const digits: u32 = 6;
-/** Longer runs of equal prefixes are merged, shorter ones inserted one by one. */
+/** Runs of equal prefixes up to this length use insertion sort, and longer ones merge sort. */
 const insertedMax: u32 = 12;
 
-/** Counts of the six digits, and behind them those of the partitions. */
+/** The counts of the six digits, followed by those of the partitions. */
 let countersAt: usize = 0;
 let partitionCount: u32 = 1;
 let itemCount: u32 = 0;
@@ -25,7 +25,7 @@ export function sortedCount(): u32 {
   return itemCount;
 }
 
-/** Bytes that all keys begin with. */
+/** Returns the length of the prefix that all keys share. */
 function commonPrefix(count: u32): u32 {
   const first = entryAt(0);
   const firstKey = keyAtOf(first);
@@ -41,20 +41,21 @@ function commonPrefix(count: u32): u32 {
   return common;
 }
 
-/** The eight bytes from `skip` on, zeros behind the end. */
+/** Returns the eight bytes from `skip` on, zero-padded. */
 // @ts-ignore: decorator
 @inline
 function prefixOf(key: usize, length: u32, skip: u32): u64 {
   const left = length - skip;
-  // Entries and arena have bytes behind them that may be read.
+  // The bytes after the entries and the arena may be read.
   const bytes = left == 0 ? 0 : bswap<u64>(load<u64>(key + skip));
   return left >= 8 ? bytes : left == 0 ? 0 : bytes & ~((~(0 as u64)) >> ((left << 3) as u64));
 }
 
 /**
- * Sorts the first `count` entries: fills `items` or `other`, each of which has room for them, and returns which.
- * The partition is the hash's of `partitions`, or was written into the entries by the caller. With `leavesOut`, entries whose
- * sum is zero are left out; `sortedCount` tells how many there were.
+ * Sorts the first `count` entries into `items` or `other`, and returns the one that has the result. Both must
+ * have room for all entries. With `isHashed`, an entry's partition comes from its hash; otherwise the caller
+ * has stored it in the entry. With `leavesOut`, entries whose sum is zero are dropped, and `sortedCount`
+ * returns how many remain.
  */
 export function sortEntries(
   items: usize,
@@ -200,7 +201,7 @@ function insertAll(items: usize, count: u32): void {
   }
 }
 
-/** Bottom-up: runs of two, four, and so on, from one place to the other. */
+/** A bottom-up merge sort that alternates between the two arrays. */
 function mergeSort(items: usize, other: usize, count: u32): void {
   let from = items;
   let to = other;
@@ -243,12 +244,12 @@ export function entryOfItem(items: usize, index: u32): usize {
   return entryAt(load<u32>(items + (index as usize) * itemBytes, 8));
 }
 
-/** Items whose entries are touched at a time, before they are used. */
+/** How many entries are prefetched at a time. */
 const touchedAtOnce: u32 = 64;
-/** Kept, so that the loads are not left out. */
+/** Stored so that the compiler does not remove the loads. */
 let touched: f64 = 0;
 
-/** In key order each entry is a cache miss: here the processor waits for those of the next items together. */
+/** In key order each entry is a cache miss. Prefetching lets the CPU wait for many at once. */
 // @ts-ignore: decorator
 @inline
 export function touchSome(items: usize, index: u32, count: u32): void {
@@ -259,7 +260,7 @@ export function touchSome(items: usize, index: u32, count: u32): void {
   touched = sum;
 }
 
-/** What the last block was made of: its first item not in it, and how many bytes it has. */
+/** The index of the first item that is not in the last block. */
 let blockStop: u32 = 0;
 
 export function blockEnd(): u32 {
@@ -272,9 +273,9 @@ export function itemPartition(items: usize, index: u32): u32 {
 }
 
 /**
- * Writes the payload of a segment's block (`segment-format.ts`) to `out`: items from `from` on, all of one partition, until
- * `bytesMost` are passed, counted as `BlockBuilder` does. Keys, values and their lengths are gathered at `keys`, `values` and
- * `lengths` first. Returns where it ends.
+ * Writes the payload of a segment's block (`segment-format.ts`) to `out`, and returns its end. It takes items
+ * of one partition, from `from` on, until they reach `bytesMost` as `BlockBuilder` counts. `keys`, `values`
+ * and `lengths` are scratch space.
  */
 export function writeBlock(
   items: usize,
@@ -338,7 +339,7 @@ function widthOf(least: u32, most: u32): u32 {
   return most < 0x100 ? 1 : most < 0x10000 ? 2 : 4;
 }
 
-/** Every other word from `from` to `to`, in `width` bytes each. */
+/** Writes every second word from `from` to `to`, in `width` bytes each. */
 function writeLengths(at: usize, from: usize, to: usize, width: u32): usize {
   let end = at;
   if (width == 0) return end;

@@ -1,6 +1,6 @@
 /**
- * Folds the records of a segment's block into the table: what a reducer by a built-in aggregator does to numbers. Sources are
- * folded one after the other, so that the values of a key come in the order in which a merge would have given them.
+ * Folds the records of a segment's block into the table, as a built-in aggregator reduces numbers. Sources
+ * are folded one after the other, so the values of a key arrive in the same order as in a merge.
  */
 import { addTo } from "./sums";
 import {
@@ -28,7 +28,7 @@ const foldCount: u32 = 3;
 const foldMean: u32 = 4;
 const foldAll: u32 = 5;
 
-/** What `foldBlock` says. */
+/** The results of `foldBlock`. */
 const isDone: u32 = 0;
 const isFull: u32 = 1;
 const needsFallback: u32 = 2;
@@ -54,9 +54,9 @@ function lengthsOf(column: usize, records: u32, width: u32, common: u32): u64 {
 }
 
 /**
- * Folds the payload in `[at, end)`, of so many records: 0 sums, 1 keeps the least value, 2 the greatest, 3 counts, 4 adds up counts,
- * with which values begin, and sums what is behind them. Returns 0; 1 when the table has no room for all of them, 2 when there is a
- * value that is no number: then what was folded is of no use.
+ * Folds the payload in `[at, end)`. `fold`: 0 sum, 1 min, 2 max, 3 count, 4 mean, whose values are a count
+ * followed by a sum. Returns `isDone`, `isFull` if the table ran out of room, or `needsFallback` if a value
+ * is not a number. In the last two cases the table's content is useless.
  */
 export function foldBlock(at: usize, end: usize, records: u32, fold: u32): u32 {
   const keyWidth = load<u8>(at) as u32;
@@ -122,7 +122,7 @@ function foldGathered(n: u32, fold: u32): bool {
   return true;
 }
 
-/** Folds a batch that there was room for when it was begun. */
+/** Folds a batch for which the table had room when it began. */
 function foldBegun(n: u32, fold: u32): void {
   resolve(n);
   for (let i: u32 = 0; i < n; i++) {
@@ -207,8 +207,8 @@ export function addNumbered(numbers: usize, values: usize, n: u32): void {
 }
 
 /**
- * Adds the sums of the `n` entries at `at`, which are of another table, to the entries of the same keys, but for zeros. Stops before a
- * long key, and when there is no room; returns how many were done.
+ * Adds the non-zero sums of another table's `n` entries at `at` to the entries with the same keys. Stops at a
+ * long key, or when the table is full. Returns how many it has done.
  */
 export function addEntries(at: usize, n: u32): u32 {
   let done: u32 = 0;
@@ -234,8 +234,9 @@ export function addEntries(at: usize, n: u32): u32 {
 }
 
 /**
- * Folds the `n` doubles at `numbers` into the entries of keys that lie one behind the other at `keys`, their lengths, less than 256, at
- * `lengths`. Stops when there is no room, and returns how many were done. Reads 16 bytes at each key.
+ * Folds the `n` doubles at `numbers` into the entries of the contiguous keys at `keys`, whose one-byte
+ * lengths are at `lengths`. Stops when the table is full, and returns how many it has done. Reads 16 bytes at
+ * each key.
  */
 export function foldKeys(keys: usize, lengths: usize, numbers: usize, n: u32, fold: u32): u32 {
   let key = keys;

@@ -1,6 +1,6 @@
 /**
- * Gathers records, given by their places, into what is written: the columns of a segment's block, or the records or lines of
- * an output. Blocks end where those of `src/block-builder.ts` end and have the same bytes.
+ * Copies records, given by their places, into the columns of a segment's block, or into the records or lines
+ * of an output. Blocks have the same boundaries and bytes as those of `src/segment/block-builder.ts`.
  */
 import { copyLoosely } from "./bytes";
 import { keyLengthOf, keyOf, placeShift, valueLengthOf, valueOf } from "./places";
@@ -8,8 +8,9 @@ import { keyLengthOf, keyOf, placeShift, valueLengthOf, valueOf } from "./places
 const headBytes: usize = 12;
 
 /**
- * A block being gathered is nine words in memory: its keys, values, lengths of keys and of values lie at the first four (there is
- * room for as many lengths as a block can have records); room for keys and for values; keys, values and records in it.
+ * The state of a block is nine words: the addresses of its keys, values, key lengths and value lengths; the
+ * capacity for keys and for values; and the key bytes, value bytes and records so far. The length arrays have
+ * room for the most records that a block can have.
  */
 const keysField: usize = 0;
 const valuesField: usize = 4;
@@ -21,7 +22,9 @@ const keysUsedField: usize = 24;
 const valuesUsedField: usize = 28;
 const recordsField: usize = 32;
 
-/** Appends records until the block has `blockBytes`; returns how many. It stops as well before one that has no room. */
+/**
+ * Appends records until the block has `blockBytes` or the next one does not fit. Returns how many it took.
+ */
 export function gather(block: usize, places: usize, count: u32, blockBytes: u32): u32 {
   const keys = load<u32>(block, keysField);
   const values = load<u32>(block, valuesField);
@@ -106,7 +109,7 @@ export function gatheredEnd(): usize {
   return outputEnd;
 }
 
-/** The tags of `src/key-tags.ts` and `src/value-tags.ts` that can be told from the bytes alone. */
+/** The tags of `src/codec/key-tags.ts` and `value-tags.ts` whose content can be written without decoding. */
 const keyNull: u32 = 0x02;
 const keyString: u32 = 0x08;
 const keyBytes: u32 = 0x09;
@@ -118,10 +121,13 @@ const valueView: u32 = 0x0e;
 const bufferClass: u32 = 0x80;
 const shortString: u32 = 0x20;
 const shortStringMax: u32 = 0x1f;
-/** Begins every lone surrogate of WTF-8, and some characters that are none. */
+/** The first byte of every lone surrogate in WTF-8, and of some valid characters. */
 const surrogateLead: u32 = 0xed;
 
-/** Bytes before the text or bytes of a key as `src/raw-pairs.ts` sees it; -1 where it must be decoded. */
+/**
+ * Returns the offset of a key's text or bytes, as `src/task/raw-pairs.ts` finds it; -1 if the key must be
+ * decoded.
+ */
 // @ts-ignore: decorator
 @inline
 function keySkip(key: usize, length: u32): i32 {
@@ -132,7 +138,7 @@ function keySkip(key: usize, length: u32): i32 {
   return 1;
 }
 
-/** The same of a value; with `isText`, of a text only. */
+/** Like `keySkip`, for a value. With `isText`, only text is accepted. */
 // @ts-ignore: decorator
 @inline
 function valueSkip(value: usize, length: u32, isText: bool): i32 {
@@ -152,8 +158,9 @@ function valueSkip(value: usize, length: u32, isText: bool): i32 {
 }
 
 /**
- * Writes records of `size` bytes, key and value without what says their types, to `[target, end)`; returns how many. It stops
- * before one that is not certain to be such a record, and where there is no more room; sixteen bytes behind are written over.
+ * Writes records of `size` bytes, each a key and a value without their tags, to `[target, end)`. Returns how
+ * many. Stops at a record that may not have this form, or when the output is full. May overwrite sixteen
+ * bytes past the end.
  */
 export function gatherFixed(places: usize, count: u32, target: usize, end: usize, size: u32): u32 {
   let at = target;
@@ -177,7 +184,7 @@ export function gatherFixed(places: usize, count: u32, target: usize, end: usize
   return i;
 }
 
-/** The same for values that are text without line ends of its own, a line each. */
+/** Like `gatherFixed`, for text values without line breaks, one per line. */
 export function gatherLines(places: usize, count: u32, target: usize, end: usize): u32 {
   let at = target;
   let i: u32 = 0;

@@ -1,7 +1,7 @@
 /**
- * The members of an object of JSON. Lines mostly have the same ones in the same order, so each is expected to be the one
- * that stood there in the line before: one comparison of the bytes from comma to value, and only where that fails is a name
- * read and looked up.
+ * Reads the members of a JSON object. Most lines have the same members in the same order, so each is
+ * predicted from the previous line. One comparison checks the bytes from the comma to the value. Only if it
+ * fails is the name parsed and looked up.
  */
 import { backslashes, controls, nines, quotes, zeros } from "./bytes";
 import { cellAt, fieldCount, fieldsAt, fieldType, typeBoolean, typeInt32, typeNumber, typeString } from "./columns";
@@ -14,7 +14,7 @@ import { loadPadded } from "./table";
 const quote: u32 = 34;
 
 /**
- * How many members are expected, and 16 bytes further on each of them:
+ * The number of predicted members, followed at offset 16 by the members. Each has, by byte offset:
  *
  *     0    its bytes, from behind the member before to its value, zero-padded
  *     32   which bits of the first sixteen count
@@ -30,13 +30,13 @@ const memberBytes: usize = 80;
 const memberTextMax: u32 = 32;
 let membersMax: u32 = 0;
 
-/** Where the layout is kept between calls: `most` members of 80 bytes behind 16 that are zero at first. */
+/** Sets the memory for the prediction: 16 bytes, initially zero, followed by `most` members of 80 bytes. */
 export function useJson(layout: usize, most: u32): void {
   layoutAt = layout;
   membersMax = most;
 }
 
-/** Of the object being read: the member to come, the fields that it has, and whether its end was read. */
+/** The state of the current object: the next predicted member, the fields seen, and whether it has ended. */
 let member: usize = 0;
 export let seenFields: u64 = 0;
 export let hasEnded: bool = false;
@@ -53,7 +53,7 @@ function expectedEnd(): usize {
   return layoutAt + 16 + (load<u32>(layoutAt) as usize) * memberBytes;
 }
 
-/** Before lines are read: how long members are is looked at again. */
+/** Prepares a scan: the length of each member is predicted again. */
 export function beginLines(): void {
   const end = expectedEnd();
   for (let each = layoutAt + 16; each < end; each += memberBytes) trustLength(each + 60);
@@ -68,8 +68,8 @@ function isExpected(each: usize, at: usize, length: u32): bool {
 }
 
 /**
- * Reads members from `at` on, for as long as they are those expected and their values can be read. Returns where the next one begins.
- * As most values take no call, all that this works on stays in registers.
+ * Reads members from `at` on, while they match the prediction and their values can be read. Returns the start
+ * of the next one. Most values need no call, so its state stays in registers.
  */
 export function readExpected(at: usize, record: u32): usize {
   const end = expectedEnd();
@@ -110,7 +110,10 @@ function readAny(each: usize, value: usize, record: u32): usize {
   return field < 0 ? skipValue(value, 0) : readValue(value, field as u32, record);
 }
 
-/** What follows a text of up to 32 bytes without escapes, which goes to the member's column, if it has one; else 0. */
+/**
+ * Reads a string of up to 32 bytes without escapes into the member's column, if it has one. Returns the
+ * address after it; 0 for any other value.
+ */
 // @ts-ignore: decorator
 @inline
 function readText(each: usize, at: usize, row: usize, quote16: v128, backslash16: v128, control16: v128): usize {
@@ -122,7 +125,7 @@ function readText(each: usize, at: usize, row: usize, quote16: v128, backslash16
   const highs = i8x16.bitmask(
     v128.or(v128.or(i8x16.eq(high, quote16), i8x16.eq(high, backslash16)), i8x16.le_u(high, control16)),
   );
-  // 32 if there is none of them: then it may be the next.
+  // 32 if none was found. The quote may then be the next byte.
   const length = ctz<u32>(lows | (highs << 16));
   if (load<u8>(at + length) != quote) return 0;
   const type = load<i32>(each, 52);
@@ -135,7 +138,10 @@ function readText(each: usize, at: usize, row: usize, quote16: v128, backslash16
   return at + length + 1;
 }
 
-/** The same for a number of up to eight digits, a point and six more, of which both parts are exact: so it is rounded once. */
+/**
+ * Like `readText`, for a number of up to eight digits and six decimals. Both parts are exact, so it is
+ * rounded only once.
+ */
 // @ts-ignore: decorator
 @inline
 function readDecimal(each: usize, at: usize, row: usize, zero16: v128, nine16: v128): usize {
@@ -182,7 +188,7 @@ function readDecimal(each: usize, at: usize, row: usize, zero16: v128, nine16: v
   return end;
 }
 
-/** The same for `true` and `false`, and `null` where no field is. */
+/** Like `readText`, for `true` and `false`, and for `null` in an undeclared member. */
 // @ts-ignore: decorator
 @inline
 function readWord(each: usize, at: usize, row: usize): usize {
@@ -201,12 +207,12 @@ function readWord(each: usize, at: usize, row: usize): usize {
   return isTrue ? at + 4 : at + 5;
 }
 
-/** An object may lack so many members in a row before those behind them are taken for new ones. */
+/** How many consecutive predicted members an object may lack before the next one is treated as new. */
 const lackedMost: usize = 8;
 
 /**
- * Reads a member that is not expected, from what is behind the last one on. Returns where to read on: behind it, or before it if it is now
- * expected; the end of the object, if that comes first; or 0.
+ * Reads a member that was not predicted, starting after the previous one. Returns where to continue: after
+ * it, before it if it is now predicted, or at the end of the object. Returns 0 on failure.
  */
 export function readMember(at: usize, isFirst: bool, record: u32): usize {
   const start = blankEnd(at);
@@ -219,7 +225,7 @@ export function readMember(at: usize, isFirst: bool, record: u32): usize {
   const end = min<usize>(expectedEnd(), member + (lackedMost + 1) * memberBytes);
   for (let each = member; each < end; each += memberBytes) {
     if (!isExpected(each, at, load<u32>(each, 48))) continue;
-    // Its name was expected, so its value is what cannot be read.
+    // Its name matched the prediction, so its value is unreadable.
     if (each == member) return 0;
     member = each;
     return at;
@@ -237,13 +243,13 @@ export function readMember(at: usize, isFirst: bool, record: u32): usize {
   return readValue(value, field as u32, record);
 }
 
-/** In place of a field: a name with half a surrogate pair may be a declared one. */
+/** Replaces a field number if the name has a lone surrogate, because it might be a declared name. */
 const unreadable: i32 = -2;
 const allBits: usize = memory.data<u64>([-1, -1], 16);
 
 /**
- * The field of the name at `name`, or -1. From the next line on, the `length` bytes from `at` to its value, white space and all, are
- * expected as this member. If they are too many, the next one takes its place.
+ * Returns the field of the name at `name`, or -1. The `length` bytes from `at` to its value, including white
+ * space, become the prediction for this member. If they are too long, the next member takes its place.
  */
 function learn(at: usize, length: u32, name: usize): i32 {
   const each = member;

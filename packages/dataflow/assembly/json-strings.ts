@@ -1,9 +1,11 @@
-/** Strings of JSON: passed over, or read, with the escapes in them replaced where they stand. */
+/** Skips or reads JSON strings. Escapes are replaced in place. */
 
 const quote: u32 = 34;
 const backslash: u32 = 92;
 
-/** Where the string last read ends: before its closing quote, if it had escapes. */
+/**
+ * The end of the last string's unescaped text. It lies before the closing quote if the string had escapes.
+ */
 export let stringEnd: usize = 0;
 
 /** The first quote, backslash or control character from `at` on. */
@@ -24,7 +26,10 @@ function nextSpecial(at: usize): usize {
   }
 }
 
-/** What follows the string that starts at `at`, whose escapes are checked but not read; 0 when it is not JSON. */
+/**
+ * Returns the address after the string that starts at `at`; 0 if it is not valid JSON. Escapes are checked
+ * but not replaced.
+ */
 // @ts-ignore: decorator
 @inline
 export function skipString(at: usize): usize {
@@ -37,14 +42,14 @@ export function skipString(at: usize): usize {
   return load<u8>(p) == quote ? p + 1 : 0;
 }
 
-/** What follows the escape whose backslash was read; 0 when there is no such escape. */
+/** Returns the address after the escape whose backslash was read; 0 if it is invalid. */
 function escapeEnd(at: usize): usize {
   const byte = load<u8>(at);
   if (byte == 117) return codeAt(at + 1) < 0 ? 0 : at + 5;
   return byteOf(byte) == 0 ? 0 : at + 1;
 }
 
-/** What one letter stands for behind a backslash; 0 when it stands for nothing. */
+/** Returns the byte for a one-letter escape; 0 if there is no such escape. */
 function byteOf(letter: u32): u32 {
   if (letter == quote || letter == backslash || letter == 47) return letter;
   if (letter == 98) return 8;
@@ -54,7 +59,7 @@ function byteOf(letter: u32): u32 {
   return letter == 116 ? 9 : 0;
 }
 
-/** The number that four hexadecimal digits are; -1 when they are none. */
+/** Parses four hexadecimal digits; -1 if they are invalid. */
 function codeAt(at: usize): i32 {
   let code: i32 = 0;
   for (let i: usize = 0; i < 4; i++) {
@@ -67,8 +72,8 @@ function codeAt(at: usize): i32 {
 }
 
 /**
- * What follows the string that starts at `at`; 0 when it is not JSON, or has half a surrogate pair. It is in `[at, stringEnd)`
- * afterwards.
+ * Reads the string that starts at `at` into `[at, stringEnd)`, and returns the address after it; 0 if it is
+ * not valid JSON or has a lone surrogate.
  */
 // @ts-ignore: decorator
 @inline
@@ -79,7 +84,7 @@ export function readString(at: usize): usize {
   return load<u8>(p) == backslash ? readEscaped(p) : 0;
 }
 
-/** The same from the first backslash on: what is read never takes more room than what it is read from. */
+/** Continues `readString` from the first backslash. Unescaped text is never longer than its source. */
 function readEscaped(from: usize): usize {
   let p = from;
   let target = from;
@@ -108,7 +113,7 @@ function readEscaped(from: usize): usize {
   return load<u8>(p) == quote ? p + 1 : 0;
 }
 
-/** Writes a character as UTF-8, and returns what follows it. */
+/** Writes a character as UTF-8, and returns the address after it. */
 function putCharacter(at: usize, code: u32): usize {
   if (code < 0x80) {
     store<u8>(at, code);

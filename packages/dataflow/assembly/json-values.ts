@@ -1,4 +1,4 @@
-/** Values of JSON, within one line: read as declared fields, or passed over. */
+/** Reads JSON values within one line as declared fields, or skips them. */
 import { cellAt, fieldType, isOptional, putMissing, putNumber, typeBigint, typeBoolean, typeString } from "./columns";
 import { readString, skipString, stringEnd } from "./json-strings";
 import { numberRead, readNumber, readWhole, skipNumber, wholeRead } from "./numbers";
@@ -9,7 +9,10 @@ const depthMax: u32 = 32;
 /** White space within a line: tabs, carriage returns and spaces. */
 const blanks: u64 = (1 << 9) | (1 << 13) | ((1 as u64) << 32);
 
-/** What follows white space at `at`. Called where something else was expected: most lines have it only where those before had it. */
+/**
+ * Skips white space at `at`. Called only after a mismatch, because most lines have white space where the
+ * previous ones had it.
+ */
 export function blankEnd(at: usize): usize {
   let p = at;
   while (load<u8>(p) <= 32 && (blanks >> (load<u8>(p) as u64)) & 1) p += 1;
@@ -30,7 +33,10 @@ export const wordTrue: u32 = 0x65757274;
 export const wordFals: u32 = 0x736c6166;
 export const wordNull: u32 = 0x6c6c756e;
 
-/** Reads the value at `at` as a declared field's. Returns what follows it; 0 for one of another type, or unusual. */
+/**
+ * Reads the value at `at` into a declared field. Returns the address after it; 0 if it has another type or is
+ * unusual.
+ */
 export function readValue(at: usize, field: u32, record: u32): usize {
   const byte = load<u8>(at);
   if (byte == quote) {
@@ -74,7 +80,7 @@ function readBigint(at: usize, cell: usize): usize {
   return end;
 }
 
-/** Checks the value at `at` and returns what follows it; 0 for what is not JSON, or unusual. */
+/** Validates the value at `at`, and returns the address after it; 0 if it is invalid or unusual. */
 export function skipValue(at: usize, depth: u32): usize {
   const byte = load<u8>(at);
   if (byte == quote) return skipString(at + 1);

@@ -1,7 +1,7 @@
 /**
- * Objects of JSON, one a line: the declared fields go to their columns, the others are passed over. What is taken here
- * is checked to be JSON to the last byte; a line of which a kernel cannot be sure (deeply nested, half a surrogate pair, the wrong type) is
- * left to the caller. The caller puts a line feed and some zeros behind the text, in which escapes are replaced where they stand.
+ * Scans JSON Lines: declared fields go to their columns, and the others are skipped. Every accepted line is
+ * fully validated. A line that is deeply nested, or has a lone surrogate or a wrong type, is left to the
+ * caller. The caller puts a line feed and some zeros after the text. Escapes are replaced in place.
  */
 import { fieldCount, isOptional, putMissing } from "./columns";
 import { beginLines, beginObject, hasEnded, readExpected, readMember, seenFields } from "./json-members";
@@ -19,7 +19,7 @@ export function jsonNeedsFallback(): bool {
   return needsFallback;
 }
 
-/** Reads lines of `[from, to)`, at most `most` records; where each starts goes to `starts`. Returns how many. */
+/** Scans at most `most` records of `[from, to)`, and returns their number. Their addresses go to `starts`. */
 export function scanJson(from: usize, to: usize, starts: usize, most: u32): u32 {
   let p = from;
   let records: u32 = 0;
@@ -45,7 +45,7 @@ export function scanJson(from: usize, to: usize, starts: usize, most: u32): u32 
   return records;
 }
 
-/** The object whose `{` is at `at`. Returns what follows the line, or 0. */
+/** Reads the object whose `{` is at `at`. Returns the address after the line, or 0. */
 function readObject(at: usize, record: u32): usize {
   let p = at;
   beginObject();

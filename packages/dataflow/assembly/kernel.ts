@@ -1,4 +1,6 @@
-/** What the binary exports. Nothing in it allocates: the caller owns the memory and says where everything lies. */
+/**
+ * The exports of the binary. Nothing in it allocates: the caller owns the memory and passes all addresses.
+ */
 export { lastTouched, tableArena, tableCount, useTable } from "./table";
 export { useColumns, useKey } from "./columns";
 export { foldColumns, useFold } from "./fold-columns";

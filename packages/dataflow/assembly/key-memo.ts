@@ -8,8 +8,9 @@ import { cellAt, fieldType, isTuple, keyField, keyFieldCount, sortedBits, typeBo
 import { batchMax, entriesAt, isLong, tableCount } from "./table";
 
 /**
- * The memo has numbers of entries, from 1, by a hash of the key's fields, whose first byte stands before the number. A wrong number does
- * no harm, since the key is compared. A hash has four slots side by side, so that few keys evict each other.
+ * The memo maps a hash of the key's fields to an entry number, from 1. A slot holds the hash's first byte and
+ * the number. A wrong number is harmless, because the key is compared. The memo is four-way associative, so
+ * few keys evict each other.
  */
 let memoAt: usize = 0;
 let memoMask: u32 = 0;
@@ -51,7 +52,7 @@ export function guessEntries(from: u32, to: u32): void {
   for (let at = guesses; at < end; at += guessBytes) if (load<u32>(at, 8) != load<u32>(at, 12)) store<u32>(at, 0);
 }
 
-/** Until the look-up, the first two words of a guess are the hash in the making. */
+/** Until the lookup, the first two words of a guess hold the partial hash. */
 // @ts-ignore: decorator
 @inline
 function mix(guess: usize, bits: u64): void {
@@ -71,7 +72,10 @@ function hashTexts(cells: usize, end: usize): void {
   }
 }
 
-/** The bits are rotated, since those of small numbers are all in the upper half, of which a product leaves nothing in the lower. */
+/**
+ * The bits are rotated because a small double has only high bits, which a product does not carry into the low
+ * half.
+ */
 function hashNumbers(cells: usize, end: usize): void {
   for (let at = guesses, cell = cells; at < end; at += guessBytes, cell += 8) mix(at, rotl<u64>(load<u64>(cell), 20));
 }
@@ -124,7 +128,10 @@ function matchNumbers(cells: usize, end: usize): void {
   }
 }
 
-/** A text with a zero byte never matches, since a tuple has it escaped. Reads up to 32 bytes behind texts and keys. */
+/**
+ * A text with a zero byte never matches, because a tuple has it escaped. Reads up to 32 bytes past texts and
+ * keys.
+ */
 function matchTexts(cells: usize, end: usize): void {
   for (let at = guesses, cell = cells; at < end; at += guessBytes, cell += 8) {
     const key = load<u32>(at, 8) as usize;
@@ -159,7 +166,10 @@ function waysOf(slots: usize, hash: u32): i32 {
   return i32x4.bitmask(i32x4.eq(i32x4.shr_u(differences, 24), i32x4.splat(0)));
 }
 
-/** Puts a number where that of this hash stands, which was wrong; into a free slot; or where another stands. */
+/**
+ * Stores a number in the slot that had a wrong one for this hash, or else in a free slot, or else in an
+ * occupied one.
+ */
 // @ts-ignore: decorator
 @inline
 export function remember(hash: u32, number: u32): void {

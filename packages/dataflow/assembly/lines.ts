@@ -1,7 +1,7 @@
 /**
- * Sorted entries as lines of text, a key and a number each: what `tsv()` and `jsonLines()` write of them. Keys are text, whole
- * numbers, booleans, null, and tuples of those; text that needs escapes, and other numbers as keys, are left to the caller. Of
- * values that are not whole the caller gives the texts.
+ * Formats sorted entries as the lines of `tsv()` or `jsonLines()`, each a key and a number. Keys may be
+ * strings, integers, booleans, null, or tuples of those. Strings that need escapes, and other numbers as
+ * keys, are left to the caller. The caller also formats values that are not integers.
  */
 import { entryOfItem, touchSome } from "./drain";
 import { keyAtOf, keyLengthOf } from "./table";
@@ -17,7 +17,10 @@ const tagString: u32 = 8;
 const tagTuple: u32 = 10;
 const escapedZero: u32 = 0xff;
 const numberBytes: usize = 9;
-/** What a line may take more than its key as text; of a tuple's elements, `false` and a comma take most for their bytes. */
+/**
+ * How much longer a line may be than its key's text. Among a tuple's elements, `false` and its comma grow the
+ * most.
+ */
 const lineBytesMore: usize = 64;
 const elementBytesFactor: usize = 6;
 /** Whole numbers below 2^53 are printed with all their digits. */
@@ -44,7 +47,10 @@ export function copyValues(items: usize, from: u32, to: u32, target: usize): voi
   }
 }
 
-/** The text of the next entry's value, up to a line feed; empty where it is to be made here. 0: all are. */
+/**
+ * The caller's text for the next value, ended by a line feed. It is empty if the value is formatted here. 0:
+ * all values are.
+ */
 let nextText: usize = 0;
 
 /**
@@ -231,7 +237,10 @@ function writeJsonMiddle(at: usize): usize {
   return at + 9;
 }
 
-/** Copies text that needs no escape; 0 for any other. 0xED begins lone surrogates, and some letters. */
+/**
+ * Copies text that needs no escapes; returns 0 for any other. 0xED begins lone surrogates, and some valid
+ * characters.
+ */
 // @ts-ignore: decorator
 @inline
 function writeText(from: usize, length: u32, format: u32, at: usize): usize {

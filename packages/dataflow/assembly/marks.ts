@@ -1,13 +1,13 @@
 /**
- * Which bytes of a text are in words, for words that are made of a class of characters: a bit for each byte, set where it
- * is in none. ASCII is looked up sixteen bytes at a time, any other character by itself.
+ * Builds a bitmap of the bytes that are outside words, for words defined by a character class. ASCII is
+ * looked up sixteen bytes at a time, and other characters one by one.
  */
 
 let marksAt: usize = 0;
-/** The address of the byte that the first bit is of. */
+/** The address that the first bit describes. */
 let markedFrom: usize = 0;
 
-/** A page is the answers for so many characters, a bit each. */
+/** A page has one bit for each of 2^12 characters. */
 const pageBits: u32 = 12;
 const pages: usize = 0x110;
 /** The first page that was missing, or -1. */
@@ -17,16 +17,17 @@ const lineFeed: u8 = 10;
 const carriageReturn: u8 = 13;
 
 /**
- * Marks the text in `[from, to)`, valid UTF-8 with a byte behind it that is no line feed. The bit `c >> 4` of the byte `c & 15` of
- * `ascii` says whether `c` is of the class; of the others it is said by pages, of which a byte each at `known` says whether they are
- * there, behind those bytes. Returns -1 or, having marked nothing of use, a page that is missing. Lines are apart, whatever the
- * class: what ends one is in no word.
+ * Marks the text in `[from, to)`, which is valid UTF-8 followed by a byte that is not a line feed. Bit
+ * `c >> 4` of byte `c & 15` of `ascii` says whether `c` is in the class. Other characters are looked up in
+ * pages: `known` has one byte per page that says whether it is loaded, followed by the pages. Returns -1, or
+ * the number of a missing page, in which case the marks are invalid. Line endings are never part of a word,
+ * whatever the class.
  */
 export function markWords(from: usize, to: usize, ascii: usize, known: usize, marks: usize): i32 {
   marksAt = marks;
   markedFrom = from;
   const table = v128.load(ascii);
-  /** Of a character that began before. */
+  /** The marks of a character that began in the previous sixteen bytes. */
   let carried: u32 = 0;
   let at = marks;
   missing = -1;
@@ -68,7 +69,10 @@ function lineEnds(p: usize, bytes: v128): u32 {
   return i8x16.bitmask(v128.or(ends, v128.and(returns, areNext))) as u32;
 }
 
-/** Of the characters that begin at the `wide` ones of sixteen bytes; those of the last may go beyond them. */
+/**
+ * Returns the marks of the non-ASCII characters that begin in these sixteen bytes. The last one's may extend
+ * beyond them.
+ */
 function wideGaps(p: usize, wide: u32, known: usize): u32 {
   let gaps: u32 = 0;
   for (let rest = wide; rest != 0; rest &= rest - 1) {

@@ -1,13 +1,14 @@
 /**
- * Merges sorted blocks: `src/merged-stream.ts` in flat memory, with eight bytes of each key as a number in the tournament's
- * tree. A block that is used up is for the caller to replace, who takes first what was given of it.
+ * The kernel's version of `src/merge/merged-stream.ts`. The tournament tree caches eight bytes of each key.
+ * When a block is exhausted, the caller first consumes the places that point into it, and then replaces it.
  */
 import { commonLength, compareBytes, prefixOf } from "./bytes";
 import { placeShift, putPlace, sameKey, valueLengthOf, valueOf } from "./places";
 
 /**
- * A source is sixteen words: 0 and 1 the key's prefix; key, its length, value, its length; records left in the block after
- * this one; widths of lengths, and lengths that all records have; where the columns of lengths go on; whether it has ended.
+ * A source is sixteen words: the key's prefix (two words); the address and length of the key and of the
+ * value; the records left in the block; the widths of lengths, and the common lengths; the positions in the
+ * columns of lengths; and whether it has ended.
  */
 const sourceShift: u32 = 6;
 /** An inner node of the tree is four words: the loser's prefix, and its number. */
@@ -23,7 +24,7 @@ let nodesAt: usize = 0;
 let winner: u32 = nobody;
 /** The source whose block is used up. */
 let waiting: u32 = nobody;
-/** The key of the record given last, and where it is kept when its block goes. */
+/** The key of the last record returned, and the space for a copy of it when its block is replaced. */
 let keptAt: usize = 0;
 let lastAt: usize = 0;
 let lastLength: u32 = 0;
@@ -64,7 +65,7 @@ export function mergeWaiting(): u32 {
   return waiting;
 }
 
-/** Different keys given so far. */
+/** The number of distinct keys so far. */
 export function mergeKeys(): u32 {
   return keys;
 }
@@ -73,7 +74,7 @@ export function endSource(source: u32): void {
   store<u64>(sourceAt(source), endedPrefix);
 }
 
-/** Puts a source to the first of the `count` records of the payload at `payload`. */
+/** Positions a source at the first of the `count` records of the payload at `payload`. */
 export function openSource(source: u32, payload: usize, count: u32): void {
   const at = sourceAt(source);
   const keyWidth = load<u8>(payload) as u32;
@@ -114,7 +115,7 @@ function lengthAt(at: usize, width: u32): u32 {
   return width == 2 ? (load<u16>(at) as u32) : load<u32>(at);
 }
 
-/** Puts a source to the next record of its block; false when there is none. */
+/** Advances a source to the next record of its block. Returns false if there is none. */
 // @ts-ignore: decorator
 @inline
 function step(at: usize): bool {
@@ -196,7 +197,7 @@ function replay(source: u32): void {
     let isBeaten = (loserPrefix < bestPrefix) as u32;
     if (arePrefixesKeys) isBeaten |= ((loserPrefix == bestPrefix) as u32) & ((loser < best) as u32);
     else if (loserPrefix == bestPrefix) isBeaten = beats(loserPrefix, loser, bestPrefix, best) as u32;
-    // Without a branch: nobody can guess who wins.
+    // Without a branch, because the winner cannot be predicted.
     store<u64>(at, select<u64>(bestPrefix, loserPrefix, isBeaten != 0));
     store<u32>(at, select<u32>(best, loser, isBeaten != 0), 8);
     best = select<u32>(loser, best, isBeaten != 0);
@@ -206,8 +207,8 @@ function replay(source: u32): void {
 }
 
 /**
- * Gives the places of the next records, at most `most`, and returns how many: fewer where a source waits for its next block,
- * or at the end, where none does.
+ * Writes the places of at most `most` further records, and returns their number. It is less if a source waits
+ * for its next block, or at the end, where none waits.
  */
 export function mergeSome(places: usize, most: u32): u32 {
   if (sourceCount == 0) return 0;
@@ -237,11 +238,11 @@ export function mergeSome(places: usize, most: u32): u32 {
   return count;
 }
 
-/** Kept, so that the loads are not left out. */
+/** Stored so that the compiler does not remove the loads. */
 let touched: u32 = 0;
 const cacheLineBytes: u32 = 64;
 
-/** With many sources each value is a cache miss: here the processor waits for many of them at a time. */
+/** With many sources each value is a cache miss. Prefetching lets the CPU wait for many at once. */
 function touchValues(places: usize, count: u32): void {
   let sum: u32 = 0;
   const end = places + ((count as usize) << placeShift);

@@ -1,22 +1,23 @@
 /**
- * Decimal numbers, rounded as JavaScript's `Number()` rounds them: to the nearest double, of two as near to the even one.
+ * Parses decimal numbers, and rounds them as JavaScript's `Number()` does: to the nearest double, with ties
+ * to even.
  *
- * Up to 19 digits fit a word, which is multiplied by a power of ten: by 128 bits of the power of five, and a shift. That these are
- * enough to round by was shown by D. Lemire, "Number parsing at a gigabyte per second" (2021), and N. Mushtak and D. Lemire,
- * "Fast number parsing without fallback" (2022).
+ * Up to 19 digits fit into a word, which is multiplied by a power of ten: by 128 bits of the power of five,
+ * and a shift. This is precise enough for correct rounding. See D. Lemire, "Number parsing at a gigabyte per
+ * second" (2021), and N. Mushtak and D. Lemire, "Fast number parsing without fallback" (2022).
  */
 
 /** The number last read. */
 export let numberRead: f64 = 0;
 
 const digitsMax: u32 = 19;
-/** Whole numbers up to here are doubles. */
+/** Integers up to this are exact doubles. */
 const exactMax: u64 = 1 << 53;
 const fractionMax: i32 = 6;
-/** Powers of ten beyond are zero or infinity with any number of so many digits. */
+/** Beyond these exponents, any number of so many digits is zero or infinity. */
 const exponentMin: i32 = -342;
 const exponentMax: i32 = 308;
-/** No exponent that is written need be known further; more than the digits that there may be before it. */
+/** Larger exponents need not be parsed exactly. This is more than the digits that may precede one. */
 const exponentKnown: i32 = 100_000_000;
 
 // @ts-ignore: decorator
@@ -26,9 +27,9 @@ function digitAt(at: usize): u32 {
 }
 
 /**
- * Reads the number at `at` into `numberRead`, and returns where it ends; 0 for what is no number, for whole numbers that a double
- * may not hold, and for the few of more digits than are looked at that these cannot round. Unless it is to be as JSON has it, it may have a plus, leading zeros, and no digit on one
- * side of the point.
+ * Reads the number at `at` into `numberRead`, and returns its end. Returns 0 if it is not a number, if it is
+ * an integer that a double may not hold, or if its first 19 digits do not decide the rounding. Unless
+ * `isJson`, it may have a plus sign, leading zeros, and no digit on one side of the point.
  */
 export function readNumber(at: usize, isJson: bool): usize {
   let p = at;
@@ -109,7 +110,7 @@ function powerOfTen(n: i32): f64 {
 
 let exponentRead: i32 = 0;
 
-/** What follows the exponent whose `e` was read; 0 when it has no digits. */
+/** Reads the exponent after an `e`, and returns its end; 0 if it has no digits. */
 function readExponent(at: usize): usize {
   const sign = load<u8>(at);
   const first = sign == 43 || sign == 45 ? at + 1 : at;
@@ -123,7 +124,10 @@ function readExponent(at: usize): usize {
   return p == first ? 0 : p;
 }
 
-/** Rounds digits of which there are too many by the first that count; false when it depends on the others. */
+/**
+ * Rounds a number with too many digits by its first significant ones. Returns false if the result depends on
+ * the others.
+ */
 function readLong(from: usize, to: usize, exponent: i32): bool {
   let mantissa: u64 = 0;
   let taken: u32 = 0;
@@ -153,7 +157,7 @@ function doubleOf(digits: u64, exponent: i32): f64 {
   const power = powerOfFive(exponent);
   let high = highProduct(factor, load<u64>(power));
   let low = factor * load<u64>(power);
-  // Only where all that is behind the bits of a double is set may the second half of the power matter.
+  // The second half of the power can matter only if all bits below those of a double are set.
   if ((high & 0x1ff) == 0x1ff) {
     const more = highProduct(factor, load<u64>(power, 8));
     low += more;
@@ -170,7 +174,7 @@ function doubleOf(digits: u64, exponent: i32): f64 {
     // A subnormal that is rounded up to the least normal number has its bits.
     return reinterpret<f64>((bits + (bits & 1)) >> 1);
   }
-  // Exactly in the middle, which only small powers can be: down to the even one.
+  // A tie, which only small powers can produce, rounds down to the even neighbour.
   if (low <= 1 && exponent >= -4 && exponent <= 23 && (bits & 3) == 1 && bits << (top + 9) == high) bits -= 1;
   bits = (bits + (bits & 1)) >> 1;
   // Rounded up to the next power of two, the bit carried adds one to the exponent.
@@ -191,7 +195,10 @@ function highProduct(a: u64, b: u64): u64 {
 
 /** The first 128 bits of each power of five, upper half first. */
 const powers: usize = memory.data(10416, 16);
-/** A power with as many bits again, so that what rounding each step leaves out never reaches those that are kept: eight words, low first. */
+/**
+ * The current power in 256 bits, as eight words, low first. The extra bits keep rounding errors out of the
+ * 128 that are stored.
+ */
 const precise: usize = memory.data(32, 16);
 const preciseEnd: usize = precise + 32;
 
@@ -236,7 +243,7 @@ function timesFive(): void {
     store<u32>(at, carried as u32);
     carried >>= 32;
   }
-  // Back to where the first bit is set.
+  // Normalizes, so that the highest bit is set.
   const shift = 64 - clz<u64>(carried);
   for (let at = preciseEnd - 4; at >= precise; at -= 4) {
     const word = (carried << 32) | (load<u32>(at) as u64);
@@ -261,7 +268,10 @@ function byFive(): void {
   }
 }
 
-/** What follows the number at `at`, of any length and with any exponent; 0 when it is not one of JSON. */
+/**
+ * Returns the address after the number at `at`, of any length and with any exponent; 0 if it is not a JSON
+ * number.
+ */
 export function skipNumber(at: usize): usize {
   let p = load<u8>(at) == 45 ? at + 1 : at;
   const isZero = load<u8>(p) == 48;
@@ -278,7 +288,7 @@ export function skipNumber(at: usize): usize {
   return digitsEnd(p);
 }
 
-/** What follows the digits at `at`; 0 when there are none. */
+/** Returns the address after the digits at `at`; 0 if there are none. */
 // @ts-ignore: decorator
 @inline
 function digitsEnd(at: usize): usize {
@@ -289,7 +299,10 @@ function digitsEnd(at: usize): usize {
 
 export const powersOfTen: usize = memory.data<u32>([1, 10, 100, 1000, 10000, 100000, 1000000], 4);
 
-/** The number that the `count` digits before `end` are, 1 to 8: pairs of them are added up, then pairs of pairs. */
+/**
+ * Returns the value of the `count` digits before `end`, 1 to 8. It combines pairs of digits, then pairs of
+ * pairs.
+ */
 // @ts-ignore: decorator
 @inline
 export function digitsBefore(end: usize, count: u32): i64 {

@@ -1,6 +1,7 @@
 /**
- * A *place* is where a record lies: four words, `key, its length, value, its length`. What sorts or merges gives
- * places in order; what writes records takes them. The length's highest bit says that the key is that of the record before.
+ * A *place* locates a record in four words: the address and length of its key, and of its value. Sorts and
+ * merges produce places, and writers consume them. The highest bit of the key's length says that the key
+ * equals the previous one.
  */
 
 export const placeShift: u32 = 4;

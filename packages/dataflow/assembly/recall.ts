@@ -1,7 +1,7 @@
 /**
- * Texts of columns that were met lately, so that the string of one that comes again need not be made again. Each has one place to be
- * in, by its hash, and the last one there stays. A slot has its hash, its length and its first bytes; the rest of a longer
- * one lies elsewhere, so that slots of short ones are close together.
+ * A direct-mapped cache of recent texts, so that JavaScript can reuse their strings. A slot holds the hash,
+ * the length and the first bytes of its latest text. The rest of a longer text is stored elsewhere, which
+ * keeps the slots compact.
  */
 const slotBytes: usize = 64;
 const headBytes: usize = 16;
@@ -9,14 +9,14 @@ const nearBytes: u32 = 48;
 const farBytes: usize = 192;
 const textBytesMax: u32 = nearBytes + (farBytes as u32);
 
-/** In place of a slot's number: a text that is new to its slot has this bit … */
+/** Set in a slot number if the text is new in that slot. */
 const isNew: u32 = 0x8000;
-/** … and one that is too long, or missing, has no slot. */
+/** The slot number of a text that is too long or missing. */
 const none: u32 = 0xffff;
 
 /**
- * The slot of each text of a column, two bytes at `found`. `slots` are a power of two, with the rests of their texts at `rests`.
- * Returns how many were there already.
+ * Writes the slot of each text of a column to `found`, in two bytes, and returns the number of hits.
+ * `slotCount` is a power of two. `rests` holds the rests of long texts.
  */
 export function recallTexts(column: usize, count: u32, found: usize, slots: usize, rests: usize, slotCount: u32): u32 {
   let recalled: u32 = 0;
@@ -46,7 +46,7 @@ export function recallTexts(column: usize, count: u32, found: usize, slots: usiz
   return recalled;
 }
 
-/** Never zero, which is that of an empty slot. The bytes before a text may be looked at. */
+/** Never zero, which marks an empty slot. May read the bytes before the text. */
 // @ts-ignore: decorator
 @inline
 function hashOf(text: usize, length: u32): u32 {
@@ -58,14 +58,17 @@ function hashOf(text: usize, length: u32): u32 {
   return ((mixed(hash) >> 32) as u32) | 0x80000000;
 }
 
-/** The upper half of a product depends on all of a factor, if its own upper half, the last bytes of a text, is first brought down. */
+/**
+ * Folds the high half, which has the last bytes of a text, into the low one first. The product's high half
+ * then depends on all bits.
+ */
 // @ts-ignore: decorator
 @inline
 function mixed(hash: u64): u64 {
   return (hash ^ (hash >> 32)) * 0x9e3779b97f4a7c15;
 }
 
-/** Where the sixteen bytes of a kept text from the `at`-th on are. */
+/** Returns the address of a cached text's sixteen bytes from offset `at`. */
 // @ts-ignore: decorator
 @inline
 function partAt(at: u32, slot: usize, rest: usize): usize {

@@ -1,5 +1,5 @@
 /**
- * The rows of `src/record-buffer.ts`: four words a record, `start of its key in the arena, length of the key, length of the
+ * The rows of `src/collect/record-buffer.ts`: four words a record, `start of its key in the arena, length of the key, length of the
  * value behind it, partition`.
  */
 import { compareBytes, copyLoosely, prefixOf } from "./bytes";
@@ -10,7 +10,7 @@ export const rowShift: u32 = 4;
 export let arenaAt: usize = 0;
 export let rowsAt: usize = 0;
 
-/** What the next calls work on. */
+/** Selects the buffer for the following calls. */
 export function useRows(arena: usize, rows: usize): void {
   arenaAt = arena;
   rowsAt = rows;

@@ -1,7 +1,7 @@
 /**
- * `src/sort-records.ts` in flat memory: sorts rows by partition, then key bytes, stably. That file has the idea; here the
- * packed numbers are sorted by their digits, least significant first, and runs that still have to be sorted wait
- * in a list that lies in the second array, each in its own share of it.
+ * The kernel's version of `src/segment/sort-records.ts`, which explains the method: a stable sort of rows by
+ * partition, then key bytes. Here the packed numbers are sorted by an LSD radix sort. Runs that are still to
+ * be sorted form a linked list in the second array, each in its own range of it.
  */
 import { commonLength, compareBytes } from "./bytes";
 import { keyOf, placeShift, putPlace, valueLengthOf, valueOf } from "./places";
@@ -15,7 +15,7 @@ const comparedMax: u32 = 12;
 /** Below this many numbers, their histograms cost more than comparing them. */
 const insertedMax: u32 = 64;
 const digits: u32 = 5;
-/** Keys that are looked at for what all share. */
+/** How many keys are sampled to guess the common prefix. */
 const samples: u32 = 256;
 /** A record of this size, such as two whole numbers, fits in its row. */
 const tinyBytesMax: u32 = 15;
@@ -27,10 +27,12 @@ let otherAt: usize = 0;
 let histogramsAt: usize = 0;
 /** Position of the run that comes next. */
 let pending: u32 = noRun;
-/** Whether keys differ in their packed bytes alone, as whole numbers do: equal ones then need no second look. */
+/**
+ * Whether keys can differ only in their packed bytes, as integers do. Equal prefixes then need no refinement.
+ */
 let arePrefixesKeys = false;
 let areRowsRecords = false;
-/** Keeps what is touched from being taken for useless. */
+/** Stored so that the compiler does not remove the loads. */
 let touched: u32 = 0;
 
 // @ts-ignore: decorator
@@ -64,8 +66,9 @@ function packedOf(index: u32, depth: u32): u64 {
 }
 
 /**
- * Sorts `count` rows. `starts` has room for `2 * partitions + 1` words, and tells afterwards where each partition begins and
- * the last one ends; `space` and `other` have eight bytes a row, `histograms` 5,120. Afterwards only `placesOf` can read the rows.
+ * Sorts `count` rows. `starts` has room for `2 * partitions + 1` words, and receives the start of each
+ * partition and the end of the last. `space` and `other` have eight bytes per row, and `histograms` 5,120
+ * bytes. Afterwards only `placesOf` can read the rows.
  */
 export function sortRows(
   count: u32,
@@ -79,7 +82,7 @@ export function sortRows(
   otherAt = other;
   histogramsAt = histograms;
   pending = noRun;
-  // Most keys differ early, which a few of them show: the rest is looked at anyway when it is dealt.
+  // A sample usually shows the common prefix. `deal` checks it for all keys.
   let shared = sharedPrefix(min<u32>(count, samples));
   if (!deal(count, partitions, starts, shared)) {
     shared = sharedPrefix(count);
@@ -276,7 +279,7 @@ function refine(start: u32, end: u32, depth: u32): void {
   sortPacked(from, end, shared as u32);
 }
 
-/** Keys that end before `depth` are prefixes of all others here: they come first, the shorter the earlier. */
+/** Keys that end before `depth` are prefixes of all others in the run. They come first, shortest first. */
 function putEndedFirst(start: u32, end: u32, depth: u32): u32 {
   const first = load<u32>(rowOf(indexAt(start)), 4);
   let ended: u32 = 0;
@@ -293,7 +296,9 @@ function putEndedFirst(start: u32, end: u32, depth: u32): u32 {
   return start + ended;
 }
 
-/** Puts ended keys in front, packed by their length, and the others behind; both in order of their indexes. */
+/**
+ * Puts ended keys first, packed by their length, and then the others. Both keep the order of their indexes.
+ */
 function splitEnded(start: u32, end: u32, depth: u32): void {
   let ended = packedAt(start);
   const others = otherAt + ((start as usize) << 3);
@@ -312,7 +317,7 @@ function splitEnded(start: u32, end: u32, depth: u32): void {
   memory.copy(ended, others, other - others);
 }
 
-/** Where the first difference among the run's keys lies; -1 when they are all equal. */
+/** Returns the position of the first difference among the run's keys; -1 if they are all equal. */
 function sharedFrom(start: u32, end: u32, depth: u32): i32 {
   const head = rowOf(indexAt(start));
   const headLength = load<u32>(head, 4);
@@ -357,9 +362,9 @@ function compareRows(a: u32, b: u32, depth: u32): i32 {
 }
 
 /**
- * The places of the rows at positions `[from, from + count)` in order. It touches what lies there: in key order each
- * record is several cache misses, and here the processor waits for many at a time instead of for one after the other. Rows
- * are missed as well, so they have a loop of their own.
+ * Writes the places of the sorted rows at positions `[from, from + count)`, and prefetches their records. In
+ * key order each record costs several cache misses, and this lets the CPU wait for many at once. The rows
+ * miss the cache too, so they have their own loop.
  */
 export function placesOf(from: u32, count: u32, places: usize): void {
   if (areRowsRecords) {

@@ -1,22 +1,26 @@
 /**
- * From one member or field of a line to the next.
+ * Predicts where the next member or field of a line begins.
  *
- * Where one ends is known some twenty cycles after where it began, and only then could the next be looked at. But many are as long as
- * in the line before. Where one is, that length is added instead of what was found: a processor that has guessed the branch need not
- * wait for either. Where lengths differ from line to line it would guess wrong, so they are left alone.
+ * Finding the end of a field takes some twenty cycles, and the next field depends on it. But many fields are
+ * as long as in the previous line. If so, the predicted length is added instead of the one found, so a CPU
+ * that has predicted the branch need not wait. Fields whose length varies would cause mispredictions, so
+ * their prediction is turned off.
  */
 
-/** How often a length may be wrong before it is left alone. */
+/** How often a length may be wrong before its prediction is turned off. */
 const wrongMax: u32 = 16;
 
-/** Before lines are read: the length kept at `kept`, in eight bytes, is looked at again. */
+/** Turns the prediction on again before a scan. Its state is the eight bytes at `kept`. */
 // @ts-ignore: decorator
 @inline
 export function trustLength(kept: usize): void {
   store<u32>(kept, wrongMax, 4);
 }
 
-/** `next`, which was found to follow what begins at `at`. */
+/**
+ * Returns `next`, the end of the field that begins at `at`, computed from the predicted length if that is
+ * right.
+ */
 // @ts-ignore: decorator
 @inline
 export function stepTo(next: usize, at: usize, kept: usize): usize {

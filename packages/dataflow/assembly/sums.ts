@@ -1,10 +1,13 @@
 /**
- * Exact sums, as `src/numeric-table.ts` has them: an entry holds the total, its *low* what roundings of that have lost, and a list of
- * *rests* what fits neither.
+ * Exact sums, as in `src/fold/numeric-table.ts`. An entry holds the total, its *low* holds the total's
+ * rounding errors, and a list of *rests* holds what fits into neither.
  */
 import { beginLows, entriesAt, errorsAt, lowAt, lowsAt, stopHere } from "./table";
 
-/** Adds to the sum of an entry. There must be room; where this takes the last, none is left in the table either. */
+/**
+ * Adds to the sum of an entry. The list of rests must have room. If this fills it, the table reports that it
+ * is full.
+ */
 // @ts-ignore: decorator
 @inline
 export function addTo(entry: usize, value: f64): void {
@@ -12,7 +15,7 @@ export function addTo(entry: usize, value: f64): void {
   const sum = old + value;
   store<f64>(entry, sum, 24);
   if (lowsAt == 0) {
-    // Half of what finds the loss, which is enough to see that there is none.
+    // Half of the two-sum algorithm, which is enough to show that nothing was lost.
     if (sum - old != value || sum - value != old) keepLost(entry, old, value, sum);
     return;
   }
@@ -39,7 +42,7 @@ function keepLost(entry: usize, old: f64, value: f64, sum: f64): void {
     if (low - (sum - added) + (lost - added) == 0) store<f64>(at, sum);
     else keepApart(entry, lost);
   } else if (isFinite(old) && isFinite(value)) {
-    // Beyond the largest double, from where further values may bring it back.
+    // The sum overflowed, but later values may bring it back into range.
     store<f64>(entry, old, 24);
     keepApart(entry, value);
   }

@@ -1,9 +1,9 @@
 /**
- * The combiner table of `src/numeric-table.ts`, found and filled from here. Both sides work on the same index and entries,
- * so layout and hashes must be those of that file.
+ * The kernel's access to the combiner table of `src/fold/numeric-table.ts`. Both sides work on the same
+ * index and entries, so the layout and hashes must match.
  *
- * Whoever has many keys gathers up to `batchMax` of them and has them resolved together: the loads of the index, and then
- * those of the entries, do not wait for each other, nor for a wrongly predicted branch before them.
+ * Callers gather up to `batchMax` keys and resolve them together. The loads of the index, and then those of
+ * the entries, then overlap, and do not wait for a mispredicted branch.
  */
 
 /** In place of an inline key's length. */
@@ -19,20 +19,20 @@ let countMax: u32 = 0;
 /** Entries in use, and the first free byte of the arena; the caller reads them back. */
 let count: u32 = 0;
 let arenaNext: usize = 0;
-/** What sums lose to rounding: `src/exact-sums.ts`. */
+/** The rounding errors of sums; see `exact-sums.ts`. */
 export let errorsAt: usize = 0;
-/** Of the entry of each number, from 1, where lows are in use; else 0. */
+/** The low part of each entry's sum, by entry number from 1; 0 if lows are not in use. */
 export let lowsAt: usize = 0;
-/** Of the entry of each number, from 1, how many values its sum is of; 0 where nobody wants to know. */
+/** The number of values in each entry's sum, by entry number from 1; 0 if not needed. */
 let countsAt: usize = 0;
-/** Of the entry of each number, from 1, the least and the greatest value; 0 where nobody wants to know. */
+/** The minimum and maximum of each entry, by entry number from 1; 0 if not needed. */
 let extremesAt: usize = 0;
-/** Whether the entry last found was made then. */
+/** Whether the last lookup created its entry. */
 export let isFresh: bool = false;
 
 /**
- * What the next calls work on. When there are `most` entries, no batch is begun any more, and no single one made; one that was
- * begun may make `batchMax` more. No long key is kept beyond `arenaLimit`.
+ * Selects the table for the following calls. Once it has `most` entries, no batch begins and no single entry
+ * is created, but a running batch may add `batchMax` more. Long keys are stored up to `arenaLimit`.
  */
 export function useTable(
   index: usize,
@@ -146,14 +146,14 @@ function newEntry(slotAt: usize, hash: u32, length: u32): usize {
   return entry;
 }
 
-/** Where the number of values of an entry is; 0 where there is none. */
+/** Returns the address of an entry's count of values; 0 if counts are not in use. */
 // @ts-ignore: decorator
 @inline
 export function countAt(entry: usize): usize {
   return countsAt == 0 ? 0 : countsAt + ((entry - entriesAt) >> 2);
 }
 
-/** So many more values have been added to an entry. */
+/** Adds to an entry's count of values. */
 // @ts-ignore: decorator
 @inline
 export function countMore(entry: usize, values: f64): void {
@@ -161,7 +161,7 @@ export function countMore(entry: usize, values: f64): void {
   store<f64>(at, load<f64>(at) + values);
 }
 
-/** Takes a value into account for the least and the greatest of an entry. */
+/** Updates an entry's minimum and maximum. */
 // @ts-ignore: decorator
 @inline
 export function extend(entry: usize, value: f64): void {
@@ -172,7 +172,7 @@ export function extend(entry: usize, value: f64): void {
   if (greatest != greatest || value > greatest) store<f64>(at, value, 8);
 }
 
-/** Where the low of an entry is; 0 as long as there are none. */
+/** Returns the address of an entry's low; 0 if lows are not in use. */
 // @ts-ignore: decorator
 @inline
 export function lowAt(entry: usize): usize {
@@ -186,7 +186,7 @@ export function beginLows(): void {
   memory.fill(lowsAt, 0, ((count as usize) + 1) << 3);
 }
 
-/** There is no room for anything more until the caller has made some. */
+/** Marks the table as full until the caller has made room. */
 export function stopHere(): void {
   countMax = 0;
 }
@@ -197,7 +197,7 @@ export function isStopped(): bool {
   return countMax == 0;
 }
 
-/** The entry of a key of 1 to 16 bytes, zero-padded; made if there was none, whether there is room or not. */
+/** Finds or creates the entry of a zero-padded key of 1 to 16 bytes, without checking for room. */
 function foundOrMade(key: v128, length: u32, hash: u32): usize {
   isFresh = false;
   let slot = hash & mask;
@@ -222,7 +222,7 @@ function isKeyOf(entry: usize, key: v128, length: u32): bool {
   return (load<u32>(entry, 4) & longKey) == length && !v128.any_true(v128.xor(v128.load(entry, 8), key));
 }
 
-/** The entry of a key of 1 to 16 bytes, zero-padded; made if there was none; 0 when there is no room left. */
+/** Finds or creates the entry of a zero-padded key of 1 to 16 bytes. Returns 0 if the table is full. */
 // @ts-ignore: decorator
 @inline
 export function entryOfShort(key: v128, length: u32): usize {
@@ -290,10 +290,13 @@ export function entryOfHashed(key: usize, length: u32, hash: u32): usize {
   }
 }
 
-/** 32 bytes that are kept, and sixteen that are not: the sixteen from `32 - length` on keep `length`, or all of them. */
+/**
+ * A mask of 32 set bytes and 16 clear ones. The sixteen bytes from `32 - length` on keep the first `length`
+ * bytes of a vector.
+ */
 const kept: usize = memory.data<u64>([-1, -1, -1, -1, 0, 0], 16);
 
-/** The first `length` bytes at `at`, zero-padded to sixteen, or sixteen where `length` is more; it is at most 32. Reads 16. */
+/** Loads sixteen bytes at `at`, and clears those from `length` on. `length` is at most 32. */
 // @ts-ignore: decorator
 @inline
 export function loadPadded(at: usize, length: u32): v128 {
@@ -313,7 +316,7 @@ export function shortKey(at: usize, length: u32): v128 {
 @inline
 export function entryOfString(at: usize, length: u32): usize {
   if (length < 16) return entryOfShort(shortKey(at, length), length + 1);
-  // The key of a long one is read where it lies: the tag of strings takes the place of what is before it.
+  // A long key is read in place. The string tag temporarily replaces the byte before it.
   const before = load<u8>(at - 1);
   store<u8>(at - 1, 8);
   const entry = entryOfLong(at - 1, length + 1);
@@ -321,7 +324,7 @@ export function entryOfString(at: usize, length: u32): usize {
   return entry;
 }
 
-/** A gathered key: 16 bytes, length, hash, and once resolved its entry, and whether that was made then. */
+/** A gathered key: its 16 bytes, length and hash. Once resolved, also its entry, and whether that is new. */
 const gathered: usize = memory.data(2048, 64);
 let touched: u32 = 0;
 
@@ -360,7 +363,7 @@ export function resolve(n: u32): void {
   }
 }
 
-/** Adds one to the entries of the first `n` gathered keys; makes those that there are not. */
+/** Adds one to the entries of the first `n` gathered keys, and creates missing ones. */
 export function countGathered(n: u32): void {
   const end = gathered + ((n as usize) << 5);
   touchEntries(end);
@@ -373,7 +376,7 @@ export function countGathered(n: u32): void {
   }
 }
 
-/** Puts the entry that each gathered key has, if it is in the first place for it, behind the key. */
+/** Prefetches the entry in each gathered key's first slot, and stores its address after the key. */
 // @ts-ignore: decorator
 @inline
 function touchEntries(end: usize): void {
@@ -386,7 +389,7 @@ function touchEntries(end: usize): void {
     store<u32>(at, (entries + (((slot & 0xffffff) as usize) << 5)) as u32, 24);
   }
   for (let at = gathered; at < end; at += 32) touching += load<u32>(load<u32>(at, 24));
-  // Kept, so that the loads are not left out.
+  // Stored so that the compiler does not remove the loads.
   touched = touching;
 }
 

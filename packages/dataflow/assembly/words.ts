@@ -1,6 +1,7 @@
 /**
- * Words, found 64 bytes at a time and counted or numbered in the table: what is between blanks or, where `isMarked`, what
- * `markWords` has found before. The caller puts blanks behind the text, and leaves a byte before it.
+ * Finds words 64 bytes at a time, and counts or numbers them in the table. Words are separated by blanks or,
+ * with `isMarked`, given by `markWords`. The caller puts blanks after the text, and leaves one byte before
+ * it.
  */
 import { marksOf } from "./marks";
 import {
@@ -37,7 +38,10 @@ function blanksIn(p: usize): u64 {
   return i8x16.bitmask(v128.or(isSpace, isControl)) as u32 as u64;
 }
 
-/** Which of the 64 bytes at `p` are in no word, a bit each. Of marked words the last seven may be missing: zeros. */
+/**
+ * Returns a bit for each of the 64 bytes at `p` that is outside words. With marked words, the last seven bits
+ * may be zero regardless.
+ */
 // @ts-ignore: decorator
 @inline
 function gapsAt(p: usize, isMarked: bool): u64 {
@@ -50,7 +54,7 @@ function longWordLength(at: usize, isMarked: bool): u32 {
   while (true) {
     const gaps = gapsAt(p, isMarked);
     if (gaps != 0) return ((p - at) as u32) + (ctz<u64>(gaps) as u32);
-    // What is known of marked words at a time.
+    // `marksOf` covers this many bytes for certain.
     p += 57;
   }
 }
@@ -59,9 +63,9 @@ function longWordLength(at: usize, isMarked: bool): u32 {
 let gatheredTo: usize = 0;
 
 /**
- * Gathers the words from `from` on, where one begins or a gap goes on, at most `most` and none of 16 bytes or more; where each starts,
- * counted from `base`, goes to `starts`. Where words begin and end is known of 64 bytes at a time, so that none waits for the one
- * before it.
+ * Gathers at most `most` words shorter than 16 bytes, from `from` on, which is not inside a word. Their
+ * offsets from `base` go to `starts`. Word boundaries are found for 64 bytes at once, so no word waits for
+ * the previous one.
  */
 // @ts-ignore: decorator
 @inline
@@ -88,7 +92,7 @@ function gatherWords(from: usize, to: usize, most: u32, starts: usize, base: usi
       begins &= begins - 1;
       ends &= ends - 1;
     }
-    // One that ends further on is looked at again, from its begin.
+    // A word that continues past these bytes is scanned again from its start.
     const rest = begins == 0 ? 64 : (ctz<u64>(begins) as usize);
     if (rest == 0) break;
     p += rest;
@@ -122,8 +126,8 @@ export function countWords(from: usize, to: usize, isMarked: bool): void {
 }
 
 /**
- * Numbers the words in `[from, to)`, at most `most` of them: the number of each at `numbers`, where it starts, counted from
- * `from`, at `starts`. Numbers are those of entries: new ones go on from the count before. Adds `each` to the sum of each.
+ * Numbers at most `most` words in `[from, to)` by their entries, and adds `each` to the sum of each entry.
+ * The numbers go to `numbers`, and the offsets from `from` go to `starts`.
  */
 export function numberWords(
   from: usize,

@@ -28,7 +28,7 @@ export interface RecordPath {
    * key.
    */
   readonly reduce: "numbers" | "undecoded" | "groups" | "nothing";
-  /** What keeps the job from a faster path. */
+  /** The reason why the job has no faster path. */
   readonly obstacle: Obstacle | undefined;
 }
 

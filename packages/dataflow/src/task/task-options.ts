@@ -5,7 +5,7 @@ import type { Compiled, StageOfTask } from "../compile.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
 import type { TaskOptions } from "./run-task.js";
 
-/** What the plan and earlier stages give a task. */
+/** A task's inputs from the plan and from earlier stages. */
 export interface TaskInputs extends Partitioning {
   readonly stage: StageOfTask;
   /** How many tasks the stage has. */
