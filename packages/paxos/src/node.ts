@@ -62,7 +62,7 @@ export interface NodeDependencies<Command, Result, State> {
   readonly machine: StateMachine<Command, Result, State>;
   readonly transport: PaxosTransport;
   readonly storage: PaxosStorage;
-  /** What the storage held at the start. Default: nothing. */
+  /** The state that the storage held at the start. Default: empty. */
   readonly stored?: DurableState;
   readonly events?: PaxosEvents;
 }

@@ -13,7 +13,7 @@ export interface SparkOptions {
   readonly env?: NodeJS.ProcessEnv;
 }
 
-/** What `spark-submit` runs, in the job's folder. */
+/** The script that `spark-submit` runs, in the job's folder. */
 export const sparkProgram = "fanfold_spark.py";
 
 export function spark({ args, env = process.env }: SparkOptions): Engine {

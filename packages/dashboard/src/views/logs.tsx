@@ -1,4 +1,4 @@
-/** What a job's code has logged and printed. */
+/** The log and the printed output of a job's code. */
 import { type NamedStage, taskName } from "@fanfold/history";
 import type { JobLogEntry, LogsView } from "@fanfold/protocol";
 import type { JSX } from "preact";

@@ -31,7 +31,7 @@ export interface TestedPipeline<P extends AnyPipeline> {
 export interface TestedJob<J> {
   /** The main output, in key order; without a `reduce`, in the order of the records. */
   readonly output: readonly OutputPair<J>[];
-  /** What was written to named outputs, by name. Sinks are not called. */
+  /** The values written to named outputs, by name. Sinks are not called. */
   readonly outputs: Readonly<Record<string, readonly unknown[]>>;
   readonly counters: Readonly<Record<string, number>>;
   /** The warnings that a run would show; absent if there are none. */
