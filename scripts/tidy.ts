@@ -112,6 +112,10 @@ const floors: Readonly<Record<string, readonly string[]>> = {
   storage: ["survey", "output", "input", "formats", "stores", "bytes"],
   scheduler: ["leader", "health", "view", "attempts", "table", "messages"],
   coordinator: ["admin", "clients", "view", "workers", "bundles", "log", "peers", "disk"],
+  paxos: ["leadership", "recovery", "log", "protocol"],
+  transport: ["links", "access"],
+  monitor: ["http", "metrics"],
+  postgres: ["sink", "source", "values", "server"],
   worker: ["daemon", "pool", "executor", "shuffle"],
   fanfold: ["workbench", "client", "submission", "testing", "laws"],
 };

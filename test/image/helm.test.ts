@@ -128,7 +128,7 @@ describe.skipIf(!hasHelm)("the chart, rendered by Helm", () => {
     expect(kind(growing, "Deployment").spec).not.toHaveProperty("replicas");
     const scaler = kind(growing, "HorizontalPodAutoscaler");
     expect(scaler.spec.scaleTargetRef.name).toBe(kind(growing, "Deployment").metadata.name);
-    const metrics = readFileSync(join(docker, "../packages/monitor/src/metrics-list.ts"), "utf8");
+    const metrics = readFileSync(join(docker, "../packages/monitor/src/metrics/metrics-list.ts"), "utf8");
     expect(scaler.spec.metrics[0].external).toMatchObject({
       metric: {
         name: "fanfold_slots_wanted",

@@ -2,8 +2,8 @@
 import type { IncomingMessage } from "node:http";
 import { Authenticator, accessTable, roles, TokenSigner } from "@fanfold/transport";
 import { describe, expect, it } from "vitest";
-import { AccessControl } from "../src/access-control.js";
-import { findRoute, httpRoutes } from "../src/routes.js";
+import { AccessControl } from "../src/http/access-control.js";
+import { findRoute, httpRoutes } from "../src/http/routes.js";
 
 const secret = "the-secret-of-this-cluster";
 const nowMs = 1_700_000_000_000;

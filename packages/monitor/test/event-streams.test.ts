@@ -3,7 +3,7 @@ import type { ServerResponse } from "node:http";
 import { PassThrough } from "node:stream";
 import type { HistoryEvent } from "@fanfold/history";
 import { afterEach, describe, expect, it } from "vitest";
-import { EventStreams } from "../src/event-streams.js";
+import { EventStreams } from "../src/http/event-streams.js";
 
 /** The end of a connection: what is written to it, as events. */
 class Reader {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { clusterEventTypes } from "../../protocol/src/cluster-events.js";
-import { withType } from "../src/event-types.js";
+import { withType } from "../src/http/event-types.js";
 
 test.each([
   ["reignBegan", "", "leaderChanged"],

@@ -2,7 +2,7 @@
 import { type IncomingHttpHeaders, request } from "node:http";
 import { Coordinator } from "@fanfold/coordinator";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { CallerRates, callersMax, requestRate } from "../src/caller-rates.js";
+import { CallerRates, callersMax, requestRate } from "../src/http/caller-rates.js";
 import { httpRoutes, Monitor, metricPrefix, metrics } from "../src/index.js";
 
 const token = "a-token-for-tests-only";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { encodeValue } from "../../dataflow/src/index.js";
-import { paramsView } from "../src/job-params.js";
+import { paramsView } from "../src/http/job-params.js";
 
 const shown = (params: unknown) =>
   Object.fromEntries(paramsView(encodeValue(params)).params.map(({ name, value }) => [name, value]));

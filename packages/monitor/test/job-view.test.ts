@@ -1,9 +1,9 @@
 /** What the page is told of a job that was submitted. */
 import { defineFormat, type InputSpec, loggedReader } from "@fanfold/job";
 import { expect, it } from "vitest";
-import { Query } from "../src/query.js";
-import { findRoute } from "../src/routes.js";
-import { type ViewSources, viewOf } from "../src/views.js";
+import { Query } from "../src/http/query.js";
+import { findRoute } from "../src/http/routes.js";
+import { type ViewSources, viewOf } from "../src/http/views.js";
 
 const own = defineFormat({ name: "logbook", read: () => [] });
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { MetricsCounts } from "../src/metrics-counts.js";
-import { type MetricsSources, metricsSamples } from "../src/metrics-samples.js";
-import { SyncLatency } from "../src/sync-latency.js";
+import { MetricsCounts } from "../src/metrics/metrics-counts.js";
+import { type MetricsSources, metricsSamples } from "../src/metrics/metrics-samples.js";
+import { SyncLatency } from "../src/metrics/sync-latency.js";
 
 const stages = [
   { tasks: 8, done: 2, running: 3 },

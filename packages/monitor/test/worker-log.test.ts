@@ -2,7 +2,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { Authenticator, readToken } from "@fanfold/transport";
 import { afterEach, expect, it } from "vitest";
-import { HttpSide, type HttpSideDependencies } from "../src/http-side.js";
+import { HttpSide, type HttpSideDependencies } from "../src/http/http-side.js";
 
 const secret = "the-secret-of-the-cluster";
 const servers: Server[] = [];

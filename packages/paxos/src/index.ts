@@ -5,7 +5,7 @@ export {
   laterBallot,
   type ReplicaId,
   zeroBallot,
-} from "./ballot.js";
+} from "./protocol/ballot.js";
 export {
   applyRecord,
   type DurableRecord,
@@ -13,10 +13,10 @@ export {
   type DurableStateDraft,
   emptyStorage,
   recoverState,
-} from "./durable.js";
-export type { Effect, HaltReason, Input, MembershipChange, Refusal, Request } from "./effects.js";
+} from "./protocol/durable.js";
+export type { Effect, HaltReason, Input, MembershipChange, Refusal, Request } from "./protocol/effects.js";
 export { MemoryNetwork, MemoryStorage, type Receiver } from "./memory.js";
-export { messageShape, type Trail, type ValueShapes } from "./message-shape.js";
+export { messageShape, type Trail, type ValueShapes } from "./protocol/message-shape.js";
 export type {
   Accept,
   Accepted,
@@ -42,7 +42,7 @@ export type {
   SnapshotMessage,
   Stale,
   StateChecksum,
-} from "./messages.js";
+} from "./protocol/messages.js";
 export {
   type Answer,
   type CommandId,
@@ -52,12 +52,12 @@ export {
   type PaxosStorage,
   type PaxosTransport,
 } from "./node.js";
-export { type ReplicaOptions, type Settings, settingsOf } from "./options.js";
-export type { PeerStatus } from "./peers.js";
+export { type ReplicaOptions, type Settings, settingsOf } from "./protocol/options.js";
+export type { PeerStatus } from "./leadership/peers.js";
 export { Replica, type ReplicaDependencies } from "./replica.js";
 export type { ReplicaStatus } from "./replica-status.js";
-export { paxosRules, type Reports, type Rules } from "./rules.js";
-export type { AnyStateMachine, StateMachine } from "./state-machine.js";
+export { paxosRules, type Reports, type Rules } from "./protocol/rules.js";
+export type { AnyStateMachine, StateMachine } from "./log/state-machine.js";
 export {
   type Acceptor,
   type Learner,

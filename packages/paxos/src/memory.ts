@@ -1,13 +1,13 @@
 /** In-memory implementations of the ports, for examples and tests. */
-import type { ReplicaId } from "./ballot.js";
+import type { ReplicaId } from "./protocol/ballot.js";
 import {
   applyRecord,
   type DurableRecord,
   type DurableState,
   type DurableStateDraft,
   recoverState,
-} from "./durable.js";
-import type { Message } from "./messages.js";
+} from "./protocol/durable.js";
+import type { Message } from "./protocol/messages.js";
 import type { PaxosStorage, PaxosTransport } from "./node.js";
 
 /** A receiver of messages, such as a `PaxosNode`. */

@@ -1,6 +1,6 @@
 /** The status that a replica reports. */
-import { type Ballot, compareBallots, type ReplicaId } from "./ballot.js";
-import type { PeerStatus } from "./peers.js";
+import { type Ballot, compareBallots, type ReplicaId } from "./protocol/ballot.js";
+import type { PeerStatus } from "./leadership/peers.js";
 
 /** A replica's view of the cluster, for display. */
 export interface ReplicaStatus {

@@ -4,18 +4,18 @@
  *
  * This code has no clock, uses no disk or socket, and never waits.
  */
-import { ReplicaAcceptor } from "./acceptor.js";
-import { Applier } from "./applier.js";
-import { type Ballot, compareBallots, laterBallot, type ReplicaId, zeroBallot } from "./ballot.js";
-import { Candidacy } from "./candidacy.js";
-import { CatchUp } from "./catch-up.js";
-import { DiskMarks } from "./disk-marks.js";
-import { Divergence } from "./divergence.js";
-import { type DurableState, emptyStorage } from "./durable.js";
-import type { Effect, HaltReason, Input } from "./effects.js";
-import { Incarnations } from "./incarnations.js";
-import { Intake } from "./intake.js";
-import { Learner } from "./learner.js";
+import { ReplicaAcceptor } from "./log/acceptor.js";
+import { Applier } from "./log/applier.js";
+import { type Ballot, compareBallots, laterBallot, type ReplicaId, zeroBallot } from "./protocol/ballot.js";
+import { Candidacy } from "./leadership/candidacy.js";
+import { CatchUp } from "./recovery/catch-up.js";
+import { DiskMarks } from "./recovery/disk-marks.js";
+import { Divergence } from "./recovery/divergence.js";
+import { type DurableState, emptyStorage } from "./protocol/durable.js";
+import type { Effect, HaltReason, Input } from "./protocol/effects.js";
+import { Incarnations } from "./recovery/incarnations.js";
+import { Intake } from "./leadership/intake.js";
+import { Learner } from "./log/learner.js";
 import type {
   Accept,
   Announce,
@@ -29,16 +29,16 @@ import type {
   Slot,
   SnapshotMessage,
   Stale,
-} from "./messages.js";
-import { heartbeatTicks, type ReplicaOptions, type Settings, settingsOf } from "./options.js";
-import { Outbox } from "./outbox.js";
-import { Peers } from "./peers.js";
-import { Random } from "./random.js";
-import { Rejoin } from "./rejoin.js";
+} from "./protocol/messages.js";
+import { heartbeatTicks, type ReplicaOptions, type Settings, settingsOf } from "./protocol/options.js";
+import { Outbox } from "./protocol/outbox.js";
+import { Peers } from "./leadership/peers.js";
+import { Random } from "./recovery/random.js";
+import { Rejoin } from "./recovery/rejoin.js";
 import { type Announced, isSameAnnouncement, type ReplicaStatus } from "./replica-status.js";
-import { RollCall } from "./roll-call.js";
-import { paxosRules, type Rules } from "./rules.js";
-import type { AnyStateMachine } from "./state-machine.js";
+import { RollCall } from "./recovery/roll-call.js";
+import { paxosRules, type Rules } from "./protocol/rules.js";
+import type { AnyStateMachine } from "./log/state-machine.js";
 
 /** The parts that a replica is created with. */
 export interface ReplicaDependencies {

@@ -10,7 +10,7 @@
  * All functions are pure: each takes a state and returns the next. The caller must write an acceptor's new
  * state to disk before sending its reply.
  */
-import { type Ballot, compareBallots, type ReplicaId } from "./ballot.js";
+import { type Ballot, compareBallots, type ReplicaId } from "./protocol/ballot.js";
 
 /** Phase 1a, proposer → every acceptor. The receiver answers with a promise, or not at all. */
 export interface SynodPrepare {

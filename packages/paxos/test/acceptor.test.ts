@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { ReplicaAcceptor } from "../src/acceptor.js";
-import { Applier } from "../src/applier.js";
+import { ReplicaAcceptor } from "../src/log/acceptor.js";
+import { Applier } from "../src/log/applier.js";
 import { type Entry, emptyStorage, type Slot, settingsOf } from "../src/index.js";
-import { Learner } from "../src/learner.js";
-import { Outbox } from "../src/outbox.js";
-import { paxosRules as rules } from "../src/rules.js";
+import { Learner } from "../src/log/learner.js";
+import { Outbox } from "../src/protocol/outbox.js";
+import { paxosRules as rules } from "../src/protocol/rules.js";
 import { SwapMachine } from "./simulation/swap-machine.js";
 
 const ballot = (round: number) => ({ round, replica: "x" });

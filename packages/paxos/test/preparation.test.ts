@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Promised, Slot } from "../src/index.js";
-import { Preparation } from "../src/preparation.js";
-import { paxosRules } from "../src/rules.js";
+import { Preparation } from "../src/leadership/preparation.js";
+import { paxosRules } from "../src/protocol/rules.js";
 
 const ballot = { round: 9, replica: "a" };
 const abc = ["a", "b", "c"];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { RoundLength } from "../src/round-length.js";
+import { RoundLength } from "../src/leadership/round-length.js";
 
 const usualTicks = 10;
 

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { paxosRules } from "../src/index.js";
-import { Sessions } from "../src/sessions.js";
+import { Sessions } from "../src/log/sessions.js";
 
 const limits = { sessionsMax: 3, outcomesPerSession: 4 };
 

@@ -6,7 +6,7 @@
  * and for those that continue the same history, because the address may have been reused since.
  */
 import type { ClusterMembers } from "@fanfold/protocol";
-import { hostNameOf, isLoopback } from "./host-header.js";
+import { hostNameOf, isLoopback } from "./access/host-header.js";
 
 /** Keeps the members that were learned from the given addresses. */
 export interface MemberMemory {

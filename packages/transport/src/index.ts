@@ -1,19 +1,19 @@
 export { AddressBook, hostOfUrl, isWildcardUrl, type MemberMemory, processMemory } from "./address-book.js";
-export { Authenticator, grantOf } from "./authenticator.js";
+export { Authenticator, grantOf } from "./access/authenticator.js";
 export { dial, webSocketUrl } from "./dial.js";
 export { dialFailure, dialReason } from "./dial-failure.js";
 export { type FolderLock, lockFolder } from "./folder-lock.js";
-export { hostNameOf, isLoopback, isOwnHost } from "./host-header.js";
+export { hostNameOf, isLoopback, isOwnHost } from "./access/host-header.js";
 export { afterIdle } from "./idle-timeout.js";
-export { connectInMemory } from "./in-memory-link.js";
+export { connectInMemory } from "./links/in-memory-link.js";
 export { Lateness, slackMaxMs } from "./lateness.js";
 export { type LinkCut, type Listener, type ListenOptions, listen, type Route } from "./listener.js";
-export { linkRates, MessageRate, type RateLimit } from "./message-rate.js";
+export { linkRates, MessageRate, type RateLimit } from "./access/message-rate.js";
 export { nearNetwork } from "./near-network.js";
 export type { Codec, Link, LinkHandlers } from "./ports.js";
-export { protocolHeader } from "./protocol-header.js";
-export { clockSkewText, clockSkewToldMs } from "./refusal-text.js";
-export { type RefusedPeer, refusedPeerText } from "./refused-peers.js";
+export { protocolHeader } from "./access/protocol-header.js";
+export { clockSkewText, clockSkewToldMs } from "./access/refusal-text.js";
+export { type RefusedPeer, refusedPeerText } from "./access/refused-peers.js";
 export {
   type Access,
   accessTable,
@@ -23,8 +23,8 @@ export {
   type Peer,
   type Role,
   roles,
-} from "./roles.js";
-export { looksSigned, readToken, TokenSigner } from "./signed-token.js";
+} from "./access/roles.js";
+export { looksSigned, readToken, TokenSigner } from "./access/signed-token.js";
 export { SnapshotChannels } from "./snapshot-channels.js";
 export {
   type Cancel,
@@ -34,5 +34,5 @@ export {
   type Surroundings,
   systemSurroundings,
 } from "./surroundings.js";
-export { certificatesIn, securedBy, type TlsIdentity } from "./tls-identity.js";
-export { createToken, isSameToken } from "./token.js";
+export { certificatesIn, securedBy, type TlsIdentity } from "./access/tls-identity.js";
+export { createToken, isSameToken } from "./access/token.js";

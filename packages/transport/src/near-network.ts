@@ -4,12 +4,12 @@
  */
 import { FanfoldError } from "@fanfold/job";
 import { dial } from "./dial.js";
-import { connectInMemory } from "./in-memory-link.js";
+import { connectInMemory } from "./links/in-memory-link.js";
 import { type ListenOptions, listen, type Route } from "./listener.js";
 import type { Codec, Link, LinkHandlers } from "./ports.js";
-import { authorize, type Peer } from "./roles.js";
+import { authorize, type Peer } from "./access/roles.js";
 import type { Network } from "./surroundings.js";
-import { isSameToken } from "./token.js";
+import { isSameToken } from "./access/token.js";
 
 interface Endpoint {
   readonly options: ListenOptions;

@@ -1,8 +1,8 @@
 /** Large messages in parts, over a line that is played by hand. */
 import { FanfoldError } from "@fanfold/job";
 import { describe, expect, it } from "vitest";
-import { decodePart, encodePart, isPartFrame, PartAssembler, partBytes } from "../src/part-frame.js";
-import { PartSender } from "../src/part-sender.js";
+import { decodePart, encodePart, isPartFrame, PartAssembler, partBytes } from "../src/links/part-frame.js";
+import { PartSender } from "../src/links/part-sender.js";
 
 const mebibyte = 1024 * 1024;
 /** As on the wire: msgpack, whose first byte is never that of a part. */

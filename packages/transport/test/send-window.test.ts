@@ -1,7 +1,7 @@
 /** The window on lines of several kinds, in simulated time. */
 import { expect, it } from "vitest";
-import { partBytes } from "../src/part-frame.js";
-import { SendWindow } from "../src/send-window.js";
+import { partBytes } from "../src/links/part-frame.js";
+import { SendWindow } from "../src/links/send-window.js";
 
 interface Line {
   readonly bytesPerMs: number;

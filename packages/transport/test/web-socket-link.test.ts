@@ -1,7 +1,7 @@
 import { EventEmitter } from "node:events";
 import { expect, test } from "vitest";
 import type { WebSocket } from "ws";
-import { WebSocketLink } from "../src/web-socket-link.js";
+import { WebSocketLink } from "../src/links/web-socket-link.js";
 
 test("the first message of a turn leaves at once, and those behind it together at the end of the turn", async () => {
   const steps: string[] = [];

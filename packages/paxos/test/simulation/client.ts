@@ -1,5 +1,5 @@
 /** A client that carries out one operation after another, and repeats each until it has an answer. */
-import type { Random } from "../../src/random.js";
+import type { Random } from "../../src/recovery/random.js";
 import type { EventQueue } from "./event-queue.js";
 import type { Operation } from "./linearizability.js";
 import { type Plan, unitsPerTick } from "./plan.js";

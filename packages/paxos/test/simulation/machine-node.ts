@@ -13,7 +13,7 @@ import {
   type Rules,
   recoverState,
 } from "../../src/index.js";
-import type { Random } from "../../src/random.js";
+import type { Random } from "../../src/recovery/random.js";
 import type { EventQueue } from "./event-queue.js";
 import { SwapMachine } from "./swap-machine.js";
 

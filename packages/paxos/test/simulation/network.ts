@@ -1,6 +1,6 @@
 /** The network: loses, repeats, delays, reorders and replays messages, and lets links be cut one way or both. */
 import type { Message, ReplicaId } from "../../src/index.js";
-import type { Random } from "../../src/random.js";
+import type { Random } from "../../src/recovery/random.js";
 import type { EventQueue } from "./event-queue.js";
 import type { Plan } from "./plan.js";
 

@@ -2,7 +2,7 @@
  * Draws one run's circumstances from its seed. Each run has its own mixture of a few kinds of faults (some of none,
  * some of one kind only), because a run with every fault at full strength never gets far enough for the rare mistakes.
  */
-import { Random } from "../../src/random.js";
+import { Random } from "../../src/recovery/random.js";
 
 /** Units of virtual time a tick of a true clock lasts. */
 export const unitsPerTick = 100;

@@ -51,7 +51,7 @@ export function tableOf(searches: readonly Search[], hunts: number, seedsMax: nu
   return [
     "# Planted bugs",
     "",
-    "Each row is a known Paxos bug, planted by replacing one or two of the rules in `src/rules.ts`. The simulator searched for each bug",
+    "Each row is a known Paxos bug, planted by replacing one or two of the rules in `src/protocol/rules.ts`. The simulator searched for each bug",
     `${hunts} times, each time with different seeds and for at most ${seedsMax} seeds. The tables show how many seeds a search needed, and which check`,
     "failed in the first search.",
     "",

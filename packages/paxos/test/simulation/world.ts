@@ -12,7 +12,7 @@ import type {
   ReplicaId,
   Rules,
 } from "../../src/index.js";
-import { Random } from "../../src/random.js";
+import { Random } from "../../src/recovery/random.js";
 import { Client, type ClientReply, type ClientRequest } from "./client.js";
 import { EventQueue } from "./event-queue.js";
 import { Invariants } from "./invariants.js";

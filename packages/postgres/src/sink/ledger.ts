@@ -1,0 +1,197 @@
+/**
+ * The ledger: a table in each schema that records which jobs have written there. Its row is inserted by the
+ * same transaction as the job's rows. So a repeated step, even on another worker or hours later, sees whether
+ * the job was committed or aborted. The server itself keeps no record of a prepared transaction that has
+ * ended.
+ */
+import { createHash } from "node:crypto";
+import { setTimeout as pause } from "node:timers/promises";
+import type { SinkTransaction } from "@fanfold/job";
+import type { Client } from "pg";
+import { quotedIdentifier } from "../server/quoting.js";
+import { begin, type LocalSettings } from "../server/server.js";
+import { PostgresError } from "../server/server-options.js";
+
+/** The names that one output of a job has on the server. */
+export interface Entry {
+  readonly job: string;
+  readonly output: string;
+  /** The id of its prepared transaction. */
+  readonly transaction: string;
+  /** The `application_name` of its transactions, which has at most 63 characters. */
+  readonly session: string;
+  readonly stagingTable: string;
+}
+
+export interface Note {
+  readonly output: string;
+  readonly state: string;
+  readonly ageMs: number;
+}
+
+export function entryOf({ jobId, output }: Pick<SinkTransaction, "jobId" | "output">): Entry {
+  const transaction = `fanfold:${jobId}:${output}`.slice(0, 199);
+  const digest = createHash("sha256").update(transaction).digest("hex").slice(0, 32);
+  return {
+    job: jobId,
+    output,
+    transaction,
+    session: `fanfold ${digest}`,
+    stagingTable: `${stagingPrefix}${digest}`,
+  };
+}
+
+export const stagingPrefix = "fanfold_staging_";
+const tableName = "fanfold_jobs";
+/** How long ledger rows are kept. No step of a job is repeated this late. */
+export const keptDays = 30;
+const insufficientPrivilege = "42501";
+export const lockNotAvailable = "55P03";
+const fencePauseMs = 50;
+
+export class Ledger {
+  readonly #client: Client;
+  readonly #table: string;
+  readonly #columns =
+    "job text, output text, state text NOT NULL, at timestamptz NOT NULL DEFAULT now(), PRIMARY KEY (job, output)";
+
+  /** @param schema the schema of the target table; undefined for the first one in the search path */
+  constructor(client: Client, schema: string | undefined) {
+    this.#client = client;
+    this.#table = `${schema === undefined ? "" : `${quotedIdentifier(schema)}.`}${tableName}`;
+  }
+
+  /** Returns the quoted name of its schema, which also has the staging tables; undefined if no job has made the ledger yet. */
+  async schema(): Promise<string | undefined> {
+    const { rows } = await this.#client.query<{ name: string }>(
+      "SELECT relnamespace::regnamespace::text AS name FROM pg_class WHERE oid = to_regclass($1)",
+      [this.#table],
+    );
+    return rows[0]?.name;
+  }
+
+  /** Creates the table if it is missing, and deletes old rows. */
+  async open(): Promise<void> {
+    if ((await this.schema()) === undefined) await this.#create();
+    await this.#checkRights();
+    await this.#client.query(`DELETE FROM ${this.#table} WHERE at < now() - interval '${keptDays} days'`);
+  }
+
+  /** The table may have been made by the jobs of another role. */
+  async #checkRights(): Promise<void> {
+    const { rows } = await this.#client.query(
+      "SELECT 1 FROM unnest('{SELECT,INSERT,DELETE}'::text[]) AS needed WHERE NOT has_table_privilege($1::regclass, needed)",
+      [this.#table],
+    );
+    if (rows.length > 0)
+      throw new PostgresError(
+        `jobs are recorded in the table ${this.#table}, whose owner must grant access: ${this.#grant}`,
+      );
+  }
+
+  get #grant(): string {
+    return `GRANT SELECT, INSERT, DELETE ON ${this.#table} TO ${quotedIdentifier(this.#client.user ?? "")}`;
+  }
+
+  async #create(): Promise<void> {
+    const statement = `CREATE TABLE IF NOT EXISTS ${this.#table} (${this.#columns})`;
+    try {
+      await this.#client.query(statement);
+    } catch (error) {
+      const { code, message } = error as { readonly code?: string; readonly message: string };
+      // Another job has created the table at the same time.
+      if (code === "23505" || code === "42P07" || code === "42710") return;
+      if (code !== insufficientPrivilege) throw error;
+      throw new PostgresError(
+        `${message}; jobs are recorded in a separate table, which the schema's owner can create: ${statement}; ${this.#grant}`,
+        code,
+      );
+    }
+  }
+
+  async stateOf({ job, output }: Entry): Promise<string | undefined> {
+    const { rows } = await this.#client.query<{ state: string }>(
+      `SELECT state FROM ${this.#table} WHERE job = $1 AND output = $2`,
+      [job, output],
+    );
+    return rows[0]?.state;
+  }
+
+  /**
+   * Notes a state in the current transaction, and returns false if the output has one already. It waits for any other transaction that
+   * has noted one, so it also serves as the output's lock.
+   */
+  async note({ job, output }: Pick<Entry, "job" | "output">, state: string): Promise<boolean> {
+    const { rowCount } = await this.#client.query(
+      `INSERT INTO ${this.#table} (job, output, state) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING`,
+      [job, output, state],
+    );
+    return rowCount === 1;
+  }
+
+  /** Removes a note that the current transaction has made. */
+  async erase({ job, output }: Entry): Promise<void> {
+    await this.#client.query(`DELETE FROM ${this.#table} WHERE job = $1 AND output = $2`, [job, output]);
+  }
+
+  /** Returns the notes about a job in this ledger and in the role's own ledgers in other schemas. */
+  async notesOf(job: string): Promise<readonly Note[]> {
+    const ledgers = await this.#client.query<{ name: string }>(
+      `SELECT oid::regclass::text AS name FROM pg_class WHERE oid = $1::regclass OR relname = '${tableName}' AND relkind = 'r'
+         AND pg_get_userbyid(relowner) = current_user AND has_schema_privilege(relnamespace, 'USAGE')`,
+      [this.#table],
+    );
+    const selects = ledgers.rows.map(
+      ({ name }) =>
+        `SELECT output, state, extract(epoch FROM now() - at)::float8 * 1000 AS "ageMs" FROM ${name} WHERE job = $1`,
+    );
+    return (await this.#client.query<Note>(selects.join(" UNION ALL "), [job])).rows;
+  }
+
+  /** Whether another job has committed since this one's first note. */
+  async isOvertaken(job: string): Promise<boolean> {
+    const { rowCount } = await this.#client.query(
+      `SELECT FROM ${this.#table} WHERE job <> $1 AND state = 'committed' AND at > (SELECT min(at) FROM ${this.#table} WHERE job = $1) LIMIT 1`,
+      [job],
+    );
+    return rowCount === 1;
+  }
+}
+
+export async function isPrepared(client: Client, { transaction }: Entry): Promise<boolean> {
+  const { rows } = await client.query("SELECT 1 FROM pg_prepared_xacts WHERE gid = $1", [transaction]);
+  return rows.length > 0;
+}
+
+/** Begins a transaction that later runs of the step find by its name, and whose commit survives a crash of the server. */
+export async function beginWriting(
+  client: Client,
+  { session }: Entry,
+  settings: LocalSettings = {},
+): Promise<void> {
+  const { PGTZ: timezone, PGDATESTYLE: datestyle } = process.env;
+  await begin(client, "ISOLATION LEVEL READ COMMITTED", {
+    application_name: session,
+    array_nulls: "on",
+    synchronize_seqscans: "off",
+    ...(timezone ? { timezone } : {}),
+    ...(datestyle ? { datestyle } : {}),
+    ...settings,
+  });
+  await client.query(
+    "SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synchronous_commit') = 'off'",
+  );
+}
+
+/** Ends sessions of earlier runs of a step, whose worker may be frozen, and waits until they have ended. */
+export async function endEarlierSessions(client: Client, { session }: Entry): Promise<void> {
+  for (;;) {
+    const { rows } = await client.query(
+      `SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+       WHERE application_name = $1 AND usename = current_user AND pid <> pg_backend_pid()`,
+      [session],
+    );
+    if (rows.length === 0) return;
+    await pause(fencePauseMs);
+  }
+}

@@ -1,0 +1,39 @@
+import type { OptionNames } from "@fanfold/job";
+import type { ServerOptions } from "../server/server-options.js";
+
+export interface PostgresSinkOptions extends ServerOptions {
+  /** Name of the table, optionally with its schema: `shop.totals`. It is case-sensitive. */
+  readonly table: string;
+  /** For rows that are arrays: the column for each element. Rows that are objects use their field names. */
+  readonly columns?: readonly string[];
+  /** Creates the table if it does not exist, with these columns: `{ word: "text PRIMARY KEY", count: "bigint" }`. */
+  readonly create?: Readonly<Record<string, string>>;
+  /** Replaces all rows of the table when the job commits. By default, rows are appended. */
+  readonly replace?: boolean;
+  /**
+   * Updates the rows whose key exists, and inserts the others. Give the key's columns, which need a unique
+   * index, or `true` for the primary key.
+   */
+  readonly upsert?: boolean | string | readonly string[];
+  /**
+   * Whether rows wait for the commit in a staging table, or else in a prepared transaction. Default: chosen according to
+   * the server's settings and the table.
+   */
+  readonly staging?: boolean;
+  /**
+   * The `json` or `jsonb` columns whose values are already JSON text. In other JSON columns, a string is
+   * written as a JSON string.
+   */
+  readonly jsonText?: readonly string[];
+}
+
+export const optionNames: OptionNames<PostgresSinkOptions> = {
+  table: ["into"],
+  columns: ["fields"],
+  create: ["createTable", "schema"],
+  replace: ["overwrite", "truncate", "force"],
+  upsert: [],
+  staging: [],
+  jsonText: [],
+  urlFrom: ["url", "connectionString", "env"],
+};

@@ -1,0 +1,204 @@
+/**
+ * `postgresSink`: writes rows to a table atomically with the job. They wait for the commit in a prepared
+ * transaction or in a staging table.
+ *
+ * | step | prepared transaction | staging table | when it runs again |
+ * |---|---|---|---|
+ * | check | tries the table, the rights on it and the way to write it | the same | the same |
+ * | prepare | COPY to the table, a note in the ledger, `PREPARE TRANSACTION` | COPY to the staging table, and a rehearsal of the commit | finds either, or the note |
+ * | commit | `COMMIT PREPARED` | `INSERT … SELECT`, the note and `DROP`, in one transaction | finds the note |
+ * | abort | `ROLLBACK PREPARED`, and a note that stops late runs of `prepare` | `DROP`, and that note | finds the note |
+ */
+import { FanfoldError, type SinkTransaction, type TransactionalSink, warned, warnJob } from "@fanfold/job";
+import type { Client } from "pg";
+import type { PostgresRow } from "../values/copied-rows.js";
+import {
+  beginWriting,
+  type Entry,
+  endEarlierSessions,
+  entryOf,
+  isPrepared,
+  Ledger,
+  lockNotAvailable,
+} from "./ledger.js";
+import { noteOwner, settleLeftovers } from "./leftovers.js";
+import { abortOutput, commitOutput, goneError, type SinkSession } from "./outcomes.js";
+import { watchingBlockers } from "./prepared-blockers.js";
+import { quotedText } from "../server/quoting.js";
+import { rowStream } from "./row-stream.js";
+import { withServer } from "../server/server.js";
+import { codeOf } from "../server/server-errors.js";
+import { checkServer, PostgresError } from "../server/server-options.js";
+import { optionNames, type PostgresSinkOptions } from "./sink-options.js";
+import { StagingTables } from "./staging-tables.js";
+import { checkTarget, usesStaging } from "./target-checks.js";
+import { emptying, openTarget, type TargetTable } from "./target-table.js";
+
+/**
+ * Writes an output to a table. The rows become visible exactly once, when the job succeeds, even after failures. They can
+ * be appended, replace all rows of the table, or be upserted by key.
+ *
+ * @throws `JOB_INVALID` for invalid options
+ * @example
+ * postgresSink({ table: "shop.totals", upsert: "country" })
+ */
+export function postgresSink(options: PostgresSinkOptions): TransactionalSink<PostgresRow> {
+  checkServer("postgresSink", options);
+  const warnings = warned("postgresSink", options, optionNames, oddOptions(options));
+  if (typeof options.table !== "string" || options.table === "")
+    throw new FanfoldError("JOB_INVALID", "postgresSink: table must be the name of a table");
+  const key = typeof options.upsert === "boolean" ? ["primary"] : [options.upsert ?? "none"].flat();
+  if (key.length === 0 || key.some((column) => typeof column !== "string"))
+    throw new FanfoldError("JOB_INVALID", 'postgresSink: upsert must be true, or name the key, as in ["id"]');
+  return Object.assign(new PostgresSink(options), warnings);
+}
+
+function oddOptions(options: PostgresSinkOptions): readonly string[] {
+  const odd = (["replace", "staging"] as const)
+    .filter((name) => typeof (options[name] ?? false) !== "boolean")
+    .map((name) => `postgresSink: ${name} is neither true nor false, and is ignored.`);
+  return options.replace === true && options.upsert
+    ? [...odd, "postgresSink: upsert is ignored, because replace deletes all rows first."]
+    : odd;
+}
+
+const uniqueViolation = "23505";
+const featureNotSupported = "0A000";
+/**
+ * How long a step waits for a restarting server. It is worth waiting, because the job's work is done, but a
+ * step is limited to ten minutes.
+ */
+const waitForServerMs: number = 5 * 60_000;
+/** An abort waits less, because it is retried, and a user may be waiting for the failed job to end. */
+const waitForAbortMs: number = 10_000;
+
+class PostgresSink implements TransactionalSink<PostgresRow> {
+  readonly #options: PostgresSinkOptions;
+
+  constructor(options: PostgresSinkOptions) {
+    this.#options = options;
+  }
+
+  async check(transaction: SinkTransaction): Promise<void> {
+    await withServer(this.#options, async (client) => {
+      const ledger = this.#ledger(client);
+      await ledger.open();
+      // A table that another job is creating or has locked is checked when the rows are written.
+      await beginWriting(client, entryOf(transaction), { lock_timeout: "1s" });
+      await this.#open(client, ledger).catch((error: unknown) => {
+        if (codeOf(error) !== lockNotAvailable && codeOf(error) !== uniqueViolation) throw error;
+      });
+      await client.query("ROLLBACK");
+    });
+  }
+
+  async prepare(transaction: SinkTransaction, values: Iterable<PostgresRow>): Promise<void> {
+    const entry = entryOf(transaction);
+    await withServer({ ...this.#options, waitMs: waitForServerMs }, async (client) => {
+      await this.#ledger(client).open();
+      const session = (await this.#session(client))!;
+      // Check this first, so that a late run does not terminate the session of the commit.
+      if (await isDone(session, entry)) return;
+      await endEarlierSessions(client, entry);
+      if (await isDone(session, entry)) return;
+      if (transaction.ownerPid !== undefined) await noteOwner(session, entry, transaction.ownerPid);
+      await settleLeftovers(session, entry);
+      await beginWriting(client, entry);
+      if (
+        (await session.ledger.note(entry, "committed")) &&
+        (await session.staging.find(entry)) === undefined
+      ) {
+        await watchingBlockers({ client, entry, server: this.#options }, () =>
+          this.#write(session, entry, values),
+        );
+      } else {
+        // Another run has finished in the meantime. `isDone` throws if it was an abort.
+        await client.query("ROLLBACK");
+        await isDone(session, entry);
+      }
+    });
+  }
+
+  async commit(transaction: SinkTransaction): Promise<void> {
+    const entry = entryOf(transaction);
+    await withServer({ ...this.#options, waitMs: waitForServerMs }, async (client) => {
+      const session = await this.#session(client);
+      if (session === undefined) throw goneError(entry);
+      await commitOutput(session, entry);
+    });
+  }
+
+  async abort(transaction: SinkTransaction): Promise<void> {
+    await withServer({ ...this.#options, waitMs: waitForAbortMs }, async (client) => {
+      const session = await this.#session(client);
+      // Without a ledger, nothing was ever prepared.
+      if (session !== undefined) await abortOutput(session, entryOf(transaction));
+    });
+  }
+
+  async #open(
+    client: Client,
+    ledger: Ledger,
+  ): Promise<{ readonly table: TargetTable; readonly isStaged: boolean }> {
+    const table = await openTarget(client, this.#options);
+    await checkTarget(client, table);
+    return {
+      table,
+      isStaged: await usesStaging(client, table, (await ledger.schema())!, this.#options.staging),
+    };
+  }
+
+  /** Ends the current transaction, which has the ledger's note. */
+  async #write(
+    { client, ledger, staging }: SinkSession,
+    entry: Entry,
+    values: Iterable<PostgresRow>,
+  ): Promise<void> {
+    await client.query("SAVEPOINT opening");
+    const { table, isStaged } = await this.#open(client, ledger);
+    const foreign = table.foreignTables.find(({ rollsBack }) => !rollsBack);
+    if (foreign !== undefined)
+      warnJob(
+        `postgresSink(${table.name}): the foreign table ${foreign.name} uses ${foreign.wrapper}, which may not roll back, so the write is not atomic: after a failure, its rows may be incomplete or repeated; to be sure, write to a local table and copy from there`,
+      );
+    const rows = rowStream(table, this.#options.columns, values);
+    if (isStaged) {
+      // A new table, like the note, must not appear before the commit.
+      await client.query("ROLLBACK TO SAVEPOINT opening; RELEASE SAVEPOINT opening");
+      await staging.stage(entry, table, rows);
+      await ledger.erase(entry);
+      await client.query("COMMIT");
+      return;
+    }
+    await client.query("RELEASE SAVEPOINT opening");
+    for (const statement of emptying(table)) await client.query(statement);
+    await rows.copyTo(client, table.sqlName);
+    await client.query(`PREPARE TRANSACTION ${quotedText(entry.transaction)}`).catch((error: Error) => {
+      if (codeOf(error) !== featureNotSupported) throw error;
+      throw new PostgresError(
+        `${error.message}: give the sink the option "staging: true"`,
+        featureNotSupported,
+      );
+    });
+  }
+
+  /** Returns undefined if the schema has no ledger. */
+  async #session(client: Client): Promise<SinkSession | undefined> {
+    const ledger = this.#ledger(client);
+    const schema = await ledger.schema();
+    return schema === undefined ? undefined : { client, ledger, staging: new StagingTables(client, schema) };
+  }
+
+  #ledger(client: Client): Ledger {
+    const [schema, name] = this.#options.table.split(".");
+    return new Ledger(client, name === undefined ? undefined : schema);
+  }
+}
+
+/** Whether the output is prepared or committed. @throws `PostgresError` if it was aborted */
+async function isDone({ client, ledger, staging }: SinkSession, entry: Entry): Promise<boolean> {
+  if ((await isPrepared(client, entry)) || (await staging.find(entry)) !== undefined) return true;
+  const state = await ledger.stateOf(entry);
+  if (state === "aborted") throw new PostgresError(`job ${entry.job} was already aborted`);
+  return state !== undefined;
+}

@@ -1,0 +1,156 @@
+/**
+ * Tables in which rows wait for the commit, where a prepared transaction cannot keep them. A staging table exists if and only if its output
+ * is prepared. Its comment has the statements that publish it, so that a later job can finish what a killed one left.
+ */
+import type { Client } from "pg";
+import { type Entry, stagingPrefix } from "./ledger.js";
+import { quotedIdentifier, quotedText } from "../server/quoting.js";
+import type { RowStream } from "./row-stream.js";
+import { codeOf } from "../server/server-errors.js";
+import { PostgresError } from "../server/server-options.js";
+import { checkHasKey, emptying, insertion, type TargetTable, updateThenInsertion } from "./target-table.js";
+
+/** The comment of a staging table, as JSON. Later versions have to read it. */
+export interface StagedOutput {
+  readonly job: string;
+  readonly output: string;
+  /** Quoted, with its schema. */
+  readonly target: string;
+  /** Whether it only adds rows, so that its order among other writes does not matter. */
+  readonly isAppend: boolean;
+  readonly statements: readonly string[];
+  readonly stagedMs: number;
+}
+
+/** NOT NULL and CHECK, which the server tests on each row that an INSERT proposes. */
+const rowViolations: ReadonlySet<unknown> = new Set(["23502", "23514"]);
+
+export class StagingTables {
+  readonly #client: Client;
+  readonly #schema: string;
+
+  /** @param schema quoted */
+  constructor(client: Client, schema: string) {
+    this.#client = client;
+    this.#schema = schema;
+  }
+
+  /** Returns only those of this role: the statements in another's comment would run with our rights. */
+  async all(): Promise<readonly StagedOutput[]> {
+    const { rows } = await this.#client.query<{ description: string }>(
+      `SELECT description FROM pg_class c JOIN pg_description ON objoid = c.oid AND classoid = 'pg_class'::regclass AND objsubid = 0
+       WHERE relnamespace = $1::regnamespace AND relname ~ '^${stagingPrefix}[0-9a-f]{32}$' AND pg_get_userbyid(relowner) = current_user
+         AND description LIKE '{"job":%' ORDER BY c.oid`,
+      [this.#schema],
+    );
+    return rows.map(({ description }) => JSON.parse(description) as StagedOutput);
+  }
+
+  async find({ job, output }: Entry): Promise<StagedOutput | undefined> {
+    return (await this.all()).find((each) => each.job === job && each.output === output);
+  }
+
+  /** Stores the rows within the current transaction, and tries out their publication. */
+  async stage(entry: Entry, table: TargetTable, rows: RowStream): Promise<void> {
+    const name = this.nameOf(entry);
+    const hasRows = rows.columns.length > 0;
+    if (hasRows) checkHasKey(table, rows.columns);
+    const columns = table.columns
+      .filter((column) => rows.columns.includes(column.name))
+      .map((column) => `${quotedIdentifier(column.name)} ${column.declared}`);
+    const staged: StagedOutput = {
+      job: entry.job,
+      output: entry.output,
+      target: table.sqlName,
+      isAppend: !table.isReplaced && table.key === undefined,
+      statements: [
+        ...table.creation,
+        ...emptying(table),
+        ...(hasRows ? [insertion(table, rows.columns, name)] : []),
+      ],
+      stagedMs: Date.now(),
+    };
+    // Row-level security without a policy hides the rows from roles that get rights on every new table, as those of a REST layer do.
+    await this.#client.query(
+      `CREATE TABLE ${name} (${columns.join(", ")}); ALTER TABLE ${name} ENABLE ROW LEVEL SECURITY`,
+    );
+    await rows.copyTo(this.#client, name).catch((error: { where?: string }) => {
+      // The user knows the table by its own name.
+      if (error.where !== undefined) error.where = error.where.replace(entry.stagingTable, () => table.name);
+      throw error;
+    });
+    if (hasRows && table.key !== undefined) await this.#checkKeys(name, table.name, table.key);
+    const others = await this.#othersOf(staged);
+    // Skip the rehearsal if a foreign table ignores rollbacks, because it would write the rows twice.
+    const statements = table.foreignTables.every(({ rollsBack }) => rollsBack)
+      ? await this.#rehearse(others, staged.statements).catch(async (error: unknown) => {
+          const upsert = hasRows ? updateThenInsertion(table, rows.columns, name) : undefined;
+          if (upsert === undefined || !rowViolations.has(codeOf(error))) throw error;
+          await this.#client.query("ROLLBACK TO SAVEPOINT rehearsal");
+          return await this.#rehearse(others, [...table.creation, ...upsert]);
+        })
+      : staged.statements;
+    await this.#client.query(
+      `COMMENT ON TABLE ${name} IS ${quotedText(JSON.stringify({ ...staged, statements }))}`,
+    );
+  }
+
+  /** Moves the rows to their table within the current transaction. */
+  async publish(entry: Entry, { statements }: StagedOutput): Promise<void> {
+    for (const statement of statements) await this.#client.query(statement);
+    await this.drop(entry);
+  }
+
+  async drop(entry: Entry): Promise<void> {
+    await this.#client.query(`DROP TABLE IF EXISTS ${this.nameOf(entry)}`);
+  }
+
+  nameOf({ stagingTable }: Entry): string {
+    return `${this.#schema}.${stagingTable}`;
+  }
+
+  /** If two rows share a key, either might win. A row with null in its key matches none, and would be added again by every run. */
+  async #checkKeys(name: string, table: string, key: readonly string[]): Promise<void> {
+    const keys = key.map(quotedIdentifier).join(", ");
+    const { rows } = await this.#client.query<[string, string, boolean]>({
+      text: `SELECT ROW(${keys})::text, count(*), num_nulls(${keys}) > 0 FROM ${name}
+             GROUP BY ${keys} HAVING count(*) > 1 OR num_nulls(${keys}) > 0 LIMIT 1`,
+      rowMode: "array",
+    });
+    for (const [value, count, hasNull] of rows) {
+      const what = hasNull ? "a row has null in its key" : `${count} rows have the key`;
+      throw new PostgresError(
+        `an upsert into ${table} needs one row per key, and ${what} (${key.join(", ")})=${value}`,
+      );
+    }
+  }
+
+  /** Returns the job's other outputs for the same table. @throws `PostgresError` unless all only append */
+  async #othersOf(own: StagedOutput): Promise<readonly StagedOutput[]> {
+    const { job, output, target } = own;
+    await this.#client.query("SELECT pg_advisory_xact_lock(hashtext('fanfold staging'), hashtext($1))", [
+      `${job} ${target}`,
+    ]);
+    const others = (await this.all()).filter(
+      (each) => each.job === job && each.target === target && each.output !== output,
+    );
+    const rival = others.find(({ isAppend }) => !isAppend || !own.isAppend);
+    if (rival !== undefined)
+      throw new PostgresError(
+        `the output "${rival.output}" writes the same table, and the result would depend on which commits first: write all rows of a table through one output`,
+      );
+    return others;
+  }
+
+  /**
+   * Runs the statements and rolls them back, so that a constraint fails while the job can still be aborted.
+   * Returns `own`.
+   */
+  async #rehearse(others: readonly StagedOutput[], own: readonly string[]): Promise<readonly string[]> {
+    await this.#client.query("SAVEPOINT rehearsal");
+    for (const statement of [...others.flatMap(({ statements }) => statements), ...own])
+      await this.#client.query(statement);
+    await this.#client.query("SET CONSTRAINTS ALL IMMEDIATE; ROLLBACK TO SAVEPOINT rehearsal");
+    return own;
+  }
+}

@@ -1,0 +1,223 @@
+/** Tables and queries as the input of a job. */
+import {
+  type ColumnDeclaration,
+  type ColumnRecord,
+  type ColumnSpec,
+  columnSpecs,
+  defineSource,
+  FanfoldError,
+  generated,
+  literalCode,
+  type OptionNames,
+  type Source,
+  type SourceContext,
+  warned,
+  warnJob,
+} from "@fanfold/job";
+import type { Client, QueryArrayResult } from "pg";
+import { type ColumnParser, columnParser, declaredParser } from "../values/column-values.js";
+import { columnWarnings } from "../values/column-warnings.js";
+import { close } from "../server/connection.js";
+import { decodedColumn, linesOf } from "../values/copy-text.js";
+import { quotedIdentifier } from "../server/quoting.js";
+import { hiddenRowsWarning, unstableRowsWarning } from "./relation-warnings.js";
+import { begin, connect, type LocalSettings, withServer } from "../server/server.js";
+import { translated } from "../server/server-errors.js";
+import { checkServer, PostgresError, type ServerOptions } from "../server/server-options.js";
+import { conditionOf, type PostgresSplit, planPostgresSplits, relationText } from "./splits.js";
+import { typeCatalog } from "../server/type-catalog.js";
+
+export interface PostgresOptions extends ServerOptions {
+  /** Name of a table or view, optionally with its schema: `shop.orders`. It is case-sensitive. */
+  readonly table?: string;
+  /**
+   * A SELECT statement to read instead of a table. The run's parameters are available as settings:
+   * `current_setting('fanfold.day')`.
+   */
+  readonly query?: string;
+  /**
+   * The column whose ranges are read in parallel. Default: the primary key of a table; a query is read by one task.
+   * `"ctid"` reads a table by its pages, which is fastest, but correct only if the table is not updated meanwhile.
+   */
+  readonly splitBy?: string;
+  /** The number of splits. By default, each has 4 to 32 MiB, depending on the table's size. */
+  readonly splits?: number;
+}
+
+const optionNames: OptionNames<PostgresOptions & { readonly fields: ColumnDeclaration }> = {
+  table: ["from"],
+  query: ["sql"],
+  splitBy: ["partitionColumn", "key"],
+  splits: ["partitions"],
+  urlFrom: ["url", "connectionString", "env"],
+  fields: ["columns"],
+};
+
+/**
+ * Reads the rows of a table or query as objects, in parallel on all workers. With `fields`, it reads only those columns,
+ * as the declared types. Otherwise it reads all columns, and the type `T` is not checked.
+ *
+ * The server is set in the workers' environment: `DATABASE_URL`, or `PGHOST`, `PGUSER`, `PGPASSWORD` and so on.
+ *
+ * @throws `JOB_INVALID` for invalid options
+ * @example
+ * postgres({ table: "shop.orders", fields: { customer: "int32", amount: "number" } })
+ */
+export function postgres<const F extends ColumnDeclaration>(
+  options: PostgresOptions & { readonly fields: F },
+): Source<ColumnRecord<F>>;
+export function postgres<T = Readonly<Record<string, unknown>>>(options: PostgresOptions): Source<T>;
+export function postgres(
+  options: PostgresOptions & { readonly fields?: ColumnDeclaration },
+): Source<unknown> {
+  const warnings = warned("postgres", options, optionNames);
+  checkServer("postgres", options);
+  const { table, query, splits, fields } = options;
+  if ((table === undefined) === (query === undefined))
+    throw new FanfoldError("JOB_INVALID", "postgres: specify either a table or a query");
+  if (splits !== undefined && !(Number.isSafeInteger(splits) && splits >= 1))
+    throw new FanfoldError(
+      "JOB_INVALID",
+      `postgres: splits must be a whole number of at least 1, not ${splits}`,
+    );
+  const declared = fields === undefined ? undefined : columnSpecs("postgres", fields);
+  const name = table === undefined ? "query" : `${table}`;
+  const reading = { ...options, declared };
+  const source = defineSource({
+    name: name
+      .replaceAll(/[^\w.-]/g, "_")
+      .replace(/^\W/, "_$&")
+      .slice(0, 100),
+    splits: (context) => splitsOf(reading, context),
+    read: (split: PostgresSplit, context) => rowsOf(reading, split, context),
+  });
+  return { ...source, reader: { ...source.reader, isPlain: true }, ...warnings };
+}
+
+interface Reading extends PostgresOptions {
+  readonly declared: readonly ColumnSpec[] | undefined;
+}
+
+/** These make the text format independent of the server's configuration, and the row order repeatable. */
+const settings: LocalSettings = {
+  datestyle: "ISO, YMD",
+  timezone: "UTC",
+  intervalstyle: "iso_8601",
+  bytea_output: "hex",
+  extra_float_digits: "1",
+  synchronize_seqscans: "off",
+  max_parallel_workers_per_gather: "0",
+};
+
+async function beginReading(client: Client, { params }: SourceContext): Promise<void> {
+  const given = Object.entries((params ?? {}) as Readonly<Record<string, unknown>>)
+    .filter(([name]) => /^[A-Za-z_]\w*$/.test(name))
+    .map(([name, value]) => [
+      `fanfold.${name}`,
+      typeof value === "object" ? JSON.stringify(value) : String(value),
+    ]);
+  await begin(client, "ISOLATION LEVEL REPEATABLE READ READ ONLY", {
+    ...settings,
+    ...Object.fromEntries(given),
+  });
+}
+
+async function splitsOf(
+  reading: Reading,
+  context: SourceContext & { readonly splitBytes?: number | undefined },
+): Promise<readonly PostgresSplit[]> {
+  return await withServer(reading, async (client) => {
+    await beginReading(client, context);
+    await describe(client, reading);
+    const splits = await planPostgresSplits(client, reading, context.splitBytes);
+    const hidden = await hiddenRowsWarning(client, reading);
+    const unstable = splits.length > 1 ? await unstableRowsWarning(client, reading) : undefined;
+    await client.query("COMMIT");
+    const [first, ...others] = unstable === undefined ? splits : [{ by: [] }];
+    const warnings = [hidden, unstable].filter((warning) => warning !== undefined);
+    return warnings.length === 0 ? splits : [{ ...first!, warnings }, ...others];
+  });
+}
+
+interface Column {
+  readonly name: string;
+  readonly parse: ColumnParser;
+  /** Whether a null value is an error. */
+  readonly isRequired: boolean;
+  /** The value that null is read as. */
+  readonly empty: null | undefined;
+}
+
+/** The columns that are read, in order. @throws `PostgresError` for those that are not as declared */
+async function describe(client: Client, reading: Reading): Promise<readonly Column[]> {
+  const { declared } = reading;
+  const names = declared?.map(({ name }) => quotedIdentifier(name)).join(", ") ?? "*";
+  const { fields }: QueryArrayResult = await client.query({
+    text: `SELECT ${names} FROM ${relationText(reading)} LIMIT 0`,
+    rowMode: "array",
+  });
+  const twice = fields.find(({ name }, index) => fields.findIndex((each) => each.name === name) < index);
+  if (twice !== undefined)
+    throw new PostgresError(`two columns are named ${twice.name}: rename one of them with AS`);
+  const typeOf = await typeCatalog(
+    client,
+    fields.map(({ dataTypeID }) => dataTypeID),
+  );
+  return fields.map(({ name, dataTypeID }, index) => {
+    const [spec, type] = [declared?.[index], typeOf(dataTypeID)];
+    const warn = columnWarnings(ownerOf(reading), name);
+    if (spec === undefined) return { name, parse: columnParser(type, warn), isRequired: false, empty: null };
+    return { name, parse: declaredParser(spec, type, warn), isRequired: !spec.isOptional, empty: undefined };
+  });
+}
+
+function ownerOf({ table }: Reading): string {
+  return `postgres(${table ?? "query"})`;
+}
+
+async function* rowsOf(
+  reading: Reading,
+  split: PostgresSplit,
+  context: SourceContext,
+): AsyncGenerator<unknown, void, undefined> {
+  for (const warning of split.warnings ?? []) warnJob(`${ownerOf(reading)}: ${warning}`);
+  const client = await connect(reading);
+  try {
+    await beginReading(client, context);
+    const columns = await describe(client, reading);
+    const names = columns.map(({ name }) => quotedIdentifier(name)).join(", ");
+    const rows = `SELECT ${names} FROM ${relationText(reading)} WHERE ${conditionOf(split)}`;
+    const { to } = await import("pg-copy-streams");
+    const makeRow = rowMaker(columns);
+    for await (const lines of linesOf(client.query(to(`COPY (${rows}) TO STDOUT`)))) {
+      for (const line of lines) yield makeRow(line.split("\t"));
+    }
+    // A pooler can reuse only a session whose transaction has ended.
+    await client.query("COMMIT");
+  } catch (error) {
+    throw translated(error, client);
+  } finally {
+    await close(client);
+  }
+}
+
+/**
+ * Returns a function that builds a row from the columns' texts. It uses one object literal, so all rows have
+ * the same shape and are fast to read.
+ */
+function rowMaker(columns: readonly Column[]): (texts: readonly string[]) => unknown {
+  const value = (index: number, column: string): unknown => {
+    const { name, parse, isRequired, empty } = columns[index]!;
+    const text = decodedColumn(column);
+    if (text !== undefined) return parse(text);
+    if (!isRequired) return empty;
+    throw new PostgresError(`the column ${name} is null in a row: declare it with "?"`);
+  };
+  const fields = columns.map(({ name }, index) => [name, `value(${index}, texts[${index}])`] as const);
+  return (
+    generated<(texts: readonly string[]) => unknown>(`return (texts) => (${literalCode(fields)});`, {
+      value,
+    }) ??
+    ((texts) => Object.fromEntries(columns.map(({ name }, index) => [name, value(index, texts[index]!)])))
+  );
+}

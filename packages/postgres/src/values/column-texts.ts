@@ -1,0 +1,85 @@
+/** Converts JavaScript values to the column text of COPY. */
+import { checkLimits, type LimitedColumn } from "./column-limits.js";
+import { jsonText } from "./json-text.js";
+import { PostgresError } from "../server/server-options.js";
+
+export interface TableColumn extends LimitedColumn {
+  /** Separates the elements of an array: a comma for most types, a semicolon for `box`. */
+  readonly delimiter: string;
+  /** Whether the server supplies a value if it is omitted: a default, or an identity. */
+  readonly hasDefault: boolean;
+}
+
+/**
+ * Returns the text of a value; null for `null` and `undefined`. @throws `PostgresError` if the column cannot
+ * hold it
+ */
+export function columnText(value: unknown, column: TableColumn): string | null {
+  const { name, type } = column;
+  if (value === null || value === undefined) return null;
+  if (isJson(type)) {
+    if (typeof value === "string" && /^(?:\{\s*".*\}|\[.*\])$/s.test(value))
+      column.warn?.(
+        "string",
+        'gets text that looks like JSON, and stores it as one JSON string; if it is JSON already, name the column in "jsonText"',
+      );
+    return jsonText(value);
+  }
+  if (Array.isArray(value) && type.endsWith("[]"))
+    return arrayText(value, { ...column, type: type.slice(0, -2) });
+  if (Object.is(value, -0) && (type === "real" || type === "double precision")) return "-0";
+  const text = scalarText(value);
+  if (text !== undefined) {
+    checkLimits(value as Parameters<typeof checkLimits>[0], text, column);
+    return text;
+  }
+  const what = Array.isArray(value)
+    ? "an array"
+    : value instanceof Date
+      ? "an invalid Date"
+      : `a value of type ${typeof value}`;
+  throw new PostgresError(`the column ${name} is of type ${type} and cannot take ${what}`);
+}
+
+function isJson(type: string): boolean {
+  return type === "json" || type === "jsonb";
+}
+
+function scalarText(value: unknown): string | undefined {
+  switch (typeof value) {
+    case "string":
+      return value;
+    case "number":
+    case "bigint":
+    case "boolean":
+      return String(value);
+    case "object":
+      if (value instanceof Uint8Array)
+        return `\\x${Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("hex")}`;
+      return value instanceof Date && !Number.isNaN(value.getTime()) ? dateText(value) : undefined;
+    default:
+      return undefined;
+  }
+}
+
+/** PostgreSQL takes no year with a sign, and has no year 0. */
+function dateText(date: Date): string {
+  const year = date.getUTCFullYear();
+  const text = date.toISOString().replace(/^[+-]?\d+/, String(year < 1 ? 1 - year : year).padStart(4, "0"));
+  return year < 1 ? `${text} BC` : text;
+}
+
+function arrayText(values: readonly unknown[], column: TableColumn): string {
+  const elements = Array.from(values, (value) => {
+    // Otherwise the inner array is one element: JSON, or of a domain over an array.
+    if (Array.isArray(value) && !isJson(column.type) && !column.type.endsWith("[]")) {
+      if (value.length > 0) return arrayText(value, column);
+      throw new PostgresError(
+        `the column ${column.name} cannot take an empty array within an array; use jsonb`,
+      );
+    }
+    const text = columnText(value, column);
+    return text === null ? "NULL" : `"${text.replaceAll(/["\\]/g, "\\$&")}"`;
+  });
+  return `{${elements.join(column.delimiter)}}`;
+}
