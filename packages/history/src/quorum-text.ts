@@ -23,9 +23,9 @@ export type QuorumState =
   | "led"
   /** A majority can be reached, and elects a leader. */
   | "electing"
-  /** Too few have been heard, but enough may still answer, as after a start. */
+  /** Fewer than a majority have answered, but enough may still answer, as after a start. */
   | "connecting"
-  /** Too few can be reached from here. */
+  /** Fewer than a majority can be reached from this coordinator. */
   | "outOfReach";
 
 export function quorumState({ leader, toleratedFailures, replicas }: QuorumView): QuorumState {

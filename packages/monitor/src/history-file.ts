@@ -69,7 +69,7 @@ export class HistoryFile {
     });
   }
 
-  /** Writes what is new before the process ends. */
+  /** Saves the remaining changes before the process ends. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;

@@ -18,7 +18,7 @@ class Shape {
   readonly encoded: Uint8Array;
   readonly #parent: Shape | undefined;
   readonly #name: string;
-  /** Whether it is in the tree. */
+  /** Whether this shape is stored in the tree of shapes. */
   readonly #isKept: boolean;
   readonly #branches: Shape[] = [];
   #objects = 0;

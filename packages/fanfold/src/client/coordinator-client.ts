@@ -41,7 +41,7 @@ export interface ClientHandlers {
   onJobChanged(job: JobSummary): void;
   onJobLog(entries: readonly JobLogEntry[]): void;
   onClusterEvents(events: readonly ClusterEvent[]): void;
-  /** The link is lost; it was not closed from here. */
+  /** Called when the link breaks, but not when this client closes it. */
   onLost(reason: string): void;
 }
 

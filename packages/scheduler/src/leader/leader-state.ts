@@ -43,7 +43,7 @@ export class LeaderState {
   readonly keptJobs: KeptJobs;
   readonly shownRows: ShownRows;
   nowMs = 0;
-  /** As in the latest tick. */
+  /** The time that overload adds to timeouts, as of the latest tick. */
   slackMs = 0;
   /** Whether the grace period has ended, so that workers that have not connected count as lost. */
   isGraceOver: boolean;
