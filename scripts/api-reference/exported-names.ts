@@ -138,7 +138,9 @@ function declarationOf(node: Node, text: string, comments: readonly Node[]): Dec
     kind: inner.type === "TSMethodSignature" ? "function" : (kinds[inner.type] ?? "type"),
     text: shown,
     docs: docsBefore(node, text, comments),
-    parameters: ((inner["params"] ?? []) as readonly Node[]).map(parameterName).filter((name) => name !== "this"),
+    parameters: ((inner["params"] ?? []) as readonly Node[])
+      .map(parameterName)
+      .filter((name) => name !== "this"),
     returnType: returned === undefined ? "" : text.slice(returned.start, returned.end),
     members: members
       .map((member) => ({

@@ -8,7 +8,9 @@ export function docstringSamples(all: readonly PublicName[]): readonly string[] 
   return [...all, ...stepsOf(all)]
     .flatMap(({ declarations }) => declarations)
     .flatMap(({ docs }) => examplesOf(docs))
-    .map((code) => withImports(usedIn(code, Object.keys(exampleTables)).length > 0 ? inPipeline(code) : code, all));
+    .map((code) =>
+      withImports(usedIn(code, Object.keys(exampleTables)).length > 0 ? inPipeline(code) : code, all),
+    );
 }
 
 /** Runs an expression of a plan on the example tables, and compares its rows with the comment that follows it. */

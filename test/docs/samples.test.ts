@@ -165,10 +165,16 @@ describe("the reference of the job API", () => {
   });
 
   it("has an example for every step, aggregator, window function and reader", () => {
-    const entries = sectionsOf(exported).flatMap(({ entries, needsExamples }) => (needsExamples ? entries : []));
+    const entries = sectionsOf(exported).flatMap(({ entries, needsExamples }) =>
+      needsExamples ? entries : [],
+    );
     const names = entries.map(({ name }) => name);
-    expect(names).toEqual(expect.arrayContaining(["Rows.map", "Keyed.join", "sum", "pivot", "lag", "inFolders"]));
-    const without = entries.filter(({ declarations }) => examplesOf(declarations[0]?.docs ?? "").length === 0);
+    expect(names).toEqual(
+      expect.arrayContaining(["Rows.map", "Keyed.join", "sum", "pivot", "lag", "inFolders"]),
+    );
+    const without = entries.filter(
+      ({ declarations }) => examplesOf(declarations[0]?.docs ?? "").length === 0,
+    );
     expect(without.map(({ name }) => name)).toEqual([]);
   });
 
@@ -176,7 +182,8 @@ describe("the reference of the job API", () => {
     const written = readFileSync(join(root, "docs/api-reference.md"), "utf8");
     const members = exported.find(({ name }) => name === type)?.declarations[0]?.members ?? [];
     const owners = type === "Keyed" ? ["Keyed", "Rows"] : [type];
-    const isListed = (name: string): boolean => owners.some((owner) => written.includes(`### ${owner}.${name}\n`));
+    const isListed = (name: string): boolean =>
+      owners.some((owner) => written.includes(`### ${owner}.${name}\n`));
     expect(members.filter(({ name, method }) => method !== undefined && !isListed(name))).toEqual([]);
   });
 

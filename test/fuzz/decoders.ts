@@ -18,7 +18,11 @@ import {
   workerCodec,
 } from "@fanfold/protocol";
 import { readRecords } from "@fanfold/storage";
-import { encodeNewSegment, encodeRecords, readSegment } from "../../packages/coordinator/src/disk/log-segment.js";
+import {
+  encodeNewSegment,
+  encodeRecords,
+  readSegment,
+} from "../../packages/coordinator/src/disk/log-segment.js";
 import { noFacts } from "../../packages/coordinator/src/disk/stored-record.js";
 import { SegmentReader } from "../../packages/dataflow/src/segment/segment-reader.js";
 import { SegmentWriter } from "../../packages/dataflow/src/segment/segment-writer.js";

@@ -39,6 +39,10 @@ function adaptLink([open, ...rest]: readonly Token[], folder: string): void {
     return;
   }
   const close = rest.find(({ type }) => type === "link_close")!;
-  Object.assign(open!, { type: "span_open", tag: "span", attrs: [["title", join(folder, path).slice(root.length)]] });
+  Object.assign(open!, {
+    type: "span_open",
+    tag: "span",
+    attrs: [["title", join(folder, path).slice(root.length)]],
+  });
   Object.assign(close, { type: "span_close", tag: "span" });
 }

@@ -2,8 +2,8 @@
 import type { Surroundings } from "@fanfold/transport";
 import type { Issuer } from "./admin/enrolment.js";
 import type { LogFiles } from "./disk/log-files.js";
-import type { NodeLog } from "./ports.js";
 import type { ReplicaPlace } from "./log/starting-members.js";
+import type { NodeLog } from "./ports.js";
 import type { CoordinatorWatcher } from "./watcher.js";
 
 export interface CoordinatorOptions {

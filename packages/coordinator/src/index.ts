@@ -1,10 +1,4 @@
-export { BundleStore } from "./bundles/bundle-store.js";
-export { Coordinator } from "./coordinator.js";
 export type { CertificateWish, Issuer } from "./admin/enrolment.js";
-export type { LogFile, LogFiles } from "./disk/log-files.js";
-export { replicasMax } from "./log/member-changes.js";
-export type { Caller } from "./clients/ownership.js";
-export type { NodeLog } from "./ports.js";
 export {
   hasLog,
   hasMembers,
@@ -13,4 +7,10 @@ export {
   tableOfBackup,
   writeSuccessor,
 } from "./admin/successor-folder.js";
+export { BundleStore } from "./bundles/bundle-store.js";
+export type { Caller } from "./clients/ownership.js";
+export { Coordinator } from "./coordinator.js";
+export type { LogFile, LogFiles } from "./disk/log-files.js";
+export { replicasMax } from "./log/member-changes.js";
+export type { NodeLog } from "./ports.js";
 export type { CoordinatorInside, CoordinatorWatcher, JobVerb, WatchedEvent } from "./watcher.js";

@@ -2,8 +2,8 @@
 import type { Clock } from "@fanfold/transport";
 import type { ClientService } from "./clients/client-service.js";
 import type { OutwardEffect } from "./engine.js";
-import type { EventHistory } from "./view/event-history.js";
 import type { NodeLog } from "./ports.js";
+import type { EventHistory } from "./view/event-history.js";
 import type { WorkerService } from "./workers/worker-service.js";
 
 export interface EffectTargets {

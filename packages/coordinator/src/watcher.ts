@@ -7,9 +7,9 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { ClusterSummary, HostLoad, JobLogEntry, WorkerQuestion, WorkersAnswer } from "@fanfold/protocol";
 import type { JobSummary, JobTable, RequestOutcome, SchedulerInput, WorkerSummary } from "@fanfold/scheduler";
 import type { Authenticator, LinkCut } from "@fanfold/transport";
+import type { Caller } from "./clients/ownership.js";
 import type { OutwardEffect } from "./engine.js";
 import type { EventHistory } from "./view/event-history.js";
-import type { Caller } from "./clients/ownership.js";
 
 /** Requests that can be made for a job. */
 export type JobVerb = "cancel" | "pause" | "resume" | "retry";

@@ -1,7 +1,7 @@
 import type { ReplicaRole } from "@fanfold/protocol";
 import { describe, expect, it } from "vitest";
-import { clusterView, leaderText } from "../src/view/cluster-view.js";
 import type { PeerStatus } from "../src/peers/replica-network.js";
+import { clusterView, leaderText } from "../src/view/cluster-view.js";
 
 const ids = ["a", "b", "c"];
 const heard = (hearsUs: boolean, role: ReplicaRole = "follower"): PeerStatus => ({

@@ -6,11 +6,11 @@ import type { Clock } from "@fanfold/transport";
 import { describe, expect, it } from "vitest";
 import { encodeFrame } from "../src/disk/log-frame.js";
 import { segmentName } from "../src/disk/log-segment.js";
-import { PaxosLog } from "../src/log/paxos-log.js";
-import { decodeMessage, encodeMessage } from "../src/log/paxos-message.js";
 import { ReplicaStorage } from "../src/disk/replica-storage.js";
 import { encodeStored } from "../src/disk/stored-record.js";
 import { checkStoredTable } from "../src/disk/stored-table.js";
+import { PaxosLog } from "../src/log/paxos-log.js";
+import { decodeMessage, encodeMessage } from "../src/log/paxos-message.js";
 import { randomOf, SimulatedDisk } from "./simulated-disk.js";
 
 const ballot = { round: 1, replica: "a" };

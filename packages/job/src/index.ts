@@ -211,7 +211,6 @@ export {
   type RangePartitioner,
   rangePartitioner,
 } from "./partitioners.js";
-export { mayPass } from "./transient-error.js";
 export type { AsyncOptions, BatchOptions, CallContext, Duration } from "./pipeline/async-steps.js";
 export type { JoinOnKind } from "./pipeline/flat-rows.js";
 export { checkPipeline, definePipeline, isPipeline } from "./pipeline/pipeline.js";
@@ -290,5 +289,6 @@ export { type InputRange, inputBytesOf, type Split } from "./split.js";
 export type { SchemaIssue, SchemaResult, StandardSchema } from "./standard-schema.js";
 export { isSwitchedOff } from "./switches.js";
 export type { SinkTransaction, TransactionalSink } from "./transactional-sink.js";
+export { mayPass } from "./transient-error.js";
 export { userStack } from "./user-stack.js";
 export { hashOf, mixBits } from "./value-hash.js";

@@ -14,19 +14,19 @@ import { FanfoldError } from "@fanfold/job";
 import { isFinalState, type JobSummary, type SchedulerInput } from "@fanfold/scheduler";
 import type { RateLimit, TlsIdentity } from "@fanfold/transport";
 import { type Tracer, trace } from "@opentelemetry/api";
-import { originOf } from "./http/access-control.js";
-import { credentialSamples, type Expiry } from "./metrics/credential-samples.js";
-import { EventStreams } from "./http/event-streams.js";
 import { HistoryFile } from "./history-file.js";
+import { originOf } from "./http/access-control.js";
+import { EventStreams } from "./http/event-streams.js";
 import { HttpSide } from "./http/http-side.js";
 import { JobTraces } from "./job-traces.js";
+import { credentialSamples, type Expiry } from "./metrics/credential-samples.js";
 import { MetricsCounts } from "./metrics/metrics-counts.js";
 import { metricsSamples } from "./metrics/metrics-samples.js";
 import { metricsText } from "./metrics/metrics-text.js";
-import { askReplicas } from "./peer-replicas.js";
-import type { RecentLines } from "./recent-lines.js";
 import { ReplicaSamples } from "./metrics/replica-samples.js";
 import { SyncLatency } from "./metrics/sync-latency.js";
+import { askReplicas } from "./peer-replicas.js";
+import type { RecentLines } from "./recent-lines.js";
 import { WorkerWatch } from "./worker-watch.js";
 
 export interface MonitorOptions {

@@ -3,12 +3,12 @@ import { statfsSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { RateLimit } from "@fanfold/transport";
 import type { WorkerEvent, WorkerInside, WorkerStatus, WorkerWatcher } from "@fanfold/worker";
-import { credentialSamples, type Expiry } from "./metrics/credential-samples.js";
-import { metricsText, type Sample } from "./metrics/metrics-text.js";
-import type { RecentLines } from "./recent-lines.js";
 import { RequestRouter } from "./http/request-router.js";
 import { workerRoutes } from "./http/routes.js";
+import { credentialSamples, type Expiry } from "./metrics/credential-samples.js";
+import { metricsText, type Sample } from "./metrics/metrics-text.js";
 import { WorkerCounts } from "./metrics/worker-counts.js";
+import type { RecentLines } from "./recent-lines.js";
 
 export interface WorkerMonitorOptions {
   /** Returns the memory of a process; 0 if it is gone. */

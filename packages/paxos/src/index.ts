@@ -1,3 +1,15 @@
+export type { PeerStatus } from "./leadership/peers.js";
+export type { AnyStateMachine, StateMachine } from "./log/state-machine.js";
+export { MemoryNetwork, MemoryStorage, type Receiver } from "./memory.js";
+export {
+  type Answer,
+  type CommandId,
+  type NodeDependencies,
+  type PaxosEvents,
+  PaxosNode,
+  type PaxosStorage,
+  type PaxosTransport,
+} from "./node.js";
 export {
   type Ballot,
   compareBallots,
@@ -15,7 +27,6 @@ export {
   recoverState,
 } from "./protocol/durable.js";
 export type { Effect, HaltReason, Input, MembershipChange, Refusal, Request } from "./protocol/effects.js";
-export { MemoryNetwork, MemoryStorage, type Receiver } from "./memory.js";
 export { messageShape, type Trail, type ValueShapes } from "./protocol/message-shape.js";
 export type {
   Accept,
@@ -43,21 +54,10 @@ export type {
   Stale,
   StateChecksum,
 } from "./protocol/messages.js";
-export {
-  type Answer,
-  type CommandId,
-  type NodeDependencies,
-  type PaxosEvents,
-  PaxosNode,
-  type PaxosStorage,
-  type PaxosTransport,
-} from "./node.js";
 export { type ReplicaOptions, type Settings, settingsOf } from "./protocol/options.js";
-export type { PeerStatus } from "./leadership/peers.js";
+export { paxosRules, type Reports, type Rules } from "./protocol/rules.js";
 export { Replica, type ReplicaDependencies } from "./replica.js";
 export type { ReplicaStatus } from "./replica-status.js";
-export { paxosRules, type Reports, type Rules } from "./protocol/rules.js";
-export type { AnyStateMachine, StateMachine } from "./log/state-machine.js";
 export {
   type Acceptor,
   type Learner,

@@ -1,4 +1,6 @@
 /** In-memory implementations of the ports, for examples and tests. */
+
+import type { PaxosStorage, PaxosTransport } from "./node.js";
 import type { ReplicaId } from "./protocol/ballot.js";
 import {
   applyRecord,
@@ -8,7 +10,6 @@ import {
   recoverState,
 } from "./protocol/durable.js";
 import type { Message } from "./protocol/messages.js";
-import type { PaxosStorage, PaxosTransport } from "./node.js";
 
 /** A receiver of messages, such as a `PaxosNode`. */
 export interface Receiver {

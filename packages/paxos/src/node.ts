@@ -3,6 +3,8 @@
  * effects. It carries out a replica's effects through three small ports, and matches replies to requests. It
  * adds no behaviour of its own.
  */
+
+import type { StateMachine } from "./log/state-machine.js";
 import type { Ballot, ReplicaId } from "./protocol/ballot.js";
 import type { DurableRecord, DurableState } from "./protocol/durable.js";
 import type { Effect, HaltReason, Input, MembershipChange, Refusal } from "./protocol/effects.js";
@@ -10,7 +12,6 @@ import type { Message, Outcome } from "./protocol/messages.js";
 import type { ReplicaOptions } from "./protocol/options.js";
 import { Replica } from "./replica.js";
 import type { ReplicaStatus } from "./replica-status.js";
-import type { StateMachine } from "./log/state-machine.js";
 
 /** How a node reaches its peers. May lose messages; must not call the node back from within `send`. */
 export interface PaxosTransport {

@@ -1,6 +1,7 @@
 /** The status that a replica reports. */
-import { type Ballot, compareBallots, type ReplicaId } from "./protocol/ballot.js";
+
 import type { PeerStatus } from "./leadership/peers.js";
+import { type Ballot, compareBallots, type ReplicaId } from "./protocol/ballot.js";
 
 /** A replica's view of the cluster, for display. */
 export interface ReplicaStatus {

@@ -4,18 +4,17 @@
  *
  * This code has no clock, uses no disk or socket, and never waits.
  */
+
+import { Candidacy } from "./leadership/candidacy.js";
+import { Intake } from "./leadership/intake.js";
+import { Peers } from "./leadership/peers.js";
 import { ReplicaAcceptor } from "./log/acceptor.js";
 import { Applier } from "./log/applier.js";
+import { Learner } from "./log/learner.js";
+import type { AnyStateMachine } from "./log/state-machine.js";
 import { type Ballot, compareBallots, laterBallot, type ReplicaId, zeroBallot } from "./protocol/ballot.js";
-import { Candidacy } from "./leadership/candidacy.js";
-import { CatchUp } from "./recovery/catch-up.js";
-import { DiskMarks } from "./recovery/disk-marks.js";
-import { Divergence } from "./recovery/divergence.js";
 import { type DurableState, emptyStorage } from "./protocol/durable.js";
 import type { Effect, HaltReason, Input } from "./protocol/effects.js";
-import { Incarnations } from "./recovery/incarnations.js";
-import { Intake } from "./leadership/intake.js";
-import { Learner } from "./log/learner.js";
 import type {
   Accept,
   Announce,
@@ -32,13 +31,15 @@ import type {
 } from "./protocol/messages.js";
 import { heartbeatTicks, type ReplicaOptions, type Settings, settingsOf } from "./protocol/options.js";
 import { Outbox } from "./protocol/outbox.js";
-import { Peers } from "./leadership/peers.js";
+import { paxosRules, type Rules } from "./protocol/rules.js";
+import { CatchUp } from "./recovery/catch-up.js";
+import { DiskMarks } from "./recovery/disk-marks.js";
+import { Divergence } from "./recovery/divergence.js";
+import { Incarnations } from "./recovery/incarnations.js";
 import { Random } from "./recovery/random.js";
 import { Rejoin } from "./recovery/rejoin.js";
-import { type Announced, isSameAnnouncement, type ReplicaStatus } from "./replica-status.js";
 import { RollCall } from "./recovery/roll-call.js";
-import { paxosRules, type Rules } from "./protocol/rules.js";
-import type { AnyStateMachine } from "./log/state-machine.js";
+import { type Announced, isSameAnnouncement, type ReplicaStatus } from "./replica-status.js";
 
 /** The parts that a replica is created with. */
 export interface ReplicaDependencies {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { type Entry, emptyStorage, type Slot, settingsOf } from "../src/index.js";
 import { ReplicaAcceptor } from "../src/log/acceptor.js";
 import { Applier } from "../src/log/applier.js";
-import { type Entry, emptyStorage, type Slot, settingsOf } from "../src/index.js";
 import { Learner } from "../src/log/learner.js";
 import { Outbox } from "../src/protocol/outbox.js";
 import { paxosRules as rules } from "../src/protocol/rules.js";

@@ -1,11 +1,11 @@
 /** A disk that went back in time within one incarnation: who notices, when, and what is no rollback. */
 import { describe, expect, it } from "vitest";
-import { DiskMarks } from "../src/recovery/disk-marks.js";
-import { Incarnations } from "../src/recovery/incarnations.js";
 import { type DiskMark, type Message, recoverState } from "../src/index.js";
 import { Outbox } from "../src/protocol/outbox.js";
-import { RollCall } from "../src/recovery/roll-call.js";
 import { paxosRules as rules } from "../src/protocol/rules.js";
+import { DiskMarks } from "../src/recovery/disk-marks.js";
+import { Incarnations } from "../src/recovery/incarnations.js";
+import { RollCall } from "../src/recovery/roll-call.js";
 import { Lockstep } from "./lockstep.js";
 
 const abc = ["a", "b", "c"];

@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { postgres, postgresSink } from "../src/index.js";
+import { conditionOf } from "../src/source/splits.js";
 import { columnText } from "../src/values/column-texts.js";
 import { columnParser, declaredParser, typeIds } from "../src/values/column-values.js";
 import { decodedColumn, encodedColumn, linesOf } from "../src/values/copy-text.js";
-import { postgres, postgresSink } from "../src/index.js";
-import { conditionOf } from "../src/source/splits.js";
 
 describe("the text of COPY", () => {
   it("gives back every text, wherever its bytes are cut", async () => {

@@ -4,10 +4,10 @@ import type { AttemptId, MapOutputEntry, MapOutputRef, TaskAssignment, TaskResul
 import type { SnapshotName, SnapshotSignal } from "@fanfold/snapshot";
 import { type CallsRequested, callsRequested, type LeaseCalls, leaseCallsFields } from "./call-schemas.js";
 import {
+  clusterSnapshotPart,
   type LinkCount,
   linkCounts,
   type PicturePart,
-  clusterSnapshotPart,
   snapshotNames,
   snapshotSignal,
 } from "./cluster-snapshot.js";

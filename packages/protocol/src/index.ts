@@ -85,7 +85,6 @@ export { JobLogRing, logLinesMax } from "./job-log-ring.js";
 export { type JobLogEntry, linesLeftOut } from "./job-log-schema.js";
 export { ListingJoiner, listingParts } from "./listing-parts.js";
 export { type NodeMessage, summarize } from "./message-summary.js";
-export { checkPicture, type Violation } from "./snapshot-invariants.js";
 export {
   type PeerAddress,
   type PeerMessage,
@@ -104,6 +103,7 @@ export {
   type ShuffleRequest,
   type StoredSegment,
 } from "./shuffle-messages.js";
+export { checkPicture, type Violation } from "./snapshot-invariants.js";
 export type { CheckedWorker, ClusterCheck, Probe, Probed } from "./storage-probe.js";
 export {
   type CoordinatorToWorker,

@@ -180,7 +180,12 @@ describe("an error that says what another try is worth", () => {
 
   it("does not when it may pass, or the process died in between", () => {
     const transient = threw(undefined, "read ECONNRESET", undefined);
-    expect(states(transient, transient, transient, transient)).toEqual(["running", "running", "running", "failed"]);
+    expect(states(transient, transient, transient, transient)).toEqual([
+      "running",
+      "running",
+      "running",
+      "failed",
+    ]);
     const died = { kind: "exited", ...threw(undefined, "the process exited", undefined) };
     expect(states(threw("once", "no price"), died)).toEqual(["running", "running"]);
   });

@@ -3,14 +3,19 @@ import { checkServerIdentity } from "node:tls";
 import { FanfoldError } from "@fanfold/job";
 import { protocolVersion as ownVersion } from "@fanfold/protocol";
 import { WebSocket } from "ws";
-import { dialFailure } from "./dial-failure.js";
-import type { Codec, Link, LinkHandlers } from "./ports.js";
-import { mismatchStatus, protocolHeader, protocolMismatch, spokenProtocol } from "./access/protocol-header.js";
+import {
+  mismatchStatus,
+  protocolHeader,
+  protocolMismatch,
+  spokenProtocol,
+} from "./access/protocol-header.js";
 import { tokenRefusalText } from "./access/refusal-text.js";
 import { diallerHeader } from "./access/refused-peers.js";
 import type { GrantedRole } from "./access/roles.js";
 import type { TlsIdentity } from "./access/tls-identity.js";
+import { dialFailure } from "./dial-failure.js";
 import { WebSocketLink } from "./links/web-socket-link.js";
+import type { Codec, Link, LinkHandlers } from "./ports.js";
 
 /** The time limit for the connection and its upgrade. */
 const dialTimeoutMs = 5_000;

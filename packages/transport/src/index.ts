@@ -1,16 +1,6 @@
-export { AddressBook, hostOfUrl, isWildcardUrl, type MemberMemory, processMemory } from "./address-book.js";
 export { Authenticator, grantOf } from "./access/authenticator.js";
-export { dial, webSocketUrl } from "./dial.js";
-export { dialFailure, dialReason } from "./dial-failure.js";
-export { type FolderLock, lockFolder } from "./folder-lock.js";
 export { hostNameOf, isLoopback, isOwnHost } from "./access/host-header.js";
-export { afterIdle } from "./idle-timeout.js";
-export { connectInMemory } from "./links/in-memory-link.js";
-export { Lateness, slackMaxMs } from "./lateness.js";
-export { type LinkCut, type Listener, type ListenOptions, listen, type Route } from "./listener.js";
 export { linkRates, MessageRate, type RateLimit } from "./access/message-rate.js";
-export { nearNetwork } from "./near-network.js";
-export type { Codec, Link, LinkHandlers } from "./ports.js";
 export { protocolHeader } from "./access/protocol-header.js";
 export { clockSkewText, clockSkewToldMs } from "./access/refusal-text.js";
 export { type RefusedPeer, refusedPeerText } from "./access/refused-peers.js";
@@ -25,6 +15,18 @@ export {
   roles,
 } from "./access/roles.js";
 export { looksSigned, readToken, TokenSigner } from "./access/signed-token.js";
+export { certificatesIn, securedBy, type TlsIdentity } from "./access/tls-identity.js";
+export { createToken, isSameToken } from "./access/token.js";
+export { AddressBook, hostOfUrl, isWildcardUrl, type MemberMemory, processMemory } from "./address-book.js";
+export { dial, webSocketUrl } from "./dial.js";
+export { dialFailure, dialReason } from "./dial-failure.js";
+export { type FolderLock, lockFolder } from "./folder-lock.js";
+export { afterIdle } from "./idle-timeout.js";
+export { Lateness, slackMaxMs } from "./lateness.js";
+export { connectInMemory } from "./links/in-memory-link.js";
+export { type LinkCut, type Listener, type ListenOptions, listen, type Route } from "./listener.js";
+export { nearNetwork } from "./near-network.js";
+export type { Codec, Link, LinkHandlers } from "./ports.js";
 export { SnapshotChannels } from "./snapshot-channels.js";
 export {
   type Cancel,
@@ -34,5 +36,3 @@ export {
   type Surroundings,
   systemSurroundings,
 } from "./surroundings.js";
-export { certificatesIn, securedBy, type TlsIdentity } from "./access/tls-identity.js";
-export { createToken, isSameToken } from "./access/token.js";

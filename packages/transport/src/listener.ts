@@ -12,15 +12,15 @@ import { type WebSocket, WebSocketServer } from "ws";
 import { type Authenticator, bearerOf } from "./access/authenticator.js";
 import { isOwnHost } from "./access/host-header.js";
 import { linkRates, MessageRate, type RateLimit, throttledAccess } from "./access/message-rate.js";
-import { OpenLinks } from "./links/open-links.js";
-import { isProgress } from "./links/part-frame.js";
-import type { Codec, Link, LinkHandlers } from "./ports.js";
 import { mismatchStatus, protocolHeader, spokenProtocol } from "./access/protocol-header.js";
 import { callerOf, diallerHeader, type RefusedPeer, RefusedPeers } from "./access/refused-peers.js";
 import { type Access, authorize, type Peer } from "./access/roles.js";
 import type { TlsIdentity } from "./access/tls-identity.js";
 import { createToken, isSameToken } from "./access/token.js";
+import { OpenLinks } from "./links/open-links.js";
+import { isProgress } from "./links/part-frame.js";
 import { WebSocketLink } from "./links/web-socket-link.js";
+import type { Codec, Link, LinkHandlers } from "./ports.js";
 
 /** A peer that has not sent its whole request within this time is disconnected (slow loris). */
 const requestTimeoutMs = 10_000;

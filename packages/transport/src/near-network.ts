@@ -3,13 +3,13 @@
  * and frames, which take a tenth of a small job's time. Other processes, such as executors, connect as usual.
  */
 import { FanfoldError } from "@fanfold/job";
+import { authorize, type Peer } from "./access/roles.js";
+import { isSameToken } from "./access/token.js";
 import { dial } from "./dial.js";
 import { connectInMemory } from "./links/in-memory-link.js";
 import { type ListenOptions, listen, type Route } from "./listener.js";
 import type { Codec, Link, LinkHandlers } from "./ports.js";
-import { authorize, type Peer } from "./access/roles.js";
 import type { Network } from "./surroundings.js";
-import { isSameToken } from "./access/token.js";
 
 interface Endpoint {
   readonly options: ListenOptions;

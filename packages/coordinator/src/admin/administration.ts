@@ -11,9 +11,9 @@ import {
 } from "@fanfold/protocol";
 import type { AccessChange } from "@fanfold/scheduler";
 import type { BundleReplicas } from "../bundles/bundle-replicas.js";
-import type { ClusterChecks } from "./cluster-checks.js";
 import type { MemberChanges } from "../log/member-changes.js";
 import type { CommandLog } from "../ports.js";
+import type { ClusterChecks } from "./cluster-checks.js";
 
 export type AdminRequest = Extract<
   ClientRequest,

@@ -15,11 +15,11 @@ import { type Surroundings, systemSurroundings } from "@fanfold/transport";
 import { newClusterId } from "../cluster-id.js";
 import { type MemberFile, memberFileName, readMemberFile, writeMemberFile } from "../disk/member-file.js";
 import { NodeLogFiles } from "../disk/node-log-files.js";
-import { logFolder, newLogFolder } from "../log/open-paxos-log.js";
 import { ReplicaStorage } from "../disk/replica-storage.js";
 import { recoverReplica } from "../disk/replica-storage-recovery.js";
-import { fenced } from "../log/starting-members.js";
 import { checkStoredTable } from "../disk/stored-table.js";
+import { logFolder, newLogFolder } from "../log/open-paxos-log.js";
+import { fenced } from "../log/starting-members.js";
 
 /** The state of the old cluster. */
 export interface Predecessor {

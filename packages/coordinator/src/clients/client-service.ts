@@ -34,8 +34,8 @@ import {
 } from "@fanfold/transport";
 import type { AdminRequest } from "../admin/administration.js";
 import type { EventHistory } from "../view/event-history.js";
-import { assertOwner, type Caller, nameOf } from "./ownership.js";
 import type { JobVerb } from "../watcher.js";
+import { assertOwner, type Caller, nameOf } from "./ownership.js";
 
 export const clientPath = "/v1/client";
 /** The minimum interval between updates of a job to its watchers. Each update includes all changes. */

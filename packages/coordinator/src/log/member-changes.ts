@@ -10,10 +10,10 @@ import type { MembersChange } from "@fanfold/protocol";
 import type { Member } from "@fanfold/scheduler";
 import { type Clock, isWildcardUrl, pause } from "@fanfold/transport";
 import type { BundleReplicas } from "../bundles/bundle-replicas.js";
+import type { ReplicaNetwork } from "../peers/replica-network.js";
+import type { NodeLog } from "../ports.js";
 import type { Members } from "./members.js";
 import type { PaxosLog } from "./paxos-log.js";
-import type { NodeLog } from "../ports.js";
-import type { ReplicaNetwork } from "../peers/replica-network.js";
 
 /** More replicas would slow down every command for little benefit. */
 export const replicasMax = 9;

@@ -7,17 +7,17 @@ import type { Surroundings } from "@fanfold/transport";
 import { newClusterId } from "../cluster-id.js";
 import type { LogFiles } from "../disk/log-files.js";
 import { type MemberFile, readMemberFile, writeMemberFile } from "../disk/member-file.js";
-import { Members } from "./members.js";
 import { NodeLogFiles } from "../disk/node-log-files.js";
-import { PaxosLog } from "./paxos-log.js";
-import { decodeMessage, encodeMessage } from "./paxos-message.js";
-import type { NodeLog } from "../ports.js";
-import { type PeerLinks, ReplicaNetwork } from "../peers/replica-network.js";
 import { ReplicaStorage } from "../disk/replica-storage.js";
-import { ReplicatedLog } from "./replicated-log.js";
-import { checkPeers, type ReplicaPlace, startingMembers } from "./starting-members.js";
 import { checkStoredTable } from "../disk/stored-table.js";
 import { timedStorage } from "../disk/timed-storage.js";
+import { type PeerLinks, ReplicaNetwork } from "../peers/replica-network.js";
+import type { NodeLog } from "../ports.js";
+import { Members } from "./members.js";
+import { PaxosLog } from "./paxos-log.js";
+import { decodeMessage, encodeMessage } from "./paxos-message.js";
+import { ReplicatedLog } from "./replicated-log.js";
+import { checkPeers, type ReplicaPlace, startingMembers } from "./starting-members.js";
 
 /** The folder of the log in a data folder, and the one in which a restore or a recovery prepares it. */
 export const logFolder = "replica";

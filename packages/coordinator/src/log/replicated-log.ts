@@ -1,15 +1,15 @@
 /** Keeps the links of a replica in step with the members in its log, and ends the replica when it is no member any more. */
 import { isDeepStrictEqual } from "node:util";
 import { type Clock, hostOfUrl } from "@fanfold/transport";
-import { MemberChanges } from "./member-changes.js";
 import type { MemberFile } from "../disk/member-file.js";
+import type { ReplicaNetwork } from "../peers/replica-network.js";
+import type { NodeLog } from "../ports.js";
+import type { WorkerContacts } from "../workers/worker-service.js";
+import { MemberChanges } from "./member-changes.js";
 import type { Members } from "./members.js";
 import type { PaxosLog } from "./paxos-log.js";
-import type { NodeLog } from "../ports.js";
-import type { ReplicaNetwork } from "../peers/replica-network.js";
 import { Resignation } from "./resignation.js";
 import { fenced, type ReplicaPlace } from "./starting-members.js";
-import type { WorkerContacts } from "../workers/worker-service.js";
 
 interface ReplicaParts {
   readonly place: ReplicaPlace;

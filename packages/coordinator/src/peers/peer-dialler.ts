@@ -2,8 +2,8 @@
 import { type Backoff, backoffMs, type ErrorReport, FanfoldError } from "@fanfold/job";
 import { type ReplicaMessage, replicaCodec } from "@fanfold/protocol";
 import { type Cancel, dialReason, type Link, type Surroundings } from "@fanfold/transport";
-import { PeerHealth, type PeerNews } from "./peer-health.js";
 import type { NodeLog } from "../ports.js";
+import { PeerHealth, type PeerNews } from "./peer-health.js";
 import { helloTo, type OwnPlace } from "./replica-handshake.js";
 
 /** The pauses between attempts to reach a peer. */

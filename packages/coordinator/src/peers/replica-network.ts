@@ -27,9 +27,9 @@ import {
   type Surroundings,
   slackMaxMs,
 } from "@fanfold/transport";
+import type { NodeLog } from "../ports.js";
 import { ClockSkew } from "./clock-skew.js";
 import { PeerDialler } from "./peer-dialler.js";
-import type { NodeLog } from "../ports.js";
 import { isOtherCluster, type OwnPlace, type ReplicaHello, refusalOf } from "./replica-handshake.js";
 
 export const replicaPath = "/v1/replica";

@@ -3,8 +3,8 @@
  * and this one hear each other, because a one-way link is of no use to a leader.
  */
 import type { ClusterReplica, ClusterSummary, ClusterWorker } from "@fanfold/protocol";
-import type { LogSummary } from "../ports.js";
 import type { PeerStatus } from "../peers/replica-network.js";
+import type { LogSummary } from "../ports.js";
 
 export interface ClusterViewSources {
   readonly log: LogSummary;

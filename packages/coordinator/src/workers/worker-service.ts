@@ -22,8 +22,8 @@ import {
   type Route,
 } from "@fanfold/transport";
 import { ClockSkew } from "../peers/clock-skew.js";
-import type { ClusterSnapshot } from "../view/cluster-snapshot.js";
 import type { NodeLog } from "../ports.js";
+import type { ClusterSnapshot } from "../view/cluster-snapshot.js";
 import { ReachChecks } from "./reach-checks.js";
 import { SegmentTokens } from "./segment-tokens.js";
 import { type Hello, helloRefusal, schedulerInputOf } from "./worker-inputs.js";

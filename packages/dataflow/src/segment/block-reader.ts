@@ -152,7 +152,9 @@ export class BlockReader {
     const { compressed } = this.#options;
     const room = compressed !== undefined && header.codec === codecLz4 ? compressed : this.#window;
     const at =
-      room === compressed ? this.#fillCompressed(compressed, payloadAt, storedBytes) : this.#fill(payloadAt, storedBytes);
+      room === compressed
+        ? this.#fillCompressed(compressed, payloadAt, storedBytes)
+        : this.#fill(payloadAt, storedBytes);
     const end = at + storedBytes;
     if (checksumOf(room.bytes, at, end) !== header.payloadCrc)
       throw this.#corrupt("a block does not match its checksum");

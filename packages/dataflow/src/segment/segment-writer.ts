@@ -224,7 +224,11 @@ export class SegmentWriter {
       payloadCrc,
     });
     if (this.#hash !== undefined) {
-      this.#digest(raw.length, records, compressed === undefined ? payloadCrc : checksumOf(raw, 0, raw.length));
+      this.#digest(
+        raw.length,
+        records,
+        compressed === undefined ? payloadCrc : checksumOf(raw, 0, raw.length),
+      );
     }
     this.#output.append(this.#header, 0, blockHeaderBytes);
     this.#output.append(stored, 0, stored.length);

@@ -6,10 +6,10 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { FanfoldError } from "@fanfold/job";
 import type { DaemonLogView } from "@fanfold/protocol";
 import type { RateLimit } from "@fanfold/transport";
+import { metricsType } from "../metrics/metrics-text.js";
 import { AccessControl, type AccessControlOptions } from "./access-control.js";
 import { CallerRates } from "./caller-rates.js";
 import { answerError, answerJson } from "./json-answer.js";
-import { metricsType } from "../metrics/metrics-text.js";
 import { type FoundRoute, findRoute, type HttpRoute } from "./routes.js";
 
 export interface RequestRouterOptions extends AccessControlOptions {

@@ -3,17 +3,17 @@
  * granted. The election decides who should lead, and the leader leads; this class connects the two.
  */
 import type { ReplicaAcceptor } from "../log/acceptor.js";
+import type { Learner } from "../log/learner.js";
 import { type Ballot, compareBallots, laterBallot, type ReplicaId } from "../protocol/ballot.js";
 import type { DurableState } from "../protocol/durable.js";
-import { Election } from "./election.js";
-import { Leader } from "./leader.js";
-import type { Learner } from "../log/learner.js";
-import { Lease, LeaseGrant } from "./lease.js";
 import type { HeartbeatReply, Promised } from "../protocol/messages.js";
 import { heartbeatTicks, type Settings } from "../protocol/options.js";
 import type { Outbox } from "../protocol/outbox.js";
-import { RoundLength } from "./round-length.js";
 import type { Rules } from "../protocol/rules.js";
+import { Election } from "./election.js";
+import { Leader } from "./leader.js";
+import { Lease, LeaseGrant } from "./lease.js";
+import { RoundLength } from "./round-length.js";
 
 export interface CandidacyDependencies {
   readonly settings: Settings;

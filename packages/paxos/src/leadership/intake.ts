@@ -1,14 +1,14 @@
 /** Decides what to do with a client's request: refuse it, queue it, or answer it at once. */
 import type { Applier } from "../log/applier.js";
-import type { Candidacy } from "./candidacy.js";
-import type { MembershipChange, Refusal, Request } from "../protocol/effects.js";
 import type { Learner } from "../log/learner.js";
-import { membersAfter } from "./membership.js";
+import type { MembershipChange, Refusal, Request } from "../protocol/effects.js";
 import type { Entry } from "../protocol/messages.js";
 import type { Settings } from "../protocol/options.js";
 import type { Outbox } from "../protocol/outbox.js";
-import { Requests } from "./requests.js";
 import type { Rules } from "../protocol/rules.js";
+import type { Candidacy } from "./candidacy.js";
+import { membersAfter } from "./membership.js";
+import { Requests } from "./requests.js";
 
 export interface IntakeDependencies {
   readonly settings: Settings;

@@ -11,14 +11,14 @@
  */
 
 import type { ReplicaAcceptor } from "../log/acceptor.js";
-import type { Ballot, ReplicaId } from "../protocol/ballot.js";
 import type { Learner } from "../log/learner.js";
+import type { Ballot, ReplicaId } from "../protocol/ballot.js";
 import type { Entry, Promised } from "../protocol/messages.js";
 import type { Settings } from "../protocol/options.js";
 import type { Outbox } from "../protocol/outbox.js";
+import type { Rules } from "../protocol/rules.js";
 import { Pipeline } from "./pipeline.js";
 import { Preparation } from "./preparation.js";
-import type { Rules } from "../protocol/rules.js";
 
 export interface LeaderDependencies {
   readonly settings: Settings;

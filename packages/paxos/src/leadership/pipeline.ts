@@ -4,8 +4,9 @@
  * A few messages may be in flight to each follower. Meanwhile, new entries accumulate and are sent together.
  * A follower that stops answering gets only an occasional message, so a dead one costs almost nothing.
  */
-import type { Ballot, ReplicaId } from "../protocol/ballot.js";
+
 import type { Learner } from "../log/learner.js";
+import type { Ballot, ReplicaId } from "../protocol/ballot.js";
 import type { Settings } from "../protocol/options.js";
 import type { Outbox } from "../protocol/outbox.js";
 import type { Rules } from "../protocol/rules.js";

@@ -7,10 +7,10 @@
  */
 import { type Ballot, compareBallots, zeroBallot } from "../protocol/ballot.js";
 import type { DurableState } from "../protocol/durable.js";
-import type { Learner } from "./learner.js";
 import type { Accept, Slot } from "../protocol/messages.js";
 import type { Outbox } from "../protocol/outbox.js";
 import type { Rules } from "../protocol/rules.js";
+import type { Learner } from "./learner.js";
 
 /** The term that this acceptor votes in: its ballot, and the extent of its votes. */
 interface Term {

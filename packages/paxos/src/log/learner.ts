@@ -6,14 +6,14 @@
  * decided slots, or a snapshot of them.
  */
 
-import type { Applier } from "./applier.js";
 import type { Ballot } from "../protocol/ballot.js";
 import type { DurableState } from "../protocol/durable.js";
-import { Log } from "./log.js";
 import type { LogSnapshot, Outcome, Slot } from "../protocol/messages.js";
 import type { Settings } from "../protocol/options.js";
 import type { Outbox } from "../protocol/outbox.js";
 import type { Rules } from "../protocol/rules.js";
+import type { Applier } from "./applier.js";
+import { Log } from "./log.js";
 
 export interface LearnerDependencies {
   readonly settings: Settings;

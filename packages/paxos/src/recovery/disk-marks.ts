@@ -14,10 +14,10 @@
  * boot reported.
  */
 import type { ReplicaId } from "../protocol/ballot.js";
-import type { Incarnations } from "./incarnations.js";
 import type { DiskMark, Message } from "../protocol/messages.js";
 import type { Outbox } from "../protocol/outbox.js";
 import type { Rules } from "../protocol/rules.js";
+import type { Incarnations } from "./incarnations.js";
 
 interface Heard {
   /** The counts start over when the peer rejoins as a new incarnation. */

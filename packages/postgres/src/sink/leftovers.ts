@@ -7,9 +7,9 @@
 import { createHash } from "node:crypto";
 import { readFileSync, readlinkSync } from "node:fs";
 import { hostname } from "node:os";
+import { translated } from "../server/server-errors.js";
 import { type Entry, entryOf, keptDays, type Note } from "./ledger.js";
 import { abortOutput, commitOutput, type SinkSession } from "./outcomes.js";
-import { translated } from "../server/server-errors.js";
 import type { StagedOutput } from "./staging-tables.js";
 
 const hourMs = 3_600_000;

@@ -3,6 +3,9 @@
  * idempotent.
  */
 import type { Client } from "pg";
+import { quotedText } from "../server/quoting.js";
+import { codeOf, translated } from "../server/server-errors.js";
+import { PostgresError } from "../server/server-options.js";
 import {
   beginWriting,
   type Entry,
@@ -11,9 +14,6 @@ import {
   type Ledger,
   lockNotAvailable,
 } from "./ledger.js";
-import { quotedText } from "../server/quoting.js";
-import { codeOf, translated } from "../server/server-errors.js";
-import { PostgresError } from "../server/server-options.js";
 import type { StagingTables } from "./staging-tables.js";
 
 /** A connection, with the ledger and the staging tables in the target's schema. */

@@ -5,10 +5,10 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { Client } from "pg";
 import { close } from "../server/connection.js";
-import { type Entry, entryOf } from "./ledger.js";
 import { quotedText } from "../server/quoting.js";
 import { withServer } from "../server/server.js";
 import { PostgresError, type ServerOptions } from "../server/server-options.js";
+import { type Entry, entryOf } from "./ledger.js";
 
 const lookEveryMs = 1_000;
 

@@ -2,8 +2,8 @@
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import type { Client } from "pg";
-import { CopiedRows, type PostgresRow, type Table } from "../values/copied-rows.js";
 import { quotedIdentifier } from "../server/quoting.js";
+import { CopiedRows, type PostgresRow, type Table } from "../values/copied-rows.js";
 
 export interface RowStream {
   /** The names of the columns that are written; none if there are no rows. */

@@ -11,6 +11,10 @@
  */
 import { FanfoldError, type SinkTransaction, type TransactionalSink, warned, warnJob } from "@fanfold/job";
 import type { Client } from "pg";
+import { quotedText } from "../server/quoting.js";
+import { withServer } from "../server/server.js";
+import { codeOf } from "../server/server-errors.js";
+import { checkServer, PostgresError } from "../server/server-options.js";
 import type { PostgresRow } from "../values/copied-rows.js";
 import {
   beginWriting,
@@ -24,11 +28,7 @@ import {
 import { noteOwner, settleLeftovers } from "./leftovers.js";
 import { abortOutput, commitOutput, goneError, type SinkSession } from "./outcomes.js";
 import { watchingBlockers } from "./prepared-blockers.js";
-import { quotedText } from "../server/quoting.js";
 import { rowStream } from "./row-stream.js";
-import { withServer } from "../server/server.js";
-import { codeOf } from "../server/server-errors.js";
-import { checkServer, PostgresError } from "../server/server-options.js";
 import { optionNames, type PostgresSinkOptions } from "./sink-options.js";
 import { StagingTables } from "./staging-tables.js";
 import { checkTarget, usesStaging } from "./target-checks.js";

@@ -3,11 +3,11 @@
  * is prepared. Its comment has the statements that publish it, so that a later job can finish what a killed one left.
  */
 import type { Client } from "pg";
-import { type Entry, stagingPrefix } from "./ledger.js";
 import { quotedIdentifier, quotedText } from "../server/quoting.js";
-import type { RowStream } from "./row-stream.js";
 import { codeOf } from "../server/server-errors.js";
 import { PostgresError } from "../server/server-options.js";
+import { type Entry, stagingPrefix } from "./ledger.js";
+import type { RowStream } from "./row-stream.js";
 import { checkHasKey, emptying, insertion, type TargetTable, updateThenInsertion } from "./target-table.js";
 
 /** The comment of a staging table, as JSON. Later versions have to read it. */

@@ -1,13 +1,13 @@
 /** A sink's target table: creating it, describing it, and the statements that change it. */
 import type { Client } from "pg";
+import { quotedIdentifier, quotedName, quotedText } from "../server/quoting.js";
+import { PostgresError } from "../server/server-options.js";
+import { type ForeignTable, foreignTablesOf, partsOfTable, primaryKeyOf } from "../server/table-catalog.js";
+import { typeCatalog } from "../server/type-catalog.js";
 import type { TableColumn } from "../values/column-texts.js";
 import { columnWarnings } from "../values/column-warnings.js";
 import { columnOf, type Table } from "../values/copied-rows.js";
-import { quotedIdentifier, quotedName, quotedText } from "../server/quoting.js";
-import { PostgresError } from "../server/server-options.js";
 import type { PostgresSinkOptions } from "./sink-options.js";
-import { type ForeignTable, foreignTablesOf, partsOfTable, primaryKeyOf } from "../server/table-catalog.js";
-import { typeCatalog } from "../server/type-catalog.js";
 
 export interface TargetColumn extends TableColumn {
   /** Its type as it was declared, such as `numeric(10,2)`. */

@@ -15,17 +15,17 @@ import {
   warnJob,
 } from "@fanfold/job";
 import type { Client, QueryArrayResult } from "pg";
-import { type ColumnParser, columnParser, declaredParser } from "../values/column-values.js";
-import { columnWarnings } from "../values/column-warnings.js";
 import { close } from "../server/connection.js";
-import { decodedColumn, linesOf } from "../values/copy-text.js";
 import { quotedIdentifier } from "../server/quoting.js";
-import { hiddenRowsWarning, unstableRowsWarning } from "./relation-warnings.js";
 import { begin, connect, type LocalSettings, withServer } from "../server/server.js";
 import { translated } from "../server/server-errors.js";
 import { checkServer, PostgresError, type ServerOptions } from "../server/server-options.js";
-import { conditionOf, type PostgresSplit, planPostgresSplits, relationText } from "./splits.js";
 import { typeCatalog } from "../server/type-catalog.js";
+import { type ColumnParser, columnParser, declaredParser } from "../values/column-values.js";
+import { columnWarnings } from "../values/column-warnings.js";
+import { decodedColumn, linesOf } from "../values/copy-text.js";
+import { hiddenRowsWarning, unstableRowsWarning } from "./relation-warnings.js";
+import { conditionOf, type PostgresSplit, planPostgresSplits, relationText } from "./splits.js";
 
 export interface PostgresOptions extends ServerOptions {
   /** Name of a table or view, optionally with its schema: `shop.orders`. It is case-sensitive. */

@@ -3,8 +3,9 @@
  * refused. A change that may be the purpose of the column's type, such as rounding to its scale, causes a
  * warning.
  */
-import type { Warn } from "./column-warnings.js";
+
 import { PostgresError } from "../server/server-options.js";
+import type { Warn } from "./column-warnings.js";
 
 export interface LimitedColumn {
   readonly name: string;

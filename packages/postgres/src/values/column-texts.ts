@@ -1,7 +1,8 @@
 /** Converts JavaScript values to the column text of COPY. */
+
+import { PostgresError } from "../server/server-options.js";
 import { checkLimits, type LimitedColumn } from "./column-limits.js";
 import { jsonText } from "./json-text.js";
-import { PostgresError } from "../server/server-options.js";
 
 export interface TableColumn extends LimitedColumn {
   /** Separates the elements of an array: a comma for most types, a semicolon for `box`. */

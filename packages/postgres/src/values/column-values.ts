@@ -13,10 +13,10 @@ import {
   isDecimalType,
   isExactTime,
 } from "@fanfold/job";
-import type { Warn } from "./column-warnings.js";
-import { jsonValue } from "./json-text.js";
 import { PostgresError } from "../server/server-options.js";
 import type { ResolvedType } from "../server/type-catalog.js";
+import type { Warn } from "./column-warnings.js";
+import { jsonValue } from "./json-text.js";
 
 /** Parses a column's text. */
 export type ColumnParser = (text: string) => unknown;

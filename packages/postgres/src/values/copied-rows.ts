@@ -1,7 +1,8 @@
 /** Converts a job's rows to the columns and lines of one COPY. */
+
+import { PostgresError } from "../server/server-options.js";
 import { columnText, type TableColumn } from "./column-texts.js";
 import { encodedColumn } from "./copy-text.js";
-import { PostgresError } from "../server/server-options.js";
 
 export type PostgresRow = Readonly<Record<string, unknown>> | readonly unknown[];
 

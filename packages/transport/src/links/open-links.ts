@@ -1,8 +1,8 @@
 /** Keeps the open links of a listener, to close those whose credentials stop being valid before they expire. */
 import type { IncomingMessage } from "node:http";
 import { bearerOf } from "../access/authenticator.js";
-import type { Link } from "../ports.js";
 import { certificatesIn } from "../access/tls-identity.js";
+import type { Link } from "../ports.js";
 
 interface OpenLink {
   readonly link: Pick<Link<never>, "cut">;

@@ -2,9 +2,9 @@
 import { type ErrorCode, FanfoldError } from "@fanfold/job";
 import { defaultLane } from "@fanfold/protocol";
 import type { RawData, WebSocket } from "ws";
+import type { Codec, Link, LinkHandlers } from "../ports.js";
 import { decodePart, encodePart, isPartFrame, PartAssembler } from "./part-frame.js";
 import { PartSender } from "./part-sender.js";
-import type { Codec, Link, LinkHandlers } from "../ports.js";
 
 /** RFC 6455 close codes, section 7.4.1. */
 const normalClosure = 1000;
