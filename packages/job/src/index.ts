@@ -216,18 +216,20 @@ export type { JoinOnKind } from "./pipeline/flat-rows.js";
 export { checkPipeline, definePipeline, isPipeline } from "./pipeline/pipeline.js";
 export type {
   AnyPipeline,
+  OutputOf,
+  Outputs,
+  PipelineDefinition,
+  PlanTools,
+  Readers,
+  RecordIn,
+} from "./pipeline/pipeline-definition.js";
+export type {
   Given,
   Input,
   Joined,
   JoinKind,
   Keyed,
-  OutputOf,
-  Outputs,
-  PipelineDefinition,
   Planned,
-  PlanTools,
-  Readers,
-  RecordIn,
   Rows,
   Sides,
   StepContext,

@@ -4,7 +4,7 @@ import type { PlainParams } from "../definition.js";
 import { isPortableName, reducersMax } from "../definition.js";
 import { FanfoldError } from "../fanfold-error.js";
 import { nearestName, type OptionNames } from "../option-names.js";
-import type { AnyPipeline, Outputs, PipelineDefinition, Readers } from "./rows.js";
+import type { AnyPipeline, Outputs, PipelineDefinition, Readers } from "./pipeline-definition.js";
 
 /**
  * Validates a pipeline's definition and returns it. The types of all steps are inferred from the readers in `inputs`.
