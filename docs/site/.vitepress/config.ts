@@ -13,7 +13,12 @@ export default defineConfig({
   outDir: `${root}.fanfold/site`,
   cacheDir: "node_modules/.cache",
   rewrites: sitePath,
-  markdown: { anchor: { slugify: gitHubAnchor }, attrs: { disable: true }, config: adaptMarkdown },
+  markdown: {
+    anchor: { slugify: gitHubAnchor },
+    attrs: { disable: true },
+    languageAlias: { crontab: "bash" },
+    config: adaptMarkdown,
+  },
   themeConfig: {
     nav: [
       { text: "Tutorial", link: "/docs/tutorial" },
@@ -28,6 +33,15 @@ export default defineConfig({
   vite: {
     // The pages are outside this folder, so they cannot find its packages.
     resolve: { alias: { vue: dirname(createRequire(import.meta.url).resolve("vue/package.json")) } },
+    plugins: [
+      {
+        // Nor can Vite find VitePress's packages from there to pre-bundle them. They work without that.
+        name: "no-pre-bundling",
+        configResolved({ optimizeDeps }) {
+          optimizeDeps.include = optimizeDeps.include?.filter((name) => !name.startsWith("vitepress >"));
+        },
+      },
+    ],
     // The search index and the API reference are large.
     build: { chunkSizeWarningLimit: 2_000 },
   },
