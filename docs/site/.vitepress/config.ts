@@ -19,6 +19,8 @@ export default defineConfig({
     languageAlias: { crontab: "bash" },
     config: adaptMarkdown,
   },
+  // Each signature in the API reference is one long line.
+  head: [["style", {}, ".vp-doc details div pre code { white-space: pre-wrap !important }"]],
   themeConfig: {
     nav: [
       { text: "Tutorial", link: "/docs/tutorial" },
