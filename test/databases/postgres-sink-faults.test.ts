@@ -2,6 +2,7 @@
 import { postgresSink } from "fanfold/postgres";
 import pg from "pg";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
+import { sweep } from "../sweeps.js";
 import { CuttingProxy } from "./cutting-proxy.js";
 import { hasPostgres, leftoversQuery, PostgresServer } from "./postgres-server.js";
 import { jobOf } from "./steps.js";
@@ -36,27 +37,34 @@ describe.skipIf(!hasPostgres).each([false, true])(
     });
     afterAll(() => proxy.close());
 
-    it.each([
+    const full = [
       ["prepare", "commit"],
       ["prepare", "abort"],
       ["commit", "commit"],
       ["abort", "abort"],
-    ] as const)("of %s has each row once or none, when another worker goes on to %s", async (step, end) => {
-      for (let message = 1; ; message += 1) {
-        const job = jobOf(`${staging}-${step}-${end}-${message}`);
-        if (step !== "prepare") await direct.prepare(job, rows);
-        const wasCut = await proxy.cutAt(message, () => sink[step](job, rows));
-        if (step === "prepare" && end === "commit") await direct.prepare(job, rows);
-        await direct[end](job);
-        const found = await server.query(
-          `WITH found AS (DELETE FROM cut RETURNING n)
+    ] as const;
+    // A prepare has the most messages, so each kind of sink gets one of its two ends.
+    const sample = full.filter((_, index) => index !== Number(staging));
+
+    it.each(sweep({ sample, full: [...full] }))(
+      "of %s has each row once or none, when another worker goes on to %s",
+      async (step, end) => {
+        for (let message = 1; ; message += 1) {
+          const job = jobOf(`${staging}-${step}-${end}-${message}`);
+          if (step !== "prepare") await direct.prepare(job, rows);
+          const wasCut = await proxy.cutAt(message, () => sink[step](job, rows));
+          if (step === "prepare" && end === "commit") await direct.prepare(job, rows);
+          await direct[end](job);
+          const found = await server.query(
+            `WITH found AS (DELETE FROM cut RETURNING n)
          SELECT count(*)::int AS rows, count(DISTINCT n)::int AS keys, (SELECT count(*)::int FROM (${leftoversQuery}) l) AS prepared FROM found`,
-        );
-        const count = end === "commit" ? rows.length : 0;
-        expect(found, `cut at message ${message}`).toEqual([{ rows: count, keys: count, prepared: 0 }]);
-        if (!wasCut) return expect(message).toBeGreaterThan(8);
-      }
-    });
+          );
+          const count = end === "commit" ? rows.length : 0;
+          expect(found, `cut at message ${message}`).toEqual([{ rows: count, keys: count, prepared: 0 }]);
+          if (!wasCut) return expect(message).toBeGreaterThan(8);
+        }
+      },
+    );
 
     it("names the server", async () => {
       let error: unknown;
