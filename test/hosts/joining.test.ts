@@ -104,14 +104,15 @@ it.skipIf(problem !== undefined)(
       ]);
     const submitted = submit("out");
     await expect.poll(() => notes().filter((note) => note.startsWith("laptop")), patiently).toHaveLength(2);
-    const view = JSON.parse(await run("desk", ["cluster", "--json"])) as {
-      replicas: unknown[];
-      workers: { name: string; isEdge?: boolean }[];
+    const view = async (): Promise<unknown> => {
+      const { replicas, workers } = JSON.parse(await run("desk", ["cluster", "--json"])) as {
+        replicas: unknown[];
+        workers: { name: string; isEdge?: boolean }[];
+      };
+      return [replicas.length, workers.filter(({ isEdge }) => isEdge).map(({ name }) => name)];
     };
-    expect([
-      view.replicas.length,
-      view.workers.filter(({ isEdge }) => isEdge).map(({ name }) => name),
-    ]).toEqual([3, ["laptop"]]);
+    // A new leader lists the workers only as they come back.
+    await expect.poll(view, patiently).toEqual([3, ["laptop"]]);
     if (areAllWanted) {
       await expect.poll(() => Date.now(), patiently).toBeGreaterThan(joinedMs + lifeMs + 2_000);
       for (const [name, role] of [
