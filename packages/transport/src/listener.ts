@@ -158,7 +158,8 @@ export async function listen(options: ListenOptions, routes: readonly Route[]): 
           },
           { stream: request.socket, frameBytesMax: options.frameBytesMax },
         );
-        watchOver(webSocket, link, { ...admission, ...options }, told);
+        // User code may block an executor for minutes. Its daemon watches the process, and the stall timeout limits the task.
+        if (route.access !== "execute") watchOver(webSocket, link, { ...admission, ...options }, told);
         limitRate(webSocket, link, route.access ?? "control", options.rates ?? {}, told);
         const isAdmitted = (): boolean => typeof admit(request, route, options) !== "number";
         webSocket.once("close", open.add({ link, request, isAdmitted }));

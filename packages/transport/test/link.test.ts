@@ -252,6 +252,24 @@ describe("a link with lanes over a WebSocket", () => {
     await closed;
     expect(cuts).toMatchObject([{ why: "silence" }]);
   });
+
+  it("of an executor is not cut while user code keeps it from answering", async () => {
+    const ear = new Ear();
+    const accept: Route["accept"] = (upgrade) => upgrade<string, string>(withLanes, () => ear.handlers);
+    const listener = await listen({ frameBytesMax: 1_000, pingIntervalMs: 20 }, [
+      { path: "/v1/executor", token: "secret", access: "execute", accept },
+      { path: "/v1/test", token: "secret", accept },
+    ]);
+    listeners.push(listener);
+    const headers = { authorization: "Bearer secret", [protocolHeader]: String(protocolVersion) };
+    const silent = (path: string) => new WebSocket(`${listener.url}${path}`, { headers, autoPong: false });
+    const executor = silent("/v1/executor");
+    await once(executor, "open");
+    // Other links that are as silent are cut meanwhile.
+    for (let n = 0; n < 2; n += 1) await once(silent("/v1/test"), "close");
+    expect(executor.readyState).toBe(WebSocket.OPEN);
+    executor.terminate();
+  });
 });
 
 describe("a listener", () => {
