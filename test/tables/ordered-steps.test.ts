@@ -17,6 +17,7 @@ import {
   maxBy,
   median,
   pivot,
+  rank,
   rolling,
   rowNumber,
   running,
@@ -94,6 +95,39 @@ it("gives each row results of its own, which later steps and finish() may modify
     rows,
   );
   expect(answer[2]).toEqual({ id: 2, tags: ["a", "b"], before: ["a"], ids: [2, 1, 0], own: "0,1,2" });
+});
+
+it("finds groups, ties and frames from the rows as they came, though an aggregator modifies them", async () => {
+  const doubled = (row: { shop: string; price: number }): number => {
+    row.shop += "!";
+    row.price *= 2;
+    return row.price;
+  };
+  const fields = {
+    place: rank(),
+    total: running(sum(doubled)),
+    pair: rolling(sum(doubled), { rows: 2 }),
+    middle: rolling(median(doubled), { rows: 3 }),
+  };
+  const answer = await answerOf((rows) => rows.window({ by: "shop", order: "price" }, fields), sales);
+  expect(answer.map((row) => Object.values(row).slice(1))).toEqual([
+    ["s", 1, 1, 2, 2, 2],
+    ["s", 1, 1, 4, 4, 2],
+    ["s", 1, 1, 6, 4, 2],
+    ["s", 2, 4, 10, 6, 2],
+    ["s", 3, 5, 16, 10, 4],
+  ]);
+});
+
+it("puts a number and a bigint of the same value into one group", async () => {
+  const rows = [7, 7n, 8n].map((shop, id) => ({ id, shop }));
+  const numbered = await answerOf(
+    (rows) => rows.window({ by: "shop", order: "id" }, { n: rowNumber() }),
+    rows,
+  );
+  expect(numbered.map(({ id, n }) => `${id}:${n}`).sort()).toEqual(["0:1", "1:2", "2:1"]);
+  const first = await answerOf((rows) => rows.distinctOn("shop", { order: "id" }), rows);
+  expect(first.map(({ id }) => id).sort()).toEqual([0, 2]);
 });
 
 describe("a bad record is skipped by itself", () => {

@@ -14,7 +14,6 @@ import {
   savedOf,
 } from "@fanfold/job";
 import { ValueEncoder } from "../codec/value-encoder.js";
-import { compiledAggregator } from "./compiled-aggregator.js";
 import type { SpillingDeque } from "./spilling-deque.js";
 
 type AnyAggregator = Aggregator<unknown, unknown>;
@@ -53,7 +52,7 @@ const smallKinds: readonly AggregatorKind[] = [
 
 export function slidingFrame(by: AnyAggregator, deque: <T>() => SpillingDeque<T>): SlidingFrame {
   const isSmall = partsWithin(by).every((part) => smallKinds.includes(part.by.kind));
-  return isSmall ? new TwoStacks(compiledAggregator(by), deque(), deque()) : new HeldRows(by);
+  return isSmall ? new TwoStacks(by, deque(), deque()) : new HeldRows(by);
 }
 
 class TwoStacks implements SlidingFrame {
@@ -120,7 +119,7 @@ class HeldRows implements SlidingFrame {
   #entries: (readonly [...Entry, bytes: number])[] = [];
 
   constructor(by: AnyAggregator) {
-    this.#by = compiledAggregator(by);
+    this.#by = by;
   }
 
   add(position: unknown, row: unknown): void {

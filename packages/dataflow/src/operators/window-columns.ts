@@ -1,7 +1,6 @@
 /** Computes one field of `window()` for the rows of a group, which it gets in order. */
 import { isMissing } from "@fanfold/job";
 import type { StepOf, WindowField } from "@fanfold/planner";
-import { compiledAggregator } from "../fold/compiled-aggregator.js";
 import { HeldValues } from "../fold/held-values.js";
 import { resultSoFar, slidingFrame } from "../fold/sliding-frame.js";
 import type { SpillingDeque } from "../fold/spilling-deque.js";
@@ -89,8 +88,8 @@ function lead({ field, rows }: Of<"lead">, values: SpillingDeque<unknown>): Wind
   };
 }
 
-function running(field: Of<"running">): WindowColumn {
-  const [by, resultOf] = [compiledAggregator(field.by), resultSoFar(field.by)];
+function running({ by }: Of<"running">): WindowColumn {
+  const resultOf = resultSoFar(by);
   const room = new HeldValues();
   let state: unknown;
   return {

@@ -1,5 +1,6 @@
 import { copyOf, FanfoldError, fieldOf, isMissing } from "@fanfold/job";
 import { fieldsOfWindow, isInInputOrder, pathToSameGroups, type StepOf } from "@fanfold/planner";
+import { compiledAggregator } from "../fold/compiled-aggregator.js";
 import { SpillingDeque } from "../fold/spilling-deque.js";
 import { keyedRows } from "./keyed-rows.js";
 import { checkOfFields } from "./named-fields.js";
@@ -51,7 +52,8 @@ export const window: OperatorKind<StepOf<"window">> = {
     const fields = breaksTies ? undefined : [...by, ...order];
     return keyedRows({ step, check, fields, keyOf: sortKeyOf }, emit, at, exchange);
   },
-  read(step, next, at) {
+  read(planned, next, at) {
+    const step = withCompiledAggregators(planned, at.pipeline.steps[at.id]!.isHarmless === true);
     const deque = <T>(): SpillingDeque<T> => {
       const made = new SpillingDeque<T>(at.task.workDir);
       at.task.atClose(() => made.close());
@@ -98,6 +100,17 @@ export const window: OperatorKind<StepOf<"window">> = {
     };
   },
 };
+
+/** An aggregator that may modify a row gets a copy each time, because the groups, ties and frames are found from the rows. */
+function withCompiledAggregators(step: StepOf<"window">, isHarmless: boolean): StepOf<"window"> {
+  const computed = step.computed.map((field) => {
+    if (!("by" in field)) return field;
+    const by = compiledAggregator(field.by);
+    const add: typeof by.add = (state, row) => by.add(state, copyOf(row));
+    return { ...field, by: isHarmless ? by : { ...by, add } };
+  });
+  return { ...step, computed };
+}
 
 /** Returns a function that throws `VALUE_TOO_LARGE` once the columns hold too much of a group. */
 function memoryCheckOf(
