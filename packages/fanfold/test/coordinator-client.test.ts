@@ -1,5 +1,6 @@
 /** Clients of three scripted coordinators, in virtual time. */
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { FanfoldError } from "@fanfold/job";
 import type { ClientToCoordinator, CoordinatorToClient } from "@fanfold/protocol";
 import { type Clock, type LinkHandlers, systemSurroundings } from "@fanfold/transport";
 import { expect, test } from "vitest";
@@ -20,6 +21,9 @@ interface Dialled {
 class Cluster {
   nowMs = 0;
   leaderMs = 0;
+  /** Until then, dials of `ws://c` time out. */
+  acceptsMs = 0;
+  slackMs = 0;
   replacedMs = Number.POSITIVE_INFINITY;
   readonly links: Dialled[] = [];
   readonly target: ClientOptions;
@@ -67,6 +71,10 @@ class Cluster {
     _codec: unknown,
     handlers: Dialled["handlers"],
   ) => {
+    if (url === "ws://c" && this.nowMs < this.acceptsMs) {
+      await new Promise<void>((resolve) => this.#after(5_000, resolve));
+      throw new FanfoldError("CONNECTION_LOST", "Opening handshake has timed out.");
+    }
     const dialled: Dialled = { url, handlers, requests: [], isOpen: true };
     this.links.push(dialled);
     const send = ({ requestId, request: { type } }: ClientToCoordinator): void => {
@@ -76,7 +84,7 @@ class Cluster {
       const isRefused = type !== "describeCluster" && url !== leader;
       const answer = isRefused
         ? { error: { code: "NOT_LEADER", message: "" } }
-        : { result: { type: "cluster", cluster } };
+        : { result: { type: "cluster", cluster: { ...cluster, slackMs: this.slackMs } } };
       this.#after(url === "ws://c" ? this.leaderMs : 0, () =>
         handlers.onMessage({ type: "reply", requestId, ...answer } as never),
       );
@@ -92,6 +100,17 @@ test("a client waits for a slow leader that the others keep naming, and dials it
   const cluster = Object.assign(new Cluster(), { leaderMs: 3_000 });
   await cluster.run(CoordinatorClient.connect(cluster.target));
   expect([cluster.nowMs, cluster.links.filter(({ url }) => url === "ws://c").length]).toEqual([3_000, 1]);
+});
+
+test("a client waits for minutes for a leader that accepts no connection, if the cluster is overloaded", async () => {
+  const [idle, busy] = [0, 2_000].map((slackMs) =>
+    Object.assign(new Cluster(), { acceptsMs: 200_000, slackMs }),
+  );
+  await expect(idle!.run(CoordinatorClient.connect(idle!.target))).rejects.toMatchObject({
+    code: "NO_LEADER",
+  });
+  await busy!.run(CoordinatorClient.connect(busy!.target));
+  expect(busy!.open.map(({ url }) => url)).toEqual(["ws://c"]);
 });
 
 test("a client that waits for a frozen leader finds its successor", async () => {

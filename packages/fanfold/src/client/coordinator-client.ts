@@ -24,7 +24,13 @@ import {
   systemSurroundings,
 } from "@fanfold/transport";
 import { checkCall } from "../call-options.js";
-import { type Answer, type LeaderSurveyOptions, type SurveyResult, surveyLeader } from "./leader-survey.js";
+import {
+  type Answer,
+  type LeaderSurveyOptions,
+  patienceMsFor,
+  type SurveyResult,
+  surveyLeader,
+} from "./leader-survey.js";
 import { noCoordinator, noLeader } from "./search-errors.js";
 
 const clientPath = "/v1/client";
@@ -85,12 +91,6 @@ function timeoutOf(request: ClientRequest): number | undefined {
  */
 const askedBytesMin: number = 64 * 1024;
 
-/** How long an election may take before a client gives up. */
-const electionTimeoutMs = 10_000;
-/**
- * The longer limit that applies while a majority is reachable. Elections can be slow on overloaded machines.
- */
-const slowElectionTimeoutMs = 60_000;
 const electionPauseMs = 100;
 
 /** Errors after which the same request may be repeated, to the next leader. */
@@ -169,9 +169,7 @@ export class CoordinatorClient {
       // The followers of an overloaded leader answer first, and say how long to wait for it.
       slackMs = Math.max(0, ...survey.views.map((view) => view.slackMs ?? 0));
       if (survey.views.length === 0) throw noCoordinator(survey.reasons);
-      const isElecting = survey.views.some(({ toleratedFailures }) => toleratedFailures >= 0);
-      if (clock.elapsedMs() - beganMs > (isElecting ? slowElectionTimeoutMs : electionTimeoutMs))
-        throw noLeader(survey.views);
+      if (clock.elapsedMs() - beganMs > patienceMsFor(survey.views)) throw noLeader(survey.views);
       await pause(clock, electionPauseMs);
     }
   }

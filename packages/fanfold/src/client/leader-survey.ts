@@ -9,6 +9,21 @@ import { type Cancel, type Clock, dialReason, webSocketUrl } from "@fanfold/tran
 /** How long other coordinators may take to answer when one has answered that it does not lead. */
 const stragglerTimeoutMs = 500;
 
+/** How long an election may take before a client gives up. */
+const electionTimeoutMs = 10_000;
+/** The longer limit that applies while a majority is reachable. Elections can be slow on overloaded machines. */
+const slowElectionTimeoutMs = 60_000;
+/** An overloaded leader may accept no connection for minutes while its jobs go on. */
+const busyLeaderTimeoutMs = 600_000;
+
+/** Returns how long to keep looking for the leader, given the answers of the coordinators that do not lead. */
+export function patienceMsFor(views: readonly ClusterSummary[]): number {
+  const withMajority = views.filter(({ toleratedFailures }) => toleratedFailures >= 0);
+  if (withMajority.length === 0) return electionTimeoutMs;
+  const isOverloaded = withMajority.some(({ slackMs = 0 }) => slackMs > 0);
+  return isOverloaded ? busyLeaderTimeoutMs : slowElectionTimeoutMs;
+}
+
 interface Closable {
   close(): void;
 }
