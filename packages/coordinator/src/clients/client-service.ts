@@ -386,7 +386,11 @@ export class ClientService {
   #read(link: ClientLink, requestId: number, answer: () => void): void {
     this.#dependencies
       .confirmLeading()
-      .then(answer)
+      .then(() => {
+        // The term may have ended since the confirmation, and a coordinator without one knows no jobs.
+        this.#dependencies.assertLeading();
+        answer();
+      })
       .catch((error: unknown) => this.#refuse(link, requestId, FanfoldError.from(error).toReport()));
   }
 
