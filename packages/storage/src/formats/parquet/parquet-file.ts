@@ -71,10 +71,16 @@ export async function openParquet(file: InputFile, head: Buffer): Promise<Parque
 
 let lastFooter: { readonly file: string; readonly metadata: FileMetaData } | undefined;
 
-/** The splits of a large file each need its whole footer, which takes as long to parse as several row groups to read. */
+/** Smaller files that are read whole have short footers. */
+const sharedFooterBytesMin = 256 * 1024 * 1024;
+
+/**
+ * Each split of a large file needs its whole footer, and so does a look at its columns. Parsing it takes as long as reading
+ * several row groups.
+ */
 async function footerOf({ range }: InputFile, read: () => Promise<FileMetaData>): Promise<FileMetaData> {
   const { start, end, ...identity } = range;
-  if (start === 0 && end === range.fileBytes) return await read();
+  if (start === 0 && end === range.fileBytes && end < sharedFooterBytesMin) return await read();
   const file = JSON.stringify(identity);
   if (lastFooter?.file !== file) lastFooter = { file, metadata: await read() };
   return lastFooter.metadata;
