@@ -165,7 +165,9 @@ function mixedKeys(stage: ObservedStage): readonly string[] {
       .sort();
     if (types.length < 2) return "";
     const where = position < 0 ? "" : ` in part ${position + 1}`;
-    return `${step} has keys of types ${types.join(" and ")}${where}, which ${consequences[use]}: 1, 1n and "1" are three different keys. Convert the keys to one type.`;
+    // Steps that treat numbers and bigints alike report only numbers.
+    const example = types.includes("bigint") ? '1, 1n and "1" are three' : '1 and "1" are';
+    return `${step} has keys of types ${types.join(" and ")}${where}, which ${consequences[use]}: ${example} different keys. Convert the keys to one type.`;
   });
   return [...new Set(texts)].filter((text) => text !== "");
 }
