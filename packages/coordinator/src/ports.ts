@@ -11,7 +11,7 @@ export interface CommandLogEvents {
   termBegan(epoch: number): void;
   /** This process does not lead any more. Undecided proposals may still be decided, or not. */
   termEnded(): void;
-  /** The table has applied a command. Called for every command in log order, whoever proposed it. */
+  /** The table has applied a command. Called for every command in log order, also those of other coordinators. */
   decided(index: number, command: Command, events: readonly TableEvent[]): void;
   /** The log has failed. Decided commands are safe, but there will be no further ones. */
   failed(error: Error): void;

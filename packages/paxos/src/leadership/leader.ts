@@ -7,7 +7,7 @@
  *
  * A membership change is a barrier in the last two phases. Nothing is proposed beyond it until it is decided,
  * and a quorum of the new members has promised too. So each slot is decided by the members that the earlier
- * entries name, whoever leads, and changes of any size are safe.
+ * entries name, under any leader, and changes of any size are safe.
  */
 
 import type { ReplicaAcceptor } from "../log/acceptor.js";

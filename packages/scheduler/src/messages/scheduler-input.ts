@@ -42,7 +42,7 @@ export type SchedulerInput =
   | { readonly type: "attemptReported"; readonly workerId: string; readonly report: AttemptReport }
   /**
    * A command was decided, and applying it to the table produced these events. Sent for every command,
-   * whoever proposed it.
+   * also those that another coordinator proposed.
    */
   | {
       readonly type: "decided";

@@ -1,6 +1,6 @@
 /**
- * The frames of large messages: parts, between which other messages may pass, and an acknowledgement for each
- * part. They start with a byte that msgpack never uses, so they cannot be confused with ordinary frames.
+ * The frames of large messages: parts, which can be interleaved with other messages, and an acknowledgement for
+ * each part. They start with a byte that msgpack never uses, so they cannot be confused with ordinary frames.
  *
  * A frame has a marker byte, a kind byte, a big-endian 32-bit number, and then the part's bytes.
  */
