@@ -109,7 +109,7 @@ const floors: Readonly<Record<string, readonly string[]>> = {
     "kernel",
     "codec",
   ],
-  storage: ["survey", "output", "input", "formats", "stores", "bytes"],
+  storage: ["survey", "tables", "output", "input", "formats", "stores", "bytes"],
   scheduler: ["leader", "health", "view", "attempts", "table", "messages"],
   coordinator: ["admin", "clients", "view", "workers", "bundles", "log", "peers", "disk"],
   paxos: ["leadership", "recovery", "log", "protocol"],

@@ -12,6 +12,7 @@ import {
   jsonLines,
   type MapContext,
   mergesStates,
+  type ScanRequest,
   type Stage,
   type Writer,
   type WriterSpec,
@@ -203,8 +204,7 @@ interface ProgramParts<Chain> {
 export interface MapProgram extends ProgramParts<MapChain> {
   readonly kind: "map";
   readonly reader: InputSpec;
-  /** The reader may leave out other fields than these. */
-  readonly reads?: readonly string[] | undefined;
+  readonly scan?: ScanRequest;
   /** Set if one mapper does all the work, but for a `selection`. Kernels can take the place of a built-in one. */
   readonly map: AnyJob["map"] | undefined;
 }

@@ -204,7 +204,13 @@ export {
   warned,
   warningsOfPart,
 } from "./option-names.js";
-export { type OutputMode, outputModes } from "./output-mode.js";
+export {
+  isUpdate,
+  type OutputMode,
+  type OutputOptions,
+  outputModes,
+  outputOptionsOf,
+} from "./output-options.js";
 export {
   type Partitioner,
   type PartitionFunction,
@@ -267,6 +273,7 @@ export {
   type StepExchange,
   sampleRecordsPerTask,
   sampleTasksMax,
+  scanOf,
   segmentPartitions,
   skippedSourceError,
   splitIndexOf,
@@ -287,6 +294,7 @@ export {
   resourceText,
 } from "./resources.js";
 export { responseHeaderOf } from "./response-header.js";
+export type { ScanRequest } from "./scan-request.js";
 export { type InputRange, inputBytesOf, type Split } from "./split.js";
 export type { SchemaIssue, SchemaResult, StandardSchema } from "./standard-schema.js";
 export { isSwitchedOff } from "./switches.js";

@@ -10,6 +10,7 @@
 import type { AnyJob } from "./definition.js";
 import type { ErrorReport } from "./fanfold-error.js";
 import type { Resources } from "./resources.js";
+import type { ScanRequest } from "./scan-request.js";
 import type { Split } from "./split.js";
 
 /** Identifies one exchange of a stage's output. */
@@ -114,6 +115,11 @@ export interface StageSteps {
   readonly shows?: number;
   /** The step whose rows are shown in place of those of `head`. */
   readonly shown?: number;
+}
+
+/** Returns what a stage asks of its input. A stage that shows the input's rows needs all of it. */
+export function scanOf({ reads, shows }: StageSteps): ScanRequest {
+  return shows === undefined ? { columns: reads } : {};
 }
 
 export interface Stage {

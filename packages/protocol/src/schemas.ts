@@ -11,6 +11,7 @@ import {
   type JobOptions,
   type JobWarning,
   jobOptions,
+  type OutputOptions,
   outputModes,
   type PartitionPiece,
   type Plan,
@@ -254,6 +255,14 @@ const stage: SchemaOf<Stage> = record<Stage>({
 /** The maximum number of paths in one submission. Folders and globs can match more files. */
 const inputsMax = 100_000;
 
+/** The fields of `OutputOptions`, for the messages that carry them. */
+export const outputOptions: {
+  readonly [K in keyof Required<OutputOptions>]: SchemaOf<Required<OutputOptions>[K]>;
+} = {
+  force: flag,
+  mode: optional(oneOf(outputModes)),
+};
+
 export const jobSource: SchemaOf<JobSource> = record<JobSource>({ inputs: list(path, inputsMax), reader });
 
 /** The maximum number of further folders, and of sinks. */
@@ -276,8 +285,7 @@ const specOptions: SchemaOf<SpecOptions> = record<SpecOptions>({
   ...howToRun,
   memoryBytes: whole,
   keepsNumbers: optional(flag),
-  force: flag,
-  mode: optional(oneOf(outputModes)),
+  ...outputOptions,
   collectRecords: flag,
   holdsOutput: optional(literalTrue),
 });

@@ -3,7 +3,7 @@
  *
  * Orders are the scheduler's effects with the same names; see `packages/scheduler`.
  */
-import { type ErrorReport, outputModes, type Split } from "@fanfold/job";
+import type { ErrorReport, Split } from "@fanfold/job";
 import type {
   AttemptId,
   AttemptProgress,
@@ -368,8 +368,7 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
     type: s.literal("listInputs"),
     ...jobPlaces,
     mark: s.optional(s.name),
-    force: s.flag,
-    mode: s.optional(s.oneOf(outputModes)),
+    ...s.outputOptions,
     code: s.optional(
       s.record<NonNullable<FromCoordinator<"listInputs">["code"]>>({
         bundle: s.digest,
@@ -391,8 +390,7 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
     out: s.orNull(s.path),
     main: s.orNull(s.path),
     others: s.list(s.path),
-    force: s.flag,
-    mode: s.optional(s.oneOf(outputModes)),
+    ...s.outputOptions,
     collectRecords: s.flag,
     bundle: s.digest,
     params: s.bytes as s.SchemaOf<unknown>,

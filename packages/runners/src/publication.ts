@@ -6,7 +6,7 @@
 
 import { dirname, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { FanfoldError, isPipelinePlan } from "@fanfold/job";
+import { FanfoldError, isPipelinePlan, outputOptionsOf } from "@fanfold/job";
 import {
   foldersOf,
   type JobSpec,
@@ -17,7 +17,7 @@ import {
   type PublishedFile,
   participantsOf,
 } from "@fanfold/scheduler";
-import { downloadValues, isInStore } from "@fanfold/storage";
+import { localValues } from "@fanfold/storage";
 import { performSinkStep, publishOutput } from "@fanfold/worker";
 
 export interface Publication {
@@ -89,8 +89,7 @@ async function perform(
     ...participant,
     main: spec.out,
     others: isMain ? foldersOf(spec).filter((folder) => folder !== spec.out) : [],
-    force: spec.options.force,
-    ...(spec.options.mode && { mode: spec.options.mode }),
+    ...outputOptionsOf(spec.options),
     collectRecords: false,
     bundle: spec.bundle,
     params: spec.params,
@@ -106,15 +105,14 @@ async function perform(
   return answer.manifest?.files ?? [];
 }
 
-/** A sink reads its values synchronously, so those in an object store are downloaded first. */
 async function valuePaths(
   winners: readonly PublicationWinner[],
   { spec, jobId, bundlePath }: Publication,
 ): Promise<readonly string[]> {
   const files = winners.flatMap(({ outputs }) => outputs);
-  if (spec.out === null || !isInStore(spec.out)) return files.map(({ path }) => path);
+
   const dir = join(dirname(bundlePath), "values");
-  return downloadValues({ out: spec.out, jobId, files, dir, signal: new AbortController().signal });
+  return localValues({ out: spec.out, jobId, files, dir, signal: new AbortController().signal });
 }
 
 /**

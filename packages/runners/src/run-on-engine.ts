@@ -4,7 +4,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { FanfoldError, fileReaderOf, type Split, splitsPerSource } from "@fanfold/job";
+import { FanfoldError, type Split, splitsPerSource } from "@fanfold/job";
 import { foldersOf, type JobSpec, type JobSummary } from "@fanfold/scheduler";
 import {
   checkDestination,
@@ -13,8 +13,8 @@ import {
   isInStore,
   isOnHdfs,
   isOnS3,
+  listSplits,
   makeTemporaryFolder,
-  planSplits,
   prepareDestination,
   type S3Access,
   s3Access,
@@ -134,14 +134,8 @@ async function splitsOf(
   const hasCode = spec.checksSinks === true || sources.some(({ reader }) => reader.kind === "source");
   const params = Buffer.from(spec.params as Uint8Array).toString("base64");
   const opening = { opensJob: true, bundlePath, jobId, jobName: spec.name, params, splitBytes } as const;
-  const given = hasCode ? await openedSplits(opening) : [];
-  const splits: Split[] = [];
-  for (const [source, { inputs, reader }] of sources.entries()) {
-    const files = { inputs, splitBytes, keepsNumbers, excludes: foldersOf(spec) };
-    const own = given[source] ?? (await planSplits({ ...files, reader: fileReaderOf(reader) }));
-    for (const split of own) splits.push(sources.length === 1 ? split : { ...split, source });
-  }
-  return splits;
+  const known = hasCode ? await openedSplits(opening) : [];
+  return (await listSplits(sources, { splitBytes, keepsNumbers, excludes: foldersOf(spec) }, known)).flat();
 }
 
 async function jobOf(

@@ -24,7 +24,7 @@ import {
   type Stage,
 } from "@fanfold/job";
 import type { JobSource, JobSpec } from "@fanfold/scheduler";
-import { planSplits, publish, splitsOfSource, taskPorts, type WinningTask } from "@fanfold/storage";
+import { listSplits, publish, splitsOfSource, taskPorts, type WinningTask } from "@fanfold/storage";
 import { resolveParams } from "@fanfold/worker";
 
 export interface SequentialRun {
@@ -78,13 +78,11 @@ export async function ownSplitsOf(job: AnyJob | AnyPipeline, spec: JobSpec): Pro
 /** Returns the splits of all inputs, in order. */
 export async function splitsOf(spec: JobSpec, ownSplits: OwnSplits = []): Promise<readonly Split[]> {
   const { splitBytes, keepsNumbers } = spec.options;
-  const splits: Split[] = [];
-  for (const [source, given] of sourcesOf(spec).entries()) {
-    const files = { ...given, splitBytes, keepsNumbers, excludes: [] };
-    const own = ownSplits[source] ?? (await planSplits({ ...files, reader: fileReaderOf(given.reader) }));
-    splits.push(...own.map((split) => ({ ...split, source })));
-  }
-  return splits;
+  const sources = sourcesOf(spec);
+  // This refuses the sources that are real services.
+  for (const [index, { reader }] of sources.entries()) if (!ownSplits[index]) fileReaderOf(reader);
+  const splits = await listSplits(sources, { splitBytes, keepsNumbers }, ownSplits);
+  return splits.flatMap((own, source) => own.map((split) => ({ ...split, source })));
 }
 
 export function sourcesOf({ sources, inputs, reader }: JobSpec): readonly JobSource[] {

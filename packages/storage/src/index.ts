@@ -3,26 +3,24 @@ export { readRecords } from "./formats/binary/record-file.js";
 export { jsonTextOf } from "./formats/columns/json-text.js";
 export { beginningOf } from "./formats/open-input.js";
 export {
-  createRecordSource,
-  lookAtInput,
   type RecordSourceLimits,
   wholeRecordsIn,
 } from "./formats/record-source.js";
 export { createSinkFactory } from "./formats/sink-factory.js";
-export { taskPorts } from "./formats/task-ports.js";
+
 export { listInputFiles } from "./input/input-files.js";
 export { planSplits } from "./input/plan-splits.js";
-export { splitsOfSource } from "./input/source-splits.js";
+
 export { type Manifest, manifestName, readManifest } from "./manifest.js";
 export { outputError } from "./os-error.js";
 export { type CachedStep, cachedResults, cachedSteps, removeCachedStep } from "./output/cache-contents.js";
 export { confined, isConfined } from "./output/confined-path.js";
 export { deliverOutputs } from "./output/delivered-outputs.js";
-export { checkDestination, discardDestination, prepareDestination } from "./output/destination.js";
+export { discardDestination, prepareDestination, sharedStagingOf } from "./output/destination.js";
 export { heldFilesOf, heldPrefix, holdFiles, isHeld } from "./output/held-files.js";
 export { cacheDirName, cacheDirOf, journalsAt } from "./output/journal-places.js";
-export { downloadValues } from "./output/object-staging.js";
-export { commitPublication, preparePublication, publish } from "./output/publication.js";
+export { localValues } from "./output/object-staging.js";
+
 export type { AfterStep, PublishRequest, WinningFile, WinningTask } from "./output/publish-request.js";
 export { recordsFileOf } from "./output/published-names.js";
 export { discardStaging, prepareAttemptOutputDir, prepareStaging, stagingDirOf } from "./output/staging.js";
@@ -58,3 +56,8 @@ export { objectOutputError } from "./stores/store-errors.js";
 export { firstRows } from "./survey/first-rows.js";
 export { type FieldGuess, optionsOf, type Survey } from "./survey/survey.js";
 export { surveyInput } from "./survey/survey-input.js";
+export { type KnownSplits, listSplits, splitsByInput, wholeSplitOf } from "./tables/job-splits.js";
+export { createRecordSource, tableOf } from "./tables/known-tables.js";
+export { checkDestination, commitPublication, preparePublication, publish } from "./tables/publish.js";
+export { splitsOfSource } from "./tables/source-table.js";
+export { taskPorts } from "./tables/task-ports.js";

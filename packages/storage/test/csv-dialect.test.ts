@@ -2,7 +2,7 @@
 import { type CsvOptions, csv, type FieldDeclaration, type FieldOptions, splitFields } from "@fanfold/job";
 import fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
-import { lookAtInput, planSplits } from "../src/index.js";
+import { planSplits, tableOf } from "../src/index.js";
 import { fileOf, rangeOf, recordsOf, temporaryFolder } from "./files.js";
 
 const folder = temporaryFolder();
@@ -270,7 +270,7 @@ describe("what a job says of its files", () => {
 
   test("is told with what the file shows", async () => {
     const path = fileOf(folder, "shown.csv", 'Report;;\nid;"the name";n\n1;"a \\"b\\"";2\n');
-    const told = await lookAtInput(csv().reader, rangeOf(path));
+    const told = await tableOf({ inputs: [], ...csv() }).describe({ ranges: [rangeOf(path)] }, {});
     expect(told).toBe(
       '";" between cells; header in line 2; backslashes before quotes; columns "id", "the name", "n"',
     );

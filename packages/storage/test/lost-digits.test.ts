@@ -119,7 +119,7 @@ def answer(request):
     for (const format of [parquet, arrow]) {
       const path = `${stem}.${format().reader.kind}`;
       expect((await read(format().reader, path)).warnings).toMatch(warning);
-      expect((await read(format().reader, path, { reads: ["n"] })).warnings).toBe("");
+      expect((await read(format().reader, path, { columns: ["n"] })).warnings).toBe("");
       const asText = format({ fields: { at: isList ? "string[]" : "string" } });
       expect((await read(asText.reader, path)).warnings).toBe("");
     }

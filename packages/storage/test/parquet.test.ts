@@ -7,7 +7,7 @@ import fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { openParquet } from "../src/formats/parquet/parquet-file.js";
 import { parquetBatches } from "../src/formats/parquet/parquet-records.js";
-import { createRecordSource, createSinkFactory, lookAtInput, planSplits } from "../src/index.js";
+import { createRecordSource, createSinkFactory, planSplits, tableOf } from "../src/index.js";
 import { ObjectFile } from "../src/stores/object-file.js";
 import type { InputStore } from "../src/stores/object-store.js";
 import { fileOf, rangeOf, recordsOf, temporaryFolder } from "./files.js";
@@ -44,7 +44,9 @@ describe("a Parquet file of our own", () => {
       { id: undefined, word: undefined },
       { id: -1n, word: "" },
     ]);
-    expect(await lookAtInput(declared.reader, rangeOf(path))).toBe("2 of 5 columns, 3 rows in 1 row group");
+    expect(await tableOf({ inputs: [], ...declared }).describe({ ranges: [rangeOf(path)] }, {})).toBe(
+      "2 of 5 columns, 3 rows in 1 row group",
+    );
   });
 
   test("is fetched from an object store only as far as its columns are declared", async () => {

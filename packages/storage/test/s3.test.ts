@@ -8,8 +8,8 @@ import {
   commitPublication,
   deliverOutputs,
   discardDestination,
-  downloadValues,
   isInStore,
+  localValues,
   type PublishRequest,
   planSplits,
   prepareDestination,
@@ -456,11 +456,11 @@ describe.skipIf(s3Problem !== undefined)("S3", () => {
         Object.entries(texts).map(([name, text]) => outputOf(dir, name, ".records", text)),
       );
       const download = { ...job, files, dir, signal: new AbortController().signal };
-      const read = (await downloadValues(download)).map((path) => readFileSync(path, "utf8"));
+      const read = (await localValues(download)).map((path) => readFileSync(path, "utf8"));
       expect(read.join() === Object.values(texts).join()).toBe(true);
       await discardDestination(job.out, job.jobId);
       expect(await namesBelow("out/values")).toEqual([]);
-      await expect(downloadValues(download)).rejects.toThrow(/for "\w+" is missing/);
+      await expect(localValues(download)).rejects.toThrow(/for "\w+" is missing/);
     });
 
     test("is uploaded in parts, in spite of failures that pass", async () => {

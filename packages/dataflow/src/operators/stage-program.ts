@@ -1,5 +1,5 @@
 /** Makes the program of a pipeline's stage: its shuffles, and the chain of its operators. */
-import { type AnyJob, identity, type Stage, type StageSteps, type StepExchange } from "@fanfold/job";
+import { type AnyJob, identity, type Stage, type StageSteps, type StepExchange, scanOf } from "@fanfold/job";
 import { columnsOfStep, nameOf, type PipelineSteps, type StageWork, usedBy, workOf } from "@fanfold/planner";
 import type { MapChain, Program, Shuffle } from "../program.js";
 import type { SegmentSlice } from "../segment/block-reader.js";
@@ -70,7 +70,7 @@ export function programOfStage(
       ...parts,
       kind: "map",
       reader,
-      reads: stage.shows === undefined ? stage.reads : undefined,
+      scan: scanOf(stage),
       map,
       open,
     };

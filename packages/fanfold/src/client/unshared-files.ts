@@ -2,9 +2,9 @@
 import { createHash, randomUUID } from "node:crypto";
 import { existsSync, opendirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
-import { FanfoldError, fileReaderOf, inputBytesOf, type Split } from "@fanfold/job";
+import { FanfoldError, inputBytesOf, type Split } from "@fanfold/job";
 import type { JobSource } from "@fanfold/scheduler";
-import { attachedReader, isInStore, planSplits, withAttachedFiles } from "@fanfold/storage";
+import { attachedReader, isInStore, tableOf, withAttachedFiles } from "@fanfold/storage";
 import type { Prepared, SubmitOptions } from "../submission/submission.js";
 import { WorkerAsker } from "./ask-workers.js";
 import type { ClientOptions } from "./coordinator-client.js";
@@ -30,9 +30,9 @@ export async function forCluster(
     const planned: (readonly Split[] | null)[] = [];
     for (const source of spec.sources ?? [spec]) {
       const sample = sampleOf(source);
-      const files = { inputs: source.inputs, splitBytes: spec.options.splitBytes };
+
       const isHere = sample !== undefined && (await isUnseen(sample));
-      planned.push(isHere ? await planSplits({ ...files, reader: fileReaderOf(source.reader) }) : null);
+      planned.push(isHere ? await tableOf(source).splits({ splitBytes: spec.options.splitBytes }) : null);
     }
     // An absolute path may be meant for the cluster's machines. A relative path is meant for this one.
     if (spec.out !== null && isRelative(given.out) && (await isUnshared(spec.out, isUnseen)))

@@ -1,11 +1,17 @@
 /** Builds the job spec of a pipeline: its plan, and the files of each input. */
 
 import { type Compiled, compile } from "@fanfold/dataflow";
-import { type AnyPipeline, FanfoldError, loggedReader, nearestName, type Plan } from "@fanfold/job";
+import {
+  type AnyPipeline,
+  FanfoldError,
+  loggedReader,
+  nearestName,
+  type Plan,
+  type SourceBytes,
+} from "@fanfold/job";
 import type { JobSource, JobSpec } from "@fanfold/scheduler";
-import { resolveLocation } from "@fanfold/storage";
+import { resolveLocation, tableOf } from "@fanfold/storage";
 import { fileList, type GivenFiles, type GivenInputs, refuseFiles } from "./given-inputs.js";
-import { sourceBytesOf } from "./source-bytes.js";
 
 interface PipelineGiven {
   readonly inputs: GivenInputs | undefined;
@@ -37,6 +43,13 @@ export async function pipelinePart(
     : withFallback(code, hints);
   compile(pipeline, params).check(plan.digest);
   return { name: pipeline.name, plan, ...sources[0]!, sources };
+}
+
+/** Measures the inputs, so that the planner can choose how to join them. */
+async function sourceBytesOf(sources: readonly JobSource[]): Promise<SourceBytes> {
+  const sizes: (number | null)[] = [];
+  for (const source of sources) sizes.push((await tableOf(source).statistics()).bytes ?? null);
+  return sizes;
 }
 
 /** Whether a plan stores rows without a `persist()`. Such rows may turn out not to be plain data. */

@@ -4,19 +4,10 @@
  */
 import { rmSync } from "node:fs";
 import { type Compiled, compile } from "@fanfold/dataflow";
-import {
-  type AnyJob,
-  FanfoldError,
-  fileReaderOf,
-  formatName,
-  type InputSpec,
-  inputBytesOf,
-  type Split,
-  taskCount,
-} from "@fanfold/job";
+import { type AnyJob, FanfoldError, formatName, inputBytesOf, type Split, taskCount } from "@fanfold/job";
 import { adviceOn, type PipelineSteps, type PlanHints, planOf } from "@fanfold/planner";
-import { partitionsFor } from "@fanfold/scheduler";
-import { cacheDirOf, cachedResults, lookAtInput, makeTemporaryFolder } from "@fanfold/storage";
+import { type JobSource, partitionsFor } from "@fanfold/scheduler";
+import { cacheDirOf, cachedResults, makeTemporaryFolder, tableOf } from "@fanfold/storage";
 import { availableCores, resolveParams } from "@fanfold/worker";
 import { checkCall } from "../call-options.js";
 import { bundleJob } from "../submission/bundle-job.js";
@@ -109,7 +100,7 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
     const params = await resolveParams(definition, options.params ?? {});
     const code = compile(definition, params);
     const splits = await splitsOfInputs(code, spec, { params });
-    const looked = await Promise.all(sources.map((source, index) => inputOf(source.reader, splits[index]!)));
+    const looked = await Promise.all(sources.map((source, index) => inputOf(source, splits[index]!)));
     const slots = options.workers ?? availableCores();
     const asked = spec.options.reducers;
     const partitions = partitionsFor(spec.plan, asked, slots);
@@ -181,9 +172,9 @@ function hintsFor(prepared: Prepared, code: Compiled, planHints: PlanHints): rea
   return [...hintsOf(prepared.job, options), ...(isUnsplit ? [unsplitHint] : [])];
 }
 
-async function inputOf(reader: InputSpec, splits: readonly Split[]): Promise<JobExplanation["input"]> {
-  const first = splits[0]?.ranges[0];
-  const written = first === undefined ? undefined : await lookAtInput(fileReaderOf(reader), first);
+async function inputOf(source: JobSource, splits: readonly Split[]): Promise<JobExplanation["input"]> {
+  const { reader } = source;
+  const written = splits[0] && (await tableOf(source).describe(splits[0], {}));
   const isSource = reader.kind === "source" ? { isSource: true as const } : {};
   return {
     reader: formatName(reader),

@@ -19,7 +19,7 @@ import {
   type Plan,
   textLines,
 } from "@fanfold/job";
-import { createRecordSource, planSplits } from "@fanfold/storage";
+import { createRecordSource, wholeSplitOf } from "@fanfold/storage";
 import { loadDefinition, resolveParams } from "@fanfold/worker";
 import { type BundleOptions, bundleJob } from "../submission/bundle-job.js";
 
@@ -108,8 +108,7 @@ async function runAll(job: AnyJob, plan: Plan, options: StepOptions): Promise<vo
   const { params, input, sinks } = options;
   const reader = fileReaderOf(job.input.reader);
   const path = typeof input === "string" ? input : await input();
-  const splits = await planSplits({ inputs: [path], reader, splitBytes: undefined });
-  const split = { ranges: splits.flatMap(({ ranges }) => ranges) };
+  const split = await wholeSplitOf({ inputs: [path], reader });
   const ports = { source: createRecordSource(reader), sinks };
   const attempt = attemptsOf(await resolveParams(job, params), options);
   const partitions = plan.stages.some(({ kind }) => kind === "reduce") ? 1 : 0;

@@ -2,7 +2,7 @@
 import { type AttemptSettings, type Compiled, PlanRun } from "@fanfold/dataflow";
 import { FanfoldError, fileReaderOf, type Plan, type Split } from "@fanfold/job";
 import { nameOf, type PipelineSteps } from "@fanfold/planner";
-import { planSplits, resolveLocation, taskPorts } from "@fanfold/storage";
+import { resolveLocation, taskPorts, wholeSplitOf } from "@fanfold/storage";
 import type { StepOptions } from "./one-step.js";
 
 /** The maximum number of step names in a message. */
@@ -77,8 +77,7 @@ async function splitsOf(
   for (const [source, { name: own, reader }] of sources.entries()) {
     if (!read.has(source)) continue;
     const files = inputs[own]?.map((file) => resolveLocation(file)) ?? [given];
-    const planned = await planSplits({ inputs: files, reader: fileReaderOf(reader), splitBytes: undefined });
-    splits.push({ ranges: planned.flatMap(({ ranges }) => ranges), source });
+    splits.push({ ...(await wholeSplitOf({ inputs: files, reader: fileReaderOf(reader) })), source });
   }
   return splits;
 }

@@ -19,6 +19,7 @@ import {
 import {
   FanfoldError,
   isPipelinePlan,
+  isUpdate,
   type JobLog,
   readsOf,
   type Stage,
@@ -27,10 +28,9 @@ import {
 import { boundariesOf } from "@fanfold/placement";
 import {
   deliverOutputs,
-  isInStore,
   journalsAt,
   prepareAttemptOutputDir,
-  stagingDirOf,
+  sharedStagingOf,
   taskPorts,
 } from "@fanfold/storage";
 import { loadDefinition, reportOf, resolveParams, strayError } from "@fanfold/worker";
@@ -191,7 +191,7 @@ async function uploaded(
     out,
     task: { stage: kind, index: task, ...(inFolders ? { stageId: stage } : {}) },
     inFolders,
-    isUpdate: options.mode !== undefined,
+    isUpdate: isUpdate(options),
     sinks,
     isShared: kind === "map" && partitions > 0,
     onProgress: () => onProgress({ recordsIn: metrics.recordsIn ?? 0 }),
@@ -207,6 +207,7 @@ function attemptOptions(
 ): Omit<AttemptSettings, "params"> {
   const ownWorkDir = join(workDir, "work");
   mkdirSync(ownWorkDir);
+  const staging = sharedStagingOf(out, jobId);
   return {
     ...options,
     jobId,
@@ -214,9 +215,10 @@ function attemptOptions(
     taskIndex: task,
     attempt,
     workDir: ownWorkDir,
-    outputDir: isInStore(out)
-      ? mkdtempSync(join(workDir, "output-"))
-      : prepareAttemptOutputDir(stagingDirOf(out, jobId), stage.id, task, id),
+    outputDir:
+      staging === undefined
+        ? mkdtempSync(join(workDir, "output-"))
+        : prepareAttemptOutputDir(staging, stage.id, task, id),
     collectRecords: false,
     log,
     signal: new AbortController().signal,

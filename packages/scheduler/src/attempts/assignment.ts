@@ -2,6 +2,7 @@
 import {
   exchangeStart,
   isPipelinePlan,
+  outputOptionsOf,
   readsOf,
   type StageRead,
   sampleRecordsPerTask,
@@ -126,8 +127,7 @@ export function publicationOf(
     out: participant.kind === "folder" ? participant.out : null,
     main: spec.out,
     others: index === mainParticipant ? others : [],
-    force: spec.options.force,
-    ...(spec.options.mode && { mode: spec.options.mode }),
+    ...outputOptionsOf(spec.options),
     collectRecords: index === mainParticipant && spec.options.collectRecords,
     bundle: spec.bundle,
     params: spec.params,

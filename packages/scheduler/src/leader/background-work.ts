@@ -1,4 +1,4 @@
-import type { ErrorReport, Split } from "@fanfold/job";
+import { type ErrorReport, outputOptionsOf, type Split } from "@fanfold/job";
 import type { JobRun } from "../attempts/job-run.js";
 import type { WorkerPool } from "../health/worker-pool.js";
 import { listersMax } from "../limits.js";
@@ -199,8 +199,7 @@ export class BackgroundWork {
       type: "listInputs",
       workerId: worker.workerId,
       ...places,
-      force: options.force,
-      ...(options.mode && { mode: options.mode }),
+      ...outputOptionsOf(options),
       mark,
       ...(needsCode ? { code: { bundle, jobName, params } } : {}),
     });

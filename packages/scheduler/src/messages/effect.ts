@@ -3,7 +3,7 @@
  * `sendMapOutputs` comes before the `assignTask` that needs it. Effects for one worker must reach it in order or not
  * at all.
  */
-import type { CallLease, ErrorReport, OutputMode } from "@fanfold/job";
+import type { CallLease, ErrorReport, OutputOptions } from "@fanfold/job";
 import type { AttemptId } from "../attempt-id.js";
 import type { Quarantine } from "../health/worker-summary.js";
 import type { Command } from "../table/command.js";
@@ -177,7 +177,7 @@ export interface SendBoundaries {
  * List the inputs and cut them into splits, after checking that the output folders can be written. The worker answers
  * with `inputsListed`.
  */
-export interface ListInputs {
+export interface ListInputs extends OutputOptions {
   readonly type: "listInputs";
   readonly workerId: string;
   readonly jobId: string;
@@ -187,8 +187,6 @@ export interface ListInputs {
   readonly out: string | null;
   /** Further folders for named outputs. */
   readonly folders: readonly string[];
-  readonly force: boolean;
-  readonly mode?: OutputMode;
   /** Set if the worker must load the job's code, to list the splits of a source or to check a sink. */
   readonly code?: { readonly bundle: string; readonly jobName: string; readonly params: unknown };
   /** Names a file to put into each staging folder, by which other workers recognise the folder. */
@@ -211,7 +209,7 @@ export interface CheckStorage
  * Do one step of one participant of the publication. Other workers may have done it, wholly or in part. The worker
  * answers with `outputPublished`.
  */
-export interface PublishOutput {
+export interface PublishOutput extends OutputOptions {
   readonly type: "publishOutput";
   readonly workerId: string;
   readonly jobId: string;
@@ -230,8 +228,7 @@ export interface PublishOutput {
   readonly main: string | null;
   /** For the job's own folder: the folders that are published with it, and before it. */
   readonly others: readonly string[];
-  readonly force: boolean;
-  readonly mode?: OutputMode;
+
   readonly collectRecords: boolean;
   readonly bundle: string;
   readonly params: unknown;

@@ -3,7 +3,7 @@
  * bundle.
  */
 
-import type { InputSpec, JobOptions, OutputMode, Plan } from "@fanfold/job";
+import type { InputSpec, JobOptions, OutputOptions, Plan } from "@fanfold/job";
 import { isPipelinePlan } from "@fanfold/job";
 import { keepMsDefault } from "../limits.js";
 
@@ -60,12 +60,8 @@ export interface JobSpec {
 }
 
 /** The caller's options, and facts that the client derives from the job's definition. */
-export interface SpecOptions extends JobOptions {
+export interface SpecOptions extends JobOptions, OutputOptions {
   readonly memoryBytes: number;
-  /** Replace an existing output folder, at publication only. */
-  readonly force: boolean;
-  /** Update an existing output. */
-  readonly mode?: OutputMode;
   /**
    * Set if map tasks keep only one or two numbers per key, so their output does not grow with their splits.
    */

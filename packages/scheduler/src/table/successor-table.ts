@@ -6,6 +6,8 @@
  * or writes to a sink may already have done so, and later jobs may have written there since. It is paused,
  * for a person to decide.
  */
+
+import { isUpdate } from "@fanfold/job";
 import { JobRecord } from "./job-record.js";
 import type { JobTable } from "./job-table.js";
 import type { Member } from "./roster.js";
@@ -29,7 +31,7 @@ function successorJob(job: JobRecord): JobSnapshot {
   }
   const fresh = new JobRecord(job.id, job.key, job.spec, job.submittedMs);
   const mayOverwrite =
-    job.spec.options.force || job.spec.options.mode !== undefined || (job.spec.sinks ?? []).length > 0;
+    job.spec.options.force || isUpdate(job.spec.options) || (job.spec.sinks ?? []).length > 0;
   if (job.state === "paused" || mayOverwrite) fresh.state = "paused";
   return takeJob(fresh);
 }

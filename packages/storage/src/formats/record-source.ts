@@ -9,9 +9,9 @@ import type { LineNumbers, RecordBatch, RecordSource } from "@fanfold/dataflow";
 import {
   FanfoldError,
   type InputRange,
-  type InputSpec,
   type ReaderSpec,
   readerFacts,
+  type ScanRequest,
   type Split,
 } from "@fanfold/job";
 import { recordBytesMax } from "../bytes/line-blocks.js";
@@ -21,21 +21,19 @@ import { FolderColumns, fileReader } from "./folders/folder-columns.js";
 import type { FileLook } from "./format.js";
 import { formatReader } from "./known-formats.js";
 import { openRange } from "./open-input.js";
-import { SourceRecords } from "./own/source-records.js";
 import { warnOnce } from "./reader-warning.js";
 import { ReadSession } from "./text/block-batch.js";
 import { SplitLineNumbers } from "./text/line-numbers.js";
 
 /** Sizes, in bytes; the defaults are right unless memory is tight. */
-export interface RecordSourceLimits {
+export interface RecordSourceLimits extends ScanRequest {
   /** Bytes of a batch; default 64 KiB. A longer record makes a longer batch. */
   readonly blockBytes?: number;
   /** Longest record; default 256 MiB. */
   readonly recordBytesMax?: number;
   /** Go on after a record that is malformed: batches name those under `malformed`. Default: it is thrown. */
   readonly keepsGoing?: boolean;
-  /** The fields that records need; a reader may leave out others, unless that could hide a bad record. Default: all. */
-  readonly reads?: readonly string[] | undefined;
+
   /** Parameters of the run, for sources. */
   readonly params?: unknown;
 }
@@ -46,24 +44,16 @@ export interface RecordSourceLimits {
  * @throws in the iteration: `INPUT_NOT_FOUND`, `INPUT_UNREADABLE`, `INPUT_UNSUPPORTED`, `INPUT_CHANGED`,
  * `INPUT_CORRUPT`, `INPUT_ENCODING`, `RECORD_TOO_LARGE`, `RECORD_MALFORMED`, each with `path` and, where there is one,
  * `offset` in its details.
- * @example
- * for await (const batch of createRecordSource(textLines().reader).batches(split)) use(batch.records);
  */
-export function createRecordSource(reader: InputSpec, limits: RecordSourceLimits = {}): RecordSource {
-  if (reader.kind === "source") return new SourceRecords(reader, { params: limits.params });
+export function fileRecords(reader: ReaderSpec, limits: RecordSourceLimits = {}): RecordSource {
   return new FileRecordSource(reader, limits);
 }
 
 /**
- * Looks at how a file begins. Returns in words how it is written, where the format leaves that open.
+ * Looks at how a file begins. Returns its columns, and in words how it is written, where the format leaves that open.
  *
  * @throws what every task that reads the file would throw, for what is wrong with it as a whole.
  */
-export async function lookAtInput(reader: ReaderSpec, range: InputRange): Promise<string | undefined> {
-  return (await lookIntoFile(reader, range)).written;
-}
-
-/** The same, with the names of the columns. */
 export async function lookIntoFile(given: ReaderSpec, range: InputRange): Promise<FileLook> {
   const reader = fileReader(given);
   const format = formatReader(reader);
@@ -102,7 +92,7 @@ class FileRecordSource implements RecordSource {
     this.#blockBytes = limits.blockBytes;
     this.#recordBytesMax = limits.recordBytesMax ?? recordBytesMax;
     this.#keepsGoing = limits.keepsGoing ?? false;
-    this.#reads = limits.reads?.filter((name) => !reader.folders?.names.includes(name));
+    this.#reads = limits.columns?.filter((name) => !reader.folders?.names.includes(name));
   }
 
   async *batches(split: Split): AsyncGenerator<RecordBatch, void, undefined> {

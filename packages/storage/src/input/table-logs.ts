@@ -6,7 +6,7 @@
 import type { InputRange } from "@fanfold/job";
 import { parquet } from "@fanfold/job";
 import { beginningOf } from "../formats/open-input.js";
-import { createRecordSource } from "../formats/record-source.js";
+import { fileRecords } from "../formats/record-source.js";
 
 export interface FoundTable {
   /** The files of its metadata folder, by name. */
@@ -70,7 +70,7 @@ async function* deltaActions(range: InputRange): AsyncGenerator<readonly DeltaAc
     yield (await textOf(range)).split("\n").flatMap((line) => (line.trim() === "" ? [] : JSON.parse(line)));
     return;
   }
-  const source = createRecordSource(parquet({ fields: { add: "any?" } }).reader);
+  const source = fileRecords(parquet({ fields: { add: "any?" } }).reader);
   for await (const { records } of source.batches({ ranges: [range] })) yield records as DeltaAction[];
 }
 

@@ -1,48 +1,27 @@
 /** Where a job's output goes, as long as the job is not published: a folder, or a place in an object store. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { manifestName, pendingName } from "../manifest.js";
-import { atOnceIfFew, inTurns } from "../steps.js";
+import { isDiskFull } from "@fanfold/dataflow";
+import type { FanfoldError } from "@fanfold/job";
+import { outputError } from "../os-error.js";
+import { atOnceIfFew } from "../steps.js";
 import { isInStore } from "../stores/object-place.js";
-import { removeAbandoned } from "./abandoned-jobs.js";
+import { objectOutputError } from "../stores/store-errors.js";
 import { lockName } from "./earlier-output.js";
 import { ownJob } from "./job-owner.js";
 import { OutputLock } from "./output-lock.js";
-import { type OutputSite, siteOf } from "./output-site.js";
-import { checkTarget, type TargetOptions } from "./output-target.js";
+import { siteOf } from "./output-site.js";
 import { discardAt } from "./pending-update.js";
-import { publicationError } from "./publication.js";
-import type { PublishRequest } from "./publish-request.js";
-import { prepareStaging, stagingRemoval } from "./staging.js";
+import { prepareStaging, stagingDirOf, stagingRemoval } from "./staging.js";
 
-/**
- * Cleans up after killed jobs, and refuses a place that could not be published to, before any work.
- *
- * @throws `OUTPUT_EXISTS`, `OUTPUT_UNWRITABLE`, `DISK_FULL`
- */
-export async function checkDestination(
-  out: string,
-  options: TargetOptions & Pick<PublishRequest, "mode" | "warn">,
-): Promise<void> {
-  const site = await siteOf(out);
-  const isUpdated = async (): Promise<boolean> =>
-    options.mode !== undefined && (await isTable(site).catch(() => false));
-  // If the place cannot be reached, the check says why.
-  const failure = await removeAbandoned(site, options.warn).catch((error: unknown) => error);
-  if (failure === undefined && (await isUpdated())) return;
-  try {
-    if (isInStore(out)) await (await import("./earlier-objects.js")).checkObjects(out, options);
-    else await inTurns(checkTarget(out, options));
-  } catch (error) {
-    // Another job may have begun the table meanwhile.
-    if (!(await isUpdated())) throw error;
-  }
+/** Publishing to a store also writes to this machine's disk. */
+export function publicationError(out: string, error: unknown): FanfoldError {
+  return isInStore(out) && !isDiskFull(error) ? objectOutputError(out, error) : outputError(out, error);
 }
 
-async function isTable({ files }: OutputSite): Promise<boolean> {
-  return (
-    (await files.head(pendingName))?.mode !== undefined || (await files.head(manifestName)) !== undefined
-  );
+/** Returns the staging folder that attempts write to; undefined if they write to their own disk, and deliver their files afterwards. */
+export function sharedStagingOf(out: string | null, jobId: string): string | undefined {
+  return out === null || isInStore(out) ? undefined : stagingDirOf(out, jobId);
 }
 
 /**

@@ -15,6 +15,7 @@ import { outputError } from "../os-error.js";
 import { paced } from "../steps.js";
 import { eachInParallel, inParallel } from "../stores/in-parallel.js";
 import { outputStoreOf } from "../stores/known-stores.js";
+import { isInStore } from "../stores/object-place.js";
 import {
   bufferOf,
   chunksOf,
@@ -195,7 +196,7 @@ async function* stagedBytes(
 }
 
 interface ValuesDownload {
-  readonly out: string;
+  readonly out: string | null;
   readonly jobId: string;
   /** The winning files of one sink, as `uploadOutputs` has returned them. */
   readonly files: readonly WinningFile[];
@@ -203,14 +204,20 @@ interface ValuesDownload {
   readonly signal: AbortSignal;
 }
 
-/** Copies the values for a sink into `dir`, and returns their paths in the same order. @throws `OUTPUT_UNWRITABLE`, `DISK_FULL` */
-export async function downloadValues({ out, jobId, files, dir, signal }: ValuesDownload): Promise<string[]> {
+/**
+ * Returns the paths of a sink's values on this machine, in the same order. A sink iterates them synchronously, so those in a store are
+ * copied into `dir`.
+ *
+ * @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`
+ */
+export async function localValues({ out, jobId, files, dir, signal }: ValuesDownload): Promise<string[]> {
+  if (out === null || !isInStore(out)) return files.map(({ path }) => path);
   const { store, key } = await outputStoreOf(out);
   async function* partsOf(file: WinningFile): AsyncGenerator<Uint8Array> {
     try {
       yield* stagedBytes(store, stagingPrefix(key, jobId), file);
     } catch (error) {
-      throw objectOutputError(out, error);
+      throw objectOutputError(out!, error);
     }
   }
   try {

@@ -14,15 +14,12 @@
 import { chmodSync, existsSync, renameSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { isDiskFull } from "@fanfold/dataflow";
 import { FanfoldError } from "@fanfold/job";
 import { entriesIn } from "../folder-entries.js";
 import { manifestHead, manifestIfAny, manifestName, manifestParts, pendingName } from "../manifest.js";
-import { osCodeOf, outputError } from "../os-error.js";
+import { osCodeOf } from "../os-error.js";
 import { valueFolderRemoval, wholeTree } from "../removed-tree.js";
 import { inTurns, paced } from "../steps.js";
-import { isInStore } from "../stores/object-place.js";
-import { objectOutputError } from "../stores/store-errors.js";
 import { discardedSuffix, holdsOutput, lockName, namedMax } from "./earlier-output.js";
 import { fillFolder, retiredFolderOf } from "./filled-folder.js";
 import { obstaclesIn, returnKeptFiles } from "./kept-files.js";
@@ -39,74 +36,7 @@ import { type ShortManifest, shortManifest } from "./short-manifest.js";
 import { isInside, stagingDirOf, takeAway } from "./staging.js";
 import { syncFolderIfAny } from "./sync-folder.js";
 
-/**
- * Publishes a job's output, or finishes a publication that was interrupted anywhere.
- *
- * Files are named `part-00000.tsv`, and `<output>-00003.jsonl` after the index of the task that wrote them; where map
- * and reduce tasks both wrote an output, those of the maps are `<output>-map-00003.jsonl`. Those of a pipeline are
- * `<output>/part-00003.jsonl`. Records that were skipped are in `_skipped/part-map-00003.jsonl` and
- * `_skipped/part-reduce-00000.jsonl`.
- *
- * @returns the manifest that is in the published folder, shortened.
- * @throws `OUTPUT_EXISTS` (the existing output is untouched), `OUTPUT_UNWRITABLE`, `DISK_FULL`, `MESSAGE_INVALID` for
- * files outside of the staging folder, `PATH_ESCAPES` for links out of it.
- */
-export async function publish(
-  request: PublishRequest,
-  afterStep: AfterStep = () => {},
-): Promise<ShortManifest> {
-  await preparePublication(request, afterStep);
-  return commitPublication(request, afterStep);
-}
-
-/**
- * The participant's vote: puts all together beside the target, durably, so that `commitPublication` has nothing left
- * to do but renames. May be repeated, also after the commit.
- *
- * @throws as `publish`.
- */
-export async function preparePublication(
-  request: PublishRequest,
-  afterStep: AfterStep = () => {},
-): Promise<ShortManifest> {
-  try {
-    return await (await publicationOf(request, afterStep)).prepare();
-  } catch (error) {
-    throw publicationError(request.out, error);
-  }
-}
-
-/** Makes visible what was prepared. May be repeated. @throws as `publish`. */
-export async function commitPublication(
-  request: PublishRequest,
-  afterStep: AfterStep = () => {},
-): Promise<ShortManifest> {
-  try {
-    return await (await publicationOf(request, afterStep)).commit();
-  } catch (error) {
-    throw publicationError(request.out, error);
-  }
-}
-
-/** Publishing to a store also writes to this machine's disk. */
-export function publicationError(out: string, error: unknown): FanfoldError {
-  return isInStore(out) && !isDiskFull(error) ? objectOutputError(out, error) : outputError(out, error);
-}
-
-async function publicationOf(
-  request: PublishRequest,
-  afterStep: AfterStep,
-): Promise<Pick<Publication, "prepare" | "commit">> {
-  if (request.mode !== undefined)
-    return new (await import("./table-update.js")).TableUpdate(await siteOf(request.out), request, afterStep);
-  if (!isInStore(request.out)) return new Publication(request, afterStep);
-  const { ObjectPublication } = await import("./object-publication.js");
-  const { outputStoreOf } = await import("../stores/known-stores.js");
-  const { store, key } = await outputStoreOf(request.out);
-  return new ObjectPublication(store, key, request, afterStep);
-}
-
-class Publication {
+export class Publication {
   readonly #request: PublishRequest;
   readonly #afterStep: AfterStep;
   readonly #staging: string;

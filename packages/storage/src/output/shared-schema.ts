@@ -20,7 +20,7 @@ import {
   schemaNotePath,
 } from "../formats/columns/table-schema.js";
 import { FileList, isFileList, listedFiles } from "../formats/folders/file-list.js";
-import { createRecordSource, lookIntoFile } from "../formats/record-source.js";
+import { fileRecords, lookIntoFile } from "../formats/record-source.js";
 import { createSinkFactory } from "../formats/sink-factory.js";
 import { osCodeOf } from "../os-error.js";
 import { paced } from "../steps.js";
@@ -195,9 +195,7 @@ export async function rewriteFile(
   const ranges = [{ path: file.path, start: 0, end: size, fileBytes: size, modifiedMs: mtimeMs }];
   const sink = sinks.open(spec, stem);
   try {
-    for await (const { records } of createRecordSource(
-      await exactReader(writer.kind, columns, ranges[0]!),
-    ).batches({
+    for await (const { records } of fileRecords(await exactReader(writer.kind, columns, ranges[0]!)).batches({
       ranges,
     }))
       for (const row of records) sink.writeValue(row);

@@ -1,6 +1,6 @@
 /** Reads the first rows of an input for people to look at. */
 import { collectWarnings } from "@fanfold/job";
-import { createRecordSource } from "../formats/record-source.js";
+import { createRecordSource } from "../tables/known-tables.js";
 import { type ReaderCall, readerOf, type Survey } from "./survey.js";
 
 /** Returns up to `count` records. Times are given as the file has them, and JSON records whole. */

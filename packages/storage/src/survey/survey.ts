@@ -10,7 +10,7 @@ import {
   splitFields,
   textLines,
 } from "@fanfold/job";
-import { createRecordSource } from "../formats/record-source.js";
+import { fileRecords } from "../formats/record-source.js";
 
 export interface FieldGuess {
   readonly name: string;
@@ -93,7 +93,7 @@ export async function sampleOf(call: ReaderCall, files: readonly InputRange[]): 
     const own: unknown[] = [];
     records.push(own);
     let [bytes, isFull] = [0, false];
-    for await (const batch of createRecordSource(reader).batches({ ranges: [file] })) {
+    for await (const batch of fileRecords(reader).batches({ ranges: [file] })) {
       const room = isFull ? 0 : Math.floor(sampleLimits.records / files.length) - own.length;
       own.push(...batch.records.slice(0, room));
       bytes += batch.inputBytes;

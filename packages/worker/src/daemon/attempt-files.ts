@@ -2,7 +2,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { formatAttemptId, type TaskAssignment } from "@fanfold/scheduler";
-import { isInStore, outputError, removeTree, stagingDirOf } from "@fanfold/storage";
+import { outputError, removeTree, sharedStagingOf } from "@fanfold/storage";
 import type { JobFolders } from "../job-folders.js";
 
 export class AttemptFiles {
@@ -62,12 +62,13 @@ export class AttemptFiles {
 
   #outputDirOf(assignment: TaskAssignment): string {
     const { attempt, out } = assignment;
-    if (out === null || isInStore(out)) return this.#folders.outputDir(attempt);
-    return join(stagingDirOf(out, attempt.jobId), "attempts", formatAttemptId(attempt));
+    const staging = sharedStagingOf(out, attempt.jobId);
+    if (staging === undefined) return this.#folders.outputDir(attempt);
+    return join(staging, "attempts", formatAttemptId(attempt));
   }
 }
 
 /** Whether it writes to this worker's own disk, from where its executor uploads what goes to an object store. */
-function isHere({ out }: TaskAssignment): boolean {
-  return out === null || isInStore(out);
+function isHere({ out, attempt }: TaskAssignment): boolean {
+  return sharedStagingOf(out, attempt.jobId) === undefined;
 }

@@ -1,8 +1,15 @@
 /** Lists a job's inputs and prepares its destinations. A worker does this, because it can reach the storage. */
 
-import { FanfoldError, fileReaderOf, type Split } from "@fanfold/job";
+import { FanfoldError, outputOptionsOf, type Split } from "@fanfold/job";
 import { encodePlain, type WorkerOrder, type WorkerToCoordinator } from "@fanfold/protocol";
-import { checkDestination, isInStore, markStaging, planSplits, prepareDestination } from "@fanfold/storage";
+import {
+  checkDestination,
+  isInStore,
+  type KnownSplits,
+  markStaging,
+  prepareDestination,
+  splitsByInput,
+} from "@fanfold/storage";
 import { compressedSplit } from "./compressed-split.js";
 import { hasLocalFiles, outsOf, ViewOfFiles, viewOfError } from "./storage-view.js";
 
@@ -12,7 +19,7 @@ type ListOrder = Extract<WorkerOrder, { type: "listInputs" }> & {
 };
 
 /** Has the job's own code begin, and gives the splits of each input that is a source. */
-type OpenJob = () => Promise<readonly (readonly Split[] | null)[]>;
+type OpenJob = () => Promise<KnownSplits>;
 
 type Warn = (message: string) => void;
 
@@ -21,19 +28,21 @@ export async function listInputs(
   open?: OpenJob,
   warn?: Warn,
 ): Promise<WorkerToCoordinator> {
-  const { jobId, sources, splitBytes, keepsNumbers, force, mode, mark } = order;
+  const { jobId, sources, splitBytes, keepsNumbers, mark } = order;
   const outs = outsOf(order);
   const view = mark !== undefined && hasLocalFiles(order) ? new ViewOfFiles() : undefined;
   try {
-    for (const each of outs) await checkDestination(each, { force, mode, warn });
-    const given = (await open?.()) ?? [];
+    for (const each of outs) await checkDestination(each, { ...outputOptionsOf(order), warn });
+    const known = await open?.();
     const list = new SplitList();
-    for (const [source, { inputs, reader }] of sources.entries()) {
-      const files = { inputs, splitBytes, keepsNumbers, excludes: outs, warn };
-      const own = given[source] ?? (await planSplits({ ...files, reader: fileReaderOf(reader) }));
-      for (const split of own) {
+    for await (const splits of splitsByInput(
+      sources,
+      { splitBytes, keepsNumbers, excludes: outs, warn },
+      known,
+    )) {
+      for (const split of splits) {
         view?.addSplit(split);
-        await list.add(sources.length === 1 ? split : { ...split, source });
+        await list.add(split);
       }
     }
     for (const each of outs) await prepareDestination(each, jobId, order.isAlone);

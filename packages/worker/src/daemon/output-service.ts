@@ -1,7 +1,7 @@
 /** What a worker does for a job as a whole, since it sees the storage: lists the input, publishes the output. */
 import { join } from "node:path";
 import { placeholderOf, skippedOutputName, twinOf } from "@fanfold/dataflow";
-import { FanfoldError } from "@fanfold/job";
+import { FanfoldError, outputOptionsOf } from "@fanfold/job";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import type { ManifestSummary, PublicationWinner } from "@fanfold/scheduler";
 import {
@@ -77,14 +77,12 @@ async function publishFiles(
 }
 
 function publicationOf(order: PublishOrder, out: string, recordsDir: string): PublishRequest {
-  const { jobId, jobName, main, others, force, winners, counters, collectRecords, createdMs, inFolders } =
-    order;
+  const { jobId, jobName, main, others, winners, counters, collectRecords, createdMs, inFolders } = order;
   return {
     out,
     jobId,
     jobName,
-    force,
-    mode: order.mode,
+    ...outputOptionsOf(order),
     counters,
     inFolders,
     outputNames: order.outputNames,

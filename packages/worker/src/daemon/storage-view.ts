@@ -1,9 +1,9 @@
 /** Describes how this worker sees the files of a job, so that the leader can compare the workers. */
 import { createHash } from "node:crypto";
-import { FanfoldError, fileReaderOf, type InputRange, type Split } from "@fanfold/job";
+import { FanfoldError, type InputRange, type Split } from "@fanfold/job";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import type { StorageView } from "@fanfold/scheduler";
-import { hasStagingMark, isAttached, isInStore, planSplits } from "@fanfold/storage";
+import { hasStagingMark, isAttached, isInStore, tableOf } from "@fanfold/storage";
 
 type CheckOrder = Extract<WorkerOrder, { type: "checkStorage" }>;
 type Places = Pick<CheckOrder, "sources" | "out" | "folders">;
@@ -79,10 +79,10 @@ export async function checkStorage(order: CheckOrder): Promise<WorkerToCoordinat
 async function inputView(order: CheckOrder): Promise<StorageView> {
   const { sources, splitBytes, keepsNumbers } = order;
   const view = new ViewOfFiles();
-  for (const { inputs: all, reader } of sources.filter(isLocalSource)) {
-    const inputs = all.filter((input) => !isInStore(input));
-    const files = { inputs, splitBytes, keepsNumbers, excludes: outsOf(order), warn: () => undefined };
-    for (const split of await planSplits({ ...files, reader: fileReaderOf(reader) })) view.addSplit(split);
+  for (const source of sources.filter(isLocalSource)) {
+    const inputs = source.inputs.filter((input) => !isInStore(input));
+    const options = { splitBytes, keepsNumbers, excludes: outsOf(order), warn: () => undefined };
+    for (const split of await tableOf({ ...source, inputs }).splits(options)) view.addSplit(split);
   }
   return view.end();
 }

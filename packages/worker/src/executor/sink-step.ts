@@ -14,7 +14,7 @@ import {
 } from "@fanfold/job";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import type { PublicationStep } from "@fanfold/scheduler";
-import { downloadValues, isInStore, readRecords } from "@fanfold/storage";
+import { localValues, readRecords } from "@fanfold/storage";
 import { pause, systemSurroundings } from "@fanfold/transport";
 import type { JobFolders } from "../job-folders.js";
 import { loadDefinition, resolveParams } from "./load-job.js";
@@ -117,11 +117,10 @@ export class SinkSteps {
       inUserProcess({ ...stepOf(order, bundlePath, paths), ownerPid }, options);
     if (step !== "prepare") return runWith([]);
     const files = winners.flatMap(({ outputs }) => outputs);
-    if (out === null || !isInStore(out)) return runWith(files.map(({ path }) => path));
-    // A sink iterates its values synchronously, so they must be on this machine first.
+
     const dir = this.#folders.sinkValuesDir(jobId, participant);
     try {
-      return await runWith(await downloadValues({ out, jobId, files, dir, signal }));
+      return await runWith(await localValues({ out, jobId, files, dir, signal }));
     } finally {
       await rm(dir, { recursive: true, force: true, maxRetries: 3 });
     }

@@ -1,4 +1,6 @@
 /** Brings an attempt's files to where the job's output is to be, where that is no disk that this machine sees. */
+
+import { isUpdate } from "@fanfold/job";
 import { formatAttemptId, type OutputFile, type TaskAssignment } from "@fanfold/scheduler";
 import { deliverOutputs } from "@fanfold/storage";
 
@@ -25,7 +27,7 @@ export async function uploadedOutputs<F extends OutputFile>(
     inFolders: pipeline !== undefined,
     // Its reduce tasks may write outputs of the same names later.
     isShared: isMap && partitions > 0,
-    isUpdate: assignment.options.mode !== undefined,
+    isUpdate: isUpdate(assignment.options),
     sinks,
     onProgress,
     signal,

@@ -1,17 +1,17 @@
 /** The reader and the writers of a task that works on real files. */
 import type { AttemptOptions, AttemptPorts } from "@fanfold/dataflow";
 import { textLines } from "@fanfold/job";
-import { infersHeader, infersTypes } from "./columns/table-schema.js";
-import { beginWarnings } from "./reader-warning.js";
-import { createRecordSource } from "./record-source.js";
-import { createSinkFactory } from "./sink-factory.js";
+import { infersHeader, infersTypes } from "../formats/columns/table-schema.js";
+import { beginWarnings } from "../formats/reader-warning.js";
+import { createSinkFactory } from "../formats/sink-factory.js";
+import { createRecordSource } from "./known-tables.js";
 
 export function taskPorts({ program, params, skipBadRecords = 0 }: AttemptOptions): AttemptPorts {
   beginWarnings();
-  const { reader, reads } = program.kind === "map" ? program : { ...textLines(), reads: undefined };
+  const { reader, scan } = program.kind === "map" ? program : { ...textLines(), scan: {} };
   const sinks = createSinkFactory();
   return {
-    source: createRecordSource(reader, { keepsGoing: skipBadRecords > 0, params, reads }),
+    source: createRecordSource(reader, { ...scan, keepsGoing: skipBadRecords > 0, params }),
     sinks: {
       ...sinks,
       open: (writer, fileStem) =>

@@ -1,11 +1,21 @@
-/** Has a source say which splits it has. */
+/** A source as a table: its own functions list and read it. */
 import { encodeValue } from "@fanfold/dataflow";
 import { FanfoldError, type SourceContext, type SourceSpec, type Split } from "@fanfold/job";
-import { sourceFailed, withoutFunctions } from "../formats/own/source-records.js";
-import { splitsMax } from "./plan-splits.js";
+import { SourceRecords, sourceFailed, withoutFunctions } from "../formats/own/source-records.js";
+import { splitsMax } from "../input/plan-splits.js";
+import type { Table } from "./table.js";
 
 /** Splits are kept in the log, so a split names records and does not hold them. */
 const splitDataBytesMax: number = 16 * 1024;
+
+export function sourceTable(source: SourceSpec): Table {
+  return {
+    statistics: async () => ({}),
+    splits: ({ params, splitBytes }) => splitsOfSource(source, { params, splitBytes }),
+    read: ({ params }) => new SourceRecords(source, { params }),
+    describe: async () => undefined,
+  };
+}
 
 /** @throws `USER_CODE_FAILED` for what the source throws, `LIMIT_EXCEEDED`, `VALUE_UNSUPPORTED` */
 export async function splitsOfSource({ name, splits }: SourceSpec, context: SourceContext): Promise<Split[]> {

@@ -1,0 +1,22 @@
+/** How a job changes an existing output: it adds its files, or replaces the partitions that it writes and keeps the others. */
+export type OutputMode = "append" | "replace-partitions";
+
+export const outputModes: readonly OutputMode[] = ["append", "replace-partitions"];
+
+/** How a job treats its output folder. Only `storage` acts on these options; the scheduler passes them on as a whole. */
+export interface OutputOptions {
+  /** Replace an existing output, at publication only. */
+  readonly force: boolean;
+  /** Update an existing output. */
+  readonly mode?: OutputMode;
+}
+
+/** Picks the output's options from a larger object. */
+export function outputOptionsOf({ force, mode }: OutputOptions): OutputOptions {
+  return { force, ...(mode && { mode }) };
+}
+
+/** Whether the job's files go next to those of earlier jobs, and so need the job's id in their names. */
+export function isUpdate({ mode }: OutputOptions): boolean {
+  return mode !== undefined;
+}

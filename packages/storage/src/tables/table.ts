@@ -1,0 +1,27 @@
+/** What a kind of table implements. `known-tables.ts` lists the implementations. */
+import type { RecordSource } from "@fanfold/dataflow";
+import type { InputSpec, ScanRequest, Split } from "@fanfold/job";
+import type { RecordSourceLimits } from "../formats/record-source.js";
+import type { SplitRequest } from "../input/plan-splits.js";
+
+/** One input of a job. */
+export interface TableInput<Spec = InputSpec> {
+  /** Absolute paths, globs or locations in a store. Only listing needs them. */
+  readonly inputs: readonly string[];
+  readonly reader: Spec;
+}
+
+export interface SplitOptions extends Partial<Omit<SplitRequest, "inputs" | "reader">> {
+  /** Parameters of the run, for sources. */
+  readonly params?: unknown;
+}
+
+export interface Table {
+  /** Estimates the size on the client, quickly. It never fails: a bad input is reported by the worker, which may see other files. */
+  statistics(): Promise<{ readonly bytes?: number }>;
+  /** Lists the table once per job. The splits alone determine the rows, so that every attempt reads the same ones. */
+  splits(options: SplitOptions): Promise<Split[]>;
+  read(request: RecordSourceLimits): RecordSource;
+  /** Says how the beginning of a split is stored, for `explain`. */
+  describe(split: Split, request: ScanRequest): Promise<string | undefined>;
+}
