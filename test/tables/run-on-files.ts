@@ -33,6 +33,9 @@ export async function runOnFiles(
   const splits = [];
   for (const [source, { reader }] of code.sources.entries())
     for (const split of await planSplits({
+      where: skipBadRecords
+        ? undefined
+        : plan.stages.find(({ steps }) => steps?.head === source)?.steps?.where,
       inputs: [files[source]!],
       reader: reader as never,
       splitBytes: undefined,

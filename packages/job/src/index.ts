@@ -294,7 +294,14 @@ export {
   resourceText,
 } from "./resources.js";
 export { responseHeaderOf } from "./response-header.js";
-export type { ScanRequest } from "./scan-request.js";
+export {
+  type Comparison,
+  comparisons,
+  conditionsText,
+  conditionTypes,
+  type FieldCondition,
+  type ScanRequest,
+} from "./scan-request.js";
 export { type InputRange, inputBytesOf, type Split } from "./split.js";
 export type { SchemaIssue, SchemaResult, StandardSchema } from "./standard-schema.js";
 export { isSwitchedOff } from "./switches.js";

@@ -10,7 +10,7 @@
 import type { AnyJob } from "./definition.js";
 import type { ErrorReport } from "./fanfold-error.js";
 import type { Resources } from "./resources.js";
-import type { ScanRequest } from "./scan-request.js";
+import type { FieldCondition, ScanRequest } from "./scan-request.js";
 import type { Split } from "./split.js";
 
 /** Identifies one exchange of a stage's output. */
@@ -97,6 +97,8 @@ export interface StageSteps {
   readonly broadcasts?: readonly { readonly step: number; readonly side: number }[];
   /** The fields of the input that its steps use. Absent: all. */
   readonly reads?: readonly string[];
+  /** The conditions that the filters after the input imply. */
+  readonly where?: readonly FieldCondition[];
   /**
    * Joins of this or a later stage whose rows are shuffled as arrays. `fields` lists the fields of each side,
    * left first.
@@ -118,8 +120,8 @@ export interface StageSteps {
 }
 
 /** Returns what a stage asks of its input. A stage that shows the input's rows needs all of it. */
-export function scanOf({ reads, shows }: StageSteps): ScanRequest {
-  return shows === undefined ? { columns: reads } : {};
+export function scanOf({ reads, where, shows }: StageSteps): ScanRequest {
+  return shows === undefined ? { columns: reads, where } : {};
 }
 
 export interface Stage {

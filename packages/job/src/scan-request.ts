@@ -2,4 +2,29 @@
 export interface ScanRequest {
   /** The fields that the stage uses. A reader may leave out others, unless that could hide a bad record. Default: all. */
   readonly columns?: readonly string[] | undefined;
+  /** The stage drops every row that fails one of these. A reader may skip data in which no row meets them all. */
+  readonly where?: readonly FieldCondition[] | undefined;
+}
+
+/** A comparison of a declared field with a constant, as JavaScript makes it. A missing value and `NaN` meet none. */
+export interface FieldCondition {
+  readonly field: string;
+  readonly is: Comparison;
+  /** A `time` is in milliseconds since 1970. */
+  readonly type: (typeof conditionTypes)[number];
+  /** As text, because plans also travel as JSON. */
+  readonly value: string;
+}
+
+export const comparisons = ["===", "<", "<=", ">", ">="] as const;
+export type Comparison = (typeof comparisons)[number];
+export const conditionTypes = ["string", "number", "bigint", "boolean", "time"] as const;
+
+/** Returns conditions as people read them: `day >= "2026-03-01" and price < 5`. */
+export function conditionsText(where: readonly FieldCondition[]): string {
+  const textOf = ({ type, value }: FieldCondition): string => {
+    if (type === "string") return JSON.stringify(value);
+    return type === "time" ? (new Date(Number(value)).toJSON() ?? value) : value;
+  };
+  return where.map((condition) => `${condition.field} ${condition.is} ${textOf(condition)}`).join(" and ");
 }

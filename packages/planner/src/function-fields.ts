@@ -13,6 +13,8 @@ export type Fields = ReadonlySet<string> | undefined;
 export interface BundledFunctions {
   has(text: string): boolean;
   named(name: string): object | undefined;
+  valueNamed(name: string): object | undefined;
+  count(text: string): number;
 }
 
 export function unionOf(...all: readonly Fields[]): Fields {
@@ -63,7 +65,8 @@ export function fieldReturnedBy(f: UserFunction): string | undefined {
   return tree && sourceOf(tree.body, tree.params[0]);
 }
 
-function sourceOf(value: AnyNode, row: AnyNode | undefined): string | undefined {
+/** Returns the field of the parameter `row` that an expression is. */
+export function sourceOf(value: AnyNode, row: AnyNode | undefined): string | undefined {
   const isSame = (a: AnyNode, b: AnyNode | undefined): boolean =>
     a.type === "Identifier" && b?.type === "Identifier" && a.name === b.name;
   if (value.type === "MemberExpression")
@@ -210,7 +213,7 @@ function namesIn(pattern: AnyNode): (string | undefined)[] {
   );
 }
 
-function nameOf(key: AnyNode, isComputed: boolean): string | undefined {
+export function nameOf(key: AnyNode, isComputed: boolean): string | undefined {
   if (key.type === "Literal") return typeof key.value === "string" ? key.value : undefined;
   return key.type === "Identifier" && !isComputed ? key.name : undefined;
 }

@@ -4,6 +4,7 @@
  */
 import type { InputSpec, TransactionalSink, WriterSpec } from "@fanfold/job";
 import type { Schema } from "./schema.js";
+import type { UserFunction } from "./step-kind.js";
 import type { KindOfStep } from "./steps/known-steps.js";
 
 /** The round of a loop in which a step was made. */
@@ -50,6 +51,8 @@ export interface PipelineSteps {
   readonly rounds: readonly number[];
   /** Warnings about the plan, which are shown when it is submitted. */
   readonly warnings: readonly string[];
+  /** The `plan` function and its parameters, unless it has modified them. Rules look up constants there. */
+  readonly origin?: { readonly plan: UserFunction; readonly params: unknown } | undefined;
 }
 
 export function nameOf(step: Step): string | undefined {

@@ -38,7 +38,7 @@ export function stagesWithOtherFields(before: Plan, after: Plan): readonly numbe
   });
 }
 
-/** `round`, `within`, `reads`, `compares`, `lends` and `repeats` do not change what a stage writes, and plans of 0.2.0 lack them. */
+/** `round`, `within`, `reads`, `where`, `compares`, `lends` and `repeats` do not change what a stage writes, and plans of 0.2.0 lack them. */
 function stageText(
   { steps, round: _round, within: _within, ...rest }: Stage,
   { outputs }: PipelineSteps,

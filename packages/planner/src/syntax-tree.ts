@@ -128,6 +128,8 @@ export const sourceCharsMax = 1_000_000;
 const plainUses: ReadonlySet<string> = new Set([
   "CallExpression.callee",
   "CallExpression.arguments",
+  "BinaryExpression.left",
+  "BinaryExpression.right",
   "ExportSpecifier.local",
   "ExportSpecifier.exported",
 ]);
@@ -135,7 +137,7 @@ const plainUses: ReadonlySet<string> = new Set([
 /** The functions at the top level of a job's bundle. */
 export class TopFunctions {
   readonly #source: string;
-  #functions: ReadonlyMap<string, FunctionNode> | undefined;
+  #values: ReadonlyMap<string, AnyNode> | undefined;
 
   constructor(source: string) {
     this.#source = source.length <= sourceCharsMax ? source : "";
@@ -148,12 +150,23 @@ export class TopFunctions {
 
   /** Returns the function that a name means everywhere in the bundle, at all times. */
   named(name: string): FunctionNode | undefined {
-    this.#functions ??= this.#found();
-    return this.#functions.get(name);
+    const value = this.valueNamed(name);
+    return value !== undefined && "params" in value ? value : undefined;
   }
 
-  #found(): ReadonlyMap<string, FunctionNode> {
-    const functions = new Map<string, FunctionNode>();
+  /** The same for a function or a literal. */
+  valueNamed(name: string): AnyNode | undefined {
+    this.#values ??= this.#found();
+    return this.#values.get(name);
+  }
+
+  /** Returns how often a text occurs in the bundle. */
+  count(text: string): number {
+    return this.#source.split(text).length - 1;
+  }
+
+  #found(): ReadonlyMap<string, AnyNode> {
+    const functions = new Map<string, AnyNode>();
     /** By name: how often it may be declared or assigned. */
     const bindings = new Map<string, number>();
     const visit = (node: AnyNode, isLiteral = false): void =>
@@ -167,7 +180,8 @@ export class TopFunctions {
       for (const node of tree.body) {
         if (node.type === "FunctionDeclaration") functions.set(node.id.name, node);
         for (const { id, init } of node.type === "VariableDeclaration" ? node.declarations : [])
-          if (id.type === "Identifier" && isFunction(init)) functions.set(id.name, init);
+          if (id.type === "Identifier" && (init?.type === "Literal" || isFunction(init)))
+            functions.set(id.name, init);
       }
       visit(tree);
     } catch {

@@ -4,6 +4,7 @@ import * as v from "valibot";
 import { accessChange } from "./access-messages.js";
 import { member, memberList } from "./cluster-members.js";
 import { decodePlain } from "./codec.js";
+import { manifestFiles, manifestSummary } from "./publication-schemas.js";
 import * as s from "./schemas.js";
 import { jobStorage } from "./storage-probe.js";
 
@@ -107,7 +108,7 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     jobId,
     atMs,
     participant: s.whole,
-    files: s.manifestFiles,
+    files: manifestFiles,
   }),
   participantCommitted: s.record<Kind<"participantCommitted">>({
     type: s.literal("participantCommitted"),
@@ -126,7 +127,7 @@ const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
     type: s.literal("jobPublished"),
     jobId,
     atMs,
-    manifest: s.manifestSummary,
+    manifest: manifestSummary,
   }),
   jobFailed: s.record<Kind<"jobFailed">>({
     type: s.literal("jobFailed"),

@@ -1,5 +1,6 @@
 /** The schema of `JobSummary`. */
 import type { JobSummary } from "@fanfold/scheduler";
+import { manifestFiles, manifestSummary } from "./publication-schemas.js";
 import * as s from "./schemas.js";
 
 type Stage = JobSummary["stages"][number];
@@ -56,8 +57,8 @@ export const jobSummary: s.SchemaOf<JobSummary> = s.record<JobSummary>({
   slotsWanted: s.optional(s.whole),
   skippedRecords: s.whole,
   warnings: s.optional(s.list(s.text)),
-  outputs: s.manifestFiles,
-  manifest: s.orNull(s.manifestSummary),
+  outputs: manifestFiles,
+  manifest: s.orNull(manifestSummary),
   error: s.orNull(s.errorReport),
   keptUntilMs: s.optional(s.amount),
   times: s.record<JobSummary["times"]>({

@@ -3,10 +3,13 @@
  * `scheduler`.
  */
 import {
+  comparisons,
+  conditionTypes,
   type ErrorReport,
   type Exchange,
   type ExchangePlace,
   errorCodes,
+  type FieldCondition,
   type InputSpec,
   type JobOptions,
   type JobWarning,
@@ -30,12 +33,10 @@ import type {
   JobChange,
   JobSource,
   JobSpec,
-  ManifestSummary,
   MapOutputEntry,
   MapOutputHolder,
   MapOutputRef,
   OutputCopy,
-  PublicationWinner,
   ReplicaTarget,
   RunningAttempt,
   SegmentReplica,
@@ -171,6 +172,11 @@ const stageRead: SchemaOf<StageRead> = record<StageRead>({
   from: list(record<ExchangePlace>({ stage: whole, exchange: whole }), stagesMax),
 });
 
+const fieldConditions = list(
+  record<FieldCondition>({ field: text, is: oneOf(comparisons), type: oneOf(conditionTypes), value: text }),
+  readsMax,
+);
+
 const stageSteps: SchemaOf<StageSteps> = record<StageSteps>({
   head: whole,
   isStored: optional(literalTrue),
@@ -192,6 +198,7 @@ const stageSteps: SchemaOf<StageSteps> = record<StageSteps>({
     list(record<NonNullable<StageSteps["broadcasts"]>[number]>({ step: whole, side: whole }), readsMax),
   ),
   reads: optional(list(text, readsMax)),
+  where: optional(fieldConditions),
   joins: optional(
     list(
       record<NonNullable<StageSteps["joins"]>[number]>({
@@ -263,7 +270,11 @@ export const outputOptions: {
   mode: optional(oneOf(outputModes)),
 };
 
-export const jobSource: SchemaOf<JobSource> = record<JobSource>({ inputs: list(path, inputsMax), reader });
+export const jobSource: SchemaOf<JobSource> = record<JobSource>({
+  inputs: list(path, inputsMax),
+  reader,
+  where: optional(fieldConditions),
+});
 
 /** The maximum number of further folders, and of sinks. */
 const participantsMax = 100;
@@ -324,7 +335,7 @@ export const jobSpec: SchemaOf<JobSpec> = record<JobSpec>({
 
 type OutputFile = TaskResult["outputs"][number];
 
-const outputFile: SchemaOf<OutputFile> = record<OutputFile>({
+export const outputFile: SchemaOf<OutputFile> = record<OutputFile>({
   name,
   path,
   bytes: whole,
@@ -336,7 +347,7 @@ const outputFile: SchemaOf<OutputFile> = record<OutputFile>({
  * The maximum number of output files per task. A partitioned output counts once, because one list file stands
  * for its files.
  */
-const outputFilesMax = 12_000;
+export const outputFilesMax = 12_000;
 /** The maximum number of skipped records that a result describes. */
 const skippedTextsMax = 10;
 /** The maximum number of partition sizes in a result, at one byte each. */
@@ -480,27 +491,4 @@ export const mapOutputEntry: SchemaOf<MapOutputEntry> = record<MapOutputEntry>({
   path,
   bytes: whole,
   replica: optional(record<NonNullable<MapOutputEntry["replica"]>>({ holder: whole, path })),
-});
-
-export const publicationWinner: SchemaOf<PublicationWinner> = record<PublicationWinner>({
-  attempt: attemptId,
-  kind: oneOf(["map", "reduce"]),
-  isSink: flag,
-  partition: optional(whole),
-  outputs: list(outputFile, outputFilesMax),
-});
-
-export const manifestFiles: SchemaOf<ManifestSummary["files"]> = list(
-  record<ManifestSummary["files"][number]>({
-    name: path,
-    bytes: whole,
-    records: whole,
-    sha256: digest,
-    count: optional(whole),
-  }),
-);
-
-export const manifestSummary: SchemaOf<ManifestSummary> = record<ManifestSummary>({
-  out: orNull(path),
-  files: manifestFiles,
 });

@@ -36,6 +36,7 @@ import {
 import { createCodec, defaultLane, type MessageCodec } from "./codec.js";
 import type { HostLoad } from "./http-views.js";
 import { type JobLogEntry, jobLogEntry } from "./job-log-schema.js";
+import { manifestSummary, publicationWinner } from "./publication-schemas.js";
 import * as s from "./schemas.js";
 import { type Probe, type Probed, probed, probeFields, storageView } from "./storage-probe.js";
 import {
@@ -250,7 +251,7 @@ const workerToCoordinator = s.variant<WorkerToCoordinator>("type", [
     step: publicationStep,
     participant: s.whole,
     round: s.optional(s.whole),
-    manifest: s.optional(s.manifestSummary),
+    manifest: s.optional(manifestSummary),
     error: s.optional(s.errorReport),
   }),
   s.record<FromWorker<"draining">>({ type: s.literal("draining") }),
@@ -397,7 +398,7 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
     createdMs: s.amount,
     inFolders: s.flag,
     outputNames: s.optional(s.list(s.name)),
-    winners: s.list(s.publicationWinner),
+    winners: s.list(publicationWinner),
     counters: s.numbersByName,
   }),
   s.record<FromCoordinator<"dropOutputs">>({

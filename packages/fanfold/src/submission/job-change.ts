@@ -5,6 +5,7 @@ import {
   type AnyPipeline,
   aggregatesNumbers,
   aggregatorSignature,
+  conditionsText,
   FanfoldError,
   isPipeline,
   type Plan,
@@ -13,6 +14,7 @@ import {
 import { type PipelineSteps, plainText, sameStages, stagesWithOtherFields } from "@fanfold/planner";
 import { type JobChange, type JobSpec, type JobSummary, stageLabel } from "@fanfold/scheduler";
 import { resolveParams } from "@fanfold/worker";
+import { scanOfInput } from "./pipeline-spec.js";
 import type { SubmitOptions } from "./submission.js";
 
 /** The job as it failed. */
@@ -64,6 +66,7 @@ export async function changeOf(
       "USAGE",
       `${spec.name} reads its input differently than before, so no results can be reused: run it again with fanfold submit.`,
     );
+  checkSkipped(spec, next.spec);
   const same = await stagesThatStay(failed, next);
   const isSame = plan.stages.length === spec.plan.stages.length && same.size === plan.stages.length;
   const isDone = ({ id }: Stage): boolean => same.has(id) && summary.stages[id]?.finishedMs != null;
@@ -82,6 +85,16 @@ export async function changeOf(
     plan,
     anew: [...new Set([...first, ...others].map(({ id }) => id))].sort((a, b) => a - b),
   };
+}
+
+/** The splits stay as they were listed. @throws `USAGE` if the changed code needs files that they leave out */
+function checkSkipped({ name, sources = [] }: JobSpec, next: JobSpec): void {
+  for (const [index, { where = [] }] of sources.entries()) {
+    const kept = new Set(scanOfInput(next.plan, index).where?.map(plainText));
+    if (where.every((condition) => kept.has(plainText(condition)))) continue;
+    const message = `${name} has listed only the files with ${conditionsText(where)}, and its filter has changed: run it again with fanfold submit.`;
+    throw new FanfoldError("USAGE", message);
+  }
 }
 
 function readersOf({ reader, sources }: JobSpec): readonly unknown[] {

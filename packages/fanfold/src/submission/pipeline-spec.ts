@@ -7,7 +7,9 @@ import {
   loggedReader,
   nearestName,
   type Plan,
+  type ScanRequest,
   type SourceBytes,
+  scanOf,
 } from "@fanfold/job";
 import type { JobSource, JobSpec } from "@fanfold/scheduler";
 import { resolveLocation, tableOf } from "@fanfold/storage";
@@ -42,7 +44,22 @@ export async function pipelinePart(
     ? { ...code.plan({ ...hints, shufflesAll: true, recomputesAll }), hasFallenBack: true }
     : withFallback(code, hints);
   compile(pipeline, params).check(plan.digest);
-  return { name: pipeline.name, plan, ...sources[0]!, sources };
+  const listed = skipsRecords ? sources : sources.map((source, index) => withConditions(source, index, plan));
+  return { name: pipeline.name, plan, ...sources[0]!, sources: listed };
+}
+
+/** Adds the conditions that decide which files are listed. The others concern only tasks, so a resumed job may change them. */
+function withConditions(source: JobSource, index: number, plan: Plan): JobSource {
+  const { reader } = source;
+  const where = scanOfInput(plan, index).where?.filter(
+    ({ field }) => reader.kind !== "source" && reader.folders?.names.includes(field),
+  );
+  return where?.length ? { ...source, where } : source;
+}
+
+export function scanOfInput({ stages }: Plan, index: number): ScanRequest {
+  const steps = stages.find(({ input }) => input.type === "splits" && input.source === index)?.steps;
+  return steps === undefined ? {} : scanOf(steps);
 }
 
 /** Measures the inputs, so that the planner can choose how to join them. */

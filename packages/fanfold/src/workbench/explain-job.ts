@@ -4,13 +4,22 @@
  */
 import { rmSync } from "node:fs";
 import { type Compiled, compile } from "@fanfold/dataflow";
-import { type AnyJob, FanfoldError, formatName, inputBytesOf, type Split, taskCount } from "@fanfold/job";
+import {
+  type AnyJob,
+  FanfoldError,
+  formatName,
+  inputBytesOf,
+  type ScanRequest,
+  type Split,
+  taskCount,
+} from "@fanfold/job";
 import { adviceOn, type PipelineSteps, type PlanHints, planOf } from "@fanfold/planner";
 import { type JobSource, partitionsFor } from "@fanfold/scheduler";
 import { cacheDirOf, cachedResults, makeTemporaryFolder, tableOf } from "@fanfold/storage";
 import { availableCores, resolveParams } from "@fanfold/worker";
 import { checkCall } from "../call-options.js";
 import { bundleJob } from "../submission/bundle-job.js";
+import { scanOfInput } from "../submission/pipeline-spec.js";
 import { keepsFilesWhole, type Prepared, prepareRun, type SubmitOptions } from "../submission/submission.js";
 import { hintsOf, unsplitHint } from "./explain-hints.js";
 import { hintsOfPipeline, stepsOfStage } from "./explain-pipeline.js";
@@ -100,7 +109,11 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
     const params = await resolveParams(definition, options.params ?? {});
     const code = compile(definition, params);
     const splits = await splitsOfInputs(code, spec, { params });
-    const looked = await Promise.all(sources.map((source, index) => inputOf(source, splits[index]!)));
+    const looked = await Promise.all(
+      sources.map((source, index) =>
+        inputOf(source, splits[index]!, spec.options.skipBadRecords ? {} : scanOfInput(spec.plan, index)),
+      ),
+    );
     const slots = options.workers ?? availableCores();
     const asked = spec.options.reducers;
     const partitions = partitionsFor(spec.plan, asked, slots);
@@ -172,9 +185,13 @@ function hintsFor(prepared: Prepared, code: Compiled, planHints: PlanHints): rea
   return [...hintsOf(prepared.job, options), ...(isUnsplit ? [unsplitHint] : [])];
 }
 
-async function inputOf(source: JobSource, splits: readonly Split[]): Promise<JobExplanation["input"]> {
+async function inputOf(
+  source: JobSource,
+  splits: readonly Split[],
+  scan: ScanRequest,
+): Promise<JobExplanation["input"]> {
   const { reader } = source;
-  const written = splits[0] && (await tableOf(source).describe(splits[0], {}));
+  const written = splits[0] && (await tableOf(source).describe(splits[0], scan));
   const isSource = reader.kind === "source" ? { isSource: true as const } : {};
   return {
     reader: formatName(reader),

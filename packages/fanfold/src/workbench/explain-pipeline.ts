@@ -7,7 +7,7 @@ import {
   type Shuffle,
   taskPathOf,
 } from "@fanfold/dataflow";
-import { formatName, type Stage, type StageSteps, type StepExchange } from "@fanfold/job";
+import { conditionsText, formatName, type Stage, type StageSteps, type StepExchange } from "@fanfold/job";
 import { functionsOf, kindOf, nameOf, type Step, workOf } from "@fanfold/planner";
 import { reasonOf } from "./explain-hints.js";
 import { builtIn, combineSteps, type ExplainedStep, mapStep, reduceStep, user } from "./explain-steps.js";
@@ -32,6 +32,9 @@ export function stepsOfStage(code: Compiled, stage: Stage, options: PathOptions)
   return [
     ...own.values.map((id) => builtIn(`get ${givenText(id)} ${valueName(id)}`)),
     ...absorbed.map(described),
+    ...(own.where === undefined || options.skipBadRecords
+      ? []
+      : [builtIn(`skip data without ${conditionsText(own.where)}`)]),
     ...reading(steps[own.head]!, own, program, path),
     ...(mapper === undefined
       ? [...parents.keys()].map(described)

@@ -28,14 +28,22 @@ export function stepsOfPipeline(pipeline: AnyPipeline, params: unknown): Pipelin
     repeat: (name: string, start: Planned, most: number, round: Loop["round"]) =>
       repeat(list, { name, start, most, round }),
   };
+  const before = scalarsIn(params);
   const outputs = outputsOf(list, plannedBy(pipeline, inputs, tools));
+  const isUnchanged = scalarsIn(params).every((value, index) => Object.is(value, before[index]));
+  const origin = isUnchanged ? { plan: pipeline.plan, params } : undefined;
   list.end();
   const warnings = [
     ...Object.values(pipeline.inputs).flatMap((input) => input.warnings ?? []),
     ...list.warnings,
   ];
   const { steps, rounds } = list;
-  return withExactFields({ name: pipeline.name, sources, steps, outputs, rounds, warnings }, list);
+  return withExactFields({ name: pipeline.name, sources, steps, outputs, rounds, warnings, origin }, list);
+}
+
+/** Returns the values of the parameters, with the time of each Date. */
+function scalarsIn(params: unknown): readonly unknown[] {
+  return Object.values(params ?? {}).map((value) => (value instanceof Date ? value.getTime() : value));
 }
 
 function plannedBy(pipeline: AnyPipeline, inputs: object, tools: object): unknown {

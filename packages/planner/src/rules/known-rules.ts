@@ -6,12 +6,13 @@ import { partialAggregation } from "./partial-aggregation.js";
 import { pruneFields } from "./prune-fields.js";
 import { reduceInJoin } from "./reduce-in-join.js";
 import type { Rule } from "./rule.js";
+import { skipData } from "./skip-data.js";
 import { splitPartitions } from "./split-partitions.js";
 import { storeRows } from "./store-rows.js";
 import { topN } from "./top-n.js";
 
 /**
- * All rules, in the order in which they apply. The last four inspect the stages that result from the earlier
+ * All rules, in the order in which they apply. Those from `storeRows` to `pruneFields` inspect the stages that result from the earlier
  * ones.
  */
 export const knownRules: readonly Rule[] = [
@@ -25,4 +26,5 @@ export const knownRules: readonly Rule[] = [
   compareRecomputed,
   splitPartitions,
   pruneFields,
+  skipData,
 ];

@@ -4,6 +4,8 @@
  * The log names steps by number, and workers get them by calling `plan` again. So a rule never renumbers or removes a step. Its decision is
  * stored as optional data of the stages, which workers obey without running rules.
  */
+
+import type { FieldCondition } from "@fanfold/job";
 import type { StepGraph } from "../step-graph.js";
 
 export interface Rule {
@@ -32,6 +34,8 @@ export interface Decisions {
   readonly filters: ReadonlyMap<number, number>;
   /** By input: the fields that later steps use. */
   readonly reads: ReadonlyMap<number, readonly string[]>;
+  /** By input: the conditions by which it may skip data. */
+  readonly where: ReadonlyMap<number, readonly FieldCondition[]>;
   /** By join: the fields of its sides that later steps use. */
   readonly joins: ReadonlyMap<number, JoinFields>;
   /** Steps whose rows are stored, and read from there by all later steps. */
@@ -49,6 +53,7 @@ export const noDecisions: Decisions = {
   broadcasts: new Map(),
   filters: new Map(),
   reads: new Map(),
+  where: new Map(),
   joins: new Map(),
   stored: new Set(),
   compared: new Set(),

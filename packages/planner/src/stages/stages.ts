@@ -153,7 +153,7 @@ class StageList {
 
   #stepsOf(draft: Draft): StageSteps {
     const { head, isStored, exchanges, outputs, within } = draft;
-    const { merges, broadcasts, compared, folded, inPlace, joins, reads } = this.#decided;
+    const { merges, broadcasts, compared, folded, inPlace, joins, reads, where } = this.#decided;
     const firsts = new Set([...folded.values()].map(([first]) => first));
     const needs = this.#layout.needs[head];
     const folds =
@@ -177,6 +177,7 @@ class StageList {
       head,
       ...(isStored ? { isStored } : {}),
       ...(!isStored && reads.has(head) ? { reads: reads.get(head)! } : {}),
+      ...(!isStored && where.has(head) ? { where: where.get(head)! } : {}),
       exchanges: exchanges.map(
         ({ partitions: _all, spread: _spread, unless: _unless, awaits: _awaits, ...exchange }) => exchange,
       ),

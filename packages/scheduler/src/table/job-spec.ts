@@ -3,7 +3,7 @@
  * bundle.
  */
 
-import type { InputSpec, JobOptions, OutputOptions, Plan } from "@fanfold/job";
+import type { FieldCondition, InputSpec, JobOptions, OutputOptions, Plan } from "@fanfold/job";
 import { isPipelinePlan } from "@fanfold/job";
 import { keepMsDefault } from "../limits.js";
 
@@ -23,6 +23,8 @@ export interface JobSource {
   /** Absolute paths and globs, not yet listed. */
   readonly inputs: readonly string[];
   readonly reader: InputSpec;
+  /** Files in which no row meets these conditions are left out of the splits. */
+  readonly where?: readonly FieldCondition[];
 }
 
 export interface JobSpec {

@@ -1,6 +1,6 @@
 /** What a format implements. `known-formats.ts` lists the implementations, and `format-facts.ts` of `@fanfold/job` their properties. */
 import type { RecordBatch, RecordSink } from "@fanfold/dataflow";
-import type { InputRange, ReaderSpec, WriterSpec } from "@fanfold/job";
+import type { InputRange, ReaderSpec, ScanRequest, WriterSpec } from "@fanfold/job";
 import type { ColumnNames } from "./columns/column-names.js";
 import type { StoredType } from "./columns/table-rows.js";
 import type { OpenInput } from "./open-input.js";
@@ -14,7 +14,7 @@ export interface FormatReader<Spec> {
   /** Yields the records that begin in the input's range. The caller closes the input. */
   read(spec: Spec, input: OpenInput, context: ReadContext): AsyncIterable<RecordBatch>;
   /** Looks at a file before any task runs. @throws what is wrong with the file as a whole. */
-  look?(spec: Spec, input: OpenInput): Promise<FileLook>;
+  look?(spec: Spec, input: OpenInput, request: ScanRequest): Promise<FileLook>;
   /** Returns where to cut a large file, at or after the wanted positions; nothing if one task must read it. Default: as wanted. */
   cuts?(spec: Spec, file: InputRange, wanted: readonly number[]): Promise<readonly number[]>;
   /** Returns how many bytes of a file's beginning are whole records that can be read as a file of their own. Default: none. */
@@ -23,7 +23,7 @@ export interface FormatReader<Spec> {
   bigintAdvice?(spec: Spec): string | undefined;
 }
 
-export interface ReadContext {
+export interface ReadContext extends Pick<ScanRequest, "where"> {
   /** Lasts for one split, and says whether to go on after a malformed record. */
   readonly session: ReadSession;
   /** Bytes to read at once; undefined for the format's default. */

@@ -54,13 +54,17 @@ export function fileRecords(reader: ReaderSpec, limits: RecordSourceLimits = {})
  *
  * @throws what every task that reads the file would throw, for what is wrong with it as a whole.
  */
-export async function lookIntoFile(given: ReaderSpec, range: InputRange): Promise<FileLook> {
+export async function lookIntoFile(
+  given: ReaderSpec,
+  range: InputRange,
+  request: ScanRequest = {},
+): Promise<FileLook> {
   const reader = fileReader(given);
   const format = formatReader(reader);
   if (format.look === undefined) return {};
   const input = await openRange(range);
   try {
-    return await format.look(reader, input);
+    return await format.look(reader, input, request);
   } catch (error) {
     throw error instanceof FanfoldError ? await withLineNumber(error, reader, { ranges: [range] }) : error;
   } finally {
@@ -83,6 +87,7 @@ class FileRecordSource implements RecordSource {
   readonly #recordBytesMax: number;
   readonly #keepsGoing: boolean;
   readonly #reads: readonly string[] | undefined;
+  readonly #where: ScanRequest["where"];
   #latest: RecordBatch | undefined;
 
   constructor(reader: ReaderSpec, limits: RecordSourceLimits) {
@@ -92,6 +97,7 @@ class FileRecordSource implements RecordSource {
     this.#blockBytes = limits.blockBytes;
     this.#recordBytesMax = limits.recordBytesMax ?? recordBytesMax;
     this.#keepsGoing = limits.keepsGoing ?? false;
+    this.#where = limits.where;
     this.#reads = limits.columns?.filter((name) => !reader.folders?.names.includes(name));
   }
 
@@ -125,6 +131,7 @@ class FileRecordSource implements RecordSource {
     try {
       yield* formatReader(this.#reader).read(this.#reader, input, {
         session,
+        where: this.#where,
         blockBytes: this.#blockBytes,
         recordBytesMax: this.#recordBytesMax,
         warn: (kind, message) => warnOnce(this.#given, kind, message),

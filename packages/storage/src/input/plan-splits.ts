@@ -7,14 +7,21 @@
  * than to run; one over some 32 MiB would need buffers that grow with the input, unless its maps keep mere numbers.
  */
 
-import { FanfoldError, type InputRange, type ReaderSpec, readerFacts, type Split } from "@fanfold/job";
+import {
+  FanfoldError,
+  type InputRange,
+  type ReaderSpec,
+  readerFacts,
+  type ScanRequest,
+  type Split,
+} from "@fanfold/job";
 import { FileHeaders } from "../formats/file-headers.js";
-import { fileReader, folderNulls } from "../formats/folders/folder-columns.js";
-import { folderChoice } from "../formats/folders/folder-names.js";
+import { fileReader } from "../formats/folders/folder-columns.js";
 import { formatReader } from "../formats/known-formats.js";
 import { lookIntoFile } from "../formats/record-source.js";
 import { inTurns, type Steps } from "../steps.js";
-import { listInputFiles, type PlannedFile } from "./input-files.js";
+import { chosenFiles } from "./chosen-files.js";
+import type { PlannedFile } from "./input-files.js";
 import { checkManagedTables } from "./managed-tables.js";
 import { unreadFoldersWarning } from "./unread-folders.js";
 
@@ -22,6 +29,8 @@ export interface SplitRequest {
   /** Absolute paths of files or folders, or absolute globs. */
   readonly inputs: readonly string[];
   readonly reader: ReaderSpec;
+  /** Partition folders in which no row meets these are left out. */
+  readonly where?: ScanRequest["where"];
   /** Most bytes of a split; by default from 4 MiB to 33 MiB, or 84 MiB, from the size of the input. */
   readonly splitBytes: number | undefined;
   /** Whether maps keep a number or two of each key, and so need no more memory for a larger split. */
@@ -69,17 +78,9 @@ export async function planSplits(request: SplitRequest): Promise<Split[]> {
   const { unit, isText } = readerFacts[request.reader.kind];
   const keepsEmpty = unit === "file";
   const { excludes = [], inputs, warn = console.warn } = request;
-  const { folders } = request.reader;
+
   const reader = fileReader(request.reader);
-  const isChosen =
-    folders?.only === undefined
-      ? undefined
-      : folderChoice(folders, (name) => folderNulls(request.reader, name));
-  const listed = await listInputFiles(inputs, { excludes, isText, isChosen, warn });
-  if (isChosen !== undefined && listed.length === 0)
-    warn(
-      `inFolders: the "only" option selects no files by ${Object.keys(folders?.only ?? {}).join(" and ")}`,
-    );
+  const listed = await chosenFiles(request, { excludes, isText, warn });
   const files = listed.filter((file) => keepsEmpty || file.bytes > 0);
   if (reader.kind === "parquet") await checkManagedTables(files, inputs, warn);
   const unread = files[0] && (await unreadFoldersWarning(request.reader, inputs, wholeOf(files[0])));

@@ -11,12 +11,13 @@ const entriesMax = 2_000;
 /** Stands for an input with more files, or in a store that the client need not be able to reach. */
 const largeBytes = 2 ** 32;
 
-export function fileTable({ inputs, reader }: TableInput<ReaderSpec>): Table {
+export function fileTable({ inputs, reader, where }: TableInput<ReaderSpec>): Table {
   return {
     statistics: () => sizeOfFiles(inputs),
-    splits: (options) => planSplits({ splitBytes: undefined, ...options, inputs, reader }),
+    splits: (options) => planSplits({ splitBytes: undefined, ...options, inputs, reader, where }),
     read: (request) => fileRecords(reader, request),
-    describe: async ({ ranges: [first] }) => first && (await lookIntoFile(reader, first)).written,
+    describe: async ({ ranges: [first] }, request) =>
+      first && (await lookIntoFile(reader, first, request)).written,
   };
 }
 

@@ -9,9 +9,11 @@ export interface TableInput<Spec = InputSpec> {
   /** Absolute paths, globs or locations in a store. Only listing needs them. */
   readonly inputs: readonly string[];
   readonly reader: Spec;
+  /** The listing may leave out files in which no row meets these. */
+  readonly where?: ScanRequest["where"];
 }
 
-export interface SplitOptions extends Partial<Omit<SplitRequest, "inputs" | "reader">> {
+export interface SplitOptions extends Partial<Omit<SplitRequest, "inputs" | "reader" | "where">> {
   /** Parameters of the run, for sources. */
   readonly params?: unknown;
 }

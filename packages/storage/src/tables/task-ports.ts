@@ -10,8 +10,11 @@ export function taskPorts({ program, params, skipBadRecords = 0 }: AttemptOption
   beginWarnings();
   const { reader, scan } = program.kind === "map" ? program : { ...textLines(), scan: {} };
   const sinks = createSinkFactory();
+  const keepsGoing = skipBadRecords > 0;
+  // Bad records are counted and saved, so all of them must be seen.
+  const request = { ...scan, ...(keepsGoing && { where: undefined }), keepsGoing, params };
   return {
-    source: createRecordSource(reader, { ...scan, keepsGoing: skipBadRecords > 0, params }),
+    source: createRecordSource(reader, request),
     sinks: {
       ...sinks,
       open: (writer, fileStem) =>

@@ -4,6 +4,7 @@ import type { Column as BatchColumn, RecordBatch } from "@fanfold/dataflow";
 import {
   type ColumnSpec,
   FanfoldError,
+  type FieldCondition,
   type FieldSpec,
   type ReaderSpec,
   readerFacts,
@@ -13,6 +14,7 @@ import { inputName } from "../../bytes/standard-input.js";
 import { cellValue } from "../columns/cell-values.js";
 import { cutTimesMessage } from "../columns/cut-times.js";
 import { ColumnsBatch } from "../columns/table-columns.js";
+import { boundsOfValue, type FieldBounds, mayMatch } from "../columns/value-bounds.js";
 import { isWholeDay } from "../columns/whole-days.js";
 import { warnOnce } from "../reader-warning.js";
 import { folderDate, folderValues } from "./folder-names.js";
@@ -64,6 +66,30 @@ const duckdbNull = "NULL";
 export function folderNulls(reader: ReaderSpec, name: string): readonly string[] {
   const { nulls = [] } = reader.folders ?? {};
   return ["string", "any", "bytes"].includes(columnOf(reader, name).type) ? nulls : [duckdbNull, ...nulls];
+}
+
+/** Returns a test of whether a file or folder may hold a row that meets the conditions, as far as its path tells. */
+export function folderMayMatch(
+  reader: ReaderSpec,
+  where: readonly FieldCondition[],
+): (path: string) => boolean {
+  const names = reader.folders?.names ?? [];
+  return (path) => {
+    const texts = folderValues(`${path}/`);
+    const bounds = new Map<string, FieldBounds>();
+    try {
+      for (const name of names.filter((each) => texts.has(each))) {
+        const text = texts.get(name)!;
+        const own = text === null || folderNulls(reader, name).includes(text) ? null : text;
+        const problem = (reason: string): FanfoldError => new FanfoldError("RECORD_MALFORMED", reason);
+        bounds.set(name, boundsOfValue(valueOfText(own, columnOf(reader, name), problem)));
+      }
+    } catch {
+      // The task that reads it reports the name.
+      return true;
+    }
+    return mayMatch(where, (name) => bounds.get(name));
+  };
 }
 
 /** Adds the columns to the rows of files. */

@@ -2,7 +2,14 @@
 
 import { brotliDecompressSync, gunzipSync } from "node:zlib";
 import { hasRoomForWasm } from "@fanfold/dataflow";
-import type { AsyncBuffer, ColumnMetaData, Compressors, FileMetaData, SchemaTree } from "hyparquet";
+import type {
+  AsyncBuffer,
+  ColumnMetaData,
+  Compressors,
+  FileMetaData,
+  ParquetParsers,
+  SchemaTree,
+} from "hyparquet";
 import { signatureOf } from "../../bytes/file-signature.js";
 import { type ByteSpan, bytesAt, type InputFile } from "../../bytes/input-file.js";
 import { unpackZstd } from "../../bytes/zstd-library.js";
@@ -44,6 +51,16 @@ export interface RowGroup {
 
 const magic = "PAR1";
 
+const footerOptions = {
+  geoparquet: false,
+  // The default of 512 KiB would be most of what a job reads of a file that it skips.
+  initialFetchSize: 16 * 1024,
+  // The default drops a byte order mark, which would make a bound wrong.
+  parsers: {
+    stringFromBytes: (bytes: Uint8Array): string => Buffer.from(bytes).toString(),
+  } as ParquetParsers,
+};
+
 /** @throws `INPUT_UNSUPPORTED` for a file of another kind, `INPUT_CORRUPT` for one that is damaged. */
 export async function openParquet(file: InputFile, head: Buffer): Promise<ParquetFile> {
   const { path, fileBytes } = file.range;
@@ -51,7 +68,7 @@ export async function openParquet(file: InputFile, head: Buffer): Promise<Parque
   const library = await parquetLibrary();
   const buffer = { byteLength: fileBytes, slice: slicesOf(file) };
   try {
-    const metadata = await footerOf(file, () => library.parquetMetadataAsync(buffer, { geoparquet: false }));
+    const metadata = await footerOf(file, () => library.parquetMetadataAsync(buffer, footerOptions));
     const found = library.parquetSchema(metadata);
     const root = renameEqualColumns(metadata, found) ? library.parquetSchema(metadata) : found;
     const plainSchema = library.parquetSchema({ schema: plainElements(root) });

@@ -9,9 +9,9 @@ import { loadThriftWriters } from "./parquet-library.js";
 import { describeParquet, parquetBatches } from "./parquet-records.js";
 
 export const parquetReader: FormatReader<ParquetSpec> = {
-  read: (spec, input, { session, warn }) =>
-    parquetBatches(spec, { ...input, keepsGoing: session.keepsGoing, reads: session.reads, warn }),
-  look: (spec, { file, head }) => describeParquet(spec, file, head),
+  read: (spec, input, { session, where, warn }) =>
+    parquetBatches(spec, { ...input, keepsGoing: session.keepsGoing, reads: session.reads, where, warn }),
+  look: (spec, input, { where }) => describeParquet(spec, { ...input, where }),
   bigintAdvice: tableBigintAdvice,
 };
 

@@ -4,7 +4,7 @@
  */
 
 import type { RecordBatch } from "@fanfold/dataflow";
-import type { ColumnSpec, InputRange, ParquetSpec } from "@fanfold/job";
+import type { ColumnSpec, InputRange, ParquetSpec, ScanRequest } from "@fanfold/job";
 import type { SchemaTree } from "hyparquet";
 import type { InputFile } from "../../bytes/input-file.js";
 import { inputName } from "../../bytes/standard-input.js";
@@ -16,6 +16,7 @@ import { TableRows } from "../columns/table-rows.js";
 import { corrupt } from "../file-errors.js";
 import type { FileLook } from "../format.js";
 import type { Warn } from "../reader-warning.js";
+import { groupChoice } from "./group-choice.js";
 import { bulkConversionOf, isValidByFooter } from "./parquet-bulk.js";
 import {
   checkNotEncrypted,
@@ -39,6 +40,8 @@ export interface ParquetInput {
   readonly keepsGoing: boolean;
   /** The fields that records need. Default: all. */
   readonly reads?: readonly string[] | undefined;
+  /** Row groups in which no row meets these are skipped. */
+  readonly where?: ScanRequest["where"];
   readonly warn?: Warn | undefined;
 }
 
@@ -55,7 +58,7 @@ export async function* parquetBatches(
   const { path, start, end } = file.range;
   const opened = await openParquet(file, input.head);
   const warn: Warn = (kind, reason) => input.warn?.(kind, `${inputName(path)}: ${reason}`);
-  const { table, wanted, rowGroups } = layoutOf(opened, spec, file.range, warn, input.reads);
+  const { table, wanted, rowGroups } = layoutOf(opened, spec, file.range, warn, input);
   const groups = rowGroups.filter((group) => group.start >= start && group.start < end);
   file.willRead?.(groups.flatMap((group) => group.spansOf(wanted)));
   let bytesLeft = end - start;
@@ -106,10 +109,15 @@ async function* batchesOf(
 }
 
 /** Says what a file has. @throws as `parquetBatches` does before the first row. */
-export async function describeParquet(spec: ParquetSpec, file: InputFile, head: Buffer): Promise<FileLook> {
-  const opened = await openParquet(file, head);
-  const { table, rowGroups } = layoutOf(opened, spec, file.range, () => undefined);
-  const groups = `${rowGroups.length} row group${rowGroups.length === 1 ? "" : "s"}`;
+export async function describeParquet(
+  spec: ParquetSpec,
+  input: Pick<ParquetInput, "file" | "head" | "where">,
+): Promise<FileLook> {
+  const opened = await openParquet(input.file, input.head);
+  const { table, rowGroups } = layoutOf(opened, spec, input.file.range, () => undefined, input);
+  const { length } = opened.metadata.row_groups;
+  const skipped = length - rowGroups.length;
+  const groups = `${length} row group${length === 1 ? "" : "s"}${skipped === 0 ? "" : `, ${skipped} of them skipped`}`;
   return {
     written: `${table.description}, ${opened.metadata.num_rows} rows in ${groups}`,
     columns: table.names,
@@ -123,6 +131,7 @@ interface Layout {
   readonly table: TableRows;
   /** The columns that must be read. */
   readonly wanted: ReadonlySet<string>;
+  /** Those that may have a wanted row. */
   readonly rowGroups: readonly RowGroup[];
 }
 
@@ -131,7 +140,7 @@ function layoutOf(
   spec: ParquetSpec,
   range: InputRange,
   warn: Warn,
-  reads?: readonly string[],
+  { reads, where = [] }: Pick<ParquetInput, "reads" | "where">,
 ): Layout {
   try {
     const hasRows = file.metadata.num_rows > 0n;
@@ -142,7 +151,11 @@ function layoutOf(
     );
     const wanted = new Set(table.wanted.flatMap((index) => file.columns[index]?.element.name ?? []));
     checkNotEncrypted(file, wanted, range.path);
-    return { table, wanted, rowGroups: rowGroupsOf(file) };
+    const fields = (spec.fields ?? []).map((field) => ({
+      field,
+      tree: file.columns[table.names.indexOf(field.name)],
+    }));
+    return { table, wanted, rowGroups: rowGroupsOf(file).filter(groupChoice(file, fields, where)) };
   } catch (error) {
     throw corrupt(range, error);
   }

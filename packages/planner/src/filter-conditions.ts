@@ -1,0 +1,120 @@
+/** Finds the comparisons of fields with constants that every row which passes a filter must meet. */
+import { type ColumnSpec, type Comparison, type FieldCondition, isDateType, isExactTime } from "@fanfold/job";
+import { sourceOf } from "./function-fields.js";
+import { type ResolvedFunction, timeReceiver } from "./plan-constants.js";
+import type { AnyNode, FunctionNode } from "./syntax-tree.js";
+
+export interface FilterConditions {
+  readonly where: readonly FieldCondition[];
+  /** The whole filter can neither throw nor have an effect, so it need not see the rows that a later filter drops. */
+  readonly isInert: boolean;
+}
+
+/** By operator: its meaning with the field on the left, and on the right. */
+const meanings: Readonly<Record<string, readonly [Comparison, Comparison]>> = {
+  "===": ["===", "==="],
+  "==": ["===", "==="],
+  "<": ["<", ">"],
+  "<=": ["<=", ">="],
+  ">": [">", "<"],
+  ">=": [">=", "<="],
+};
+
+/** Conditions are stored in the log. */
+const valueCharsMax = 200;
+
+/**
+ * `a && b && c` does not run `c` for a row that fails `b`. So `b` counts if `a` and `b` are inert, whatever `c` does.
+ *
+ * @param fields the input's fields that have a known type
+ */
+export function conditionsOf(filter: ResolvedFunction, fields: readonly ColumnSpec[]): FilterConditions {
+  const result = resultOf(filter.tree);
+  if (result === undefined) return { where: [], isInert: false };
+  const terms = new Terms(filter, fields);
+  const all = conjunctsOf(result);
+  const end = all.findIndex((term) => !terms.isInert(term));
+  return {
+    where: all.slice(0, end < 0 ? undefined : end).flatMap((term) => terms.conditionOf(term) ?? []),
+    isInert: end < 0,
+  };
+}
+
+/** Returns the expression that is all that a function evaluates. */
+function resultOf({ body, params, ...kind }: FunctionNode): AnyNode | undefined {
+  const isPlain = (param: AnyNode): boolean =>
+    param.type === "Identifier" ||
+    (param.type === "ObjectPattern" &&
+      param.properties.every(
+        (each) => each.type === "Property" && !each.computed && each.value.type === "Identifier",
+      ));
+  if (kind.generator || kind["async"] || !params.every(isPlain)) return undefined;
+  if (body.type !== "BlockStatement") return body;
+  const [only, ...others] = body.body;
+  return only?.type === "ReturnStatement" && others.length === 0 ? (only.argument ?? undefined) : undefined;
+}
+
+function conjunctsOf(node: AnyNode): readonly AnyNode[] {
+  return node.type === "LogicalExpression" && node.operator === "&&"
+    ? [node.left, node.right].flatMap(conjunctsOf)
+    : [node];
+}
+
+class Terms {
+  readonly #filter: ResolvedFunction;
+  readonly #fields: readonly ColumnSpec[];
+
+  constructor(filter: ResolvedFunction, fields: readonly ColumnSpec[]) {
+    this.#filter = filter;
+    this.#fields = fields;
+  }
+
+  isInert(node: AnyNode): boolean {
+    if (node.type === "UnaryExpression" && node.operator === "!") return this.isInert(node.argument);
+    if (
+      node.type === "LogicalExpression" ||
+      (node.type === "BinaryExpression" && /^(?:[=!]==?|[<>]=?)$/.test(node.operator))
+    )
+      return this.isInert(node.left) && this.isInert(node.right);
+    if (node.type === "Literal" || (node.type === "Identifier" && node.name === "undefined")) return true;
+    if (this.#fieldOf(node) !== undefined) return true;
+    const value = this.#filter.evaluate(node);
+    return value instanceof Date || ["string", "number", "bigint", "boolean"].includes(typeof value);
+  }
+
+  conditionOf(node: AnyNode): FieldCondition | undefined {
+    if (node.type !== "BinaryExpression") return undefined;
+    const sides = [node.left, node.right];
+    const at = sides.findIndex((side) => this.#fieldOf(side) !== undefined);
+    const is = meanings[node.operator]?.[at];
+    if (is === undefined) return undefined;
+    const [field, given] = [this.#fieldOf(sides[at]!)!, this.#filter.evaluate(sides[1 - at]!)];
+    const type = typeOf(field, given);
+    const value = String(given instanceof Date ? given.getTime() : given);
+    return type === undefined || Math.max(value.length, field.name.length) > valueCharsMax
+      ? undefined
+      : { field: field.name, is, type, value };
+  }
+
+  /** Returns the field that an expression reads, if its values are scalars or Dates. */
+  #fieldOf(node: AnyNode): ColumnSpec | undefined {
+    const date = timeReceiver(node);
+    const name = sourceOf(date ?? node, this.#filter.tree.params[0]);
+    const field = this.#fields.find((each) => each.name === name);
+    if (field === undefined || field.elements !== undefined || field.type === "any" || field.type === "bytes")
+      return undefined;
+    // `getTime` of a missing value throws.
+    return date === undefined || (isDateType(field.type) && !field.isOptional) ? field : undefined;
+  }
+}
+
+/** Returns undefined where JavaScript would convert one of the two in some other way than to its number. */
+function typeOf({ type }: ColumnSpec, value: unknown): FieldCondition["type"] | undefined {
+  if (isDateType(type)) return value instanceof Date || typeof value === "number" ? "time" : undefined;
+  if (type === "boolean") return typeof value === "boolean" ? type : undefined;
+  // Files order texts by UTF-8 and JavaScript by UTF-16. The two agree on every comparison with a text that stays below the surrogates.
+  if (type === "string")
+    return typeof value === "string" && !/[\ud800-\uffff]/.test(value) ? type : undefined;
+  if (!["number", "int32", "float32", "bigint"].includes(type) && !isExactTime(type)) return undefined;
+  return typeof value === "number" ? "number" : typeof value === "bigint" ? "bigint" : undefined;
+}

@@ -1,0 +1,178 @@
+/**
+ * Finds the value of an expression in a function that is written inside `plan`, without calling anything. A closure cannot be looked into,
+ * but the source of `plan` shows which of its variables are parameters of the run, or constants made of them.
+ */
+import { type BundledFunctions, nameOf } from "./function-fields.js";
+import type { PipelineSteps } from "./pipeline-steps.js";
+import type { UserFunction } from "./step-kind.js";
+import {
+  type AnyNode,
+  declarationsOf,
+  type FunctionNode,
+  forEachChild,
+  nodesOf,
+  treeOf,
+} from "./syntax-tree.js";
+
+/** Returns undefined if the value is not known. */
+export type Evaluate = (node: AnyNode) => unknown;
+
+/** A function's tree, and the values of the expressions in it. */
+export interface ResolvedFunction {
+  readonly tree: FunctionNode;
+  readonly evaluate: Evaluate;
+}
+
+export function resolved(
+  f: UserFunction,
+  { origin }: PipelineSteps,
+  top: BundledFunctions,
+): ResolvedFunction | undefined {
+  const text = Function.prototype.toString.call(f);
+  const plan = origin && treeOf(origin.plan);
+  const places = plan === undefined ? [] : placesOf(text, origin!.plan, plan);
+  // A function with the same text elsewhere would have other variables.
+  if (places.length === 1 && top.count(text) === 1) {
+    const constants = new Constants(plan!, top, { params: origin!.params });
+    return { tree: places[0]!, evaluate: (node) => constants.valueOf(node) };
+  }
+  const tree = treeOf(f);
+  if (tree === undefined) return undefined;
+  const constants = new Constants(tree, top.has(text) ? top : undefined);
+  return { tree, evaluate: (node) => constants.valueOf(node) };
+}
+
+function placesOf(text: string, plan: UserFunction, tree: FunctionNode): readonly FunctionNode[] {
+  const source = Function.prototype.toString.call(plan);
+  // A method is parsed inside braces.
+  const shift = tree.end - source.length;
+  return nodesOf(tree.body).filter(
+    (node): node is AnyNode & FunctionNode =>
+      "params" in node && source.slice(node.start - shift, node.end - shift) === text,
+  );
+}
+
+/** Constants that refer to each other in a circle would throw, but must not hang the planner. */
+const depthMax = 32;
+
+class Constants {
+  readonly #tree: FunctionNode;
+  readonly #top: BundledFunctions | undefined;
+  readonly #tools: object | undefined;
+  readonly #declarations: ReadonlyMap<AnyNode, AnyNode>;
+  readonly #parents = new Map<AnyNode, AnyNode>();
+
+  /** `tools` is the second argument, if `tree` is that of `plan`. */
+  constructor(tree: FunctionNode, top: BundledFunctions | undefined, tools?: object) {
+    this.#tree = tree;
+    this.#top = top;
+    this.#tools = tools;
+    this.#declarations = declarationsOf(tree);
+    for (const node of nodesOf(tree as AnyNode))
+      forEachChild(node, (child) => this.#parents.set(child, node));
+  }
+
+  valueOf(node: AnyNode, depth = 0): unknown {
+    if (depth > depthMax) return undefined;
+    const inner = (child: AnyNode): unknown => this.valueOf(child, depth + 1);
+    switch (node.type) {
+      case "Literal":
+        return typeof node.value === "object" ? undefined : node.value;
+      case "UnaryExpression": {
+        const value = node.operator === "-" ? inner(node.argument) : undefined;
+        return typeof value === "number" || typeof value === "bigint" ? -value : undefined;
+      }
+      case "MemberExpression":
+        return this.#member(inner(node.object), nameOf(node.property, node.computed));
+      case "Identifier":
+        return this.#variable(node, depth);
+      case "NewExpression": {
+        const [value, ...others] = node.arguments.map(inner);
+        return this.#isGlobal(node.callee, "Date") && others.length === 0 ? dateOf(value) : undefined;
+      }
+      case "CallExpression": {
+        const date = timeReceiver(node);
+        const value = date && inner(date);
+        return value instanceof Date ? value.getTime() : undefined;
+      }
+      default:
+        return undefined;
+    }
+  }
+
+  /** Only the parameters themselves are known to be unchanged by `plan`, and not what is nested in them. */
+  #member(holder: unknown, name: string | undefined): unknown {
+    if (holder === undefined || name === undefined) return undefined;
+    if (holder !== this.#tools && holder !== (this.#tools as { params?: unknown })?.params) return undefined;
+    return Object.getOwnPropertyDescriptor(holder, name)?.value;
+  }
+
+  #isGlobal(node: AnyNode, name: string): boolean {
+    return node.type === "Identifier" && node.name === name && !this.#declarations.has(node);
+  }
+
+  #variable(node: AnyNode & { readonly name: string }, depth: number): unknown {
+    const declared = this.#declarations.get(node);
+    if (declared === undefined) {
+      const literal = this.#top?.valueNamed(node.name) as AnyNode | undefined;
+      return literal && this.valueOf(literal, depth + 1);
+    }
+    const value = this.#bound(declared, depth + 1);
+    const uses = [...this.#declarations].flatMap(([use, own]) =>
+      own === declared && use !== declared ? use : [],
+    );
+    // `var` may declare a name again, outside of the block in which its uses are known.
+    const isVar = (each: AnyNode): boolean => each.type === "VariableDeclaration" && each.kind === "var";
+    if (nodesOf(this.#tree.body).some(isVar)) return undefined;
+    return uses.every((use) => this.#isOnlyRead(use, value)) ? value : undefined;
+  }
+
+  /** Returns the value that a pattern, or a part of one, gets. */
+  #bound(pattern: AnyNode, depth: number): unknown {
+    if (pattern === this.#tree.params[1]) return this.#tools;
+    const parent = this.#parents.get(pattern);
+    if (parent?.type === "VariableDeclarator")
+      return parent.init ? this.valueOf(parent.init, depth) : undefined;
+    if (parent?.type !== "Property") return undefined;
+    return this.#member(this.#bound(this.#parents.get(parent)!, depth), nameOf(parent.key, parent.computed));
+  }
+
+  /** Whether an expression with this value is neither assigned nor, if it is a Date or holds one, given a chance to change. */
+  #isOnlyRead(use: AnyNode, value: unknown): boolean {
+    const parent = this.#parents.get(use)!;
+    if (parent.type === "MemberExpression" && parent.object === use) {
+      const name = nameOf(parent.property, parent.computed);
+      return value instanceof Date
+        ? /^(get|to)[A-Z]/.test(name ?? "")
+        : this.#isOnlyRead(parent, this.#member(value, name));
+    }
+    if (value instanceof Date) return parent.type === "BinaryExpression" || this.#isCopied(use, parent);
+    if (parent.type === "Property") return this.#parents.get(parent)!.type !== "ObjectPattern";
+    if ("left" in parent && parent.left === use)
+      return parent.type === "BinaryExpression" || parent.type === "LogicalExpression";
+    if (parent.type === "UnaryExpression") return parent.operator !== "delete";
+    return !["UpdateExpression", "ArrayPattern", "RestElement"].includes(parent.type);
+  }
+
+  #isCopied(use: AnyNode, parent: AnyNode): boolean {
+    return parent.type === "NewExpression" && parent.callee !== use && this.#isGlobal(parent.callee, "Date");
+  }
+}
+
+/** Returns `date` of the expression `date.getTime()`. */
+export function timeReceiver(node: AnyNode): AnyNode | undefined {
+  if (node.type !== "CallExpression" || node.arguments.length > 0 || node.callee.type !== "MemberExpression")
+    return undefined;
+  return nameOf(node.callee.property, node.callee.computed) === "getTime" ? node.callee.object : undefined;
+}
+
+/** Other texts mean a time in the local zone, which may differ between the client and the workers. */
+const absoluteTime = /^\d{4}-\d\d-\d\d(?:T[\d:.]+(?:Z|[+-]\d\d:\d\d))?$/;
+
+function dateOf(value: unknown): Date | undefined {
+  const isKnown =
+    typeof value === "number" ||
+    value instanceof Date ||
+    (typeof value === "string" && absoluteTime.test(value));
+  return isKnown ? new Date(value) : undefined;
+}

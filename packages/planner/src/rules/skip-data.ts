@@ -1,0 +1,48 @@
+import { type ColumnSpec, type FieldCondition, type InputSpec, isSwitchedOff } from "@fanfold/job";
+import { conditionsOf } from "../filter-conditions.js";
+import { resolved } from "../plan-constants.js";
+import type { StepGraph } from "../step-graph.js";
+import type { Rule } from "./rule.js";
+
+/** Each stage lists its conditions in the log. */
+const conditionsMax = 32;
+
+/** An input that only filters read is told their conditions, so that it can skip data. The filters still run. */
+export const skipData: Rule = {
+  name: "skip-data",
+  apply(graph) {
+    const where = new Map<number, readonly FieldCondition[]>();
+    const inputs = graph.needed.flatMap((id) => {
+      const step = graph.steps[id]!;
+      return step.type === "input" ? { ...step, id } : [];
+    });
+    for (const { id, source } of isSwitchedOff("FANFOLD_ANALYSIS") ? [] : inputs) {
+      if (inputs.some((other) => other.source === source && other.withPath)) continue;
+      const conditions = conditionsAfter(id, graph, graph.pipeline.sources[source]!.reader);
+      if (conditions.length > 0) where.set(id, conditions.slice(0, conditionsMax));
+    }
+    return { where };
+  },
+};
+
+function conditionsAfter(input: number, graph: StepGraph, reader: InputSpec): readonly FieldCondition[] {
+  if (reader.kind === "source" || reader.kind === "splitFields") return [];
+  const folders = reader.folders?.names ?? [];
+  if (reader.kind !== "parquet" && folders.length === 0) return [];
+  const declared: readonly ColumnSpec[] = ("fields" in reader && reader.fields) || [];
+  const fields = [
+    ...declared,
+    ...folders.map((name) => ({ name, type: "string" as const, isOptional: true })),
+  ];
+  const all: FieldCondition[] = [];
+  for (let id = graph.onlyReaderOf(input); id !== undefined; id = graph.onlyReaderOf(id)) {
+    const step = graph.steps[id]!;
+    const filter = step.type === "filter" ? resolved(step.run, graph.pipeline, graph.top) : undefined;
+    if (filter === undefined) break;
+    const { where, isInert } = conditionsOf(filter, fields);
+    all.push(...where);
+    if (!isInert) break;
+  }
+  // Only Parquet files have statistics.
+  return all.filter(({ field }) => reader.kind === "parquet" || folders.includes(field));
+}

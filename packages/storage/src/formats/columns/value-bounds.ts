@@ -1,0 +1,82 @@
+/** Decides from the least and the greatest value of some rows whether one of them may meet a condition. */
+import { type ColumnSpec, type FieldCondition, isDateType, isExactTime, unitsPerMs } from "@fanfold/job";
+
+type Comparable = string | number | bigint | boolean;
+
+/** No value of a field is outside of these, apart from missing ones and `NaN`. A Date counts as its milliseconds. */
+export type Bounds = readonly [min: Comparable, max: Comparable];
+
+/** `none`: all values are missing. Undefined: nothing is known. */
+export type FieldBounds = Bounds | "none" | undefined;
+
+/** The bounds of a column as a file or a table has them. Days and times are milliseconds, cut in either direction. */
+export interface StoredBounds {
+  readonly kind: "text" | "number" | "boolean" | "day" | "time";
+  readonly min: unknown;
+  readonly max: unknown;
+}
+
+export function mayMatch(
+  where: readonly FieldCondition[],
+  boundsOf: (field: string) => FieldBounds,
+): boolean {
+  return where.every((condition) => {
+    const bounds = boundsOf(condition.field);
+    if (bounds === undefined || bounds === "none") return bounds === undefined;
+    const [[min, max], value] = [bounds, constantOf(condition)];
+    if (condition.is === "===") return min <= value && value <= max;
+    return { "<": min < value, "<=": min <= value, ">": max > value, ">=": max >= value }[condition.is];
+  });
+}
+
+function constantOf({ type, value }: FieldCondition): Comparable {
+  if (type === "string") return value;
+  return type === "boolean" ? value === "true" : type === "bigint" ? BigInt(value) : Number(value);
+}
+
+/** Returns the bounds of rows that all have this value. */
+export function boundsOfValue(value: unknown): FieldBounds {
+  if (value === undefined || value === null) return "none";
+  const own = value instanceof Date ? value.getTime() : value;
+  return typeof own === "object" ? undefined : [own as Comparable, own as Comparable];
+}
+
+/** Returns the bounds of the values that a field reads from a column; undefined if reading them could change their order, or fail. */
+export function declaredBounds({ type }: ColumnSpec, { kind, min, max }: StoredBounds): Bounds | undefined {
+  if (typeof min === "string" && typeof max === "string")
+    // A bound that was cut in the middle of a character is no longer one.
+    return kind === "text" && type === "string" && !(min + max).includes("\ufffd") ? [min, max] : undefined;
+  if (typeof min === "boolean" && typeof max === "boolean")
+    return type === "boolean" ? [min, max] : undefined;
+  if (!isNumeric(min) || !isNumeric(max) || !(min <= max)) return undefined;
+  if (kind === "number") return numberBounds(type, min, max);
+  return kind === "day" || kind === "time" ? timeBounds(type, kind, [Number(min), Number(max)]) : undefined;
+}
+
+function isNumeric(value: unknown): value is number | bigint {
+  return typeof value === "number" || typeof value === "bigint";
+}
+
+function numberBounds(type: string, min: number | bigint, max: number | bigint): Bounds | undefined {
+  if (type === "float32") return [Math.fround(Number(min)), Math.fround(Number(max))];
+  if (type === "int32") return min >= -(2 ** 31) && max < 2 ** 31 ? [min, max] : undefined;
+  const isHeld = (value: number | bigint): boolean =>
+    typeof value === "number" || Number.isSafeInteger(Number(value));
+  return type === "bigint" || (type === "number" && isHeld(min) && isHeld(max)) ? [min, max] : undefined;
+}
+
+/** Outside of the years 0 to 9999, the order of days as text is another. */
+const textDaysMs = { min: -62_167_219_200_000, max: 253_402_214_400_000 } as const;
+
+function timeBounds(
+  type: string,
+  kind: "day" | "time",
+  [first, max]: readonly [number, number],
+): Bounds | undefined {
+  if (!Number.isSafeInteger(first) || !Number.isSafeInteger(max)) return undefined;
+  const min = kind === "time" && first <= 0 ? first - 1 : first;
+  if (isDateType(type)) return [min, max];
+  if (isExactTime(type)) return [BigInt(min) * unitsPerMs(type), BigInt(max + 1) * unitsPerMs(type) - 1n];
+  if (type !== "string" || kind !== "day" || min < textDaysMs.min || max > textDaysMs.max) return undefined;
+  return [new Date(min).toISOString().slice(0, 10), new Date(max).toISOString().slice(0, 10)];
+}

@@ -1,0 +1,39 @@
+/** Lists the files of an input, without the partition folders that its `only` option or a job's conditions rule out. */
+import { dirname } from "node:path";
+import type { ReaderSpec, ScanRequest } from "@fanfold/job";
+import { folderMayMatch, folderNulls } from "../formats/folders/folder-columns.js";
+import { folderChoice } from "../formats/folders/folder-names.js";
+import { type ListOptions, listInputFiles, type PlannedFile } from "./input-files.js";
+
+export async function chosenFiles(
+  {
+    inputs,
+    reader,
+    where = [],
+  }: { readonly inputs: readonly string[]; readonly reader: ReaderSpec } & Pick<ScanRequest, "where">,
+  options: ListOptions,
+): Promise<PlannedFile[]> {
+  const { folders } = reader;
+  const isInOnly = folders?.only && folderChoice(folders, (name) => folderNulls(reader, name));
+  const list = (isChosen: ListOptions["isChosen"]): Promise<PlannedFile[]> =>
+    listInputFiles(inputs, { ...options, isChosen });
+  if (folders !== undefined && where.length > 0) {
+    const mayMatch = folderMayMatch(reader, where);
+    const isWanted = (path: string): boolean => {
+      // The name of a file may look like that of a folder, but gives no value.
+      const isLikeFile = /=.*\.[A-Za-z]\w*$/.test(path.slice(dirname(path).length));
+      return mayMatch(isLikeFile ? dirname(path) : path);
+    };
+    const matching = await list((path) => isInOnly?.(path) !== false && isWanted(path));
+    if (matching.some(({ bytes }) => bytes > 0)) return matching;
+    // Without a task, the outputs would not get their empty files. So one file is read, and the filter drops its rows.
+    const first = (await list(isInOnly)).find(({ bytes }) => bytes > 0);
+    if (first !== undefined) return [first];
+  }
+  const files = await list(isInOnly);
+  if (isInOnly !== undefined && files.length === 0)
+    options.warn?.(
+      `inFolders: the "only" option selects no files by ${Object.keys(folders?.only ?? {}).join(" and ")}`,
+    );
+  return files;
+}

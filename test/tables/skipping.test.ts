@@ -1,0 +1,208 @@
+/** Filters skip data that pyarrow has written, and give the same rows as without skipping. */
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { type AnyPipeline, definePipeline, inFolders, parquet } from "fanfold";
+import * as fc from "fast-check";
+import { beforeAll, describe, expect, it } from "vitest";
+import { compile } from "../../packages/dataflow/dist/index.js";
+import { conditionsText } from "../../packages/job/dist/index.js";
+import { knownRules, planOf } from "../../packages/planner/dist/index.js";
+import { temporaryFolder } from "../../packages/storage/test/files.js";
+import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
+import { sweep } from "../sweeps.js";
+import { runOnFiles } from "./run-on-files.js";
+
+/** In memory, because each run syncs its files. */
+const dir = temporaryFolder(existsSync("/dev/shm") ? "/dev/shm" : undefined);
+const fields = {
+  text: "string?",
+  n: "int32?",
+  x: "number?",
+  f: "float32?",
+  id: "bigint?",
+  day: "date",
+  at: "timestamp?",
+  us: "timestamp_us?",
+  paid: "boolean?",
+} as const;
+
+/** `body` is the source of a plan, which the planner reads. */
+function pipelineOf(
+  body: string,
+  input: unknown = parquet({ fields }),
+): { pipeline: AnyPipeline; bundle: string } {
+  const bundle = `const limit = 7; const plan = ({ rows }, { params }) => { ${body} };`;
+  const plan = new Function(`${bundle} return plan;`)();
+  return { pipeline: definePipeline({ name: "p", inputs: { rows: input as never }, plan }), bundle };
+}
+
+function conditionsIn(body: string): string {
+  const { pipeline, bundle } = pipelineOf(body);
+  const params = { n: 3, day: "2026-03-01", local: "2026-03-01T10:00", nested: { n: 1 } };
+  return conditionsText(
+    planOf(compile(pipeline, params).pipeline!, { bundle }).stages[0]!.steps!.where ?? [],
+  );
+}
+
+describe("the conditions of a filter", () => {
+  it.each([
+    ["", "(r) => r.n > 1 && 5 >= r.x && r.text === 'a'", 'n > 1 and x <= 5 and text === "a"'],
+    ["", "({ n: count }) => { return count < -2; }", "n < -2"],
+    ["", "(r) => r.n === params.n && r.id < 10n && r.x < limit", "n === 3 and id < 10 and x < 7"],
+    ["const { n } = params;", "(r) => r.n === n", "n === 3"],
+    [
+      "const d = new Date(params.day);",
+      "(r) => r.day.getTime() === d.getTime()",
+      "day === 2026-03-01T00:00:00.000Z",
+    ],
+    ["", "(r) => (r.x < 1 || r.x !== 2) && r.n > 1 && console.log(r) && r.n < 5", "n > 1"],
+    ["", "(r) => r.n > 1).filter((r) => r.n < 5", "n > 1 and n < 5"],
+  ])("are found in %s %s", (before, filter, expected) => {
+    expect(conditionsIn(`${before} return { out: rows.filter(${filter}) };`)).toBe(expected);
+  });
+
+  it.each([
+    ["", "(r) => r.n > 1 || r.x > 1"],
+    ["", "(r) => r.n !== 1"],
+    ["", "(r) => r.n == '1'"],
+    ["", "(r) => r.text < '\\uffff'"],
+    ["", "(r) => r.text.length > 1 && r.n > 1"],
+    ["", "(r) => r.at.getTime() > 1"],
+    ["", "({ n = 5 }) => n > 1"],
+    ["", "(r) => r.day > new Date(params.local)"],
+    ["", "(r) => r.n > params.nested.n"],
+    ["", "(r, params) => r.n > params.n"],
+    ["", "(r, side, context) => { context.count('seen'); return r.n > 1; }"],
+    ["let seen = 0;", "(r) => ++seen > 0).filter((r) => r.n > 1"],
+    ["let n = 1; n += 1;", "(r) => r.n > n"],
+    ["let n = 1; [n] = [2];", "(r) => r.n > n"],
+    ["const limit = Math.abs(2);", "(r) => r.n > limit"],
+    ["const d = new Date(params.day); d.setUTCDate(5);", "(r) => r.day > d"],
+    ["const { n } = params; Object.assign(params, { n: 9 });", "(r) => r.n > n"],
+    ["const n = 1; { const n = 2; rows.filter((r) => r.n > n); }", "(r) => r.n > n"],
+  ])("are not taken from %s %s", (before, filter) => {
+    expect(conditionsIn(`${before} return { out: rows.filter(${filter}) };`)).toBe("");
+  });
+
+  it("are not used if another step reads the input", () => {
+    expect(conditionsIn("return { out: rows.filter((r) => r.n > 1), all: rows };")).toBe("");
+    expect(conditionsIn("return { out: rows.filter((r) => r.n > 1), all: rows.withPath() };")).toBe("");
+  });
+});
+
+const write = pythonAnswers<string, null>(String.raw`
+import datetime, random, pyarrow as pa, pyarrow.parquet as pq
+def answer(dir):
+    random.seed(1)
+    def runs(values, type, nulls=True):
+        pool = values + [None] * nulls
+        return pa.array([random.choice([own, own, own, random.choice(pool)]) for own in random.choices(pool, k=40) for _ in range(3)], type)
+    floats = [float("nan"), float("-inf"), -0.0, 0.0, 0.1, 1.5, 3.0]
+    micros = [-1001, -1, 0, 999, 1000, 1001, 86400000000]
+    table = pa.table({
+        "text": runs(["a", "ab", "b", "\u00e9", "\ufeffa", "\uff5e", "\U0001f600", "b" * 5000], pa.string()),
+        "n": runs([-2, 0, 1, 3], pa.int32()), "x": runs(floats, pa.float64()), "f": runs(floats, pa.float32()),
+        "id": runs([-1, 3, 2**53, 2**53 + 1], pa.int64()), "day": runs([-1, 0, 1], pa.date32(), False),
+        "at": runs(micros, pa.timestamp("us", "UTC")), "us": runs(micros, pa.timestamp("us", "UTC")), "paid": runs([True, False], pa.bool_())})
+    pq.write_table(table, dir + "/mixed.parquet", row_group_size=3)
+    pq.write_to_dataset(table, dir + "/mixed", partition_cols=["day", "n"], row_group_size=6, use_threads=False)
+    days = [datetime.date(2026, 1, 1) + datetime.timedelta(day) for day in range(365) for _ in range(2000)]
+    year = pa.table({"day": days, "note": [random.randbytes(12).hex() for _ in days]})
+    pq.write_table(year, dir + "/year.parquet", row_group_size=2000)
+    pq.write_to_dataset(year, dir + "/year", partition_cols=["day"], use_threads=False)
+    pq.write_table(pa.table({"day": pa.array([0, None, 5, 5], pa.date32())}), dir + "/null.parquet", row_group_size=2)
+`);
+
+const numbers = ["-2", "-0", "0", "0.1", "1", "1.5", "3", "3n", "9007199254740992", "9007199254740993n"];
+const times = ["new Date(-2)", "new Date(-1)", "new Date(0)", "1", "new Date(1)", "new Date('1970-01-02')"];
+const constants: Record<string, readonly string[]> = {
+  text: ["''", "'a'", "'aa'", "'b'", "'bc'", "'é'", "'\\uff5e'", "'😀'"],
+  ...{
+    n: numbers,
+    x: numbers,
+    f: numbers,
+    id: numbers,
+    day: times,
+    "day.getTime()": ["0", "86400000"],
+    at: times,
+  },
+  us: ["-1001n", "-1n", "0n", "999n", "1001n", "1000"],
+  paid: ["true", "false"],
+};
+const comparison = fc
+  .constantFrom(...Object.keys(constants))
+  .chain((field) =>
+    fc
+      .tuple(
+        fc.constantFrom("===", "==", "<", "<=", ">", ">=", "!=="),
+        fc.constantFrom(...constants[field]!),
+        fc.boolean(),
+      )
+      .map(([is, value, isFlipped]) =>
+        isFlipped ? `${value} ${is} r.${field}` : `r.${field} ${is} ${value}`,
+      ),
+  );
+const filter = fc
+  .tuple(
+    fc.array(comparison, { minLength: 1, maxLength: 2 }),
+    fc.constantFrom(" && ", " && ", " && ", " || "),
+  )
+  .map(([parts, and]) => `.filter((r) => ${parts.join(and)})`);
+
+const withoutSkipping = knownRules.filter(({ name }) => name !== "skip-data");
+const bytesRead = (): number => Number(/rchar: (\d+)/.exec(readFileSync("/proc/self/io", "utf8"))![1]);
+
+describe.skipIf(!hasPython(["pyarrow"], "skipping data"))("a filtered input", () => {
+  beforeAll(() => write(dir));
+
+  it.each([
+    ["mixed.parquet", parquet({ fields })],
+    ["mixed", inFolders(["day", "n"], parquet({ fields }))],
+  ])("gives the same rows of %s with skipping and without", async (name, input) => {
+    let skipping = 0;
+    const numRuns = sweep({ sample: 15, full: 1500 });
+    await fc.assert(
+      fc.asyncProperty(fc.array(filter, { minLength: 1, maxLength: 2 }), async (filters) => {
+        const { pipeline } = pipelineOf(`return { out: rows${filters.join("")} };`, input);
+        const on = await runOnFiles(pipeline, [join(dir, name)], dir);
+        const off = await runOnFiles(pipeline, [join(dir, name)], dir, { rules: withoutSkipping });
+        expect(on.outputs).toEqual(off.outputs);
+        const [read, all] = [on, off].map(({ outcomes }) =>
+          outcomes.reduce((sum, { metrics }) => sum + metrics.recordsIn!, 0),
+        );
+        if (read! < all!) skipping += 1;
+      }),
+      { numRuns },
+    );
+    expect(skipping).toBeGreaterThan(numRuns / 3);
+  });
+
+  const daily = parquet({ fields: { day: "string", note: "string" } });
+  it.skipIf(process.platform !== "linux").each([
+    ["year.parquet", daily],
+    ["year", inFolders(["day"], daily)],
+  ])("reads under 2 percent of %s for one day", async (name, input) => {
+    const { pipeline } = pipelineOf("return { out: rows.filter((r) => r.day === '2026-03-01') };", input);
+    const path = join(dir, name);
+    const files =
+      name === "year"
+        ? readdirSync(path, { recursive: true, encoding: "utf8" }).map((each) => join(path, each))
+        : [path];
+    const all = files.reduce((sum, file) => sum + (file.endsWith(".parquet") ? statSync(file).size : 0), 0);
+    // The first run also reads Fanfold's own code.
+    await runOnFiles(pipeline, [path], dir);
+    const before = bytesRead();
+    expect((await runOnFiles(pipeline, [path], dir)).outputs["out"]).toHaveLength(2000);
+    expect((bytesRead() - before) / all).toBeLessThan(0.02);
+  });
+
+  it("still reports a null in a required field of a row group that cannot match", async () => {
+    const { pipeline } = pipelineOf(
+      "return { out: rows.filter((r) => r.day > 1) };",
+      parquet({ fields: { day: "date" } }),
+    );
+    await expect(runOnFiles(pipeline, [join(dir, "null.parquet")], dir)).rejects.toThrow(
+      /row 2 of .* is null/,
+    );
+  });
+});
