@@ -20,6 +20,7 @@ const packages: Readonly<Record<string, readonly [name: string, exports: string,
   "parquet-header-writer": ["hyparquet-writer/src/datapage.js", "writePageHeader"],
   "parquet-index-writer": ["hyparquet-writer/src/indexes.js", "writeIndexes"],
   "parquet-footer-writer": ["hyparquet-writer/src/metadata.js", "writeMetadata"],
+  "parquet-writer": ["hyparquet-writer/src/parquet-writer.js", "ParquetWriter"],
   "parquet-bounds": ["hyparquet-writer/src/unconvert.js", "unconvertMinMax"],
   arrow: [
     "@uwdata/flechette",

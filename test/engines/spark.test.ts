@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { s3Problem } from "../../packages/storage/test/s3-server.js";
 import { parentOf, processesWith } from "../cluster/fanfold-process.js";
+import { expectDeltaUpdate } from "../tables/delta-runs.js";
 import { shares } from "./engine-jobs.js";
 import {
   type EngineCommand,
@@ -79,6 +80,8 @@ describe.skipIf(!hasSpark)("a job on Spark", { timeout: 600_000 }, () => {
   it("sorts in total order", () => expectTotalOrder(spark()));
 
   it("runs a pipeline", () => expectSamePipeline(spark()));
+
+  it("updates a Delta table from another", () => expectDeltaUpdate(spark()));
 
   it("runs loops, one of which ends early", () => expectSameLoops(spark()));
 

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { InputRange, ReaderSpec } from "@fanfold/job";
 import { readerFacts } from "@fanfold/job";
-import { beginningOf, planSplits, resolveLocation, wholeRecordsIn } from "@fanfold/storage";
+import { beginningOf, planSplits, resolveLocation, tableOf, wholeRecordsIn } from "@fanfold/storage";
 
 export interface InputSample {
   readonly paths: readonly string[];
@@ -31,6 +31,11 @@ const recordBytesMax: number = 256 * 1024 * 1024;
 export async function sampleInputs(request: SampleRequest, dir: string): Promise<InputSample> {
   const { reader, bytesMax } = request;
   const inputs = request.inputs.map((input) => resolveLocation(input));
+  if (reader.table !== undefined) {
+    // Its files mean nothing without its log.
+    const { bytes = 0 } = await tableOf({ inputs, reader }).statistics();
+    return { paths: inputs, bytes };
+  }
   const splits = await planSplits({ inputs, reader, splitBytes: undefined });
   const beginnings = splits.flatMap(({ ranges }) => ranges).filter(({ start }) => start === 0);
   const files = beginnings.slice(0, filesMax);

@@ -97,6 +97,7 @@ export type { TextOptions } from "./formats/decoding.js";
 export { defineFormat, type FormatDefinition } from "./formats/define-format.js";
 export { defineSource, type SourceContext, type SourceDefinition } from "./formats/define-source.js";
 export { type SplitFieldsOptions, splitFields, tsv } from "./formats/delimited.js";
+export { type DeltaOptions, delta } from "./formats/delta.js";
 export {
   type DecimalType,
   decimalOf,
@@ -208,6 +209,7 @@ export {
   isUpdate,
   type OutputMode,
   type OutputOptions,
+  type OutputTable,
   outputModes,
   outputOptionsOf,
 } from "./output-options.js";

@@ -18,6 +18,8 @@ export interface InputRange {
   readonly edgesCrc?: number;
   /** The version of an object in a store when the job was planned, such as its ETag. */
   readonly version?: string;
+  /** Set for a file that a table's log names: what else determines its rows, such as deleted ones. Only that kind of table reads it. */
+  readonly details?: string;
 }
 
 /** One map task's input: usually one range, several when many small files were put together. */
@@ -26,7 +28,7 @@ export interface Split {
   readonly ranges: readonly InputRange[];
   /** Further ranges, and the sum of their sizes. Only coordinators see this: a worker expands it before it runs the task. */
   readonly compressed?: { readonly ranges: Uint8Array; readonly inputBytes: number };
-  /** The encoded split value of a custom source. */
+  /** The encoded split value of a custom source, or the schema of a table with a log. */
   readonly data?: Uint8Array;
   /** The index of its source, if the pipeline has several. The splits of one source are consecutive. */
   readonly source?: number;

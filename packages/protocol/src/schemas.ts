@@ -15,6 +15,7 @@ import {
   type JobWarning,
   jobOptions,
   type OutputOptions,
+  type OutputTable,
   outputModes,
   type PartitionPiece,
   type Plan,
@@ -150,6 +151,7 @@ const inputRange: SchemaOf<Split["ranges"][number]> = record<Split["ranges"][num
   inode: optional(amount),
   edgesCrc: optional(whole),
   version: optional(path),
+  details: optional(v.string() as SchemaOf<string>),
 });
 
 export const split: SchemaOf<Split> = record<Split>({
@@ -268,6 +270,9 @@ export const outputOptions: {
 } = {
   force: flag,
   mode: optional(oneOf(outputModes)),
+  tables: optional(
+    list(record<OutputTable>({ name: optional(name), writer: reader as SchemaOf<never> }), readsMax),
+  ),
 };
 
 export const jobSource: SchemaOf<JobSource> = record<JobSource>({

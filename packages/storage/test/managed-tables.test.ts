@@ -35,7 +35,7 @@ describe.runIf(hasPython(["deltalake", "pyarrow"], "Delta Lake"))("a Delta table
 
     const current = await run(`DeltaTable(path).delete("n = 1"); result = glob.glob(path + "/shop=c*/*")`);
     for (const input of [path, `${path}/*/*.parquet`, `${path}/shop=a*`])
-      await expect(read(input)).rejects.toMatchObject(refusal(/not part of its current version.*delta_scan/));
+      await expect(read(input)).rejects.toMatchObject(refusal(/not part of its current version.*delta\(\)/));
     expect(await read(`${path}/shop=c*`)).toEqual(warned(2));
     expect(
       (await withWarnings(() => planSplits({ inputs: current, reader, splitBytes: undefined }))).warnings,

@@ -67,7 +67,8 @@ function mismatch(path: string, advice: string): FanfoldError {
 /** Returns a path that exists here, and that a worker would have if it saw the input. Listing a whole input may take minutes. */
 function sampleOf({ inputs, reader }: JobSource): string | undefined {
   const [first] = inputs;
-  if (reader.kind === "source" || first === undefined || inputs.some(isInStore)) return undefined;
+  if (reader.kind === "source" || reader.table !== undefined || first === undefined || inputs.some(isInStore))
+    return undefined;
   const root = existsSync(first) ? first : /^(.*?)\/[^/]*[*?[{(]/.exec(first)?.[1];
   if (root === undefined || !existsSync(root)) return undefined;
   try {

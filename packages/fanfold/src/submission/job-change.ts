@@ -66,6 +66,11 @@ export async function changeOf(
       "USAGE",
       `${spec.name} reads its input differently than before, so no results can be reused: run it again with fanfold submit.`,
     );
+  if (plainText(spec.options.tables ?? []) !== plainText(next.spec.options.tables ?? []))
+    throw new FanfoldError(
+      "USAGE",
+      `${spec.name} writes other tables or columns than before: run it again with fanfold submit.`,
+    );
   checkSkipped(spec, next.spec);
   const same = await stagesThatStay(failed, next);
   const isSame = plan.stages.length === spec.plan.stages.length && same.size === plan.stages.length;

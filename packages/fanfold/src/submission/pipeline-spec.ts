@@ -52,7 +52,8 @@ export async function pipelinePart(
 function withConditions(source: JobSource, index: number, plan: Plan): JobSource {
   const { reader } = source;
   const where = scanOfInput(plan, index).where?.filter(
-    ({ field }) => reader.kind !== "source" && reader.folders?.names.includes(field),
+    ({ field }) =>
+      reader.kind !== "source" && (reader.table !== undefined || reader.folders?.names.includes(field)),
   );
   return where?.length ? { ...source, where } : source;
 }

@@ -34,6 +34,7 @@ import { warnOnce } from "../call-options.js";
 import type { Bundle, BundleOptions } from "./bundle-job.js";
 import { fileList, type GivenInputs, refuseFiles } from "./given-inputs.js";
 import { withMappedStacks } from "./mapped-stacks.js";
+import { outputTablesOf } from "./output-tables.js";
 import { pipelinePart } from "./pipeline-spec.js";
 
 export interface SubmitOptions extends BundleOptions, JobOptions {
@@ -119,6 +120,7 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
       ...cachePart(code.pipeline, options, place),
       force: options.force ?? false,
       ...modePart(options),
+      ...outputTablesOf(code, options.folders),
       collectRecords: place.collectRecords,
       ...(code.job !== undefined && keepsNumbers(code.job) ? { keepsNumbers: true } : {}),
     },

@@ -130,11 +130,12 @@ export function fileReaderOf(input: InputSpec): ReaderSpec {
 /** Returns a format's name for display. */
 export function formatName(format: InputSpec | WriterSpec): string {
   if (format.kind === "own" || format.kind === "source") return format.name;
-  if (format.folders === undefined) return format.kind;
+  const kind = format.table?.kind ?? format.kind;
+  if (format.folders === undefined) return kind;
   const { names, only = {} } = format.folders;
   const chosen = Object.entries(only).map(([name, values]) => `${name} ${values.join(" or ")}`);
   const which = chosen.length === 0 ? "" : `, only ${chosen.join(" and ")}`;
-  return `${format.kind} partitioned by ${names.join(", ")}${which}`;
+  return `${kind} partitioned by ${names.join(", ")}${which}`;
 }
 
 /** The spec of an input: a file format or a source. */
@@ -165,6 +166,13 @@ export type WriterSpec = InFolders &
 /** Set by `inFolders` for a partitioned table. */
 interface InFolders {
   readonly folders?: FolderSpec;
+  /** Set if the files belong to a table whose log says which of them count. */
+  readonly table?: TableKind;
+}
+
+export interface TableKind {
+  readonly kind: "delta";
+  readonly version?: number;
 }
 
 export function formatInvalid(message: string): FanfoldError {

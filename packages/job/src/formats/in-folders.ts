@@ -45,7 +45,11 @@ export function inFolders<const N extends string, F extends Reader<unknown> & Wr
 ): F {
   const { only, nulls } = given;
   const { reader, writer, warnings: others = [] } = format;
-  checkNames(names);
+  checkFolderNames("inFolders", names);
+  if (reader?.table !== undefined)
+    throw formatInvalid(
+      `inFolders: ${reader.table.kind}() finds its partitions itself; to write them, use its option partitionBy`,
+    );
   const kinds = Object.entries(readerFacts).flatMap(([kind, { hasColumns }]) => (hasColumns ? kind : []));
   if (![reader, writer].every((spec) => kinds.includes(spec?.kind))) {
     throw formatInvalid(
@@ -91,13 +95,13 @@ function chosenValues(column: string, values: unknown): readonly FolderValue[] {
   });
 }
 
-function checkNames(names: readonly string[]): void {
+export function checkFolderNames(owner: string, names: readonly string[]): void {
   const isRight = (name: unknown): boolean => typeof name === "string" && /^[^._/\0][^/\0]*$/.test(name);
   if (!Array.isArray(names) || names.length < 1 || names.length > namesMax || !names.every(isRight)) {
     throw formatInvalid(
-      `inFolders: specify 1 to ${namesMax} columns, whose names must not begin with "." or "_"`,
+      `${owner}: specify 1 to ${namesMax} columns, whose names must not begin with "." or "_"`,
     );
   }
   if (new Set(names).size < names.length)
-    throw formatInvalid("inFolders: each column can be listed only once");
+    throw formatInvalid(`${owner}: each column can be listed only once`);
 }

@@ -44,6 +44,7 @@ export interface PlannedFile {
   readonly edgesCrc?: number;
   /** Of an object. */
   readonly version?: string;
+  readonly details?: string;
   /** How it is compressed, and hence not to be split. */
   readonly packing: Packing | undefined;
 }

@@ -1,10 +1,10 @@
 /** Notices Parquet files that belong to a Delta Lake, Iceberg or Hudi table. Only its metadata says which of them count. */
-import { readdir, stat } from "node:fs/promises";
 import { sep } from "node:path";
-import { FanfoldError, type InputRange } from "@fanfold/job";
+import { FanfoldError } from "@fanfold/job";
 import { inTurns, type Steps } from "../steps.js";
 import { inParallel } from "../stores/in-parallel.js";
 import { isInStore } from "../stores/object-place.js";
+import { filesIn } from "../stores/whole-files.js";
 import type { PlannedFile } from "./input-files.js";
 import { type FoundTable, type TableFormat, tableFormats } from "./table-logs.js";
 
@@ -31,7 +31,9 @@ export async function checkManagedTables(
   const places = folders.flatMap((folder) => tableFormats.map((format) => ({ folder, format })));
   await inParallel(places, looksAtATime, async ({ folder, format }) => {
     // The job may lack the right to list a folder above its input.
-    const metadata = await filesIn(`${folder}/${format.metadataFolder}`).catch(() => undefined);
+    const metadata = await filesIn(`${folder}/${format.metadataFolder}`, metadataFilesMax).catch(
+      () => undefined,
+    );
     if (metadata === undefined || ![...metadata.keys()].some((name) => format.sign.test(name))) return;
     const own = paths.flatMap((path) => (path.startsWith(`${folder}/`) ? path.slice(folder.length + 1) : []));
     await checkTable(folder, format, { metadata, files: own }, warn);
@@ -40,7 +42,7 @@ export async function checkManagedTables(
 
 async function checkTable(
   folder: string,
-  { name, metadataFolder, reader, mismatch }: TableFormat,
+  { name, metadataFolder, advice: own, mismatch }: TableFormat,
   { metadata, files }: FoundTable,
   warn: (message: string) => void,
 ): Promise<void> {
@@ -54,7 +56,7 @@ async function checkTable(
   }
   if (data.length < files.length) reason ??= `the files in ${metadataFolder}/ are not part of its data`;
   const table = `${folder} is ${name === "Iceberg" ? "an" : "a"} ${name} table, and parquet() reads its files without regard to ${metadataFolder}/`;
-  const advice = `export the table with ${reader}, or pass its current files as inputs one by one`;
+  const advice = `${own}, or pass its current files as inputs one by one`;
   if (reason === undefined)
     return warn(
       `${table}, so deleted or replaced rows would be included, and changes of the schema are ignored; to be sure, ${advice}`,
@@ -82,36 +84,4 @@ function* possibleRoots(paths: readonly string[]): Steps<string[]> {
     ...byDepth.filter((folder) => !isInStore(folder)).slice(0, foldersMax.onDisk),
     ...byDepth.filter(isInStore).slice(0, foldersMax.inStore),
   ];
-}
-
-async function filesIn(folder: string): Promise<FoundTable["metadata"]> {
-  const whole = (name: string, bytes: number, modifiedMs: number): InputRange => ({
-    path: `${folder}/${name}`,
-    start: 0,
-    end: bytes,
-    fileBytes: bytes,
-    modifiedMs,
-  });
-  const found = new Map<string, () => Promise<InputRange>>();
-  if (!isInStore(folder)) {
-    for (const name of await readdir(folder))
-      found.set(name, () =>
-        stat(`${folder}/${name}`).then(({ size, mtimeMs }) => whole(name, size, mtimeMs)),
-      );
-    return found;
-  }
-  const { storeOf } = await import("../stores/known-stores.js");
-  const { store, key } = await storeOf(folder);
-  for await (const page of store.list(`${key}/`, () => false)) {
-    for (const { key: own, bytes, modifiedMs, version } of page) {
-      const name = own.slice(key.length + 1);
-      found.set(name, () => Promise.resolve({ ...whole(name, bytes, modifiedMs), version }));
-    }
-    // Part of a log would pass for an earlier version of the table, so only the names are kept.
-    if (found.size > metadataFilesMax)
-      return new Map(
-        [...found.keys()].map((name) => [name, () => Promise.reject(new Error("too many files"))]),
-      );
-  }
-  return found;
 }

@@ -85,6 +85,22 @@ export async function planSplits(request: SplitRequest): Promise<Split[]> {
   if (reader.kind === "parquet") await checkManagedTables(files, inputs, warn);
   const unread = files[0] && (await unreadFoldersWarning(request.reader, inputs, wholeOf(files[0])));
   if (unread !== undefined) warn(unread);
+  const splits = await splitsOfFiles(files, request);
+  const headers = new FileHeaders(reader, warn);
+  for (const file of lookedAt(files)) {
+    const { columns } = await lookIntoFile(reader, wholeOf(file));
+    if (columns !== undefined) headers.add(file.path, columns);
+  }
+  return splits;
+}
+
+/** Cuts and packs files that are already listed. @throws `LIMIT_EXCEEDED` */
+export async function splitsOfFiles(
+  files: readonly PlannedFile[],
+  request: Omit<SplitRequest, "inputs">,
+): Promise<Split[]> {
+  const reader = fileReader(request.reader);
+  const { unit } = readerFacts[reader.kind];
   const splitBytes = splitBytesFor(files, request);
   const isUnsplit = "isUnsplit" in reader && reader.isUnsplit === true && request.splitBytes === undefined;
   const canCut = !isUnsplit && (unit === "record" || unit === "group");
@@ -101,11 +117,6 @@ export async function planSplits(request: SplitRequest): Promise<Split[]> {
   }
   const splits = await inTurns(pack(files, cuts, { splitBytes, rangesEach }));
   if (splits.length > splitsMax) throw tooManySplits(splits.length, splitBytes);
-  const headers = new FileHeaders(reader, warn);
-  for (const file of lookedAt(files)) {
-    const { columns } = await lookIntoFile(reader, wholeOf(file));
-    if (columns !== undefined) headers.add(file.path, columns);
-  }
   return splits;
 }
 

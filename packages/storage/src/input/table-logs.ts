@@ -20,8 +20,8 @@ export interface TableFormat {
   readonly metadataFolder: string;
   /** Matches a name in that folder which proves the format. */
   readonly sign: RegExp;
-  /** A program that reads such tables. */
-  readonly reader: string;
+  /** Says how to read such a table. */
+  readonly advice: string;
   /** Says why the files are not the table's rows; undefined if nothing shows that. */
   mismatch(table: FoundTable): Promise<string | undefined> | string | undefined;
 }
@@ -134,21 +134,21 @@ export const tableFormats: readonly TableFormat[] = [
     name: "Delta Lake",
     metadataFolder: "_delta_log",
     sign: /^\d{20}\./,
-    reader: "DuckDB's delta_scan() or the Python package deltalake",
+    advice: "read it with delta()",
     mismatch: deltaMismatch,
   },
   {
     name: "Iceberg",
     metadataFolder: "metadata",
     sign: icebergMetadata,
-    reader: "DuckDB's iceberg_scan() or PyIceberg",
+    advice: "export the table with DuckDB's iceberg_scan() or PyIceberg",
     mismatch: icebergMismatch,
   },
   {
     name: "Hudi",
     metadataFolder: ".hoodie",
     sign: /^hoodie\.properties$/,
-    reader: "Spark's Hudi reader",
+    advice: "export the table with Spark's Hudi reader",
     mismatch: hudiMismatch,
   },
 ];

@@ -1,12 +1,9 @@
 /** The interface of the protocols that publish a job's files. */
-import type { OutputOptions } from "@fanfold/job";
 import type { AfterStep, PublishRequest } from "./publish-request.js";
 import type { ShortManifest } from "./short-manifest.js";
 
 /** An output folder, and how the job treats it. */
-export interface Destination
-  extends Pick<OutputOptions, "force">,
-    Pick<PublishRequest, "out" | "mode" | "warn"> {}
+export interface Destination extends Pick<PublishRequest, "out" | "force" | "mode" | "tables" | "warn"> {}
 
 /**
  * Publishes to one destination. It takes files, not rows. Each method is idempotent, and two workers may run it at once. There is no

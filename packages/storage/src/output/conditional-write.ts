@@ -33,11 +33,16 @@ interface ProbedStore extends ObjectStore {
   obeysConditions?(key: string): Promise<boolean>;
 }
 
+/** Whether `writeIf` works. It may write a temporary object at `scratchKey`. */
+export async function obeysConditions(store: ProbedStore, scratchKey: string): Promise<boolean> {
+  return store.writeIf !== undefined && (await store.obeysConditions?.(scratchKey)) !== false;
+}
+
 /** Does nothing if the object has another version. */
 export async function writeConditionally(store: ProbedStore, write: ConditionalWrite): Promise<void> {
   const { key, bytes, version, scratchPrefix } = write;
-  if (store.writeIf !== undefined && (await store.obeysConditions?.(scratchPrefix + randomUUID())) !== false)
-    return await store.writeIf(key, bytes, version);
+  if (await obeysConditions(store, scratchPrefix + randomUUID()))
+    return await store.writeIf!(key, bytes, version);
   const isExpected = async (): Promise<boolean> => (await store.find(key))?.version === version;
   /** By claim: how long this writer has waited for it. Unlike the time, that does not grow while this process is frozen. */
   let waitedMs = new Map<string, number>();

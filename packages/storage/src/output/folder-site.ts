@@ -124,6 +124,7 @@ function newFiles(request: PublishRequest, afterStep: AfterStep): NewFiles {
     prepare: () => new PreparedFolder(request, prepared, afterStep).fill(),
     list,
     async moveIn() {
+      makeIfParent(out);
       const folders = new ExactFolders();
       for (const name of outputNames.filter(isOutputName)) folders.make(join(out, name));
       const entered = new Set<string>();

@@ -1,4 +1,4 @@
-import type { OutputMode } from "@fanfold/job";
+import type { OutputMode, OutputTable } from "@fanfold/job";
 import type { Manifest } from "../manifest.js";
 import { isInStore } from "../stores/object-place.js";
 
@@ -33,6 +33,7 @@ export interface PublishRequest {
   readonly force: boolean;
   /** The job changes the existing output, instead of making a new one. */
   readonly mode?: OutputMode | undefined;
+  readonly tables?: readonly OutputTable[] | undefined;
   /** Every task that wrote output, in the order of stages and indexes. */
   readonly tasks: readonly WinningTask[];
   readonly counters: Readonly<Record<string, number>>;

@@ -14,7 +14,10 @@ export async function firstRows(survey: Survey, count: number): Promise<unknown[
   // The survey has reported them.
   const dropWarnings = collectWarnings();
   try {
-    for await (const { records } of createRecordSource(readerOf(call)).batches({ ranges: survey.files })) {
+    for await (const { records } of createRecordSource(readerOf(call)).batches({
+      ...(survey.data && { data: survey.data }),
+      ranges: survey.files,
+    })) {
       for (const record of records.slice(0, count - rows.length)) rows.push(record);
       if (rows.length === count) break;
     }

@@ -10,6 +10,7 @@ import { wholeOf } from "../input/plan-splits.js";
 import { fieldOf, typeOfTexts } from "./cell-types.js";
 import { type FieldGuess, type Findings, type Survey, sampleOf } from "./survey.js";
 import { surveyCsv } from "./survey-csv.js";
+import { surveyDelta } from "./survey-delta.js";
 import { surveyJson } from "./survey-json.js";
 import { surveyTable } from "./survey-table.js";
 
@@ -20,6 +21,8 @@ const startLines = 200;
 
 /** @param inputs absolute paths or globs @throws what a job would throw for these files */
 export async function surveyInput(inputs: readonly string[]): Promise<Survey> {
+  const table = await surveyDelta(inputs);
+  if (table !== undefined) return table;
   const warnings: string[] = [];
   const warn = (message: string): void => void warnings.push(message);
   const listed = (await listInputFiles(inputs, { warn })).filter(({ bytes }) => bytes > 0);

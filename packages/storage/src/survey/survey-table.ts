@@ -42,7 +42,7 @@ function holds(wide: string, narrow: string): boolean {
   return widenings.some((types) => types.includes(narrow) && types.indexOf(narrow) < types.indexOf(wide));
 }
 
-function noteOn(type: string): Pick<TypeGuess, "note"> {
+export function noteOn(type: string): Pick<TypeGuess, "note"> {
   if (isExactTime(type)) return { note: 'a bigint; "timestamp" gives a Date, in milliseconds' };
   return isDecimalType(type) ? { note: 'exact text; "number" is easier to calculate with' } : {};
 }

@@ -2,11 +2,13 @@
 import {
   arrow,
   csv,
+  delta,
   type InputRange,
   inFolders,
   jsonLines,
   parquet,
   type ReaderSpec,
+  type Split,
   splitFields,
   textLines,
 } from "@fanfold/job";
@@ -23,9 +25,9 @@ export interface FieldGuess {
   readonly note?: string;
 }
 
-type FormatName = "csv" | "jsonLines" | "parquet" | "arrow" | "textLines" | "splitFields";
+type FormatName = "csv" | "jsonLines" | "parquet" | "delta" | "arrow" | "textLines" | "splitFields";
 
-const formats = { csv, jsonLines, parquet, arrow, textLines, splitFields };
+const formats = { csv, jsonLines, parquet, delta, arrow, textLines, splitFields };
 
 export interface ReaderCall {
   readonly format: FormatName;
@@ -49,6 +51,8 @@ export interface Survey extends Findings {
   readonly files: readonly InputRange[];
   /** How many of them were looked into. */
   readonly filesSeen: number;
+  /** The `data` of their splits, if they need it to be read. */
+  readonly data?: Split["data"];
 }
 
 /** Returns the argument of the format's function. */

@@ -4,15 +4,21 @@ import type { InputSpec } from "@fanfold/job";
 import type { RecordSourceLimits } from "../formats/record-source.js";
 import type { Committer, Destination } from "../output/committer.js";
 import { fileCommitter } from "../output/file-committer.js";
+import { deltaTable } from "./delta/delta-table.js";
 import { fileTable } from "./file-table.js";
 import { sourceTable } from "./source-table.js";
 import type { Table, TableInput } from "./table.js";
 
-export function tableOf({ inputs, reader }: TableInput): Table {
-  return reader.kind === "source" ? sourceTable(reader) : fileTable({ inputs, reader });
+export function tableOf(input: TableInput): Table {
+  const { reader } = input;
+  if (reader.kind === "source") return sourceTable(reader);
+  if (reader.kind === "parquet" && reader.table?.kind === "delta") return deltaTable({ ...input, reader });
+  return fileTable({ ...input, reader });
 }
 
 export async function committerOf(destination: Destination): Promise<Committer> {
+  const kind = destination.tables?.[0]?.writer.table?.kind;
+  if (kind === "delta") return (await import("./delta/delta-committer.js")).deltaCommitter(destination);
   return fileCommitter(destination);
 }
 

@@ -29,10 +29,11 @@ export class ViewOfFiles {
     this.#newestMs = Math.max(this.#newestMs, modifiedMs);
   }
 
-  /** Adds the files that begin in this split, except objects of a store. */
+  /** Adds the files that begin in this split, except objects of a store, and files of a table that may have a newer version by now. */
   addSplit({ ranges }: Split): void {
     for (const range of ranges)
-      if (range.start === 0 && !isInStore(range.path) && !isAttached(range)) this.add(range);
+      if (range.start === 0 && !isInStore(range.path) && !isAttached(range) && range.details === undefined)
+        this.add(range);
   }
 
   end(): StorageView {

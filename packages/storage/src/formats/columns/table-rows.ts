@@ -43,6 +43,14 @@ export interface StoredTable {
   readonly reads?: readonly string[] | undefined;
 }
 
+interface BatchPlace {
+  readonly from: number;
+  readonly to: number;
+  /** Set if the batch has only these of the rows. */
+  readonly numbers?: readonly number[] | undefined;
+  readonly inputBytes: number;
+}
+
 export class TableRows {
   /** All columns of the file. */
   readonly names: ColumnNames;
@@ -94,28 +102,28 @@ export class TableRows {
    */
   rows(
     cellsOf: (index: number) => StoredCells,
-    { from, to, inputBytes }: { readonly from: number; readonly to: number; readonly inputBytes: number },
+    { from, to, numbers, inputBytes }: BatchPlace,
     keepsGoing: boolean,
   ): RecordBatch {
-    const [path, count] = [this.#path, to - from];
+    const [path, count] = [this.#path, numbers?.length ?? to - from];
+    const numberOf = (row: number): number => numbers?.[row] ?? from + row;
     const malformed = new Map<number, FanfoldError>();
     const all = this.#columns.map((column) =>
       column.of(column.index < 0 ? { values: [] } : cellsOf(column.index), count, (row, error) => {
-        const problem = this.#malformed(column, from + row, error);
+        const problem = this.#malformed(column, numberOf(row), error);
         if (!keepsGoing) throw problem;
         malformed.set(row, problem);
       }),
     );
     const columns = { count, columns: all.filter(({ name }) => this.#isRead(name)) };
-    if (malformed.size === 0)
-      return new ColumnsBatch({ path, inputBytes, offsetOf: (row) => from + row }, columns);
+    if (malformed.size === 0) return new ColumnsBatch({ path, inputBytes, offsetOf: numberOf }, columns);
     const records = rowsOf(columns);
     const rows = records.flatMap((_, row) => (malformed.has(row) ? [] : row));
     return {
       path,
       inputBytes,
       records: rows.map((row) => records[row]),
-      offsetOf: (index) => from + rows[index]!,
+      offsetOf: (index) => numberOf(rows[index]!),
       malformed: [...malformed.values()],
     };
   }

@@ -4,7 +4,7 @@
  */
 
 import type { RecordBatch } from "@fanfold/dataflow";
-import type { ColumnSpec, InputRange, ParquetSpec, ScanRequest } from "@fanfold/job";
+import type { ColumnSpec, InputRange, ScanRequest } from "@fanfold/job";
 import type { SchemaTree } from "hyparquet";
 import type { InputFile } from "../../bytes/input-file.js";
 import { inputName } from "../../bytes/standard-input.js";
@@ -13,9 +13,11 @@ import { pandasIndexOf, rowNumbers } from "../columns/pandas-index.js";
 import type { StoredCells } from "../columns/table-columns.js";
 import type { StoredColumn } from "../columns/table-rows.js";
 import { TableRows } from "../columns/table-rows.js";
+import type { TableSpec } from "../columns/table-sink.js";
 import { corrupt } from "../file-errors.js";
 import type { FileLook } from "../format.js";
 import type { Warn } from "../reader-warning.js";
+import { cellsOfRows, type FileView, keptRows, type SourcedColumn, viewedColumns } from "./file-view.js";
 import { groupChoice } from "./group-choice.js";
 import { bulkConversionOf, isValidByFooter } from "./parquet-bulk.js";
 import {
@@ -43,6 +45,7 @@ export interface ParquetInput {
   /** Row groups in which no row meets these are skipped. */
   readonly where?: ScanRequest["where"];
   readonly warn?: Warn | undefined;
+  readonly view?: FileView | undefined;
 }
 
 /**
@@ -51,26 +54,29 @@ export interface ParquetInput {
  * @throws `INPUT_UNSUPPORTED`, `INPUT_CORRUPT`, `RECORD_MALFORMED`
  */
 export async function* parquetBatches(
-  spec: ParquetSpec,
+  spec: TableSpec,
   input: ParquetInput,
 ): AsyncGenerator<RecordBatch, void, undefined> {
   const { file } = input;
   const { path, start, end } = file.range;
   const opened = await openParquet(file, input.head);
   const warn: Warn = (kind, reason) => input.warn?.(kind, `${inputName(path)}: ${reason}`);
-  const { table, wanted, rowGroups } = layoutOf(opened, spec, file.range, warn, input);
+  const { table, columns, wanted, rowGroups } = layoutOf(opened, spec, file.range, warn, input);
   const groups = rowGroups.filter((group) => group.start >= start && group.start < end);
   file.willRead?.(groups.flatMap((group) => group.spansOf(wanted)));
   let bytesLeft = end - start;
   for (const group of groups) {
     for await (const { data, from, to } of batchesOf(opened, group, wanted, file.range)) {
+      const numbers = input.view && keptRows(input.view, from, to);
+      if (numbers?.length === 0) continue;
       const cellsOf = (index: number): StoredCells => {
-        const tree = opened.columns[index];
-        return tree === undefined ? { values: rowNumbers(from, to) } : data.get(tree.element.name)!;
+        const { tree, cells } = columns[index]!;
+        const all = tree === undefined ? cells!(from, to) : data.get(tree.element.name)!;
+        return numbers === undefined ? all : cellsOfRows(all, numbers, from);
       };
       const inputBytes = Math.min(bytesLeft, file.takeBytesRead());
       bytesLeft -= inputBytes;
-      yield table.rows(cellsOf, { from, to, inputBytes }, input.keepsGoing);
+      yield table.rows(cellsOf, { from, to, numbers, inputBytes }, input.keepsGoing);
     }
   }
   // Also where no row group begins: all ranges add up to the size of the file.
@@ -110,8 +116,8 @@ async function* batchesOf(
 
 /** Says what a file has. @throws as `parquetBatches` does before the first row. */
 export async function describeParquet(
-  spec: ParquetSpec,
-  input: Pick<ParquetInput, "file" | "head" | "where">,
+  spec: TableSpec,
+  input: Pick<ParquetInput, "file" | "head" | "where" | "view">,
 ): Promise<FileLook> {
   const opened = await openParquet(input.file, input.head);
   const { table, rowGroups } = layoutOf(opened, spec, input.file.range, () => undefined, input);
@@ -129,6 +135,7 @@ export async function describeParquet(
 
 interface Layout {
   readonly table: TableRows;
+  readonly columns: readonly SourcedColumn[];
   /** The columns that must be read. */
   readonly wanted: ReadonlySet<string>;
   /** Those that may have a wanted row. */
@@ -137,25 +144,22 @@ interface Layout {
 
 function layoutOf(
   file: ParquetFile,
-  spec: ParquetSpec,
+  spec: TableSpec,
   range: InputRange,
   warn: Warn,
-  { reads, where = [] }: Pick<ParquetInput, "reads" | "where">,
+  { reads, where = [], view }: Pick<ParquetInput, "reads" | "where" | "view">,
 ): Layout {
   try {
     const hasRows = file.metadata.num_rows > 0n;
-    const table = new TableRows(
-      spec,
-      { path: range.path, columns: storedColumnsOf(file, warn, reads), hasRows, reads },
-      warn,
-    );
-    const wanted = new Set(table.wanted.flatMap((index) => file.columns[index]?.element.name ?? []));
+    const columns = storedColumnsOf(file, warn, reads, view);
+    const table = new TableRows(spec, { path: range.path, columns, hasRows, reads }, warn);
+    const wanted = new Set(table.wanted.flatMap((index) => columns[index]!.tree?.element.name ?? []));
     checkNotEncrypted(file, wanted, range.path);
     const fields = (spec.fields ?? []).map((field) => ({
       field,
-      tree: file.columns[table.names.indexOf(field.name)],
+      tree: columns[table.names.indexOf(field.name)]?.tree,
     }));
-    return { table, wanted, rowGroups: rowGroupsOf(file).filter(groupChoice(file, fields, where)) };
+    return { table, columns, wanted, rowGroups: rowGroupsOf(file).filter(groupChoice(file, fields, where)) };
   } catch (error) {
     throw corrupt(range, error);
   }
@@ -164,22 +168,25 @@ function layoutOf(
 function storedColumnsOf(
   { columns: trees, metadata }: ParquetFile,
   warn: Warn,
-  reads?: readonly string[],
-): readonly StoredColumn[] {
+  reads: readonly string[] | undefined,
+  view: FileView | undefined,
+): readonly SourcedColumn[] {
   const calendar = calendarOf(metadata, (message) => warn("calendar", message));
   const isPlain = (tree: SchemaTree, field: ColumnSpec | undefined): boolean =>
     isFlat(tree) &&
     field?.elements === undefined &&
     !(calendar.isJulian && ["date", "timestamp"].includes(meaningOf(tree.element)));
-  const onCut = trees.map(({ element }) => cutTimesWarning(element.name, warn, reads));
-  const stored = trees.map((tree, index) => ({
+  const viewed = view?.columns(metadata.schema);
+  const nameOf = ({ element: { name } }: SchemaTree): string =>
+    viewed?.find((column) => "stored" in column && column.stored === name)?.name ?? name;
+  const columnOf = (tree: SchemaTree, onCut = cutTimesWarning(nameOf(tree), warn, reads)): StoredColumn => ({
     name: tree.element.name,
     type: () => storedTypeOf(tree, metadata),
     hasDecimals: hasDecimals(tree),
     isInt64: tree.element.type === "INT64" && meaningOf(tree.element) === "plain",
-    conversion: (asText: boolean) => conversionOf(tree, { ...calendar, onCut: onCut[index]! }, asText),
+    conversion: (asText: boolean) => conversionOf(tree, { ...calendar, onCut }, asText),
     bulk: (field?: ColumnSpec) =>
-      isPlain(tree, field) ? bulkConversionOf(tree.element, field?.type, onCut[index]) : undefined,
+      isPlain(tree, field) ? bulkConversionOf(tree.element, field?.type, onCut) : undefined,
     isValid: (field?: ColumnSpec) =>
       isPlain(tree, field) &&
       metadata.row_groups.every(({ columns }) => {
@@ -193,7 +200,10 @@ function storedColumnsOf(
           isValidByFooter(tree.element, field?.type, chunk)
         );
       }),
-  }));
+  });
+  const stored = trees.map((tree) => ({ ...columnOf(tree), tree }));
+  if (viewed !== undefined) return viewedColumns(viewed, stored, columnOf);
   const index = pandasIndexOf(noteOf(metadata, "pandas"), stored);
-  return index?.rows === Number(metadata.num_rows) ? [...stored, index.column] : stored;
+  const cells = (from: number, to: number): StoredCells => ({ values: rowNumbers(from, to) });
+  return index?.rows === Number(metadata.num_rows) ? [...stored, { ...index.column, cells }] : stored;
 }

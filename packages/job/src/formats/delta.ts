@@ -1,0 +1,65 @@
+import { type OptionNames, warned } from "../option-names.js";
+import { formatInvalid, type Reader, type Writer } from "./format.js";
+import { checkFolderNames } from "./in-folders.js";
+import { type ColumnDeclaration, type ColumnRecord, columnSpecs } from "./schema.js";
+
+export interface DeltaOptions<F extends ColumnDeclaration> {
+  /** Reading: the columns to read, with partition columns like any other. Writing: all columns of the table. */
+  readonly fields: F;
+  /** Reading: the version of the table. Default: the latest when the job starts. */
+  readonly version?: number | undefined;
+  /** Writing: the partition columns, from the outermost folder to the innermost. */
+  readonly partitionBy?: readonly (keyof F & string)[];
+}
+
+const deltaOptions: OptionNames<DeltaOptions<ColumnDeclaration>> = {
+  fields: ["columns", "schema"],
+  version: ["versionAsOf"],
+  partitionBy: ["partitionedBy", "partitionColumns"],
+};
+
+/**
+ * Reads or writes a Delta Lake table. The input is the table's folder, and all tasks read one version of it. Writing needs `fields`, and
+ * adds one version: a new table by default, or as `--mode` or `--force` says.
+ *
+ * @throws `INPUT_UNSUPPORTED` or `OUTPUT_UNWRITABLE` for a table with a feature that Fanfold lacks; `OUTPUT_EXISTS` for one with another
+ * schema; `JOB_INVALID` for options that say nothing sensible.
+ * @example
+ * delta({ fields: { day: "date", shop: "string", revenue: "number" }, partitionBy: ["day"] })
+ */
+export function delta<const F extends ColumnDeclaration>(
+  options: DeltaOptions<F>,
+): Reader<ColumnRecord<F>> & Writer;
+export function delta<T = Readonly<Record<string, unknown>>>(options?: {
+  readonly version?: number | undefined;
+}): Reader<T>;
+export function delta(options: Partial<DeltaOptions<ColumnDeclaration>> = {}): Reader<unknown> & Writer {
+  const warnings = warned("delta", options, deltaOptions);
+  const { version, partitionBy: names = [] } = options;
+  const fields = options.fields && columnSpecs("delta", options.fields);
+  if (version !== undefined && !(Number.isSafeInteger(version) && version >= 0))
+    throw formatInvalid("delta: version must be a whole number of at least 0");
+  if (!Array.isArray(names) || names.length > 0) checkFolderNames("delta: partitionBy", names);
+  const unknown = names.find((name) => !fields?.some((field) => field.name === name));
+  if (unknown !== undefined)
+    throw formatInvalid(`delta: partitionBy has "${unknown}", which is not in fields`);
+  // Delta Lake stores times in microseconds.
+  const written = fields?.map((field) =>
+    field.type === "timestamp" ? { ...field, type: "timestamp_us" as const } : field,
+  );
+  const table = { kind: "delta" } as const;
+  return {
+    reader: {
+      kind: "parquet",
+      ...(fields && { fields }),
+      table: version === undefined ? table : { ...table, version },
+    },
+    writer: {
+      kind: "parquet",
+      ...(written && { fields: written }),
+      ...(names.length > 0 && { folders: { names } }),
+      table,
+    },
+    ...warnings,
+  };
+}

@@ -1,0 +1,85 @@
+/** Lets a table with a log decide which columns and rows one of its Parquet files has. */
+import type { SchemaElement, SchemaTree } from "hyparquet";
+import type { ColumnType } from "../columns/column-types.js";
+import { converted } from "../columns/stored-values.js";
+import type { StoredCells } from "../columns/table-columns.js";
+import type { StoredColumn } from "../columns/table-rows.js";
+import { schemaOf } from "./parquet-schema.js";
+
+export interface FileView {
+  /** Returns the table's columns, given all elements of the file's schema. */
+  columns(schema: readonly SchemaElement[]): readonly ViewColumn[];
+  /** Takes the number of a row in the file. */
+  readonly isDeleted?: ((row: number) => boolean) | undefined;
+}
+
+export type ViewColumn =
+  /** A column of the file under another name. If the file lacks it, all values are null. */
+  | {
+      readonly name: string;
+      readonly stored: string | undefined;
+      readonly reshape?: ((value: unknown) => unknown) | undefined;
+    }
+  | ({ readonly name: string } & Constant);
+
+/** The value of all rows, as a page of that type would hold it. Null has no value. */
+export interface Constant {
+  readonly type: ColumnType;
+  readonly values: ArrayLike<unknown>;
+}
+
+/** A column with the place of its values: a column of the file, or a function. */
+export interface SourcedColumn extends StoredColumn {
+  readonly tree?: SchemaTree;
+  cells?(from: number, to: number): StoredCells;
+}
+
+/** @param columnOf describes a column that is not in the file */
+export function viewedColumns(
+  wanted: readonly ViewColumn[],
+  stored: readonly SourcedColumn[],
+  columnOf: (tree: SchemaTree) => StoredColumn,
+): readonly SourcedColumn[] {
+  const constant = (name: string, { type, values }: Constant): SourcedColumn => ({
+    ...columnOf({ element: schemaOf(name, type)[0]!, children: [], count: 1, path: [name] }),
+    isValid: () => false,
+    cells: (from, to) => ({
+      values,
+      indices: new Int32Array(to - from),
+      hasNulls: values.length === 0,
+      isDictionary: true,
+    }),
+  });
+  const inFile = stored.filter(({ tree }) => tree !== undefined);
+  return wanted.map((column) => {
+    if ("values" in column) return constant(column.name, column);
+    const { name, reshape } = column;
+    const found =
+      inFile.find((each) => each.name === column.stored) ??
+      inFile.find((each) => each.name.toLowerCase() === column.stored?.toLowerCase());
+    if (found === undefined) return constant(name, { type: { kind: "nothing" }, values: [] });
+    if (reshape === undefined) return { ...found, name };
+    const conversion: StoredColumn["conversion"] = (asText) => {
+      const own = found.conversion(asText);
+      return (raw) => reshape(converted(own, raw));
+    };
+    return { ...found, name, conversion };
+  });
+}
+
+/** Returns the numbers of the rows from `from` to `to` that are not deleted; undefined if that is all of them. */
+export function keptRows({ isDeleted }: FileView, from: number, to: number): readonly number[] | undefined {
+  if (isDeleted === undefined) return undefined;
+  const kept: number[] = [];
+  for (let row = from; row < to; row += 1) if (!isDeleted(row)) kept.push(row);
+  return kept.length === to - from ? undefined : kept;
+}
+
+/** Returns the cells of some rows, given those of all rows from `from` on. */
+export function cellsOfRows(cells: StoredCells, rows: readonly number[], from: number): StoredCells {
+  const { values, indices } = cells;
+  if (indices !== undefined)
+    return { ...cells, indices: new Int32Array(rows.map((row) => indices[row - from]!)) };
+  const all = "toArray" in values ? values.toArray() : values;
+  return { values: rows.map((row) => all[row - from]) };
+}

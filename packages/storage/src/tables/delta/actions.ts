@@ -1,0 +1,89 @@
+/** The entries of a Delta log, as far as Fanfold uses them ("Delta Transaction Log Protocol", "Actions"). A checkpoint has null for absent. */
+
+export const logFolder = "_delta_log";
+
+export interface DeletionVector {
+  /** `u`: a file in the table, named by a UUID. `p`: a file with an absolute path. `i`: inline. */
+  readonly storageType: string;
+  readonly pathOrInlineDv: string;
+  readonly offset?: number | null;
+  readonly sizeInBytes: number;
+  readonly cardinality: number;
+}
+
+export interface FileAction {
+  /** A URI, usually relative to the table. */
+  readonly path: string;
+  readonly deletionVector?: DeletionVector | null | undefined;
+  /** By the stored name of the column. */
+  readonly partitionValues: Readonly<Record<string, string | null>>;
+  readonly size: number;
+  readonly dataChange: boolean;
+}
+
+export interface AddAction extends FileAction {
+  readonly modificationTime: number;
+  /** `FileStatistics` as JSON. */
+  readonly stats?: string | null | undefined;
+  readonly tags?: Readonly<Record<string, string | null>> | null | undefined;
+}
+
+export interface RemoveAction extends FileAction {
+  readonly deletionTimestamp?: number | null;
+  readonly extendedFileMetadata?: boolean;
+}
+
+export interface FileStatistics {
+  readonly numRecords?: number;
+  readonly minValues?: Readonly<Record<string, unknown>>;
+  readonly maxValues?: Readonly<Record<string, unknown>>;
+  readonly nullCount?: Readonly<Record<string, unknown>>;
+}
+
+export interface Protocol {
+  readonly minReaderVersion: number;
+  readonly minWriterVersion: number;
+  readonly readerFeatures?: readonly string[] | null;
+  readonly writerFeatures?: readonly string[] | null;
+}
+
+export interface Metadata {
+  readonly id: string;
+  readonly format: { readonly provider: string; readonly options: object };
+  readonly schemaString: string;
+  readonly partitionColumns: readonly string[];
+  readonly configuration?: Readonly<Record<string, string | undefined>> | null;
+  readonly createdTime?: number;
+}
+
+export interface Action {
+  readonly add?: AddAction | null;
+  readonly remove?: RemoveAction | null;
+  readonly protocol?: Protocol | null;
+  readonly metaData?: Metadata | null;
+  readonly txn?: { readonly appId: string; readonly version: number; readonly lastUpdated?: number } | null;
+  readonly domainMetadata?: { readonly domain: string; readonly removed: boolean } | null;
+  readonly sidecar?: { readonly path: string } | null;
+  readonly commitInfo?: object;
+}
+
+/** Returns the beginning of the names of a version's files in the log. */
+export function versionName(version: number): string {
+  return String(version).padStart(20, "0");
+}
+
+/** Some writers leave a `%` in a path as it is. */
+export function decodedPath(uri: string): string {
+  try {
+    return decodeURIComponent(uri);
+  } catch {
+    return uri;
+  }
+}
+
+/** delta-rs compares paths as text. It removes a file by the spelling below, so with any other, deleted rows would come back. */
+export function encodedPath(name: string): string {
+  return name.replaceAll(/[^\w.~/!$&'()+,;=@-]/gu, (text) =>
+    [...Buffer.from(text)].map((byte) => `%${byte.toString(16).toUpperCase().padStart(2, "0")}`).join(""),
+  );
+}

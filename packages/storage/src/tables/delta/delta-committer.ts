@@ -1,0 +1,192 @@
+/**
+ * Publishes a job's files as the next version of each of its Delta tables.
+ *
+ * The files move into the table under names with the job's id, where no reader looks at them yet. The commit then creates the next file of
+ * the log, which only one writer can. A writer that loses reads the new commits and tries again. A `txn` action with the job's id shows
+ * that the job has committed, so a repeated commit does nothing. Nothing is ever deleted from a table, so a worker that was presumed dead
+ * cannot commit files that are gone.
+ */
+import { skippedOutputName, twinOf } from "@fanfold/dataflow";
+import { FanfoldError } from "@fanfold/job";
+import { type ManifestFile, manifestName } from "../../manifest.js";
+import type { ManifestPart } from "../../manifest-text.js";
+import { removeAbandoned } from "../../output/abandoned-jobs.js";
+import type { Committer, Destination } from "../../output/committer.js";
+import { publicationError } from "../../output/destination.js";
+import { type NewFiles, type OutputSite, siteOf } from "../../output/output-site.js";
+import { type AfterStep, manifestOf, type PublishRequest } from "../../output/publish-request.js";
+import { type ShortManifest, shortManifest } from "../../output/short-manifest.js";
+import { inParallel } from "../../stores/in-parallel.js";
+import { versionName } from "./actions.js";
+import { addedFile } from "./added-file.js";
+import { isCheckpointDue, writeCheckpoint } from "./checkpoint.js";
+import { logWriterOf } from "./log-writer.js";
+import { Snapshot } from "./snapshot.js";
+import { TableTarget, transactionOf } from "./table-target.js";
+
+const footersAtATime = 16;
+/** Each lost race is another writer's commit, so only a table that is written without a pause comes near this. */
+const triesMax = 200;
+
+interface OpenTable {
+  readonly target: TableTarget;
+  readonly snapshot: Snapshot;
+}
+
+export async function deltaCommitter(destination: Destination): Promise<Committer> {
+  return new DeltaCommitter(destination, await siteOf(destination.out));
+}
+
+class DeltaCommitter implements Committer {
+  readonly #destination: Destination;
+  readonly #site: OutputSite;
+  readonly #targets: readonly TableTarget[];
+
+  constructor(destination: Destination, site: OutputSite) {
+    this.#destination = destination;
+    this.#site = site;
+    this.#targets = destination.tables!.map((table) => new TableTarget(table, destination));
+  }
+
+  async check(): Promise<void> {
+    const { out, warn } = this.#destination;
+    try {
+      await removeAbandoned(this.#site, warn);
+      if ((await this.#site.files.head(manifestName)) !== undefined) {
+        const message = `${out} holds the plain files of an earlier job, so it cannot take a Delta table. Choose another folder.`;
+        throw new FanfoldError("OUTPUT_EXISTS", message, { details: { path: out } });
+      }
+      for (const { target, snapshot } of await this.#openTables()) {
+        if (snapshot.version < 0) await this.#checkIsEmpty(target, snapshot);
+        await logWriterOf(target.root);
+      }
+    } catch (error) {
+      throw publicationError(out, error);
+    }
+  }
+
+  async #checkIsEmpty(target: TableTarget, snapshot: Snapshot): Promise<void> {
+    await target.checkIsEmpty().catch(async (error: unknown) => {
+      // Another program may have created the table meanwhile.
+      await snapshot.update();
+      if (snapshot.version < 0) throw error;
+      target.check(snapshot);
+    });
+  }
+
+  async prepare(request: PublishRequest, afterStep: AfterStep): Promise<ShortManifest> {
+    const files = this.#newFiles(request, afterStep);
+    if ((await this.#openTables(request.jobId)).length === 0)
+      return summaryOf(request, await listOf(files).catch(() => []));
+    // If the list is there, an earlier try has finished, and another worker may have begun to move the files.
+    await files.prepare().catch((error: unknown) => listOf(files).catch(() => Promise.reject(error)));
+    const listed = await listOf(files);
+    const stray = listed.find(
+      ({ name }) =>
+        !name.startsWith(`${skippedOutputName}/`) && !this.#targets.some((target) => isOf(target, name)),
+    );
+    if (stray !== undefined)
+      request.warn?.(
+        `${stray.name} is not part of the Delta table in ${request.out}, so a vacuum will delete it`,
+      );
+    return summaryOf(request, listed);
+  }
+
+  async commit(request: PublishRequest, afterStep: AfterStep): Promise<ShortManifest> {
+    const { jobId } = request;
+    const files = this.#newFiles(request, afterStep);
+    let listed: readonly ManifestFile[] = [];
+    try {
+      listed = await listOf(files);
+      const open = await this.#openTables(jobId);
+      if (open.length > 0) await files.moveIn(() => this.#site.staging.exists(jobId));
+      afterStep("add the files");
+      for (const table of open) await this.#commitTo(table, listed, request, afterStep);
+    } catch (error) {
+      // Otherwise another worker was faster, and has removed the staging.
+      if ((await this.#openTables(jobId)).length > 0) throw error;
+    }
+    await this.#site.staging.remove(jobId);
+    afterStep("remove staging");
+    return summaryOf(request, listed);
+  }
+
+  async #commitTo(
+    { target, snapshot }: OpenTable,
+    listed: readonly ManifestFile[],
+    request: PublishRequest,
+    afterStep: AfterStep,
+  ): Promise<void> {
+    const { root, prefix, partitions } = target;
+    const names = listed
+      .filter(({ name }) => isOf(target, name))
+      .map(({ name }) => name.slice(prefix.length));
+    const added = await inParallel(names, footersAtATime, (name) => addedFile(root, name, partitions));
+    const log = await logWriterOf(root);
+    for (let tries = 0; !snapshot.hasTransaction(transactionOf(request.jobId)); tries += 1) {
+      if (tries === triesMax) throw new Error(`other writers committed first ${triesMax} times`);
+      target.check(snapshot);
+      const lines = target
+        .actions(snapshot, added, request)
+        .map((action) => Buffer.from(`${JSON.stringify(action)}\n`));
+      if (!(await this.#site.staging.exists(request.jobId)))
+        throw new Error("the job was discarded before its commit");
+      const version = snapshot.version + 1;
+      await log.create(`${versionName(version)}.json`, Buffer.concat(lines));
+      afterStep(`write version ${version} of ${root}`);
+      // Up to that version first, so that a checkpoint is written even if others have committed since.
+      await snapshot.update(version).catch(unlessAbsent);
+      if (!snapshot.hasTransaction(transactionOf(request.jobId))) await snapshot.update();
+    }
+    if (!isCheckpointDue(snapshot)) return;
+    await writeCheckpoint(snapshot, log).catch((error: Error) =>
+      request.warn?.(
+        `version ${snapshot.version} of ${root} is committed, but its checkpoint could not be written: ${error.message}`,
+      ),
+    );
+    afterStep(`write a checkpoint of ${root}`);
+  }
+
+  /** Returns the tables to which the job has not committed. @throws if it may not */
+  async #openTables(jobId?: string): Promise<readonly OpenTable[]> {
+    const open: OpenTable[] = [];
+    for (const target of this.#targets) {
+      const snapshot = await Snapshot.of(target.root);
+      if (jobId !== undefined && snapshot.hasTransaction(transactionOf(jobId))) continue;
+      target.check(snapshot);
+      open.push({ target, snapshot });
+    }
+    return open;
+  }
+
+  /** The files are named and moved as those of an append. A table has its columns in the log, so it needs no file without rows. */
+  #newFiles(request: PublishRequest, afterStep: AfterStep): NewFiles {
+    const tasks = request.tasks.map((task) => ({
+      ...task,
+      outputs: task.outputs.filter((file) => file.records > 0 || twinOf(file) !== undefined),
+    }));
+    return this.#site.newFiles({ ...request, mode: "append", tasks }, afterStep);
+  }
+}
+
+/** A store may turn down both of two writers that ask at the same moment. */
+function unlessAbsent(error: unknown): void {
+  if (!(error instanceof FanfoldError) || error.code !== "INPUT_NOT_FOUND") throw error;
+}
+
+function isOf({ prefix }: TableTarget, name: string): boolean {
+  return name.startsWith(prefix) && /^(?:[^/]*=[^/]*\/)*part-[^/]*\.parquet$/.test(name.slice(prefix.length));
+}
+
+async function listOf(files: NewFiles): Promise<readonly ManifestFile[]> {
+  const listed: ManifestFile[] = [];
+  for await (const file of files.list()) listed.push(file);
+  return listed;
+}
+
+function summaryOf(request: PublishRequest, files: readonly ManifestFile[]): Promise<ShortManifest> {
+  async function* parts(): AsyncGenerator<ManifestPart> {
+    yield { ...manifestOf(request), files };
+  }
+  return shortManifest(parts());
+}

@@ -1,0 +1,111 @@
+/** The schema of a Delta table, and how its types correspond to declared fields. */
+import { type ColumnSpec, exactTypeOf, isDecimalType } from "@fanfold/job";
+import { logFolder } from "./actions.js";
+import { mappingOf } from "./features.js";
+import { damaged, type Snapshot } from "./snapshot.js";
+
+export type DeltaType<Field = DeltaColumn> =
+  | string
+  | { readonly type: "array"; readonly elementType: DeltaType<Field>; readonly containsNull: boolean }
+  | { readonly type: "map"; readonly valueType: DeltaType<Field> }
+  | { readonly type: "struct"; readonly fields: readonly Field[] };
+
+/** A field of `schemaString`. */
+export interface LoggedField {
+  readonly name: string;
+  readonly type: DeltaType<LoggedField>;
+  readonly nullable: boolean;
+  readonly metadata?: Readonly<Record<string, unknown>>;
+}
+
+/** A column, or a field of a struct. */
+export interface DeltaColumn {
+  readonly name: string;
+  /** Its name in files, partition values and statistics. */
+  readonly stored: string;
+  /** Set if files are to be searched for this field id, and not for the name. */
+  readonly id?: number;
+  readonly type: DeltaType;
+  readonly nullable: boolean;
+  readonly isPartition?: true;
+}
+
+/** @throws `INPUT_CORRUPT` */
+export function columnsOf(snapshot: Snapshot): readonly DeltaColumn[] {
+  const [mapping, { schemaString, partitionColumns }] = [mappingOf(snapshot), snapshot.metadata!];
+  const typeOf = (type: DeltaType<LoggedField>): DeltaType => {
+    if (typeof type === "string") return type;
+    if (type.type === "array") return { ...type, elementType: typeOf(type.elementType) };
+    return type.type === "map"
+      ? { type: "map", valueType: typeOf(type.valueType) }
+      : { ...type, fields: type.fields.map(columnOf) };
+  };
+  const columnOf = ({ name, type, nullable, metadata }: LoggedField): DeltaColumn => ({
+    name,
+    stored: (mapping !== "none" && (metadata?.["delta.columnMapping.physicalName"] as string)) || name,
+    ...(mapping === "id" && { id: metadata?.["delta.columnMapping.id"] as number }),
+    type: typeOf(type),
+    nullable,
+  });
+  try {
+    const partitions = partitionColumns.map((name) => name.toLowerCase());
+    const columns = (JSON.parse(schemaString).fields as LoggedField[]).map(columnOf);
+    return columns.map((column) =>
+      partitions.includes(column.name.toLowerCase()) ? { ...column, isPartition: true } : column,
+    );
+  } catch (error) {
+    throw damaged(`${snapshot.root}/${logFolder}`, `its schema cannot be read (${(error as Error).message})`);
+  }
+}
+
+/** By Delta's name: the declared type that is written as it. */
+const writtenTypes: ReadonlyMap<string, ColumnSpec["type"]> = new Map([
+  ["string", "string"],
+  ["integer", "int32"],
+  ["long", "bigint"],
+  ["float", "float32"],
+  ["double", "number"],
+  ["boolean", "boolean"],
+  ["binary", "bytes"],
+  ["date", "date"],
+  ["timestamp", "timestamp_us"],
+]);
+const readAlike: ReadonlyMap<string, string> = new Map([
+  ["byte", "integer"],
+  ["short", "integer"],
+  ["timestamp_ntz", "timestamp"],
+]);
+
+/** Returns the declared type that reads all values of a scalar type, and `any` for others. */
+export function scalarTypeOf(type: DeltaType): ColumnSpec["type"] {
+  if (typeof type !== "string") return "any";
+  return writtenTypes.get(readAlike.get(type) ?? type) ?? exactTypeOf(type) ?? "any";
+}
+
+/** Returns the declaration that reads a column. */
+export function declarationOf({ type, nullable }: DeltaColumn): string {
+  const isList =
+    typeof type !== "string" && type.type === "array" && scalarTypeOf(type.elementType) !== "any";
+  const own = isList
+    ? `${scalarTypeOf(type.elementType)}${type.containsNull ? "?" : ""}[]`
+    : scalarTypeOf(type);
+  return nullable ? `${own}?` : own;
+}
+
+/** Returns undefined for a type that Delta Lake lacks. */
+export function loggedFieldOf({ name, type, isOptional, elements }: ColumnSpec): LoggedField | undefined {
+  const scalar = isDecimalType(type)
+    ? type
+    : [...writtenTypes].find(([, declared]) => declared === type)?.[0];
+  if (scalar === undefined) return undefined;
+  const own =
+    elements === undefined
+      ? scalar
+      : { type: "array" as const, elementType: scalar, containsNull: elements.areOptional };
+  return { name, type: own, nullable: isOptional, metadata: {} };
+}
+
+export function typeText(type: DeltaType<unknown>): string {
+  if (typeof type === "string") return exactTypeOf(type) ?? type;
+  return type.type === "array" ? `array<${typeText(type.elementType)}>` : type.type;
+}

@@ -1,0 +1,23 @@
+/** `delta()` as an input. Its code is loaded when a job uses it. */
+import { sizeOfFiles } from "../file-table.js";
+import type { Table } from "../table.js";
+import type { DeltaInput } from "./delta-listing.js";
+
+export function deltaTable(input: DeltaInput): Table {
+  const { inputs, reader } = input;
+  return {
+    // This includes the files of earlier versions, but needs no replay of the log.
+    statistics: () => sizeOfFiles(inputs),
+    async splits(options) {
+      const { deltaSplits, readableSnapshot } = await import("./delta-listing.js");
+      return deltaSplits(await readableSnapshot(input), input, options);
+    },
+    read: (request) => ({
+      async *batches(split) {
+        yield* (await import("./delta-records.js")).deltaBatches(reader, split, request);
+      },
+    }),
+    describe: async (split, request) =>
+      (await import("./delta-records.js")).describeSplit(reader, split, request),
+  };
+}

@@ -1,0 +1,88 @@
+/** Writes and reads Delta tables as the tasks and workers of a job do. */
+import { randomUUID } from "node:crypto";
+import { mkdtempSync } from "node:fs";
+import { join } from "node:path";
+import type { FieldCondition, OutputOptions, Reader, Writer } from "@fanfold/job";
+import {
+  checkDestination,
+  createSinkFactory,
+  deliverOutputs,
+  type PublishRequest,
+  prepareAttemptOutputDir,
+  prepareDestination,
+  publish,
+  sharedStagingOf,
+  tableOf,
+  type WinningTask,
+} from "../src/index.js";
+import { temporaryFolder } from "./files.js";
+
+const folder = temporaryFolder();
+
+/** Returns a job whose tasks have written these rows, two each. */
+export async function stagedJob(
+  out: string,
+  { writer }: Writer,
+  rows: readonly object[],
+  given: Partial<OutputOptions> = {},
+): Promise<PublishRequest> {
+  const [jobId, options, sinks] = [
+    randomUUID(),
+    { force: false, ...given, tables: [{ writer }] },
+    createSinkFactory(),
+  ];
+  await checkDestination(out, options);
+  await prepareDestination(out, jobId);
+  await sinks.load?.([writer]);
+  const tasks: WinningTask[] = [];
+  for (let index = 0; 2 * index < rows.length; index += 1) {
+    const staging = sharedStagingOf(out, jobId);
+    const dir =
+      staging === undefined
+        ? mkdtempSync(join(folder, "task-"))
+        : prepareAttemptOutputDir(staging, 0, index, 1);
+    const sink = sinks.open(writer, join(dir, "part"));
+    for (const row of rows.slice(2 * index, 2 * index + 2)) sink.writeValue(row);
+    await sink.settled?.();
+    const task = { stage: "map", index, attempt: 1 } as const;
+    const finished = {
+      attempt: `0-${index}-1`,
+      jobId,
+      out,
+      task,
+      inFolders: false,
+      isShared: false,
+      isUpdate: true,
+      onProgress: () => undefined,
+    };
+    tasks.push({ ...task, outputs: await deliverOutputs(finished, [{ ...sink.close(), name: "part" }]) });
+  }
+  return {
+    out,
+    jobId,
+    jobName: "a job",
+    ...options,
+    tasks,
+    counters: {},
+    totals: {},
+    fanfoldVersion: "0.1.0",
+    createdAt: "2026-01-02T03:04:05.000Z",
+  };
+}
+
+export async function writeTable(...job: Parameters<typeof stagedJob>): Promise<void> {
+  await publish(await stagedJob(...job));
+}
+
+export async function readTable<T>(
+  input: string,
+  { reader }: Reader<T>,
+  where: readonly FieldCondition[] = [],
+): Promise<T[]> {
+  const table = tableOf({ inputs: [input], reader, where });
+  const rows: T[] = [];
+  for (const split of await table.splits({ splitBytes: 50_000 }))
+    for await (const { records } of table.read({ where }).batches(split))
+      for (const row of records) rows.push(row as T);
+  return rows;
+}
