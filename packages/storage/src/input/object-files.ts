@@ -76,10 +76,12 @@ async function objectsOf(
   key: string,
   choice: Choice,
 ): Promise<StoredObject[] | undefined> {
-  const single = key === "" ? undefined : await store.find(key);
+  // A web server has no folders to list, and `?` in a key is no pattern there.
+  const hasFolders = !("hasNoFolders" in store);
+  const single = key === "" && hasFolders ? undefined : await store.find(key);
   const alone = single && [single].filter(() => choice.isChosen(choice.locationOf(key)));
   // Some programs mark a folder by an empty object of its name.
-  if (single !== undefined && single.bytes > 0) return alone;
+  if (!hasFolders || (single !== undefined && single.bytes > 0)) return alone;
   const folder = key === "" ? "" : `${key}/`;
   const below = await shownBelow(
     store,

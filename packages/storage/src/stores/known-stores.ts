@@ -4,7 +4,7 @@ import { env } from "node:process";
 import { pathToFileURL } from "node:url";
 import { FanfoldError } from "@fanfold/job";
 import { defineStore, type StoreDefinition } from "./define-store.js";
-import { objectPlaceOf, storesVariable } from "./object-place.js";
+import { isWebScheme, objectPlaceOf, storesVariable } from "./object-place.js";
 import type { InputStore, ObjectStore } from "./object-store.js";
 
 const builtIn: ReadonlyMap<string, () => Promise<StoreDefinition>> = new Map([
@@ -21,7 +21,12 @@ export async function storeOf(
 ): Promise<{ readonly store: InputStore; readonly key: string }> {
   const { scheme, bucket, key } = objectPlaceOf(location);
   const definition = (await builtIn.get(scheme)?.()) ?? (await ownStore(scheme));
-  return { store: definition.open(bucket), key };
+  if (definition !== undefined) return { store: definition.open(bucket), key: key.replace(/\/+$/, "") };
+  // A store of the user's own comes first, because it may be older than this one.
+  if (isWebScheme(scheme))
+    return { store: new (await import("./web-store.js")).WebStore(`${scheme}://${bucket}`), key };
+  const message = `No store is registered for ${scheme}:// paths: set ${storesVariable} to its module on every machine that reads or writes the data.`;
+  throw new FanfoldError("USAGE", message);
 }
 
 /** The same for an output. @throws `USAGE` also for a store that can only be read */
@@ -37,14 +42,11 @@ function isWritable(store: InputStore | ObjectStore): store is ObjectStore {
   return "beginUpload" in store;
 }
 
-async function ownStore(scheme: string): Promise<StoreDefinition> {
+async function ownStore(scheme: string): Promise<StoreDefinition | undefined> {
   const modules = env[storesVariable] ?? "";
   const loading = own.get(modules) ?? Promise.all(modules.split(",").filter(Boolean).map(loaded));
   own.set(modules, loading);
-  const found = (await loading).find((definition) => definition.scheme === scheme);
-  if (found !== undefined) return found;
-  const message = `No store is registered for ${scheme}:// paths: set ${storesVariable} to its module on every machine that reads or writes the data.`;
-  throw new FanfoldError("USAGE", message);
+  return (await loading).find((definition) => definition.scheme === scheme);
 }
 
 async function loaded(path: string): Promise<StoreDefinition> {

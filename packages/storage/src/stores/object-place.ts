@@ -16,6 +16,9 @@ const form = /^([a-z][a-z0-9+.-]+):\/\/([^/]*)\/?(.*)$/is;
 /** Names the modules of stores that are not built in. */
 export const storesVariable = "FANFOLD_STORES";
 
+/** Lists the headers that are sent to web servers. It lacks the usual prefix, so that it can be passed to executors. */
+export const headersVariable = "HTTP_INPUT_HEADERS";
+
 /** Whether a job's input or output is in an object store, and not on a disk. */
 export function isInStore(location: string): boolean {
   return form.test(location);
@@ -32,6 +35,7 @@ export function objectLocation({ scheme, bucket, key }: ObjectPlace): string {
 /** @throws `USAGE` */
 export function objectPlaceOf(location: string): ObjectPlace {
   const [, scheme = "", bucket = "", key = ""] = form.exec(location) ?? [];
+  if (isWebScheme(scheme)) return webPlace(location);
   if (scheme === "hdfs") return hdfsPlace(nameNodesOf(bucket), key);
   if (scheme === "webhdfs") return hdfsPlace(bucket, key);
   // What stands there may be a secret, so the message does not repeat it.
@@ -43,6 +47,23 @@ export function objectPlaceOf(location: string): ObjectPlace {
   if (!/^[A-Za-z0-9][\w.-]+$/.test(bucket))
     throw new FanfoldError("USAGE", `${location} does not name a bucket; write ${scheme}://bucket/path.`);
   return { scheme, bucket, key: key.replace(/\/+$/, "") };
+}
+
+export function isWebScheme(scheme: string): boolean {
+  return scheme === "https" || scheme === "http";
+}
+
+/** The host and its port stand for the bucket. The key is all the rest, with its query and a final slash. */
+function webPlace(location: string): ObjectPlace {
+  const [, scheme = "", bucket = "", rest = ""] = /^(\w+):\/\/([^/?#]*)\/?([^#]*)/s.exec(location) ?? [];
+  if (bucket.includes("@"))
+    throw new FanfoldError(
+      "USAGE",
+      `A URL must not hold a user or a password, because jobs are stored and shown. Put a header in ${headersVariable}.`,
+    );
+  if (!URL.canParse(`${scheme}://${bucket}`))
+    throw new FanfoldError("USAGE", `${location} is not a valid URL.`);
+  return { scheme, bucket, key: rest };
 }
 
 /** The addresses of the NameNodes stand for the bucket. */
@@ -63,9 +84,9 @@ function hdfsPlace(nameNodes: string, path: string): ObjectPlace {
 export function resolveLocation(location: string): string {
   if (!isInStore(location)) return resolve(location);
   const [scheme = ""] = location.split(":");
-  if (["s3", "hdfs", "webhdfs"].includes(scheme) || env[storesVariable])
+  if (["s3", "hdfs", "webhdfs"].includes(scheme) || isWebScheme(scheme) || env[storesVariable])
     return objectLocation(objectPlaceOf(location));
-  const message = `Fanfold reads and writes files and s3://, hdfs:// and webhdfs:// paths, not ${scheme}://. To add other stores, list their modules in ${storesVariable}.`;
+  const message = `Fanfold reads and writes files and s3://, hdfs:// and webhdfs:// paths, and reads https:// URLs, but not ${scheme}://. To add other stores, list their modules in ${storesVariable}.`;
   throw new FanfoldError("USAGE", message);
 }
 

@@ -8,8 +8,8 @@ import { setTimeout } from "node:timers/promises";
 import { FanfoldError } from "@fanfold/job";
 import aws4 from "aws4";
 import { osCodeOf } from "../os-error.js";
+import { openRequest } from "./http-connections.js";
 import { type S3Access, s3Access } from "./s3-access.js";
-import { openRequest } from "./s3-connections.js";
 import { isUntrusted, S3Error } from "./s3-error.js";
 import { textOf } from "./s3-xml.js";
 

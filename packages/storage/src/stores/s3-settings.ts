@@ -69,7 +69,7 @@ function checkedEndpoint(endpoint: string): string {
   throw new FanfoldError("USAGE", message);
 }
 
-function proxiesOf(variables: Variables): Proxies | undefined {
+export function proxiesOf(variables: Variables): Proxies | undefined {
   const [http, https, except] = ["http_proxy", "https_proxy", "no_proxy"].map(
     (name) => variables[name] || variables[name.toUpperCase()],
   );

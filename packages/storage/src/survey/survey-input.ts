@@ -74,7 +74,10 @@ async function mayBeText(file: InputRange): Promise<boolean> {
 
 async function surveyText(files: readonly InputRange[], options: Findings["options"]): Promise<Findings> {
   const asLines: Findings = { format: "textLines", options, fields: [], notes: [] };
-  const name = basename(files[0]!.path).replace(/\.(?:gz|zst|bz2)$/i, "");
+  const name = basename(files[0]!.path.replace(/^(https?:[^?]*)\?.*/s, "$1")).replace(
+    /\.(?:gz|zst|bz2)$/i,
+    "",
+  );
   if (/\.json$/i.test(name)) return await surveyJson(files, options);
   const lines = (await sampleOf(asLines, files.slice(0, 1))).records[0]!.slice(0, startLines) as string[];
   // The output of `tsv()` has no header, and backslashes in place of quotes.

@@ -26,6 +26,11 @@ export async function readableSnapshot({ inputs, reader }: DeltaInput): Promise<
       "USAGE",
       `delta() reads one table, given by its folder, but it got ${inputs.length} paths.`,
     );
+  if (/^https?:/.test(inputs[0]!))
+    throw unsupported(
+      inputs[0]!,
+      "is on a web server, which cannot list the log of a Delta table; use its s3:// path, or a copy",
+    );
   const snapshot = await Snapshot.of(inputs[0]!, reader.table?.version);
   const { root } = snapshot;
   if (snapshot.version < 0) {

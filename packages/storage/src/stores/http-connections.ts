@@ -1,4 +1,4 @@
-/** Opens HTTP requests to S3: directly or through a proxy, and with the certificate authorities of the settings. */
+/** Opens HTTP requests to S3 and to web servers: directly or through a proxy, and with the certificate authorities of the settings. */
 import { readFileSync } from "node:fs";
 import {
   type ClientRequest,
@@ -28,7 +28,7 @@ interface Request {
 export function openRequest(
   service: URL,
   request: Request,
-  { proxies, caBundle }: S3Settings,
+  { proxies, caBundle }: Pick<S3Settings, "proxies" | "caBundle">,
 ): ClientRequest {
   const proxy = proxyFor(service, proxies);
   if (proxy === undefined || service.protocol === "https:")

@@ -1,0 +1,138 @@
+/** Sends GET requests to web servers: with the user's headers, through redirects, and again after a transient failure. */
+import { once } from "node:events";
+import { type IncomingMessage, type OutgoingHttpHeaders, validateHeaderValue } from "node:http";
+import { env } from "node:process";
+import { setTimeout } from "node:timers/promises";
+import { FanfoldError } from "@fanfold/job";
+import { osCodeOf } from "../os-error.js";
+import { openRequest } from "./http-connections.js";
+import { headersVariable } from "./object-place.js";
+import { ObjectMissing, ObjectReplaced } from "./object-store.js";
+import { isUntrusted } from "./s3-error.js";
+import { proxiesOf } from "./s3-settings.js";
+
+const redirectsMax = 10;
+const redirects: readonly number[] = [301, 302, 303, 307, 308];
+const transientStatuses: readonly number[] = [408, 425, 429, 500, 502, 503, 504];
+/** About ten seconds in all, unless the server asks for longer pauses. */
+const retries = { count: 6, firstMs: 200, longestMs: 30_000 } as const;
+
+class TransientStatus extends Error {
+  readonly waitMs: number;
+
+  constructor({ statusCode, statusMessage, headers }: IncomingMessage) {
+    super(`the server answered ${statusCode} ${statusMessage}`);
+    const after = headers["retry-after"] ?? "";
+    this.waitMs = (/^\d+$/.test(after) ? Number(after) * 1000 : Date.parse(after) - Date.now()) || 0;
+  }
+}
+
+/**
+ * Calls `take` with an answer of the status 200, 206 or 416. It is called again if the connection breaks while it reads the body.
+ *
+ * @throws `ObjectMissing`, `INPUT_UNREADABLE`
+ */
+export async function get<T>(
+  url: string,
+  headers: OutgoingHttpHeaders,
+  take: (answer: IncomingMessage) => Promise<T>,
+): Promise<T> {
+  for (let tries = 0; ; tries += 1) {
+    let answer: IncomingMessage | undefined;
+    try {
+      answer = await followed(url, headers);
+      return await take(answer);
+    } catch (error) {
+      if (error instanceof FanfoldError || error instanceof ObjectMissing || error instanceof ObjectReplaced)
+        throw error;
+      const { message } = error as Error;
+      const code = osCodeOf(error) ?? "";
+      if (isUntrusted(code))
+        throw refusal(
+          url,
+          `its certificate is not trusted (${message}); set NODE_EXTRA_CA_CERTS to the authority to trust`,
+        );
+      if (tries === retries.count || code === "ENOTFOUND") throw new Error(message || code, { cause: error });
+      const askedMs = error instanceof TransientStatus ? error.waitMs : 0;
+      await setTimeout(
+        Math.min(
+          retries.longestMs,
+          Math.max(askedMs, retries.firstMs * 2 ** tries * (0.5 + Math.random() / 2)),
+        ),
+      );
+    } finally {
+      if (answer?.readableEnded === false) answer.destroy();
+    }
+  }
+}
+
+async function followed(first: string, given: OutgoingHttpHeaders): Promise<IncomingMessage> {
+  let url = new URL(first);
+  const proxies = proxiesOf(env);
+  for (let count = 0; count <= redirectsMax; count += 1) {
+    // The headers of each host are looked up anew, so a redirect takes none along.
+    const headers = {
+      "user-agent": "fanfold",
+      ...headersFor(url),
+      host: url.host,
+      "accept-encoding": "identity",
+      ...given,
+    };
+    const sent = openRequest(
+      url,
+      { method: "GET", path: url.pathname + url.search, headers },
+      proxies ? { proxies } : {},
+    );
+    // A later failure also ends the answer's body, and is reported there.
+    sent.on("error", () => undefined).end();
+    const [answer] = (await once(sent, "response")) as [IncomingMessage];
+    const {
+      statusCode: status = 0,
+      statusMessage,
+      headers: { location = "" },
+    } = answer;
+    if (status === 200 || status === 206 || status === 416) return answer;
+    answer.destroy();
+    if (status === 404 || status === 410) throw new ObjectMissing(first);
+    if (transientStatuses.includes(status)) throw new TransientStatus(answer);
+    if (!redirects.includes(status) || location === "" || !URL.canParse(location, url.href)) {
+      const advice =
+        status === 401 || status === 403
+          ? `; if it needs a token, set ${headersVariable} on every worker`
+          : "";
+      throw refusal(first, `${url.host} answered ${status} ${statusMessage}${advice}`);
+    }
+    const next = new URL(location, url);
+    if (next.protocol !== "https:" && next.protocol !== url.protocol)
+      throw refusal(first, `it redirects from ${url.protocol} to ${next.protocol}, which is not followed`);
+    url = next;
+  }
+  throw refusal(first, `it redirects more than ${redirectsMax} times`);
+}
+
+function refusal(path: string, reason: string): FanfoldError {
+  return new FanfoldError("INPUT_UNREADABLE", `cannot read ${path}: ${reason}`, {
+    details: { path, retry: "never" },
+  });
+}
+
+/** Each line of the variable is an origin and a header: `https://data.example.com Authorization: Bearer …`. @throws `USAGE` */
+function headersFor({ origin }: URL): OutgoingHttpHeaders {
+  const headers: OutgoingHttpHeaders = {};
+  for (const [index, line] of (env[headersVariable] ?? "").split("\n").entries()) {
+    if (line.trim() === "") continue;
+    const [, own = "", name = "", value = ""] =
+      /^(https?:\/\/[^/\s]+)\/? +([\w-]+): *(.*)$/.exec(line.trim()) ?? [];
+    try {
+      validateHeaderValue(name, value);
+      if (new URL(own).origin === origin) headers[name.toLowerCase()] = value;
+    } catch {
+      // The line is not repeated, because it holds a secret.
+      throw new FanfoldError(
+        "USAGE",
+        `Line ${index + 1} of ${headersVariable} must look like this: https://data.example.com Authorization: Bearer TOKEN`,
+      );
+    }
+  }
+  return headers;
+}
