@@ -13,6 +13,7 @@ const entries: Readonly<Record<string, string>> = {
   index: "packages/fanfold/dist/index.js",
   "job-entry": "packages/fanfold/dist/job-entry.js",
   laws: "packages/fanfold/dist/laws/index.js",
+  duckdb: "packages/fanfold/dist/duckdb.js",
   postgres: "packages/fanfold/dist/postgres.js",
   testing: "packages/fanfold/dist/testing/index.js",
   "seed-thread": "packages/simulation/dist/seed-thread.js",
@@ -48,7 +49,7 @@ export async function bundleLibrary(
       js: `import{createRequire as fanfoldRequire}from"node:module";const require=fanfoldRequire(import.meta.url),fanfoldResolve=${resolverFrom("dist", "import.meta.url")};`,
     },
   } satisfies BuildOptions;
-  const { "job-entry": jobEntry = "", postgres = "", ...others } = entries;
+  const { "job-entry": jobEntry = "", postgres = "", duckdb = "", ...others } = entries;
   await Promise.all([
     build({ ...options, entryPoints: others, splitting: true, chunkNames: "[name]-[hash]" }),
     // Every job has it in its bundle: alone, and without anything that only Node has. In a checkout, too, jobs import one file.
@@ -66,6 +67,7 @@ export async function bundleLibrary(
       external: [...external, "pg-native", "pg-cloudflare"],
       minifyWhitespace: true,
     }),
+    build({ ...options, entryPoints: { duckdb }, external: [...external, "@duckdb/node-api"], banner: {} }),
     bundleLazyPackages(root, { ...options, plugins: [notices] }),
   ]);
   for (const dir of [outdir, join(root, "packages/fanfold/dist")])
@@ -78,7 +80,8 @@ export async function bundleLibrary(
 function writeFallback(dir: string): void {
   mkdirSync(dir, { recursive: true });
   writeFileSync(join(dir, "index.js"), 'export * from "../../job-entry.js";\n');
-  writeFileSync(join(dir, "postgres.js"), 'export * from "../../postgres.js";\n');
+  for (const name of ["duckdb", "postgres"])
+    writeFileSync(join(dir, `${name}.js`), `export * from "../../${name}.js";\n`);
 }
 
 /** Copies the declarations that the entries reach, with paths in place of the workspace packages' names. */

@@ -6,6 +6,7 @@ import { join, relative } from "node:path";
 
 const places: Readonly<Record<string, string>> = {
   "fanfold/job-entry": "dist/job-entry.js",
+  "fanfold/duckdb": "dist/duckdb.js",
   "fanfold/postgres": "dist/postgres.js",
   "@fanfold/simulation/seed-thread": "dist/seed-thread.js",
   "@fanfold/worker/executor": "packages/worker/dist/bundle/executor.bundle.cjs",

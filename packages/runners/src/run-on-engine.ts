@@ -18,6 +18,7 @@ import {
   prepareDestination,
   type S3Access,
   s3Access,
+  withStagedSources,
 } from "@fanfold/storage";
 import { openedSplits } from "@fanfold/worker";
 import { bundleJob, type JobResult, prepareRun, type SubmitOptions } from "fanfold";
@@ -93,8 +94,8 @@ async function runFrom(
   const jobId = randomUUID();
   const bundlePath = join(dir, `${jobId}.mjs`);
   writeFileSync(bundlePath, bundle.code);
-  const splits = await splitsOf(spec, { jobId, bundlePath });
   try {
+    const splits = await splitsOf(spec, { jobId, bundlePath });
     for (const folder of foldersOf(spec)) await prepareDestination(folder, jobId, true);
     const job = await jobOf(prepared, { jobId, splits });
     const stages = enginePlan(job.plan, {
@@ -134,7 +135,8 @@ async function splitsOf(
   const hasCode = spec.checksSinks === true || sources.some(({ reader }) => reader.kind === "source");
   const params = Buffer.from(spec.params as Uint8Array).toString("base64");
   const opening = { opensJob: true, bundlePath, jobId, jobName: spec.name, params, splitBytes } as const;
-  const known = hasCode ? await openedSplits(opening) : [];
+  const job = { jobId, sources, out: spec.out, splitBytes, keepsNumbers, isAlone: true };
+  const known = hasCode ? await withStagedSources(job, (files) => openedSplits({ ...opening, files })) : [];
   return (await listSplits(sources, { splitBytes, keepsNumbers, excludes: foldersOf(spec) }, known)).flat();
 }
 

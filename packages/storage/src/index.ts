@@ -60,4 +60,5 @@ export { type KnownSplits, listSplits, splitsByInput, wholeSplitOf } from "./tab
 export { createRecordSource, tableOf } from "./tables/known-tables.js";
 export { checkDestination, commitPublication, preparePublication, publish } from "./tables/publish.js";
 export { splitsOfSource } from "./tables/source-table.js";
+export { type SourceFiles, withStagedSources, writeSourceFile } from "./tables/staged-source.js";
 export { taskPorts } from "./tables/task-ports.js";

@@ -40,6 +40,7 @@ const jobEntry: string = fileURLToPath(import.meta.resolve("fanfold/job-entry"))
 /** The file for each module name that a job may import from Fanfold. */
 const entries: ReadonlyMap<string, string> = new Map([
   ["fanfold", jobEntry],
+  ["fanfold/duckdb", fileURLToPath(import.meta.resolve("fanfold/duckdb"))],
   ["fanfold/postgres", fileURLToPath(import.meta.resolve("fanfold/postgres"))],
 ]);
 

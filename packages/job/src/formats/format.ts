@@ -90,6 +90,11 @@ export interface SourceSpec {
   readonly name: string;
   /** Its records are plain data, so a pipeline can store them and need not read them twice. */
   readonly isPlain?: true;
+  /** Set in place of `splits` and `read` if the source writes all its records to one file, which is then read like any other. */
+  readonly file?: {
+    readonly reader: ParquetSpec;
+    readonly write?: (path: string, context: SourceContext) => Promise<void>;
+  };
   readonly splits?: (context: SourceContext) => Iterable<unknown> | Promise<Iterable<unknown>>;
   readonly read?: (split: unknown, context: SourceContext) => Iterable<unknown> | AsyncIterable<unknown>;
 }
@@ -118,6 +123,8 @@ export function loggedReader(reader: ReaderSpec): ReaderSpec;
 export function loggedReader(reader: InputSpec): InputSpec;
 export function loggedReader(reader: InputSpec): InputSpec {
   const { kind } = reader;
+  if (kind === "source" && reader.file !== undefined)
+    return { kind, name: reader.name, file: { reader: reader.file.reader } };
   return kind === "own" || kind === "source" ? { kind, name: reader.name } : reader;
 }
 

@@ -7,11 +7,12 @@ import { fileCommitter } from "../output/file-committer.js";
 import { deltaTable } from "./delta/delta-table.js";
 import { fileTable } from "./file-table.js";
 import { sourceTable } from "./source-table.js";
+import { stagedTable } from "./staged-source.js";
 import type { Table, TableInput } from "./table.js";
 
 export function tableOf(input: TableInput): Table {
   const { reader } = input;
-  if (reader.kind === "source") return sourceTable(reader);
+  if (reader.kind === "source") return reader.file === undefined ? sourceTable(reader) : stagedTable(reader);
   if (reader.kind === "parquet" && reader.table?.kind === "delta") return deltaTable({ ...input, reader });
   return fileTable({ ...input, reader });
 }

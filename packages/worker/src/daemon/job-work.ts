@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
+import type { SourceFiles } from "@fanfold/storage";
 import { JobOpenings } from "../executor/job-opening.js";
 import { SinkSteps, type SinkStepsOptions } from "../executor/sink-step.js";
 import type { JobFolders } from "../job-folders.js";
@@ -108,7 +109,9 @@ export class JobWork {
     const { outputs, bundles, lines } = this.#dependencies;
     const { code, jobId } = order;
     const open =
-      code === undefined ? undefined : () => this.#openings.run(order, bundles.pathOf(code.bundle));
+      code === undefined
+        ? undefined
+        : (files: SourceFiles) => this.#openings.run(order, bundles.pathOf(code.bundle), files);
     return outputs.listInputs({ ...order, isAlone: this.#isAlone }, open, (message) =>
       lines.addJobWarning(jobId, "planning", message),
     );

@@ -8,7 +8,9 @@ import {
   type KnownSplits,
   markStaging,
   prepareDestination,
+  type SourceFiles,
   splitsByInput,
+  withStagedSources,
 } from "@fanfold/storage";
 import { compressedSplit } from "./compressed-split.js";
 import { hasLocalFiles, outsOf, ViewOfFiles, viewOfError } from "./storage-view.js";
@@ -19,7 +21,7 @@ type ListOrder = Extract<WorkerOrder, { type: "listInputs" }> & {
 };
 
 /** Has the job's own code begin, and gives the splits of each input that is a source. */
-type OpenJob = () => Promise<KnownSplits>;
+type OpenJob = (files: SourceFiles) => Promise<KnownSplits>;
 
 type Warn = (message: string) => void;
 
@@ -33,7 +35,7 @@ export async function listInputs(
   const view = mark !== undefined && hasLocalFiles(order) ? new ViewOfFiles() : undefined;
   try {
     for (const each of outs) await checkDestination(each, { ...outputOptionsOf(order), warn });
-    const known = await open?.();
+    const known = open && (await withStagedSources(order, open));
     const list = new SplitList();
     for await (const splits of splitsByInput(
       sources,
@@ -41,7 +43,8 @@ export async function listInputs(
       known,
     )) {
       for (const split of splits) {
-        view?.addSplit(split);
+        // Other workers compare only the files that they can list themselves.
+        if (sources[split.source ?? 0]!.reader.kind !== "source") view?.addSplit(split);
         await list.add(split);
       }
     }

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { FanfoldError, type InputRange, type Split } from "@fanfold/job";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import type { StorageView } from "@fanfold/scheduler";
-import { hasStagingMark, isAttached, isInStore, tableOf } from "@fanfold/storage";
+import { hasStagingMark, isInStore, tableOf } from "@fanfold/storage";
 
 type CheckOrder = Extract<WorkerOrder, { type: "checkStorage" }>;
 type Places = Pick<CheckOrder, "sources" | "out" | "folders">;
@@ -32,8 +32,7 @@ export class ViewOfFiles {
   /** Adds the files that begin in this split, except objects of a store, and files of a table that may have a newer version by now. */
   addSplit({ ranges }: Split): void {
     for (const range of ranges)
-      if (range.start === 0 && !isInStore(range.path) && !isAttached(range) && range.details === undefined)
-        this.add(range);
+      if (range.start === 0 && !isInStore(range.path) && range.details === undefined) this.add(range);
   }
 
   end(): StorageView {

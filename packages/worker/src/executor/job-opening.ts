@@ -6,7 +6,13 @@ import { isDeepStrictEqual } from "node:util";
 import { compile, decodeValue } from "@fanfold/dataflow";
 import { describeThrown, type ErrorReport, FanfoldError, type InputSpec, type Split } from "@fanfold/job";
 import type { WorkerOrder } from "@fanfold/protocol";
-import { attachedReader, attachmentOf, splitsOfSource } from "@fanfold/storage";
+import {
+  attachedReader,
+  attachmentOf,
+  type SourceFiles,
+  splitsOfSource,
+  writeSourceFile,
+} from "@fanfold/storage";
 import { loadDefinition, resolveParams } from "./load-job.js";
 import { inUserProcess, type UserProcessOptions } from "./user-process.js";
 
@@ -21,6 +27,7 @@ export interface OpeningOrder {
   /** Encoded, in base64. */
   readonly params: string;
   readonly splitBytes?: number | undefined;
+  readonly files?: SourceFiles;
 }
 
 export interface OpeningAnswer {
@@ -39,7 +46,11 @@ export class JobOpenings {
   }
 
   /** Returns the splits of each input that is a source. @throws what the job's code throws */
-  async run(order: ListOrder, bundlePath: Promise<string>): Promise<readonly (readonly Split[] | null)[]> {
+  async run(
+    order: ListOrder,
+    bundlePath: Promise<string>,
+    files: SourceFiles = [],
+  ): Promise<readonly (readonly Split[] | null)[]> {
     const { jobId, splitBytes, code } = order;
     if (code === undefined) return [];
     const stopped = new AbortController();
@@ -53,9 +64,10 @@ export class JobOpenings {
         jobName: code.jobName,
         params: Buffer.from(code.params as Uint8Array).toString("base64"),
         splitBytes,
+        files,
       };
       const what = `the start of ${code.jobName}`;
-      const options = { ...this.#options, what, stopped: stopped.signal };
+      const options = { ...this.#options, what, stopped: stopped.signal, hasNoTimeLimit: files.length > 0 };
       const answer = await inUserProcess<OpeningAnswer>(opening, options);
       if (answer.error !== undefined) throw FanfoldError.fromReport(answer.error);
       const isAttached = order.sources.some(({ reader }) => isDeepStrictEqual(reader, attachedReader));
@@ -100,7 +112,11 @@ export async function performOpening(order: OpeningOrder): Promise<OpeningAnswer
     }
   }
   const splits: (readonly string[] | null)[] = [];
-  for (const { reader } of sources) splits.push(await ownSplits(reader, { params, splitBytes }));
+  for (const [index, { reader }] of sources.entries()) {
+    const path = order.files?.[index];
+    if (reader.kind === "source" && path) await writeSourceFile(reader, path, { params });
+    splits.push(await ownSplits(reader, { params, splitBytes }));
+  }
   return { splits };
 }
 
@@ -108,7 +124,7 @@ async function ownSplits(
   reader: InputSpec,
   context: Parameters<typeof splitsOfSource>[1],
 ): Promise<readonly string[] | null> {
-  if (reader.kind !== "source") return null;
+  if (reader.kind !== "source" || reader.file !== undefined) return null;
   const splits = await splitsOfSource(reader, context);
   return splits.map(({ data }) => Buffer.from(data!).toString("base64"));
 }

@@ -24,6 +24,8 @@ export interface UserProcessOptions {
 interface Work extends UserProcessOptions {
   /** For errors, as in `commit of sink "totals"`. */
   readonly what: string;
+  /** It does the work of a stage, such as a query, and may take as long as one. */
+  readonly hasNoTimeLimit?: boolean;
   /** Ends the process. */
   readonly stopped: AbortSignal;
   /** Gets the first lines on its standard error. */
@@ -39,7 +41,15 @@ const executorMain: string = fileURLToPath(import.meta.resolve("@fanfold/worker/
 /** Has a new process carry out `order`, which it reads as one line of JSON, and returns its answer. Never rejects. */
 export function inUserProcess<A extends UserAnswer>(
   order: object,
-  { cwd = process.cwd(), env = withoutOwnVariables(process.env), clock, what, stopped, onPrinted }: Work,
+  {
+    cwd = process.cwd(),
+    env = withoutOwnVariables(process.env),
+    clock,
+    what,
+    stopped,
+    onPrinted,
+    hasNoTimeLimit,
+  }: Work,
 ): Promise<A | UserAnswer> {
   return new Promise((resolve) => {
     if (stopped.aborted) {
@@ -55,6 +65,7 @@ export function inUserProcess<A extends UserAnswer>(
     let printed = "";
     let hasTimedOut = false;
     const cancel = clock.after(userProcessMs, () => {
+      if (hasNoTimeLimit) return;
       hasTimedOut = true;
       child.kill("SIGKILL");
     });

@@ -1,0 +1,147 @@
+/** Runs a query in DuckDB, and has it write the result as Parquet. That takes a third of the time of fetching rows as objects. */
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import type * as Api from "@duckdb/node-api";
+import { type ColumnSpec, columnTypeText, FanfoldError, isDecimalType } from "@fanfold/job";
+import type { DuckdbConnection, DuckdbOptions } from "./duckdb.js";
+
+interface Query extends Required<Pick<DuckdbOptions<never>, "query" | "extensions">> {
+  readonly fields: readonly ColumnSpec[];
+  readonly setup: DuckdbOptions<never>["setup"];
+  readonly params: unknown;
+}
+
+/** A task reads whole row groups, and the default of 122,880 rows would leave few tasks for a slow function. */
+const groupRows = 16_384;
+
+export async function copyQuery(
+  { query, fields, extensions, setup, params }: Query,
+  path: string,
+): Promise<void> {
+  const api = await loadDuckdb();
+  const instance = await api.DuckDBInstance.create(":memory:", {
+    autoinstall_known_extensions: "false",
+    temp_directory: `${path}.tmp`,
+  });
+  const connection = await instance.connect();
+  const run = async (sql: string): Promise<Api.DuckDBResultReader> => {
+    const statement = await connection.prepare(sql);
+    const names = Array.from({ length: statement.parameterCount }, (_, index) =>
+      statement.parameterName(index + 1),
+    );
+    statement.bind(
+      Object.fromEntries(names.map((name) => [name, boundValue(api, name, parameterOf(params, name))])),
+    );
+    return statement.runAndReadAll();
+  };
+  try {
+    await connection.run("SET TimeZone = 'UTC'");
+    for (const name of extensions) await connection.run(`LOAD ${name}`);
+    await setup?.(connection as DuckdbConnection, { params });
+    if ((await connection.extractStatements(query)).count !== 1)
+      throw refusal("query must be one statement; run others in setup");
+    // The line break ends a comment.
+    const source = `(${query.replace(/;\s*(?:--[^\n']*\s*)?$/, "")}\n)`;
+    const described = (await run(`DESCRIBE SELECT * FROM ${source}`)).getRows();
+    const types = new Map(described.map(([name, type]) => [String(name), String(type)]));
+    const columns = fields.map((field) => columnOf(field, types)).join(", ");
+    await run(
+      `COPY (SELECT ${columns} FROM ${source}) TO '${path.replaceAll("'", "''")}' (FORMAT parquet, ROW_GROUP_SIZE ${groupRows})`,
+    );
+  } finally {
+    connection.closeSync();
+    instance.closeSync();
+  }
+}
+
+async function loadDuckdb(): Promise<typeof Api> {
+  try {
+    return await import("@duckdb/node-api");
+  } catch {
+    // It was not next to Fanfold when the job was bundled.
+  }
+  try {
+    return createRequire(join(process.cwd(), "job.js"))("@duckdb/node-api");
+  } catch (cause) {
+    const { code, message } = cause as NodeJS.ErrnoException;
+    const reason = code === "MODULE_NOT_FOUND" ? "" : ` (${message})`;
+    const advice = `Run "npm install @duckdb/node-api" in your project or, on a cluster, in the worker's working directory, ${process.cwd()}.`;
+    throw new FanfoldError(
+      "JOB_LOAD_FAILED",
+      `duckdb() needs the package @duckdb/node-api${reason}. ${advice}`,
+      { cause },
+    );
+  }
+}
+
+function refusal(reason: string): FanfoldError {
+  return new FanfoldError("USER_CODE_FAILED", `duckdb: ${reason}`, { details: { retry: "never" } });
+}
+
+/** SQL ignores the case of names. */
+function parameterOf(params: unknown, name: string): unknown {
+  const entries = Object.entries(params ?? {});
+  const found =
+    entries.find(([own]) => own === name) ??
+    entries.find(([own]) => own.toLowerCase() === name.toLowerCase());
+  if (found === undefined)
+    throw refusal(
+      `the query has $${name}, but the job has no such parameter; give it with --set ${name}=VALUE`,
+    );
+  return found[1];
+}
+
+function boundValue(api: typeof Api, name: string, value: unknown): Api.DuckDBValue {
+  if (value === null || value === undefined) return null;
+  if (value instanceof Date) return api.timestampTZValue(BigInt(value.getTime()) * 1000n);
+  if (value instanceof Uint8Array) return api.blobValue(value);
+  if (Array.isArray(value)) return api.listValue(value.map((each) => boundValue(api, name, each)));
+  if (typeof value === "object")
+    throw refusal(`the parameter ${name} is an object, which cannot be bound to $${name}`);
+  return value as Api.DuckDBValue;
+}
+
+const integers = /^(?:U?(?:TINY|SMALL|BIG|HUGE)INT|U?INTEGER|DECIMAL\(\d+,0\))$/;
+const numbers = /^(?:U?(?:TINY|SMALL|BIG|HUGE)INT|U?INTEGER|DECIMAL\(.*\)|FLOAT|DOUBLE)$/;
+const times = /^(?:DATE|TIMESTAMP[\w ]*)$/;
+/** By declared type: the types of DuckDB that it reads. */
+const fitting: Readonly<Record<string, RegExp>> = {
+  string: /^(?!STRUCT|MAP|UNION).*[^\]]$/s,
+  int32: integers,
+  bigint: integers,
+  float32: /^(?:U?(?:TINY|SMALL|BIG)INT|U?INTEGER|FLOAT|DOUBLE)$/,
+  number: numbers,
+  boolean: /^BOOLEAN$/,
+  date: times,
+  timestamp: times,
+  timestamp_us: times,
+  timestamp_ns: times,
+  bytes: /^BLOB$/,
+  any: /^/,
+};
+
+/** Returns the expression that selects a field. @throws if the result lacks it, or has another type */
+function columnOf(field: ColumnSpec, types: ReadonlyMap<string, string>): string {
+  const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+  const names = [...types.keys()];
+  const name = types.has(field.name)
+    ? field.name
+    : names.find((each) => each.toLowerCase() === field.name.toLowerCase());
+  if (name === undefined)
+    throw refusal(`the query has no column ${quoted(field.name)}, but ${names.map(quoted).join(", ")}`);
+  const type = types.get(name)!;
+  const scalar = field.elements === undefined ? type : /^(.*)\[\d*\]$/s.exec(type)?.[1];
+  if (scalar === undefined || !(isDecimalType(field.type) ? numbers : fitting[field.type]!).test(scalar))
+    throw refusal(
+      `the column ${quoted(name)} is ${type}, which cannot be read as "${columnTypeText(field)}"; declare another type, or cast it in the query`,
+    );
+  // DuckDB would write these as doubles, which round. An integer sum has this type. A cast that overflows is an error.
+  const narrow =
+    field.type === "int32"
+      ? /\bU?HUGEINT\b|^DECIMAL\(\d+,0\)/g
+      : /"(?:[^"]|"")*"|'(?:[^']|'')*'|\bU?HUGEINT\b/g;
+  const exact = type.replaceAll(narrow, (text) =>
+    /^["']/.test(text) ? text : field.type === "int32" ? "INTEGER" : "DECIMAL(38,0)",
+  );
+  return `${exact === type ? quoted(name) : `CAST(${quoted(name)} AS ${exact})`} AS ${quoted(field.name)}`;
+}

@@ -1,0 +1,62 @@
+/** What `import … from "fanfold/duckdb"` has: a SQL query as an input. */
+import {
+  type ColumnDeclaration,
+  type ColumnRecord,
+  columnSpecs,
+  FanfoldError,
+  type OptionNames,
+  type Source,
+  warned,
+} from "@fanfold/job";
+import { copyQuery } from "./duckdb-query.js";
+
+/** The part of the `DuckDBConnection` of `@duckdb/node-api` that needs no types of that package. */
+export interface DuckdbConnection {
+  /** Runs SQL. `values` are bound to its parameters, by position or by name. */
+  run(sql: string, values?: readonly unknown[] | Readonly<Record<string, unknown>>): Promise<unknown>;
+}
+
+export interface DuckdbOptions<F extends ColumnDeclaration> {
+  /** One query. `$name` stands for the job's parameter of that name, which is bound and never pasted into the text. */
+  readonly query: string;
+  /** The columns to take from its result. */
+  readonly fields: F;
+  /** Extensions to load. They must be installed, because none is downloaded. */
+  readonly extensions?: readonly string[];
+  /** Runs before the query, for example to attach a database, create a secret or change a setting. */
+  readonly setup?: (connection: DuckdbConnection, context: { readonly params: unknown }) => unknown;
+}
+
+const duckdbOptions: OptionNames<DuckdbOptions<ColumnDeclaration>> = {
+  query: ["sql"],
+  fields: ["columns", "schema"],
+  extensions: [],
+  setup: [],
+};
+
+/**
+ * Makes the result of a DuckDB query an input. The query runs once, on one worker, and the tasks then read its result in parallel. It
+ * needs the package `@duckdb/node-api`.
+ *
+ * @throws `JOB_INVALID` for options that say nothing sensible; `USER_CODE_FAILED` if the query fails or does not fit `fields`.
+ * @example
+ * duckdb({ query: "SELECT shop, sum(amount) AS total FROM read_csv($file) GROUP BY shop", fields: { shop: "string", total: "number" } })
+ */
+export function duckdb<const F extends ColumnDeclaration>(
+  options: DuckdbOptions<F>,
+): Source<ColumnRecord<F>> {
+  const warnings = warned("duckdb", options, duckdbOptions);
+  const { query, extensions = [], setup } = options;
+  const invalid = (reason: string): FanfoldError => new FanfoldError("JOB_INVALID", `duckdb: ${reason}`);
+  if (typeof query !== "string" || query.trim() === "") throw invalid("query must be the text of a query");
+  if (!Array.isArray(extensions) || !extensions.every((name) => /^\w+$/.test(name)))
+    throw invalid("extensions must be an array of names");
+  if (setup !== undefined && typeof setup !== "function") throw invalid("setup must be a function");
+  const fields = columnSpecs("duckdb", options.fields ?? {});
+  const write = (path: string, { params }: { readonly params: unknown }): Promise<void> =>
+    copyQuery({ query, fields, extensions, setup, params }, path);
+  return {
+    reader: { kind: "source", name: "duckdb", file: { reader: { kind: "parquet", fields }, write } },
+    ...warnings,
+  };
+}

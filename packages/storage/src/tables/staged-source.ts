@@ -1,0 +1,112 @@
+/**
+ * A source that writes one file, such as the result of a query. It runs once, before the first task, because another run could give other
+ * rows. The file lies in the job's staging, where every worker can read it, and goes with it.
+ */
+import { randomUUID } from "node:crypto";
+import { rm, stat } from "node:fs/promises";
+import { basename, join } from "node:path";
+import type { SourceContext, SourceSpec } from "@fanfold/job";
+import { sourceFailed, withoutFunctions } from "../formats/own/source-records.js";
+import { fileRecords } from "../formats/record-source.js";
+import { splitsOfFiles } from "../input/plan-splits.js";
+import { prepareDestination, publicationError, sharedStagingOf } from "../output/destination.js";
+import { makeTemporaryFolder } from "../output/temporary-folder.js";
+import { wholeFile } from "../stores/whole-files.js";
+import type { KnownSplits } from "./job-splits.js";
+import type { SplitOptions, Table, TableInput } from "./table.js";
+
+/** @throws `USER_CODE_FAILED` */
+export async function writeSourceFile(
+  { name, file }: SourceSpec,
+  path: string,
+  context: SourceContext,
+): Promise<void> {
+  if (file?.write === undefined) throw withoutFunctions(name);
+  await file
+    .write(path, context)
+    .catch((thrown: unknown) => Promise.reject(sourceFailed(`the source ${name}`, thrown)));
+}
+
+/** Without a staging, as in `explain` or a job without an output folder, there is one split without ranges, and its task runs the source. */
+export function stagedTable(source: SourceSpec): Table {
+  return {
+    statistics: async () => ({}),
+    splits: async () => [{ ranges: [] }],
+    describe: async () => undefined,
+    read: (request) => ({
+      async *batches(split) {
+        const records = fileRecords(source.file!.reader, request);
+        if (split.ranges.length > 0) return yield* records.batches(split);
+        const folder = makeTemporaryFolder("fanfold-source-");
+        try {
+          const path = join(folder, `${source.name}.parquet`);
+          await writeSourceFile(source, path, { params: request.params });
+          yield* records.batches({ ranges: [await wholeFile(path)] });
+        } finally {
+          await rm(folder, { recursive: true, force: true });
+        }
+      },
+    }),
+  };
+}
+
+interface StagingJob extends Pick<SplitOptions, "splitBytes" | "keepsNumbers"> {
+  readonly jobId: string;
+  readonly sources: readonly TableInput[];
+  readonly out: string | null;
+  /** The job ends with this process. */
+  readonly isAlone?: boolean | undefined;
+}
+
+/** By input: the path at which its source is to write its file, or `null`. */
+export type SourceFiles = readonly (string | null)[];
+
+/** Calls `open`, which runs the job's code, and adds the splits of the files that it has written. */
+export async function withStagedSources(
+  job: StagingJob,
+  open: (files: SourceFiles) => Promise<KnownSplits>,
+): Promise<KnownSplits> {
+  const { jobId, sources, out, splitBytes, keepsNumbers } = job;
+  const readers = sources.map(({ reader }) => (reader.kind === "source" ? reader : undefined));
+  if (out === null || readers.every((reader) => reader?.file === undefined)) return open([]);
+  await prepareDestination(out, jobId, job.isAlone);
+  const staging = sharedStagingOf(out, jobId);
+  const folder = staging ?? makeTemporaryFolder("fanfold-source-");
+  try {
+    // After a change of leader, another worker may do the same.
+    const paths = readers.map((reader) =>
+      reader?.file ? join(folder, `${reader.name}-${randomUUID()}.parquet`) : null,
+    );
+    const known = [...(await open(paths))];
+    for (const [index, local] of paths.entries()) {
+      if (local === null) continue;
+      const {
+        start: _start,
+        end: _end,
+        fileBytes: bytes,
+        ...file
+      } = await wholeFile(staging === undefined ? await uploaded(local, out, jobId) : local);
+      known[index] = await splitsOfFiles([{ ...file, bytes, packing: undefined }], {
+        reader: readers[index]!.file!.reader,
+        splitBytes,
+        keepsNumbers,
+      });
+    }
+    return known;
+  } finally {
+    if (staging === undefined) await rm(folder, { recursive: true, force: true });
+  }
+}
+
+/** Returns the file's location in the job's staging in a store. */
+async function uploaded(path: string, out: string, jobId: string): Promise<string> {
+  const { stagingPrefix, uploadFiles, valuesFolder } = await import("../output/object-staging.js");
+  const { store, key } = await (await import("../stores/known-stores.js")).outputStoreOf(out);
+  const name = basename(path);
+  const keyOf = (): string => stagingPrefix(key, jobId) + valuesFolder + name;
+  const file = { name, path, bytes: (await stat(path)).size, records: 0, sha256: "" };
+  await uploadFiles({ store, key, out, jobId, keyOf, onProgress: () => undefined }, name, [file]).catch(
+    (error: unknown) => Promise.reject(publicationError(out, error)),
+  );
+  return `${out.replace(/\/$/, "")}/${stagingPrefix("", jobId)}${valuesFolder}${name}`;
+}

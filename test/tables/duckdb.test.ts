@@ -1,0 +1,197 @@
+/** A query of the real DuckDB as an input. */
+import {
+  appendFileSync,
+  cpSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import type { ColumnDeclaration } from "fanfold";
+import { type DuckdbOptions, duckdb } from "fanfold/duckdb";
+import { describe, expect, it, onTestFinished } from "vitest";
+import {
+  createRecordSource,
+  discardDestination,
+  listSplits,
+  useS3Access,
+  withStagedSources,
+  writeSourceFile,
+} from "../../packages/storage/dist/index.js";
+import { askS3 } from "../../packages/storage/dist/stores/s3-requests.js";
+import { keys, s3Problem, startS3 } from "../../packages/storage/test/s3-server.js";
+import {
+  FanfoldProcess,
+  fanfold,
+  outputLines,
+  startCoordinator,
+  startWorker,
+  tempFolder,
+} from "../cluster/fanfold-process.js";
+
+async function rowsOf(options: DuckdbOptions<ColumnDeclaration>, params: object = {}): Promise<unknown[]> {
+  const rows: unknown[] = [];
+  for await (const { records } of createRecordSource(duckdb(options).reader, { params }).batches({
+    ranges: [],
+  }))
+    rows.push(...records);
+  return rows;
+}
+
+describe("a query", () => {
+  it("gets parameters as values, whatever they hold", async () => {
+    const params = {
+      text: "'); DROP TABLE t; -- $n",
+      n: 2.5,
+      big: 2n ** 40n,
+      at: new Date(1234),
+      ids: [1, 2],
+      unused: {},
+    };
+    const query =
+      "SELECT $text AS text, $n AS n, $big AS big, $at AS at, $ids AS ids, '$n' AS plain; -- the end";
+    const fields = {
+      text: "string",
+      n: "number",
+      big: "bigint",
+      at: "timestamp",
+      ids: "int32[]",
+      plain: "string",
+    } as const;
+    expect(await rowsOf({ query, fields }, params)).toEqual([{ ...params, unused: undefined, plain: "$n" }]);
+  });
+
+  it("keeps the digits of an integer sum, the order of its rows, and times in UTC", async () => {
+    const query = `SELECT n, sum(9007199254740993) AS total, sum(1) AS small, [sum(9007199254740993)] AS list, current_setting('TimeZone') AS "a ""zone"""
+      FROM t GROUP BY n ORDER BY n DESC`;
+    const fields = {
+      n: "number",
+      total: "bigint",
+      small: "int32",
+      list: "bigint[]",
+      'a "zone"': "string",
+    } as const;
+    const rows = await rowsOf({
+      query,
+      fields,
+      setup: (connection) => connection.run("CREATE TABLE t AS FROM range(2) r(n)"),
+    });
+    expect(rows).toEqual(
+      [1, 0].map((n) => ({
+        n,
+        total: 9007199254740993n,
+        small: 1,
+        list: [9007199254740993n],
+        'a "zone"': "UTC",
+      })),
+    );
+  });
+
+  it.each([
+    [{ query: "SELECT 1 AS m" }, 'has no column "n", but "m"'],
+    [{ query: "SELECT 'x' AS n" }, 'is VARCHAR, which cannot be read as "number"'],
+    [{ query: "SELECT $n AS n" }, "--set n=VALUE"],
+    [{ query: "SELECT 1 AS n; SELECT 2 AS n" }, "one statement"],
+    [{ query: "SELEC 1" }, "syntax error"],
+    [{ query: "SELECT NULL::INT AS n" }, "is null"],
+    [{ query: "SELECT 1 AS n", extensions: ["absent"] }, "absent"],
+  ])("is refused: %j", async (options, message) => {
+    await expect(rowsOf({ ...options, fields: { n: "number" } })).rejects.toThrow(message);
+  });
+
+  it.skipIf(s3Problem !== undefined)(
+    "is staged on S3 with the job's output, and removed with it",
+    async () => {
+      const server = await startS3();
+      onTestFinished(() => server.stop());
+      useS3Access({ endpoint: server.url, region: "us-east-1", ...keys.writer });
+      await askS3("queries", { method: "PUT" });
+      const { reader } = duckdb({ query: "FROM range(100000) r(n)", fields: { n: "number" } });
+      const job = {
+        jobId: "j",
+        sources: [{ inputs: [], reader }],
+        out: "s3://queries/out",
+        splitBytes: 100_000,
+      };
+      const known = await withStagedSources(job, ([path]) =>
+        writeSourceFile(reader, path!, { params: {} }).then(() => []),
+      );
+      const splits = (await listSplits(job.sources, {}, known)).flat();
+      let rows = 0;
+      for (const split of splits)
+        for await (const { records } of createRecordSource(reader).batches(split)) rows += records.length;
+      expect([rows, splits.length > 1]).toEqual([100_000, true]);
+      await discardDestination(job.out, "j");
+      expect((await askS3("queries", { method: "GET" })).body.toString()).not.toContain("<Key>");
+    },
+  );
+});
+
+/** Its rows differ with every run of the query. `setup` notes each run, and tasks fail while the file `broken` exists. */
+const job = `import { appendFileSync, existsSync } from "node:fs";
+import { countDistinct, definePipeline } from "fanfold";
+import { duckdb } from "fanfold/duckdb";
+export default definePipeline({
+  name: "ids",
+  inputs: { rows: duckdb({
+    query: "SELECT uuid()::VARCHAR AS id FROM range($n::BIGINT)",
+    fields: { id: "string" },
+    setup: (_, { params }) => appendFileSync(params.dir + "/runs", process.pid + "\\n"),
+  }) },
+  plan({ rows }, { params }) {
+    const checked = rows.map((row) => { if (row.id.startsWith("00") && existsSync(params.dir + "/broken")) throw new Error("broken"); return row; });
+    return { total: checked.groupBy([], { ids: countDistinct("id") }) };
+  },
+});`;
+
+describe("a job with a query", () => {
+  const place = (): { dir: string; runs(): string[] } => {
+    const dir = tempFolder();
+    writeFileSync(join(dir, "job.ts"), job);
+    appendFileSync(join(dir, "runs"), "");
+    return { dir, runs: () => readFileSync(join(dir, "runs"), "utf8").split("\n").filter(Boolean) };
+  };
+
+  it("runs it once on a cluster, though tasks fail and the job is resumed", async () => {
+    const { dir, runs } = place();
+    const { url } = await startCoordinator(join(dir, "c"));
+    await Promise.all(["w1", "w2"].map((name) => startWorker(name, url, join(dir, name), ["--slots", "1"])));
+    const line = ["job.ts", "--set", "n=50000", "--set", `dir=${dir}`, "--split-size", "500KiB"];
+    expect((await fanfold(["explain", ...line], { cwd: dir })).stdout).toContain("the source duckdb");
+    writeFileSync(join(dir, "broken"), "");
+    const failed = await fanfold(["submit", ...line, "--out", "out", "--coordinators", url], { cwd: dir });
+    const [, jobId] = /fanfold resume (\S+)/.exec(failed.stderr) ?? [];
+    expect(jobId, failed.stderr).toBeDefined();
+    rmSync(join(dir, "broken"));
+    await fanfold(["resume", jobId!, "--coordinators", url]);
+    const resumed = await fanfold(["status", jobId!, "--follow", "--coordinators", url]);
+    expect(resumed.exitCode, resumed.stderr).toBe(0);
+    expect([outputLines(join(dir, "out/total")), runs().length]).toEqual([['{"ids":50000}'], 1]);
+    expect(readdirSync(dir).filter((name) => name.startsWith(".out"))).toEqual([]);
+  });
+
+  it("stops it when the job is cancelled, and leaves nothing", async () => {
+    const { dir, runs } = place();
+    writeFileSync(
+      join(dir, "job.ts"),
+      job.replace("range($n::BIGINT)", "range(1e15::BIGINT) r(n) WHERE hash(n) = 1"),
+    );
+    const run = new FanfoldProcess(["run", "job.ts", "--set", `dir=${dir}`, "--out", "out"], { cwd: dir });
+    await expect.poll(() => runs().length, { timeout: 120_000 }).toBe(1);
+    run.child.kill("SIGINT");
+    await run.finished;
+    await expect.poll(() => existsSync(`/proc/${runs()[0]}`), { timeout: 30_000 }).toBe(false);
+    expect(readdirSync(dir).filter((name) => name.includes("out"))).toEqual([]);
+  });
+
+  it("says what to install where DuckDB is missing", async () => {
+    const dir = tempFolder();
+    cpSync(fileURLToPath(new URL("../../dist/duckdb.js", import.meta.url)), join(dir, "alone.mjs"));
+    writeFileSync(join(dir, "job.ts"), job.replace("fanfold/duckdb", "./alone.mjs"));
+    const { stderr } = await fanfold(["run", "job.ts", "--out", "out"], { cwd: dir, env: { NODE_PATH: "" } });
+    expect(stderr).toContain('Run "npm install @duckdb/node-api"');
+  });
+});
