@@ -23,6 +23,7 @@ import { inTurns, type Steps } from "../steps.js";
 import { chosenFiles } from "./chosen-files.js";
 import type { PlannedFile } from "./input-files.js";
 import { checkManagedTables } from "./managed-tables.js";
+import { stableSplits } from "./stable-splits.js";
 import { unreadFoldersWarning } from "./unread-folders.js";
 
 export interface SplitRequest {
@@ -35,6 +36,8 @@ export interface SplitRequest {
   readonly splitBytes: number | undefined;
   /** Whether maps keep a number or two of each key, and so need no more memory for a larger split. */
   readonly keepsNumbers?: boolean | undefined;
+  /** Whether a change to one file must leave the splits of the others as they are. */
+  readonly isStable?: boolean | undefined;
   /** Absolute paths of files and folders that are not read, such as the job's own output. */
   readonly excludes?: readonly string[];
   /** Takes doubts about the input as a whole; by default they go to standard error. */
@@ -104,8 +107,11 @@ export async function splitsOfFiles(
   const splitBytes = splitBytesFor(files, request);
   const isUnsplit = "isUnsplit" in reader && reader.isUnsplit === true && request.splitBytes === undefined;
   const canCut = !isUnsplit && (unit === "record" || unit === "group");
+  const stable = request.isStable === true ? stableSplits(files.length, request.splitBytes) : undefined;
   const partsOf = (file: PlannedFile): number =>
-    canCut && file.packing === undefined ? Math.max(1, Math.ceil(file.bytes / splitBytes)) : 1;
+    canCut && file.packing === undefined
+      ? Math.max(1, Math.ceil(file.bytes / (stable?.splitBytesOf(file.bytes) ?? splitBytes)))
+      : 1;
   const uncut = files.filter((file) => partsOf(file) === 1).length;
   const count = files.reduce((total, file) => total + partsOf(file), 0);
   if (count - uncut > splitsMax) throw tooManySplits(count, splitBytes);
@@ -115,7 +121,10 @@ export async function splitsOfFiles(
     const parts = partsOf(file);
     if (parts > 1) cuts.set(file, await cutsOf(file, parts, reader));
   }
-  const splits = await inTurns(pack(files, cuts, { splitBytes, rangesEach }));
+  const splits = await inTurns(
+    stable?.pack(files, (file) => rangesOf(file, cuts.get(file) ?? [])) ??
+      pack(files, cuts, { splitBytes, rangesEach }),
+  );
   if (splits.length > splitsMax) throw tooManySplits(splits.length, splitBytes);
   return splits;
 }

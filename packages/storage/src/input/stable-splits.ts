@@ -1,0 +1,70 @@
+/**
+ * Splits for incremental runs, in which adding, changing or deleting a file leaves the splits of the other files as they are.
+ *
+ * A large file is cut by its own size. A pack of small files ends where the hash of a path says so, as in content-defined chunking,
+ * so one file affects only its own pack and the next.
+ */
+import { createHash } from "node:crypto";
+import type { InputRange, Split } from "@fanfold/job";
+import type { Steps } from "../steps.js";
+
+const mebibyte = 1024 * 1024;
+/** Larger than the least split of a plain run, because many files of a few megabytes must not be cut. */
+const splitBytesLeast = 16 * mebibyte;
+const splitBytesMost = 33 * mebibyte;
+const splitsPerFile = 16;
+/** A pack is cut at this size whatever the hashes say. The mean is so much smaller that this is rare. */
+const packBytesMost = 64 * mebibyte;
+const meanPackShare = 1 / 8;
+
+interface SizedFile {
+  readonly path: string;
+  readonly bytes: number;
+}
+
+export interface StableSplits {
+  splitBytesOf(fileBytes: number): number;
+  pack<F extends SizedFile>(files: readonly F[], rangesOf: (file: F) => Iterable<InputRange>): Steps<Split[]>;
+}
+
+/** @param askedBytes the split size that the user has set */
+export function stableSplits(fileCount: number, askedBytes: number | undefined): StableSplits {
+  const bytesMax = askedBytes ?? packBytesMost;
+  const meanFiles = meanFilesPerPack(fileCount);
+  const endsPack = ({ path, bytes }: SizedFile): boolean =>
+    meanFiles === 1 || drawOf(path) < 1 / meanFiles + bytes / (bytesMax * meanPackShare);
+  return {
+    splitBytesOf: (bytes) =>
+      askedBytes ?? Math.min(Math.max(bytes / splitsPerFile, splitBytesLeast), splitBytesMost),
+    *pack(files, rangesOf) {
+      const splits: Split[] = [];
+      let open: InputRange[] | undefined;
+      let openBytes = 0;
+      for (const file of files) {
+        for (const range of rangesOf(file)) {
+          const bytes = range.end - range.start;
+          if (open === undefined || openBytes + bytes > bytesMax) {
+            [open, openBytes] = [[], 0];
+            splits.push({ ranges: open });
+            yield;
+          }
+          open.push(range);
+          openBytes += bytes;
+          if (bytes < file.bytes || endsPack(file)) open = undefined;
+        }
+      }
+      return splits;
+    },
+  };
+}
+
+/** All packs change when an input grows past one of these counts, so there are few of them. */
+function meanFilesPerPack(fileCount: number): number {
+  if (fileCount <= 1_024) return 1;
+  return fileCount <= 65_536 ? 32 : 512;
+}
+
+/** Returns a number from 0 to 1. */
+function drawOf(path: string): number {
+  return createHash("sha1").update(path).digest().readUInt32LE() / 2 ** 32;
+}
