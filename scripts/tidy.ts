@@ -109,14 +109,14 @@ const floors: Readonly<Record<string, readonly string[]>> = {
     "kernel",
     "codec",
   ],
-  storage: ["survey", "tables", "output", "input", "formats", "stores", "bytes"],
+  storage: ["survey", "cache", "tables", "output", "input", "formats", "stores", "bytes"],
   scheduler: ["leader", "health", "view", "attempts", "table", "messages"],
   coordinator: ["admin", "clients", "view", "workers", "bundles", "log", "peers", "disk"],
   paxos: ["leadership", "recovery", "log", "protocol"],
   transport: ["links", "access"],
   monitor: ["http", "metrics"],
   postgres: ["sink", "source", "values", "server"],
-  worker: ["daemon", "pool", "executor", "shuffle"],
+  worker: ["daemon", "pool", "executor", "incremental", "shuffle"],
   fanfold: ["workbench", "client", "submission", "testing", "laws"],
 };
 /** Packages whose code decides and does nothing else. */
@@ -149,6 +149,8 @@ const outsideSimulation: ReadonlySet<string> = new Set([
   "packages/worker/src/pool/executor-process.ts",
   "packages/worker/src/executor/executor.ts",
   "packages/worker/src/executor/profiler-thread.ts",
+  "packages/worker/src/executor/task-measures.ts",
+  "packages/worker/src/incremental/task-input.ts",
 ]);
 const around: readonly (readonly [RegExp, string])[] = [
   [/\bDate\.now\b|\bnew Date\(\)|\bperformance\.now\b/, "the time"],

@@ -95,6 +95,45 @@ describe.skipIf(s3Problem !== undefined)("a job with its data on S3", () => {
     for (const { name, run } of storeContract({ store: s3, bucket })) it(name, run);
   });
 
+  it("keeps the cache of an incremental run there, also results that need several parts", async () => {
+    const dir = tempFolder();
+    const job = `
+      import { definePipeline, textLines } from "fanfold";
+      export default definePipeline({
+        name: "long",
+        inputs: { lines: textLines() },
+        plan: ({ lines }) => ({ rows: lines.map((line) => line.padEnd(line === "long" ? 9e6 : 0, "-")) }),
+      });`;
+    writeFileSync(join(dir, "job.ts"), job);
+    const places = [
+      `s3://${bucket}/again/in`,
+      "--out",
+      `s3://${bucket}/again/out`,
+      "--s3-endpoint",
+      server.url,
+    ];
+    const reuseAfter = async (text: string, verb = "run"): Promise<unknown> => {
+      await store.write(`again/in/b`, Buffer.from(text));
+      const { stdout } = await fanfold([verb, "job.ts", ...places, "--incremental", "--json"], {
+        cwd: dir,
+        env,
+      });
+      return JSON.parse(stdout).stages[0].incremental;
+    };
+    await store.write("again/in/a", Buffer.from("long\n"));
+    expect(await reuseAfter("one\n")).toEqual({ reused: 0, ran: { "first run": 2 } });
+    for (const [text, verb] of [
+      ["two", "explain"],
+      ["two", "run"],
+      ["six", "run"],
+      ["ten", "run"],
+    ])
+      expect(await reuseAfter(`${text}\n`, verb)).toEqual({ reused: 1, ran: { "file changed": 1 } });
+    const rows = (await textBelow("again/out/rows/")).split("\n");
+    expect([rows[0]?.length, rows[1]]).toEqual([9e6 + 2, '"ten"']);
+    expect(await namesBelow("again/.fanfold-cache/tasks/long/entries/")).toHaveLength(4);
+  });
+
   it("runs on another engine, whose tasks need credentials of their own", async () => {
     const runs = new S3Runs(server.url);
     await runs.expectSame(sorted, standIn("-D", "stand-in.loses=r1", "-cmdenv", runs.taskVariable));

@@ -2,6 +2,7 @@
 import { bytesText, clippedName, currentRound, groupRounds, stepName } from "@fanfold/history";
 import type { JobSummary, StageSummary } from "fanfold";
 import { counted, countText, durationText } from "./figures.js";
+import { reuseText } from "./reuse-text.js";
 import { terminalSafe } from "./terminal-safe.js";
 
 export interface ProgressDisplay {
@@ -154,6 +155,7 @@ function fitting([first = "", ...others]: readonly string[], room: number): stri
 /** What matters most comes first. */
 function stageParts(stage: ShownStage): readonly string[] {
   const parts = [`${stage.done}/${counted(stage.tasks, "task")}`];
+  if (stage.incremental !== undefined) parts.push(reuseText(stage.incremental));
   if (stage.calls !== undefined) {
     const { called, cached, retried } = stage.calls;
     parts.push(`${countText(called)} called`, `${countText(cached)} cached`, `${countText(retried)} retried`);

@@ -4,6 +4,7 @@ import { bytesText, inputTotals } from "@fanfold/history";
 import { isInStore } from "@fanfold/storage";
 import type { JobResult } from "fanfold";
 import { counted, countText, durationText } from "./figures.js";
+import { reuseLines } from "./reuse-text.js";
 import { terminalSafe } from "./terminal-safe.js";
 
 /** The shape of `run --json` and `submit --json`; documented in docs/cli.md. */
@@ -29,6 +30,7 @@ export function resultJson(result: JobResult): object {
         kind: stage.kind,
         ...(stage.name === undefined ? {} : { name: stage.name }),
         tasks: stage.tasks,
+        ...(stage.incremental && { incremental: stage.incremental }),
         failedAttempts: stage.failed,
         lostAttempts: stage.lost,
         remadeOutputs: stage.remade,
@@ -54,6 +56,7 @@ export function printResult(result: JobResult, isQuiet: boolean): void {
 export function resultText(result: JobResult): string {
   const { input, output } = totalsOf(result);
   const lines = [
+    ...reuseLines(result.stages),
     `${result.name} succeeded in ${durationText(wallMs(result))}: ` +
       `${counted(input.records, "record")} (${bytesText(input.bytes)}) in, ` +
       `${counted(output.records, "record")} (${bytesText(output.bytes)}) out`,

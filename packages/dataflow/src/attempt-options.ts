@@ -39,7 +39,11 @@ export interface AttemptSettings {
   /** Called at most every 100 ms or so. */
   readonly onProgress: (progress: AttemptProgress) => void;
   readonly limits?: AttemptLimits | undefined;
+  /** Called when user code reads a field of its context that differs between runs of the same task. */
+  readonly onContextRead?: ((field: ContextField) => void) | undefined;
 }
+
+export type ContextField = "job.id" | "task.index" | "task.attempt";
 
 export interface AttemptOptions<P extends Program = Program> extends AttemptSettings {
   readonly program: P;

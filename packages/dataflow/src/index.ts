@@ -1,10 +1,12 @@
 export { boundariesOf } from "@fanfold/placement";
+export { type OuterNames, outerNamesOf } from "@fanfold/planner";
 export type {
   AttemptOptions,
   AttemptPorts,
   AttemptProgress,
   AttemptResult,
   AttemptSettings,
+  ContextField,
   MapAttemptOptions,
   MapAttemptResult,
   OutputFile,
@@ -22,7 +24,7 @@ export { addPlainPrototype, isPlainPrototype } from "./codec/plain-prototypes.js
 export { type NumberedWords, type Numbers, numberedBytesMax, TextNumberer } from "./collect/text-numberer.js";
 export { collectGarbage } from "./collect-garbage.js";
 export { type Column, type ColumnBatch, rowsOf, storedAt } from "./columns.js";
-export { type Compiled, compile } from "./compile.js";
+export { type Compiled, compile, type StageOfTask } from "./compile.js";
 export { keepsNumbers } from "./fold/combine-groups.js";
 export { partialAggregatorOf } from "./fold/partial-aggregation.js";
 export { heavyKeyOf } from "./group/heavy-keys.js";
@@ -60,6 +62,7 @@ export { returnBytes, takeBuffer } from "./segment/buffer-pool.js";
 export { type DiskUse, diskFullError, isDiskFull } from "./segment/full-disk.js";
 export { readSegmentIndex, type SegmentIndex } from "./segment/segment-index.js";
 export type { Compression, SegmentSummary } from "./segment/segment-writer.js";
+export { type StageCode, StageCodes } from "./stage-code.js";
 export { placeholderOf, skippedOutputName, twinOf } from "./task/attempt-outputs.js";
 export { FallbackLines } from "./task/fallback-lines.js";
 export type { Obstacle } from "./task/map-path.js";
@@ -78,5 +81,5 @@ export {
   runTask,
   type TaskOutcome,
 } from "./task/run-task.js";
-export { taskOptionsOf } from "./task/task-options.js";
+export { type TaskInputs, taskOptionsOf } from "./task/task-options.js";
 export { printKey } from "./user-error.js";

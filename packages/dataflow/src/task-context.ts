@@ -1,6 +1,6 @@
 /** The context through which user functions reach the attempt that runs them. */
 import { FanfoldError, type MapContext, type TaskContext } from "@fanfold/job";
-import type { AttemptOptions } from "./attempt-options.js";
+import type { AttemptOptions, ContextField } from "./attempt-options.js";
 import type { LateCalls } from "./late-calls.js";
 import { counterNameMax, countersMax } from "./limits.js";
 import type { RecordBatch } from "./ports.js";
@@ -128,17 +128,18 @@ export interface ContextParts {
 export function createTaskContext(options: AttemptOptions, parts: ContextParts): TaskContext<unknown> {
   const { guard, outputs, counters } = parts;
   const handles = new Map<string, { write(value: unknown): void }>();
+  const stage = options.stage === "reduce" ? "reduce" : "map";
   return {
     params: options.params,
     counters: { add: (name, n) => guard.perform("context.counters.add", () => counters.add(name, n)) },
     log: options.log,
     signal: options.signal,
-    job: { id: options.jobId, name: options.program.jobName },
-    task: {
-      stage: options.stage === "reduce" ? "reduce" : "map",
-      index: options.taskIndex,
-      attempt: options.attempt,
-    },
+    job: watched({ id: options.jobId, name: options.program.jobName }, { id: "job.id" }, options),
+    task: watched(
+      { stage, index: options.taskIndex, attempt: options.attempt },
+      { index: "task.index", attempt: "task.attempt" },
+      options,
+    ),
     output(name) {
       const known = handles.get(name);
       if (known !== undefined) return known;
@@ -149,6 +150,24 @@ export function createTaskContext(options: AttemptOptions, parts: ContextParts):
       return handle;
     },
   };
+}
+
+/** Makes the reads of some fields call `onContextRead`. */
+function watched<const T extends object>(
+  object: T,
+  fields: { readonly [N in keyof T]?: ContextField },
+  { onContextRead }: AttemptOptions,
+): T {
+  if (onContextRead === undefined) return object;
+  for (const [name, field] of Object.entries(fields) as [keyof T, ContextField][]) {
+    const value = object[name];
+    const get = (): unknown => {
+      onContextRead(field);
+      return value;
+    };
+    Object.defineProperty(object, name, { get });
+  }
+  return object;
 }
 
 /** Returns the context of `map`. The offset is computed on demand. */

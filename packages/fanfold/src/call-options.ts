@@ -53,7 +53,7 @@ const remoteOptions: OptionNames<RemoteOptions> = {
   collectRecords: [],
 };
 
-const { reducers: _reducers, splitBytes: _splitBytes, ...howToGoOn } = howToRun;
+const { reducers: _reducers, splitBytes: _splitBytes, incremental: _incremental, ...howToGoOn } = howToRun;
 
 const resumeOptions: OptionNames<ResumeOptions> = {
   ...bundleOptions,

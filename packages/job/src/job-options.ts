@@ -43,7 +43,12 @@ export interface JobOptions {
   readonly maxSlots?: number;
   /** The resources and labels that each task needs on a cluster, such as `{ gpu: 1, memory: "8G" }`. */
   readonly needs?: ResourceNeeds;
-  /** The folder or `s3://` path for the results of async steps with `cache`. Default: `.fanfold-cache` beside the output. */
+  /**
+   * Whether tasks that an earlier run has finished take their results from the cache. The job's earlier output is replaced
+   * without `force`. Default false.
+   */
+  readonly incremental?: boolean;
+  /** The folder or `s3://` path for the results of incremental runs and of async steps with `cache`. Default: `.fanfold-cache` beside the output. */
   readonly cacheDir?: string;
 }
 
@@ -67,8 +72,9 @@ export type JobSettings = {
 };
 
 export interface JobOption {
-  /** The type of the flag's value. A switch is on by default, and its flag turns it off. */
+  /** The type of the flag's value. A switch is on by default, unless it `isOff`. */
   readonly kind: "n" | "bytes" | "time" | "dir" | "resources" | "switch";
+  readonly isOff?: true;
   /** Default 1. */
   readonly least?: number;
   readonly most?: number;
@@ -127,9 +133,14 @@ export const jobOptions: Readonly<Record<keyof JobOptions, JobOption>> = {
     kind: "resources",
     help: "resource or label that each task needs on a cluster, such as gpu=1; may be repeated",
   },
+  incremental: {
+    kind: "switch",
+    isOff: true,
+    help: "reuse the tasks of earlier runs whose input and code are unchanged, and replace the job's earlier output",
+  },
   cacheDir: {
     kind: "dir",
-    help: "where async steps cache results, also s3://bucket/path (default: .fanfold-cache beside the output)",
+    help: "where incremental runs and async steps cache results, also s3://bucket/path (default: .fanfold-cache beside the output)",
   },
 };
 

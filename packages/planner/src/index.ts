@@ -1,12 +1,13 @@
 export { adviceOn } from "./advice.js";
 export { stepsOfPipeline } from "./builder/builder.js";
-export { promiseRefused } from "./builder/job-pairs.js";
+export { mapperBehind, promiseRefused } from "./builder/job-pairs.js";
 export { checkRounds } from "./check-rounds.js";
 export { columnsOfStep } from "./column-types.js";
 export { type Fingerprint, fingerprintsOf, plainText, shapeOf } from "./fingerprint.js";
 export { isHarmless } from "./function-effects.js";
 export { type Fields, fieldsCopiedBy, fieldsOfAggregators, fieldsReadBy } from "./function-fields.js";
 export { canonicalSource, sortsFirst, usesIdentity, usesParameter } from "./function-source.js";
+export { type OuterNames, outerNamesOf } from "./outer-names.js";
 export { nameOf, type PipelineSteps, type Step, type StepOutput } from "./pipeline-steps.js";
 export { planOf } from "./plan-of.js";
 export { knownRules } from "./rules/known-rules.js";

@@ -31,6 +31,8 @@ export type Step = KindOfStep & {
   readonly isHarmless?: boolean;
   /** Its functions are harmless, and are known to have no state. */
   readonly isPure?: boolean;
+  /** The arguments of `versioned()` on its rows. */
+  readonly versions?: readonly string[];
 };
 
 export interface StepOutput {

@@ -38,6 +38,9 @@ const stage = s.record<Stage>({
   calls: s.optional(
     s.record<NonNullable<Stage["calls"]>>({ called: s.amount, cached: s.amount, retried: s.amount }),
   ),
+  incremental: s.optional(
+    s.record<NonNullable<Stage["incremental"]>>({ reused: s.amount, ran: s.numbersByName }),
+  ),
   mostlyWaits: s.optional(s.literalTrue),
   metrics: s.numbersByName,
   startedMs: s.orNull(s.amount),

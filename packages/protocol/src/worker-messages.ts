@@ -85,6 +85,8 @@ export type WorkerToCoordinator =
       readonly view?: StorageView;
       /** The mark in the staging folders. It may be that of an earlier order for the same listing. */
       readonly mark?: string;
+      /** The number of partitions of the earlier runs of an incremental job. */
+      readonly partitions?: number;
     }
   | {
       readonly type: "storageChecked";
@@ -243,6 +245,7 @@ const workerToCoordinator = s.variant<WorkerToCoordinator>("type", [
     hasMore: s.optional(s.flag),
     view: s.optional(storageView),
     mark: s.optional(s.name),
+    partitions: s.optional(s.whole),
     error: s.optional(s.errorReport),
   }),
   s.record<FromWorker<"outputPublished">>({
@@ -370,6 +373,9 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
     ...jobPlaces,
     mark: s.optional(s.name),
     ...s.outputOptions,
+    cache: s.optional(
+      s.record<NonNullable<FromCoordinator<"listInputs">["cache"]>>({ dir: s.path, jobName: s.name }),
+    ),
     code: s.optional(
       s.record<NonNullable<FromCoordinator<"listInputs">["code"]>>({
         bundle: s.digest,
@@ -392,6 +398,7 @@ const coordinatorToWorker = s.variant<CoordinatorToWorker>("type", [
     main: s.orNull(s.path),
     others: s.list(s.path),
     ...s.outputOptions,
+    cacheDir: s.optional(s.path),
     collectRecords: s.flag,
     bundle: s.digest,
     params: s.bytes as s.SchemaOf<unknown>,

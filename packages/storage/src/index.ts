@@ -1,4 +1,6 @@
 export { spoolStandardInput } from "./bytes/standard-input.js";
+export { type CachedJob, cachedJobs, type RunRecord, TaskCache } from "./cache/task-cache.js";
+export type { EntryFile, OpenEntry } from "./cache/task-entry.js";
 export { readRecords } from "./formats/binary/record-file.js";
 export { jsonTextOf } from "./formats/columns/json-text.js";
 export { beginningOf } from "./formats/open-input.js";
@@ -18,6 +20,7 @@ export { confined, isConfined } from "./output/confined-path.js";
 export { deliverOutputs } from "./output/delivered-outputs.js";
 export { discardDestination, prepareDestination, sharedStagingOf } from "./output/destination.js";
 export { heldFilesOf, heldPrefix, holdFiles, isHeld } from "./output/held-files.js";
+export { jobNameAt } from "./output/job-name.js";
 export { cacheDirName, cacheDirOf, journalsAt } from "./output/journal-places.js";
 export { localValues } from "./output/object-staging.js";
 
@@ -31,6 +34,7 @@ export { uploadOutputs } from "./output/uploaded-attempt.js";
 export { removeTree } from "./removed-tree.js";
 export { shellWord } from "./shell-words.js";
 export {
+  attachedBytes,
   attachedReader,
   attachmentOf,
   isAttached,

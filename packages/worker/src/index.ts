@@ -3,6 +3,7 @@ export { WorkerDaemon } from "./daemon/daemon.js";
 export { DiskWatch } from "./daemon/disk-watch.js";
 export { listInputs } from "./daemon/list-inputs.js";
 export { type OutputService, outputService, publishOutput } from "./daemon/output-service.js";
+export { forecastOf, stageHashesOf } from "./executor/code-inspection.js";
 export { Executor, type ExecutorMeans, reportOf, strayError } from "./executor/executor.js";
 export { openedSplits } from "./executor/job-opening.js";
 export { defaultExportOf, loadDefinition, loadJob, resolveParams } from "./executor/load-job.js";

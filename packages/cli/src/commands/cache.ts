@@ -1,11 +1,14 @@
-/** `fanfold cache`: lists the cached results of async steps, and removes them. */
+/** `fanfold cache`: lists the cached results of incremental runs and async steps, and removes them. */
 import { bytesText } from "@fanfold/history";
 import {
+  type CachedJob,
   type CachedStep,
   cacheDirName,
+  cachedJobs,
   cachedSteps,
   removeCachedStep,
   resolveLocation,
+  TaskCache,
 } from "@fanfold/storage";
 import { FanfoldError } from "fanfold";
 import { columns } from "../columns.js";
@@ -15,6 +18,7 @@ import { terminalSafe } from "../terminal-safe.js";
 
 export interface CacheOptions {
   readonly cacheDir?: string;
+  readonly job?: string;
   readonly step?: string;
   /** In milliseconds. */
   readonly olderThan?: number;
@@ -24,27 +28,36 @@ export interface CacheOptions {
 }
 
 export async function cache(options: CacheOptions): Promise<void> {
-  const { step, olderThan, oldVersions, prune } = options;
-  if (prune && step === undefined && olderThan === undefined && !oldVersions)
+  const { job, step, olderThan, oldVersions, prune } = options;
+  if (prune && (job ?? step) === undefined && olderThan === undefined && !oldVersions)
     throw new FanfoldError(
       "USAGE",
-      "Specify what to prune: --step NAME, --older-than TIME or --old-versions.",
+      "Specify what to prune: --job NAME, --step NAME, --older-than TIME or --old-versions.",
     );
   const dir = resolveLocation(options.cacheDir ?? cacheDirName);
-  const chosen = (await cachedSteps(dir)).filter(
+  const jobs = (step === undefined && !oldVersions ? await cachedJobs(dir) : []).filter(
+    (each) =>
+      each.job === (job ?? each.job) && (olderThan === undefined || Date.now() - each.usedMs > olderThan),
+  );
+  const chosen = (job === undefined ? await cachedSteps(dir) : []).filter(
     (each, index, all) =>
       each.step === (step ?? each.step) &&
       (olderThan === undefined || Date.now() - each.writtenMs > olderThan) &&
       (!oldVersions || all[index + 1]?.step === each.step),
   );
   if (prune) for (const each of chosen) await removeCachedStep(dir, each);
-  if (options.json) return printJson({ dir, [prune ? "removed" : "steps"]: chosen });
+  if (prune) for (const each of jobs) await new TaskCache(dir, each.job).clear();
+  if (options.json)
+    return printJson(prune ? { dir, removed: chosen, removedJobs: jobs } : { dir, steps: chosen, jobs });
+  if (jobs.length > 0)
+    process.stdout.write(`${columns(["JOB", "TASKS", "SIZE", "USED"], jobs.map(cellsOfJob))}\n`);
+  if (jobs.length > 0 && chosen.length > 0) process.stdout.write("\n");
   if (chosen.length > 0)
     process.stdout.write(
       `${columns(["STEP", "VERSION", "RESULTS", "SIZE", "WRITTEN"], chosen.map(cellsOf))}\n`,
     );
   const results = counted(
-    chosen.reduce((sum, each) => sum + each.results, 0),
+    [...chosen.map((each) => each.results), ...jobs.map((each) => each.tasks)].reduce((sum, n) => sum + n, 0),
     "result",
   );
   process.stderr.write(
@@ -53,6 +66,19 @@ export async function cache(options: CacheOptions): Promise<void> {
 }
 
 function cellsOf({ step, version, results, bytes, writtenMs }: CachedStep): readonly string[] {
-  const written = `${new Date(writtenMs).toISOString().slice(0, 16)}Z`;
-  return [terminalSafe(step), terminalSafe(version), countText(results), bytesText(bytes), written];
+  return [
+    terminalSafe(step),
+    terminalSafe(version),
+    countText(results),
+    bytesText(bytes),
+    timeText(writtenMs),
+  ];
+}
+
+function cellsOfJob({ job, tasks, bytes, usedMs }: CachedJob): readonly string[] {
+  return [terminalSafe(job), countText(tasks), bytesText(bytes), timeText(usedMs)];
+}
+
+function timeText(atMs: number): string {
+  return `${new Date(atMs).toISOString().slice(0, 16)}Z`;
 }

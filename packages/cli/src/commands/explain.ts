@@ -5,12 +5,14 @@ import { earlyError } from "../exit-codes.js";
 import { counted, countText } from "../figures.js";
 import { givenInputs } from "../given-inputs.js";
 import { printJson } from "../json-answer.js";
+import { reuseOfRounds, reuseText } from "../reuse-text.js";
 import { terminalSafe } from "../terminal-safe.js";
 import { type SubmissionOptions, submitOptions } from "./run.js";
 
 export interface ExplainCommandOptions
   extends Pick<SubmissionOptions, "set" | "external" | "json" | "input"> {
   readonly workers?: number;
+  readonly out?: string;
 }
 
 export async function explain(
@@ -21,6 +23,8 @@ export async function explain(
   const plan = await explainJob(jobFile, {
     ...submitOptions({ ...options, folder: {}, force: false }),
     inputs: givenInputs(files, options),
+    collectRecords: false,
+    ...(options.out === undefined || options.out === "-" ? {} : { out: options.out }),
     ...(options.workers === undefined ? {} : { workers: options.workers }),
   }).catch((error: unknown) => {
     throw earlyError(error);
@@ -49,11 +53,13 @@ export function planText(plan: JobExplanation): string {
     for (const { what, runs } of stage.steps) {
       lines.push(`          ${runs === "user" ? "your code " : "built in  "} ${what}`);
     }
+    const reuse = reuseOfRounds([stage, ...later]);
     const last = later.at(-1);
     if (last !== undefined)
       lines.push(
         `          repeated   in up to ${counted(later.length, "more round")}, last as stage ${last.id}`,
       );
+    if (reuse !== undefined) lines.push(`          tasks      ${reuseText(reuse, "to run")}`);
   }
   if (plan.partitions > 0) lines.push(`shuffle ${partitionsText(plan)}, by ${plan.partitioner}`);
   lines.push(`memory  ${bytesText(plan.memoryBytes)} for the buffers of each slot`);
@@ -76,11 +82,12 @@ function splitsText(input: JobExplanation["input"]): string {
   return `${counted(input.splits, "split")} of ${least === most ? most : `${least} to ${most}`}`;
 }
 
-function partitionsText({ partitions, partitionsFrom }: JobExplanation): string {
+function partitionsText({ partitions, partitionsFrom, stages }: JobExplanation): string {
+  const isIncremental = stages.some(({ incremental }) => incremental !== undefined);
   const by = {
     option: "set by --reducers",
     job: "set by the job",
-    workers: "two for each slot, the default",
+    workers: isIncremental ? "two for each slot of the first run" : "two for each slot, the default",
     none: "",
   }[partitionsFrom];
   return `${counted(partitions, "partition")} (${by})`;

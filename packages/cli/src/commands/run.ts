@@ -29,6 +29,7 @@ export interface SubmissionOptions extends InputOptions {
   readonly external?: readonly string[];
   readonly force: boolean;
   readonly mode?: NonNullable<SubmitOptions["mode"]>;
+  readonly incremental?: boolean;
   readonly json: boolean;
   readonly quiet: boolean;
   readonly out: string;
@@ -131,7 +132,10 @@ async function checkWritesToSinks(jobFile: string, options: SubmitOptions): Prom
 }
 
 /** What lies on this machine alone is of no use to others. */
-function checkRunner({ runner, inline, workers, out }: RunCommandOptions, inputs: GivenInputs): void {
+function checkRunner(
+  { runner, inline, workers, out, incremental }: RunCommandOptions,
+  inputs: GivenInputs,
+): void {
   if (readsStandardInput(inputs))
     throw new FanfoldError(
       "USAGE",
@@ -141,6 +145,11 @@ function checkRunner({ runner, inline, workers, out }: RunCommandOptions, inputs
     throw new FanfoldError(
       "USAGE",
       `--runner ${runner} needs --out with a folder that all its machines share, or an s3:// path.`,
+    );
+  if (incremental === true)
+    throw new FanfoldError(
+      "USAGE",
+      `--incremental cannot be used with --runner ${runner}: add --no-incremental.`,
     );
   if (inline || workers !== undefined)
     throw new FanfoldError("USAGE", `--inline and --workers cannot be used with --runner ${runner}.`);

@@ -134,7 +134,10 @@ export const jobVerbs: readonly Verb[] = [
     options: [
       ...clusterOptions,
       json,
-      option("--from <step>", "first step to run again (default: the one that failed)"),
+      option(
+        "--from <step>",
+        "first step to run again (default: the one that failed, and those whose code has changed)",
+      ),
       flag("--quiet", "print nothing but errors"),
       ...howToGoOn,
       external,

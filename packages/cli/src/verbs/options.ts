@@ -111,18 +111,25 @@ const parsers: Readonly<Record<string, (text: string, least?: number) => number>
 };
 
 /** The options of the job itself, as flags and as settings. */
-export const howToRun: readonly Option[] = Object.entries(jobOptions).map(([name, { kind, least, help }]) => {
-  const flag = settingName(name).replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
-  if (kind === "dir") return settable(option(`--${flag} <dir>`, help), { isPath: true });
-  if (kind === "resources") return settable(resourceOption(`--${flag}`, help, 1));
-  const parse = parsers[kind];
-  if (parse === undefined) return settable(new Option(`--no-${flag}`, help));
-  return settable(option(`--${flag} <${kind}>`, help, (text) => parse(text, least)));
-});
+export const howToRun: readonly Option[] = Object.entries(jobOptions).flatMap(
+  ([name, { kind, least, help, isOff }]) => {
+    const flag = settingName(name).replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+    if (kind === "dir") return settable(option(`--${flag} <dir>`, help), { isPath: true });
+    if (kind === "resources") return settable(resourceOption(`--${flag}`, help, 1));
+    const parse = parsers[kind];
+    if (isOff)
+      return [
+        settable(new Option(`--${flag}`, help)),
+        new Option(`--no-${flag}`, `override the setting ${name}`),
+      ];
+    if (parse === undefined) return settable(new Option(`--no-${flag}`, help));
+    return settable(option(`--${flag} <${kind}>`, help, (text) => parse(text, least)));
+  },
+);
 
 /** What a failed job can go on with: its splits and partitions stay. */
 export const howToGoOn: readonly Option[] = howToRun.filter(
-  (each) => !["reducers", "splitSize"].includes(each.attributeName()),
+  (each) => !["reducers", "splitSize", "incremental"].includes(each.attributeName()),
 );
 
 export const cacheDir: Option = howToRun.find((each) => each.attributeName() === "cacheDir")!;

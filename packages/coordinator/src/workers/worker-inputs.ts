@@ -32,8 +32,9 @@ export function schedulerInputOf(
     case "storageChecked":
       return { ...message, workerId };
     case "inputsListed": {
-      const { jobId, splits = [], error, view, mark } = message;
-      return { type: "inputsListed", workerId, jobId, outcome: error ? { error } : { splits }, view, mark };
+      const { jobId, splits = [], error, view, mark, partitions } = message;
+      const outcome = error ? { error } : { splits };
+      return { type: "inputsListed", workerId, jobId, outcome, view, mark, partitions };
     }
     case "outputsCopied":
       // Each term counts its orders from 1.

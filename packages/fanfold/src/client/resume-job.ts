@@ -13,7 +13,7 @@ import { makeTemporaryFolder, resolveLocation } from "@fanfold/storage";
 import { checkCall } from "../call-options.js";
 import { type BundleOptions, bundleJob } from "../submission/bundle-job.js";
 import { changeOf, submittedAgain } from "../submission/job-change.js";
-import { loadBundle, prepareRun } from "../submission/submission.js";
+import { bundlePathIn, loadBundle, prepareRun } from "../submission/submission.js";
 import { type ClientOptions, CoordinatorClient, whileLeadersChange } from "./coordinator-client.js";
 import { fetchJob, type ReplayedJob } from "./fetch-job.js";
 import { JobRun, outputFactsOf } from "./job-run.js";
@@ -22,10 +22,10 @@ import { pathOf } from "./run-job.js";
 export interface ResumeOptions
   extends ClientOptions,
     BundleOptions,
-    Omit<JobOptions, "reducers" | "splitBytes"> {
+    Omit<JobOptions, "reducers" | "splitBytes" | "incremental"> {
   /** The job's module, when its code was changed. */
   readonly module?: URL | string;
-  /** The name of the first step to run again. Default: the step that failed. Steps that depend on it also run again. */
+  /** The name of the first step to run again. Default: the step that failed, and those whose code has changed. Steps that depend on it also run again. */
   readonly from?: string;
 }
 
@@ -134,7 +134,11 @@ async function changeFor(
     const code = module === undefined ? old : await bundleJob(pathOf(module), options);
     const again = submittedAgain(job.spec, await loadBundle(code, dir));
     const next = await prepareRun(code, again, { dir, collectRecords: false, earlier: plan });
-    const change = await changeOf({ ...job, load: () => loadBundle(old, dir) }, next, from);
+    const change = await changeOf(
+      { spec: job.spec, load: () => loadBundle(old, dir), pathOf: (digest) => bundlePathIn(dir, digest) },
+      next,
+      from,
+    );
     return [{ ...change, options: changed }, code];
   } finally {
     rmSync(dir, { recursive: true, force: true });

@@ -85,7 +85,8 @@ async function startPlace(jobFile: string, options: RunOptions): Promise<[JobPla
   // The bundler runs in its own process. Start it first, so that it works while the cluster starts.
   const bundling = bundleJob(jobFile, options);
   const [own, bundle] = await settleBoth(LocalCluster.start(clusterOptions(options)), bundling);
-  own.preload(bundle, "job");
+  // An incremental job is loaded while its reads are observed.
+  if (options.incremental !== true) own.preload(bundle, "job");
   const dir = join(own.dataDir, "client");
   const end = async (keepsRecords: boolean): Promise<void> => {
     await own.close();

@@ -30,9 +30,9 @@ export async function forCluster(
     const planned: (readonly Split[] | null)[] = [];
     for (const source of spec.sources ?? [spec]) {
       const sample = sampleOf(source);
-
+      const { splitBytes, incremental: isStable } = spec.options;
       const isHere = sample !== undefined && (await isUnseen(sample));
-      planned.push(isHere ? await tableOf(source).splits({ splitBytes: spec.options.splitBytes }) : null);
+      planned.push(isHere ? await tableOf(source).splits({ splitBytes, isStable }) : null);
     }
     // An absolute path may be meant for the cluster's machines. A relative path is meant for this one.
     if (spec.out !== null && isRelative(given.out) && (await isUnshared(spec.out, isUnseen)))

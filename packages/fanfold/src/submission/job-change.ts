@@ -12,16 +12,17 @@ import {
   type Stage,
 } from "@fanfold/job";
 import { type PipelineSteps, plainText, sameStages, stagesWithOtherFields } from "@fanfold/planner";
-import { type JobChange, type JobSpec, type JobSummary, stageLabel } from "@fanfold/scheduler";
-import { resolveParams } from "@fanfold/worker";
+import { type JobChange, type JobSpec, stageLabel } from "@fanfold/scheduler";
+import { resolveParams, stageHashesOf } from "@fanfold/worker";
 import { scanOfInput } from "./pipeline-spec.js";
 import type { SubmitOptions } from "./submission.js";
 
 /** The job as it failed. */
 export interface FailedJob {
-  readonly summary: JobSummary;
   readonly spec: JobSpec;
   readonly load: () => Promise<AnyJob | AnyPipeline>;
+  /** Returns the file of the bundle with this digest, once it is loaded. */
+  readonly pathOf: (bundle: string) => string;
 }
 
 /** The job as the changed code would be submitted. */
@@ -50,16 +51,16 @@ export function submittedAgain(
 
 /**
  * Returns what must be run again. `next` is the job with the changed code, and `from` names the first step to
- * rerun.
+ * rerun. Without it, the hashes of the stages' code decide.
  *
- * @throws `PLAN_DIFFERS` where it is not clear which results can stay; `USAGE`
+ * @throws `PLAN_DIFFERS` if a step before `from` has changed; `USAGE`
  */
 export async function changeOf(
   failed: FailedJob,
   next: Changed,
   from: string | undefined,
 ): Promise<Omit<JobChange, "options">> {
-  const { spec, summary } = failed;
+  const { spec } = failed;
   const { bundle, plan } = next.spec;
   if (plainText(readersOf(spec)) !== plainText(readersOf(next.spec)))
     throw new FanfoldError(
@@ -73,11 +74,9 @@ export async function changeOf(
     );
   checkSkipped(spec, next.spec);
   const same = await stagesThatStay(failed, next);
-  const isSame = plan.stages.length === spec.plan.stages.length && same.size === plan.stages.length;
-  const isDone = ({ id }: Stage): boolean => same.has(id) && summary.stages[id]?.finishedMs != null;
-  if (from === undefined && !isSame) throw differs(spec.name, plan, (stage) => same.has(stage.id), isDone);
-  const first = from === undefined ? [] : stagesNamed(from, plan, next.steps);
-  const changed = first.length === 0 ? undefined : before(first, plan).find(({ id }) => !same.has(id));
+  const first =
+    from === undefined ? await stagesWithOtherCode(failed, next) : stagesNamed(from, plan, next.steps);
+  const changed = from === undefined ? undefined : before(first, plan).find(({ id }) => !same.has(id));
   if (changed !== undefined)
     throw new FanfoldError(
       "PLAN_DIFFERS",
@@ -100,6 +99,15 @@ function checkSkipped({ name, sources = [] }: JobSpec, next: JobSpec): void {
     const message = `${name} has listed only the files with ${conditionsText(where)}, and its filter has changed: run it again with fanfold submit.`;
     throw new FanfoldError("USAGE", message);
   }
+}
+
+/** A stage without a hash counts as changed. */
+async function stagesWithOtherCode({ spec, pathOf }: FailedJob, next: Changed): Promise<readonly Stage[]> {
+  if (next.spec.bundle === spec.bundle) return [];
+  const [old, now] = await Promise.all(
+    [spec, next.spec].map((each) => stageHashesOf(pathOf(each.bundle), each)),
+  );
+  return next.spec.plan.stages.filter(({ id }) => now![id] === null || now![id] !== old![id]);
 }
 
 function readersOf({ reader, sources }: JobSpec): readonly unknown[] {
@@ -158,21 +166,4 @@ function before(stages: readonly Stage[], { stages: all }: Plan): readonly Stage
 
 function quoted({ name, kind }: Stage): string {
   return JSON.stringify(name ?? kind);
-}
-
-function differs(
-  name: string,
-  { stages }: Plan,
-  isSame: (stage: Stage) => boolean,
-  isDone: (stage: Stage) => boolean,
-): FanfoldError {
-  const shown = stages.filter(({ kind }) => kind !== "sample");
-  const lines = shown.slice(0, stepsShown).map((stage) => {
-    const state = isDone(stage) ? "done, unchanged" : isSame(stage) ? "unchanged" : "changed";
-    return `  ${stageLabel(stage)}: ${state}`;
-  });
-  if (shown.length > stepsShown) lines.push(`  … and ${shown.length - stepsShown} more`);
-  const first = shown.find((stage) => !isDone(stage)) ?? shown[0]!;
-  const message = `The steps of ${name} have changed. Specify the first step to run again, as in --from ${quoted(first)}; the results of earlier steps are kept.\n${lines.join("\n")}`;
-  return new FanfoldError("PLAN_DIFFERS", message);
 }

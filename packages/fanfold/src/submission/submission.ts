@@ -160,16 +160,16 @@ function checkNamesOfFiles({ job, pipeline }: Compiled, { mode }: SubmitOptions)
     );
 }
 
-/** Only a pipeline with a cached step has a cache. */
+/** Only an incremental job, or a pipeline with a cached step, has a cache. */
 function cachePart(
   pipeline: PipelineSteps | undefined,
-  { cacheDir, out }: SubmitOptions,
+  { cacheDir, out, incremental }: SubmitOptions,
   { hidesOutput = false }: Place,
 ): Pick<JobOptions, "cacheDir"> {
   const isCached = pipeline?.steps.some(
     (step) => step.type === "mapAsync" && step.policy.version !== undefined,
   );
-  return isCached || cacheDir !== undefined
+  return isCached || incremental === true || cacheDir !== undefined
     ? { cacheDir: cacheDirOf(cacheDir, hidesOutput ? undefined : out) }
     : {};
 }
@@ -284,7 +284,7 @@ function checkDeclared(output: string, { outputs }: AnyJob): void {
  * `JOB_NO_DEFAULT_EXPORT`, `JOB_INVALID`
  */
 export async function loadBundle(bundle: Bundle, dir: string): Promise<AnyJob | AnyPipeline> {
-  const path = join(dir, `${bundle.digest}.mjs`);
+  const path = bundlePathIn(dir, bundle.digest);
   try {
     mkdirSync(dir, { recursive: true });
     writeFileSync(path, bundle.code);
@@ -294,12 +294,21 @@ export async function loadBundle(bundle: Bundle, dir: string): Promise<AnyJob | 
   return await withMappedStacks(() => loadDefinition(path, bundle.jobFile));
 }
 
-function modePart({ mode, force, folders = {} }: SubmitOptions): { readonly mode?: OutputMode } {
+export function bundlePathIn(dir: string, digest: string): string {
+  return join(dir, `${digest}.mjs`);
+}
+
+function modePart({ mode, force, incremental, folders = {} }: SubmitOptions): { readonly mode?: OutputMode } {
   if (mode === undefined) return {};
   if (!outputModes.includes(mode))
     throw new FanfoldError(
       "USAGE",
       `The mode must be ${outputModes.join(" or ")}, not ${JSON.stringify(mode)}.`,
+    );
+  if (incremental === true && mode === "append")
+    throw new FanfoldError(
+      "USAGE",
+      "--incremental cannot be used with --mode append: it writes the whole result, so every run would add all rows again.",
     );
   if (force === true)
     throw new FanfoldError(

@@ -14,19 +14,34 @@ import {
   taskCount,
 } from "@fanfold/job";
 import { adviceOn, type PipelineSteps, type PlanHints, planOf } from "@fanfold/planner";
-import { type JobSource, partitionsFor } from "@fanfold/scheduler";
-import { cacheDirOf, cachedResults, makeTemporaryFolder, tableOf } from "@fanfold/storage";
-import { availableCores, resolveParams } from "@fanfold/worker";
+import { type JobSource, partitionsFor, type TaskReuse, taskCacheOf } from "@fanfold/scheduler";
+import {
+  cacheDirOf,
+  cachedResults,
+  makeTemporaryFolder,
+  resolveLocation,
+  TaskCache,
+  tableOf,
+} from "@fanfold/storage";
+import { availableCores, forecastOf, resolveParams } from "@fanfold/worker";
 import { checkCall } from "../call-options.js";
 import { bundleJob } from "../submission/bundle-job.js";
 import { scanOfInput } from "../submission/pipeline-spec.js";
-import { keepsFilesWhole, type Prepared, prepareRun, type SubmitOptions } from "../submission/submission.js";
+import {
+  bundlePathIn,
+  keepsFilesWhole,
+  type Prepared,
+  prepareRun,
+  type SubmitOptions,
+} from "../submission/submission.js";
 import { hintsOf, unsplitHint } from "./explain-hints.js";
 import { hintsOfPipeline, stepsOfStage } from "./explain-pipeline.js";
 import { type ExplainedStep, stepsOf } from "./explain-steps.js";
 import { splitsOfInputs } from "./input-splits.js";
 
-export interface ExplainOptions extends Omit<SubmitOptions, "out" | "force" | "mode"> {
+export interface ExplainOptions extends Omit<SubmitOptions, "force" | "mode"> {
+  /** For an incremental run: whether it would keep typed records; default true, as in `runJob`. */
+  readonly collectRecords?: boolean;
   /** Executor processes that it would run on; default one per core that this process may use. */
   readonly workers?: number;
 }
@@ -77,13 +92,15 @@ export interface ExplainedStage {
   readonly after: readonly number[];
   /** The steps of a task, in order. */
   readonly steps: readonly ExplainedStep[];
+  /** With `incremental`: how many tasks a run on this machine would reuse, and why the others would run. */
+  readonly incremental?: TaskReuse;
 }
 
 async function cachesOf(
   pipeline: PipelineSteps | undefined,
-  { cacheDir }: ExplainOptions,
+  { cacheDir, out }: ExplainOptions,
 ): Promise<Pick<JobExplanation, "caches">> {
-  const dir = cacheDirOf(cacheDir, undefined);
+  const dir = cacheDirOf(cacheDir, out);
   const caches = [];
   for (const step of pipeline?.steps ?? []) {
     if (step.type === "mapAsync" && step.policy.version !== undefined)
@@ -102,13 +119,19 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
   const bundle = await bundleJob(module, options);
   const dir = makeTemporaryFolder("fanfold-explain-");
   try {
-    const prepared = await prepareRun(bundle, { ...options, out: dir }, { dir, collectRecords: false });
+    const { incremental = false, collectRecords = true, out } = options;
+    const cache = incremental && { cacheDir: cacheDirOf(options.cacheDir, out) };
+    const place = { dir, collectRecords: incremental && collectRecords };
+    const prepared = await prepareRun(bundle, { ...options, ...cache, out: dir }, place);
     const { spec } = prepared;
     const { inputs, reader, sources = [{ inputs, reader }] } = spec;
     const definition = prepared.steps === undefined ? prepared.job : prepared.pipeline;
     const params = await resolveParams(definition, options.params ?? {});
     const code = compile(definition, params);
-    const splits = await splitsOfInputs(code, spec, { params });
+    const splits = await splitsOfInputs(code, spec, {
+      params,
+      excludes: cache && out ? [resolveLocation(out)] : [],
+    });
     const looked = await Promise.all(
       sources.map((source, index) =>
         inputOf(source, splits[index]!, spec.options.skipBadRecords ? {} : scanOfInput(spec.plan, index)),
@@ -116,7 +139,7 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
     );
     const slots = options.workers ?? availableCores();
     const asked = spec.options.reducers;
-    const partitions = partitionsFor(spec.plan, asked, slots);
+    const { partitions, reuse } = await tasksOf(prepared, { splits, slots, dir });
     const planHints = {
       sourceBytes: spec.plan.sourceBytes,
       shufflesAll: spec.plan.hasFallenBack,
@@ -148,17 +171,11 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
             prepared.steps === undefined
               ? stepsOf(kind, prepared.job, spec.options)
               : stepsOfStage(code, stage, spec.options),
+          ...(reuse[id] && { incremental: reuse[id] }),
         };
       }),
       partitions,
-      partitionsFrom:
-        partitions === 0
-          ? "none"
-          : options.reducers !== undefined
-            ? "option"
-            : asked === undefined
-              ? "workers"
-              : "job",
+      partitionsFrom: partitions === 0 ? "none" : originOf(options.reducers, asked),
       partitioner: prepared.steps === undefined ? partitionerText(prepared.job) : "stable hash of the key",
       writer:
         prepared.steps === undefined
@@ -175,6 +192,36 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }
+}
+
+/** Returns the number of partitions and, for an incremental job, what each stage would reuse. */
+async function tasksOf(
+  { spec }: Prepared,
+  {
+    splits,
+    slots,
+    dir,
+  }: { readonly splits: readonly (readonly Split[])[]; readonly slots: number; readonly dir: string },
+): Promise<{ readonly partitions: number; readonly reuse: readonly TaskReuse[] }> {
+  const cacheDir = taskCacheOf(spec.options);
+  const cache = cacheDir === undefined ? undefined : new TaskCache(cacheDir, spec.name);
+  const partitions = partitionsFor(spec.plan, spec.options.reducers ?? (await cache?.partitions()), slots);
+  const run = { spec, splits: numbered(splits), partitions, dir };
+  return {
+    partitions,
+    reuse: cache === undefined ? [] : await forecastOf(bundlePathIn(dir, spec.bundle), run),
+  };
+}
+
+function originOf(option: number | undefined, asked: number | undefined): JobExplanation["partitionsFrom"] {
+  return option !== undefined ? "option" : asked === undefined ? "workers" : "job";
+}
+
+/** Returns the splits of all inputs as a worker lists them. */
+function numbered(splits: readonly (readonly Split[])[]): readonly Split[] {
+  return splits.length === 1
+    ? splits[0]!
+    : splits.flatMap((own, source) => own.map((split) => ({ ...split, source })));
 }
 
 function hintsFor(prepared: Prepared, code: Compiled, planHints: PlanHints): readonly string[] {

@@ -7,12 +7,13 @@ import { listSplits } from "@fanfold/storage";
 /** @throws as `listSplits` */
 export function splitsOfInputs(
   code: Compiled,
-  { inputs, reader, sources = [{ inputs, reader }], options: { splitBytes, keepsNumbers } }: JobSpec,
+  { inputs, reader, sources = [{ inputs, reader }], options }: JobSpec,
   given: { readonly params: unknown; readonly excludes?: readonly string[] },
 ): Promise<readonly (readonly Split[])[]> {
+  const { splitBytes, keepsNumbers, incremental } = options;
   // In a spec, a source lacks its functions.
   const withCode = sources.map((source, index) =>
     source.reader.kind === "source" ? { ...source, reader: code.sources[index]!.reader } : source,
   );
-  return listSplits(withCode, { ...given, splitBytes, keepsNumbers });
+  return listSplits(withCode, { ...given, splitBytes, keepsNumbers, isStable: incremental });
 }

@@ -23,12 +23,18 @@ export interface SourceDefinition<T, S> {
    * the same records in the same order. Returning early from the iteration must release whatever `read` holds.
    */
   readonly read: (split: S, context: SourceContext) => Iterable<T> | AsyncIterable<T>;
+  /**
+   * Returns a text that changes whenever the records of a split do, such as an ETag. An incremental run reads a split again
+   * only if its version has changed. Without this function, it reads every split.
+   */
+  readonly version?: (split: S, context: SourceContext) => string | Promise<string>;
 }
 
 const fields: OptionNames<SourceDefinition<unknown, unknown>> = {
   name: [],
   splits: ["split", "partitions"],
   read: ["reader", "records"],
+  version: [],
 };
 
 /**
@@ -49,10 +55,12 @@ const fields: OptionNames<SourceDefinition<unknown, unknown>> = {
 export function defineSource<T, S>(definition: SourceDefinition<T, S>): Source<T> {
   const unknown = Object.keys(definition).find((field) => !Object.hasOwn(fields, field));
   if (unknown !== undefined) throw formatInvalid(`defineSource: "${unknown}" is not a field of a source`);
-  const { name, splits, read } = definition;
+  const { name, splits, read, version } = definition as SourceDefinition<T, unknown>;
   if (typeof name !== "string" || !/^[A-Za-z0-9][\w.-]{0,99}$/.test(name))
     throw formatInvalid('defineSource: name must be letters, digits, ".", "_" or "-"');
   if (typeof splits !== "function" || typeof read !== "function")
     throw formatInvalid("defineSource: splits and read must be functions");
-  return { reader: { kind: "source", name, splits, read: read as SourceDefinition<T, unknown>["read"] } };
+  if (version !== undefined && typeof version !== "function")
+    throw formatInvalid("defineSource: version must be a function of a split");
+  return { reader: { kind: "source", name, splits, read, ...(version && { version }) } };
 }

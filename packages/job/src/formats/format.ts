@@ -97,6 +97,7 @@ export interface SourceSpec {
   };
   readonly splits?: (context: SourceContext) => Iterable<unknown> | Promise<Iterable<unknown>>;
   readonly read?: (split: unknown, context: SourceContext) => Iterable<unknown> | AsyncIterable<unknown>;
+  readonly version?: (split: unknown, context: SourceContext) => string | Promise<string>;
 }
 
 export interface OwnWriterSpec {

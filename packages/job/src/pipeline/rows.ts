@@ -385,6 +385,14 @@ export interface Rows<T> extends Planned {
    */
   needs(resources: ResourceNeeds): Rows<T>;
   /**
+   * Names the state of the files, services and clock that the steps up to here read by themselves. An incremental run reuses
+   * their stages until `version` changes.
+   *
+   * @example
+   * sales.versioned("2026-12")
+   */
+  versioned(version: string): Rows<T>;
+  /**
    * Sets the format or sink for these rows as an output of the pipeline. The default is `jsonLines()`.
    *
    * @example
@@ -401,6 +409,7 @@ export interface Keyed<K extends Key, V> extends Rows<readonly [key: K, value: V
   ): Keyed<K, V>;
   persist(): Keyed<K, V>;
   needs(resources: ResourceNeeds): Keyed<K, V>;
+  versioned(version: string): Keyed<K, V>;
   /**
    * Maps the values, and keeps the keys.
    *

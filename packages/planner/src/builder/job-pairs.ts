@@ -2,9 +2,16 @@
 import { type AnyJob, copyOf, FanfoldError } from "@fanfold/job";
 import type { RowFunction } from "../step-kind.js";
 
+const mappers = new WeakMap<object, readonly [map: AnyJob["map"], name: string]>();
+
+/** Returns the arguments from which `pairsOf` made a function; `undefined` for any other function. */
+export function mapperBehind(run: object): readonly [map: AnyJob["map"], name: string] | undefined {
+  return mappers.get(run);
+}
+
 /** Returns a function that gives the pairs that a job without `reduce` emits for a row. */
 export function pairsOf({ map }: AnyJob, name: string): RowFunction {
-  return (row, _side, context) => {
+  const run: RowFunction = (row, _side, context) => {
     const pairs: unknown[] = [];
     const returned: unknown = map(
       row,
@@ -14,6 +21,8 @@ export function pairsOf({ map }: AnyJob, name: string): RowFunction {
     if (returned instanceof Promise) throw promiseRefused(name);
     return pairs;
   };
+  mappers.set(run, [map, name]);
+  return run;
 }
 
 export function promiseRefused(name: string): FanfoldError {

@@ -214,6 +214,15 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     return this.#same({ type: "hint", of: this.step, hint: "needs", resources });
   }
 
+  /** It marks the step and adds none, so the plan is the same with and without it. */
+  versioned(version: unknown): this {
+    if (typeof version !== "string" || version === "")
+      throw this.list.invalid(`versioned takes a text such as "2026-12", not ${shown(version)}`);
+    const step = this.list.steps[this.step]!;
+    this.list.steps[this.step] = { ...step, versions: [...(step.versions ?? []), version] };
+    return this;
+  }
+
   persist(): PlannedRows {
     return this.#same({ type: "hint", of: this.step, hint: "persist" });
   }

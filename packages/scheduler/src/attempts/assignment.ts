@@ -14,6 +14,7 @@ import { stallTimeoutMs } from "../limits.js";
 import type { PublicationWinner, PublishOutput, SendBoundaries } from "../messages/effect.js";
 import type { AssignedRead, ReplicaTarget, TaskAssignment } from "../messages/task-assignment.js";
 import type { JobRecord } from "../table/job-record.js";
+import { taskCacheOf } from "../table/job-spec.js";
 import {
   foldersOf,
   mainParticipant,
@@ -114,6 +115,7 @@ export function publicationOf(
   const participants = participantsOf(spec);
   const participant = participants[index]!;
   const others = foldersOf(spec).filter((folder) => folder !== spec.out);
+  const cacheDir = taskCacheOf(spec.options);
   return {
     type: "publishOutput",
     workerId,
@@ -128,6 +130,9 @@ export function publicationOf(
     main: spec.out,
     others: index === mainParticipant ? others : [],
     ...outputOptionsOf(spec.options),
+    // The lister has checked that an incremental job replaces only its own output.
+    force: spec.options.force || (cacheDir !== undefined && spec.options.mode === undefined),
+    ...(cacheDir !== undefined && index === mainParticipant ? { cacheDir } : {}),
     collectRecords: index === mainParticipant && spec.options.collectRecords,
     bundle: spec.bundle,
     params: spec.params,

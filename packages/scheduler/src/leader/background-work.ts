@@ -5,6 +5,7 @@ import { listersMax } from "../limits.js";
 import type { Outbox } from "../messages/outbox.js";
 import type { SchedulerInput } from "../messages/scheduler-input.js";
 import type { JobRecord } from "../table/job-record.js";
+import { taskCacheOf } from "../table/job-spec.js";
 import { partitionsFor } from "../table/plan-rules.js";
 import { Publications } from "./publications.js";
 import { splitBatches } from "./split-batches.js";
@@ -22,6 +23,8 @@ interface Planning {
   /** The error with which the job fails if no worker succeeds. */
   error: ErrorReport | undefined;
   askedMs: number;
+  /** As the latest listing says. */
+  partitions?: number | undefined;
 }
 
 export class BackgroundWork {
@@ -77,12 +80,13 @@ export class BackgroundWork {
   }
 
   inputsListed(
-    { workerId, outcome, view, mark }: InputsListed,
+    { workerId, outcome, view, mark, partitions }: InputsListed,
     run: JobRun | undefined,
     nowMs: number,
   ): void {
     if (run === undefined || run.listerId !== workerId || run.job.isPlanned || run.isPlanProposed) return;
     const planning = this.#plannings.get(run)!;
+    planning.partitions = partitions;
     if ("error" in outcome) {
       const isOwn = view !== undefined && this.#pool.size > 1;
       const { error } = outcome;
@@ -155,7 +159,8 @@ export class BackgroundWork {
     const splits = run?.unproposedSplits.shift();
     if (run === undefined || splits === undefined) return;
     const { id: jobId, spec } = run.job;
-    const partitions = partitionsFor(spec.plan, spec.options.reducers, this.#pool.slots);
+    const asked = spec.options.reducers ?? this.#plannings.get(run)?.partitions;
+    const partitions = partitionsFor(spec.plan, asked, this.#pool.slots);
     const isLast = run.unproposedSplits.length === 0;
     const { storage } = run.access;
     const last = isLast && storage !== undefined ? { storage } : {};
@@ -195,11 +200,13 @@ export class BackgroundWork {
     const places = placesOf(job);
     const { name: jobName, bundle, params, options, checksSinks = false } = job.spec;
     const needsCode = checksSinks || places.sources.some((source) => source.reader.kind === "source");
+    const dir = taskCacheOf(options);
     this.#outbox.add({
       type: "listInputs",
       workerId: worker.workerId,
       ...places,
       ...outputOptionsOf(options),
+      ...(dir === undefined ? {} : { cache: { dir, jobName } }),
       mark,
       ...(needsCode ? { code: { bundle, jobName, params } } : {}),
     });

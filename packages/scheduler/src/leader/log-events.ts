@@ -228,13 +228,14 @@ export class LogEvents {
     workerId,
     isRepeat,
     isRemade,
+    isReused,
     partitionSizes,
   }: Extract<TableEvent, { type: "attemptWon" }>): void {
     this.#leader.settle(workerId, id, true);
     const run = this.#leader.runs.get(id.jobId);
     const stage = run?.stages[id.stage];
     if (isRepeat || run === undefined || stage === undefined) return;
-    this.#endAttempts(stage, id);
+    this.#endAttempts(stage, id, isReused);
     this.#leader.health.noteWin(workerId, this.#leader.nowMs);
     stage.pending.remove(id.task);
     stage.doneHeard += 1;
@@ -285,7 +286,7 @@ export class LogEvents {
   }
 
   /** The task has its winner, so other attempts of it stop. */
-  #endAttempts(stage: StageRun, winner: AttemptId): void {
+  #endAttempts(stage: StageRun, winner: AttemptId, isReused = false): void {
     for (const attempt of stage.attemptsOf(winner.task)) {
       const ordinaryMs = stage.elapsedMs(attempt, this.#leader.nowMs);
       if (!isSameAttempt(attempt.id, winner)) {
@@ -295,7 +296,7 @@ export class LogEvents {
         this.#leader.registry.stop(attempt, "superseded");
         continue;
       }
-      if (!attempt.isAdopted) {
+      if (!attempt.isAdopted && !isReused) {
         stage.pace.noteFinished(attempt.workerId, this.#leader.nowMs - attempt.sinceMs, ordinaryMs);
       }
       this.#leader.registry.forget(attempt);

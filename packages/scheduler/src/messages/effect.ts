@@ -187,6 +187,8 @@ export interface ListInputs extends OutputOptions {
   readonly out: string | null;
   /** Further folders for named outputs. */
   readonly folders: readonly string[];
+  /** Set for an incremental job. */
+  readonly cache?: { readonly dir: string; readonly jobName: string };
   /** Set if the worker must load the job's code, to list the splits of a source or to check a sink. */
   readonly code?: { readonly bundle: string; readonly jobName: string; readonly params: unknown };
   /** Names a file to put into each staging folder, by which other workers recognise the folder. */
@@ -229,6 +231,8 @@ export interface PublishOutput extends OutputOptions {
   /** For the job's own folder: the folders that are published with it, and before it. */
   readonly others: readonly string[];
 
+  /** For the own folder of an incremental job: the cache to prune after the commit. */
+  readonly cacheDir?: string;
   readonly collectRecords: boolean;
   readonly bundle: string;
   readonly params: unknown;

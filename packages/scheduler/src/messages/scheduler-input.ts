@@ -92,6 +92,8 @@ export type SchedulerInput =
       readonly view?: StorageView | undefined;
       /** The mark that the worker has written. A listing outlives links and terms, so it may be that of an earlier order. */
       readonly mark?: string | undefined;
+      /** The number of partitions of the earlier runs of an incremental job. */
+      readonly partitions?: number | undefined;
     }
   /** Answer to `copyOutputs`, with the copies that were stored. */
   | {

@@ -79,6 +79,11 @@ export function keepMsOf({ options, plan }: JobSpec): number {
   return options.keepMs ?? (isPipelinePlan(plan) ? keepMsDefault : 0);
 }
 
+/** Returns the cache in which an incremental job keeps the results of its tasks; `undefined` for other jobs. */
+export function taskCacheOf({ incremental, cacheDir }: JobOptions): string | undefined {
+  return incremental === true ? cacheDir : undefined;
+}
+
 /** Whether a job in this state is over. */
 export function isFinalState(state: JobState): boolean {
   return state === "succeeded" || state === "failed" || state === "cancelled";

@@ -12,6 +12,7 @@ import { counterNamesMax } from "../limits.js";
 import type { JobRecord } from "./job-record.js";
 import { keepMsOf } from "./job-spec.js";
 import { closeStage, skipRounds } from "./plan-rules.js";
+import { isReuseMetric, reusedMetric } from "./reuse-metrics.js";
 import { noteSkipped, skipError } from "./skip-rules.js";
 import { type StageTable, taskLabel } from "./stage-table.js";
 import type { TableEvent } from "./table-event.js";
@@ -105,6 +106,11 @@ function acceptWinner(
   }
   addTotals(job.counters, result.counters, 1, counterNamesMax);
   addTotals(stage.metrics, result.metrics, 1, metricNamesMax);
+  for (const [name, count] of Object.entries(result.metrics)) {
+    // Heavy keys may have used up the names, and every task must be accounted for.
+    if (isReuseMetric(name) && !stage.metrics.has(name))
+      addTotals(stage.metrics, { [name]: count }, 1, 2 * metricNamesMax);
+  }
   addTotals(stage.observed, result.observed ?? {}, 1, observationsMax);
   for (const { text, topic } of result.warnings ?? []) job.warn(text, topic);
   const replica = result.segment?.replica;
@@ -121,8 +127,9 @@ function acceptWinner(
   if (result.keySample !== undefined) stage.keySamples.set(task, result.keySample);
   const sizes = isRemade ? undefined : result.segment?.partitionSizes;
   const told = sizes === undefined ? {} : { partitionSizes: sizes };
+  const reused = reusedMetric in result.metrics && { isReused: true as const };
   if (sizes !== undefined) stage.sizes?.add(sizes);
-  events.push({ type: "attemptWon", attempt, workerId, isRepeat: false, isRemade, ...told });
+  events.push({ type: "attemptWon", attempt, workerId, isRepeat: false, isRemade, ...told, ...reused });
   if (isDifferent) {
     stage.inputsVersion += 1;
     events.push({ type: "outputsChanged", jobId: job.id, stage: stage.stage.id });

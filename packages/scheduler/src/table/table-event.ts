@@ -41,6 +41,8 @@ export type TableEvent =
       readonly workerId: string;
       readonly isRepeat: boolean;
       readonly isRemade: boolean;
+      /** The result came from the cache, so the attempt's time says nothing about the stage or the worker. */
+      readonly isReused?: true;
       /** Set for the first result of a task that writes a shuffle; see `PartitionSizes`. */
       readonly partitionSizes?: Uint8Array;
     }

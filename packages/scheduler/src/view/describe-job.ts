@@ -5,6 +5,7 @@ import { addProgress, emptyProgress, progressOf } from "../attempts/stage-rates.
 import { slowWorkersShown } from "../limits.js";
 import type { JobRecord } from "../table/job-record.js";
 import { type JobState, keepMsOf } from "../table/job-spec.js";
+import { reuseOf } from "../table/reuse-metrics.js";
 import { skippedCount } from "../table/skip-rules.js";
 import type { StageTable } from "../table/stage-table.js";
 import type { CommitStep, JobSummary, ShownJobState, SlowWorker, StageSummary } from "./job-summary.js";
@@ -79,6 +80,7 @@ function describeStage(job: JobRecord, table: StageTable, run: StageRun | undefi
   const done = isOver && !table.isSkipped ? table.won : table.done;
   const outputsLost = table.remade + table.won - table.done;
   const metrics = Object.fromEntries(table.metrics);
+  const incremental = reuseOf(metrics);
   const progress = progressOf(metrics);
   addProgress(progress, run?.live ?? emptyProgress(), 1);
   return {
@@ -103,6 +105,7 @@ function describeStage(job: JobRecord, table: StageTable, run: StageRun | undefi
     recordsInPerSecond: run?.rates.recordsInPerSecond ?? 0,
     bytesInPerSecond: run?.rates.bytesInPerSecond ?? 0,
     ...waitsOf(table, run),
+    ...(incremental && { incremental }),
     metrics,
     startedMs: table.startedMs,
     finishedMs: notBefore(table.finishedMs, table.startedMs),

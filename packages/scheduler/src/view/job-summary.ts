@@ -2,6 +2,7 @@
 import type { CallCounts, ErrorReport } from "@fanfold/job";
 import type { ManifestSummary, PublishedFile } from "../table/command.js";
 import type { JobState } from "../table/job-spec.js";
+import type { TaskReuse } from "../table/reuse-metrics.js";
 
 /** The public states of a job. `preparing` is shown as `committing`. */
 export type ShownJobState = Exclude<JobState, "preparing">;
@@ -99,6 +100,8 @@ export interface StageSummary {
   readonly bytesInPerSecond: number;
   /** For an async step: its counts so far. */
   readonly calls?: CallCounts;
+  /** In an incremental run, once a task has finished: how many came from the cache, and why the others ran. */
+  readonly incremental?: TaskReuse;
   /** Set if the stage's `map` is async and spends most of its time waiting, for one record at a time. */
   readonly mostlyWaits?: true;
   /** All metrics of winning attempts, by name. */

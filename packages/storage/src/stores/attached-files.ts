@@ -55,10 +55,14 @@ export function useAttachedFiles(bundlePath: string): void {
   if (current?.bundlePath !== bundlePath) current = { bundlePath, files: attachmentOf(bundlePath)?.files };
 }
 
+export function attachedBytes(path: string): Uint8Array | undefined {
+  return current?.files?.get(path);
+}
+
 /** Its keys are the client's paths. */
 export const attachedStore: Pick<InputStore, "read"> = {
   async read(path, { start, end }) {
-    const bytes = current?.files?.get(path);
+    const bytes = attachedBytes(path);
     if (bytes === undefined) throw new ObjectMissing(path);
     return bytes.subarray(start, end);
   },

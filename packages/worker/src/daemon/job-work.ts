@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
-import type { SourceFiles } from "@fanfold/storage";
+import { type SourceFiles, TaskCache } from "@fanfold/storage";
 import { JobOpenings } from "../executor/job-opening.js";
 import { SinkSteps, type SinkStepsOptions } from "../executor/sink-step.js";
 import type { JobFolders } from "../job-folders.js";
@@ -124,6 +124,11 @@ export class JobWork {
     const answer = await (kind === "folder"
       ? outputs.publishOutput(order, folders.recordsDir(jobId), { warn })
       : this.#sinkSteps.run(order, bundles.pathOf(bundle)));
+    const isCommitted = order.step === "commit" && answer.type === "outputPublished" && !answer.error;
+    if (isCommitted && order.cacheDir !== undefined)
+      await new TaskCache(order.cacheDir, order.jobName)
+        .noteSuccess(jobId)
+        .catch((error: Error) => warn(`The cache ${order.cacheDir} could not be pruned: ${error.message}`));
     return round !== undefined && answer.type === "outputPublished" ? { ...answer, round } : answer;
   }
 

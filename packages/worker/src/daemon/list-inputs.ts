@@ -11,6 +11,8 @@ import {
   type SourceFiles,
   splitsByInput,
   withStagedSources,
+  jobNameAt,
+  TaskCache,
 } from "@fanfold/storage";
 import { compressedSplit } from "./compressed-split.js";
 import { hasLocalFiles, outsOf, ViewOfFiles, viewOfError } from "./storage-view.js";
@@ -30,16 +32,19 @@ export async function listInputs(
   open?: OpenJob,
   warn?: Warn,
 ): Promise<WorkerToCoordinator> {
-  const { jobId, sources, splitBytes, keepsNumbers, mark } = order;
+  const { jobId, sources, splitBytes, keepsNumbers, force, mode, mark, cache } = order;
   const outs = outsOf(order);
   const view = mark !== undefined && hasLocalFiles(order) ? new ViewOfFiles() : undefined;
   try {
-    for (const each of outs) await checkDestination(each, { ...outputOptionsOf(order), warn });
+    for (const each of outs) {
+      const isOwn = cache !== undefined && mode === undefined && (await jobNameAt(each)) === cache.jobName;
+      await checkDestination(each, { ...outputOptionsOf(order), force: force || isOwn, warn });
+    }
     const known = open && (await withStagedSources(order, open));
     const list = new SplitList();
     for await (const splits of splitsByInput(
       sources,
-      { splitBytes, keepsNumbers, excludes: outs, warn },
+      { splitBytes, keepsNumbers, isStable: cache !== undefined, excludes: outs, warn },
       known,
     )) {
       for (const split of splits) {
@@ -49,7 +54,13 @@ export async function listInputs(
       }
     }
     for (const each of outs) await prepareDestination(each, jobId, order.isAlone);
-    const answer = { type: "inputsListed", jobId, splits: list.splits } as const;
+    const partitions = cache && (await new TaskCache(cache.dir, cache.jobName).partitions());
+    const answer = {
+      type: "inputsListed",
+      jobId,
+      splits: list.splits,
+      ...(partitions && { partitions }),
+    } as const;
     if (mark === undefined || view === undefined) return answer;
     for (const each of outs) if (!isInStore(each)) await markStaging(each, jobId, mark);
     return { ...answer, view: view.end(), mark };

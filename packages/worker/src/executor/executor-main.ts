@@ -14,8 +14,10 @@ import {
   frameBytesMax,
 } from "@fanfold/protocol";
 import { securedBy, systemSurroundings } from "@fanfold/transport";
+import { noteGlobals } from "../incremental/built-ins.js";
 import type { ExecutorHandshake } from "../pool/executor-process.js";
 import type { PrintedBytes } from "../printed-lines.js";
+import { type InspectionOrder, performInspection } from "./code-inspection.js";
 import { Executor, ownMeans, reportOf } from "./executor.js";
 import { HeapCollector } from "./heap-collector.js";
 import { type OpeningOrder, performOpening } from "./job-opening.js";
@@ -55,13 +57,17 @@ void import(clockModule);
 const input = createInterface({ input: process.stdin });
 input.on("close", () => process.exit(0));
 input.once("line", (line) => {
-  const handshake = JSON.parse(line) as ExecutorHandshake | SinkStepOrder | OpeningOrder;
+  const handshake = JSON.parse(line) as ExecutorHandshake | SinkStepOrder | OpeningOrder | InspectionOrder;
   if ("sinkStep" in handshake) {
     void answer(performSinkStep(handshake).then(() => ({})));
     return;
   }
   if ("opensJob" in handshake) {
     void answer(performOpening(handshake));
+    return;
+  }
+  if ("inspects" in handshake) {
+    void answer(performInspection(handshake));
     return;
   }
   serve(handshake).catch((error: unknown) => {
@@ -156,6 +162,7 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
   );
   blockOnPrinting();
   noteOwnResources();
+  noteGlobals();
   const replaced = (): void => {
     // It ends when the daemon has received its last message. The daemon then starts another executor.
     void link.drained(0).then(() => process.exit(1));

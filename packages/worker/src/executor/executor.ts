@@ -5,9 +5,7 @@ import {
   type AttemptSettings,
   type SegmentSummary as DataflowSegment,
   decodeValue,
-  heavyKeyOf,
   LateCall,
-  readSegmentIndex,
   runTask,
   type SegmentSlice,
   type TaskOutcome,
@@ -27,17 +25,16 @@ import type { DaemonToExecutor, ExecutorToDaemon } from "@fanfold/protocol";
 import {
   type AssignedRead,
   type AttemptId,
-  encodePartitionSizes,
-  heavyKeyMetric,
-  heavyPartitionMetric,
   isSameAttempt,
   type OutputFile,
   type SegmentSummary,
   segmentLayoutMark,
   type TaskResult,
+  taskCacheOf,
 } from "@fanfold/scheduler";
 import { acceptS3Access, holdFiles, isAttached, taskPorts, useAttachedFiles } from "@fanfold/storage";
 import { type Clock, type Link, type Network, systemSurroundings } from "@fanfold/transport";
+import type { IncrementalJob, TaskWatch } from "../incremental/incremental-job.js";
 import type { PrintedBytes } from "../printed-lines.js";
 import { traced } from "../record-trace.js";
 import { RepeatedSources } from "../repeated-sources.js";
@@ -50,6 +47,7 @@ import { FetchSnapshot } from "./fetch-snapshot.js";
 import { KnownSegments } from "./known-segments.js";
 import { loadDefinition, resolveParams } from "./load-job.js";
 import { withShownRows } from "./shown-rows.js";
+import { type PartitionSizes, partitionSizesOf, skewMetrics, startWatch } from "./task-measures.js";
 import { uploadedOutputs } from "./uploaded-outputs.js";
 
 type Run = Extract<DaemonToExecutor, { type: "run" }>;
@@ -71,6 +69,8 @@ export interface ExecutorMeans {
   readonly network: Network;
   readonly clock?: Clock;
   loadJob(bundlePath: string, jobName: string): Promise<AnyJob | AnyPipeline>;
+  /** Without it, an incremental job runs all its tasks. */
+  loadIncremental?(): Promise<typeof import("./incremental-code.js")>;
   readonly runTask: typeof runTask;
   /** Resolves after all promises of this turn are through, when their unhandled rejections have been told. */
   endOfTurn(): Promise<void>;
@@ -86,11 +86,10 @@ export interface ExecutorMeans {
   skewMetrics?(path: string): Readonly<Record<string, number>>;
 }
 
-type PartitionSizes = Required<Pick<SegmentSummary, "partitions" | "partitionSizes">>;
-
 export const ownMeans: ExecutorMeans = {
   network: systemSurroundings.network,
   loadJob: loadDefinition,
+  loadIncremental: () => import("./incremental-code.js"),
   runTask,
   endOfTurn: () => new Promise((resolve) => setImmediate(resolve)),
   startWatch,
@@ -146,6 +145,7 @@ export class Executor {
   readonly #sources = new RepeatedSources();
   #cached: { readonly jobId: string; readonly cache: SegmentCache } | undefined;
   #running: Running | undefined;
+  #observed: IncrementalJob | undefined;
 
   /** `onSpoilt` is called when stray code of an attempt may still be running, and the process should be replaced. */
   constructor(link: Link<ExecutorToDaemon>, onSpoilt: () => void, means: ExecutorMeans = ownMeans) {
@@ -218,6 +218,8 @@ export class Executor {
       const fail = (error: FanfoldError): void => {
         isStray = true;
         reject(error);
+        // An incremental task must not store its result.
+        if (run.assignment.options.incremental) abort.abort(error);
       };
       const sources = this.#sources.restore(run.sources ?? []);
       const reads = run.assignment.reads ?? [];
@@ -260,7 +262,11 @@ export class Executor {
     const { assignment } = run;
     if (run.s3Access !== undefined) acceptS3Access(run.s3Access);
     if (isAttached(assignment.split?.ranges[0])) useAttachedFiles(run.bundlePath);
-    const loaded = await this.#means.loadJob(run.bundlePath, assignment.jobName);
+    this.#observed?.leave();
+    const job = assignment.options.incremental ? await this.#incrementalJobOf(run) : undefined;
+    this.#observed = job;
+    const loaded =
+      job?.observed.code.definition ?? (await this.#means.loadJob(run.bundlePath, assignment.jobName));
     const encoded = assignment.params as Uint8Array;
     const params = await resolveParams(loaded, decodeValue(encoded));
     const known = this.#running?.known ?? [];
@@ -281,12 +287,28 @@ export class Executor {
       const waited = awaitWatchOf(
         assignment.kind === "map" && this.#means.startWatch ? code.job?.map : undefined,
       );
-      const task = taskOptionsOf(code, this.#settingsOf(run, params, signal, waited), inputs);
-      const outcome = await this.#means.runTask(tracesRecords === true ? traced(task) : task, {
-        ...taskPorts(task),
-        calls: this.#calls.portsOf(run),
-      });
-      const written = { outputs: outcome.outputs, sinks: task.program.outputs.sinks };
+      const compute = (watch?: TaskWatch): Promise<TaskOutcome> => {
+        const settings = this.#settingsOf(run, params, signal, waited);
+        const task = taskOptionsOf(code, { ...settings, onContextRead: watch?.onContextRead }, inputs);
+        const ports = { ...taskPorts(task), calls: this.#calls.portsOf(run) };
+        return this.#means.runTask(
+          tracesRecords === true ? traced(task) : task,
+          watch?.begin(ports) ?? ports,
+        );
+      };
+      const { attempt, options } = assignment;
+      const pace = { signal, endOfTurn: this.#means.endOfTurn, showLife: () => this.#showLife(assignment) };
+      const outcome = await (job?.run({
+        ...run,
+        ...pace,
+        inputs,
+        options,
+        params: encoded,
+        index: attempt.task,
+        attempt: attempt.attempt,
+        compute,
+      }) ?? compute());
+      const written = { outputs: outcome.outputs, sinks: Object.keys(code.sinks) };
       const delivered = await uploadedOutputs(assignment, written, () => this.#showLife(assignment), signal);
       const which = assignment.options.collectRecords ? "twins" : "all";
       const outputs = run.heldDir === undefined ? delivered : await holdFiles(delivered, run.heldDir, which);
@@ -294,6 +316,13 @@ export class Executor {
     } catch (error) {
       throw fetchFailureOf(error, run, { segments, known }) ?? error;
     }
+  }
+
+  /** Returns `undefined` for a task that only shows rows. */
+  async #incrementalJobOf({ assignment, bundlePath }: Run): Promise<IncrementalJob | undefined> {
+    const cacheDir = taskCacheOf(assignment.options);
+    if (cacheDir === undefined || assignment.pipeline?.stage.steps?.shows !== undefined) return undefined;
+    return (await this.#means.loadIncremental?.())?.incrementalJobOf(assignment, { bundlePath, cacheDir });
   }
 
   /** What it reads of earlier stages, one after the other; nothing for a task that only reads files. */
@@ -435,31 +464,6 @@ function fetchFailureOf(
     if (failure !== undefined) return failure;
   }
   return undefined;
-}
-
-/** Summed over the tasks of a stage, these are its task time and its processor time. */
-function startWatch(): () => Readonly<Record<string, number>> {
-  const [startMs, startCpu] = [performance.now(), process.cpuUsage()];
-  return () => {
-    const { user, system } = process.cpuUsage(startCpu);
-    return { wallMs: Math.round(performance.now() - startMs), cpuMs: Math.round((user + system) / 1000) };
-  };
-}
-
-function partitionSizesOf({ path, partitions }: DataflowSegment): PartitionSizes {
-  const index = readSegmentIndex(path);
-  return {
-    partitions,
-    partitionSizes: encodePartitionSizes(partitions, (partition) => index.partition(partition).bytes),
-  };
-}
-
-/** As metrics, which are added up by name over the tasks of a stage: so the counts of one key come together. */
-function skewMetrics(path: string): Readonly<Record<string, number>> {
-  const heavy = heavyKeyOf(path);
-  if (heavy === undefined) return {};
-  const { partition, key, records, partitionRecords } = heavy;
-  return { [heavyKeyMetric(partition, key)]: records, [heavyPartitionMetric(partition)]: partitionRecords };
 }
 
 /** Just what the log keeps of a file. */

@@ -17,16 +17,20 @@ import { type LocatedBundle, withOwnPackages } from "./worker-packages.js";
 const locatedBundles = new Map<string, LocatedBundle>();
 
 /**
- * Imports a bundle. The module runs once a process, whatever number of attempts use it.
+ * Imports a bundle. The module runs once a process, whatever number of attempts use it, and again for each new `query`.
  *
  * @throws `JOB_LOAD_FAILED` when its top level throws, `JOB_NO_DEFAULT_EXPORT`, `JOB_INVALID`.
  */
-export async function loadDefinition(bundlePath: string, jobFile: string): Promise<AnyJob | AnyPipeline> {
+export async function loadDefinition(
+  bundlePath: string,
+  jobFile: string,
+  query = "",
+): Promise<AnyJob | AnyPipeline> {
   let module: { readonly default?: unknown };
   let located: LocatedBundle | undefined;
   try {
     located = locatedBundles.get(bundlePath) ?? withOwnPackages(bundlePath);
-    module = (await import(pathToFileURL(located.path).href)) as {
+    module = (await import(pathToFileURL(located.path).href + query)) as {
       readonly default?: unknown;
     };
   } catch (cause) {
@@ -49,7 +53,12 @@ export async function loadDefinition(bundlePath: string, jobFile: string): Promi
   return isPipeline(definition) ? checkPipeline(definition) : checkJob(definition as AnyJob);
 }
 
-/** The same, for what only jobs can do. @throws `USAGE` for a pipeline */
+/** Returns the names and versions of the packages outside a bundle that is loaded. */
+export function packagesOf(bundlePath: string): readonly string[] {
+  return locatedBundles.get(bundlePath)!.packages;
+}
+
+/** As `loadDefinition`, for what only jobs can do. @throws `USAGE` for a pipeline */
 export async function loadJob(bundlePath: string, jobFile: string): Promise<AnyJob> {
   const definition = await loadDefinition(bundlePath, jobFile);
   if (!isPipeline(definition)) return definition;

@@ -20,18 +20,22 @@ export interface LocatedBundle {
   readonly path: string;
   /** A sentence on each package that is missing or incompatible. The job may not need it, as with an optional dependency. */
   readonly missing: readonly string[];
+  /** The name and the version of each package on this machine. */
+  readonly packages: readonly string[];
 }
 
 export function withOwnPackages(bundlePath: string): LocatedBundle {
   const missing: string[] = [];
   const code = readFileSync(bundlePath);
   const at = code.lastIndexOf(packagesMark);
-  if (at < 0) return { path: bundlePath, missing };
+  if (at < 0) return { path: bundlePath, missing, packages: [] };
   const listed = code.toString("utf8", at + packagesMark.length, code.indexOf("\n", at + 1));
-  const moved = (JSON.parse(listed) as readonly OutsidePackage[])
-    .map((wanted) => [wanted.folder, folderOf(wanted, missing)] as const)
-    .filter(([from, to]) => from !== to);
-  if (moved.length === 0) return { path: bundlePath, missing };
+  const found = (JSON.parse(listed) as readonly OutsidePackage[]).map(
+    (wanted) => [wanted.folder, folderOf(wanted, missing), wanted.name] as const,
+  );
+  const packages = found.map(([, folder, name]) => `${name}@${loadedVersionAt(folder)}`);
+  const moved = found.filter(([from, to]) => from !== to);
+  if (moved.length === 0) return { path: bundlePath, missing, packages };
   const spellings = (folder: string): string[] =>
     [`${folder}/`, `${pathToFileURL(folder).href}/`].map((text) => JSON.stringify(text).slice(0, -1));
   let text = code.toString();
@@ -42,7 +46,15 @@ export function withOwnPackages(bundlePath: string): LocatedBundle {
   // Other executors may be reading it.
   writeFileSync(`${path}.${process.pid}`, text);
   renameSync(`${path}.${process.pid}`, path);
-  return { path, missing };
+  return { path, missing, packages };
+}
+
+const loadedVersions = new Map<string, string>();
+
+/** A process keeps the version that it has loaded first, even if another is installed later. */
+function loadedVersionAt(folder: string): string {
+  if (!loadedVersions.has(folder)) loadedVersions.set(folder, versionAt(folder));
+  return loadedVersions.get(folder)!;
 }
 
 function folderOf({ name, version, folder }: OutsidePackage, missing: string[]): string {

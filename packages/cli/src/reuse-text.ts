@@ -1,0 +1,33 @@
+/** Says how many tasks of an incremental run were reused, and why the others ran. */
+import { groupRounds, stepName } from "@fanfold/history";
+import type { StageSummary } from "fanfold";
+import { countText } from "./figures.js";
+
+type TaskReuse = NonNullable<StageSummary["incremental"]>;
+type ReusedStage = Pick<StageSummary, "id" | "kind" | "name" | "incremental">;
+
+/** Returns a text such as `1 run (new file), 30 reused`. */
+export function reuseText({ reused, ran }: TaskReuse, verb = "run"): string {
+  const reasons = Object.entries(ran).sort(([a, m], [b, n]) => n - m || a.localeCompare(b));
+  const parts = reasons.map(([reason, tasks]) => `${countText(tasks)} ${verb} (${reason})`);
+  return [...parts, ...(reused > 0 || parts.length === 0 ? [`${countText(reused)} reused`] : [])].join(", ");
+}
+
+/** Adds up the rounds of a step; `undefined` if none has a count. */
+export function reuseOfRounds(rounds: readonly Pick<ReusedStage, "incremental">[]): TaskReuse | undefined {
+  const all = rounds.flatMap(({ incremental }) => incremental ?? []);
+  const ran: Record<string, number> = {};
+  for (const [reason, tasks] of all.flatMap((each) => Object.entries(each.ran)))
+    ran[reason] = (ran[reason] ?? 0) + tasks;
+  return all.length === 0 ? undefined : { reused: all.reduce((sum, { reused }) => sum + reused, 0), ran };
+}
+
+/** Returns a line for each step; none for a plain run. */
+export function reuseLines(stages: readonly StageSummary[]): readonly string[] {
+  const steps = groupRounds(stages).flatMap((rounds) => {
+    const reuse = reuseOfRounds(rounds);
+    return reuse === undefined ? [] : [[stepName(rounds[0]).replace(/#\d+/g, ""), reuseText(reuse)] as const];
+  });
+  const width = Math.max(...steps.map(([name]) => name.length));
+  return steps.map(([name, text]) => `${name.padEnd(width)}   ${text}`);
+}

@@ -1,0 +1,160 @@
+/**
+ * Says which parts of a job's definition can affect the result of a stage. An incremental run hashes them. Whatever a step holds
+ * counts, unless it is listed here as unused, so a new field of a step needs no change to this file.
+ */
+import { createHash } from "node:crypto";
+import type { AnyJob, StageSteps, StepExchange } from "@fanfold/job";
+import {
+  columnsOfStep,
+  functionsOf,
+  kindOf,
+  mapperBehind,
+  type PipelineSteps,
+  type Step,
+  usedBy,
+  workOf,
+} from "@fanfold/planner";
+import type { Compiled, StageOfTask } from "./compile.js";
+import { withComputed } from "./operators/stage-values.js";
+
+export interface StageCode {
+  /** The user's functions and values that its tasks use, with the data of their steps. */
+  readonly parts: unknown;
+  /** The user's functions that the engine calls itself. */
+  readonly functions: readonly unknown[];
+  /** The arguments of `versioned()` on its rows, or on rows that are made from them. */
+  readonly versions: readonly string[];
+  /** Returns as much of a task's position as the stage's steps use. */
+  position(task: number, tasks: number, partitions: number): unknown;
+}
+
+export class StageCodes {
+  readonly #compiled: Compiled;
+  #facts: StepFacts | undefined;
+
+  constructor(compiled: Compiled) {
+    this.#compiled = compiled;
+  }
+
+  /** The values that `of` may return in `parts`, earlier steps first. Later rounds of loops are left out, because few of them may run. */
+  get all(): readonly unknown[] {
+    const { job, pipeline } = this.#compiled;
+    if (job !== undefined) return (["map", "reduce"] as const).map((kind) => codeOfJob(job, kind).parts);
+    const { sources, steps, outputs } = pipeline!;
+    return [
+      ...sources,
+      ...steps.filter(({ round }) => (round?.number ?? 1) === 1).map(whole),
+      ...outputs.map(({ writer }) => writer),
+    ];
+  }
+
+  of({ kind, steps }: StageOfTask): StageCode {
+    const { job, pipeline } = this.#compiled;
+    if (job !== undefined) return codeOfJob(job, kind);
+    this.#facts ??= factsOf(pipeline!);
+    return codeOfSteps(pipeline!, steps!, this.#facts);
+  }
+}
+
+function codeOfJob(job: AnyJob, kind: StageOfTask["kind"]): StageCode {
+  const { input, map, reduce, output, params: _, reducers: __, sinks = {}, ...shared } = job;
+  const ofMap = { input, map, ...(reduce === undefined ? { output } : { reduce: aggregatorOf(reduce) }) };
+  const own = { ...shared, sinks: Object.keys(sinks), ...(kind === "reduce" ? { reduce, output } : ofMap) };
+  const functions = Object.values(own).filter((value) => typeof value === "function");
+  const mayUseAll =
+    Object.getPrototypeOf(job) !== Object.prototype ||
+    functions.some((each) => /\bthis\b/.test(Function.prototype.toString.call(each)));
+  return { parts: mayUseAll ? [own, job] : own, functions, versions: [], position: () => undefined };
+}
+
+/** Map tasks begin the work of an aggregator, but never call a `reduce` function. */
+function aggregatorOf(reduce: AnyJob["reduce"]): unknown {
+  return typeof reduce === "function" ? "function" : reduce;
+}
+
+/** By step. */
+interface StepFacts {
+  /** A hash of the plain fields of the step and all its ancestors, which operators consult, as for the order of rows. */
+  readonly shapes: readonly string[];
+  readonly versions: readonly ReadonlySet<string>[];
+  /** The types of the steps that take its rows, and `output`. */
+  readonly readers: readonly ReadonlySet<string>[];
+}
+
+function factsOf({ steps, outputs }: PipelineSteps): StepFacts {
+  const shapes: string[] = [];
+  const readers = steps.map(() => new Set<string>());
+  for (const step of steps) {
+    const fields = Object.entries(step).filter(([name, value]) => name !== "value" && isPlain(value));
+    const shape = [fields, [...(step.schema ?? [])], usedBy(step).map((id) => shapes[id])];
+    shapes.push(createHash("sha256").update(JSON.stringify(shape)).digest("hex"));
+    for (const id of kindOf(step).inputs(step)) readers[id]!.add(step.type);
+  }
+  for (const { of } of outputs) readers[of]!.add("output");
+  // `withPath()` makes a second step for the rows of an input.
+  const marked = steps.map((step) => (step.type === "input" ? [step, steps[step.source]!] : [step]));
+  const versions = marked.map((all) => new Set(all.flatMap((step) => step.versions ?? [])));
+  for (let id = steps.length - 1; id >= 0; id -= 1) {
+    const { unless } = steps[id]!;
+    for (const used of [...usedBy(steps[id]!), ...(unless === undefined ? [] : [unless])])
+      for (const version of versions[id]!) versions[used]!.add(version);
+  }
+  return { shapes, versions, readers };
+}
+
+function isPlain(value: unknown): boolean {
+  return [value].flat().every((each) => ["string", "number", "boolean"].includes(typeof each));
+}
+
+function codeOfSteps(pipeline: PipelineSteps, stage: StageSteps, facts: StepFacts): StageCode {
+  const { steps, sources } = pipeline;
+  const { heads, absorbed, parents, outputs } = workOf(pipeline, stage);
+  const run = withComputed(pipeline, [...(stage.isStored ? [] : heads), ...absorbed, ...parents.keys()]);
+  const served = stage.exchanges.flatMap((exchange) => servedBy(pipeline, exchange));
+  const inputs = [...run, ...served].flatMap((id) => kindOf(steps[id]!).inputs(steps[id]!));
+  const known = [...new Set([...heads, ...inputs, ...stage.values, ...outputs.map(({ of }) => of)])];
+  const head = steps[stage.head]!;
+  const parts = {
+    reader: head.type === "input" && stage.isStored !== true ? sources[head.source] : undefined,
+    run: run.map((id) => whole(steps[id]!)),
+    served: served.map((id) => beforeShuffle(steps[id]!)),
+    known: known.map((id) => [facts.shapes[id], columnsOfStep(pipeline, id)]),
+    readers: run.map((id) => steps[id]!.type === "keyBy" && facts.readers[id]),
+    outputs: outputs.map(({ name, writer, sink }) => [name, writer, sink !== undefined]),
+  };
+  const isServing = (type: Step["type"]): boolean => served.some((id) => steps[id]!.type === type);
+  const keepsOrder = isServing("union") || stage.exchanges.some(({ isStored }) => isStored);
+  const samples = run.some((id) => steps[id]!.type === "sample");
+  return {
+    parts,
+    functions: [...run, ...served].flatMap((id) => functionsOf(steps[id]!)),
+    versions: [...new Set(run.flatMap((id) => [...facts.versions[id]!]))].sort(),
+    position: (task, tasks, partitions) => [
+      isServing("mapAsync") && [task, tasks],
+      keepsOrder && Math.floor((task * partitions) / tasks),
+      samples && task,
+    ],
+  };
+}
+
+/** Returns the later steps of which the writer of an exchange does a part. */
+function servedBy({ steps }: PipelineSteps, { by, of }: StepExchange): readonly number[] {
+  if (by === undefined) return [];
+  const step = steps[by]!;
+  return step.type === "limit" && step.of !== of ? [by, step.of] : [by];
+}
+
+/** A function that the planner has made holds the engine's variables, so its arguments stand for it. */
+function whole(step: Step): object {
+  const mapper = "run" in step ? mapperBehind(step.run) : undefined;
+  return mapper === undefined ? step : { ...step, run: mapper };
+}
+
+/** Returns a step without the functions that run only after its shuffle, and without the analysis of its functions. */
+function beforeShuffle({ isPure, isPlain, isHarmless, mayHaveMoreFields, ...step }: Step): object {
+  if (step.type === "groups") return { ...step, run: undefined, side: undefined };
+  if (step.type === "mapAsync") return { ...step, run: undefined, side: undefined, policy: step.policy.key };
+  if (step.type === "through")
+    return { ...step, job: { ...step.job, reduce: aggregatorOf(step.job.reduce) } };
+  return step;
+}

@@ -1,0 +1,69 @@
+/** Finds the variables that a function or a class takes from the scopes around it. It may name too many, but never too few. */
+import { parseExpressionAt } from "acorn";
+import { type AnyNode, declarationsOf, type FunctionNode, forEachChild, nodesOf } from "./syntax-tree.js";
+
+export interface OuterNames {
+  readonly used: readonly string[];
+  /** Those of `used` that it may assign. */
+  readonly assigned: readonly string[];
+  readonly usesSuper: boolean;
+}
+
+/** A function's text is an expression, a method of an object, or a private method. */
+const frames: readonly (readonly [string, string])[] = [
+  ["", ""],
+  ["{", "}"],
+  ["class{", "}"],
+];
+
+/** Returns `undefined` if the text is not JavaScript, or depends on more than variables: `eval`, `import()`, an outer `this`. */
+export function outerNamesOf(text: string): OuterNames | undefined {
+  const tree = parsed(text);
+  if (tree === undefined || usesOuterReceiver(tree)) return undefined;
+  const nodes = nodesOf(tree);
+  if (nodes.some(({ type }) => type === "ImportExpression")) return undefined;
+  const declarations = declarationsOf(tree as FunctionNode);
+  const outerIn = (all: readonly AnyNode[]): readonly string[] => [
+    ...new Set(
+      all.flatMap((node) => (node.type === "Identifier" && !declarations.has(node) ? node.name : [])),
+    ),
+  ];
+  const used = outerIn(nodes);
+  const usesSuper = nodes.some(({ type }) => type === "Super");
+  return used.includes("eval")
+    ? undefined
+    : { used, assigned: outerIn(nodes.flatMap(assignedBy)), usesSuper };
+}
+
+function parsed(text: string): AnyNode | undefined {
+  for (const [before, after] of frames) {
+    const whole = before + text + after;
+    try {
+      const tree = parseExpressionAt(whole, 0, { ecmaVersion: "latest", checkPrivateFields: false });
+      if (tree.end === whole.length && (before !== "" || /(Function|Class)Expression$/.test(tree.type)))
+        return tree;
+    } catch {
+      // The next frame may fit.
+    }
+  }
+  return undefined;
+}
+
+/** Whether an arrow function uses the `this` or `arguments` of the function that made it. */
+function usesOuterReceiver(node: AnyNode): boolean {
+  if (node.type === "ThisExpression" || node.type === "MetaProperty") return true;
+  if (node.type === "Identifier") return node.name === "arguments";
+  if (["FunctionExpression", "FunctionDeclaration", "ClassBody"].includes(node.type)) return false;
+  let isUsed = false;
+  forEachChild(node, (child) => {
+    isUsed ||= usesOuterReceiver(child);
+  });
+  return isUsed;
+}
+
+function assignedBy(node: AnyNode): readonly AnyNode[] {
+  const isAssignment = ["AssignmentExpression", "ForInStatement", "ForOfStatement"].includes(node.type);
+  const target =
+    node.type === "UpdateExpression" ? node.argument : isAssignment && "left" in node ? node.left : undefined;
+  return target === undefined || target.type === "MemberExpression" ? [] : nodesOf(target);
+}

@@ -1,0 +1,29 @@
+/** Each task of an incremental run reports one metric: that it was reused, or why it ran. A stage adds them up by name. */
+
+export interface TaskReuse {
+  /** The number of tasks whose results came from the cache. */
+  readonly reused: number;
+  /** The number of tasks that ran, by reason. */
+  readonly ran: Readonly<Record<string, number>>;
+}
+
+export const reusedMetric = "reused";
+const ranPrefix = "ran: ";
+
+export function ranMetric(reason: string): string {
+  return ranPrefix + reason;
+}
+
+export function isReuseMetric(name: string): boolean {
+  return name === reusedMetric || name.startsWith(ranPrefix);
+}
+
+/** Returns `undefined` for the metrics of a stage that is not incremental, or has no finished task. */
+export function reuseOf(metrics: Readonly<Record<string, number>>): TaskReuse | undefined {
+  const counts = Object.entries(metrics).filter(([name, count]) => isReuseMetric(name) && count > 0);
+  if (counts.length === 0) return undefined;
+  const ran = counts
+    .filter(([name]) => name !== reusedMetric)
+    .map(([name, count]) => [name.slice(ranPrefix.length), count] as const);
+  return { reused: metrics[reusedMetric] ?? 0, ran: Object.fromEntries(ran) };
+}

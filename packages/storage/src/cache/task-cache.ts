@@ -1,0 +1,163 @@
+/**
+ * The cached tasks of one job, in `tasks/<job name>` of a cache folder.
+ *
+ *     entries/<key>                                    the result of a task
+ *     runs/<job id>/started.<time>.<partitions>        written by each process of a run
+ *     runs/<job id>/task.<key>.<note>                  the run has used or made that entry
+ *     runs/<job id>/succeeded
+ *
+ * The files of runs are empty, so a listing reads them all. They decide what is pruned and explain misses, but never a hit. No file
+ * is changed in place, so runs can share a cache without a lock.
+ */
+import { type CacheFiles, cacheFilesAt, unfinishedEnding } from "./cache-files.js";
+import { type EntryFile, entryOf, type OpenEntry, openEntry } from "./task-entry.js";
+
+export interface RunRecord {
+  readonly jobId: string;
+  readonly startedMs: number;
+  readonly partitions: number;
+  readonly hasSucceeded: boolean;
+  readonly tasks: readonly { readonly key: string; readonly note: string }[];
+  /** Its files, relative to the job's folder. */
+  readonly names: readonly string[];
+}
+
+export interface CachedJob {
+  readonly job: string;
+  readonly tasks: number;
+  readonly bytes: number;
+  /** When a run last used the cache, in milliseconds since 1970. */
+  readonly usedMs: number;
+}
+
+const tasksFolder = "tasks";
+const successesKept = 3;
+/** An entry that was last written to this long ago belongs to a killed process. */
+const unfinishedMsMax = 3_600_000;
+const ownName =
+  /^(?:entries\/[\da-f]{64}(?:\.[\w.-]+)?|runs\/[\w.-]+\/(?:succeeded|(?:started|task)\.[\w.-]+))$/;
+
+export class TaskCache {
+  readonly #files: CacheFiles;
+
+  constructor(cacheDir: string, jobName: string) {
+    this.#files = cacheFilesAt(`${cacheDir.replace(/\/$/, "")}/${tasksFolder}/${jobName}`);
+  }
+
+  /** Returns `undefined` if there is no such entry. @throws if it is damaged or cannot be read */
+  open(key: string): Promise<OpenEntry | undefined> {
+    return openEntry(key, this.#files.read(`entries/${key}`));
+  }
+
+  /** @param onChunk is awaited after each chunk; if it throws, nothing is stored */
+  async store(
+    key: string,
+    { outcome, files }: { readonly outcome: unknown; readonly files: readonly EntryFile[] },
+    onChunk: () => Promise<void>,
+  ): Promise<void> {
+    const { bytes, chunks } = entryOf(key, outcome, files);
+    async function* paced(): AsyncGenerator<Uint8Array> {
+      for await (const chunk of chunks) {
+        yield chunk;
+        await onChunk();
+      }
+    }
+    await this.#files.write(`entries/${key}`, paced(), bytes);
+  }
+
+  noteStart(jobId: string, partitions: number): Promise<void> {
+    return this.#files.write(`runs/${jobId}/started.${Date.now()}.${partitions}`);
+  }
+
+  /** Call it before `store`, so that no other run prunes the entry. `note` becomes part of a file name. */
+  noteTask(jobId: string, key: string, note: string): Promise<void> {
+    return this.#files.write(`runs/${jobId}/task.${key}.${note}`);
+  }
+
+  /** Returns the runs, the latest first. */
+  async runs(): Promise<readonly RunRecord[]> {
+    const byJob = new Map<string, string[]>();
+    for (const name of await this.#files.list("runs")) {
+      if (!ownName.test(`runs/${name}`)) continue;
+      const [jobId, file] = name.split("/") as [string, string];
+      (byJob.get(jobId) ?? byJob.set(jobId, []).get(jobId)!).push(file);
+    }
+    return [...byJob].map(([jobId, files]) => runOf(jobId, files)).sort((a, b) => b.startedMs - a.startedMs);
+  }
+
+  /** Returns the number of partitions of the latest run that had any; `undefined` also if the cache cannot be read. */
+  async partitions(): Promise<number | undefined> {
+    const runs = await this.runs().catch(() => []);
+    return runs.find(({ partitions }) => partitions > 0)?.partitions;
+  }
+
+  /** Removes the runs before the last three that succeeded, and the entries that only they used. May be repeated. */
+  async noteSuccess(jobId: string): Promise<void> {
+    // Entries are listed first, so that a concurrent run has noted each one that it has stored.
+    const entries = await this.#files.list("entries");
+    if (entries.length === 0 && (await this.#files.list("runs")).length === 0) return;
+    await this.#files.write(`runs/${jobId}/succeeded`);
+    const runs = await this.runs();
+    const oldest = runs.filter(({ hasSucceeded }) => hasSucceeded)[successesKept - 1];
+    const isKept = (run: RunRecord): boolean => run.startedMs >= (oldest?.startedMs ?? 0);
+    const used = new Set(runs.filter(isKept).flatMap(({ tasks }) => tasks.map(({ key }) => key)));
+    const unused = entries.filter((name) => !used.has(name) && !name.endsWith(unfinishedEnding));
+    if (entries.some((name) => name.endsWith(unfinishedEnding))) unused.push(...(await this.#abandoned()));
+    await this.#remove(unused.map((name) => `entries/${name}`));
+    await this.#remove(runs.flatMap((run) => (isKept(run) ? [] : run.names)));
+  }
+
+  /** Removes all entries and runs, and no other files. */
+  async clear(): Promise<void> {
+    for (const folder of ["entries", "runs"])
+      await this.#remove((await this.#files.list(folder)).map((name) => `${folder}/${name}`));
+  }
+
+  async #abandoned(): Promise<readonly string[]> {
+    return (await this.#files.measure("entries"))
+      .filter(
+        ({ name, modifiedMs }) =>
+          name.endsWith(unfinishedEnding) && Date.now() - modifiedMs > unfinishedMsMax,
+      )
+      .map(({ name }) => name);
+  }
+
+  #remove(names: readonly string[]): Promise<void> {
+    return this.#files.remove(names.filter((name) => ownName.test(name)));
+  }
+}
+
+function runOf(jobId: string, files: readonly string[]): RunRecord {
+  const fields = files.map((file) => file.split("."));
+  const starts = fields.filter(([kind]) => kind === "started");
+  return {
+    jobId,
+    startedMs: starts.reduce((latest, [, atMs]) => Math.max(latest, Number(atMs) || 0), 0),
+    partitions: Number.parseInt(starts[0]?.[2] ?? "", 10) || 0,
+    hasSucceeded: files.includes("succeeded"),
+    tasks: fields.flatMap(([kind, key = "", ...note]) =>
+      kind === "task" ? { key, note: note.join(".") } : [],
+    ),
+    names: files.map((file) => `runs/${jobId}/${file}`),
+  };
+}
+
+/** Returns the jobs that have tasks in a cache, by name. */
+export async function cachedJobs(cacheDir: string): Promise<readonly CachedJob[]> {
+  const jobs = new Map<string, CachedJob>();
+  for (const { name, bytes, modifiedMs } of await cacheFilesAt(cacheDir.replace(/\/$/, "")).measure(
+    tasksFolder,
+  )) {
+    const [, job = "", rest = ""] = /^([^/]+)\/(.*)$/.exec(name) ?? [];
+    if (!ownName.test(rest)) continue;
+    const known = jobs.get(job) ?? { tasks: 0, bytes: 0, usedMs: 0 };
+    const tasks = known.tasks + Number(/^entries\/\w+$/.test(rest));
+    jobs.set(job, {
+      job,
+      tasks,
+      bytes: known.bytes + bytes,
+      usedMs: Math.max(known.usedMs, Math.floor(modifiedMs)),
+    });
+  }
+  return [...jobs.values()].sort((a, b) => a.job.localeCompare(b.job));
+}

@@ -1,0 +1,83 @@
+/**
+ * Hashes a job's code for `explain` and `resume`. That happens in a process like an executor's, because the hashes depend on its
+ * globals and variables, and observing the code changes them.
+ */
+import { decodeValue, encodeValue } from "@fanfold/dataflow";
+import { type ErrorReport, FanfoldError, isPipelinePlan } from "@fanfold/job";
+import type { JobSpec, TaskReuse } from "@fanfold/scheduler";
+import { acceptS3Access, isOnS3, lentS3Access } from "@fanfold/storage";
+import { systemSurroundings } from "@fanfold/transport";
+import type { PlannedRun } from "../incremental/forecast.js";
+import { inUserProcess } from "./user-process.js";
+
+/** The process reads it from its standard input, as one line of JSON. */
+export interface InspectionOrder {
+  /** An encoded `Question`, in base64. */
+  readonly inspects: string;
+}
+
+interface Question {
+  readonly bundlePath: string;
+  readonly spec: JobSpec;
+  readonly run?: Omit<PlannedRun, "spec">;
+  readonly s3Access?: string | undefined;
+}
+
+interface Answer {
+  readonly hashes?: readonly (string | null)[];
+  readonly stages?: readonly TaskReuse[];
+  readonly error?: ErrorReport;
+}
+
+/** Returns the hash of each stage's code; `null` where there is none. @throws as `loadDefinition` */
+export async function stageHashesOf(bundlePath: string, spec: JobSpec): Promise<readonly (string | null)[]> {
+  return (await ask({ bundlePath, spec })).hashes!;
+}
+
+/** Returns what an incremental run on this machine would do in each stage. @throws as `loadDefinition` */
+export async function forecastOf(
+  bundlePath: string,
+  { spec, ...run }: PlannedRun,
+): Promise<readonly TaskReuse[]> {
+  const s3Access = isOnS3(spec.options.cacheDir!) ? await lentS3Access() : undefined;
+  return (await ask({ bundlePath, spec, run, s3Access })).stages!;
+}
+
+async function ask(question: Question): Promise<Answer> {
+  const order: InspectionOrder = { inspects: Buffer.from(encodeValue(question)).toString("base64") };
+  const what = `the inspection of ${question.spec.name}`;
+  const stopped = new AbortController().signal;
+  const answer: Answer = await inUserProcess<Answer>(order, {
+    clock: systemSurroundings.clock,
+    what,
+    stopped,
+  });
+  if (answer.error !== undefined) throw FanfoldError.fromReport(answer.error);
+  return answer;
+}
+
+/** The inspection itself; called in its process. */
+export async function performInspection({ inspects }: InspectionOrder): Promise<Answer> {
+  const { bundlePath, spec, run, s3Access } = decodeValue(Buffer.from(inspects, "base64")) as Question;
+  if (s3Access !== undefined) acceptS3Access(s3Access);
+  const { observedJobOf } = await import("./incremental-code.js");
+  const observed = await observedJobOf(bundlePath, spec.name, spec.params as Uint8Array);
+  if (run === undefined) {
+    const stages = spec.plan.stages.map((stage) =>
+      observed.stage(isPipelinePlan(spec.plan) ? stage : { kind: stage.kind }),
+    );
+    return {
+      hashes: stages.map(({ hash, versions, doubt }) => (doubt ? null : JSON.stringify([hash, versions]))),
+    };
+  }
+  const [{ forecast }, { IncrementalJob }] = await Promise.all([
+    import("../incremental/forecast.js"),
+    import("../incremental/incremental-job.js"),
+  ]);
+  const job = new IncrementalJob(observed, {
+    jobId: "",
+    bundle: spec.bundle,
+    cacheDir: spec.options.cacheDir!,
+  });
+  return { stages: await forecast(job, { ...run, spec }) };
+}

@@ -1,0 +1,35 @@
+/** Measures an attempt and its segment, for the metrics of its stage. */
+import { type SegmentSummary as DataflowSegment, heavyKeyOf, readSegmentIndex } from "@fanfold/dataflow";
+import {
+  encodePartitionSizes,
+  heavyKeyMetric,
+  heavyPartitionMetric,
+  type SegmentSummary,
+} from "@fanfold/scheduler";
+
+export type PartitionSizes = Required<Pick<SegmentSummary, "partitions" | "partitionSizes">>;
+
+/** Summed over the tasks of a stage, these are its task time and its processor time. */
+export function startWatch(): () => Readonly<Record<string, number>> {
+  const [startMs, startCpu] = [performance.now(), process.cpuUsage()];
+  return () => {
+    const { user, system } = process.cpuUsage(startCpu);
+    return { wallMs: Math.round(performance.now() - startMs), cpuMs: Math.round((user + system) / 1000) };
+  };
+}
+
+export function partitionSizesOf({ path, partitions }: DataflowSegment): PartitionSizes {
+  const index = readSegmentIndex(path);
+  return {
+    partitions,
+    partitionSizes: encodePartitionSizes(partitions, (partition) => index.partition(partition).bytes),
+  };
+}
+
+/** As metrics, which are added up by name over the tasks of a stage: so the counts of one key come together. */
+export function skewMetrics(path: string): Readonly<Record<string, number>> {
+  const heavy = heavyKeyOf(path);
+  if (heavy === undefined) return {};
+  const { partition, key, records, partitionRecords } = heavy;
+  return { [heavyKeyMetric(partition, key)]: records, [heavyPartitionMetric(partition)]: partitionRecords };
+}

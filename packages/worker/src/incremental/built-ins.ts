@@ -1,0 +1,125 @@
+/** Tells the objects of JavaScript and Node, which their version identifies, from those that user code has added to them. */
+
+/** A property that user code has added, replaced or deleted. */
+export type Patch = readonly [holder: string, key: string | symbol, value: unknown];
+
+interface Holder {
+  readonly name: string;
+  readonly members: ReadonlyMap<string | symbol, unknown>;
+}
+
+const holders = new Map<object, Holder>();
+const originals = new WeakMap<object, object>();
+let names: Map<unknown, string> | undefined;
+
+/** Remembers the globals and their members. Call it before any user code runs in the process. */
+export function noteGlobals(): void {
+  if (holders.has(globalThis)) return;
+  noteHolder("globalThis", globalThis);
+  for (const [key, value] of holders.get(globalThis)!.members)
+    if (typeof key === "string" && key !== "console") noteWithPrototype(key, value);
+  // Other globals with getters would load their modules.
+  noteWithPrototype("Buffer", Buffer);
+  noteWithPrototype("TypedArray", Object.getPrototypeOf(Uint8Array));
+  noteWithPrototype(
+    "Generator",
+    Object.getPrototypeOf(function* (): Generator {}),
+  );
+  noteWithPrototype(
+    "AsyncGenerator",
+    Object.getPrototypeOf(async function* (): AsyncGenerator {}),
+  );
+  noteWithPrototype(
+    "Async",
+    Object.getPrototypeOf(async (): Promise<void> => undefined),
+  );
+}
+
+/** Remembers one of Node's modules, before the code that imports it is loaded. */
+export function noteModule(name: string, module: object): void {
+  noteWithPrototype(`node:${name}`, module);
+}
+
+function noteWithPrototype(name: string, value: unknown): void {
+  if (!isObject(value)) return;
+  noteHolder(name, value);
+  const prototype: unknown = Object.getOwnPropertyDescriptor(value, "prototype")?.value;
+  if (isObject(prototype)) noteHolder(`${name}.prototype`, prototype);
+}
+
+function noteHolder(name: string, holder: object): void {
+  if (holders.has(holder)) return;
+  holders.set(holder, { name, members: membersOf(holder) });
+  names = undefined;
+}
+
+/** A getter stands for its value, and is not called. */
+function membersOf(holder: object): Map<string | symbol, unknown> {
+  const members = new Map<string | symbol, unknown>();
+  for (const key of Reflect.ownKeys(holder)) {
+    const { value, get } = Object.getOwnPropertyDescriptor(holder, key)!;
+    members.set(key, get === undefined ? originalOf(value) : new Getter(get));
+  }
+  return members;
+}
+
+class Getter {
+  readonly get: unknown;
+
+  constructor(get: unknown) {
+    this.get = get;
+  }
+}
+
+/** Makes `wrapper` count as the built-in that it observes. */
+export function noteWrapper(wrapper: object, original: object): void {
+  originals.set(wrapper, original);
+}
+
+export function isWrapper(value: unknown): boolean {
+  return isObject(value) && originals.has(value);
+}
+
+function originalOf(value: unknown): unknown {
+  return (isObject(value) && originals.get(value)) || value;
+}
+
+/** Returns a name such as `Math.max`; `undefined` for an object that is not built in. */
+export function builtInName(value: object): string | undefined {
+  if (names === undefined) {
+    names = new Map([...holders].map(([holder, { name }]) => [holder, name]));
+    for (const [name, each] of Object.entries({ console, process, env: process.env }))
+      names.set(originalOf(each), name);
+    for (const { name, members } of holders.values())
+      for (const [key, member] of members)
+        if (isObject(member) && !names.has(member)) names.set(member, `${name}.${String(key)}`);
+  }
+  return names.get(originalOf(value));
+}
+
+/** The engine and Node change these themselves, and no result depends on them. */
+const unsteady =
+  /^Error\.(?:stackTraceLimit|prepareStackTrace)$|^globalThis\.(?:Symbol\((?:fanfold|undici)\.|fanfold)/;
+
+/** Returns the changes to the remembered objects. @param isUsers tells whether a function's text is that of the job */
+export function patches(isUsers: (text: string) => boolean): readonly Patch[] {
+  const found: Patch[] = [];
+  for (const [holder, { name, members: before }] of holders) {
+    const now = membersOf(holder);
+    for (const key of new Set([...before.keys(), ...now.keys()])) {
+      const [old, value] = [before.get(key), now.get(key)];
+      if (unsteady.test(`${name}.${String(key)}`) || Object.is(old, value)) continue;
+      // Node replaces many of its getters by their values when they are first used.
+      const code = value instanceof Getter ? value.get : value;
+      const isOwn = (): boolean =>
+        typeof code === "function" && isUsers(Function.prototype.toString.call(code));
+      if (old instanceof Getter && (old.get === code || !isOwn())) continue;
+      found.push([name, key, value instanceof Getter ? [code] : code]);
+    }
+  }
+  return found;
+}
+
+export function isObject(value: unknown): value is object {
+  return typeof value === "function" || (typeof value === "object" && value !== null);
+}

@@ -1,0 +1,152 @@
+/** Says which tasks an incremental run would run, without running any. It looks them up as a run would, and changes nothing in the cache. */
+import { join } from "node:path";
+import { boundariesOf, type SegmentSlice, sliceOf, type TaskOutcome } from "@fanfold/dataflow";
+import {
+  exchangeStart,
+  isPipelinePlan,
+  type PartitionPiece,
+  type PlannedInput,
+  readsOf,
+  type Split,
+  type Stage,
+  type StageRead,
+  sampleRecordsPerTask,
+  splitIndexOf,
+  splitsPerSource,
+  taskCount,
+} from "@fanfold/job";
+import type { JobSpec, TaskReuse } from "@fanfold/scheduler";
+import type { IncrementalJob, IncrementalTask } from "./incremental-job.js";
+import { keyOf, slotOf, stageOf } from "./task-key.js";
+import { lookUp } from "./task-results.js";
+
+export interface PlannedRun {
+  readonly spec: JobSpec;
+  readonly splits: readonly Split[];
+  readonly partitions: number;
+  /** For the segments of reused tasks, whose bytes are in the keys of later ones. */
+  readonly dir: string;
+}
+
+/** A task runs for this reason only if the tasks before it give other results than they did. */
+const undecided = "input may change";
+
+/** Returns the tasks of each stage; none for the rounds after the end of a loop. */
+export function forecast(job: IncrementalJob, run: PlannedRun): Promise<readonly TaskReuse[]> {
+  return new Forecast(job, run).all();
+}
+
+class Forecast {
+  readonly #job: IncrementalJob;
+  readonly #run: PlannedRun;
+  readonly #planned: PlannedInput;
+  /** The outcomes of the stages whose tasks are all reused. */
+  readonly #known = new Map<number, readonly TaskOutcome[]>();
+  readonly #skipped = new Set<number>();
+
+  constructor(job: IncrementalJob, run: PlannedRun) {
+    this.#job = job;
+    this.#run = run;
+    this.#planned = { sources: splitsPerSource(run.splits), partitions: run.partitions };
+  }
+
+  async all(): Promise<readonly TaskReuse[]> {
+    const stages: TaskReuse[] = [];
+    for (const stage of this.#run.spec.plan.stages) {
+      const results = await this.#resultsOf(stage);
+      const outcomes = results.filter((result) => typeof result !== "string");
+      if (outcomes.length === results.length) this.#known.set(stage.id, outcomes);
+      const ran: Record<string, number> = {};
+      for (const result of results) if (typeof result === "string") ran[result] = (ran[result] ?? 0) + 1;
+      stages.push({ reused: outcomes.length, ran });
+    }
+    return stages;
+  }
+
+  /** Returns the outcome of each task, or why it would run. */
+  async #resultsOf(stage: Stage): Promise<readonly (TaskOutcome | string)[]> {
+    const { unless = -1, id, after } = stage;
+    if (this.#skipped.has(unless) || this.#known.get(unless)?.some(({ endsLoop }) => endsLoop)) {
+      this.#skipped.add(id);
+      return [];
+    }
+    const [count, earlier] = [taskCount(stage, this.#planned), await this.#job.earlier()];
+    const isDecided = after.every((source) => this.#known.has(source));
+    const tasks: IncrementalTask[] = [];
+    const places: [number, PartitionPiece | undefined][] = [];
+    for (let at = 0; at < count; at += 1) {
+      // The scheduler cuts equal partitions in the same way.
+      const mayBeCut = isDecided && stage.cut !== undefined;
+      const of = mayBeCut ? earlier.piecesOf(stageOf(stage), slotOf(undefined, at)) : 1;
+      for (let index = 0; index < of; index += 1)
+        places.push([at, of === 1 ? undefined : { index, of, by: stage.cut! }]);
+    }
+    for (const [index, [at, piece]] of places.entries())
+      tasks.push(this.#taskOf(stage, { index, tasks: places.length, at, piece }, isDecided));
+    const results: (TaskOutcome | string)[] = [];
+    for (const task of tasks) {
+      const key = await keyOf(this.#job.observed, task);
+      const found = isDecided && key.doubt === undefined ? await lookUp(this.#job.placeOf(task, key)) : {};
+      const reason = (): string => earlier.reasonFor(key, "fault" in found ? found.fault : undefined);
+      const isOfInput = (): boolean => ["input changed", "key ranges changed"].includes(reason());
+      results.push(found.outcome ?? key.doubt ?? (!isDecided && isOfInput() ? undecided : reason()));
+    }
+    return results;
+  }
+
+  #taskOf(
+    stage: Stage,
+    {
+      index,
+      tasks,
+      at,
+      piece,
+    }: { index: number; tasks: number; at: number; piece: PartitionPiece | undefined },
+    isDecided: boolean,
+  ): IncrementalTask {
+    const { spec, splits, partitions, dir } = this.#run;
+    const split = splitIndexOf(stage, at, this.#planned);
+    const values = stage.values?.length ?? 0;
+    const reads = isDecided ? readsOf(stage) : [];
+    const inputs = {
+      stage: isPipelinePlan(spec.plan) ? stage : { kind: stage.kind },
+      ...(split === undefined ? { partition: at, piece } : { split: splits[split] }),
+      tasks,
+      partitions,
+      segments: reads.map((read, n) => this.#slicesOf(read, n < values ? 0 : at)),
+      boundaries: this.#boundariesOf(stage),
+      sampleRecordsMax: sampleRecordsPerTask(stage, this.#planned) || undefined,
+      canFallBack: spec.plan.fallback !== undefined,
+      compression: "none",
+    } as const;
+    const workDir = join(dir, `${stage.id}-${index}`);
+    const { options, params } = spec;
+    const onChunk = (): Promise<void> => Promise.resolve();
+    return {
+      inputs,
+      index,
+      options,
+      params: params as Uint8Array,
+      attempt: 1,
+      workDir,
+      outputDir: undefined,
+      onChunk,
+    };
+  }
+
+  #boundariesOf({ id }: Stage): readonly Uint8Array[] | undefined {
+    const sample = this.#run.spec.plan.stages.find(
+      ({ output }) => output.type === "boundaries" && output.to === id,
+    );
+    const samples = sample && this.#known.get(sample.id)?.map(({ keySample }) => keySample!);
+    return samples && boundariesOf(samples, this.#run.partitions);
+  }
+
+  #slicesOf({ from }: StageRead, partition: number): readonly SegmentSlice[] {
+    const { stage, exchange } = from.findLast((place) => !this.#skipped.has(place.stage)) ?? from[0]!;
+    const start = exchangeStart(this.#run.spec.plan.stages[stage]!, exchange, this.#run.partitions);
+    return this.#known
+      .get(stage)!
+      .map(({ segment }, order) => sliceOf(segment!.path, start + partition, order));
+  }
+}

@@ -1,0 +1,87 @@
+/** Reads what JavaScript cannot: the scopes of a function, the target of a bound one, private fields. It asks V8's inspector. */
+import type { Runtime, Session } from "node:inspector";
+import { createRequire } from "node:module";
+
+export interface Scope {
+  /** Such as `Closure (plan)`, `Module` or `Global`. */
+  readonly description: string;
+  readonly object: Readonly<Record<string, unknown>>;
+}
+
+const boxName = "fanfold.inspected";
+const wanted = /^(?:#|\[\[(?:Scopes|TargetFunction|BoundThis|BoundArgs|Entries)\]\])/;
+
+export class HiddenState {
+  readonly #session: Session;
+  /** Carries values to the inspector and back. */
+  readonly #box: { value?: unknown } = {};
+  readonly #boxId: string;
+
+  /** Returns `undefined` if the runtime does not show scopes as expected, because that interface is not stable. */
+  static open(): HiddenState | undefined {
+    let state: HiddenState | undefined;
+    try {
+      state = new HiddenState();
+      const captured = {};
+      const [scope] = scopesIn(state.of(() => captured));
+      if (Object.values(scope!.object).includes(captured)) return state;
+    } catch {
+      // Bun has no inspector, and Node can be built without one.
+    }
+    state?.close();
+    return undefined;
+  }
+
+  private constructor() {
+    const inspector = createRequire(import.meta.url)("node:inspector") as typeof import("node:inspector");
+    this.#session = new inspector.Session();
+    this.#session.connect();
+    Reflect.set(globalThis, Symbol.for(boxName), this.#box);
+    this.#boxId = this.#post("Runtime.evaluate", { expression: `globalThis[Symbol.for("${boxName}")]` })
+      .result.objectId!;
+    Reflect.deleteProperty(globalThis, Symbol.for(boxName));
+  }
+
+  /** Returns internal slots such as `[[Scopes]]`, and private fields such as `#size`. @throws if the inspector fails */
+  of(value: object): readonly (readonly [name: string, value: unknown])[] {
+    this.#box.value = value;
+    const { objectId } = this.#call("function () { return this.value; }", []);
+    const { internalProperties = [], privateProperties = [] } = this.#post<
+      Record<string, readonly Runtime.InternalPropertyDescriptor[] | undefined>
+    >("Runtime.getProperties", { objectId, ownProperties: true });
+    return [...internalProperties, ...privateProperties].flatMap(({ name, value: remote }) => {
+      // A private getter has no value, and its class has its text.
+      if (remote === undefined || !wanted.test(name)) return [];
+      const { objectId, unserializableValue, value } = remote;
+      this.#call("function (value) { this.value = value; }", [{ objectId, unserializableValue, value }]);
+      return [[name, this.#box.value] as const];
+    });
+  }
+
+  close(): void {
+    this.#session.disconnect();
+  }
+
+  #call(functionDeclaration: string, given: readonly Runtime.CallArgument[]): Runtime.RemoteObject {
+    return this.#post("Runtime.callFunctionOn", {
+      objectId: this.#boxId,
+      functionDeclaration,
+      arguments: given,
+    }).result;
+  }
+
+  /** A session with its own thread answers before `post` returns. */
+  #post<Answer = { readonly result: Runtime.RemoteObject }>(method: string, parameters: object): Answer {
+    let answer: object | undefined;
+    this.#session.post(method, parameters, (error, result) => {
+      if (error === null) answer = result;
+    });
+    if (answer === undefined || "exceptionDetails" in answer) throw new Error(`${method} has failed`);
+    return answer as Answer;
+  }
+}
+
+/** Returns the scopes of a function, the innermost first. @throws if it has none */
+export function scopesIn(slots: ReturnType<HiddenState["of"]>): readonly Scope[] {
+  return Array.from(slots.find(([name]) => name === "[[Scopes]]")![1] as ArrayLike<Scope>);
+}

@@ -1,0 +1,123 @@
+/** Identifies what a task reads: its split by the state of the files, and its shuffles by their bytes. */
+import { createHash } from "node:crypto";
+import { closeSync, openSync, readSync, statSync } from "node:fs";
+import { setTimeout as pause } from "node:timers/promises";
+import { decodeValue, type SegmentSlice } from "@fanfold/dataflow";
+import type { InputRange, SourceContext, SourceSpec, Split } from "@fanfold/job";
+import { attachedBytes, isAttached, isInStore } from "@fanfold/storage";
+import { digestOf } from "./value-graph.js";
+
+export interface InputState {
+  readonly hash: string;
+  /** Why the hash may stay the same though the input changes. */
+  readonly doubt?: string | undefined;
+}
+
+/** A file that is written twice within one tick of its file system's clock keeps its times, so a task waits for the tick to end. */
+const tickMs = { fine: 20, coarse: 2_000 } as const;
+
+/** The whole description of the split counts, so a field that a store or a format adds is part of the key. */
+export async function stateOfFiles(split: Split): Promise<InputState> {
+  let states = split.ranges.map(stateOfRange);
+  const waitMs = states.reduce((most, { unsettledMs = 0 }) => Math.max(most, unsettledMs), 0);
+  if (waitMs > 0) states = await pause(waitMs + 2).then(() => split.ranges.map(stateOfRange));
+  return {
+    hash: digestOf(textOf(split), states.map(({ hash }) => hash).join(" ")),
+    doubt: states.find(({ doubt }) => doubt !== undefined)?.doubt,
+  };
+}
+
+function stateOfRange(range: InputRange): InputState & { readonly unsettledMs?: number } {
+  if (isAttached(range)) return { hash: digestOf(attachedBytes(range.path) ?? "") };
+  if (isInStore(range.path)) return { hash: "", doubt: range.version ? undefined : "input has no version" };
+  try {
+    // Programs such as `cp -p` and `rsync` set the modification time, but none can set the time of the last change.
+    const { size, mtimeMs, ctimeMs } = statSync(range.path);
+    const [hash, ageMs] = [[size, mtimeMs, ctimeMs].join(), Date.now() - ctimeMs];
+    const tick = ctimeMs % 1_000 === 0 ? tickMs.coarse : tickMs.fine;
+    return Math.abs(ageMs) < tick
+      ? { hash, doubt: "file is being written", unsettledMs: tick - ageMs }
+      : { hash };
+  } catch {
+    // The task reports it.
+    return { hash: "", doubt: "file changed" };
+  }
+}
+
+/** The caller decides whether a source without versions may be cached. */
+export async function stateOfSource(
+  { version }: SourceSpec,
+  split: Split,
+  context: SourceContext,
+): Promise<InputState> {
+  if (version === undefined) return { hash: digestOf(textOf(split)) };
+  try {
+    const given: unknown = await version(decodeValue(split.data!), context);
+    if (typeof given === "string") return { hash: digestOf(textOf(split), given) };
+    return { hash: "", doubt: "version of the source is not a text" };
+  } catch {
+    return { hash: "", doubt: "version of the source failed" };
+  }
+}
+
+/** Returns plain data as a text that does not depend on the order of fields, which a message's schema changes. */
+export function textOf(data: unknown): string {
+  return JSON.stringify(inOrder(data));
+}
+
+function inOrder(value: unknown): unknown {
+  if (typeof value === "bigint") return { bigint: String(value) };
+  if (typeof value !== "object" || value === null) return value;
+  if (value instanceof Uint8Array) return { bytes: digestOf(value) };
+  if (value instanceof Date) return { date: value.getTime() };
+  if (Symbol.iterator in value) return Array.from(value as Iterable<unknown>, inOrder);
+  const fields = Object.entries(value).filter(([, each]) => each !== undefined);
+  return { fields: fields.sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, each]) => [name, inOrder(each)]) };
+}
+
+const chunkBytes: number = 1024 * 1024;
+
+/**
+ * Hashes the bytes themselves and not the tasks that wrote them. So a task is reused if an earlier one has run again with the same
+ * result, and never if that one is not deterministic.
+ */
+export async function stateOfShuffles(
+  reads: readonly (readonly SegmentSlice[])[],
+  onChunk: () => Promise<void>,
+): Promise<InputState> {
+  const hash = createHash("sha256");
+  let chunk: Buffer | undefined;
+  for (const slices of reads) {
+    hash.update("read ");
+    const filled = slices.filter(({ start, end }) => end > start).sort((a, b) => a.order - b.order);
+    for (const { path, start, end, cached } of filled) {
+      hash.update(`${end - start} `);
+      if (cached !== undefined) {
+        hash.update(cached.bytes.subarray(start - cached.start, end - cached.start));
+        continue;
+      }
+      chunk ??= Buffer.allocUnsafe(chunkBytes);
+      for (let at = start; at < end; at += chunkBytes) {
+        const wanted = chunk.subarray(0, Math.min(chunkBytes, end - at));
+        // The task reports it, so that the segment is made again.
+        if (!readFully(path, at, wanted)) return { hash: "", doubt: "input changed" };
+        hash.update(wanted);
+        await onChunk();
+      }
+    }
+  }
+  return { hash: hash.digest("hex") };
+}
+
+function readFully(path: string, at: number, target: Buffer): boolean {
+  try {
+    const file = openSync(path, "r");
+    try {
+      return readSync(file, target, 0, target.length, at) === target.length;
+    } finally {
+      closeSync(file);
+    }
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,90 @@
+/** Computes the key of a task: a hash of everything that its result depends on. */
+import type { TaskInputs } from "@fanfold/dataflow";
+import type { SourceSpec, Split } from "@fanfold/job";
+import type { SpecOptions } from "@fanfold/scheduler";
+import type { KeyParts, TaskKey } from "./miss-reasons.js";
+import type { ObservedJob } from "./observed-job.js";
+import { type InputState, stateOfFiles, stateOfShuffles, stateOfSource, textOf } from "./task-input.js";
+import { digestOf } from "./value-graph.js";
+
+export interface KeyedTask {
+  readonly inputs: TaskInputs;
+  readonly index: number;
+  readonly options: SpecOptions;
+  /** Encoded, as they were given. */
+  readonly params: Uint8Array;
+  /** Awaited during long reads and writes. It shows that the attempt is alive, and throws if the attempt must stop. */
+  readonly onChunk: () => Promise<void>;
+}
+
+export async function keyOf(job: ObservedJob, task: KeyedTask): Promise<TaskKey> {
+  const { stage, split, tasks = 1, partitions, partition, piece, boundaries = [], segments } = task.inputs;
+  const { compression, canFallBack, sampleRecordsMax } = task.inputs;
+  const { memoryBytes, collectRecords, skipBadRecords = 0, splitBytes } = task.options;
+  const code = job.stage(stage);
+  const [own, shuffled] = [await stateOfSplit(job, task), await stateOfShuffles(segments, task.onChunk)];
+  const paths = split?.ranges.map(({ path }) => path) ?? [];
+  const exchanges = stage.output?.type === "shuffle" && stage.output.exchanges;
+  const parts: KeyParts = {
+    runtime: job.runtime,
+    params: digestOf(task.params),
+    versions: hashOf(code.versions),
+    code: code.hash,
+    plan: hashOf(job.code.compiled.name, stage.kind, stage.steps, exchanges, canFallBack === true),
+    options: hashOf(partitions, memoryBytes, collectRecords, skipBadRecords, splitBytes, compression),
+    paths: hashOf(paths),
+    input: hashOf(own.hash, shuffled.hash, partition, piece, sampleRecordsMax),
+    boundaries: digestOf(...boundaries),
+    position: hashOf(code.position(task.index, tasks, partitions)),
+  };
+  const source = sourceOf(job, task);
+  const isUnversioned = source !== undefined && source.version === undefined && code.versions.length === 0;
+  const reads = source !== undefined ? "source" : paths.length > 1 ? "files" : "file";
+  return {
+    key: digestOf(...Object.values(parts)),
+    parts,
+    split: own.hash,
+    stage: stageOf(stage),
+    slot: slotOf(split, partition),
+    pieces: piece?.of ?? 1,
+    // A sample takes other splits when their number changes.
+    reads: split === undefined || stage.kind === "sample" ? "other" : reads,
+    isNarrow: code.isNarrow,
+    doubt:
+      (stage.makesCalls && "async step") ??
+      code.doubt ??
+      (isUnversioned ? "source has no version" : (own.doubt ?? shuffled.doubt)),
+  };
+}
+
+export function stageOf({ name, kind }: TaskInputs["stage"]): string {
+  return hashOf(name, kind);
+}
+
+export function slotOf(split: Split | undefined, partition: number | undefined): string {
+  return digestOf(split?.ranges[0]?.path ?? split?.data ?? String(partition));
+}
+
+export async function stateOfSplit(job: ObservedJob, task: KeyedTask): Promise<InputState> {
+  const [{ split }, source, { seen }] = [task.inputs, sourceOf(job, task), job];
+  if (split === undefined) return { hash: "" };
+  if (source === undefined) return await stateOfFiles(split);
+  const { phase } = seen;
+  seen.phase = "versioned";
+  const state = await stateOfSource(source, split, {
+    params: job.code.params,
+    splitBytes: task.options.splitBytes,
+  });
+  seen.phase = phase;
+  return state;
+}
+
+/** Returns the source that a task reads; `undefined` if it reads files or shuffles. */
+export function sourceOf({ code }: ObservedJob, { inputs: { split } }: KeyedTask): SourceSpec | undefined {
+  const reader = split && code.compiled.sources[split.source ?? 0]?.reader;
+  return reader?.kind === "source" ? reader : undefined;
+}
+
+function hashOf(...plain: readonly unknown[]): string {
+  return digestOf(textOf(plain));
+}

@@ -1,0 +1,258 @@
+/**
+ * Hashes a value with everything that it can reach: properties, prototypes, and the variables that its functions capture. Two values
+ * with the same hash behave the same. If anything on the way has state that cannot be read, there is no hash.
+ *
+ * Each object is read once, into a node, so hashes describe the moment of the first visit.
+ */
+import { createHash } from "node:crypto";
+import { types } from "node:util";
+import { type OuterNames, outerNamesOf } from "@fanfold/dataflow";
+import { builtInName, isObject } from "./built-ins.js";
+import { HiddenState, scopesIn } from "./hidden-state.js";
+
+interface Node {
+  /** Everything but the children, which have a mark in their place. */
+  label: string;
+  readonly children: (object | symbol)[];
+  /** The children that are not top-level variables of Fanfold's own part of the bundle. */
+  readonly usersChildren: (object | symbol)[];
+  /** For a function: its text, and the variables of other functions that it uses and assigns. */
+  shared?: OuterNames & { readonly text: string };
+}
+
+/** Beyond these, hashing would take seconds. */
+const nodesMax = 500_000;
+const inspectionsMax = 2_000;
+/** A longer label is replaced by its hash, so that each stage need not hash it again. */
+const labelCharsMax = 256;
+
+/** Objects that inherit from another built-in, such as a `Promise` or an `Intl.Collator`, have hidden state. */
+const readablePrototype =
+  /^(?:Object|Array|Function|Map|Set|WeakMap|WeakSet|Date|RegExp|URL|Buffer|\w*Array|ArrayBuffer|DataView|\w*Error|(?:Async)?Generator)\.prototype$/;
+
+class Unreadable extends Error {}
+
+const namesByText = new Map<string, OuterNames | undefined>();
+const textsMax = 10_000;
+
+export class ValueGraph {
+  readonly #nodes = new Map<object | symbol, Node | undefined>();
+  readonly #engineNames: ReadonlySet<string>;
+  #hidden: HiddenState | undefined;
+  #inspections = 0;
+
+  /** @param engineNames the top-level variables of Fanfold's own part of the bundle */
+  constructor(engineNames: ReadonlySet<string>) {
+    this.#engineNames = engineNames;
+  }
+
+  /** Reads these values now, for later hashes. */
+  visit(roots: readonly unknown[]): void {
+    this.#inspecting(() => {
+      for (const root of roots) {
+        const queue: (object | symbol)[] = isObject(root) ? [root] : [];
+        for (const value of queue) {
+          if (this.#nodes.has(value)) continue;
+          const node = this.#nodeOf(value);
+          if (node === undefined) break;
+          for (const child of node.children) queue.push(child);
+        }
+      }
+    });
+  }
+
+  /**
+   * Returns the SHA-256 in hex; `undefined` if unsure.
+   *
+   * @param which `usersChildren` leaves out Fanfold's own variables, some of which are scratch space
+   */
+  hash(root: object, which: "children" | "usersChildren" = "children"): string | undefined {
+    return this.#inspecting(() => {
+      const hash = createHash("sha256");
+      // Numbering the objects shows cycles, and which references are to the same object.
+      const numbers = new Map<object | symbol, number>([[root, 0]]);
+      const functions: NonNullable<Node["shared"]>[] = [];
+      for (const value of numbers.keys()) {
+        const node = this.#nodeOf(value);
+        if (node === undefined) return undefined;
+        if (node.shared !== undefined) functions.push(node.shared);
+        const children = node[which].map(
+          (child) => numbers.get(child) ?? numbers.set(child, numbers.size).get(child),
+        );
+        hash.update(`${node.label.length} ${node.label} ${children.join()}\n`);
+      }
+      return mayShareVariable(functions) || lacksClass(functions) ? undefined : hash.digest("hex");
+    });
+  }
+
+  #inspecting<T>(action: () => T): T {
+    try {
+      return action();
+    } finally {
+      this.#hidden?.close();
+      this.#hidden = undefined;
+      this.#inspections = 0;
+    }
+  }
+
+  #nodeOf(value: object | symbol): Node | undefined {
+    if (this.#nodes.has(value) || this.#nodes.size >= nodesMax) return this.#nodes.get(value);
+    let node: Node | undefined = { label: "", children: [], usersChildren: [] };
+    try {
+      this.#read(value, node);
+      if (node.label.length > labelCharsMax) node.label = digestOf(node.label);
+    } catch {
+      node = undefined;
+    }
+    this.#nodes.set(value, node);
+    return node;
+  }
+
+  /** @throws if the value has state that cannot be read */
+  #read(value: object | symbol, node: Node): void {
+    const name = typeof value === "symbol" ? `${Symbol.keyFor(value)} ${String(value)}` : builtInName(value);
+    if (typeof value === "symbol" || name !== undefined) {
+      add(node, "named", name);
+      return;
+    }
+    if (types.isProxy(value) || types.isGeneratorObject(value) || types.isExternal(value))
+      throw new Unreadable();
+    add(node, typeof value, Object.getPrototypeOf(value), Object.isExtensible(value));
+    if (typeof value === "function") this.#readFunction(value, node);
+    else if (this.#readBuiltIn(value, node)) return;
+    if (mayHavePrivateFields(value))
+      for (const [slot, held] of this.#hiddenOf(value)) if (slot.startsWith("#")) add(node, slot, held);
+    for (const key of Reflect.ownKeys(value)) {
+      const { value: held, get, set, writable, enumerable } = Object.getOwnPropertyDescriptor(value, key)!;
+      if (writable && enumerable) add(node, key, held);
+      else add(node, key, held, get, set, writable, enumerable);
+    }
+  }
+
+  /** Adds the content of a collection, a date and the like. Returns true if it has no properties to add. */
+  #readBuiltIn(value: object, node: Node): boolean {
+    checkPrototypes(value);
+    if (types.isMap(value)) Map.prototype.forEach.call(value, (held, key) => add(node, key, held));
+    else if (types.isSet(value)) Set.prototype.forEach.call(value, (held) => add(node, held));
+    else if (types.isDate(value)) add(node, Date.prototype.getTime.call(value));
+    else if (types.isRegExp(value)) add(node, RegExp.prototype.toString.call(value));
+    else if (types.isArrayBuffer(value)) add(node, digestOf(new Uint8Array(value)));
+    else if (types.isWeakMap(value) || types.isWeakSet(value)) {
+      const entries = new Map(this.#hiddenOf(value)).get("[[Entries]]") as ArrayLike<unknown>;
+      if (entries.length > 0) throw new Unreadable();
+    } else if (value instanceof URL) {
+      add(node, value.href);
+      return true;
+    } else if (ArrayBuffer.isView(value)) {
+      const { buffer, byteOffset, byteLength } = value;
+      // A small Buffer lies in a pool with unrelated bytes.
+      if (Buffer.isBuffer(value)) add(node, digestOf(value));
+      else add(node, buffer, byteOffset, byteLength);
+      return true;
+    }
+    return false;
+  }
+
+  #readFunction(value: object, node: Node): void {
+    const text = Function.prototype.toString.call(value);
+    if (/\{\s*\[native code\]\s*\}$/.test(text)) {
+      const slots = new Map(this.#hiddenOf(value));
+      if (!slots.has("[[TargetFunction]]")) throw new Unreadable();
+      const given = Array.from(slots.get("[[BoundArgs]]") as ArrayLike<unknown>);
+      add(node, "bound", slots.get("[[TargetFunction]]"), slots.get("[[BoundThis]]"), ...given);
+      return;
+    }
+    const names = namesOf(text);
+    const isRequire = Object.hasOwn(value, "resolve") && Object.hasOwn(value, "cache");
+    if (names === undefined || isRequire) throw new Unreadable();
+    add(node, text);
+    node.shared = { ...names, text };
+    if (names.used.length === 0) return;
+    const scopes = scopesIn(this.#hiddenOf(value)).filter(({ description }) => description !== "Global");
+    const used: string[] = [];
+    for (const name of names.used) {
+      const depth = scopes.findIndex(({ object }) => Object.hasOwn(object, name));
+      // A global is built in, or is among the patches.
+      if (depth < 0) continue;
+      const { description, object } = scopes[depth]!;
+      const isTop = description === "Module";
+      if (!isTop) used.push(name);
+      if (!isTop || !this.#engineNames.has(name)) add(node, name, isTop || depth, object[name]);
+      else {
+        add(node, name);
+        // In an array, because a primitive would become part of the label.
+        node.children.push(isObject(object[name]) ? object[name] : [object[name]]);
+      }
+    }
+    node.shared = { ...names, text, used, assigned: names.assigned.filter((name) => used.includes(name)) };
+  }
+
+  #hiddenOf(value: object): ReturnType<HiddenState["of"]> {
+    this.#inspections += 1;
+    if (this.#inspections > inspectionsMax) throw new Unreadable();
+    this.#hidden ??= HiddenState.open();
+    if (this.#hidden !== undefined) return this.#hidden.of(value);
+    this.#inspections = inspectionsMax;
+    throw new Unreadable();
+  }
+}
+
+function add(node: Node, ...values: readonly unknown[]): void {
+  for (const value of values) {
+    if (isObject(value) || typeof value === "symbol") {
+      node.label += "@,";
+      node.children.push(value);
+      node.usersChildren.push(value);
+    } else if (typeof value === "string") node.label += `${JSON.stringify(value)},`;
+    else
+      node.label += `${Object.is(value, -0) ? "-0" : String(value)}${typeof value === "bigint" ? "n" : ""},`;
+  }
+  node.label += ";";
+}
+
+function checkPrototypes(value: object): void {
+  for (let at: object | null = Object.getPrototypeOf(value); at !== null; at = Object.getPrototypeOf(at)) {
+    const name = at === URL.prototype ? "URL.prototype" : builtInName(at);
+    if (name === undefined) continue;
+    if (readablePrototype.test(name)) return;
+    throw new Unreadable();
+  }
+}
+
+function mayHavePrivateFields(value: object): boolean {
+  const declaresSome = (made: unknown): boolean =>
+    typeof made === "function" && /^class\b.*#/s.test(Function.prototype.toString.call(made));
+  if (typeof value === "function") return declaresSome(value);
+  for (let at: object | null = Object.getPrototypeOf(value); at !== null; at = Object.getPrototypeOf(at)) {
+    if (builtInName(at) !== undefined) return false;
+    const made: unknown = Object.getOwnPropertyDescriptor(at, "constructor")?.value;
+    if (made === undefined || declaresSome(made)) return true;
+  }
+  return false;
+}
+
+/** The inspector shows the values of variables, but not whether two functions have the same variable or two equal ones. */
+function mayShareVariable(functions: readonly NonNullable<Node["shared"]>[]): boolean {
+  const writers = new Map(functions.flatMap(({ assigned, text }) => assigned.map((name) => [name, text])));
+  return functions.some(({ used, text }) => used.some((name) => (writers.get(name) ?? text) !== text));
+}
+
+/** The inspector does not show what `super` means in a method, but the method's class leads there. */
+function lacksClass(functions: readonly NonNullable<Node["shared"]>[]): boolean {
+  const classes = functions.filter(({ text }) => /^class\b/.test(text));
+  return functions.some(
+    ({ usesSuper, text }) => usesSuper && !classes.some((each) => each.text.includes(text)),
+  );
+}
+
+function namesOf(text: string): OuterNames | undefined {
+  if (namesByText.size >= textsMax) namesByText.clear();
+  if (!namesByText.has(text)) namesByText.set(text, outerNamesOf(text));
+  return namesByText.get(text);
+}
+
+export function digestOf(...parts: readonly (string | Uint8Array)[]): string {
+  const hash = createHash("sha256");
+  for (const part of parts) hash.update(`${part.length} `).update(part);
+  return hash.digest("hex");
+}
