@@ -8,6 +8,7 @@ import { type ContestResult, runContest } from "./contest.js";
 import { shareNames } from "./cpu-shares.js";
 import { type DataFile, type DataRequest, dataFile } from "./data/data-file.js";
 import { sortRecordBytes } from "./data/sort-records.js";
+import { measureIncremental } from "./incremental.js";
 import { kernelTable, measureKernels } from "./kernels/measure-kernels.js";
 import { measureManyKeys } from "./many-keys.js";
 import { measureShares } from "./measure-shares.js";
@@ -61,6 +62,9 @@ async function bench(options: BenchOptions): Promise<number> {
       return parquetSuite(options.verb, options, progress);
     case "memory":
       return report(await measureMemory(options, progress), options, memoryTable);
+    case "incremental":
+      console.log(await measureIncremental(options, progress));
+      return 0;
     case "keys":
       console.log(await measureManyKeys(options.dir));
       return 0;

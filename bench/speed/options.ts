@@ -49,6 +49,7 @@ export type Verb =
   | "tpch"
   | "h2o"
   | "windows"
+  | "incremental"
   | "keys"
   | "kernels"
   | "scale"
@@ -78,6 +79,7 @@ export const verbs: readonly Verb[] = [
   "tpch",
   "h2o",
   "windows",
+  "incremental",
   "keys",
   "kernels",
   "scale",
@@ -101,6 +103,7 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
   tpch              the 22 queries of examples/tpch, with DuckDB, Polars and Spark; needs tpchgen-cli
   h2o               the 15 questions of db-benchmark, Parquet to Parquet, with DuckDB, Polars and Spark; needs duckdb
   windows           a running total with lag, and an as-of join, in the same way
+  incremental       runs with --incremental after changes to 100 log files of 1 GB in all, against a plain run
   keys              more than 2^24 different keys in one partition: spilled, and right
   kernels           each kernel's work, with it and without, by CPU time
   scale             fanfold with 1 and 2 workers, job by job

@@ -1,0 +1,179 @@
+/** Incremental runs of a pipeline that parses, groups and sorts 100 log files, against a plain run. */
+import { spawn } from "node:child_process";
+import { createHash } from "node:crypto";
+import { once } from "node:events";
+import {
+  closeSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  rmSync,
+  watch,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import type { StageSummary } from "fanfold";
+import { repositoryRoot } from "./contender.js";
+import { dataFile } from "./data/data-file.js";
+import type { BenchOptions } from "./options.js";
+import { spreadOf } from "./statistics.js";
+import { markdownTable } from "./table.js";
+
+const fileCount = 100;
+
+/** It is written out, because the benchmark edits it. */
+const jobWith = (order: string): string => `
+import { count, definePipeline, sum, textLines, tsv } from "fanfold";
+import { parseRequest } from ${JSON.stringify(join(repositoryRoot, "bench/speed/plain/parse-request.ts"))};
+export default definePipeline({
+  name: "bench-incremental",
+  inputs: { lines: textLines() },
+  plan: ({ lines }) => ({
+    totals: lines
+      .map((line) => parseRequest(line))
+      .filter((request) => request !== undefined)
+      .groupBy(["route", "status", "browser"], { requests: count(), bytes: sum("bytes") })
+      .orderBy("${order}")
+      .map(({ route, status, browser, requests, bytes }) => [route, status, browser, requests, bytes])
+      .write(tsv()),
+  }),
+});`;
+
+interface Measured {
+  readonly seconds: number;
+  readonly stages: readonly Pick<StageSummary, "tasks" | "incremental">[];
+  readonly digest: string;
+}
+
+class Bench {
+  readonly #dir: string;
+  readonly #workers: number;
+
+  constructor({ dir, workers, seed, size = 10 ** 9 }: BenchOptions) {
+    this.#dir = join(dir, "incremental");
+    this.#workers = workers;
+    const { path, bytes } = dataFile({ kind: "logs", bytes: size, seed, dir });
+    this.remove("");
+    mkdirSync(this.at("in"), { recursive: true });
+    const [file, chunk] = [openSync(path, "r"), Buffer.alloc(Math.floor(bytes / fileCount))];
+    for (let index = 0, at = 0; index < fileCount; index += 1) {
+      const end = chunk.lastIndexOf("\n", readSync(file, chunk, 0, chunk.length, at) - 1) + 1;
+      writeFileSync(this.at(`in/${100 + index}.log`), chunk.subarray(0, end), { flush: true });
+      at += end;
+    }
+    closeSync(file);
+  }
+
+  at(name: string): string {
+    return join(this.#dir, name);
+  }
+
+  remove(name: string): void {
+    rmSync(this.at(name), { recursive: true, force: true });
+  }
+
+  start(...flags: readonly string[]) {
+    const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
+    const command = [
+      join(repositoryRoot, "packages/cli/bin/fanfold.js"),
+      "run",
+      "job.ts",
+      "in",
+      "--out",
+      "out",
+      "--json",
+    ];
+    const args = [...command, "--workers", String(this.#workers), "--temp-dir", this.#dir, ...flags];
+    return spawn(process.execPath, args, { cwd: this.#dir, env, stdio: ["ignore", "pipe", "inherit"] });
+  }
+
+  /** @throws Error if the run fails */
+  async run(flag: "--force" | "--incremental"): Promise<Measured> {
+    const startMs = performance.now();
+    const child = this.start(flag);
+    const [chunks, [code]] = await Promise.all([child.stdout.toArray(), once(child, "exit")]);
+    const seconds = (performance.now() - startMs) / 1000;
+    if (code !== 0) throw new Error(`the run has failed: ${chunks.join("")}`);
+    // Plain runs may divide the sorted rows differently among the files.
+    const hash = createHash("sha256");
+    for (const name of readdirSync(this.at("out/totals")).sort())
+      hash.update(readFileSync(this.at(`out/totals/${name}`)));
+    return {
+      seconds,
+      stages: JSON.parse(Buffer.concat(chunks).toString()).stages,
+      digest: hash.digest("hex"),
+    };
+  }
+
+  /** Kills a run when half of the files are in the cache. Returns how many are there afterwards. */
+  async killHalfway(): Promise<number> {
+    const entries = this.at(".fanfold-cache/tasks/bench-incremental/entries");
+    mkdirSync(entries, { recursive: true });
+    const finished = (): number => readdirSync(entries).filter((name) => !name.includes(".")).length;
+    const child = this.start("--incremental");
+    const watcher = watch(entries, () => finished() >= fileCount / 2 && child.kill("SIGKILL"));
+    await once(child, "close");
+    watcher.close();
+    return finished();
+  }
+}
+
+/** Returns a table. @throws Error if an output differs from that of a plain run, or a finished task is repeated */
+export async function measureIncremental(
+  options: BenchOptions,
+  progress: (text: string) => void,
+): Promise<string> {
+  const bench = new Bench(options);
+  const runs = new Map<string, Measured[]>();
+  const measure = async (name: string, expected?: Measured): Promise<Measured> => {
+    const run = await bench.run(name === "plain run" ? "--force" : "--incremental");
+    progress(`${name}: ${run.seconds.toFixed(2)} s`);
+    if (expected !== undefined && run.digest !== expected.digest)
+      throw new Error(`${name}: the output is wrong`);
+    runs.set(name, [...(runs.get(name) ?? []), run]);
+    return run;
+  };
+  const [added, other] = [bench.at("in/150-new.log"), readFileSync(bench.at("in/100.log"))];
+  let plain: Measured | undefined;
+  for (let repeat = 0; repeat < options.repeats; repeat += 1) {
+    bench.remove(".fanfold-cache");
+    writeFileSync(bench.at("job.ts"), jobWith("-requests"));
+    plain = await measure("plain run");
+    await measure("empty cache", plain);
+    await measure("nothing changed", plain);
+    writeFileSync(added, other);
+    await measure("one file added");
+    writeFileSync(added, readFileSync(bench.at("in/101.log")));
+    await measure("one file changed");
+    rmSync(added);
+    // Deleting only the added file would restore an input whose results are all cached.
+    bench.remove("in/100.log");
+    await measure("one file deleted");
+    writeFileSync(bench.at("job.ts"), jobWith("-bytes"));
+    const edited = await measure("the last step edited");
+    if (repeat === 0 && (await bench.run("--force")).digest !== edited.digest)
+      throw new Error("the output after all changes is wrong");
+    writeFileSync(bench.at("in/100.log"), other);
+  }
+  bench.remove(".fanfold-cache");
+  writeFileSync(bench.at("job.ts"), jobWith("-requests"));
+  const finished = await bench.killHalfway();
+  const { stages } = await measure(`killed after ${finished} tasks, then run again`, plain);
+  if (stages[0]!.incremental!.reused < finished) throw new Error("a finished task was repeated");
+  bench.remove("");
+  return tableOf(runs);
+}
+
+function tableOf(runs: ReadonlyMap<string, readonly Measured[]>): string {
+  const medianOf = (all: readonly Measured[]): number => spreadOf(all.map(({ seconds }) => seconds)).median;
+  const rows = [...runs].map(([name, all]) => {
+    const { stages } = all[0]!;
+    const reused = stages.reduce((sum, { incremental }) => sum + (incremental?.reused ?? 0), 0);
+    const ran = stages.reduce((sum, { tasks }) => sum + tasks, -reused);
+    const ratio = medianOf(all) / medianOf(runs.get("plain run")!);
+    return [name, medianOf(all).toFixed(2), ratio.toFixed(3), String(ran), String(reused)];
+  });
+  return markdownTable(["", "median s", "time ÷ plain", "tasks run", "reused"], rows);
+}
