@@ -17,9 +17,6 @@ importers:
 
   .:
     dependencies:
-      '@duckdb/node-api':
-        specifier: '*'
-        version: 2.0.0-r.1
       '@types/node':
         specifier: ^20.19.0
         version: 20.19.43
@@ -33,6 +30,9 @@ importers:
       '@biomejs/biome':
         specifier: ^2.6.8
         version: 2.6.8
+      '@duckdb/node-api':
+        specifier: 2.0.0-r.1
+        version: 2.0.0-r.1
       fast-check:
         specifier: ^4.10.2
         version: 4.10.2
