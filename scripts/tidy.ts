@@ -94,7 +94,21 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
  * which belongs to all. Types may come from anywhere.
  */
 const floors: Readonly<Record<string, readonly string[]>> = {
-  job: ["pipeline", "formats"],
+  job: ["pipeline", "formats", "aggregators", "values", "errors"],
+  protocol: ["messages", "schemas", "frames"],
+  simulation: ["actors", "machines", "world"],
+  cli: [
+    "verbs",
+    "commands",
+    "settings",
+    "joining",
+    "running",
+    "scaffold",
+    "connection",
+    "local-cluster",
+    "display",
+    "files",
+  ],
   planner: ["builder", "rules", "stages", "steps"],
   dataflow: [
     "task",

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
-import { commandLineOf } from "../../packages/cli/src/command-line-of.js";
+import { commandLineOf } from "../../packages/cli/src/local-cluster/command-line-of.js";
 import { runOnEngine, spark } from "../../packages/runners/src/index.js";
 import { folderName, folderValues } from "../../packages/storage/src/formats/folders/folder-names.js";
 import { rssOf } from "../../packages/worker/src/pool/host-load.js";

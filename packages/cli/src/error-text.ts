@@ -4,8 +4,8 @@ import { type ErrorCode, FanfoldError, mayPass, userStack } from "@fanfold/job";
 import { isInStore } from "@fanfold/storage";
 import { CommanderError } from "commander";
 import type { JobRun } from "fanfold";
+import { terminalSafe } from "./display/terminal-safe.js";
 import { ExitError } from "./exit-codes.js";
-import { terminalSafe } from "./terminal-safe.js";
 
 /** Frames of the user's stack that are shown. */
 const framesMax = 6;

@@ -1,9 +1,9 @@
 /** The command's entry: parses, runs, and is the one place that ends the process. */
 
+import { terminalSafe } from "./display/terminal-safe.js";
 import { errorText } from "./error-text.js";
 import { ExitError, exitCodeOf } from "./exit-codes.js";
 import { createProgram } from "./program.js";
-import { terminalSafe } from "./terminal-safe.js";
 
 // `fanfold … | head` ends the reader, not in an error.
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {

@@ -1,6 +1,6 @@
 import type { JobEvent, JobLogEntry, JobRun, JobSummary } from "fanfold";
 import { expect, it } from "vitest";
-import { followRun } from "../src/follow-run.js";
+import { followRun } from "../src/running/follow-run.js";
 
 const running = { state: "running", stages: [] } as unknown as JobSummary;
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { joinedParts } from "../src/joined-parts.js";
+import { joinedParts } from "../src/running/joined-parts.js";
 
 const folder = mkdtempSync(join(tmpdir(), "fanfold-parts-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -1,6 +1,6 @@
 /** The file of a cluster on this machine, as this and other builds wrote it. */
 import { describe, expect, it } from "vitest";
-import { type ClusterPlan, decodePlan, encodePlan } from "../src/local-cluster-plan.js";
+import { type ClusterPlan, decodePlan, encodePlan } from "../src/local-cluster/local-cluster-plan.js";
 
 const plan: ClusterPlan = {
   coordinators: [{ name: "a", args: ["coordinator", "--id", "a"], url: "ws://127.0.0.1:7101", pid: 7 }],

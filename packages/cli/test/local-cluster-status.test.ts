@@ -10,7 +10,7 @@ import {
   missingWorkersText,
   noLeaderText,
   refusalByAll,
-} from "../src/local-cluster-status.js";
+} from "../src/local-cluster/local-cluster-status.js";
 
 type ReplicaView = ClusterSummary["replicas"][number];
 

@@ -1,6 +1,6 @@
 import type { JobSummary, StageSummary } from "fanfold";
 import { expect, it } from "vitest";
-import { plainDisplay, stageLine, stepsOf } from "../src/progress-display.js";
+import { plainDisplay, stageLine, stepsOf } from "../src/display/progress-display.js";
 
 const names = ["in", "ranks/links and their ranks#1", "ranks/links and their ranks#2", "best", "best"];
 

@@ -1,6 +1,6 @@
 import type { JobResult } from "fanfold";
 import { expect, it } from "vitest";
-import { resultText } from "../src/result-report.js";
+import { resultText } from "../src/display/result-report.js";
 
 it("counts the files of the output folder without those of further folders", () => {
   const names = ["part-00000.tsv", "/data/bad/bad-00000.jsonl", "s3://bucket/long/long-00000.jsonl"];

@@ -1,8 +1,8 @@
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { localClusterDir } from "../src/local-cluster-place.js";
-import { userFolder } from "../src/user-folders.js";
+import { userFolder } from "../src/files/user-folders.js";
+import { localClusterDir } from "../src/local-cluster/local-cluster-place.js";
 
 it("are where the user's variables say, if those are absolute paths", () => {
   expect(userFolder({ XDG_CONFIG_HOME: "/conf" })).toBe("/conf/fanfold");

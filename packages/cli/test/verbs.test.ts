@@ -18,18 +18,18 @@ import { wordsOf } from "../src/commands/completion.js";
 import { eventText } from "../src/commands/events.js";
 import { submitOptions } from "../src/commands/run.js";
 import { lookText } from "../src/commands/top.js";
+import { stageLine } from "../src/display/progress-display.js";
+import { pairLine, parsePairLine } from "../src/display/record-lines.js";
+import { reasonsFor } from "../src/display/why-text.js";
 import { errorText, ofJob } from "../src/error-text.js";
 import { exitCodeOf } from "../src/exit-codes.js";
-import { localCoordinators } from "../src/local-cluster-place.js";
+import { localCoordinators } from "../src/local-cluster/local-cluster-place.js";
 import { parseDuration, parseTaskName } from "../src/option-values.js";
 import { createProgram, verbs } from "../src/program.js";
-import { stageLine } from "../src/progress-display.js";
-import { pairLine, parsePairLine } from "../src/record-lines.js";
 import { misspelledVariables } from "../src/settings/apply-settings.js";
 import { allSettings, environmentName } from "../src/settings/settable.js";
 import { findProjectFile, flatten, readSettingFile } from "../src/settings/setting-files.js";
 import { runOptions } from "../src/verbs/options.js";
-import { reasonsFor } from "../src/why-text.js";
 import { clusterWith, jobWith } from "./summaries.js";
 
 describe("the verbs", () => {

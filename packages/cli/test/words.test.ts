@@ -3,9 +3,10 @@ import { bytesText } from "@fanfold/history";
 import { FanfoldError } from "@fanfold/job";
 import { CommanderError } from "commander";
 import { describe, expect, it } from "vitest";
+import { countText, durationText } from "../src/display/figures.js";
+import { terminalSafe } from "../src/display/terminal-safe.js";
 import { errorText } from "../src/error-text.js";
 import { ExitError, exitCodeOf } from "../src/exit-codes.js";
-import { countText, durationText } from "../src/figures.js";
 import { checkAddress } from "../src/open-address.js";
 import {
   collectParam,
@@ -15,7 +16,6 @@ import {
   parsePeers,
   parseWhole,
 } from "../src/option-values.js";
-import { terminalSafe } from "../src/terminal-safe.js";
 
 describe("the words of a command line", () => {
   it("read sizes in powers of 1024", () => {

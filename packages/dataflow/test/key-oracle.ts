@@ -1,4 +1,4 @@
-/** Order and equality of keys as `packages/job/src/key.ts` documents them, written without any bytes. */
+/** Order and equality of keys as `packages/job/src/values/key.ts` documents them, written without any bytes. */
 import type { Key } from "@fanfold/job";
 import fc from "fast-check";
 

@@ -2,15 +2,15 @@
  * Job definitions and `defineJob`. Types are inferred from `input` to `map`, and from `map`'s `emit` to
  * `combine`, `reduce`, `partitioner` and `groupBy`.
  */
-import type { Aggregator, Combiner } from "./aggregator.js";
-import { FanfoldError } from "./fanfold-error.js";
+import type { Aggregator, Combiner } from "./aggregators/aggregator.js";
+import { FanfoldError } from "./errors/fanfold-error.js";
+import { nearestName, type OptionNames } from "./errors/option-names.js";
 import type { Reader, Source, Writer } from "./formats/format.js";
-import type { Emit, Key } from "./key.js";
 import type { AnyBuiltInMapper, KeyEmitted, ValueEmitted } from "./mappers.js";
-import { nearestName, type OptionNames } from "./option-names.js";
 import type { Partitioner } from "./partitioners.js";
 import type { StandardSchema } from "./standard-schema.js";
 import type { TransactionalSink } from "./transactional-sink.js";
+import type { Emit, Key } from "./values/key.js";
 
 /**
  * The platform's `AbortSignal` if its types are available, and otherwise the subset that every platform has.

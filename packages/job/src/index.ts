@@ -8,20 +8,9 @@ export {
   isAsyncFunction,
   type NumberSummary,
   type WithField,
-} from "./aggregator.js";
-export { collect, count, countDistinct, distinct, first, mean, sum } from "./aggregators.js";
-export { approxDistinct } from "./approx-distinct.js";
-export { type Backoff, backoffMs } from "./backoff.js";
-export {
-  type CallCounts,
-  type CallLease,
-  CallLedger,
-  type CallLimits,
-  type CallRequest,
-  callLeaseMs,
-  callRenewalMs,
-  callStartsMax,
-} from "./call-ledger.js";
+} from "./aggregators/aggregator.js";
+export { collect, count, countDistinct, distinct, first, mean, sum } from "./aggregators/aggregators.js";
+export { approxDistinct } from "./aggregators/approx-distinct.js";
 export {
   type AggregatorPart,
   aggregatesNumbers,
@@ -41,8 +30,24 @@ export {
   type TakenByAll,
   takenOf,
   thrownInField,
-} from "./composition.js";
-export { copyOf } from "./copy-of.js";
+} from "./aggregators/composition.js";
+export { ExactSum } from "./aggregators/exact-sum.js";
+export { median } from "./aggregators/median.js";
+export { corr, stddev, variance } from "./aggregators/moments.js";
+export { pivot } from "./aggregators/pivot.js";
+export { quantiles } from "./aggregators/quantiles.js";
+export { max, maxBy, min, minBy, type Ordered, topK } from "./aggregators/ranking.js";
+export { type Backoff, backoffMs } from "./backoff.js";
+export {
+  type CallCounts,
+  type CallLease,
+  CallLedger,
+  type CallLimits,
+  type CallRequest,
+  callLeaseMs,
+  callRenewalMs,
+  callStartsMax,
+} from "./call-ledger.js";
 export {
   type AnyJob,
   type BuiltInJob,
@@ -64,15 +69,14 @@ export {
   reducersMax,
   type TaskContext,
 } from "./definition.js";
-export { chainOf, describeThrown, missingModuleAdvice } from "./describe-thrown.js";
-export { ExactSum } from "./exact-sum.js";
+export { chainOf, describeThrown, missingModuleAdvice } from "./errors/describe-thrown.js";
 export {
   type ErrorCode,
   type ErrorDetails,
   type ErrorReport,
   errorCodes,
   FanfoldError,
-} from "./fanfold-error.js";
+} from "./errors/fanfold-error.js";
 export {
   errorOfStage,
   fieldsShownMax,
@@ -82,7 +86,26 @@ export {
   type Observed,
   type ObservedStage,
   warningsOfStage,
-} from "./findings.js";
+} from "./errors/findings.js";
+export {
+  collectWarnings,
+  type JobWarning,
+  warningCharsMax,
+  warningsMax,
+  warnJob,
+} from "./errors/job-warnings.js";
+export {
+  type AnyOptionNames,
+  checkOptions,
+  nearestName,
+  type OptionNames,
+  type Warned,
+  warned,
+  warningsOfPart,
+} from "./errors/option-names.js";
+export { responseHeaderOf } from "./errors/response-header.js";
+export { mayPass } from "./errors/transient-error.js";
+export { userStack } from "./errors/user-stack.js";
 export { type ArrowOptions, type ArrowSpec, arrow } from "./formats/arrow.js";
 export { type CsvOptions, type CsvRow, csv } from "./formats/csv.js";
 export type { CsvReaderSpec, CsvWriterSpec } from "./formats/csv-spec.js";
@@ -171,10 +194,6 @@ export {
   memoryBytesMin,
   settingName,
 } from "./job-options.js";
-export { collectWarnings, type JobWarning, warningCharsMax, warningsMax, warnJob } from "./job-warnings.js";
-export type { Emit, Key } from "./key.js";
-export { KeyMap } from "./key-map.js";
-export { compareKeys, identityOf, isMissing, isNumeric, type KeyType, keyTypeOf } from "./key-order.js";
 export {
   type AnyBuiltInMapper,
   type BuiltIn,
@@ -194,17 +213,6 @@ export {
   type ReducerSpec,
   type ValueEmitted,
 } from "./mappers.js";
-export { median } from "./median.js";
-export { corr, stddev, variance } from "./moments.js";
-export {
-  type AnyOptionNames,
-  checkOptions,
-  nearestName,
-  type OptionNames,
-  type Warned,
-  warned,
-  warningsOfPart,
-} from "./option-names.js";
 export {
   isUpdate,
   type OutputMode,
@@ -254,7 +262,6 @@ export {
   type WindowCall,
   type WindowFunction,
 } from "./pipeline/window-functions.js";
-export { pivot } from "./pivot.js";
 export {
   compilePlan,
   type Exchange,
@@ -285,8 +292,6 @@ export {
   taskCount,
   taskPlace,
 } from "./plan.js";
-export { quantiles } from "./quantiles.js";
-export { max, maxBy, min, minBy, type Ordered, topK } from "./ranking.js";
 export {
   labelAmount,
   mergedResources,
@@ -295,7 +300,6 @@ export {
   resourcesOf,
   resourceText,
 } from "./resources.js";
-export { responseHeaderOf } from "./response-header.js";
 export {
   type Comparison,
   comparisons,
@@ -308,6 +312,15 @@ export { type InputRange, inputBytesOf, type Split } from "./split.js";
 export type { SchemaIssue, SchemaResult, StandardSchema } from "./standard-schema.js";
 export { isSwitchedOff } from "./switches.js";
 export type { SinkTransaction, TransactionalSink } from "./transactional-sink.js";
-export { mayPass } from "./transient-error.js";
-export { userStack } from "./user-stack.js";
-export { hashOf, mixBits } from "./value-hash.js";
+export { copyOf } from "./values/copy-of.js";
+export type { Emit, Key } from "./values/key.js";
+export { KeyMap } from "./values/key-map.js";
+export {
+  compareKeys,
+  identityOf,
+  isMissing,
+  isNumeric,
+  type KeyType,
+  keyTypeOf,
+} from "./values/key-order.js";
+export { hashOf, mixBits } from "./values/value-hash.js";

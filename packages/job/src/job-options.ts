@@ -3,7 +3,7 @@
  * flags, settings and messages are derived from that, and a test compares `docs/cli.md` with it.
  */
 import { reducersMax } from "./definition.js";
-import { FanfoldError } from "./fanfold-error.js";
+import { FanfoldError } from "./errors/fanfold-error.js";
 import { type ResourceNeeds, resourcesOf } from "./resources.js";
 
 /** Options that apply to a job both locally and on a cluster. */

@@ -4,8 +4,8 @@
  * Each is an ordinary function, which the engine calls by default. Its `builtIn` property describes what it
  * does, so that a kernel can do the same directly on the input bytes.
  */
-import { FanfoldError } from "./fanfold-error.js";
-import type { Emit, Key } from "./key.js";
+import { FanfoldError } from "./errors/fanfold-error.js";
+import type { Emit, Key } from "./values/key.js";
 
 /** A field name of an object, or an index of a tuple. */
 export type FieldName = string | number;

@@ -1,6 +1,7 @@
 /** Partitioners, which assign keys to partitions. */
-import type { Key } from "./key.js";
-import { type Warned, warned } from "./option-names.js";
+
+import { type Warned, warned } from "./errors/option-names.js";
+import type { Key } from "./values/key.js";
 
 /** Returns a whole number from 0 to `partitions - 1`; must depend on the key alone. */
 export type PartitionFunction<K> = (key: K, partitions: number) => number;

@@ -8,7 +8,7 @@
  */
 
 import type { AnyJob } from "./definition.js";
-import type { ErrorReport } from "./fanfold-error.js";
+import type { ErrorReport } from "./errors/fanfold-error.js";
 import type { Resources } from "./resources.js";
 import type { FieldCondition, ScanRequest } from "./scan-request.js";
 import type { Split } from "./split.js";

@@ -1,5 +1,5 @@
 /** Labels and countable resources that workers have, and that tasks need. */
-import { FanfoldError } from "./fanfold-error.js";
+import { FanfoldError } from "./errors/fanfold-error.js";
 
 /**
  * The needs of each task. A number or a size is an amount, as in `{ gpu: 1, memory: "8G" }`. Other text is the value of a label,

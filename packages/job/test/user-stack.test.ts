@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { engineFiles, withoutEngine } from "../src/errors/user-stack.js";
 import { userStack } from "../src/index.js";
-import { engineFiles, withoutEngine } from "../src/user-stack.js";
 
 const users = [
   "TypeError: no",

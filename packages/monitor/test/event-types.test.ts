@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { clusterEventTypes } from "../../protocol/src/cluster-events.js";
+import { clusterEventTypes } from "../../protocol/src/schemas/cluster-events.js";
 import { withType } from "../src/http/event-types.js";
 
 test.each([

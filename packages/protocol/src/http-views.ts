@@ -4,10 +4,10 @@
  */
 import type { Plan } from "@fanfold/job";
 import type { JobSpec, JobSummary, Quarantine, WorkerState } from "@fanfold/scheduler";
-import type { ClusterSummary } from "./client-messages.js";
-import type { CpuProfile } from "./cpu-profile.js";
-import type { JobLogEntry } from "./job-log-schema.js";
-import type { ReplicaRole } from "./replica-role.js";
+import type { ClusterSummary } from "./messages/client-messages.js";
+import type { CpuProfile } from "./schemas/cpu-profile.js";
+import type { JobLogEntry } from "./schemas/job-log-schema.js";
+import type { ReplicaRole } from "./schemas/replica-role.js";
 
 /** Identifies the replica that answered. */
 export interface AnswerSource {

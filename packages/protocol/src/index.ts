@@ -1,38 +1,4 @@
 export {
-  type ClusterSettings,
-  type CoordinatorSecrets,
-  enrolmentPaths,
-  isJoinRequest,
-  isTokenWish,
-  type JoinAnswer,
-  type JoinRequest,
-} from "./access-messages.js";
-export {
-  answersLane,
-  type ClientRequest,
-  type ClientResult,
-  type ClientToCoordinator,
-  type ClusterReplica,
-  type ClusterSummary,
-  type ClusterWorker,
-  type CoordinatorToClient,
-  clientCodec,
-  clientServiceCodec,
-} from "./client-messages.js";
-export type { ClusterEvent, ClusterEventType } from "./cluster-events.js";
-export type { ClusterMembers, MembersChange } from "./cluster-members.js";
-export {
-  type ClusterPicture,
-  type CoordinatorState,
-  clusterPicture,
-  type JobState,
-  type LinkCount,
-  type MessageSummary,
-  type NodeState,
-  type PicturePart,
-  type WorkerState,
-} from "./cluster-snapshot.js";
-export {
   decodeCommand,
   decodePlain,
   defaultLane,
@@ -40,31 +6,8 @@ export {
   encodePlain,
   frameBytesMax,
   protocolVersion,
-} from "./codec.js";
-export { commandProblem, isCommand } from "./command-schema.js";
-export {
-  type CpuProfile,
-  isWellFormedProfile,
-  type ProfileAnswer,
-  type ProfileFrame,
-  profileAnswerCodec,
-  profileBytesMax,
-  profileMsDefault,
-  profileMsMax,
-  profileMsMin,
-  profileSlackMs,
-} from "./cpu-profile.js";
-export {
-  type DaemonToExecutor,
-  daemonCodec,
-  type ExecutorToDaemon,
-  executorCodec,
-  type FetchNode,
-  type FirstSources,
-  type SegmentHolder,
-  type SegmentSources,
-} from "./executor-messages.js";
-export { shapeProblem } from "./frame-shape.js";
+} from "./frames/codec.js";
+export { shapeProblem } from "./frames/frame-shape.js";
 export type {
   ClusterView,
   ConsensusView,
@@ -82,9 +25,40 @@ export type {
   WorkerView,
 } from "./http-views.js";
 export { JobLogRing, logLinesMax } from "./job-log-ring.js";
-export { type JobLogEntry, linesLeftOut } from "./job-log-schema.js";
-export { ListingJoiner, listingParts } from "./listing-parts.js";
-export { type NodeMessage, summarize } from "./message-summary.js";
+export {
+  type ClusterSettings,
+  type CoordinatorSecrets,
+  enrolmentPaths,
+  isJoinRequest,
+  isTokenWish,
+  type JoinAnswer,
+  type JoinRequest,
+} from "./messages/access-messages.js";
+export {
+  answersLane,
+  type ClientRequest,
+  type ClientResult,
+  type ClientToCoordinator,
+  type ClusterReplica,
+  type ClusterSummary,
+  type ClusterWorker,
+  type CoordinatorToClient,
+  clientCodec,
+  clientServiceCodec,
+} from "./messages/client-messages.js";
+export { commandProblem, isCommand } from "./messages/command-schema.js";
+export {
+  type DaemonToExecutor,
+  daemonCodec,
+  type ExecutorToDaemon,
+  executorCodec,
+  type FetchNode,
+  type FirstSources,
+  type SegmentHolder,
+  type SegmentSources,
+} from "./messages/executor-messages.js";
+export { ListingJoiner, listingParts } from "./messages/listing-parts.js";
+export { type NodeMessage, summarize } from "./messages/message-summary.js";
 export {
   type PeerAddress,
   type PeerMessage,
@@ -93,8 +67,7 @@ export {
   replicaCodec,
   replicaMessageBytesMax,
   smallPaxosBytesMax,
-} from "./replica-messages.js";
-export type { ReplicaRole } from "./replica-role.js";
+} from "./messages/replica-messages.js";
 export {
   chunkBytesMax,
   fetcherCodec,
@@ -102,14 +75,46 @@ export {
   type ShuffleReply,
   type ShuffleRequest,
   type StoredSegment,
-} from "./shuffle-messages.js";
-export { checkPicture, type Violation } from "./snapshot-invariants.js";
-export type { CheckedWorker, ClusterCheck, Probe, Probed } from "./storage-probe.js";
+} from "./messages/shuffle-messages.js";
 export {
   type CoordinatorToWorker,
   coordinatorCodec,
   type WorkerOrder,
   type WorkerToCoordinator,
   workerCodec,
-} from "./worker-messages.js";
-export type { QuestionAnswered, QuestionAsked, WorkerQuestion, WorkersAnswer } from "./worker-questions.js";
+} from "./messages/worker-messages.js";
+export type { ClusterEvent, ClusterEventType } from "./schemas/cluster-events.js";
+export type { ClusterMembers, MembersChange } from "./schemas/cluster-members.js";
+export {
+  type ClusterPicture,
+  type CoordinatorState,
+  clusterPicture,
+  type JobState,
+  type LinkCount,
+  type MessageSummary,
+  type NodeState,
+  type PicturePart,
+  type WorkerState,
+} from "./schemas/cluster-snapshot.js";
+export {
+  type CpuProfile,
+  isWellFormedProfile,
+  type ProfileAnswer,
+  type ProfileFrame,
+  profileAnswerCodec,
+  profileBytesMax,
+  profileMsDefault,
+  profileMsMax,
+  profileMsMin,
+  profileSlackMs,
+} from "./schemas/cpu-profile.js";
+export { type JobLogEntry, linesLeftOut } from "./schemas/job-log-schema.js";
+export type { ReplicaRole } from "./schemas/replica-role.js";
+export type { CheckedWorker, ClusterCheck, Probe, Probed } from "./schemas/storage-probe.js";
+export type {
+  QuestionAnswered,
+  QuestionAsked,
+  WorkerQuestion,
+  WorkersAnswer,
+} from "./schemas/worker-questions.js";
+export { checkPicture, type Violation } from "./snapshot-invariants.js";

@@ -2,7 +2,7 @@
  * Keeps the latest log lines of each job, and drops duplicates. Workers, coordinators and clients each have
  * one. So lines can be resent to a new leader, and nobody sees a line twice.
  */
-import { type JobLogEntry, linesLeftOut } from "./job-log-schema.js";
+import { type JobLogEntry, linesLeftOut } from "./schemas/job-log-schema.js";
 
 /** The maximum number of lines per job. The latest are kept. */
 export const logLinesMax = 10_000;

@@ -10,7 +10,7 @@ import type {
   MessageSummary,
   PicturePart,
   WorkerState,
-} from "./cluster-snapshot.js";
+} from "./schemas/cluster-snapshot.js";
 
 export interface Violation {
   readonly rule: "attempts" | "conservation" | "epochs" | "replicas";

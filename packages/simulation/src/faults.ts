@@ -1,5 +1,5 @@
 /** Defines the faults of a simulation, and how many of them each seed gets. */
-import type { Chance } from "./chance.js";
+import type { Chance } from "./world/chance.js";
 
 /** The faults that the caller wants. Every seed gets its own mixture. */
 export interface Faults {

@@ -9,18 +9,18 @@ import { isFinalState, type JobSpec, type JobSummary } from "@fanfold/scheduler"
 import { readManifest } from "@fanfold/storage";
 import { pause } from "@fanfold/transport";
 import { CoordinatorClient, isPassing } from "fanfold";
-import { Cluster, clusterToken } from "./cluster.js";
+import { Nemesis } from "./actors/nemesis.js";
+import { Onlooker } from "./actors/onlooker.js";
+import { Operator } from "./actors/operator.js";
+import { runRival } from "./actors/rival.js";
 import { type FaultPlan, type Faults, planFaults } from "./faults.js";
-import { Nemesis } from "./nemesis.js";
-import { Onlooker } from "./onlooker.js";
-import { Operator } from "./operator.js";
+import { Cluster, clusterToken } from "./machines/cluster.js";
+import { ProcessEnded } from "./machines/process-global.js";
+import type { UserCode } from "./machines/user-code.js";
 import { outputDifference } from "./output-difference.js";
-import { ProcessEnded } from "./process-global.js";
-import { runRival } from "./rival.js";
 import { type SequentialRun, sourcesOf } from "./sequential-run.js";
-import { Trace } from "./trace.js";
-import type { UserCode } from "./user-code.js";
-import { World } from "./world.js";
+import { Trace } from "./world/trace.js";
+import { World } from "./world/world.js";
 
 /** If a job has not ended this long after the repair, it never will. The slowest seed took half of it. */
 const hangMs = 180_000;

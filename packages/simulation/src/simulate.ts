@@ -7,13 +7,13 @@ import type { JobSpec } from "@fanfold/scheduler";
 import { makeTemporaryFolder } from "@fanfold/storage";
 import { recordText } from "@fanfold/worker";
 import { bundleJob, prepareRun, type SubmitOptions } from "fanfold";
-import { Chance } from "./chance.js";
 import { allFaults, type Faults } from "./faults.js";
+import type { Impurities } from "./machines/user-code.js";
+import { UserCode } from "./machines/user-code.js";
 import { outputDifference } from "./output-difference.js";
 import { runSeed, type SeedResult, type SimulatedJob } from "./run-seed.js";
 import { ownSplitsOf, runSequentially, type SequentialRun, splitsOf } from "./sequential-run.js";
-import type { Impurities } from "./user-code.js";
-import { UserCode } from "./user-code.js";
+import { Chance } from "./world/chance.js";
 
 export interface SimulationOptions extends Omit<SubmitOptions, "out" | "force" | "mode"> {
   /** Default {@link allFaults}. */

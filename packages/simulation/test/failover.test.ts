@@ -3,12 +3,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { Cluster } from "../src/cluster.js";
+import { Nemesis } from "../src/actors/nemesis.js";
 import { noFaults, planFaults } from "../src/faults.js";
-import { Nemesis } from "../src/nemesis.js";
-import { Trace } from "../src/trace.js";
-import type { UserCode } from "../src/user-code.js";
-import { World } from "../src/world.js";
+import { Cluster } from "../src/machines/cluster.js";
+import type { UserCode } from "../src/machines/user-code.js";
+import { Trace } from "../src/world/trace.js";
+import { World } from "../src/world/world.js";
 
 const workers = 2;
 /** The goal is 2 s. The rest is left for handshakes, and for logging the first result. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { SimulatedPaths } from "../src/simulated-paths.js";
+import { SimulatedPaths } from "../src/machines/simulated-paths.js";
 
 const paths = new SimulatedPaths({
   dir: "/tmp/fanfold-sim-Xy12/seed",

@@ -15,22 +15,31 @@ export { planSplits } from "./input/plan-splits.js";
 
 export { type Manifest, manifestName, readManifest } from "./manifest.js";
 export { outputError } from "./os-error.js";
-export { type CachedStep, cachedResults, cachedSteps, removeCachedStep } from "./output/cache-contents.js";
-export { confined, isConfined } from "./output/confined-path.js";
 export { deliverOutputs } from "./output/delivered-outputs.js";
 export { discardDestination, prepareDestination, sharedStagingOf } from "./output/destination.js";
-export { heldFilesOf, heldPrefix, holdFiles, isHeld } from "./output/held-files.js";
+export { confined, isConfined } from "./output/disk/confined-path.js";
+export { heldFilesOf, heldPrefix, holdFiles, isHeld } from "./output/disk/held-files.js";
+export {
+  discardStaging,
+  prepareAttemptOutputDir,
+  prepareStaging,
+  stagingDirOf,
+} from "./output/disk/staging.js";
+export { hasStagingMark, markStaging, ProbeMarks } from "./output/disk/staging-mark.js";
+export { syncFolder } from "./output/disk/sync-folder.js";
+export { makeTemporaryFolder } from "./output/disk/temporary-folder.js";
 export { jobNameAt } from "./output/job-name.js";
-export { cacheDirName, cacheDirOf, journalsAt } from "./output/journal-places.js";
-export { localValues } from "./output/object-staging.js";
-
+export {
+  type CachedStep,
+  cachedResults,
+  cachedSteps,
+  removeCachedStep,
+} from "./output/journals/cache-contents.js";
+export { cacheDirName, cacheDirOf, journalsAt } from "./output/journals/journal-places.js";
+export { localValues } from "./output/objects/object-staging.js";
+export { uploadOutputs } from "./output/objects/uploaded-attempt.js";
 export type { AfterStep, PublishRequest, WinningFile, WinningTask } from "./output/publish-request.js";
 export { recordsFileOf } from "./output/published-names.js";
-export { discardStaging, prepareAttemptOutputDir, prepareStaging, stagingDirOf } from "./output/staging.js";
-export { hasStagingMark, markStaging, ProbeMarks } from "./output/staging-mark.js";
-export { syncFolder } from "./output/sync-folder.js";
-export { makeTemporaryFolder } from "./output/temporary-folder.js";
-export { uploadOutputs } from "./output/uploaded-attempt.js";
 export { removeTree } from "./removed-tree.js";
 export { shellWord } from "./shell-words.js";
 export {

@@ -1,7 +1,7 @@
 /** The lock of an output in a store without conditional writes. */
 import { setImmediate } from "node:timers/promises";
 import { expect, it } from "vitest";
-import { writeConditionally } from "../src/output/conditional-write.js";
+import { writeConditionally } from "../src/output/objects/conditional-write.js";
 import type { StoredObject } from "../src/stores/object-store.js";
 import { MemoryStore } from "./memory-store.js";
 

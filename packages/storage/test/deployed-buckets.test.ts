@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
 import { objectOutputError, useS3Access } from "../src/index.js";
-import { writeConditionally } from "../src/output/conditional-write.js";
+import { writeConditionally } from "../src/output/objects/conditional-write.js";
 import { proxyFor } from "../src/stores/http-connections.js";
 import { S3AccessSource } from "../src/stores/s3-access.js";
 import { S3Store } from "../src/stores/s3-store.js";

@@ -5,8 +5,8 @@ import { fileURLToPath } from "node:url";
 import { cacheFolderOf, entriesOf } from "@fanfold/dataflow";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { frameOf } from "../../dataflow/src/calls/journal-format.js";
-import { cachedSteps, removeCachedStep } from "../src/output/cache-contents.js";
-import { cacheFolder } from "../src/output/journal-places.js";
+import { cachedSteps, removeCachedStep } from "../src/output/journals/cache-contents.js";
+import { cacheFolder } from "../src/output/journals/journal-places.js";
 
 const dir = mkdtempSync(join(tmpdir(), "fanfold-journals-"));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));

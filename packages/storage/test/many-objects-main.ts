@@ -1,7 +1,7 @@
 /** Publishes a table of many files over an earlier one. Its store keeps a byte per file, so the heap holds only what publishing needs. */
 import { createHash } from "node:crypto";
 import type { ObjectStore, PublishRequest, StoredObject, Upload, UploadedPart } from "../src/index.js";
-import { ObjectPublication } from "../src/output/object-publication.js";
+import { ObjectPublication } from "../src/output/objects/object-publication.js";
 
 const count = Number(process.argv[2]);
 const pageSize = 1000;

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import type { FanfoldError } from "@fanfold/job";
 import { describe, expect, test } from "vitest";
 import { prepareAttemptOutputDir, prepareStaging, stagingDirOf } from "../src/index.js";
-import { checkTarget } from "../src/output/output-target.js";
+import { checkTarget } from "../src/output/disk/output-target.js";
 import { atOnce } from "../src/steps.js";
 import { fileOf, temporaryFolder } from "./files.js";
 

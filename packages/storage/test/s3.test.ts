@@ -19,7 +19,7 @@ import {
   uploadOutputs,
   useS3Access,
 } from "../src/index.js";
-import { ObjectPublication } from "../src/output/object-publication.js";
+import { ObjectPublication } from "../src/output/objects/object-publication.js";
 import { inParallel } from "../src/stores/in-parallel.js";
 import { askS3 } from "../src/stores/s3-requests.js";
 import { S3Store } from "../src/stores/s3-store.js";

@@ -18,8 +18,8 @@ import {
   useS3Access,
   type WinningTask,
 } from "../src/index.js";
-import { writeText } from "../src/output/object-manifest.js";
-import { stagingPrefix } from "../src/output/object-staging.js";
+import { writeText } from "../src/output/objects/object-manifest.js";
+import { stagingPrefix } from "../src/output/objects/object-staging.js";
 import { askS3 } from "../src/stores/s3-requests.js";
 import { S3Store } from "../src/stores/s3-store.js";
 import { recordsOf, takeListed, temporaryFolder } from "./files.js";

@@ -12,9 +12,9 @@ import {
   publish,
   stagingDirOf,
 } from "../src/index.js";
-import { asideName } from "../src/output/earlier-output.js";
-import { renameIfAny } from "../src/output/raced-files.js";
-import { closeGates, openGate } from "../src/output/replaced-output.js";
+import { asideName } from "../src/output/disk/earlier-output.js";
+import { renameIfAny } from "../src/output/disk/raced-files.js";
+import { closeGates, openGate } from "../src/output/disk/replaced-output.js";
 import { fileOf } from "./files.js";
 import {
   expectPublished,

@@ -2,9 +2,9 @@
 import { resolve } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import type { CoordinatorClient } from "fanfold";
-import { ask } from "../ask-leader.js";
-import { writeBackup } from "../backup-file.js";
-import { printJson } from "../json-answer.js";
+import { ask } from "../connection/ask-leader.js";
+import { printJson } from "../display/json-answer.js";
+import { writeBackup } from "../files/backup-file.js";
 import type { JobCommandOptions } from "./jobs.js";
 
 export async function backUp(options: JobCommandOptions & { readonly out: string }): Promise<void> {

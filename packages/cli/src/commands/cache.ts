@@ -11,10 +11,10 @@ import {
   TaskCache,
 } from "@fanfold/storage";
 import { FanfoldError } from "fanfold";
-import { columns } from "../columns.js";
-import { counted, countText } from "../figures.js";
-import { printJson } from "../json-answer.js";
-import { terminalSafe } from "../terminal-safe.js";
+import { columns } from "../display/columns.js";
+import { counted, countText } from "../display/figures.js";
+import { printJson } from "../display/json-answer.js";
+import { terminalSafe } from "../display/terminal-safe.js";
 
 export interface CacheOptions {
   readonly cacheDir?: string;

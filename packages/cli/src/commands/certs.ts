@@ -11,8 +11,8 @@ import {
   createCertificate,
   createKey,
   loopbackHosts,
-} from "../certificates.js";
-import { printJson } from "../json-answer.js";
+} from "../connection/certificates.js";
+import { printJson } from "../display/json-answer.js";
 
 export interface CertsOptions {
   readonly dir: string;

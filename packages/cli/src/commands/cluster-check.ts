@@ -2,11 +2,11 @@
 import { FanfoldError } from "@fanfold/job";
 import type { CheckedWorker } from "@fanfold/protocol";
 import { resolveLocation } from "@fanfold/storage";
-import { ask } from "../ask-leader.js";
-import { columns } from "../columns.js";
+import { ask } from "../connection/ask-leader.js";
+import { columns } from "../display/columns.js";
+import { printJson } from "../display/json-answer.js";
+import { terminalSafe } from "../display/terminal-safe.js";
 import { ExitError } from "../exit-codes.js";
-import { printJson } from "../json-answer.js";
-import { terminalSafe } from "../terminal-safe.js";
 import type { JobCommandOptions } from "./jobs.js";
 
 export async function checkCluster(given: string, options: JobCommandOptions): Promise<void> {

@@ -1,11 +1,11 @@
 /** `fanfold cluster`: who leads, who follows, what may still fail, and which workers there are. */
 import { clockSkewText } from "@fanfold/transport";
 import { type ClusterSummary, CoordinatorClient } from "fanfold";
-import { columns } from "../columns.js";
-import { printJson } from "../json-answer.js";
-import { targetOf } from "../target.js";
-import { terminalSafe } from "../terminal-safe.js";
-import { quarantineLine, remainingText } from "../worker-text.js";
+import { targetOf } from "../connection/target.js";
+import { columns } from "../display/columns.js";
+import { printJson } from "../display/json-answer.js";
+import { terminalSafe } from "../display/terminal-safe.js";
+import { quarantineLine, remainingText } from "../display/worker-text.js";
 import type { JobCommandOptions } from "./jobs.js";
 
 export async function showCluster(options: JobCommandOptions): Promise<void> {

@@ -1,8 +1,8 @@
 /** `fanfold config view`: the settings that hold here, and where each comes from. */
-import { columns } from "../columns.js";
+import { columns } from "../display/columns.js";
+import { terminalSafe } from "../display/terminal-safe.js";
 import { type FoundSetting, findSetting, readSources } from "../settings/apply-settings.js";
 import { allSettings, environmentName, type Setting } from "../settings/settable.js";
-import { terminalSafe } from "../terminal-safe.js";
 
 interface Row {
   readonly setting: string;

@@ -8,10 +8,12 @@ import { Monitor, RecentLines } from "@fanfold/monitor";
 import type { ClusterMembers } from "@fanfold/protocol";
 import { isWildcardUrl, looksSigned, type Surroundings, webSocketUrl } from "@fanfold/transport";
 import { CoordinatorClient } from "fanfold";
-import { ask, clusterOf } from "../ask-leader.js";
-import { Credentials } from "../credentials.js";
+import { ask, clusterOf } from "../connection/ask-leader.js";
+import { Credentials } from "../connection/credentials.js";
+import { recordHealthAddress } from "../connection/health-address.js";
+import { schemed, type TlsOptions, tlsIdentityOf } from "../connection/tls-options.js";
 import { createLog, untilSignalled } from "../daemon-process.js";
-import { recordHealthAddress } from "../health-address.js";
+import { hasChosenToken, readToken } from "../files/token-file.js";
 import { currentLogin, logInOnCoordinator } from "../joining/current-login.js";
 import { issuerIn } from "../joining/issuer.js";
 import { chosenOptions, type Joined, joinedIn, listenerFor } from "../joining/joined-daemon.js";
@@ -20,8 +22,6 @@ import { checkAddress } from "../open-address.js";
 import { type Address, urlOf } from "../option-values.js";
 import { pageDir } from "../page-dir.js";
 import { version } from "../program.js";
-import { schemed, type TlsOptions, tlsIdentityOf } from "../tls-options.js";
-import { hasChosenToken, readToken } from "../token-file.js";
 
 export interface CoordinatorCommandOptions extends TlsOptions {
   readonly insecure: boolean;

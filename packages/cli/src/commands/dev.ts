@@ -16,15 +16,15 @@ import {
   sourcesOf,
 } from "fanfold";
 import { untilSignalled } from "../daemon-process.js";
+import { durationText } from "../display/figures.js";
+import { noDisplay } from "../display/progress-display.js";
+import { pairLine } from "../display/record-lines.js";
+import { terminalSafe } from "../display/terminal-safe.js";
 import { errorText } from "../error-text.js";
 import { ExitError, signalExitCodes } from "../exit-codes.js";
-import { durationText } from "../figures.js";
-import { followRun } from "../follow-run.js";
-import { givenInputs, type InputOptions } from "../given-inputs.js";
-import { type InputSample, sampleInputs } from "../input-sample.js";
-import { noDisplay } from "../progress-display.js";
-import { pairLine } from "../record-lines.js";
-import { terminalSafe } from "../terminal-safe.js";
+import { followRun } from "../running/follow-run.js";
+import { givenInputs, type InputOptions } from "../running/given-inputs.js";
+import { type InputSample, sampleInputs } from "../running/input-sample.js";
 
 export interface DevOptions extends InputOptions {
   readonly set: Readonly<Record<string, string>>;

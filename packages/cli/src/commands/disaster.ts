@@ -15,12 +15,12 @@ import type { JobTable } from "@fanfold/scheduler";
 import { shellWord } from "@fanfold/storage";
 import { isWildcardUrl, lockFolder } from "@fanfold/transport";
 import { type ClusterSummary, CoordinatorClient } from "fanfold";
-import { readBackup } from "../backup-file.js";
+import { targetOf } from "../connection/target.js";
+import { printJson } from "../display/json-answer.js";
+import { terminalSafe } from "../display/terminal-safe.js";
 import { ExitError } from "../exit-codes.js";
+import { readBackup } from "../files/backup-file.js";
 import { IdentityFolder } from "../joining/identity-folder.js";
-import { printJson } from "../json-answer.js";
-import { targetOf } from "../target.js";
-import { terminalSafe } from "../terminal-safe.js";
 import type { JobCommandOptions } from "./jobs.js";
 
 interface RestoreOptions {

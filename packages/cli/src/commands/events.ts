@@ -1,8 +1,8 @@
 /** `fanfold events`: what has happened in the cluster, and what happens. */
 import { type ClusterEvent, CoordinatorClient, FanfoldError, isPassing, whileLeadersChange } from "fanfold";
-import { targetOf } from "../target.js";
-import { terminalSafe } from "../terminal-safe.js";
-import { watching } from "../watching.js";
+import { targetOf } from "../connection/target.js";
+import { terminalSafe } from "../display/terminal-safe.js";
+import { watching } from "../display/watching.js";
 import type { JobCommandOptions } from "./jobs.js";
 
 export interface EventsOptions extends JobCommandOptions {

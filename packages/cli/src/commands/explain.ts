@@ -1,12 +1,12 @@
 /** `fanfold explain`: how a job would run. */
 import { bytesText, groupRounds } from "@fanfold/history";
 import { explainJob, type JobExplanation } from "fanfold";
+import { counted, countText } from "../display/figures.js";
+import { printJson } from "../display/json-answer.js";
+import { reuseOfRounds, reuseText } from "../display/reuse-text.js";
+import { terminalSafe } from "../display/terminal-safe.js";
 import { earlyError } from "../exit-codes.js";
-import { counted, countText } from "../figures.js";
-import { givenInputs } from "../given-inputs.js";
-import { printJson } from "../json-answer.js";
-import { reuseOfRounds, reuseText } from "../reuse-text.js";
-import { terminalSafe } from "../terminal-safe.js";
+import { givenInputs } from "../running/given-inputs.js";
 import { type SubmissionOptions, submitOptions } from "./run.js";
 
 export interface ExplainCommandOptions

@@ -1,7 +1,7 @@
 /** `fanfold head`: the first rows of an input. */
 import { firstRows, jsonTextOf, resolveLocation, surveyInput } from "@fanfold/storage";
-import { rowTable } from "../row-table.js";
-import { visibleText } from "../terminal-safe.js";
+import { rowTable } from "../display/row-table.js";
+import { visibleText } from "../display/terminal-safe.js";
 
 interface HeadOptions {
   readonly rows: number;

@@ -3,10 +3,10 @@ import { request as httpRequest } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { FanfoldError } from "@fanfold/job";
 import { hostOfUrl, isLoopback } from "@fanfold/transport";
-import { healthAddressIn } from "../health-address.js";
+import { healthAddressIn } from "../connection/health-address.js";
+import { type TlsOptions, tlsIdentityOf } from "../connection/tls-options.js";
+import { printJson } from "../display/json-answer.js";
 import { currentLogin, knownCoordinators } from "../joining/current-login.js";
-import { printJson } from "../json-answer.js";
-import { type TlsOptions, tlsIdentityOf } from "../tls-options.js";
 
 /** Health checks run every few seconds, so a longer wait is useless. */
 const timeoutMs = 2_500;

@@ -4,15 +4,15 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { isInStore, resolveLocation, shellWord, surveyInput } from "@fanfold/storage";
 import { FanfoldError } from "fanfold";
-import { firstPipeline } from "../first-pipeline.js";
-import { printJson } from "../json-answer.js";
-import { ownDependency, projectPackage } from "../project-package.js";
+import { printJson } from "../display/json-answer.js";
+import { firstPipeline } from "../scaffold/first-pipeline.js";
+import { ownDependency, projectPackage } from "../scaffold/project-package.js";
 import {
   type ProjectTemplate,
   projectTemplates,
   runArguments,
   type TemplateName,
-} from "../project-templates.js";
+} from "../scaffold/project-templates.js";
 
 const templates = fileURLToPath(new URL("../../templates/", import.meta.url));
 /** The root of the installed package, or of a checkout. */

@@ -1,10 +1,10 @@
 /** `fanfold inspect`: what a picture of a cluster shows, whether it adds up, and what changed between two. */
 import { checkPicture } from "@fanfold/protocol";
+import { pictureChanges } from "../display/picture-changes.js";
+import { pictureText } from "../display/picture-text.js";
+import { terminalSafe } from "../display/terminal-safe.js";
 import { ExitError } from "../exit-codes.js";
-import { pictureChanges } from "../picture-changes.js";
-import { pictureText } from "../picture-text.js";
-import { readSnapshotFile } from "../snapshot-file.js";
-import { terminalSafe } from "../terminal-safe.js";
+import { readSnapshotFile } from "../files/snapshot-file.js";
 
 export function inspectSnapshot(
   path: string,

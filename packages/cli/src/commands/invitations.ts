@@ -4,11 +4,11 @@ import { FanfoldError } from "@fanfold/job";
 import type { ClientRequest } from "@fanfold/protocol";
 import type { AccessList, Grant, Invitation, InvitedRole } from "@fanfold/scheduler";
 import { createToken } from "@fanfold/transport";
-import { ask, clusterOf } from "../ask-leader.js";
-import { columns } from "../columns.js";
+import { ask, clusterOf } from "../connection/ask-leader.js";
+import { tlsIdentityOf } from "../connection/tls-options.js";
+import { columns } from "../display/columns.js";
+import { printJson } from "../display/json-answer.js";
 import { fingerprintOf, formatInvitation } from "../joining/invitation-text.js";
-import { printJson } from "../json-answer.js";
-import { tlsIdentityOf } from "../tls-options.js";
 import type { JobCommandOptions } from "./jobs.js";
 
 interface InviteOptions extends JobCommandOptions {

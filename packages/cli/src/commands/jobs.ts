@@ -1,17 +1,17 @@
 /** `fanfold jobs`, `status`, `logs`, `cancel`, `pause`. */
 import { stepName } from "@fanfold/history";
 import { CoordinatorClient, type JobLogEntry, JobRun, type JobSummary, type StageSummary } from "fanfold";
-import { ask, clusterOf, jobOf } from "../ask-leader.js";
-import { columns } from "../columns.js";
+import { ask, clusterOf, jobOf } from "../connection/ask-leader.js";
+import { type ClusterOptions, targetOf } from "../connection/target.js";
+import { columns } from "../display/columns.js";
+import { countText, durationText } from "../display/figures.js";
+import { printJson } from "../display/json-answer.js";
+import { createDisplay } from "../display/progress-display.js";
+import { terminalSafe } from "../display/terminal-safe.js";
+import { jobGoesOn, watching } from "../display/watching.js";
+import { quarantineLine } from "../display/worker-text.js";
 import { ofJob } from "../error-text.js";
-import { countText, durationText } from "../figures.js";
-import { followRun, logText } from "../follow-run.js";
-import { printJson } from "../json-answer.js";
-import { createDisplay } from "../progress-display.js";
-import { type ClusterOptions, targetOf } from "../target.js";
-import { terminalSafe } from "../terminal-safe.js";
-import { jobGoesOn, watching } from "../watching.js";
-import { quarantineLine } from "../worker-text.js";
+import { followRun, logText } from "../running/follow-run.js";
 
 export interface JobCommandOptions extends ClusterOptions {
   readonly json: boolean;

@@ -2,15 +2,15 @@
 import { join, resolve } from "node:path";
 import { shellWord } from "@fanfold/storage";
 import { FanfoldError } from "fanfold";
-import { columns } from "../columns.js";
 import { untilSignalled } from "../daemon-process.js";
+import { columns } from "../display/columns.js";
+import { counted } from "../display/figures.js";
+import { printJson } from "../display/json-answer.js";
+import { terminalSafe } from "../display/terminal-safe.js";
 import { ExitError, signalExitCodes } from "../exit-codes.js";
-import { counted } from "../figures.js";
-import { printJson } from "../json-answer.js";
-import { localClusterDir } from "../local-cluster-place.js";
-import type { ClusterPlan } from "../local-cluster-plan.js";
-import { LocalProcesses, type ProcessStatus } from "../local-processes.js";
-import { terminalSafe } from "../terminal-safe.js";
+import { localClusterDir } from "../local-cluster/local-cluster-place.js";
+import type { ClusterPlan } from "../local-cluster/local-cluster-plan.js";
+import { LocalProcesses, type ProcessStatus } from "../local-cluster/local-processes.js";
 
 export interface LocalClusterOptions {
   readonly dir?: string;

@@ -3,11 +3,11 @@ import { FanfoldError } from "@fanfold/job";
 import type { MembersChange } from "@fanfold/protocol";
 import type { Member } from "@fanfold/scheduler";
 import { InvalidArgumentError } from "commander";
-import { ask, clusterOf } from "../ask-leader.js";
-import { printJson } from "../json-answer.js";
+import { ask, clusterOf } from "../connection/ask-leader.js";
+import { schemed } from "../connection/tls-options.js";
+import { printJson } from "../display/json-answer.js";
+import { terminalSafe } from "../display/terminal-safe.js";
 import { parsePeers } from "../option-values.js";
-import { terminalSafe } from "../terminal-safe.js";
-import { schemed } from "../tls-options.js";
 import type { JobCommandOptions } from "./jobs.js";
 
 export function addMember(member: string, options: JobCommandOptions): Promise<void> {

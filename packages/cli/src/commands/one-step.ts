@@ -3,8 +3,8 @@ import { rmSync } from "node:fs";
 import { basename } from "node:path";
 import { jsonTextOf, makeTemporaryFolder, spoolStandardInput } from "@fanfold/storage";
 import { runMapStep, runReduceStep, type StepOptions } from "fanfold";
-import { LineSink, parsePairLine } from "../record-lines.js";
-import { stderrLog } from "../stderr-log.js";
+import { LineSink, parsePairLine } from "../display/record-lines.js";
+import { stderrLog } from "../display/stderr-log.js";
 
 export interface StepCommandOptions {
   readonly set: Readonly<Record<string, string>>;

@@ -12,13 +12,13 @@ import {
 } from "@fanfold/history";
 import { FanfoldError } from "@fanfold/job";
 import { type ProfileView, profileMsDefault, profileSlackMs } from "@fanfold/protocol";
-import { columns } from "../columns.js";
-import { counted, durationText } from "../figures.js";
-import { httpPost } from "../http-get.js";
-import { printJson } from "../json-answer.js";
+import { httpPost } from "../connection/http-get.js";
+import type { ClusterOptions } from "../connection/target.js";
+import { columns } from "../display/columns.js";
+import { counted, durationText } from "../display/figures.js";
+import { printJson } from "../display/json-answer.js";
+import { terminalSafe } from "../display/terminal-safe.js";
 import { parseTaskName } from "../option-values.js";
-import type { ClusterOptions } from "../target.js";
-import { terminalSafe } from "../terminal-safe.js";
 
 export interface ProfileOptions extends ClusterOptions {
   /** Milliseconds. */

@@ -2,11 +2,11 @@
 import { rmSync } from "node:fs";
 import { makeTemporaryFolder } from "@fanfold/storage";
 import { FanfoldError, fetchJob, replayTask } from "fanfold";
-import { printJson } from "../json-answer.js";
+import { targetOf } from "../connection/target.js";
+import { printJson } from "../display/json-answer.js";
+import { LineSink } from "../display/record-lines.js";
+import { stderrLog } from "../display/stderr-log.js";
 import type { TaskName } from "../option-values.js";
-import { LineSink } from "../record-lines.js";
-import { stderrLog } from "../stderr-log.js";
-import { targetOf } from "../target.js";
 import type { JobCommandOptions } from "./jobs.js";
 
 export interface ReplayCommandOptions extends JobCommandOptions {

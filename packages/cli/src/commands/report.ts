@@ -6,10 +6,10 @@ import { reportHtml } from "@fanfold/dashboard";
 import { type AttemptsView, bytesText } from "@fanfold/history";
 import { FanfoldError } from "@fanfold/job";
 import type { JobView } from "@fanfold/protocol";
-import { httpGet } from "../http-get.js";
+import { httpGet } from "../connection/http-get.js";
+import type { ClusterOptions } from "../connection/target.js";
 import { pageDir } from "../page-dir.js";
 import { version } from "../program.js";
-import type { ClusterOptions } from "../target.js";
 
 export interface ReportOptions extends ClusterOptions {
   readonly out: string;

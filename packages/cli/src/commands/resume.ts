@@ -1,9 +1,9 @@
 /** `fanfold resume`: a paused job goes on, or one that has failed and kept its results. */
 import { type JobOptions, jobOptions, settingName } from "@fanfold/job";
 import { resumeJob } from "fanfold";
-import { printJson } from "../json-answer.js";
-import { targetOf } from "../target.js";
-import { terminalSafe } from "../terminal-safe.js";
+import { targetOf } from "../connection/target.js";
+import { printJson } from "../display/json-answer.js";
+import { terminalSafe } from "../display/terminal-safe.js";
 import { type JobCommandOptions, statusJson } from "./jobs.js";
 
 export interface ResumeCommandOptions extends JobCommandOptions {

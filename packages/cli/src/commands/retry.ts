@@ -1,7 +1,7 @@
 /** `fanfold retry`: a job that failed or was cancelled, again. */
 import { retryJob } from "fanfold";
-import { printJson } from "../json-answer.js";
-import { targetOf } from "../target.js";
+import { targetOf } from "../connection/target.js";
+import { printJson } from "../display/json-answer.js";
 import type { JobCommandOptions } from "./jobs.js";
 
 /** @throws `USAGE` for a job that has not ended, or has succeeded. */

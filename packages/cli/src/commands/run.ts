@@ -9,15 +9,15 @@ import { jobOptions, settingName, writerFacts } from "@fanfold/job";
 import { cacheDirName, makeTemporaryFolder, spoolStandardInput } from "@fanfold/storage";
 import { executorsEnded } from "@fanfold/worker";
 import { bundleJob, FanfoldError, type JobResult, prepareRun, runJob, type SubmitOptions } from "fanfold";
-import { type Runner, runThere, wordsForEngine } from "../engine-run.js";
+import { printJobError, printJson } from "../display/json-answer.js";
+import { createDisplay, noDisplay } from "../display/progress-display.js";
+import { printResult, resultJson } from "../display/result-report.js";
 import { withoutResults } from "../error-text.js";
 import { ExitError, earlyError, signalExitCodes } from "../exit-codes.js";
-import { followRun } from "../follow-run.js";
-import { givenInputs, type InputOptions, readsStandardInput, replaced } from "../given-inputs.js";
-import { joinedParts } from "../joined-parts.js";
-import { printJobError, printJson } from "../json-answer.js";
-import { createDisplay, noDisplay } from "../progress-display.js";
-import { printResult, resultJson } from "../result-report.js";
+import { type Runner, runThere, wordsForEngine } from "../running/engine-run.js";
+import { followRun } from "../running/follow-run.js";
+import { givenInputs, type InputOptions, readsStandardInput, replaced } from "../running/given-inputs.js";
+import { joinedParts } from "../running/joined-parts.js";
 
 type GivenInputs = NonNullable<SubmitOptions["inputs"]>;
 

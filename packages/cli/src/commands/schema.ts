@@ -1,7 +1,7 @@
 /** `fanfold schema`: the reader of an input, ready to paste. */
 import { optionsOf, resolveLocation, surveyInput } from "@fanfold/storage";
-import { readerLines, readerNotes } from "../reader-code.js";
-import { visibleText } from "../terminal-safe.js";
+import { visibleText } from "../display/terminal-safe.js";
+import { readerLines, readerNotes } from "../scaffold/reader-code.js";
 
 export async function schema(paths: readonly string[], options: { readonly json: boolean }): Promise<void> {
   const survey = await surveyInput(paths.map(resolveLocation));

@@ -1,7 +1,7 @@
 /** `fanfold show`: the rows of a pipeline's step. */
 import { stepRows } from "fanfold";
-import { type ClusterOptions, targetOf } from "../target.js";
-import { terminalSafe } from "../terminal-safe.js";
+import { type ClusterOptions, targetOf } from "../connection/target.js";
+import { terminalSafe } from "../display/terminal-safe.js";
 
 export interface ShowOptions extends ClusterOptions {
   readonly head?: number;

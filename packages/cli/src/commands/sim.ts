@@ -12,9 +12,9 @@ import {
   type SimulationOptions,
 } from "@fanfold/simulation";
 import { FanfoldError } from "fanfold";
+import { terminalSafe } from "../display/terminal-safe.js";
 import { ExitError, earlyError } from "../exit-codes.js";
-import { givenInputs, type InputOptions } from "../given-inputs.js";
-import { terminalSafe } from "../terminal-safe.js";
+import { givenInputs, type InputOptions } from "../running/given-inputs.js";
 import { type SubmissionOptions, submitOptions } from "./run.js";
 
 export interface SimCommandOptions

@@ -2,9 +2,9 @@
 import { FanfoldError } from "@fanfold/job";
 import { checkPicture } from "@fanfold/protocol";
 import { CoordinatorClient } from "fanfold";
-import { writeSnapshotFile } from "../snapshot-file.js";
-import { type ClusterOptions, targetOf } from "../target.js";
-import { terminalSafe } from "../terminal-safe.js";
+import { type ClusterOptions, targetOf } from "../connection/target.js";
+import { terminalSafe } from "../display/terminal-safe.js";
+import { writeSnapshotFile } from "../files/snapshot-file.js";
 
 export interface SnapshotCommandOptions extends ClusterOptions {
   readonly out: string;

@@ -3,15 +3,15 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { heldPrefix, makeTemporaryFolder } from "@fanfold/storage";
 import { CoordinatorClient, FanfoldError, HeldOutput, type JobRun, submitJob } from "fanfold";
+import { type ClusterOptions, targetOf } from "../connection/target.js";
+import { printJobError, printJson } from "../display/json-answer.js";
+import { createDisplay, noDisplay } from "../display/progress-display.js";
+import { printResult, resultJson } from "../display/result-report.js";
+import { jobGoesOn, watching } from "../display/watching.js";
 import { ofJob } from "../error-text.js";
 import { earlyError } from "../exit-codes.js";
-import { followRun } from "../follow-run.js";
-import { givenInputs, readsStandardInput } from "../given-inputs.js";
-import { printJobError, printJson } from "../json-answer.js";
-import { createDisplay, noDisplay } from "../progress-display.js";
-import { printResult, resultJson } from "../result-report.js";
-import { type ClusterOptions, targetOf } from "../target.js";
-import { jobGoesOn, watching } from "../watching.js";
+import { followRun } from "../running/follow-run.js";
+import { givenInputs, readsStandardInput } from "../running/given-inputs.js";
 import { type SubmissionOptions, submitOptions, writeToStdout } from "./run.js";
 
 export interface SubmitCommandOptions extends SubmissionOptions, ClusterOptions {

@@ -10,14 +10,14 @@ import {
   readToken as readClaims,
   TokenSigner,
 } from "@fanfold/transport";
-import { durationText } from "../figures.js";
+import { tlsIdentityOf } from "../connection/tls-options.js";
+import { durationText } from "../display/figures.js";
+import { printJson } from "../display/json-answer.js";
+import { terminalSafe } from "../display/terminal-safe.js";
+import { hasChosenToken, readToken } from "../files/token-file.js";
 import { knownCoordinators, loginFor, loginOptions } from "../joining/current-login.js";
 import { enquire } from "../joining/enrolment-client.js";
 import type { IdentityFolder } from "../joining/identity-folder.js";
-import { printJson } from "../json-answer.js";
-import { terminalSafe } from "../terminal-safe.js";
-import { tlsIdentityOf } from "../tls-options.js";
-import { hasChosenToken, readToken } from "../token-file.js";
 
 export interface TokenCreateOptions {
   readonly role: GrantedRole;

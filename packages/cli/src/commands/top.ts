@@ -1,12 +1,12 @@
 /** `fanfold top`: shows the cluster's workers and jobs, live on a terminal, or once. */
 import { bytesText, stepName } from "@fanfold/history";
 import { type ClusterSummary, CoordinatorClient, isPassing, type JobSummary } from "fanfold";
-import { ask, clusterOf, jobsOf } from "../ask-leader.js";
-import { columns } from "../columns.js";
-import { countText, durationText } from "../figures.js";
-import { printJson } from "../json-answer.js";
-import { targetOf } from "../target.js";
-import { terminalSafe } from "../terminal-safe.js";
+import { ask, clusterOf, jobsOf } from "../connection/ask-leader.js";
+import { targetOf } from "../connection/target.js";
+import { columns } from "../display/columns.js";
+import { countText, durationText } from "../display/figures.js";
+import { printJson } from "../display/json-answer.js";
+import { terminalSafe } from "../display/terminal-safe.js";
 import { type JobCommandOptions, statusJson } from "./jobs.js";
 
 export interface TopOptions extends JobCommandOptions {

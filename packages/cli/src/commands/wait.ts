@@ -1,11 +1,11 @@
 /** `fanfold wait`: until jobs have ended, or the time is up. */
 import { FanfoldError, JobRun, type JobSummary } from "fanfold";
+import { targetOf } from "../connection/target.js";
+import { durationText } from "../display/figures.js";
+import { printJson } from "../display/json-answer.js";
+import { terminalSafe } from "../display/terminal-safe.js";
+import { jobGoesOn, watching } from "../display/watching.js";
 import { ofJob } from "../error-text.js";
-import { durationText } from "../figures.js";
-import { printJson } from "../json-answer.js";
-import { targetOf } from "../target.js";
-import { terminalSafe } from "../terminal-safe.js";
-import { jobGoesOn, watching } from "../watching.js";
 import { type JobCommandOptions, statusJson } from "./jobs.js";
 
 export interface WaitOptions extends JobCommandOptions {

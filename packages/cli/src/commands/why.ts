@@ -1,10 +1,10 @@
 /** `fanfold why`: explains why a job waits. */
 import { CoordinatorClient, isPassing } from "fanfold";
-import { ask, clusterOf, jobOf } from "../ask-leader.js";
-import { printJson } from "../json-answer.js";
-import { targetOf } from "../target.js";
-import { terminalSafe } from "../terminal-safe.js";
-import { reasonsFor, type WhySources } from "../why-text.js";
+import { ask, clusterOf, jobOf } from "../connection/ask-leader.js";
+import { targetOf } from "../connection/target.js";
+import { printJson } from "../display/json-answer.js";
+import { terminalSafe } from "../display/terminal-safe.js";
+import { reasonsFor, type WhySources } from "../display/why-text.js";
 import type { JobCommandOptions } from "./jobs.js";
 
 /** @throws `JOB_UNKNOWN`; `NO_COORDINATOR` if no coordinator answers */

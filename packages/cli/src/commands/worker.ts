@@ -15,9 +15,14 @@ import {
   WorkerDaemon,
 } from "@fanfold/worker";
 import { CoordinatorClient } from "fanfold";
-import { Credentials } from "../credentials.js";
+import { Credentials } from "../connection/credentials.js";
+import { recordHealthAddress } from "../connection/health-address.js";
+import { memberMemoryIn } from "../connection/member-memory.js";
+import { type ClusterOptions, targetOf } from "../connection/target.js";
+import { tlsIdentityOf } from "../connection/tls-options.js";
 import { createLog, untilSignalled } from "../daemon-process.js";
-import { recordHealthAddress } from "../health-address.js";
+import { printJson } from "../display/json-answer.js";
+import { hasChosenToken } from "../files/token-file.js";
 import {
   addressTowards,
   chosenOptions,
@@ -26,14 +31,9 @@ import {
   listenerFor,
 } from "../joining/joined-daemon.js";
 import { hasExpired, keepRenewed } from "../joining/renewal.js";
-import { printJson } from "../json-answer.js";
-import { memberMemoryIn } from "../member-memory.js";
 import { checkAddress } from "../open-address.js";
 import { urlOf } from "../option-values.js";
 import { version } from "../program.js";
-import { type ClusterOptions, targetOf } from "../target.js";
-import { tlsIdentityOf } from "../tls-options.js";
-import { hasChosenToken } from "../token-file.js";
 
 export interface WorkerCommandOptions extends ClusterOptions {
   readonly name?: string;

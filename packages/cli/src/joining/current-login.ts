@@ -2,11 +2,11 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { AddressBook, webSocketUrl } from "@fanfold/transport";
-import { isLocalClusterUp } from "../local-cluster-place.js";
-import { memberMemoryIn } from "../member-memory.js";
-import type { ClusterOptions } from "../target.js";
-import { hasChosenToken } from "../token-file.js";
-import { stateFolder, userFolder } from "../user-folders.js";
+import { memberMemoryIn } from "../connection/member-memory.js";
+import type { ClusterOptions } from "../connection/target.js";
+import { hasChosenToken } from "../files/token-file.js";
+import { stateFolder, userFolder } from "../files/user-folders.js";
+import { isLocalClusterUp } from "../local-cluster/local-cluster-place.js";
 import { IdentityFolder } from "./identity-folder.js";
 import { keepRenewed } from "./renewal.js";
 

@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import type { ClusterSettings, CoordinatorSecrets } from "@fanfold/protocol";
 import type { InvitedRole } from "@fanfold/scheduler";
-import type { TlsOptions } from "../tls-options.js";
+import type { TlsOptions } from "../connection/tls-options.js";
 
 /** The content of `identity.json`. It is written last, so a folder without it has not joined. */
 export interface Identity {

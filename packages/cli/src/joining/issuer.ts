@@ -2,7 +2,7 @@
 import { X509Certificate } from "node:crypto";
 import type { Issuer } from "@fanfold/coordinator";
 import type { ClusterSettings } from "@fanfold/protocol";
-import { createCertificate, loopbackHosts } from "../certificates.js";
+import { createCertificate, loopbackHosts } from "../connection/certificates.js";
 import type { IdentityFolder } from "./identity-folder.js";
 
 export function issuerIn(folder: IdentityFolder, settings: ClusterSettings): Issuer {

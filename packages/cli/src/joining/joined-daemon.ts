@@ -4,8 +4,8 @@ import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import { FanfoldError } from "@fanfold/job";
 import { hostOfUrl, isLoopback } from "@fanfold/transport";
+import type { TlsOptions } from "../connection/tls-options.js";
 import { type Address, defaultListen } from "../option-values.js";
-import type { TlsOptions } from "../tls-options.js";
 import { type Identity, IdentityFolder } from "./identity-folder.js";
 
 export interface Joined {

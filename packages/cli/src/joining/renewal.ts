@@ -2,9 +2,9 @@
 import { createPublicKey, X509Certificate } from "node:crypto";
 import { enrolmentPaths, type JoinAnswer } from "@fanfold/protocol";
 import { hostOfUrl } from "@fanfold/transport";
-import { backdatedMs } from "../certificates.js";
+import { backdatedMs } from "../connection/certificates.js";
+import { tlsIdentityOf } from "../connection/tls-options.js";
 import { type Address, urlOf } from "../option-values.js";
-import { tlsIdentityOf } from "../tls-options.js";
 import { enquire } from "./enrolment-client.js";
 import type { IdentityFolder } from "./identity-folder.js";
 import { issuerIn } from "./issuer.js";

@@ -8,7 +8,7 @@ import { pathToFileURL } from "node:url";
 import { FanfoldError, nearestName } from "@fanfold/job";
 import { makeTemporaryFolder } from "@fanfold/storage";
 import { defaultExportOf } from "@fanfold/worker";
-import { userFolder } from "../user-folders.js";
+import { userFolder } from "../files/user-folders.js";
 
 export type SettingValue = string | number | boolean | readonly string[];
 

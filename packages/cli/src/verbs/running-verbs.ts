@@ -1,8 +1,8 @@
 /** Verbs for writing a job and running it on this machine. */
 import { Option } from "commander";
-import { runners } from "../engine-run.js";
 import { parseBytes, parseDuration, parseShare, parseWhole } from "../option-values.js";
-import { projectTemplates } from "../project-templates.js";
+import { runners } from "../running/engine-run.js";
+import { projectTemplates } from "../scaffold/project-templates.js";
 import {
   cacheDir,
   external,

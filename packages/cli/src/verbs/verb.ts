@@ -4,7 +4,7 @@
  */
 import { FanfoldError } from "@fanfold/job";
 import { Argument, type Command, InvalidArgumentError, type Option } from "commander";
-import { printErrorInstead } from "../json-answer.js";
+import { printErrorInstead } from "../display/json-answer.js";
 
 export interface Verb {
   /** One word, or two for a verb of a group: `token create`. */

@@ -1,4 +1,4 @@
-import { type OptionNames, warned } from "../option-names.js";
+import { type OptionNames, warned } from "../errors/option-names.js";
 import type { CsvReaderSpec, CsvWriterSpec } from "./csv-spec.js";
 import { type DateColumns, type DateOptions, datedFields } from "./date-format.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";

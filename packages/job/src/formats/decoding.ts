@@ -1,5 +1,5 @@
 /** Decoding options that all text readers share. */
-import { nearestName, type OptionNames } from "../option-names.js";
+import { nearestName, type OptionNames } from "../errors/option-names.js";
 import { formatInvalid, type TextDecoding, type TextEncoding } from "./format.js";
 
 export interface TextOptions {

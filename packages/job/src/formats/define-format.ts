@@ -1,5 +1,5 @@
 /** `defineFormat`: custom file formats, read and written by the user's functions. */
-import type { OptionNames } from "../option-names.js";
+import type { OptionNames } from "../errors/option-names.js";
 import { type FileBytes, formatInvalid, type Reader, type Writer } from "./format.js";
 
 export interface FormatDefinition<T> {

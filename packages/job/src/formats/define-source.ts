@@ -1,5 +1,5 @@
 /** `defineSource`: custom inputs other than files, such as a database or a service. */
-import type { OptionNames } from "../option-names.js";
+import type { OptionNames } from "../errors/option-names.js";
 import { formatInvalid, type Source } from "./format.js";
 
 /** The information about the run that a source's functions receive. */

@@ -1,5 +1,5 @@
 /** Formats for delimited lines without quoting: `splitFields` and `tsv`. */
-import { type OptionNames, warned } from "../option-names.js";
+import { type OptionNames, warned } from "../errors/option-names.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
 import { formatInvalid, type Reader, type Writer } from "./format.js";
 import { declaredFieldsMax } from "./schema.js";

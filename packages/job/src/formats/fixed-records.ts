@@ -1,4 +1,4 @@
-import { type OptionNames, warned } from "../option-names.js";
+import { type OptionNames, warned } from "../errors/option-names.js";
 import { formatInvalid, type Reader, type Writer } from "./format.js";
 
 /** The record of `fixedRecords()`. */

@@ -3,8 +3,8 @@
  * write it. A reader's type parameter is the record that `map` receives.
  */
 
-import { FanfoldError } from "../fanfold-error.js";
-import type { Warned } from "../option-names.js";
+import { FanfoldError } from "../errors/fanfold-error.js";
+import type { Warned } from "../errors/option-names.js";
 import type { ArrowSpec } from "./arrow.js";
 import type { CsvReaderSpec, CsvWriterSpec } from "./csv-spec.js";
 import type { DateColumns } from "./date-format.js";

@@ -1,6 +1,6 @@
 /** Partitioned tables in the layout of Hive, Spark and DuckDB: `date=2026-12-21/country=de/`. */
 
-import { type OptionNames, warned } from "../option-names.js";
+import { type OptionNames, warned } from "../errors/option-names.js";
 import { formatInvalid, type Reader, type Writer } from "./format.js";
 import { readerFacts } from "./format-facts.js";
 

@@ -1,4 +1,4 @@
-import { type OptionNames, warned } from "../option-names.js";
+import { type OptionNames, warned } from "../errors/option-names.js";
 import { type DateOptions, datedFields } from "./date-format.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
 import { formatInvalid, type Reader, type ReaderSpec, type Writer } from "./format.js";

@@ -1,4 +1,4 @@
-import { type OptionNames, warned } from "../option-names.js";
+import { type OptionNames, warned } from "../errors/option-names.js";
 import type { Reader, Writer } from "./format.js";
 import { type ColumnDeclaration, type ColumnRecord, type ColumnSpec, columnSpecs } from "./schema.js";
 

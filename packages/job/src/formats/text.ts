@@ -1,5 +1,5 @@
 /** Formats whose records are strings: lines, words and whole files. */
-import { type OptionNames, warned } from "../option-names.js";
+import { type OptionNames, warned } from "../errors/option-names.js";
 import { decodingOf, type TextOptions, textOptions } from "./decoding.js";
 import { formatInvalid, type Reader, type Writer } from "./format.js";
 

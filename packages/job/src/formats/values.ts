@@ -1,8 +1,9 @@
 /** Inputs that are written in the program: `values()` and `range()`. */
-import { copyOf } from "../copy-of.js";
+
 import type { PlainParams } from "../definition.js";
-import { FanfoldError } from "../fanfold-error.js";
-import { hashOf } from "../value-hash.js";
+import { FanfoldError } from "../errors/fanfold-error.js";
+import { copyOf } from "../values/copy-of.js";
+import { hashOf } from "../values/value-hash.js";
 import { defineSource } from "./define-source.js";
 import { formatInvalid, type InputSpec, type Source } from "./format.js";
 

@@ -4,8 +4,8 @@
  * To compare two types of rows, the compiler replaces the type parameters of their methods with `any`. A conditional type of the row would
  * then stop `Rows<Sale>` from being assignable to `Rows<unknown>`, so such types begin with `unknown extends …`, which holds for `any`.
  */
-import type { FieldOf, Missing } from "../aggregator.js";
-import type { Key } from "../key.js";
+import type { FieldOf, Missing } from "../aggregators/aggregator.js";
+import type { Key } from "../values/key.js";
 
 /** Shows an intersection as one object type, in editors and in errors. */
 export type Flat<T> = { [N in keyof T]: T[N] } & {};

@@ -2,8 +2,8 @@
 
 import type { PlainParams } from "../definition.js";
 import { isPortableName, reducersMax } from "../definition.js";
-import { FanfoldError } from "../fanfold-error.js";
-import { nearestName, type OptionNames } from "../option-names.js";
+import { FanfoldError } from "../errors/fanfold-error.js";
+import { nearestName, type OptionNames } from "../errors/option-names.js";
 import type { AnyPipeline, Outputs, PipelineDefinition, Readers } from "./pipeline-definition.js";
 
 /**

@@ -5,12 +5,12 @@
  * These methods process no data. `plan` calls them to describe the steps, and the planner records the calls.
  */
 
-import type { Aggregator, FieldOf } from "../aggregator.js";
+import type { Aggregator, FieldOf } from "../aggregators/aggregator.js";
 import type { AnyJob, OutputPair, TaskContext } from "../definition.js";
 import type { Writer } from "../formats/format.js";
-import type { Key } from "../key.js";
 import type { ResourceNeeds } from "../resources.js";
 import type { TransactionalSink } from "../transactional-sink.js";
+import type { Key } from "../values/key.js";
 import type { AsyncOptions, BatchOptions, CallContext, Duration } from "./async-steps.js";
 import type {
   Flat,

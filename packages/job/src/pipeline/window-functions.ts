@@ -1,5 +1,5 @@
 /** The functions of `window()`. They are descriptions: the planner checks them, and the step's operator computes them. */
-import type { Aggregator } from "../aggregator.js";
+import type { Aggregator } from "../aggregators/aggregator.js";
 import type { Duration } from "./async-steps.js";
 
 declare const computes: unique symbol;

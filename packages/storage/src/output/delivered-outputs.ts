@@ -8,11 +8,11 @@ import { schemaNotePath } from "../formats/columns/table-schema.js";
 import { isFileList, listedFiles } from "../formats/folders/file-list.js";
 import { outputError } from "../os-error.js";
 import { isInStore } from "../stores/object-place.js";
-import { moveFile, sizeIfAny } from "./moved-file.js";
-import type { FinishedAttempt } from "./object-staging.js";
+import { moveFile, sizeIfAny } from "./disk/moved-file.js";
+import { stagingDirOf } from "./disk/staging.js";
+import type { FinishedAttempt } from "./objects/object-staging.js";
+import { uploadOutputs } from "./objects/uploaded-attempt.js";
 import type { WinningFile } from "./publish-request.js";
-import { stagingDirOf } from "./staging.js";
-import { uploadOutputs } from "./uploaded-attempt.js";
 
 /**
  * Returns the files with their new paths. `folders` are those of named outputs that have their own.

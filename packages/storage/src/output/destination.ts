@@ -7,12 +7,12 @@ import { outputError } from "../os-error.js";
 import { atOnceIfFew } from "../steps.js";
 import { isInStore } from "../stores/object-place.js";
 import { objectOutputError } from "../stores/store-errors.js";
-import { lockName } from "./earlier-output.js";
-import { ownJob } from "./job-owner.js";
-import { OutputLock } from "./output-lock.js";
+import { lockName } from "./disk/earlier-output.js";
+import { prepareStaging, stagingDirOf, stagingRemoval } from "./disk/staging.js";
 import { siteOf } from "./output-site.js";
-import { discardAt } from "./pending-update.js";
-import { prepareStaging, stagingDirOf, stagingRemoval } from "./staging.js";
+import { ownJob } from "./updates/job-owner.js";
+import { OutputLock } from "./updates/output-lock.js";
+import { discardAt } from "./updates/pending-update.js";
 
 /** Publishing to a store also writes to this machine's disk. */
 export function publicationError(out: string, error: unknown): FanfoldError {
@@ -30,7 +30,7 @@ export function sharedStagingOf(out: string | null, jobId: string): string | und
  * @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`
  */
 export async function prepareDestination(out: string, jobId: string, endsWithProcess = false): Promise<void> {
-  if (isInStore(out)) await (await import("./object-staging.js")).prepareObjects(out, jobId);
+  if (isInStore(out)) await (await import("./objects/object-staging.js")).prepareObjects(out, jobId);
   else prepareStaging(out, jobId);
   if (!endsWithProcess) return;
   await ownJob(await siteOf(out), jobId).catch((error: unknown) =>

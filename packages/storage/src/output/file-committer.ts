@@ -2,12 +2,12 @@
 import { manifestName, pendingName } from "../manifest.js";
 import { inTurns } from "../steps.js";
 import { isInStore } from "../stores/object-place.js";
-import { removeAbandoned } from "./abandoned-jobs.js";
 import type { Committer, Destination } from "./committer.js";
+import { checkTarget } from "./disk/output-target.js";
+import { Publication } from "./disk/publication.js";
 import { type OutputSite, siteOf } from "./output-site.js";
-import { checkTarget } from "./output-target.js";
-import { Publication } from "./publication.js";
 import type { AfterStep, PublishRequest } from "./publish-request.js";
+import { removeAbandoned } from "./updates/abandoned-jobs.js";
 
 export function fileCommitter(destination: Destination): Committer {
   return {
@@ -22,9 +22,13 @@ async function publicationOf(
   afterStep: AfterStep,
 ): Promise<Pick<Publication, "prepare" | "commit">> {
   if (request.mode !== undefined)
-    return new (await import("./table-update.js")).TableUpdate(await siteOf(request.out), request, afterStep);
+    return new (await import("./updates/table-update.js")).TableUpdate(
+      await siteOf(request.out),
+      request,
+      afterStep,
+    );
   if (!isInStore(request.out)) return new Publication(request, afterStep);
-  const { ObjectPublication } = await import("./object-publication.js");
+  const { ObjectPublication } = await import("./objects/object-publication.js");
   const { outputStoreOf } = await import("../stores/known-stores.js");
   const { store, key } = await outputStoreOf(request.out);
   return new ObjectPublication(store, key, request, afterStep);
@@ -39,7 +43,7 @@ async function check(destination: Destination): Promise<void> {
   const failure = await removeAbandoned(site, warn).catch((error: unknown) => error);
   if (failure === undefined && (await isUpdated())) return;
   try {
-    if (isInStore(out)) await (await import("./earlier-objects.js")).checkObjects(out, destination);
+    if (isInStore(out)) await (await import("./objects/earlier-objects.js")).checkObjects(out, destination);
     else await inTurns(checkTarget(out, destination));
   } catch (error) {
     // Another job may have begun the table meanwhile.

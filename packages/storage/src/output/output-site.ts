@@ -59,8 +59,8 @@ export interface OutputSite {
 }
 
 export async function siteOf(out: string): Promise<OutputSite> {
-  if (!isInStore(out)) return (await import("./folder-site.js")).folderSite(out);
+  if (!isInStore(out)) return (await import("./disk/folder-site.js")).folderSite(out);
   const { outputStoreOf } = await import("../stores/known-stores.js");
   const { store, key } = await outputStoreOf(out);
-  return (await import("./store-site.js")).storeSite(out, store, key);
+  return (await import("./objects/store-site.js")).storeSite(out, store, key);
 }

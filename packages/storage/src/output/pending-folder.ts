@@ -12,10 +12,10 @@ import { outputStoreOf } from "../stores/known-stores.js";
 import { whileTrue } from "../stores/leased-store.js";
 import { isManifestOf, manifestPartsAt } from "../stores/manifest-head.js";
 import { isInStore } from "../stores/object-place.js";
-import { filesOf, removeManifest, writeText } from "./object-manifest.js";
-import { below, removeStaging, stagingPrefix } from "./object-staging.js";
+import { syncFolder } from "./disk/sync-folder.js";
+import { filesOf, removeManifest, writeText } from "./objects/object-manifest.js";
+import { below, removeStaging, stagingPrefix } from "./objects/object-staging.js";
 import { shortManifest } from "./short-manifest.js";
-import { syncFolder } from "./sync-folder.js";
 
 /** The job's own folder is there: its further folder counts from now on. May be repeated. */
 export async function settlePending(folder: string, jobId: string): Promise<void> {

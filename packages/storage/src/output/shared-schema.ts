@@ -25,9 +25,9 @@ import { createSinkFactory } from "../formats/sink-factory.js";
 import { osCodeOf } from "../os-error.js";
 import { paced } from "../steps.js";
 import { mapInParallel } from "../stores/in-parallel.js";
-import { schemasToTry } from "./earlier-types.js";
+import { unlessGone } from "./disk/raced-files.js";
 import type { PublishRequest, WinningFile } from "./publish-request.js";
-import { unlessGone } from "./raced-files.js";
+import { schemasToTry } from "./updates/earlier-types.js";
 
 type Warn = PublishRequest["warn"];
 

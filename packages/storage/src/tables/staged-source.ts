@@ -10,7 +10,7 @@ import { sourceFailed, withoutFunctions } from "../formats/own/source-records.js
 import { fileRecords } from "../formats/record-source.js";
 import { splitsOfFiles } from "../input/plan-splits.js";
 import { prepareDestination, publicationError, sharedStagingOf } from "../output/destination.js";
-import { makeTemporaryFolder } from "../output/temporary-folder.js";
+import { makeTemporaryFolder } from "../output/disk/temporary-folder.js";
 import { wholeFile } from "../stores/whole-files.js";
 import type { KnownSplits } from "./job-splits.js";
 import type { SplitOptions, Table, TableInput } from "./table.js";
@@ -100,7 +100,7 @@ export async function withStagedSources(
 
 /** Returns the file's location in the job's staging in a store. */
 async function uploaded(path: string, out: string, jobId: string): Promise<string> {
-  const { stagingPrefix, uploadFiles, valuesFolder } = await import("../output/object-staging.js");
+  const { stagingPrefix, uploadFiles, valuesFolder } = await import("../output/objects/object-staging.js");
   const { store, key } = await (await import("../stores/known-stores.js")).outputStoreOf(out);
   const name = basename(path);
   const keyOf = (): string => stagingPrefix(key, jobId) + valuesFolder + name;

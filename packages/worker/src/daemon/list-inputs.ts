@@ -5,14 +5,14 @@ import { encodePlain, type WorkerOrder, type WorkerToCoordinator } from "@fanfol
 import {
   checkDestination,
   isInStore,
+  jobNameAt,
   type KnownSplits,
   markStaging,
   prepareDestination,
   type SourceFiles,
   splitsByInput,
-  withStagedSources,
-  jobNameAt,
   TaskCache,
+  withStagedSources,
 } from "@fanfold/storage";
 import { compressedSplit } from "./compressed-split.js";
 import { hasLocalFiles, outsOf, ViewOfFiles, viewOfError } from "./storage-view.js";

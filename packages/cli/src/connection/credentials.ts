@@ -1,0 +1,194 @@
+/**
+ * Keeps a daemon's token or secret, certificate and authority current: reads their files again when they change and on SIGHUP, and warns before
+ * they expire. New connections use the new ones. Open connections end when the old ones expire, and are dialled again.
+ */
+import { X509Certificate } from "node:crypto";
+import { createSecureContext } from "node:tls";
+import type { NodeLog } from "@fanfold/coordinator";
+import { type Expiry, expiryWarningMs } from "@fanfold/monitor";
+import {
+  certificatesIn,
+  type Listener,
+  looksSigned,
+  readToken as readClaims,
+  type Surroundings,
+  systemSurroundings,
+  type TlsIdentity,
+} from "@fanfold/transport";
+import { readToken } from "../files/token-file.js";
+import { type TlsOptions, tlsIdentityOf } from "./tls-options.js";
+
+/** Files are compared by content, because a mounted secret is replaced by way of links that no watcher follows. */
+const pollMs = 1_000;
+const warningIntervalMs: number = 24 * 3_600_000;
+
+type CredentialOptions = TlsOptions & { readonly tokenFile?: string };
+
+export class Credentials {
+  readonly #options: CredentialOptions;
+  readonly #log: NodeLog;
+  /** The token that the daemon was started with, and still dials with. */
+  readonly #firstToken: string;
+  readonly #listeners: Listener[] = [];
+  /** When each warning was last logged. */
+  readonly #warnedMs = new Map<string, number>();
+  #onRenewed: () => void = () => undefined;
+  #token: string;
+  #tls: TlsIdentity | undefined;
+  #expiries: readonly Expiry[];
+
+  /** `token` is empty for a worker that has only a certificate. */
+  constructor(options: CredentialOptions, token: string, log: NodeLog) {
+    this.#options = options;
+    this.#log = log;
+    this.#firstToken = token;
+    this.#token = token;
+    this.#tls = tlsIdentityOf(options);
+    this.#expiries = expiriesOf(token, this.#tls);
+  }
+
+  /** Surroundings whose connections use the current credentials. */
+  get surroundings(): Surroundings {
+    const { dial, listen } = systemSurroundings.network;
+    const network: Surroundings["network"] = {
+      dial: (options, codec, handlers) => {
+        const token = options.token === this.#firstToken ? this.#token : options.token;
+        return dial({ ...(this.#tls && { tls: this.#tls }), ...options, token }, codec, handlers);
+      },
+      listen: async (options, routes) => {
+        const listener = await listen(
+          this.#tls?.cert === undefined ? options : { tls: this.#tls, ...options },
+          routes,
+        );
+        this.#listeners.push(listener);
+        return listener;
+      },
+    };
+    return { ...systemSurroundings, network };
+  }
+
+  get token(): string {
+    return this.#token;
+  }
+
+  readonly tls = (): TlsIdentity | undefined => this.#tls;
+
+  /** Calls `listener` now, for changes while the daemon was starting, and after each further one. */
+  onRenewed(listener: () => void): void {
+    this.#onRenewed = listener;
+    listener();
+  }
+
+  readonly expiries = (): readonly Expiry[] => this.#expiries;
+
+  /** Names a credential that has expired. */
+  get problem(): string | undefined {
+    const expired = this.#expiries.find(({ expiresMs }) => expiresMs <= Date.now());
+    return expired === undefined ? undefined : `its ${expired.credential} has expired`;
+  }
+
+  /** Watches the files until the process ends. */
+  watch(): void {
+    process.on("SIGHUP", () => {
+      this.#warnedMs.clear();
+      if (!this.#reload()) this.#log.info({}, "SIGHUP: the credentials are unchanged");
+    });
+    setInterval(() => this.#reload(), pollMs).unref();
+    this.#warnOfExpiry();
+  }
+
+  /** Returns whether anything has changed. A file that is missing or half written leaves the old credential in use. */
+  #reload(): boolean {
+    const changes = [() => this.#reloadToken(), () => this.#reloadTls()].map((reload) => {
+      try {
+        return reload();
+      } catch (error) {
+        this.#daily("warn", `the credentials were not reloaded: ${(error as Error).message}`);
+        return false;
+      }
+    });
+    if (changes.includes(true)) this.#onRenewed();
+    this.#warnOfExpiry();
+    return changes.includes(true);
+  }
+
+  #reloadToken(): boolean {
+    const { tokenFile } = this.#options;
+    const token = tokenFile === undefined ? this.#token : readToken(tokenFile);
+    if (token === this.#token) return false;
+    if (looksSigned(token) !== looksSigned(this.#token))
+      throw new Error(
+        `${tokenFile} has changed between a secret and a token for one role, which needs a restart`,
+      );
+    this.#expiries = expiriesOf(token, this.#tls);
+    this.#token = token;
+    this.#log.info({ file: tokenFile }, `the ${looksSigned(token) ? "token" : "secret"} was reloaded`);
+    return true;
+  }
+
+  #reloadTls(): boolean {
+    const tls = tlsIdentityOf(this.#options);
+    if (tls === undefined || JSON.stringify(tls) === JSON.stringify(this.#tls)) return false;
+    // Throws while only one of certificate and key has been replaced.
+    createSecureContext(tls);
+    if (tls.ca !== undefined && endOfCertificates(tls.ca, Math.max) === undefined)
+      throw new Error(`${this.#options.tlsCa} has no complete certificate`);
+    this.#expiries = expiriesOf(this.#token, tls);
+    const before = this.#tls;
+    this.#tls = tls;
+    for (const listener of this.#listeners) listener.renew?.(tls);
+    if (tls.ca !== before?.ca) this.#log.info({ file: this.#options.tlsCa }, "the authority was reloaded");
+    if (tls.cert !== before?.cert)
+      this.#log.info({ file: this.#options.tlsCert }, "the certificate was reloaded");
+    return true;
+  }
+
+  #warnOfExpiry(): void {
+    const { tokenFile = "FANFOLD_TOKEN", tlsCert, tlsCa } = this.#options;
+    const places = { token: tokenFile, certificate: tlsCert, authority: tlsCa };
+    for (const { credential, expiresMs } of this.#expiries) {
+      const what = `the ${credential} in ${places[credential]}`;
+      const when = new Date(expiresMs).toISOString();
+      if (expiresMs <= Date.now()) this.#daily("error", `${what} expired at ${when}: replace it`);
+      else if (expiresMs - Date.now() <= expiryWarningMs)
+        this.#daily("warn", `${what} expires at ${when}: replace it before then`);
+    }
+  }
+
+  #daily(level: "warn" | "error", text: string): void {
+    const nowMs = performance.now();
+    if (nowMs - (this.#warnedMs.get(text) ?? Number.NEGATIVE_INFINITY) < warningIntervalMs) return;
+    this.#warnedMs.set(text, nowMs);
+    this.#log[level]({}, text);
+  }
+}
+
+function expiriesOf(token: string, tls: TlsIdentity | undefined): Expiry[] {
+  const ends = [
+    ["token", looksSigned(token) ? endOf(() => readClaims(token).expiresMs) : undefined],
+    ["certificate", endOfCertificates(tls?.cert, Math.min)],
+    // A file may hold an old authority beside its successor.
+    ["authority", endOfCertificates(tls?.ca, Math.max)],
+  ] as const;
+  return ends.flatMap(([credential, expiresMs]) =>
+    expiresMs === undefined ? [] : [{ credential, expiresMs }],
+  );
+}
+
+function endOfCertificates(
+  pem: string | undefined,
+  choose: (...ends: number[]) => number,
+): number | undefined {
+  const ends = (): number[] =>
+    certificatesIn(pem).map((block) => Date.parse(new X509Certificate(block).validTo));
+  return certificatesIn(pem).length === 0 ? undefined : endOf(() => choose(...ends()));
+}
+
+/** A credential that cannot be parsed has no known end. Whoever it is shown to says what is wrong. */
+function endOf(read: () => number): number | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}

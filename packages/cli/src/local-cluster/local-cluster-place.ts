@@ -1,0 +1,35 @@
+/** Where the cluster of `fanfold cluster up` keeps what it is, and how the other verbs find it without being told. */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { stateFolder } from "../files/user-folders.js";
+
+export const planFileName = "cluster.json";
+
+export function localClusterDir(env: NodeJS.ProcessEnv = process.env): string {
+  return join(stateFolder(env), "cluster");
+}
+
+/** Returns the addresses of the cluster that was started in the usual place; `undefined` if there is none. */
+export function localCoordinators(dir: string = localClusterDir()): readonly string[] | undefined {
+  const urls = plannedCoordinators(dir).flatMap(({ url }) => (typeof url === "string" ? [url] : []));
+  return urls.length > 0 ? urls : undefined;
+}
+
+/** Returns whether that cluster was started, and not stopped since. */
+export function isLocalClusterUp(): boolean {
+  return plannedCoordinators(localClusterDir()).some(({ pid }) => pid !== undefined);
+}
+
+function plannedCoordinators(dir: string): readonly { readonly url?: unknown; readonly pid?: unknown }[] {
+  const file = join(dir, planFileName);
+  if (!existsSync(file)) return [];
+  try {
+    const { coordinators } = JSON.parse(readFileSync(file, "utf8")) as {
+      coordinators: { url?: unknown; pid?: unknown }[];
+    };
+    return coordinators.map(({ url, pid }) => ({ url, pid }));
+  } catch {
+    // `cluster status` says what is wrong with it; other verbs may be meant for another cluster.
+    return [];
+  }
+}

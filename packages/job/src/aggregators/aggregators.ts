@@ -1,0 +1,295 @@
+/** Aggregators that add up, count or collect values. */
+
+import { FanfoldError } from "../errors/fanfold-error.js";
+import { copyOf } from "../values/copy-of.js";
+import type { Key } from "../values/key.js";
+import { identityOf, isMissing, keyTypeOf } from "../values/key-order.js";
+import type {
+  Aggregator,
+  AggregatorRoom,
+  Combiner,
+  FieldOf,
+  Missing,
+  NumberSummary,
+  WithField,
+} from "./aggregator.js";
+import { ofField, type Taken } from "./composition.js";
+import { ExactSum } from "./exact-sum.js";
+
+/** The exact sum of numbers and bigints, and their count. */
+class Total {
+  readonly numbers: ExactSum = new ExactSum();
+  bigints: bigint | undefined = undefined;
+  count = 0;
+
+  add(value: unknown, kind: string): this {
+    if (typeof value === "number") this.numbers.add(value);
+    else if (typeof value === "bigint") this.bigints = (this.bigints ?? 0n) + value;
+    else if (isMissing(value)) return this;
+    else throw notNumeric(kind, value);
+    this.count += 1;
+    return this;
+  }
+
+  addNumbers({ count, sum }: Pick<NumberSummary, "count" | "sum">): this {
+    for (const part of sum) this.numbers.add(part);
+    this.count += count;
+    return this;
+  }
+
+  /** Returns the sum of all values as doubles, without rounding. */
+  exact(): ExactSum {
+    for (let rest = this.bigints ?? 0n; rest !== 0n; ) {
+      const part = Number(rest);
+      this.numbers.add(part);
+      rest = Number.isFinite(part) ? rest - BigInt(part) : 0n;
+    }
+    this.bigints = undefined;
+    return this.numbers;
+  }
+}
+
+export function notNumeric(kind: string, value: unknown): FanfoldError {
+  const type = keyTypeOf(value) ?? typeof value;
+  let advice =
+    type === "object" ? `; specify a field, as in ${kind}("price"${kind === "quantiles" ? ", …" : ""})` : "";
+  if (value instanceof Promise) advice = "; is an await missing?";
+  return new FanfoldError(
+    "USER_CODE_FAILED",
+    `${kind}() takes numbers, but got a value of type ${type}${advice}`,
+  );
+}
+
+/** The aggregator that adds up values `V`. Its result is never missing, so it is a combiner only if the values are not. */
+export type SumOf<V> = [V] extends [number]
+  ? Combiner<number>
+  : [V] extends [bigint]
+    ? Combiner<bigint>
+    : Aggregator<V, NoInfer<V extends number ? number : V extends bigint ? bigint : never>>;
+
+type SavedTotal = readonly [count: number, bigints: bigint | undefined, ...sum: number[]];
+
+function totalling(
+  kind: "sum" | "mean",
+  finish: (total: Total) => number | bigint,
+): Aggregator<never, unknown> {
+  return {
+    kind,
+    initial: () => new Total(),
+    add: (total: Total, value) => total.add(value, kind),
+    addNumbers: (total: Total, numbers) => total.addNumbers(numbers),
+    save: ({ count, bigints, numbers }: Total): SavedTotal => [count, bigints, ...numbers.parts()],
+    merge: (total: Total, [count, bigints, ...sum]: SavedTotal) => {
+      if (bigints !== undefined) total.bigints = (total.bigints ?? 0n) + bigints;
+      return total.addNumbers({ count, sum });
+    },
+    finish,
+  };
+}
+
+/**
+ * Computes the exact sum of numbers and rounds it once to the nearest double, so the result does not depend
+ * on their order. The sum of bigints is a bigint. Missing values are skipped, and the sum of no values is 0.
+ * With a field or a function, it adds up that part of each value. Can be a combiner.
+ *
+ * @example
+ * sales.total("result", sum("price"))
+ * // 15
+ */
+export function sum<V extends number | bigint | Missing = number>(): SumOf<V>;
+// A call through a table such as `{ sum, mean }[name]()` needs an overload that all of its functions have.
+export function sum(): Combiner<number>;
+export function sum<V>(
+  of: NoInfer<FieldOf<V, number>> | ((value: V) => number | Missing),
+): Aggregator<V, number>;
+export function sum<V>(
+  of: NoInfer<FieldOf<V, bigint>> | ((value: V) => bigint | Missing),
+): Aggregator<V, bigint>;
+export function sum<F extends string>(field: F): Aggregator<WithField<F, number | Missing>, number>;
+export function sum(of?: Taken): Aggregator<never, unknown> {
+  const by = totalling("sum", (total) => {
+    if (total.bigints === undefined) return total.numbers.value;
+    // JSON gives a bigint only for a long whole number, so one field can have both types.
+    const parts = total.numbers.parts();
+    if (!parts.every(Number.isInteger)) return total.exact().value;
+    return parts.reduce((whole, part) => whole + BigInt(part), total.bigints);
+  });
+  return ofField(of, { ...by, combinable: true });
+}
+
+/**
+ * Computes the mean of numbers or bigints, from their exact sum. Missing values are skipped, and the mean of
+ * no values is `NaN`.
+ *
+ * @example
+ * sales.total("result", mean("price"))
+ * // 5
+ */
+export function mean(): Aggregator<number | bigint | Missing, number>;
+export function mean<V>(
+  of: NoInfer<FieldOf<V, number | bigint>> | ((value: V) => number | bigint | Missing),
+): Aggregator<V, number>;
+export function mean<F extends string>(field: F): Aggregator<WithField<F, number | bigint | Missing>, number>;
+export function mean<F extends string>(field: F): Aggregator<WithField<F, number | Missing>, number>;
+export function mean(of?: Taken): Aggregator<never, unknown> {
+  return ofField(
+    of,
+    totalling("mean", (total) => total.exact().dividedBy(total.count)),
+  );
+}
+
+/**
+ * Counts all values, or those for which `where` is true. It cannot be a combiner; for that, emit 1 and use
+ * `sum()`.
+ *
+ * @example
+ * sales.total("result", count((sale) => sale.price > 2))
+ * // 2
+ */
+export function count(): Aggregator<unknown, number>;
+export function count<V>(where: (value: V) => boolean): Aggregator<V, number>;
+export function count(where?: (value: never) => boolean): Aggregator<never, number> {
+  const counting = {
+    initial: () => 0,
+    merge: (state: number, later: number) => state + later,
+    finish: (state: number) => state,
+  };
+  if (typeof where === "function")
+    return ofField(where, {
+      ...counting,
+      kind: "countWhere",
+      add: (state: number, is) => (is ? state + 1 : state),
+    });
+  return {
+    ...counting,
+    kind: "count",
+    // Released versions ignore the argument, so it causes only a warning.
+    ...(typeof where === "string" && {
+      warnings: [
+        `count(${JSON.stringify(where)}) counts all values, including those where that field is missing. Pass a condition instead, as in count((row) => row.price != null).`,
+      ],
+    }),
+    add: (state: number) => state + 1,
+    addNumbers: (state: number, numbers) => state + numbers.count,
+  };
+}
+
+/**
+ * Returns the first value in input order, or a field of it, even if it is missing. Without a field, it can be
+ * a combiner.
+ *
+ * @example
+ * sales.total("result", first("price"))
+ * // 2
+ */
+export function first<V>(): Combiner<V>;
+export function first<V, R>(of: (value: V) => R): Aggregator<V, R>;
+export function first<F extends string, T extends WithField<F, unknown>>(field: F): Aggregator<T, T[F]>;
+export function first(of?: Taken): Aggregator<never, unknown> {
+  type State = readonly [unknown] | undefined;
+  return ofField(of, {
+    kind: "first",
+    combinable: true,
+    initial: () => undefined,
+    add: (state: State, value) => state ?? [copyOf(value)],
+    merge: (state: State, later: State) => state ?? later,
+    finish: (state: State) => state?.[0],
+  });
+}
+
+/**
+ * Collects a key's values, or a part of each, into an array in input order. The array must fit in memory.
+ *
+ * @example
+ * sales.total("result", collect("price"))
+ * // [2, 5, 8]
+ */
+export function collect<V>(): Aggregator<V, V[]>;
+export function collect<V, R>(of: (value: V) => R): Aggregator<V, R[]>;
+export function collect<F extends string, T extends WithField<F, unknown>>(field: F): Aggregator<T, T[F][]>;
+export function collect(of?: Taken): Aggregator<never, unknown[]> {
+  return ofField(of, {
+    kind: "collect",
+    initial: () => [],
+    add: (state: unknown[], value) => {
+      state.push(value);
+      return state;
+    },
+    finish: (state: unknown[]) => state,
+  });
+}
+
+/**
+ * Collects the distinct values of a key, or a part of each, in order of first appearance. They are compared
+ * like keys, objects by their fields, and must fit in memory.
+ *
+ * @example
+ * sales.total("result", distinct("shop"))
+ * // ["a", "b"]
+ */
+export function distinct<V extends Key>(): Aggregator<V, V[]>;
+export function distinct<V, R>(of: (value: V) => R): Aggregator<V, R[]>;
+export function distinct<F extends string, T extends WithField<F, Key | undefined>>(
+  field: F,
+): Aggregator<T, T[F][]>;
+export function distinct(of?: Taken): Aggregator<never, unknown[]> {
+  return ofField(of, {
+    kind: "distinct",
+    initial: () => new Map(),
+    add: (state: Map<unknown, unknown>, value) => {
+      const identity = identityOf(value);
+      if (!state.has(identity)) state.set(identity, value);
+      return state;
+    },
+    finish: (state: Map<unknown, unknown>) => [...state.values()],
+  });
+}
+
+/**
+ * Counts the distinct values exactly. Missing values are skipped. If the values do not fit in memory, they
+ * spill to disk.
+ *
+ * @example
+ * sales.total("result", countDistinct("shop"))
+ * // 2
+ */
+export function countDistinct<V>(of?: NoInfer<FieldOf<V>> | ((value: V) => unknown)): Aggregator<V, number>;
+export function countDistinct<F extends string>(field: F): Aggregator<WithField<F, unknown>, number>;
+export function countDistinct(of?: Taken): Aggregator<never, number> {
+  return ofField(of, {
+    kind: "countDistinct",
+    initial: (room) => new Identities(room),
+    add: (state: Identities, value) => (isMissing(value) ? state : state.add(identityOf(value))),
+    save: ({ few, many }: Identities) => (many === undefined ? few : [...(many as Set<unknown>)]),
+    merge: (state: Identities, later: readonly unknown[]) => {
+      for (const identity of later) state.add(identity);
+      return state;
+    },
+    finish: ({ few, many }: Identities) => many?.size ?? few.length,
+  });
+}
+
+/**
+ * Up to this many distinct values are kept in a list. Most keys have few, and a set costs several times as
+ * much.
+ */
+const fewMax = 12;
+
+class Identities {
+  readonly few: unknown[] = [];
+  many: ReturnType<AggregatorRoom["set"]> | undefined = undefined;
+  readonly #room: AggregatorRoom | undefined;
+
+  constructor(room: AggregatorRoom | undefined) {
+    this.#room = room;
+  }
+
+  add(identity: unknown): this {
+    if (this.many !== undefined) this.many.add(identity);
+    else if (!this.few.includes(identity) && this.few.push(identity) > fewMax) {
+      this.many = this.#room?.set() ?? new Set();
+      for (const each of this.few.splice(0)) this.many.add(each);
+    }
+    return this;
+  }
+}

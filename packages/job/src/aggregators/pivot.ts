@@ -1,0 +1,61 @@
+/** `pivot`: one aggregator for each listed value of a field. */
+
+import { FanfoldError } from "../errors/fanfold-error.js";
+import type { Aggregator, FieldOf, Missing, WithField } from "./aggregator.js";
+import { aggregatorSignature, type RowAggregator, savedOf, takenOf } from "./composition.js";
+
+type Label = string | number;
+
+/**
+ * Returns one aggregator per listed value, named after it. Each aggregates the rows whose field has that
+ * value; other rows are ignored. Pass the result to `groupBy` or `all`, or spread it among other aggregators.
+ *
+ * @throws `JOB_INVALID` unless the values are a list of strings or numbers.
+ *
+ * @example
+ * sales.groupBy("day", pivot("shop", ["a", "b"], sum("price")))
+ * // { day: 1, a: 2, b: 5 }, { day: 2, a: 8, b: 0 }
+ */
+export function pivot<T, const V extends Label, R>(
+  field: NoInfer<FieldOf<T, Label | bigint>>,
+  values: readonly V[],
+  by: Aggregator<T, R>,
+): Record<V, Aggregator<T, R>>;
+export function pivot<F extends string, T, const V extends Label, R>(
+  field: F,
+  values: readonly V[],
+  by: Aggregator<T, R>,
+): Record<V, Aggregator<T & WithField<F, Label | bigint | Missing>, R>>;
+export function pivot(
+  field: string,
+  values: readonly Label[],
+  by: Aggregator<unknown, unknown>,
+): Record<Label, Aggregator<never, unknown>> {
+  const isLabel = (value: unknown): boolean => typeof value === "string" || typeof value === "number";
+  if (typeof field !== "string" || !Array.isArray(values) || !values.every(isLabel) || !by?.add)
+    throw new FanfoldError(
+      "JOB_INVALID",
+      'pivot: pass a field, a list of its values and an aggregator, as in pivot("kind", ["books", "toys"], sum("amount"))',
+    );
+  return Object.fromEntries(values.map((value) => [value, ofRowsWith(field, value, by)]));
+}
+
+function ofRowsWith(field: string, value: Label, by: Aggregator<unknown, unknown>): RowAggregator<unknown> {
+  const asBigint = Number.isInteger(value) ? BigInt(value) : value;
+  return {
+    kind: "pivot",
+    fields: [field],
+    inner: by,
+    args: [field, JSON.stringify(value), aggregatorSignature(by)],
+    initial: (room) => by.initial(room),
+    add: (state, row) => {
+      const own = takenOf(row, field);
+      return own === value || own === asBigint ? by.add(state, row) : state;
+    },
+    finish: (state) => by.finish(state),
+    ...(by.merge && {
+      save: (state: never) => savedOf(by, state),
+      merge: (state: never, saved: never) => by.merge!(state, saved),
+    }),
+  };
+}

@@ -1,0 +1,120 @@
+/**
+ * `quantiles`: DDSketch (Masson, Rim and Lee, 2019). Values are counted in buckets whose bounds grow geometrically. Buckets are never
+ * collapsed, so the result is the same however the input is split; a million-fold range of values takes 700 of them.
+ */
+
+import { FanfoldError } from "../errors/fanfold-error.js";
+import { isMissing, isNumeric } from "../values/key-order.js";
+import type { Aggregator, FieldOf, Missing, WithField } from "./aggregator.js";
+import { notNumeric } from "./aggregators.js";
+import { ofField, type Taken } from "./composition.js";
+
+const relativeError = 0.01;
+const growth = (1 + relativeError) / (1 - relativeError);
+const logGrowth = Math.log(growth);
+/** Makes the bucket of every positive double positive, so that bucket numbers have the order of the values. */
+const bucketOffset = 40_000;
+
+interface Sketch {
+  readonly counts: Map<number, number>;
+  least: number;
+  greatest: number;
+}
+
+/** One number for each of the ranks `Q`. */
+export type Quantiles<Q extends readonly number[]> = { -readonly [I in keyof Q]: number };
+
+/**
+ * Estimates quantiles: for each rank from 0 to 1, the smallest value that at least this share of the values
+ * does not exceed (SQL's `percentile_disc`). Each result is within 1 % of the true value; 0 and 1 give the
+ * exact extremes. Missing values and `NaN` are skipped, and the quantiles of no values are `NaN`. The result
+ * does not depend on the order of the values.
+ *
+ * @throws `JOB_INVALID` for a rank outside 0 to 1.
+ *
+ * @example
+ * sales.total("result", quantiles("price", [0.5, 1])).map((found) => found.map(Math.round))
+ * // [5, 8]
+ */
+export function quantiles<const Q extends readonly number[]>(
+  ranks: Q,
+): Aggregator<number | bigint | Missing, Quantiles<Q>>;
+export function quantiles<V, const Q extends readonly number[]>(
+  of: NoInfer<FieldOf<V, number | bigint>> | ((value: V) => number | bigint | Missing),
+  ranks: Q,
+): Aggregator<V, Quantiles<Q>>;
+export function quantiles<F extends string, const Q extends readonly number[]>(
+  field: F,
+  ranks: Q,
+): Aggregator<WithField<F, number | bigint | Missing>, Quantiles<Q>>;
+export function quantiles(...given: readonly unknown[]): Aggregator<never, readonly number[]> {
+  const ranks = given.at(-1) as readonly number[];
+  if (
+    !Array.isArray(ranks) ||
+    ranks.length === 0 ||
+    !ranks.every((rank) => typeof rank === "number" && rank >= 0 && rank <= 1)
+  )
+    throw new FanfoldError(
+      "JOB_INVALID",
+      'quantiles: the last argument must be a list of ranks from 0 to 1, as in quantiles("price", [0.5, 0.9])',
+    );
+  return ofField(given.length > 1 ? (given[0] as Taken) : undefined, {
+    kind: "quantiles",
+    initial: (): Sketch => ({
+      counts: new Map(),
+      least: Number.POSITIVE_INFINITY,
+      greatest: Number.NEGATIVE_INFINITY,
+    }),
+    add: (sketch: Sketch, value: unknown) => {
+      if (isMissing(value) || Number.isNaN(value)) return sketch;
+      if (!isNumeric(value)) throw notNumeric("quantiles", value);
+      const number = Number(value) + 0;
+      count(sketch, bucketOf(number), 1);
+      return extended(sketch, number, number);
+    },
+    merge: (sketch: Sketch, later: Sketch) => {
+      for (const [bucket, values] of later.counts) count(sketch, bucket, values);
+      return extended(sketch, later.least, later.greatest);
+    },
+    finish: (sketch: Sketch) => {
+      const buckets = [...sketch.counts].sort(([a], [b]) => a - b);
+      return ranks.map((rank) => quantileOf(sketch, buckets, rank));
+    },
+  });
+}
+
+function count({ counts }: Sketch, bucket: number, values: number): void {
+  counts.set(bucket, (counts.get(bucket) ?? 0) + values);
+}
+
+function extended(sketch: Sketch, least: number, greatest: number): Sketch {
+  sketch.least = Math.min(sketch.least, least);
+  sketch.greatest = Math.max(sketch.greatest, greatest);
+  return sketch;
+}
+
+function bucketOf(value: number): number {
+  return value === 0
+    ? 0
+    : Math.sign(value) * (Math.ceil(Math.log(Math.abs(value)) / logGrowth) + bucketOffset);
+}
+
+function quantileOf(
+  { least, greatest }: Sketch,
+  buckets: readonly (readonly [number, number])[],
+  rank: number,
+): number {
+  const total = buckets.reduce((sum, [, values]) => sum + values, 0);
+  if (total === 0) return Number.NaN;
+  // 0.07 * 100 is slightly more than 7.
+  let left = Math.ceil(rank * total * (1 - Number.EPSILON));
+  if (left <= 1) return least;
+  if (left >= total) return greatest;
+  for (const [bucket, values] of buckets) {
+    left -= values;
+    if (left > 0) continue;
+    const middle = Math.sign(bucket) * growth ** (Math.abs(bucket) - bucketOffset - 1) * (1 + relativeError);
+    return Math.max(least, Math.min(greatest, middle));
+  }
+  return greatest;
+}

@@ -1,0 +1,174 @@
+/**
+ * Derives a job's warnings and errors from the observations of its tasks.
+ *
+ * One task cannot know that no row has a field, or that the keys of a join have different types. So tasks
+ * report counts, which are added up per stage and checked here. The scheduler and all other runners of a plan
+ * call these functions.
+ */
+
+import type { KeyType } from "../values/key-order.js";
+import type { ErrorReport } from "./fanfold-error.js";
+import { nearestName } from "./option-names.js";
+
+/** `step` is the text that names the step in a message. */
+export type Observation = { readonly step: string } & (
+  | {
+      /** Keys of this type. A `long` is a bigint beyond 2^53, which JSON readers give beside numbers. */
+      readonly type: "keys";
+      readonly use: "join" | "sort" | "group";
+      /** The position in a tuple; -1 for the key itself. */
+      readonly position: number;
+      readonly keyType: KeyType | "long";
+    }
+  /** Rows of a join were paired by a key that is or contains `null`. */
+  | { readonly type: "nullMatches" }
+  /** A task has seen a row with this field. A function is given as the aggregator that calls it, such as `sum()`. */
+  | { readonly type: "has"; readonly field: string }
+  /** No row of a task had the field. `others` are the fields of its first row; absent for a function. */
+  | {
+      readonly type: "lacks";
+      readonly field: string;
+      readonly others?: readonly string[];
+      readonly isError: boolean;
+    }
+  /** The count and the summed hashes of rows that another stage computes too. */
+  | { readonly type: "rows" | "hashes"; readonly id: number }
+);
+
+/** Counts by the JSON text of their observation. */
+export type Observed = Readonly<Record<string, number>>;
+
+/** The summed observations of one finished stage. */
+export interface ObservedStage {
+  readonly observed: Iterable<readonly [string, number]>;
+  /**
+   * The number of pieces of each partition. Hashes cover a sample of each task's rows, so they are comparable
+   * only between stages that were split in the same way.
+   */
+  readonly pieces?: readonly number[] | undefined;
+}
+
+type Counted<T extends Observation["type"]> = Observation & { readonly type: T; readonly count: number };
+
+function countedOf<T extends Observation["type"]>({ observed }: ObservedStage, type: T): Counted<T>[] {
+  const all = [...observed].map(([text, count]) => ({ ...(JSON.parse(text) as Observation), count }));
+  // When a task is rerun, its earlier counts are subtracted, which can leave a zero.
+  return all.filter((each): each is Counted<T> => each.type === type && (each.count > 0 || type === "rows"));
+}
+
+/** Returns the warnings of a finished stage. The rounds of a loop give equal texts. */
+export function warningsOfStage(
+  stage: ObservedStage,
+  others: () => readonly ObservedStage[],
+): readonly string[] {
+  // The rows may differ only in a field that one of the stages ignores, so the result can be right.
+  const differing = differingStep(stage, others, "hashes");
+  const changed = differing === undefined ? [] : [notDeterministic(differing)];
+  const nulls = countedOf(stage, "nullMatches").map(
+    ({ step }) =>
+      `${step} pairs rows whose key is or contains null; in SQL such keys match nothing. Drop them with filter(), or use joinOn().`,
+  );
+  const lacking = lackingFields(stage).filter(({ isError }) => !isError);
+  return [...mixedKeys(stage), ...nulls, ...changed, ...lacking.map(lackText)].map((text) =>
+    text.replace(/#\d+(?=["/])/g, ""),
+  );
+}
+
+/**
+ * Returns the error that a finished stage reveals, alone or in comparison with other finished stages. If the
+ * job has skipped records, `others` must be empty, because a stage stops computing a record's rows at the
+ * first one that fails.
+ */
+export function errorOfStage(
+  stage: ObservedStage,
+  others: () => readonly ObservedStage[],
+): ErrorReport | undefined {
+  const lacking = lackingFields(stage).find(({ isError }) => isError);
+  if (lacking !== undefined)
+    return { code: "USER_CODE_FAILED", message: lackText(lacking), details: { field: lacking.field } };
+  const step = differingStep(stage, others, "rows");
+  if (step === undefined) return undefined;
+  return { code: "JOB_FAILED", message: notDeterministic(step), details: { reason: "notDeterministic" } };
+}
+
+/** Returns a step that another stage also computed, but with a different row count or different hashes. */
+function differingStep(
+  stage: ObservedStage,
+  others: () => readonly ObservedStage[],
+  type: "rows" | "hashes",
+): string | undefined {
+  const own = countedOf(stage, type);
+  for (const other of own.length === 0 ? [] : others()) {
+    if (type === "hashes" && String(stage.pieces) !== String(other.pieces)) continue;
+    const theirs = countedOf(other, type);
+    const differing = own.find(({ id, count }) =>
+      theirs.some((each) => each.id === id && each.count !== count),
+    );
+    if (differing !== undefined) return differing.step;
+  }
+  return undefined;
+}
+
+function notDeterministic(step: string): string {
+  return `${step} is not deterministic: two stages computed its rows, and got different ones. Add persist() after it, so that they are computed once. If a resume has changed its code, repeat it with --from.`;
+}
+
+function lackingFields(stage: ObservedStage): readonly Counted<"lacks">[] {
+  const present = countedOf(stage, "has");
+  return countedOf(stage, "lacks").filter(
+    ({ step, field }) => !present.some((has) => has.step === step && has.field === field),
+  );
+}
+
+function lackText({ step, field, others }: Counted<"lacks">): string {
+  if (others === undefined)
+    return `${step}: all values of ${field} are undefined, so they were skipped. Is the name of a field misspelled?`;
+  return `${step}: ${noSuchField(field, others)}`;
+}
+
+/** The maximum number of field names in a message. */
+export const fieldsShownMax = 12;
+
+/** Returns a sentence about a field that rows lack, with the name that was probably meant. */
+export function noSuchField(field: string, fields: readonly string[]): string {
+  const meant = nearestField(field, fields);
+  const shown = fields.slice(0, fieldsShownMax).map((name) => JSON.stringify(name));
+  const known =
+    shown.length === 0
+      ? "they have no fields."
+      : `they have ${shown.join(", ")}${fields.length > fieldsShownMax ? ", …" : "."}`;
+  return `the rows have no field ${JSON.stringify(field)}; ${meant === undefined ? known : `did you mean ${JSON.stringify(meant)}?`}`;
+}
+
+export function nearestField(field: string, fields: readonly string[]): string | undefined {
+  return nearestName(field, Object.fromEntries(fields.map((name) => [name, []])));
+}
+
+const consequences = {
+  join: "never match",
+  sort: "are sorted by type before value",
+  group: "are in different groups",
+} as const;
+
+/** These types can spell the same id or day, so a mixture is rarely intended. */
+const confusable: readonly string[] = ["boolean", "number", "bigint", "Date", "string"];
+
+function mixedKeys(stage: ObservedStage): readonly string[] {
+  const keys = countedOf(stage, "keys");
+  const texts = keys.map(({ step, use, position }) => {
+    const seen = new Set(
+      keys.filter((each) => each.step === step && each.position === position).map(({ keyType }) => keyType),
+    );
+    if (seen.has("long") && !seen.has("number")) seen.add("bigint");
+    // A tuple never matches a single value.
+    const types = [...seen]
+      .filter((type) => confusable.includes(type) || (type === "tuple" && use === "join"))
+      .sort();
+    if (types.length < 2) return "";
+    const where = position < 0 ? "" : ` in part ${position + 1}`;
+    // Steps that treat numbers and bigints alike report only numbers.
+    const example = types.includes("bigint") ? '1, 1n and "1" are three' : '1 and "1" are';
+    return `${step} has keys of types ${types.join(" and ")}${where}, which ${consequences[use]}: ${example} different keys. Convert the keys to one type.`;
+  });
+  return [...new Set(texts)].filter((text) => text !== "");
+}

@@ -1,0 +1,218 @@
+/** Validates the job table commands that other replicas send. */
+import type { Command, FailedAttempt, FinishedAttempt } from "@fanfold/scheduler";
+import * as v from "valibot";
+import { decodePlain } from "../frames/codec.js";
+import { member, memberList } from "../schemas/cluster-members.js";
+import { manifestFiles, manifestSummary } from "../schemas/publication-schemas.js";
+import * as s from "../schemas/schemas.js";
+import { jobStorage } from "../schemas/storage-probe.js";
+import { accessChange } from "./access-messages.js";
+
+type Kind<T extends Command["type"]> = Extract<Command, { type: T }>;
+
+const atMs = s.amount;
+const jobId = s.name;
+const by = s.optional(s.text);
+
+const finished = s.record<FinishedAttempt>({
+  attempt: s.attemptId,
+  workerId: s.name,
+  inputsVersion: s.whole,
+  isBackup: s.optional(v.literal(true) as unknown as s.SchemaOf<true>),
+  result: s.taskResult,
+});
+
+const failed = s.record<FailedAttempt>({
+  attempt: s.attemptId,
+  workerId: s.name,
+  kind: s.oneOf(["failed", "exited", "lost", "fetchFailed"]),
+  error: s.errorReport,
+  missing: s.optional(s.mapOutputRefs),
+});
+
+/** One schema per type of command. The compiler reports a missing one. */
+const kinds: { readonly [K in Command["type"]]: s.SchemaOf<Kind<K>> } = {
+  jobSubmitted: s.record<Kind<"jobSubmitted">>({
+    type: s.literal("jobSubmitted"),
+    jobId,
+    atMs,
+    key: s.optional(s.text),
+    spec: s.jobSpec,
+  }),
+  jobPlanned: s.record<Kind<"jobPlanned">>({
+    type: s.literal("jobPlanned"),
+    jobId,
+    atMs,
+    from: s.whole,
+    splits: s.list(s.split),
+    isLast: s.flag,
+    partitions: s.whole,
+    storage: s.optional(jobStorage),
+  }),
+  tasksFinished: s.record<Kind<"tasksFinished">>({
+    type: s.literal("tasksFinished"),
+    atMs,
+    results: s.list(finished),
+  }),
+  attemptsFailed: s.record<Kind<"attemptsFailed">>({
+    type: s.literal("attemptsFailed"),
+    atMs,
+    failures: s.list(failed),
+  }),
+  outputsLost: s.record<Kind<"outputsLost">>({
+    type: s.literal("outputsLost"),
+    jobId,
+    atMs,
+    stage: s.whole,
+    tasks: s.list(s.whole),
+    workerId: s.name,
+  }),
+  outputsFound: s.record<Kind<"outputsFound">>({
+    type: s.literal("outputsFound"),
+    jobId,
+    atMs,
+    outputs: s.mapOutputRefs,
+    workerId: s.name,
+  }),
+  outputsCopied: s.record<Kind<"outputsCopied">>({
+    type: s.literal("outputsCopied"),
+    jobId,
+    atMs,
+    from: s.name,
+    to: s.name,
+    copies: s.outputCopies,
+    isHandOver: s.flag,
+  }),
+  jobPaused: s.record<Extract<Command, { type: "jobPaused" }>>({
+    type: s.literal("jobPaused"),
+    jobId,
+    atMs,
+    by,
+  }),
+  jobResumed: s.record<Kind<"jobResumed">>({
+    type: s.literal("jobResumed"),
+    by,
+    jobId,
+    atMs,
+    change: s.optional(s.jobChange),
+  }),
+  jobCancelRequested: s.record<Kind<"jobCancelRequested">>({
+    type: s.literal("jobCancelRequested"),
+    by,
+    jobId,
+    atMs,
+  }),
+  jobPrepareBegan: s.record<Kind<"jobPrepareBegan">>({ type: s.literal("jobPrepareBegan"), jobId, atMs }),
+  participantPrepared: s.record<Kind<"participantPrepared">>({
+    type: s.literal("participantPrepared"),
+    jobId,
+    atMs,
+    participant: s.whole,
+    files: manifestFiles,
+  }),
+  participantCommitted: s.record<Kind<"participantCommitted">>({
+    type: s.literal("participantCommitted"),
+    jobId,
+    atMs,
+    participant: s.whole,
+  }),
+  participantAborted: s.record<Kind<"participantAborted">>({
+    type: s.literal("participantAborted"),
+    jobId,
+    atMs,
+    participant: s.whole,
+  }),
+  jobCommitDecided: s.record<Kind<"jobCommitDecided">>({ type: s.literal("jobCommitDecided"), jobId, atMs }),
+  jobPublished: s.record<Kind<"jobPublished">>({
+    type: s.literal("jobPublished"),
+    jobId,
+    atMs,
+    manifest: manifestSummary,
+  }),
+  jobFailed: s.record<Kind<"jobFailed">>({
+    type: s.literal("jobFailed"),
+    jobId,
+    atMs,
+    error: s.errorReport,
+    isResumable: s.optional(s.literalTrue),
+  }),
+  jobDiscarded: s.record<Kind<"jobDiscarded">>({ type: s.literal("jobDiscarded"), jobId, atMs }),
+  fleetChanged: s.record<Kind<"fleetChanged">>({
+    type: s.literal("fleetChanged"),
+    atMs,
+    joined: s.list(s.name),
+    left: s.list(s.name),
+    drained: s.optional(s.list(s.name)),
+  }),
+  membersChanged: s.record<Kind<"membersChanged">>({
+    type: s.literal("membersChanged"),
+    atMs,
+    members: memberList,
+    joining: s.optional(member),
+  }),
+  accessChanged: s.record<Kind<"accessChanged">>({
+    type: s.literal("accessChanged"),
+    atMs,
+    change: accessChange,
+    by,
+  }),
+  reignBegan: s.record<Kind<"reignBegan">>({
+    type: s.literal("reignBegan"),
+    atMs,
+    leader: s.name,
+    clusterId: s.name,
+  }),
+};
+
+const command = s.variant<Command>("type", Object.values<s.SchemaOf<Command>>(kinds as never));
+
+/** Returns why this build cannot apply an encoded command, or undefined if it can. */
+export function commandProblem(bytes: unknown): string | undefined {
+  const plain = plainCommand(bytes);
+  if (plain === undefined) return "it is not a command";
+  return isKnown(plain) ? issueOf(plain) : unknownText(plain);
+}
+
+/**
+ * Whether a replica may accept these bytes as a command. A known kind must match its schema. An unknown kind
+ * may come from a newer build and is accepted, because voting does not need its meaning. A replica that has
+ * to apply it stops.
+ */
+export function isCommand(bytes: unknown, trail?: string[]): boolean {
+  const plain = plainCommand(bytes);
+  if (plain === undefined) return false;
+  const issue = isKnown(plain) ? issueOf(plain) : undefined;
+  if (issue !== undefined) trail?.push(issue);
+  return issue === undefined;
+}
+
+interface Typed {
+  readonly type: string;
+}
+
+function plainCommand(bytes: unknown): Typed | undefined {
+  if (!(bytes instanceof Uint8Array)) return undefined;
+  try {
+    const plain = decodePlain(bytes);
+    const isTyped = typeof plain === "object" && plain !== null && "type" in plain;
+    return isTyped && typeof plain.type === "string" ? (plain as Typed) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function isKnown({ type }: Typed): boolean {
+  return Object.hasOwn(kinds, type);
+}
+
+function unknownText({ type }: Typed): string {
+  return `a command of the unknown kind "${type.slice(0, 40)}"`;
+}
+
+function issueOf(plain: Typed): string | undefined {
+  const result = v.safeParse(command, plain, { abortEarly: true });
+  if (result.success) return undefined;
+  const [issue] = result.issues;
+  const path = issue.path?.map((item) => String(item.key)).join(".") ?? "";
+  return `a "${plain.type}" command that differs at "${path.slice(0, 80)}": ${issue.message.slice(0, 120)}`;
+}

@@ -1,0 +1,124 @@
+/**
+ * Decides what in an output folder Fanfold wrote: what the manifests there name. Only that may be replaced, since the
+ * rest is somebody's own (see `kept-files.ts`).
+ *
+ * Manifests are read before the folder is listed: publishing moves files only after the manifest that names them.
+ */
+import { type Dirent, lstatSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { entriesIn } from "../../folder-entries.js";
+import { manifestIfAny, manifestName, manifestParts, namesOf, pendingName } from "../../manifest.js";
+import type { Steps } from "../../steps.js";
+import { unlistedEntries } from "./unlisted-entries.js";
+
+/** Files that a refusal names. */
+export const namedMax = 3;
+/** Begins the names of folders that jobs keep inside an output folder while they fill it. */
+export const insidePrefix = ".fanfold-";
+/** Held by the job that changes the output in place; see `output-lock.ts`. */
+export const lockName: string = `${insidePrefix}lock`;
+/** Ends the name of a staging folder that is being removed. */
+export const discardedSuffix = ".discarded";
+/** What the folder `publish` within those becomes, phase by phase; see `filled-folder.ts`. */
+export const fillingPhases = ["publish", "clearing", "moving", "stopped", "undone", "restoring"] as const;
+/** Within that: the old output. */
+export const asideName = ".replaced";
+/** Where that goes before the new files come. */
+export const retiredName = ".retired";
+/** What file managers and network file systems leave in folders. No loss when it goes. */
+const litter = /^(\.DS_Store|Thumbs\.db|desktop\.ini|\.nfs[0-9a-f]+)$/;
+
+/** Whether people would see this entry of the folder. */
+export function isShown(out: string, name: string): boolean {
+  if (name.startsWith(insidePrefix) || litter.test(name)) return false;
+  // The file system's own, in the root of many.
+  return name !== "lost+found" || !isFileSystemRoot(out);
+}
+
+export function holdsOutput(out: string): boolean {
+  const [first] = shownEntries(out);
+  return first !== undefined;
+}
+
+function* shownEntries(out: string): Generator<Dirent> {
+  for (const entry of entriesIn(out)) if (isShown(out, entry.name)) yield entry;
+}
+
+/** Whether a job has published to the folder. Its manifest may have been moved aside by a job that fills the folder. */
+export function* hasEarlierOutput(out: string): Steps<boolean> {
+  const asides = (yield* phasesInside(out)).flatMap((folder) => [
+    join(folder, asideName),
+    join(folder, retiredName),
+  ]);
+  return [out, ...asides].some((folder) => manifestIfAny(folder) !== undefined);
+}
+
+function* phasesInside(out: string): Steps<string[]> {
+  return (yield* stagingInside(out)).flatMap((name) => fillingPhases.map((phase) => join(out, name, phase)));
+}
+
+/** Returns a few of the files in the folder that Fanfold did not write, by their path in it. */
+export function* foreignFiles(out: string): Steps<string[]> {
+  const entries = yield* foreignEntries(out, namedMax);
+  return entries.map((name) => (name.endsWith("/") ? exampleIn(out, name.slice(0, -1)) : name));
+}
+
+/** Returns at most `enough` entries that Fanfold did not write. A folder ends in a slash, and stands for all that is in it. */
+export function* foreignEntries(out: string, enough: number): Steps<string[]> {
+  const phases = yield* phasesInside(out);
+  const listed = writtenNames([
+    out,
+    ...phases.flatMap((folder) => [folder, join(folder, asideName), join(folder, retiredName)]),
+  ]);
+  const found: string[] = [];
+  for (const name of unlistedEntries({ folder: out, listed, entriesOf: shownEntries, enough })) {
+    if (name !== undefined) found.push(name);
+    if (found.length === enough) break;
+    yield;
+  }
+  return found;
+}
+
+/** Returns the names of the folders that jobs keep in `out` while they fill it. */
+export function* stagingInside(out: string): Steps<string[]> {
+  const names: string[] = [];
+  for (const { name } of entriesIn(out)) {
+    if (name.startsWith(insidePrefix)) names.push(name);
+    yield;
+  }
+  return names;
+}
+
+/** Yields what the manifests in these folders name. All are opened first, because another worker may move them. */
+function* writtenNames(folders: readonly string[]): Generator<string> {
+  const manifests = folders.flatMap((folder) =>
+    [manifestName, pendingName].map((name) => namesIfAny(join(folder, name))),
+  );
+  try {
+    yield* manifests.flatMap((names) => names.next().value ?? []);
+    for (const names of manifests) yield* names;
+  } finally {
+    for (const names of manifests) names.return(undefined);
+  }
+}
+
+function* namesIfAny(manifest: string): Generator<string, undefined> {
+  try {
+    for (const part of manifestParts(manifest)) yield* [...namesOf([part]), ...(part.replaces ?? [])];
+    yield* [manifestName, pendingName];
+  } catch {
+    // It is missing or damaged, so it does not count as Fanfold's itself.
+  }
+}
+
+/** The first file that is met in a folder, or the last folder where there is none. */
+function exampleIn(out: string, folder: string): string {
+  const [first] = entriesIn(join(out, folder));
+  if (first === undefined) return `${folder}/`;
+  const name = `${folder}/${first.name}`;
+  return first.isDirectory() ? exampleIn(out, name) : name;
+}
+
+function isFileSystemRoot(folder: string): boolean {
+  return lstatSync(folder).dev !== lstatSync(dirname(folder)).dev;
+}

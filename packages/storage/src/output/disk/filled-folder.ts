@@ -1,0 +1,231 @@
+/**
+ * Publishes into a folder that no rename can replace: a mount point, a link, or one whose parent is not writable.
+ *
+ * The promise that is left: `_SUCCESS` is there if and only if the output is complete, and every file appears whole.
+ * Until then the folder holds `_PENDING`. What was there before is moved aside first, and put back if the job fails.
+ *
+ * Two processes may do this at once, when the first is thought dead, and an old file may have the name of a new one. So
+ * the prepared folder has another name in each phase, and every move goes into it or out of it: whoever is a phase behind
+ * finds no folder of that name. A rename that has begun has found its folders already, and fails only if one is removed. So the
+ * folder that takes files from the output is removed before others get their names.
+ *
+ * | name | phase |
+ * |---|---|
+ * | `publish` | the old manifest goes aside, into `.replaced` within it |
+ * | `clearing` | the new `_PENDING` comes into the output folder; the old files go aside |
+ * | `moving` | the old files go on to `.retired`; the new files come into the output folder; `_PENDING` becomes `_SUCCESS` |
+ * | `stopped` | the job has failed during `publish`: the old manifest comes back |
+ * | `undone` | the job has failed later: the new files go to `.taken` |
+ * | `restoring` | the old output comes back |
+ */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { FanfoldError } from "@fanfold/job";
+import { entriesToTake } from "../../folder-entries.js";
+import { manifestHead, manifestName, manifestParts, namesOf, pendingName } from "../../manifest.js";
+import { osCodeOf } from "../../os-error.js";
+import { treeRemoval } from "../../removed-tree.js";
+import { inTurns, paced, type Steps } from "../../steps.js";
+import { settlePending } from "../pending-folder.js";
+import {
+  asideName,
+  discardedSuffix,
+  fillingPhases,
+  insidePrefix,
+  isShown,
+  namedMax,
+  retiredName,
+  stagingInside,
+} from "./earlier-output.js";
+import { obstaclesIn, returnKeptFiles } from "./kept-files.js";
+import { checkReplaceable, holdsForeignFiles, type TargetOptions } from "./output-target.js";
+import { makeIfParent, removeIfEmpty, renameIfAny } from "./raced-files.js";
+import { syncFolderIfAny } from "./sync-folder.js";
+
+const takenName = ".taken";
+const ownNames = [retiredName, takenName, asideName];
+const manifestNames = [manifestName, pendingName];
+
+interface Filling extends TargetOptions {
+  readonly out: string;
+  /** Lies in `out`. */
+  readonly staging: string;
+  readonly jobId: string;
+  /** A further folder of a job counts, and gets its `_SUCCESS`, only with the job's own. */
+  readonly isFurther: boolean;
+  readonly afterStep: (step: string) => void;
+}
+
+/** Moves in what was prepared in `publish`. Idempotent. @throws `OUTPUT_EXISTS` for files that are not Fanfold's */
+export async function fillFolder(filling: Filling): Promise<void> {
+  const { out, staging, jobId, isFurther, afterStep } = filling;
+  const [publish, clearing, moving] = [
+    join(staging, "publish"),
+    join(staging, "clearing"),
+    join(staging, "moving"),
+  ];
+  if (isPrepared(publish) && !existsSync(clearing) && !existsSync(moving)) {
+    await inTurns(moveManifestAside(filling, publish));
+    if (isPrepared(publish)) renameIfAny(publish, clearing);
+  }
+  if (existsSync(clearing)) {
+    await inTurns(moveFilesAside(filling, clearing));
+    renameIfAny(clearing, moving);
+    afterStep("begin to fill");
+  }
+  await inTurns(retireOldFiles(moving));
+  for await (const { name } of paced(entriesToTake(moving))) {
+    if (ownNames.includes(name)) continue;
+    // Both can only be there when somebody else has written the one in the output folder.
+    if (existsSync(join(out, name)) && existsSync(join(moving, name))) throw holdsForeignFiles(out, [name]);
+    renameIfAny(join(moving, name), join(out, name));
+    afterStep(`move in ${name}`);
+  }
+  // Another worker has either finished, or taken the files that seemed to be moved already.
+  if (!existsSync(moving)) return checkNotUndone(filling);
+  await syncFolderIfAny(out);
+  if (!isFurther) await settlePending(out, jobId);
+  afterStep("fill");
+}
+
+/** The folder alone says nothing: a worker that is late to prepare makes it again. */
+function isPrepared(publish: string): boolean {
+  return existsSync(join(publish, pendingName));
+}
+
+function checkNotUndone({ out, staging, jobId }: Filling): void {
+  if (!existsSync(join(staging, "undone")) || isComplete(out, jobId)) return;
+  const message = `the job was discarded while its output at ${out} was published`;
+  throw new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: out } });
+}
+
+function* moveManifestAside({ out, jobId, force, afterStep }: Filling, publish: string): Steps {
+  try {
+    yield* checkReplaceable(out, { force });
+  } catch (error) {
+    // Otherwise another worker is ahead, and the check has met its files.
+    if (isPrepared(publish)) throw error;
+  }
+  if (!isPrepared(publish)) return;
+  yield* undoOthers(out, jobId);
+  // Made now, so that a disk that fills up does not keep the old output from coming back.
+  for (const name of ownNames) makeIfParent(join(publish, name));
+  afterStep("check the folder");
+  if (!isPrepared(publish)) return;
+  for (const name of manifestNames) {
+    if (manifestHead(out, name) !== undefined) renameIfAny(join(out, name), join(publish, asideName, name));
+  }
+  afterStep("move the old manifest aside");
+}
+
+function* moveFilesAside({ out, afterStep }: Filling, clearing: string): Steps {
+  const aside = join(clearing, asideName);
+  renameIfAny(join(clearing, pendingName), join(out, pendingName));
+  afterStep("announce");
+  for (const { name } of entriesToTake(out)) {
+    if (name === pendingName || !isShown(out, name)) continue;
+    renameIfAny(join(out, name), join(aside, name));
+    afterStep(`move ${name} aside`);
+    yield;
+  }
+  // If there are any, the job fails, and all is put back.
+  const foreign = yield* obstaclesIn(aside, clearing);
+  if (foreign.length > 0) throw holdsForeignFiles(out, foreign.slice(0, namedMax));
+}
+
+/** Returns where the old output lies once the folder has been filled. */
+export function retiredFolderOf(staging: string): string {
+  return join(staging, "moving", retiredName);
+}
+
+function* retireOldFiles(moving: string): Steps {
+  const [aside, retired] = [join(moving, asideName), join(moving, retiredName)];
+  while (!removeIfEmpty(aside)) {
+    makeIfParent(retired);
+    for (const { name } of entriesToTake(aside)) {
+      renameIfAny(join(aside, name), join(retired, name));
+      yield;
+    }
+    yield;
+  }
+}
+
+/** Puts back what jobs that died have moved aside: until then nobody can tell what is whose. */
+function* undoOthers(out: string, jobId: string): Steps {
+  for (const name of yield* stagingInside(out)) {
+    const staging = join(out, name);
+    if (name === `${insidePrefix}${jobId}` || !hasBegun(staging)) continue;
+    if (!name.endsWith(discardedSuffix)) yield* undoFilling(out, staging, name.slice(insidePrefix.length));
+    yield* treeRemoval(staging);
+  }
+}
+
+function hasBegun(staging: string): boolean {
+  return fillingPhases.some((phase) =>
+    existsSync(
+      phase === "publish" || phase === "stopped" ? join(staging, phase, asideName) : join(staging, phase),
+    ),
+  );
+}
+
+/**
+ * Takes out again what a job that came to nothing has moved in, and puts the old output back. Once the
+ * output is complete, it only returns the files that were added to the old one. Idempotent, and all workers may do it at once.
+ */
+export function* undoFilling(out: string, staging: string, jobId: string): Steps {
+  const [undone, restoring] = [join(staging, "undone"), join(staging, "restoring")];
+  if (isComplete(out, jobId)) return yield* returnKeptFiles(retiredFolderOf(staging), out);
+  if (!hasBegun(staging)) return;
+  // Not under the name of the later phases: a worker that is late to prepare makes `publish` again beside them.
+  const stopped = join(staging, "stopped");
+  if (!existsSync(stopped)) renameIfAny(join(staging, "publish"), stopped);
+  yield* restoreOldFiles(out, stopped);
+  if (!existsSync(restoring)) {
+    // The latest phase first, and then forwards, because a worker that fills the folder may advance meanwhile.
+    for (const phase of ["moving", "clearing", "moving"])
+      if (existsSync(undone) || renameIfAny(join(staging, phase), undone)) break;
+    if (manifestHead(out, pendingName)?.jobId === jobId)
+      renameIfAny(join(out, pendingName), join(undone, pendingName));
+    // Whoever fills the folder was faster.
+    if (isComplete(out, jobId)) return;
+    yield* takeBack(out, undone);
+    renameIfAny(undone, restoring);
+  }
+  yield* restoreOldFiles(out, restoring);
+}
+
+function* restoreOldFiles(out: string, restoring: string): Steps {
+  yield* treeRemoval(join(restoring, takenName));
+  const asides = [asideName, retiredName].map((name) => join(restoring, name));
+  const restore = (aside: string, name: string): void => {
+    if (!existsSync(join(out, name))) renameIfAny(join(aside, name), join(out, name));
+  };
+  for (const aside of asides) {
+    for (const { name } of entriesToTake(aside)) {
+      if (!manifestNames.includes(name)) restore(aside, name);
+      yield;
+    }
+  }
+  // The manifest last: it says that all the rest is there.
+  for (const aside of asides) for (const name of manifestNames) restore(aside, name);
+}
+
+/** Moves the job's files out of the output folder. */
+function* takeBack(out: string, undone: string): Steps {
+  const taken = join(undone, takenName);
+  makeIfParent(taken);
+  try {
+    for (const file of namesOf(manifestParts(join(undone, pendingName)))) {
+      const name = file.replace(/\/.*/s, "");
+      if (![undone, taken].some((folder) => existsSync(join(folder, name))))
+        renameIfAny(join(out, name), join(taken, name));
+      yield;
+    }
+  } catch (error) {
+    if (osCodeOf(error) !== "ENOENT") throw error;
+  }
+}
+
+function isComplete(out: string, jobId: string): boolean {
+  return manifestHead(out, manifestName)?.jobId === jobId;
+}

@@ -1,0 +1,43 @@
+/** Changes to files that another worker, which does the same, may have made first. */
+import { mkdirSync, renameSync, rmdirSync } from "node:fs";
+import { osCodeOf } from "../../os-error.js";
+
+/** Returns `undefined` if a path that `act` needs is gone. */
+export function unlessGone<T>(act: () => T): T | undefined {
+  try {
+    return act();
+  } catch (error) {
+    if (osCodeOf(error) !== "ENOENT") throw error;
+    return undefined;
+  }
+}
+
+/** Returns whether the folder is gone. */
+export function removeIfEmpty(folder: string): boolean {
+  try {
+    unlessGone(() => rmdirSync(folder));
+    return true;
+  } catch (error) {
+    if (osCodeOf(error) !== "ENOTEMPTY" && osCodeOf(error) !== "EEXIST") throw error;
+    return false;
+  }
+}
+
+export function makeIfParent(folder: string): void {
+  try {
+    mkdirSync(folder);
+  } catch (error) {
+    if (osCodeOf(error) !== "EEXIST" && osCodeOf(error) !== "ENOENT") throw error;
+  }
+}
+
+/** False when it is gone: somebody else who does the same was faster. */
+export function renameIfAny(from: string, to: string): boolean {
+  try {
+    renameSync(from, to);
+    return true;
+  } catch (error) {
+    if (osCodeOf(error) !== "ENOENT") throw error;
+    return false;
+  }
+}

@@ -1,0 +1,49 @@
+/**
+ * Moves an earlier output into the staging folder, so that a new one can have its name.
+ *
+ * A worker that is thought dead may do this at any later time, and must not take the new output. No check before a rename can
+ * ensure that, but no rename succeeds into a folder that has been removed. So each worker moves the output through a folder of
+ * its own, a gate, which it makes before it checks. Whoever publishes removes all gates first.
+ */
+import { mkdtempSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { osCodeOf } from "../../os-error.js";
+import { removeIfEmpty, renameIfAny, unlessGone } from "./raced-files.js";
+
+const replacedPrefix = "replaced-";
+const gatePrefix: string = `${replacedPrefix}via-`;
+const nameInGate = "output";
+
+/** Returns the path to move the output to; `undefined` if the staging folder is gone. */
+export function openGate(staging: string): string | undefined {
+  return unlessGone(() => join(mkdtempSync(join(staging, gatePrefix)), nameInGate));
+}
+
+/** Closes all gates, and returns the outputs that were moved aside, the first of them first. */
+export function closeGates(staging: string): string[] {
+  for (const name of namesIn(staging).filter((each) => each.startsWith(gatePrefix))) {
+    const gate = join(staging, name);
+    if (removeIfEmpty(gate)) continue;
+    // A gate is used once, so nothing follows what is in it.
+    const next = `${replacedPrefix}${String(replacedIn(staging).length).padStart(5, "0")}`;
+    renameIfAny(join(gate, nameInGate), join(staging, next));
+    removeIfEmpty(gate);
+  }
+  return replacedIn(staging);
+}
+
+function replacedIn(staging: string): string[] {
+  const names = namesIn(staging).filter(
+    (name) => name.startsWith(replacedPrefix) && !name.startsWith(gatePrefix),
+  );
+  return names.sort().map((name) => join(staging, name));
+}
+
+function namesIn(folder: string): string[] {
+  try {
+    return readdirSync(folder);
+  } catch (error) {
+    if (osCodeOf(error) === "ENOENT" || osCodeOf(error) === "ENOTDIR") return [];
+    throw error;
+  }
+}

@@ -1,0 +1,69 @@
+/** Marks that one worker leaves in a folder, so that others can tell whether they see the same storage at that path. */
+import { access, readdir, rm, stat, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { outputError } from "../../os-error.js";
+import { stagingDirOf } from "./staging.js";
+
+/** Puts a mark into a job's staging folder, with which it is removed. @throws `OUTPUT_UNWRITABLE`, `DISK_FULL` */
+export async function markStaging(out: string, jobId: string, mark: string): Promise<void> {
+  const staging = stagingDirOf(out, jobId);
+  await writeFile(join(staging, `mark-${mark}`), "").catch((error: unknown) => {
+    throw outputError(staging, error);
+  });
+}
+
+export async function hasStagingMark(out: string, jobId: string, mark: string): Promise<boolean> {
+  const look = (): Promise<boolean> =>
+    access(join(stagingDirOf(out, jobId), `mark-${mark}`)).then(
+      () => true,
+      () => false,
+    );
+  if (await look()) return true;
+  // A network file system remembers that a name was missing until its folder is opened again.
+  for (const folder of [...parentsOf(out).reverse(), out]) await readdir(folder).catch(() => undefined);
+  return await look();
+}
+
+/** Inputs ignore these files, because their names begin with a dot. */
+const probePrefix = ".storage-check-";
+
+/** The marks of one run of `fanfold cluster check`, in the folder at a path, or else in the nearest one above it. */
+export class ProbeMarks {
+  readonly #path: string;
+  readonly #prefix: string;
+
+  constructor(path: string, probe: string) {
+    this.#path = path;
+    this.#prefix = `${probePrefix}${probe}-`;
+  }
+
+  /** @throws the system's error */
+  async write(workerId: string): Promise<void> {
+    await writeFile(join(await this.#folder(), this.#prefix + workerId), workerId, { flush: true });
+  }
+
+  /** Returns the worker of the first mark that is there. */
+  async first(): Promise<string | undefined> {
+    const names = await readdir(await this.#folder()).catch(() => []);
+    return names
+      .filter((name) => name.startsWith(this.#prefix))
+      .sort()[0]
+      ?.slice(this.#prefix.length);
+  }
+
+  async remove(workerId: string): Promise<void> {
+    await rm(join(await this.#folder(), this.#prefix + workerId), { force: true }).catch(() => undefined);
+  }
+
+  async #folder(): Promise<string> {
+    for (const path of [this.#path, ...parentsOf(this.#path)])
+      if ((await stat(path).catch(() => undefined))?.isDirectory() === true) return path;
+    return this.#path;
+  }
+}
+
+/** Nearest first. */
+function parentsOf(path: string): string[] {
+  const parent = dirname(path);
+  return parent === path ? [] : [parent, ...parentsOf(parent)];
+}

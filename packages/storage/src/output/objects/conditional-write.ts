@@ -1,0 +1,87 @@
+/**
+ * Replaces an object only if it has a given version, also in a store without conditional writes.
+ *
+ * There, a writer first stores a claim under a name of its own, and then lists all claims. Of two writers, the one that lists last sees
+ * both. So a writer that sees only its own claim is alone, and can compare and write. One that sees another withdraws, and tries again
+ * after a random delay. This needs listings that show every finished write.
+ */
+import { randomUUID } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+import { whileTrue } from "../../stores/leased-store.js";
+import type { ObjectStore, StoredObject } from "../../stores/object-store.js";
+
+/** A claim normally lasts for three requests. One that stays for this long belongs to a process that has died. */
+const claimMsMax = 60_000;
+const claimInfix = "-claim-";
+const delayMs = { first: 100, most: 2_000 } as const;
+
+export interface ConditionalWrite {
+  readonly key: string;
+  readonly bytes: Buffer;
+  /** Undefined if the object must not exist. */
+  readonly version: string | undefined;
+  /** Where a temporary object may be written. */
+  readonly scratchPrefix: string;
+  /** The workers of one job do not wait for each other, so that one can replace another that is frozen. */
+  readonly jobId: string;
+  /** The claims of a job that has ended are abandoned. */
+  isRunning(jobId: string): Promise<boolean>;
+}
+
+/** A store whose services differ in what they support. */
+interface ProbedStore extends ObjectStore {
+  obeysConditions?(key: string): Promise<boolean>;
+}
+
+/** Whether `writeIf` works. It may write a temporary object at `scratchKey`. */
+export async function obeysConditions(store: ProbedStore, scratchKey: string): Promise<boolean> {
+  return store.writeIf !== undefined && (await store.obeysConditions?.(scratchKey)) !== false;
+}
+
+/** Does nothing if the object has another version. */
+export async function writeConditionally(store: ProbedStore, write: ConditionalWrite): Promise<void> {
+  const { key, bytes, version, scratchPrefix } = write;
+  if (await obeysConditions(store, scratchPrefix + randomUUID()))
+    return await store.writeIf!(key, bytes, version);
+  const isExpected = async (): Promise<boolean> => (await store.find(key))?.version === version;
+  /** By claim: how long this writer has waited for it. Unlike the time, that does not grow while this process is frozen. */
+  let waitedMs = new Map<string, number>();
+  for (let tries = 0; await isExpected(); tries += 1) {
+    const own = `${key}${claimInfix}${randomUUID()}-${write.jobId}`;
+    let rivals: readonly string[];
+    await store.write(own, Buffer.alloc(0));
+    try {
+      rivals = await rivalsOf(own, store, write, waitedMs);
+      const isAllowed = async (): Promise<boolean> =>
+        (await store.find(own)) !== undefined && (await isExpected());
+      if (rivals.length === 0)
+        return void (await whileTrue(store, isAllowed, (leased) => leased.write(key, bytes)));
+    } finally {
+      await store.remove(own);
+    }
+    const pauseMs = Math.random() * Math.min(delayMs.most, delayMs.first * 2 ** tries);
+    await sleep(pauseMs);
+    waitedMs = new Map(rivals.map((claim) => [claim, (waitedMs.get(claim) ?? 0) + pauseMs]));
+  }
+}
+
+/** Returns the claims of other jobs, after removing those that are abandoned. */
+async function rivalsOf(
+  own: string,
+  store: ObjectStore,
+  { key, jobId, isRunning }: ConditionalWrite,
+  waitedMs: ReadonlyMap<string, number>,
+): Promise<readonly string[]> {
+  const claims: StoredObject[] = [];
+  for await (const page of store.list(key + claimInfix)) claims.push(...page);
+  const nowMs = claims.find((claim) => claim.key === own)?.modifiedMs ?? 0;
+  const rivals: string[] = [];
+  for (const claim of claims) {
+    const owner = claim.key.slice(own.length - jobId.length);
+    if (owner === jobId) continue;
+    const ageMs = Math.max(nowMs - claim.modifiedMs || 0, waitedMs.get(claim.key) ?? 0);
+    if (ageMs < claimMsMax && (await isRunning(owner))) rivals.push(claim.key);
+    else await store.remove(claim.key);
+  }
+  return rivals;
+}

@@ -1,0 +1,97 @@
+/** Decides which objects at an output's place Fanfold wrote. As in a folder, only what a manifest names may be replaced. */
+import { FanfoldError } from "@fanfold/job";
+import { manifestName, pendingName } from "../../manifest.js";
+import { manifestChunkBytes } from "../../manifest-text.js";
+import { paced } from "../../steps.js";
+import { outputStoreOf } from "../../stores/known-stores.js";
+import { manifestPartsAt } from "../../stores/manifest-head.js";
+import { isMissing, type ObjectStore } from "../../stores/object-store.js";
+import { objectOutputError } from "../../stores/store-errors.js";
+import { insidePrefix, namedMax } from "../disk/earlier-output.js";
+import { holdsForeignFiles, outputExists, type TargetOptions } from "../disk/output-target.js";
+import { NameDifference } from "../name-difference.js";
+import { below } from "./object-staging.js";
+
+/** Refuses a place that holds something. @throws `OUTPUT_EXISTS`, `OUTPUT_UNWRITABLE` */
+export async function checkObjects(out: string, options: TargetOptions): Promise<void> {
+  const { store, key } = await outputStoreOf(out);
+  try {
+    // As an input, the name would mean that object. An empty one is how some programs mark a folder.
+    if (key !== "" && ((await store.find(key))?.bytes ?? 0) > 0) {
+      const message = `${out} is an object, but the output must be a folder; remove it, or choose another name`;
+      throw new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: out } });
+    }
+    await checkReplaceableObjects(store, key, { ...options, out });
+  } catch (error) {
+    throw objectOutputError(out, error);
+  }
+}
+
+/** Returns whether there is an earlier output. @throws `OUTPUT_EXISTS` */
+export async function checkReplaceableObjects(
+  store: ObjectStore,
+  key: string,
+  { out, force }: TargetOptions & { readonly out: string },
+): Promise<boolean> {
+  const found = namesAt(store, key);
+  const first = await found.next();
+  if (first.done === true) return false;
+  if (!force && ((await store.find(below(key, manifestName)))?.bytes ?? 0) > manifestChunkBytes)
+    throw outputExists(out);
+  const names = new NameDifference();
+  const foreign: string[] = [];
+  try {
+    for await (const name of earlierNames(store, key)) names.addKnown(name);
+    names.addFound(first.value);
+    for await (const name of found) {
+      if (names.surplus >= namedMax) break;
+      names.addFound(name);
+    }
+    for await (const name of paced(names.unknown())) if (foreign.push(name) === namedMax) break;
+  } finally {
+    names.close();
+  }
+  if (foreign.length > 0) throw holdsForeignFiles(out, foreign);
+  if (!force) throw outputExists(out);
+  return true;
+}
+
+/** Yields the files of earlier outputs that none of `files` will overwrite. */
+export async function* replacedNames(
+  store: ObjectStore,
+  key: string,
+  files: AsyncIterable<{ readonly name: string }>,
+): AsyncGenerator<string> {
+  const names = new NameDifference();
+  try {
+    for (const name of [manifestName, pendingName]) names.addKnown(name);
+    for await (const { name } of files) names.addKnown(name);
+    // A store may resolve `..` in a key, and a manifest may have been edited.
+    for await (const name of earlierNames(store, key))
+      if (!/(^|\/)\.\.(\/|$)/.test(name)) names.addFound(name);
+    yield* paced(names.unknown());
+  } finally {
+    names.close();
+  }
+}
+
+async function* namesAt(store: ObjectStore, key: string): AsyncGenerator<string> {
+  const prefix = below(key, "");
+  for await (const page of store.list(prefix)) {
+    const names = page.map((object) => object.key.slice(prefix.length));
+    yield* names.filter((name) => name !== "" && !name.startsWith(insidePrefix));
+  }
+}
+
+/** Yields what the manifests name, and each manifest that is whole. */
+async function* earlierNames(store: ObjectStore, key: string): AsyncGenerator<string> {
+  for (const manifest of [manifestName, pendingName]) {
+    try {
+      for await (const { files = [], replaces = [] } of manifestPartsAt(store, below(key, manifest)))
+        yield* [...files.map(({ name }) => name), ...replaces];
+      yield manifest;
+    } catch (error) {
+      if (!(error instanceof SyntaxError) && !isMissing(error)) throw error;
+    }
+  }
+}

@@ -1,0 +1,298 @@
+/**
+ * Publishes to an object store, where nothing can be renamed: the uploads of the winners are completed one by one, and
+ * `_SUCCESS` comes last. Readers that look for it see an output whole or not at all.
+ *
+ * What is to be done stands in the store before the first step that shows: the plan in the job's staging, and `_PENDING` in
+ * the output, which also names the files of an earlier output. So whoever finds the job half published can go on, and
+ * each step may be repeated. A further folder of a job keeps `_PENDING` until the job's own is there (`pending-folder.ts`).
+ * One job at a time publishes to a path (`output-lock.ts`).
+ * A worker may wake when a later job has published here, so it changes the output only under a lease (`leased-store.ts`).
+ */
+import { mkdir } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { FanfoldError } from "@fanfold/job";
+import { manifestName, pendingName } from "../../manifest.js";
+import { type ManifestPart, manifestText } from "../../manifest-text.js";
+import { eachInParallel, inParallel, mapInParallel } from "../../stores/in-parallel.js";
+import { whileTrue } from "../../stores/leased-store.js";
+import { isManifestOf, manifestHeadAt, manifestPartsAt } from "../../stores/manifest-head.js";
+import { isMissing, type ObjectStore } from "../../stores/object-store.js";
+import { confined } from "../disk/confined-path.js";
+import { moveFile } from "../disk/moved-file.js";
+import type { NewFiles } from "../output-site.js";
+import { settlePending } from "../pending-folder.js";
+import { type AfterStep, manifestOf, type PublishRequest } from "../publish-request.js";
+import { manifestFileOf, recordsFileOf, type Winner, winnersOf } from "../published-names.js";
+import { withSharedSchemas } from "../shared-schema.js";
+import { type ShortManifest, shortManifest } from "../short-manifest.js";
+import { OutputLock } from "../updates/output-lock.js";
+import { checkReplaceableObjects, replacedNames } from "./earlier-objects.js";
+import { filesOf, removeManifest, writeText } from "./object-manifest.js";
+import {
+  below,
+  listedUploads,
+  markName,
+  planName,
+  removeStaging,
+  requestsAtATime,
+  stagingPrefix,
+  uploadOf,
+} from "./object-staging.js";
+import { type PlannedFile, PublicationPlan, withoutUpload } from "./publication-plan.js";
+import { uploadedTables } from "./rewritten-uploads.js";
+import { storeSite } from "./store-site.js";
+
+export class ObjectPublication {
+  readonly #store: ObjectStore;
+  readonly #key: string;
+  readonly #request: PublishRequest;
+  readonly #staging: string;
+  readonly #plan: string;
+  readonly #afterStep: AfterStep;
+
+  /** `key` is that of `request.out`. */
+  constructor(store: ObjectStore, key: string, request: PublishRequest, afterStep: AfterStep) {
+    this.#store = store;
+    this.#key = key;
+    this.#request = request;
+    this.#staging = stagingPrefix(key, request.jobId);
+    this.#plan = this.#staging + planName;
+    this.#afterStep = afterStep;
+  }
+
+  async prepare(): Promise<ShortManifest> {
+    // Once the commit has begun, uploads are gone: what was prepared then holds.
+    const begun = (await this.#ownManifest(manifestName)) ?? (await this.#ownManifest(pendingName));
+    if (begun !== undefined) return begun;
+    await checkReplaceableObjects(this.#store, this.#key, this.#request);
+    return this.#writePlan();
+  }
+
+  /** For a job that updates a table. */
+  newFiles(): NewFiles {
+    const planned = (): AsyncIterable<PlannedFile> =>
+      filesOf(manifestPartsAt(this.#store, this.#plan)) as AsyncIterable<PlannedFile>;
+    async function* uploads(): AsyncGenerator<PlannedFile["upload"]> {
+      for await (const { upload } of planned()) yield upload;
+    }
+    return {
+      prepare: () => this.#writePlan(),
+      list: () => filesOf(this.#plannedManifest()),
+      moveIn: async (holds) =>
+        void (await whileTrue(this.#store, holds, (leased) => this.#completeUploads(leased, uploads()))),
+    };
+  }
+
+  async #writePlan(): Promise<ShortManifest> {
+    await this.#keepRecords();
+    const { out, jobId } = this.#request;
+    const tables = await uploadedTables({ store: this.#store, key: this.#key, out, jobId });
+    const request = await withSharedSchemas(this.#request, tables);
+    const winners = winnersOf(request, (list) => listedUploads(this.#store, this.#staging, list));
+    await this.#write(this.#store, this.#plan, {
+      files: mapInParallel(winners, requestsAtATime, (each) => this.#planned(each)),
+      totals: request.totals,
+    });
+    this.#afterStep("write plan");
+    return shortManifest(this.#plannedManifest());
+  }
+
+  async #planned({ task, winner }: Winner): Promise<PlannedFile> {
+    const upload = uploadOf(this.#key, winner);
+    const parts = (await this.#store.partsOf(upload)) ?? [];
+    const bytes = parts.reduce((sum, part) => sum + part.bytes, 0);
+    if (parts.length === 0) throw this.#lost(upload.key, "is gone");
+    if (bytes !== winner.bytes) throw this.#lost(upload.key, `has ${bytes} bytes instead of ${winner.bytes}`);
+    const name = upload.key.slice(below(this.#key, "").length);
+    return { ...manifestFileOf(name, task, winner), upload: { ...upload, parts } };
+  }
+
+  async commit(): Promise<ShortManifest> {
+    const plan = await PublicationPlan.read(this.#store, this.#plan);
+    try {
+      return await this.#commit(plan);
+    } finally {
+      plan?.close();
+    }
+  }
+
+  async #commit(plan: PublicationPlan | undefined): Promise<ShortManifest> {
+    const { out, jobId, main, others = [] } = this.#request;
+    const lock = new OutputLock(storeSite(out, this.#store, this.#key), jobId, this.#request.warn);
+    // The plan goes only when all files are there.
+    if (plan !== undefined && !(await this.#isOwn(manifestName))) await lock.during(() => this.#fill(plan));
+    let published = await this.#ownManifest(manifestName);
+    if (main !== undefined) published ??= await this.#ownManifest(pendingName);
+    if (published === undefined) throw this.#lost(out, "was replaced while it was published, or removed");
+    if (main === undefined)
+      await removeManifest(this.#store, below(this.#key, pendingName), jobId).catch(leaveToDiscard);
+    this.#afterStep("remove the pending manifest");
+    for (const other of others) await settlePending(other, jobId);
+    if (others.length > 0) this.#afterStep("settle further folders");
+    await lock.release().catch(leaveToDiscard);
+    await removeStaging(this.#store, this.#staging, plan?.uploads()).catch(leaveToDiscard);
+    this.#afterStep("remove staging");
+    return published;
+  }
+
+  async #fill(plan: PublicationPlan): Promise<void> {
+    if (!(await this.#isOwn(pendingName)) && !(await this.#announce(plan))) return;
+    const hasWithdrawn = await this.#withdraw();
+    const isFilled =
+      (await this.#step("remove the old files", (store) => this.#removeOldFiles(store))) &&
+      (await this.#step("complete uploads", (store) => this.#completeUploads(store, plan.uploads())));
+    const writeManifest = (store: ObjectStore): Promise<void> =>
+      this.#write(store, below(this.#key, manifestName), { files: plan.files(), totals: plan.totals });
+    if (isFilled && (this.#request.main !== undefined || (await this.#step("write manifest", writeManifest))))
+      return;
+    // What was withdrawn may have been the new manifest, if another worker finished just then.
+    if (hasWithdrawn) await whileTrue(this.#store, () => this.#lacksOnlyManifest(plan), writeManifest);
+  }
+
+  /** Returns false if the job was finished or discarded by another worker. */
+  async #step(name: string, act: (store: ObjectStore) => Promise<void>): Promise<boolean> {
+    const isPending = async (): Promise<boolean> =>
+      (await Promise.all([this.#isOpen(), this.#isOwn(pendingName)])).every(Boolean);
+    const isDone = await whileTrue(this.#store, isPending, act);
+    if (isDone) this.#afterStep(name);
+    return isDone;
+  }
+
+  async #isOpen(): Promise<boolean> {
+    const [mark, isComplete] = await Promise.all([
+      this.#store.find(this.#staging + markName),
+      this.#isOwn(manifestName),
+    ]);
+    return mark !== undefined && !isComplete;
+  }
+
+  async #lacksOnlyManifest(plan: PublicationPlan): Promise<boolean> {
+    for (const name of [pendingName, manifestName])
+      if ((await this.#store.find(below(this.#key, name))) !== undefined) return false;
+    for await (const { key } of plan.uploads())
+      return (await this.#store.find(key))?.owner === this.#request.jobId;
+    return true;
+  }
+
+  /** From here on the earlier output does not count. Returns as `#step`. */
+  async #announce(plan: PublicationPlan): Promise<boolean> {
+    try {
+      const hasEarlier = await checkReplaceableObjects(this.#store, this.#key, this.#request);
+      const earlier = hasEarlier ? { replaces: replacedNames(this.#store, this.#key, plan.files()) } : {};
+      const write = (store: ObjectStore): Promise<void> =>
+        this.#write(store, below(this.#key, pendingName), {
+          files: plan.files(),
+          totals: plan.totals,
+          ...earlier,
+        });
+      if (!(await whileTrue(this.#store, () => this.#isOpen(), write))) return false;
+    } catch (error) {
+      // Another worker may have begun to publish during the check.
+      if (!(await this.#isOwn(pendingName)) && !(await this.#isOwn(manifestName))) throw error;
+    }
+    this.#afterStep("announce");
+    return true;
+  }
+
+  /** Returns whether it has tried to remove a manifest. */
+  async #withdraw(): Promise<boolean> {
+    const key = below(this.#key, manifestName);
+    if ((await manifestHeadAt(this.#store, key)) === undefined) return false;
+    await this.#step("withdraw the old manifest", (store) => store.remove(key));
+    return true;
+  }
+
+  async #removeOldFiles(store: ObjectStore): Promise<void> {
+    try {
+      for await (const { replaces = [] } of manifestPartsAt(store, below(this.#key, pendingName)))
+        await inParallel(replaces, requestsAtATime, (name) => store.remove(below(this.#key, name)));
+    } catch (error) {
+      // Otherwise another worker has finished.
+      if (!isMissing(error)) throw error;
+    }
+  }
+
+  #completeUploads(store: ObjectStore, uploads: AsyncIterable<PlannedFile["upload"]>): Promise<void> {
+    return eachInParallel(uploads, requestsAtATime, async (upload) => {
+      if (await store.completeUpload(upload, upload.parts)) return;
+      // Done by whoever was here before, or dropped.
+      const found = await store.find(upload.key);
+      if (found?.owner !== this.#request.jobId) throw this.#lost(upload.key, "is gone");
+    });
+  }
+
+  async *#plannedManifest(): AsyncGenerator<ManifestPart> {
+    for await (const part of manifestPartsAt(this.#store, this.#plan))
+      yield { ...part, files: ((part.files ?? []) as PlannedFile[]).map(withoutUpload) };
+  }
+
+  #isOwn(name: string): Promise<boolean> {
+    return isManifestOf(this.#store, below(this.#key, name), this.#request.jobId);
+  }
+
+  async #ownManifest(name: string): Promise<ShortManifest | undefined> {
+    if (!(await this.#isOwn(name))) return undefined;
+    return shortManifest(manifestPartsAt(this.#store, below(this.#key, name)));
+  }
+
+  async #keepRecords(): Promise<void> {
+    const { recordsDir, tasks } = this.#request;
+    if (recordsDir === undefined) return;
+    // Both are in the worker's own folder.
+    const dataDir = dirname(dirname(recordsDir));
+    await mkdir(recordsDir, { recursive: true });
+    for (const { outputs, index } of tasks) {
+      for (const winner of outputs) {
+        const name = recordsFileOf(winner, index);
+        if (name === undefined) continue;
+        confined(dataDir, dirname(winner.path));
+        await moveFile({ from: winner.path, to: join(recordsDir, name), bytes: winner.bytes });
+      }
+    }
+    this.#afterStep("keep records");
+  }
+
+  #write(
+    store: ObjectStore,
+    key: string,
+    { totals, ...entries }: Parameters<typeof manifestText>[1] & Pick<PublishRequest, "totals">,
+  ): Promise<void> {
+    const place = { key, staging: this.#staging, jobId: this.#request.jobId };
+    return writeText(store, place, manifestText({ ...manifestOf(this.#request), totals }, entries));
+  }
+
+  #lost(path: string, what: string): FanfoldError {
+    const message = `the output file ${path} of a finished attempt ${what}`;
+    return new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path } });
+  }
+}
+
+/** The output counts already, so the job must not fail. `discardObjects` tries again when the job has ended. */
+function leaveToDiscard(): void {}
+
+/**
+ * Removes all that a job has prepared which came to nothing, and what it has published already of its files. What it has
+ * replaced does not come back. May be repeated, and after the job's success as well.
+ */
+export async function discardObjects(store: ObjectStore, key: string, jobId: string): Promise<void> {
+  const pending = below(key, pendingName);
+  // First, so that a worker that still publishes stops.
+  await store.remove(stagingPrefix(key, jobId) + markName);
+  const announced = await manifestHeadAt(store, pending);
+  if (announced?.jobId === jobId && announced.mode === undefined) {
+    const complete = await manifestHeadAt(store, below(key, manifestName));
+    let hasEarlier = false;
+    for await (const { files = [], replaces } of complete?.jobId === jobId
+      ? []
+      : manifestPartsAt(store, pending)) {
+      hasEarlier ||= replaces !== undefined;
+      await inParallel(files, requestsAtATime, async ({ name }) => {
+        const isOwn = async (): Promise<boolean> => (await store.find(below(key, name)))?.owner === jobId;
+        await whileTrue(store, isOwn, (leased) => leased.remove(below(key, name)));
+      });
+    }
+    // Otherwise it alone names the rest of the earlier output, so that jobs may replace that and do not read it.
+    if (complete !== undefined || !hasEarlier) await removeManifest(store, pending, jobId);
+  }
+  await removeStaging(store, stagingPrefix(key, jobId));
+}

@@ -1,0 +1,60 @@
+/**
+ * A worker's own copy of what is to be published to an object store.
+ *
+ * The first worker to finish removes the stored plan. A slower one may then remove the new `_SUCCESS` in place of the old one,
+ * and needs the plan to write it again.
+ */
+import { DiskSort } from "../../disk-sort.js";
+import type { Manifest, ManifestFile } from "../../manifest.js";
+import { paced } from "../../steps.js";
+import { manifestPartsAt } from "../../stores/manifest-head.js";
+import { isMissing, type ObjectStore, type Upload, type UploadedPart } from "../../stores/object-store.js";
+
+/** The stored plan is the manifest, with an upload in each entry. */
+export interface PlannedFile extends ManifestFile {
+  readonly upload: Upload & { readonly parts: readonly UploadedPart[] };
+}
+
+export function withoutUpload({ upload: _, ...file }: PlannedFile): ManifestFile {
+  return file;
+}
+
+export class PublicationPlan {
+  /** All under one name, so they keep their order. */
+  readonly #files = new DiskSort<PlannedFile>();
+  /** They differ from the job's if files were written again. */
+  totals: Manifest["totals"] = {};
+
+  /** Returns undefined if the plan is gone. */
+  static async read(store: ObjectStore, key: string): Promise<PublicationPlan | undefined> {
+    const plan = new PublicationPlan();
+    try {
+      for await (const { files = [], totals } of manifestPartsAt(store, key)) {
+        for (const file of files) plan.#files.add("", file as PlannedFile);
+        plan.totals = totals ?? plan.totals;
+      }
+      return plan;
+    } catch (error) {
+      plan.close();
+      if (isMissing(error)) return undefined;
+      throw error;
+    }
+  }
+
+  files(): AsyncIterable<ManifestFile> {
+    return paced(this.#each(withoutUpload));
+  }
+
+  uploads(): AsyncIterable<PlannedFile["upload"]> {
+    return paced(this.#each(({ upload }) => upload));
+  }
+
+  close(): void {
+    this.#files.close();
+  }
+
+  *#each<T>(pick: (file: PlannedFile) => T): Generator<T> {
+    for (const [, groups] of this.#files.groups())
+      for (const group of groups) for (const file of group.values()) yield pick(file);
+  }
+}

@@ -1,0 +1,31 @@
+/** Finishes or removes what killed jobs have left at an output. */
+import { manifestName } from "../../manifest.js";
+import type { OutputSite } from "../output-site.js";
+import { settlePending } from "../pending-folder.js";
+import { isOwnerGone } from "./job-owner.js";
+import { hasDeadOwner, lockHolder, OutputLock } from "./output-lock.js";
+import { discardAt } from "./pending-update.js";
+
+/** Warns of each job that it cannot clean up after. The caller's own work does not depend on it. */
+export async function removeAbandoned(site: OutputSite, warn?: (message: string) => void): Promise<void> {
+  const holder = await lockHolder(site);
+  const dead = new Set(holder !== undefined && hasDeadOwner(holder) ? [holder.jobId] : []);
+  for (const jobId of await site.staging.jobs()) {
+    const owner = await site.staging.owner(jobId).catch(() => undefined);
+    if (owner !== undefined && isOwnerGone(owner)) dead.add(jobId);
+  }
+  for (const jobId of dead) {
+    await cleanUp(site, jobId).catch((error: Error) =>
+      warn?.(`job ${jobId} was killed, and its files at ${site.out} could not be removed: ${error.message}`),
+    );
+  }
+}
+
+async function cleanUp(site: OutputSite, jobId: string): Promise<void> {
+  const published = await site.files.head(manifestName);
+  const isPublished = published?.jobId === jobId;
+  for (const folder of isPublished ? (published.folders ?? []) : []) await settlePending(folder, jobId);
+  await discardAt(site, jobId);
+  // The lock tells the next append that it may be a repetition of this one.
+  if (!isPublished || published.mode !== "append") await new OutputLock(site, jobId).release();
+}

@@ -1,0 +1,100 @@
+/**
+ * Finds the column types of a table that a job updates. Other programs take the schema of one file for all, so new files keep these types.
+ * They differ from the job's own if the table was written by a release that stored all numbers as doubles and all dates as timestamps.
+ */
+import { extname } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { FanfoldError, type ReaderSpec } from "@fanfold/job";
+import type { ColumnType } from "../../formats/columns/column-types.js";
+import type { SchemaNote } from "../../formats/columns/table-schema.js";
+import { lookIntoFile } from "../../formats/record-source.js";
+import { planSplits } from "../../input/plan-splits.js";
+import { manifestName } from "../../manifest.js";
+import { filesOf } from "../objects/object-manifest.js";
+import { siteOf } from "../output-site.js";
+import type { PublishRequest } from "../publish-request.js";
+import { tableOf } from "./table-change.js";
+
+/** The types within each list can hold the same values. */
+const families: readonly (readonly ColumnType["kind"][])[] = [
+  ["int32", "bigint", "float32", "number"],
+  ["date", "timestamp"],
+];
+
+/** Returns the schemas to try, from the one that is most like the table's to the job's own. Declared columns stay as they are. */
+export async function schemasToTry(
+  request: PublishRequest,
+  output: string,
+  own: SchemaNote,
+): Promise<readonly SchemaNote[]> {
+  const { writer } = own;
+  const stored = request.mode === undefined ? undefined : await storedTypes(request, output, writer.kind);
+  if (stored === undefined) return [own];
+  const schemaBy = (choose: typeof likeStored): SchemaNote => ({
+    writer,
+    columns: own.columns.map(({ name, type }) => {
+      const isDeclared = writer.fields?.some((field) => field.name === name && field.type !== "any");
+      return { name, type: isDeclared ? type : choose(type, stored.get(name)) };
+    }),
+  });
+  // A column that had no value has no type, and pyarrow can read no other type as that.
+  const untyped = schemaBy((type, earlier) =>
+    earlier?.kind === "nothing" && !("item" in type || "fields" in type)
+      ? earlier
+      : likeStored(type, earlier),
+  );
+  return [untyped, schemaBy(likeStored), own].filter(
+    (schema, n, all) => !isDeepStrictEqual(schema, all[n + 1]),
+  );
+}
+
+function likeStored(type: ColumnType, stored: ColumnType | undefined): ColumnType {
+  if (type.kind === "list" && stored?.kind === "list")
+    return { kind: "list", item: likeStored(type.item, stored.item) };
+  // Writing a double as `float32` would round it.
+  if (stored === undefined || stored.kind === "float32") return type;
+  return families.some((kinds) => kinds.includes(type.kind) && kinds.includes(stored.kind)) ? stored : type;
+}
+
+async function storedTypes(
+  { out, jobId }: PublishRequest,
+  output: string,
+  kind: string,
+): Promise<ReadonlyMap<string, ColumnType> | undefined> {
+  const { files } = await siteOf(out);
+  for (let head = await files.head(manifestName); head !== undefined; ) {
+    try {
+      for await (const file of filesOf(files.parts(manifestName))) {
+        if (tableOf(file.name) !== output || file.records === 0 || file.jobId === jobId) continue;
+        return extname(file.name).startsWith(`.${kind}`)
+          ? await typesIn(`${out}/${file.name}`, kind)
+          : undefined;
+      }
+      return undefined;
+    } catch (error) {
+      // Another job may have replaced the manifest or the file.
+      const before = head.jobId;
+      head = await files.head(manifestName);
+      if (head?.jobId !== before) continue;
+      // A damaged old file is no reason to refuse new ones.
+      if (error instanceof FanfoldError && /^INPUT_(NOT_FOUND|CORRUPT|UNSUPPORTED)$/.test(error.code)) break;
+      throw error;
+    }
+  }
+  return undefined;
+}
+
+async function typesIn(path: string, kind: string): Promise<ReadonlyMap<string, ColumnType> | undefined> {
+  const reader = { kind } as ReaderSpec;
+  const [split] = await planSplits({ inputs: [path], reader, splitBytes: undefined, warn: () => undefined });
+  const range = split?.ranges[0];
+  const { columns, types } = range === undefined ? {} : await lookIntoFile(reader, range);
+  return types && new Map(types.map(({ declared }, index) => [columns!.names[index]!, typeOf(declared)]));
+}
+
+/** A column without a type is declared as `any`. So are objects, which keep the job's type in any case. */
+function typeOf(declared: string): ColumnType {
+  const item = /^(.*?)\??\[\]$/.exec(declared)?.[1];
+  if (item !== undefined) return { kind: "list", item: typeOf(item) };
+  return { kind: declared === "any" ? "nothing" : declared } as ColumnType;
+}

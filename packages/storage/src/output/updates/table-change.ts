@@ -1,0 +1,219 @@
+/** Decides which files of a table an update keeps, and what its manifest says afterwards. */
+import { createHash } from "node:crypto";
+import { posix } from "node:path";
+import { skippedOutputName } from "@fanfold/dataflow";
+import { FanfoldError } from "@fanfold/job";
+import { isValueFolder } from "../../folder-entries.js";
+import { folderDate, folderValues } from "../../formats/folders/folder-names.js";
+import {
+  type Manifest,
+  type ManifestFile,
+  type ManifestHead,
+  manifestName,
+  pendingName,
+} from "../../manifest.js";
+import { outputExists } from "../disk/output-target.js";
+import { filesOf } from "../objects/object-manifest.js";
+import type { NewFiles, OutputSite } from "../output-site.js";
+import { manifestOf, type PublishRequest } from "../publish-request.js";
+
+/** A commit that is repeated must find its job in the manifest, even if others have committed since. */
+const earlierJobsMax = 100;
+
+export class TableChange {
+  readonly warnings: string[] = [];
+  readonly #site: OutputSite;
+  readonly #request: PublishRequest;
+  readonly #new: NewFiles;
+  readonly #base: ManifestHead | undefined;
+  /** The folders whose files are replaced, as `partitionOf` names them. */
+  readonly #partitions = new Set<string>();
+  /** Table → the layouts of the job's files in it. */
+  readonly #layouts = new Map<string, Set<string>>();
+  /** An interrupted job whose files this one has made again. */
+  #repeated: string | undefined;
+  readonly #totals = { records: 0, bytes: 0 };
+
+  /** `interrupted`: jobs that died while they published. @throws `OUTPUT_EXISTS` if the new files do not fit the table */
+  static async of(
+    site: OutputSite,
+    request: PublishRequest,
+    files: NewFiles,
+    interrupted: readonly string[],
+  ): Promise<TableChange> {
+    // In this order, because a replacement of the whole output removes the manifest only while it has a pending one.
+    const base = await site.files.head(manifestName);
+    const pending = base === undefined ? await site.files.head(pendingName) : undefined;
+    if (pending !== undefined && pending.mode === undefined) throw outputExists(site.out);
+    const change = new TableChange(site, request, files, base);
+    await change.#seeNewFiles();
+    if (request.mode === "append" && base?.mode === "append" && interrupted.includes(base.jobId))
+      await change.#compareWith(base.jobId);
+    await change.#seeOldFiles();
+    return change;
+  }
+
+  private constructor(
+    site: OutputSite,
+    request: PublishRequest,
+    files: NewFiles,
+    base: ManifestHead | undefined,
+  ) {
+    this.#site = site;
+    this.#request = request;
+    this.#new = files;
+    this.#base = base;
+  }
+
+  /** Its totals are those of the whole table. */
+  get manifest(): Manifest {
+    const [base, own] = [this.#base, manifestOf(this.#request)];
+    // Files that were given another schema have another size than their tasks reported.
+    if (base === undefined) return { ...own, totals: { ...own.totals, ...this.#totals } };
+    const { files, counters, totals: _, ...head } = own;
+    const outputs = [...new Set([...(base.outputs ?? []), ...(own.outputs ?? [])])];
+    return {
+      ...head,
+      ...(outputs.length > 0 ? { outputs } : {}),
+      earlierJobs: [...(base.earlierJobs ?? []), base.jobId].slice(-earlierJobsMax),
+      files,
+      counters,
+      totals: this.#totals,
+    };
+  }
+
+  /** Whether the table is still the one that this change was made for. */
+  async isCurrent(): Promise<boolean> {
+    return (await this.#site.files.head(manifestName))?.jobId === this.#base?.jobId;
+  }
+
+  async *added(): AsyncGenerator<ManifestFile> {
+    for await (const file of this.#new.list()) yield { ...file, jobId: this.#request.jobId };
+  }
+
+  async *replaced(): AsyncGenerator<string> {
+    for await (const file of this.#oldFiles()) if (this.#isReplaced(file)) yield file.name;
+  }
+
+  async *files(): AsyncGenerator<ManifestFile> {
+    for await (const file of this.#oldFiles()) if (!this.#isReplaced(file)) yield file;
+    yield* this.added();
+  }
+
+  async *#oldFiles(): AsyncGenerator<ManifestFile> {
+    if (this.#base === undefined) return;
+    for await (const file of filesOf(this.#site.files.parts(manifestName))) {
+      // Another worker has committed. Going on would replace the job's own files.
+      if (file.jobId === this.#request.jobId) throw new Error("the table has already been updated");
+      yield file;
+    }
+  }
+
+  #isReplaced({ name, jobId, records }: ManifestFile): boolean {
+    if (jobId !== undefined && jobId === this.#repeated) return true;
+    // Such a file only stands for a table that is empty.
+    if (records === 0 && !isValueFolder(name) && this.#layouts.has(tableOf(name))) return true;
+    return this.#partitions.size > 0 && this.#partitions.has(partitionOf(name));
+  }
+
+  async #seeNewFiles(): Promise<void> {
+    const replaces = this.#request.mode === "replace-partitions";
+    for await (const file of this.#new.list()) {
+      const table = tableOf(file.name);
+      this.#layouts.set(table, (this.#layouts.get(table) ?? new Set<string>()).add(layoutOf(file.name)));
+      // The skipped records of earlier runs are those of other partitions.
+      if (replaces && table !== skippedOutputName && file.records !== 0)
+        this.#partitions.add(partitionOf(file.name));
+      this.#count(file);
+    }
+  }
+
+  async #seeOldFiles(): Promise<void> {
+    let hasPartitions = false;
+    let flat: string | undefined;
+    let stale: string | undefined;
+    for await (const file of this.#oldFiles()) {
+      hasPartitions ||= isValueFolder(file.name);
+      if (!this.#isReplaced(file)) {
+        this.#checkLayout(file.name);
+        const table = tableOf(file.name);
+        const isOwn = this.#layouts.has(table) || this.#request.outputNames?.includes(table) === true;
+        if (isOwn && table !== skippedOutputName && file.records > 0 && !isValueFolder(file.name))
+          stale ??= file.name;
+        this.#count(file);
+      } else if (file.records > 0 && !isValueFolder(file.name)) flat ??= file.name;
+    }
+    if (this.#request.mode === "replace-partitions" && stale !== undefined)
+      this.warnings.push(
+        `this run has no rows for the output of ${stale} in ${this.#site.out}, so its earlier rows are kept`,
+      );
+    if (this.#request.mode === "replace-partitions" && flat !== undefined && !hasPartitions)
+      this.warnings.push(
+        `${this.#site.out} has no partitions, so files such as ${flat} were replaced as a whole; to keep earlier rows, write with inFolders(), or use --mode append`,
+      );
+  }
+
+  #checkLayout(name: string): void {
+    const layouts = this.#layouts.get(tableOf(name));
+    if (layouts === undefined || layouts.has(layoutOf(name))) return;
+    const { out } = this.#site;
+    const message = `The table in ${out} has ${layoutOf(name)}, such as ${name}, but this job writes ${[...layouts][0]}. They could not be read as one table: write the same format and folders, or choose another output.`;
+    throw new FanfoldError("OUTPUT_EXISTS", message, { details: { path: out } });
+  }
+
+  #count({ name, records = 0, bytes = 0 }: ManifestFile): void {
+    if (name.startsWith(`${skippedOutputName}/`)) return;
+    this.#totals.records += records;
+    this.#totals.bytes += bytes;
+  }
+
+  /** Whoever ran that job cannot know that it committed. If this one has the same files, it is the repetition. */
+  async #compareWith(jobId: string): Promise<void> {
+    if ((await contentOf(this.#oldFiles(), jobId)) !== (await contentOf(this.added(), this.#request.jobId))) {
+      this.warnings.push(
+        `job ${jobId} had appended its files before it stopped; those of this job differ, and are appended too`,
+      );
+      return;
+    }
+    this.#repeated = jobId;
+    this.warnings.push(
+      `job ${jobId} had appended the same files before it stopped, so they are not appended twice`,
+    );
+  }
+}
+
+/** A digest of a job's files, whatever their order and numbers. */
+async function contentOf(files: AsyncIterable<ManifestFile>, jobId: string): Promise<bigint> {
+  let sum = 0n;
+  for await (const { name, sha256, jobId: writer } of files)
+    if (writer === jobId)
+      sum += BigInt(
+        `0x${createHash("sha256")
+          .update(`${posix.dirname(name)}/${sha256}`)
+          .digest("hex")}`,
+      );
+  return sum;
+}
+
+/** The folder of a named output, or else the first word of a file's name. */
+export function tableOf(name: string): string {
+  const [first = "", ...others] = name.split("/");
+  if (others.length > 0) return isValueFolder(first) ? "part" : first;
+  return first.split("-")[0]!;
+}
+
+function layoutOf(name: string): string {
+  const columns = [...folderValues(name).keys()];
+  return `${posix.extname(name)} files ${columns.length === 0 ? "without folders" : `partitioned by ${columns.join(", ")}`}`;
+}
+
+/** Names the folder of a file by its values, because earlier releases spelled times and some characters differently. */
+function partitionOf(name: string): string {
+  const folder = name.slice(0, name.lastIndexOf("/") + 1);
+  const values = [...folderValues(name)].map(([column, text]) => {
+    const isTime = /^\d{4}-\d\d-\d\d(?: [\d:.]+|T[\d:.]+Z)?$/.test(text ?? "");
+    const ms = isTime ? folderDate(text!).getTime() : Number.NaN;
+    return [column, Number.isNaN(ms) ? text : ms];
+  });
+  return JSON.stringify([folder.split("/").filter((each) => !isValueFolder(each)), values]);
+}
