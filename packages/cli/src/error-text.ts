@@ -1,6 +1,6 @@
 /** An error as one paragraph for a person: a stable code, what happened, and the user's own lines of the stack. */
 import { bytesText, replayCommand } from "@fanfold/history";
-import { type ErrorCode, FanfoldError, mayPass, userStack } from "@fanfold/job";
+import { type ErrorCode, FanfoldError, isTransientError, userStack } from "@fanfold/job";
 import { isInStore } from "@fanfold/storage";
 import { CommanderError } from "commander";
 import type { JobRun } from "fanfold";
@@ -50,7 +50,7 @@ function withNextStep(error: FanfoldError, frames: readonly string[] = []): stri
 
 /** Whether user code failed because a database or another service did: a debugger would not show why. */
 function isOfService({ code, message }: FanfoldError): boolean {
-  return code === "USER_CODE_FAILED" && (ofServices.test(message) || mayPass(new Error(message)));
+  return code === "USER_CODE_FAILED" && (ofServices.test(message) || isTransientError(new Error(message)));
 }
 
 const ofServices = /\b(?:check|prepare|commit|abort) of sink "|\bof the source /;

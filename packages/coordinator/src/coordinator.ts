@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import {
   type ClientResult,
-  type ClusterPicture,
+  type ClusterSnapshotData,
   type ClusterSummary,
   frameBytesMax,
   type JobLogEntry,
@@ -361,7 +361,7 @@ export class Coordinator implements CommandLogEvents {
     });
   }
 
-  async #takeSnapshot(timeoutMs: number): Promise<ClusterPicture> {
+  async #takeSnapshot(timeoutMs: number): Promise<ClusterSnapshotData> {
     const { log } = this.#dependencies;
     const taking = this.#snapshot.take(timeoutMs);
     log.info({ timeoutMs }, "a snapshot of the cluster is being taken");

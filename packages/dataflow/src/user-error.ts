@@ -1,6 +1,12 @@
 /** Errors of user code, as one sentence that names the function, what it threw, and the record or key it was given. */
 import { inspect } from "node:util";
-import { describeThrown, type ErrorDetails, FanfoldError, mayPass, missingModuleAdvice } from "@fanfold/job";
+import {
+  describeThrown,
+  type ErrorDetails,
+  FanfoldError,
+  isTransientError,
+  missingModuleAdvice,
+} from "@fanfold/job";
 
 /** Where user code was when it failed. */
 export type UserPlace = {
@@ -65,7 +71,7 @@ export function thrownByUser(thrown: unknown, place: UserPlace): FanfoldError {
   }
   const message = `${subject} threw ${describeThrown(thrown)}${where}${missingModuleAdvice(thrown)}`;
   return new FanfoldError("USER_CODE_FAILED", message, {
-    details: mayPass(thrown) ? details : { ...details, retry: "once" },
+    details: isTransientError(thrown) ? details : { ...details, retry: "once" },
     cause: thrown,
   });
 }

@@ -104,7 +104,7 @@ export {
   warningsOfPart,
 } from "./errors/option-names.js";
 export { responseHeaderOf } from "./errors/response-header.js";
-export { mayPass } from "./errors/transient-error.js";
+export { isTransientError } from "./errors/transient-error.js";
 export { userStack } from "./errors/user-stack.js";
 export { type ArrowOptions, type ArrowSpec, arrow } from "./formats/arrow.js";
 export { type CsvOptions, type CsvRow, csv } from "./formats/csv.js";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { mayPass } from "../src/index.js";
+import { isTransientError } from "../src/index.js";
 
 const withFields = (message: string, fields: object): Error => Object.assign(new Error(message), fields);
 
@@ -77,7 +77,7 @@ describe("what user code threw", () => {
     ["no memory", new RangeError("Array buffer allocation failed")],
     ...clientErrors,
   ])("may pass: %s", (_name, thrown) => {
-    expect(mayPass(thrown)).toBe(true);
+    expect(isTransientError(thrown)).toBe(true);
   });
 
   test.each([
@@ -122,6 +122,6 @@ describe("what user code threw", () => {
       }),
     ],
   ])("does not pass: %s", (_name, thrown) => {
-    expect(mayPass(thrown)).toBe(false);
+    expect(isTransientError(thrown)).toBe(false);
   });
 });

@@ -86,14 +86,14 @@ export {
 export type { ClusterEvent, ClusterEventType } from "./schemas/cluster-events.js";
 export type { ClusterMembers, MembersChange } from "./schemas/cluster-members.js";
 export {
-  type ClusterPicture,
+  type ClusterSnapshotData,
+  type ClusterSnapshotPart,
   type CoordinatorState,
-  clusterPicture,
+  clusterSnapshot,
   type JobState,
   type LinkCount,
   type MessageSummary,
   type NodeState,
-  type PicturePart,
   type WorkerState,
 } from "./schemas/cluster-snapshot.js";
 export {
@@ -117,4 +117,4 @@ export type {
   WorkerQuestion,
   WorkersAnswer,
 } from "./schemas/worker-questions.js";
-export { checkPicture, type Violation } from "./snapshot-invariants.js";
+export { checkClusterSnapshot, type Violation } from "./snapshot-invariants.js";

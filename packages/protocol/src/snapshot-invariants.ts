@@ -3,12 +3,12 @@
  * flight, or received. So the states of two nodes must agree once the messages between them are counted.
  */
 import type {
-  ClusterPicture,
+  ClusterSnapshotData,
+  ClusterSnapshotPart,
   CoordinatorState,
   FetchState,
   LinkCount,
   MessageSummary,
-  PicturePart,
   WorkerState,
 } from "./schemas/cluster-snapshot.js";
 
@@ -19,13 +19,13 @@ export interface Violation {
 }
 
 /** Returns the violated invariants; none for a consistent snapshot. */
-export function checkPicture(picture: ClusterPicture): readonly Violation[] {
+export function checkClusterSnapshot(picture: ClusterSnapshotData): readonly Violation[] {
   const view = viewOf(picture);
   return [...checkAttempts(view), ...checkLinks(view), ...checkEpochs(view), ...checkReplicas(view)];
 }
 
 interface View {
-  readonly parts: readonly PicturePart[];
+  readonly parts: readonly ClusterSnapshotPart[];
   readonly coordinators: ReadonlyMap<string, CoordinatorState>;
   readonly workers: ReadonlyMap<string, WorkerState>;
   readonly fetches: ReadonlyMap<string, FetchState>;
@@ -33,7 +33,7 @@ interface View {
   readonly leader: { readonly node: string; readonly state: CoordinatorState } | undefined;
 }
 
-function viewOf({ parts }: ClusterPicture): View {
+function viewOf({ parts }: ClusterSnapshotData): View {
   const coordinators = new Map<string, CoordinatorState>();
   const workers = new Map<string, WorkerState>();
   const fetches = new Map<string, FetchState>();
@@ -50,7 +50,7 @@ function viewOf({ parts }: ClusterPicture): View {
 
 /** Returns the messages in flight from one node to another. */
 export function inFlightBetween(
-  parts: readonly PicturePart[],
+  parts: readonly ClusterSnapshotPart[],
   from: string,
   to: string,
 ): readonly MessageSummary[] {

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import {
-  type ClusterPicture,
+  type ClusterSnapshotData,
   type CoordinatorState,
-  checkPicture,
+  checkClusterSnapshot,
   type LinkCount,
   type MessageSummary,
   type NodeState,
@@ -42,7 +42,7 @@ interface Flight {
 function snapshot(
   states: Readonly<Record<string, NodeState>>,
   flights: readonly Flight[] = [],
-): ClusterPicture {
+): ClusterSnapshotData {
   const parts = Object.entries(states).map(([node, state]) => {
     const channels = flights
       .filter(({ to }) => to === node)
@@ -55,8 +55,8 @@ function snapshot(
   return { snapshot: "a/1", initiator: "a", parts };
 }
 
-function rules(of: ClusterPicture): string[] {
-  return checkPicture(of).map(({ rule }) => rule);
+function rules(of: ClusterSnapshotData): string[] {
+  return checkClusterSnapshot(of).map(({ rule }) => rule);
 }
 
 const at = (state: "running" | "stopping" | "ended"): WorkerState => ({
@@ -111,7 +111,7 @@ it("adds what is on its way to what a fetch has received", () => {
   const flight = { from: "w1", to: "w2/f", channel: "j1-1-0-1-7#1", messages: coming };
   expect(rules(snapshot(states, [flight]))).toEqual([]);
   const lost = { ...flight, messages: coming.slice(0, 1) };
-  expect(checkPicture(snapshot(states, [lost]))).toEqual([
+  expect(checkClusterSnapshot(snapshot(states, [lost]))).toEqual([
     {
       rule: "conservation",
       message: "bytes over j1-1-0-1-7#1 from w1 to w2/f: 100 sent, 60 received or in flight",

@@ -3,10 +3,10 @@
  * is used, and every incoming message must be passed here first.
  */
 import {
+  type ClusterSnapshotPart,
   type MessageSummary,
   type NodeMessage,
   type NodeState,
-  type PicturePart,
   summarize,
 } from "@fanfold/protocol";
 import {
@@ -27,7 +27,7 @@ export interface SnapshotChannelsHandlers {
   /** Returns the node's current state. */
   recordState(): NodeState;
   /** Must deliver this node's part to the initiator. */
-  onPart(initiator: string, part: PicturePart): void;
+  onPart(initiator: string, part: ClusterSnapshotPart): void;
   onAborted(snapshot: string, reason: string): void;
 }
 

@@ -1,7 +1,7 @@
 /** `fanfold inspect`: what a picture of a cluster shows, whether it adds up, and what changed between two. */
-import { checkPicture } from "@fanfold/protocol";
-import { pictureChanges } from "../display/picture-changes.js";
-import { pictureText } from "../display/picture-text.js";
+import { checkClusterSnapshot } from "@fanfold/protocol";
+import { pictureChanges } from "../display/snapshot-changes.js";
+import { pictureText } from "../display/snapshot-text.js";
 import { terminalSafe } from "../display/terminal-safe.js";
 import { ExitError } from "../exit-codes.js";
 import { readSnapshotFile } from "../files/snapshot-file.js";
@@ -18,7 +18,7 @@ export function inspectSnapshot(
     print(options.json ? JSON.stringify({ changes }, null, 2) : text);
     return;
   }
-  const violations = checkPicture(file.picture);
+  const violations = checkClusterSnapshot(file.picture);
   if (options.json)
     print(JSON.stringify({ takenAt: file.takenAt, violations, picture: file.picture }, null, 2));
   else print(pictureText(file, violations));

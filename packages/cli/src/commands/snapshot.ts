@@ -1,6 +1,6 @@
 /** `fanfold snapshot`: one consistent picture of the running cluster, into a file. */
 import { FanfoldError } from "@fanfold/job";
-import { checkPicture } from "@fanfold/protocol";
+import { checkClusterSnapshot } from "@fanfold/protocol";
 import { CoordinatorClient } from "fanfold";
 import { type ClusterOptions, targetOf } from "../connection/target.js";
 import { terminalSafe } from "../display/terminal-safe.js";
@@ -32,7 +32,7 @@ export async function takeSnapshot(options: SnapshotCommandOptions): Promise<voi
     const inFlight = picture.parts.flatMap(({ channels }) =>
       channels.flatMap((channel) => channel.inFlight),
     ).length;
-    const violations = checkPicture(picture).length;
+    const violations = checkClusterSnapshot(picture).length;
     const summary = {
       out: options.out,
       snapshot: picture.snapshot,

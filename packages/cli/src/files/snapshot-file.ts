@@ -10,7 +10,7 @@ import {
   writeSync,
 } from "node:fs";
 import { FanfoldError } from "@fanfold/job";
-import { type ClusterPicture, clusterPicture } from "@fanfold/protocol";
+import { type ClusterSnapshotData, clusterSnapshot } from "@fanfold/protocol";
 import { safeParse } from "valibot";
 
 const format = "fanfold-snapshot";
@@ -21,7 +21,7 @@ const fileBytesMax: number = 256 * 1024 * 1024;
 
 export interface SnapshotFile {
   readonly takenAt: string;
-  readonly picture: ClusterPicture;
+  readonly picture: ClusterSnapshotData;
 }
 
 /** The file appears whole or not at all. @throws `OUTPUT_UNWRITABLE` */
@@ -52,7 +52,7 @@ export function readSnapshotFile(path: string): SnapshotFile {
   const { version, takenAt, picture } = parsed as Record<string, unknown>;
   if (version !== formatVersion)
     throw invalid(path, `it has format version ${String(version)}, and this command reads ${formatVersion}`);
-  const checked = safeParse(clusterPicture, picture, { abortEarly: true });
+  const checked = safeParse(clusterSnapshot, picture, { abortEarly: true });
   if (!checked.success || typeof takenAt !== "string") throw invalid(path, "it is damaged");
   return { takenAt, picture: checked.output };
 }

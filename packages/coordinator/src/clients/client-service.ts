@@ -5,7 +5,7 @@ import {
   type ClientRequest,
   type ClientResult,
   type ClientToCoordinator,
-  type ClusterPicture,
+  type ClusterSnapshotData,
   type ClusterSummary,
   type CoordinatorToClient,
   clientServiceCodec,
@@ -67,7 +67,7 @@ export interface ClientServiceDependencies {
   readonly events: EventHistory;
   administer(request: AdminRequest, by: string): Promise<ClientResult>;
   /** @throws `SNAPSHOT_ABORTED` */
-  takeSnapshot(timeoutMs: number): Promise<ClusterPicture>;
+  takeSnapshot(timeoutMs: number): Promise<ClusterSnapshotData>;
 }
 
 /** The access that each request needs. A read-only client may not get the code and parameters of jobs. */

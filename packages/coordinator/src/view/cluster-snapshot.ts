@@ -6,12 +6,12 @@
  */
 import { FanfoldError } from "@fanfold/job";
 import type {
-  ClusterPicture,
+  ClusterSnapshotData,
+  ClusterSnapshotPart,
   CoordinatorState,
   CoordinatorToWorker,
   MessageSummary,
   NodeState,
-  PicturePart,
   ReplicaMessage,
   WorkerToCoordinator,
 } from "@fanfold/protocol";
@@ -30,12 +30,12 @@ export interface ClusterSnapshotDependencies {
   readonly clock: Clock;
   /** Records the state of this coordinator as it is now. */
   recordState(): CoordinatorState;
-  sendPart(initiator: string, part: PicturePart): void;
+  sendPart(initiator: string, part: ClusterSnapshotPart): void;
 }
 
 interface Taking {
   readonly collector: SnapshotCollector<NodeState, MessageSummary>;
-  readonly resolve: (picture: ClusterPicture) => void;
+  readonly resolve: (picture: ClusterSnapshotData) => void;
   readonly reject: (error: FanfoldError) => void;
   readonly stopTimer: Cancel;
 }
@@ -72,7 +72,7 @@ export class ClusterSnapshot implements PeerLinks {
   }
 
   /** @throws `SNAPSHOT_ABORTED`, `LIMIT_EXCEEDED` */
-  take(timeoutMs: number): Promise<ClusterPicture> {
+  take(timeoutMs: number): Promise<ClusterSnapshotData> {
     if (this.#taking.size >= takingMax)
       return Promise.reject(
         new FanfoldError(
@@ -96,7 +96,7 @@ export class ClusterSnapshot implements PeerLinks {
   }
 
   /** Adds a part of a snapshot that was requested here. Other parts, and late ones, are dropped. */
-  collect(part: PicturePart): void {
+  collect(part: ClusterSnapshotPart): void {
     const taking = this.#taking.get(part.snapshot);
     const collected = taking?.collector.add(part);
     if (taking === undefined || collected === undefined || collected.type === "incomplete") return;

@@ -1,6 +1,6 @@
 /** Calls the function of an async step for rows: in batches, within the limits, with timeouts and retries. */
 import { inspect } from "node:util";
-import { describeThrown, FanfoldError, mayPass, missingModuleAdvice } from "@fanfold/job";
+import { describeThrown, FanfoldError, isTransientError, missingModuleAdvice } from "@fanfold/job";
 import type { StepOf } from "@fanfold/planner";
 import { decodeValue, encodeValue } from "../codec/codec.js";
 import { inOrderOfRows } from "./batch-order.js";
@@ -233,7 +233,7 @@ export class Caller<Row extends CallRow> {
 
   #deservesRetry({ isHalf }: Call<Row>, thrown: unknown, asksForPause: boolean): boolean {
     const { retryIf } = this.#step.policy;
-    const isTransient = asksForPause || mayPass(thrown);
+    const isTransient = asksForPause || isTransientError(thrown);
     if (retryIf === undefined || (isHalf && !isTransient)) return isTransient;
     try {
       return Boolean(retryIf(thrown));

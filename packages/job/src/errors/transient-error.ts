@@ -71,7 +71,7 @@ const retryFields = ["$retryable", "retryable", "retriable", "isRetryable"];
 /**
  * Whether a thrown value is a transient error, such as a broken connection, a busy service or a full disk.
  */
-export function mayPass(thrown: unknown): boolean {
+export function isTransientError(thrown: unknown): boolean {
   const chain = chainOf(thrown);
   return chain.map(serviceVerdict).find((verdict) => verdict !== undefined) ?? chain.some(looksTransient);
 }

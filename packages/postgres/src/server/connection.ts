@@ -1,6 +1,6 @@
 /** Opens a connection as libpq would: tries each server, with and without TLS, until one is of the kind that was asked for. */
 import type { ConnectionOptions } from "node:tls";
-import { mayPass } from "@fanfold/job";
+import { isTransientError } from "@fanfold/job";
 import type { Client, ClientConfig } from "pg";
 import {
   chosen,
@@ -37,7 +37,7 @@ export async function openConnection(urlFrom: string | undefined): Promise<Clien
   }
   const reasons = [...new Set(errors.map(({ message }) => message))].join("; ");
   const isAstray = errors.some(({ message }) => /^there is no |for a password/.test(message));
-  const { code } = errors.find(mayPass) ?? errors.at(-1)!;
+  const { code } = errors.find(isTransientError) ?? errors.at(-1)!;
   throw new PostgresError(isAstray ? `${reasons}: ${whereFrom}` : reasons, code);
 }
 

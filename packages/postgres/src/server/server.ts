@@ -3,7 +3,7 @@
  * another program after each transaction.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { mayPass } from "@fanfold/job";
+import { isTransientError } from "@fanfold/job";
 import type { Client } from "pg";
 import { close, openConnection } from "./connection.js";
 import { quotedText } from "./quoting.js";
@@ -38,7 +38,7 @@ export async function connect(options: ConnectionOptions): Promise<Client> {
     try {
       return await openConnection(options.urlFrom);
     } catch (error) {
-      if (performance.now() >= untilMs || !mayPass(error)) throw error;
+      if (performance.now() >= untilMs || !isTransientError(error)) throw error;
       await pause(retryMs);
     }
   }

@@ -12,7 +12,7 @@ import type {
 import { createCodec, defaultLane, type MessageCodec } from "../frames/codec.js";
 import { type ClusterEvent, clusterEvent } from "../schemas/cluster-events.js";
 import { type MembersChange, member } from "../schemas/cluster-members.js";
-import { type ClusterPicture, clusterPicture } from "../schemas/cluster-snapshot.js";
+import { type ClusterSnapshotData, clusterSnapshot } from "../schemas/cluster-snapshot.js";
 import { type JobLogEntry, jobLogEntry } from "../schemas/job-log-schema.js";
 import { jobSummary } from "../schemas/job-summary-schema.js";
 import { type ReplicaRole, replicaRole } from "../schemas/replica-role.js";
@@ -181,7 +181,7 @@ export type ClientResult =
   | { readonly type: "rows"; readonly lines: Uint8Array }
   | WorkersAnswer
   | { readonly type: "events"; readonly events: readonly ClusterEvent[] }
-  | { readonly type: "snapshot"; readonly takenMs: number; readonly picture: ClusterPicture };
+  | { readonly type: "snapshot"; readonly takenMs: number; readonly picture: ClusterSnapshotData };
 
 export interface ClientToCoordinator {
   readonly requestId: number;
@@ -361,7 +361,7 @@ const clientResult = s.variant<ClientResult>("type", [
   s.record<Result<"rows">>({ type: s.literal("rows"), lines: s.bytes }),
   workersAnswer,
   s.record<Result<"events">>({ type: s.literal("events"), events: s.list(clusterEvent) }),
-  s.record<Result<"snapshot">>({ type: s.literal("snapshot"), takenMs: s.amount, picture: clusterPicture }),
+  s.record<Result<"snapshot">>({ type: s.literal("snapshot"), takenMs: s.amount, picture: clusterSnapshot }),
 ]);
 
 const coordinatorToClient = s.variant<CoordinatorToClient>("type", [

@@ -10,10 +10,10 @@ import {
   leaseCallsFields,
 } from "../schemas/call-schemas.js";
 import {
+  type ClusterSnapshotPart,
   clusterSnapshotPart,
   type LinkCount,
   linkCounts,
-  type PicturePart,
   snapshotNames,
   snapshotSignal,
 } from "../schemas/cluster-snapshot.js";
@@ -102,7 +102,7 @@ export type ExecutorToDaemon =
       readonly type: "snapshotPart";
       readonly attempt: AttemptId;
       readonly initiator: string;
-      readonly part: PicturePart;
+      readonly part: ClusterSnapshotPart;
     }
   /**
    * A reduce attempt has finished or abandoned its fetch. Its snapshot node ends, and `counts` says what it

@@ -87,8 +87,8 @@ export interface MessageSummary {
   readonly counts?: readonly LinkCount[];
 }
 
-export type PicturePart = SnapshotPart<NodeState, MessageSummary>;
-export type ClusterPicture = Snapshot<NodeState, MessageSummary>;
+export type ClusterSnapshotPart = SnapshotPart<NodeState, MessageSummary>;
+export type ClusterSnapshotData = Snapshot<NodeState, MessageSummary>;
 
 /** The maximum number of nodes in a snapshot: enough for 2,000 workers and their fetches. */
 const nodesMax = 100_000;
@@ -156,7 +156,7 @@ const messageSummary = s.record<MessageSummary>({
   counts: s.optional(linkCounts),
 });
 
-export const clusterSnapshotPart: s.SchemaOf<PicturePart> = s.record<PicturePart>({
+export const clusterSnapshotPart: s.SchemaOf<ClusterSnapshotPart> = s.record<ClusterSnapshotPart>({
   snapshot: idText,
   node: idText,
   state: nodeState,
@@ -173,7 +173,7 @@ export const clusterSnapshotPart: s.SchemaOf<PicturePart> = s.record<PicturePart
   ),
 });
 
-export const clusterPicture: s.SchemaOf<ClusterPicture> = s.record<ClusterPicture>({
+export const clusterSnapshot: s.SchemaOf<ClusterSnapshotData> = s.record<ClusterSnapshotData>({
   snapshot: idText,
   initiator: idText,
   parts: s.list(clusterSnapshotPart, nodesMax),
@@ -207,7 +207,7 @@ export interface SignalMessage {
 export interface PartMessage {
   readonly type: "snapshotPart";
   readonly initiator: string;
-  readonly part: PicturePart;
+  readonly part: ClusterSnapshotPart;
 }
 
 export const signalMessage: s.SchemaOf<SignalMessage> = s.record<SignalMessage>({

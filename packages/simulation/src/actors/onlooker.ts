@@ -3,7 +3,7 @@
  * invariants. A snapshot may be aborted at any time, but a completed one must be consistent.
  */
 import { FanfoldError } from "@fanfold/job";
-import { checkPicture } from "@fanfold/protocol";
+import { checkClusterSnapshot } from "@fanfold/protocol";
 import { pause } from "@fanfold/transport";
 import { CoordinatorClient, isPassing } from "fanfold";
 import { type Cluster, clusterToken } from "../machines/cluster.js";
@@ -46,7 +46,7 @@ export class Onlooker {
     const answer = await client.request({ type: "takeSnapshot", timeoutMs: snapshotTimeoutMs });
     if (answer.type !== "snapshot") return;
     this.pictures += 1;
-    const [violation] = checkPicture(answer.picture);
+    const [violation] = checkClusterSnapshot(answer.picture);
     if (violation === undefined) return;
     const { rule, message } = violation;
     this.#cluster.world.note(`a snapshot breaks the rule "${rule}": ${message}`);

@@ -4,12 +4,12 @@
  * belongs to the daemon until they report it. So user code that never yields cannot delay a snapshot.
  */
 import {
+  type ClusterSnapshotPart,
   type CoordinatorToWorker,
   type DaemonToExecutor,
   type ExecutorToDaemon,
   type FetchNode,
   listingParts,
-  type PicturePart,
   type ShuffleReply,
   type WorkerOrder,
   type WorkerState,
@@ -178,7 +178,7 @@ export class WorkerSnapshot {
     this.#received.forgetJob(jobId);
   }
 
-  #report(initiator: string, part: PicturePart): void {
+  #report(initiator: string, part: ClusterSnapshotPart): void {
     this.#send({ type: "snapshotPart", initiator, part });
   }
 }

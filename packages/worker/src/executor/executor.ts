@@ -17,8 +17,8 @@ import {
   describeThrown,
   type ErrorReport,
   FanfoldError,
+  isTransientError,
   type JobLog,
-  mayPass,
   userStack,
 } from "@fanfold/job";
 import type { DaemonToExecutor, ExecutorToDaemon } from "@fanfold/protocol";
@@ -104,7 +104,7 @@ export function strayError(
 ): FanfoldError {
   const message = `user code failed outside of an awaited call (a promise not returned, or a timer): ${describeThrown(thrown)} (task ${task}, attempt ${attempt})`;
   return new FanfoldError("USER_CODE_FAILED", message, {
-    details: mayPass(thrown) ? {} : { retry: "once" },
+    details: isTransientError(thrown) ? {} : { retry: "once" },
     cause: thrown,
   });
 }

@@ -8,7 +8,7 @@ import {
   describeThrown,
   type ErrorReport,
   FanfoldError,
-  mayPass,
+  isTransientError,
   type SinkTransaction,
   type TransactionalSink,
 } from "@fanfold/job";
@@ -175,7 +175,7 @@ async function prepare(
     try {
       return await sink.prepare(transaction, valuesIn(paths));
     } catch (thrown) {
-      if (waitMs === undefined || !mayPass(thrown) || clock.elapsedMs() - startMs > retryWithinMs)
+      if (waitMs === undefined || !isTransientError(thrown) || clock.elapsedMs() - startMs > retryWithinMs)
         throw thrown;
       console.warn(`trying again after ${describeThrown(thrown)}`);
       await pause(clock, waitMs);

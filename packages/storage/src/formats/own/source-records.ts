@@ -3,7 +3,7 @@ import { decodeValue, type RecordBatch, type RecordSource } from "@fanfold/dataf
 import {
   describeThrown,
   FanfoldError,
-  mayPass,
+  isTransientError,
   type SourceContext,
   type SourceSpec,
   type Split,
@@ -53,7 +53,7 @@ export function withoutFunctions(name: string): FanfoldError {
 /** What a function of a source has thrown. */
 export function sourceFailed(what: string, thrown: unknown): FanfoldError {
   if (thrown instanceof FanfoldError) return thrown;
-  const details = mayPass(thrown) ? {} : { retry: "once" };
+  const details = isTransientError(thrown) ? {} : { retry: "once" };
   return new FanfoldError("USER_CODE_FAILED", `${what} threw ${describeThrown(thrown)}`, {
     details,
     cause: thrown,

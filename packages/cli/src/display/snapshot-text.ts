@@ -1,5 +1,5 @@
 /** Prints a snapshot of a cluster: what each node has, and which messages were on their way. */
-import type { LinkCount, MessageSummary, PicturePart, Violation } from "@fanfold/protocol";
+import type { ClusterSnapshotPart, LinkCount, MessageSummary, Violation } from "@fanfold/protocol";
 import type { SnapshotFile } from "../files/snapshot-file.js";
 
 /** How many attempts and segments are listed per node. The file has all of them. */
@@ -13,7 +13,7 @@ export function pictureText({ takenAt, picture }: SnapshotFile, violations: read
   return lines.join("\n");
 }
 
-function partLines({ node, state }: PicturePart): string[] {
+function partLines({ node, state }: ClusterSnapshotPart): string[] {
   if (state.kind === "coordinator") {
     const leads = state.epoch > 0 ? `leader in epoch ${state.epoch}` : state.role;
     const jobs = state.jobs.map(({ jobId, state: job, stages }) => {
@@ -55,7 +55,7 @@ function linkLines(what: string, counts: readonly LinkCount[]): string[] {
   ];
 }
 
-function flightLines(parts: readonly PicturePart[]): string[] {
+function flightLines(parts: readonly ClusterSnapshotPart[]): string[] {
   const lines = parts.flatMap(({ node, channels }) =>
     channels.flatMap(({ peer, inFlight }) => {
       const kinds = new Map<string, number>();
