@@ -1,4 +1,4 @@
-/** X8 of the catalogue: what a path may lead to, links followed. */
+/** The places that a path may lead to, after following links. */
 import {
   mkdirSync,
   mkdtempSync,

@@ -1,4 +1,4 @@
-/** X8, X9 and the tokens of jobs: what a worker reads, writes and hands out, whatever names, links and tokens say. */
+/** Names, links and job tokens cannot make a worker read, write or serve other files. */
 import { createHash } from "node:crypto";
 import {
   existsSync,
