@@ -18,7 +18,7 @@ import { listInputs } from "./list-inputs.js";
 import { checkStorage } from "./storage-view.js";
 
 /** Of the packages, which are published together; stands in the manifest of every output. */
-export const fanfoldVersion = "0.1.0";
+export const fanfoldVersion = "0.4.0";
 
 type PublishOrder = Extract<WorkerOrder, { type: "publishOutput" }>;
 
