@@ -11,17 +11,20 @@ import type { StoredSegment } from "@fanfold/protocol";
 import type { AttemptId } from "@fanfold/scheduler";
 import type { JobFolders } from "../job-folders.js";
 
-/** Room that copies of others leave on the disk: this worker's own spills and segments come first. */
+/** Disk space that copies must leave free, because this worker's own spills and segments have priority. */
 const reservedBytesDefault: number = 256 * 1024 * 1024;
-/** Jobs that are over and whose late copies are refused. A copy is a few seconds late at most. */
+/**
+ * How many ended jobs are remembered in order to refuse their late copies. A copy is a few seconds late at
+ * most.
+ */
 const discardedJobsMax = 1_000;
 
 export interface ReplicaStoreOptions {
   readonly dataDir: string;
   readonly reservedBytes?: number;
-  /** The free bytes within a limit that the file system does not know of. */
+  /** Returns the free bytes under a quota that the file system does not enforce. */
   freeBytes?(): number | undefined;
-  /** Whether this worker ran the attempt and may still remove its folder. */
+  /** Whether this worker ran the attempt itself and may still delete its folder. */
   isUnsettled?(attempt: AttemptId): boolean;
 }
 
@@ -37,7 +40,7 @@ export class ReplicaStore {
     this.#folders = folders;
   }
 
-  /** Reserves room for copies that are to come. @throws `DISK_FULL`, `JOB_UNKNOWN` when their job is over. */
+  /** Reserves disk space for the announced copies. */
   open(segments: readonly StoredSegment[]): IncomingCopies {
     for (const { attempt } of segments) this.#check(attempt);
     const bytes = segments.reduce((sum, segment) => sum + segment.bytes, 0);
@@ -56,7 +59,7 @@ export class ReplicaStore {
     });
   }
 
-  /** Refuses further copies of a job that is over. */
+  /** Refuses further copies of a job that has ended. Does nothing if only one stage is given. */
   forget(jobId: string, stage?: number): void {
     if (stage !== undefined) return;
     this.#discarded.add(jobId);
@@ -84,7 +87,7 @@ export class ReplicaStore {
 }
 
 interface CopyPlaces {
-  /** Ends the name of a file that is not whole yet. */
+  /** The file name suffix of an incomplete copy. */
   readonly suffix: string;
   pathOf(attempt: AttemptId): string;
   onEnd(): void;
@@ -132,7 +135,7 @@ export class IncomingCopies {
     return this.#paths;
   }
 
-  /** Gives back the reserved room, and removes a copy that is not whole. */
+  /** Releases the reserved space and removes an incomplete copy. */
   close(): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;

@@ -16,7 +16,7 @@ export interface ReceptionTarget {
   readonly file: number;
   readonly slices: SegmentSlice[];
   readonly failures: Unfetched[];
-  /** The room for keeping small parts in memory too, shared by all links of a fetch. */
+  /** The remaining budget for also keeping small parts in memory, shared by all links of a fetch. */
   readonly memory: { freeBytes: number };
 }
 

@@ -1,14 +1,16 @@
-/** What has passed over shuffle links, at one end of them: counted message by message, for pictures of the cluster. */
+/** Counts the traffic at one end of each shuffle link, message by message, for cluster snapshots. */
 import type { LinkCount, ShuffleReply, ShuffleRequest } from "@fanfold/protocol";
 
-/** Ended links that are remembered; of a job that is over, none. */
+/** How many ended links are remembered. Those of a finished job are forgotten at once. */
 const endedLinksMax = 10_000;
 
 export class ShuffleCounts {
   /** In the order they were opened. */
   readonly #links = new Map<string, LinkCount>();
 
-  /** `channel`: the one it comes over, where that has another name. */
+  /**
+   * Starts counting a link. `channel` is the snapshot channel that carries it, if that has a different name.
+   */
   open(link: string, channel?: string): void {
     const count = { link, segments: 0, records: 0, bytes: 0, state: "open" as const };
     this.#links.set(link, channel === undefined ? count : { ...count, channel });
@@ -29,7 +31,7 @@ export class ShuffleCounts {
     } else if (message.type === "done") this.end(link, "done");
   }
 
-  /** The first end counts. */
+  /** Marks a link as ended. Later calls for the same link are ignored. */
   end(link: string, state: "done" | "broken"): void {
     const known = this.#links.get(link);
     if (known?.state !== "open") return;
@@ -37,7 +39,7 @@ export class ShuffleCounts {
     this.#forgetOldest();
   }
 
-  /** Takes over what somebody else has counted. */
+  /** Adds counts that were taken elsewhere, replacing those of the same links. */
   absorb(counts: readonly LinkCount[]): void {
     for (const count of counts) this.#links.set(count.link, count);
     this.#forgetOldest();

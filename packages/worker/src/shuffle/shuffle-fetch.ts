@@ -38,7 +38,7 @@ export interface FetchRequest {
   readonly workDir: string;
   readonly signal: AbortSignal;
   readonly network: Network;
-  /** Default: those of this machine. */
+  /** Default: the system clock. */
   readonly clock?: Clock | undefined;
   /** Records the traffic for snapshots of the cluster. */
   readonly snapshot: FetchSnapshot;
@@ -47,7 +47,7 @@ export interface FetchRequest {
    * matter.
    */
   readonly stallTimeoutMs?: number;
-  /** As in the assignment. */
+  /** The time to add to timeouts because of overload, from the task's assignment. */
   readonly slackMs?: number | undefined;
   /** Called now and then while data arrives, even slowly, and when a worker has sent everything. */
   onProgress?(): void;
@@ -56,8 +56,8 @@ export interface FetchRequest {
 /** A worker that sends no byte for this long is given up. A coordinator waits as long for a silent worker. */
 const fetchSilenceMs = 10_000;
 /**
- * The limit must be reached before the attempt counts as hanging, because the other worker is to blame and not its
- * code.
+ * The fraction of the stall timeout after which a silent worker is given up. This must happen before the
+ * attempt counts as hanging, because the other worker is at fault and not the job's code.
  */
 const stallShare = 0.5;
 

@@ -1,6 +1,6 @@
 /**
- * The serving side of the shuffle: streams a partition's part of the segments that this worker holds, and takes in
- * second copies of those of others.
+ * The serving side of the shuffle. It streams a partition's part of the segments that this worker holds, and
+ * stores copies of other workers' segments.
  */
 import { FanfoldError } from "@fanfold/job";
 import { holderCodec, type ShuffleReply, type ShuffleRequest } from "@fanfold/protocol";
@@ -12,7 +12,7 @@ import type { IncomingCopies, ReplicaStore } from "./replica-store.js";
 
 export const shufflePath = "/v1/shuffle";
 
-/** The route by which other workers fetch. */
+/** Creates the route on which other workers fetch segments and store copies. */
 export function createShuffleRoute(
   token: string,
   shelf: SegmentShelf,
@@ -56,7 +56,7 @@ export function createShuffleRoute(
             );
           },
           onClose: () => {
-            // The sender sees that the link is closed.
+            // A running `PartitionSender` needs no notice, because it checks whether the link is open.
             copies.close();
             accepted.closed();
           },
@@ -66,7 +66,7 @@ export function createShuffleRoute(
   };
 }
 
-/** Takes in the copies that arrive over one link, and answers when they are stored or refused. */
+/** Stores the copies that arrive over one link, and replies when they are stored or refused. */
 function copyReceiver(
   replicas: ReplicaStore,
   link: Replies,
@@ -82,7 +82,7 @@ function copyReceiver(
         close();
         incoming = replicas.open(request.segments);
       }
-      // After a refusal, the rest of the copies is still on its way.
+      // After a refusal, parts that were already in flight still arrive and are ignored.
       const paths = incoming?.take(request.type === "part" ? request.data : new Uint8Array());
       if (paths === undefined) return;
       link.send({ type: "stored", paths });
@@ -94,7 +94,10 @@ function copyReceiver(
   return { take, close };
 }
 
-/** A token of one job, which is in the memory of the job's own code, fetches what is the job's and leaves nothing. */
+/**
+ * Whether a token permits the request. A job's token is accessible to the job's own code, so it may only
+ * fetch that job's segments and may not store anything.
+ */
 function isWithin(
   job: string | undefined,
   request: Exclude<ShuffleRequest, { type: "snapshotSignal" }>,
@@ -103,7 +106,7 @@ function isWithin(
   return request.type === "fetch" && request.jobId === job;
 }
 
-/** Counts whatever is sent. */
+/** Wraps a link so that every reply is counted for snapshots and metrics. */
 function countedLink(
   link: Link<ShuffleReply>,
   accepted: AcceptedLink,

@@ -1,9 +1,9 @@
-/** Links between workers as channels in pictures of the cluster, at the ends that a daemon has. */
+/** Represents the daemon's ends of worker-to-worker links as channels in cluster snapshots. */
 import type { ShuffleReply, ShuffleRequest } from "@fanfold/protocol";
 import type { Link, SnapshotChannels } from "@fanfold/transport";
 import type { ShuffleCounts } from "./shuffle-counts.js";
 
-/** One that another worker dialled: to fetch from here, or to bring a copy. */
+/** A link that another worker opened, either to fetch segments from this worker or to store a copy here. */
 export class AcceptedLink {
   readonly #channel: string;
   readonly #channels: SnapshotChannels;
@@ -20,7 +20,7 @@ export class AcceptedLink {
     this.#received = received;
   }
 
-  /** Of every request, first. */
+  /** Records a request. Call it for every request, before handling it. */
   heard(request: ShuffleRequest): void {
     if (request.type === "snapshotSignal") {
       this.#channels.signal(this.#channel, request.signal);
@@ -44,7 +44,7 @@ export class AcceptedLink {
     }
   }
 
-  /** Together with the sending. */
+  /** Records a reply. Call it in the same synchronous step that sends the reply. */
   sent(reply: ShuffleReply): void {
     if (this.#fetch !== undefined) this.#sent.count(this.#fetch, reply);
     const isCopyOver = reply.type === "stored" || reply.type === "refused";
@@ -56,13 +56,13 @@ export class AcceptedLink {
   closed(): void {
     if (this.#fetch !== undefined) this.#sent.end(this.#fetch, "broken");
     if (this.#copy !== undefined) this.#received.end(this.#copy, "broken");
-    // One that asked for nothing had nothing to lose.
+    // A link that never made a request cannot have lost data, so it counts as closed cleanly.
     const name = this.#fetch ?? this.#copy;
     this.#channels.close(this.#channel, this.#isDone || name === undefined, `${name ?? "a link"} broke`);
   }
 }
 
-/** One that this worker dialled to bring a copy. */
+/** A link that this worker opened to send a copy of its segments. */
 export class CopyLink {
   readonly name: string;
   readonly node: string;
@@ -82,7 +82,7 @@ export class CopyLink {
     this.#sent = sent;
   }
 
-  /** The holder's greeting has come: after this, send. */
+  /** Opens the channel once the receiver's greeting has arrived. Nothing may be sent before this. */
   opened({ snapshots }: Extract<ShuffleReply, { type: "holderHello" }>, link: Link<ShuffleRequest>): void {
     this.#sent.open(this.name);
     this.#channels.open(this.name, {
@@ -92,12 +92,15 @@ export class CopyLink {
     });
   }
 
-  /** Together with the sending. */
+  /** Records a request. Call it in the same synchronous step that sends the request. */
   sent(request: ShuffleRequest): void {
     if (request.type === "part") this.#sent.count(this.name, request);
   }
 
-  /** Of everything that comes, first. True for what was meant for here. */
+  /**
+   * Records a reply. Call it for every reply, before handling it. Returns true for a snapshot signal, which
+   * needs no further handling.
+   */
   heard(reply: ShuffleReply): boolean {
     if (reply.type === "snapshotSignal") {
       this.#channels.signal(this.name, reply.signal);
@@ -107,7 +110,7 @@ export class CopyLink {
     return false;
   }
 
-  /** Nothing happens when it has been closed before. */
+  /** Records the end of the link. Idempotent. */
   closed(isDone: boolean, reason: string): void {
     this.#sent.end(this.name, isDone ? "done" : "broken");
     this.#channels.close(this.name, isDone, `${this.name} broke: ${reason}`);

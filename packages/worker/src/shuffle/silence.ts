@@ -2,15 +2,17 @@
 import type { Cancel, Clock } from "@fanfold/transport";
 
 export interface SilenceHandlers {
-  /** Once, when nothing has come for that long. */
+  /** Called once, when nothing has arrived for the silence timeout. */
   onSilent(): void;
-  /** How much has come; where that is told, bytes of a message that is not whole yet count too. */
+  /**
+   * Returns the bytes received so far. If it is given, part of an incomplete message also counts as activity.
+   */
   receivedBytes?(): number;
-  /** Now and then, while something comes. */
+  /** Called periodically while data arrives. */
   onMoved?(): void;
 }
 
-/** Looks so many times in the time that is too long. */
+/** The number of checks per silence timeout. */
 const looks = 4;
 
 export class Silence {
