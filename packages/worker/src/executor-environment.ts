@@ -1,6 +1,6 @@
 /**
- * What a process that runs user code gets of the worker's own environment: what programs need to run at all, and what
- * whoever started the worker names. Secrets mostly travel in variables.
+ * Selects the environment variables for a process that runs user code. Variables often hold secrets, so the
+ * process gets only those that programs need in order to run, and those that the worker's operator names.
  */
 
 /** Needed by Node and by programs that user code may start. */
@@ -20,13 +20,13 @@ const kept: ReadonlySet<string> = new Set([
   "SSL_CERT_FILE",
   "SSL_CERT_DIR",
   "SYSTEMROOT",
-  // Of ours, and no secrets: the switches of optimizations, and modules of stores.
+  // Fanfold's variables that hold no secrets: optimization switches and the modules of custom stores.
   "FANFOLD_ANALYSIS",
   "FANFOLD_KERNELS",
   "FANFOLD_STORES",
 ]);
 
-/** For a worker of a cluster: `passed` are names beyond the usual ones. */
+/** Returns the environment for user code on a cluster worker. `passed` names additional variables to keep. */
 export function scrubbedEnvironment(
   env: NodeJS.ProcessEnv,
   passed: readonly string[] = [],
@@ -36,7 +36,10 @@ export function scrubbedEnvironment(
   return Object.fromEntries(Object.entries(env).filter(([name]) => isKept(name)));
 }
 
-/** For a job that its author runs on their own machine: all but what belongs to Fanfold, the token above all. */
+/**
+ * Returns the environment for a job on its author's own machine: everything except Fanfold's variables,
+ * especially the token.
+ */
 export function withoutOwnVariables(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(env).filter(([name]) => kept.has(name) || !isOurs(name)));
 }

@@ -1,7 +1,7 @@
 /**
- * Where a worker keeps what belongs to a job: `<data>/jobs/<job>/<attempt>` for work and segments, and
- * `<data>/records/<job>` for typed results. Names come from checked messages; they hold no separators,
- * and links that job code may have put there are not followed out of it.
+ * The folders in which a worker keeps a job's files: `<data>/jobs/<job>/<attempt>` for work files and
+ * segments, and `<data>/records/<job>` for typed results. Names come from validated messages and contain no
+ * path separators. Symbolic links that job code may have created are never followed out of the data folder.
  */
 import { lstatSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { rm } from "node:fs/promises";
@@ -12,7 +12,7 @@ import { confined, isConfined, removeTree } from "@fanfold/storage";
 /** The segment file of a map attempt, in its work folder. */
 export const segmentFileName = "segment";
 
-/** Work folders that are being removed lie in the data folder under this prefix. */
+/** The name prefix of work folders that were moved to the data folder and are being deleted. */
 const discardedPrefix = "discarded-";
 
 export class JobFolders {
@@ -28,12 +28,12 @@ export class JobFolders {
     return join(this.#jobDir(attempt.jobId), formatAttemptId(attempt));
   }
 
-  /** Makes it anew, empty. @throws `PATH_ESCAPES` */
+  /** Creates an empty work folder for the attempt, replacing any existing one. @throws `PATH_ESCAPES` */
   createWorkDir(attempt: AttemptId): string {
     const dir = this.workDir(attempt);
-    // What is made in a folder of ours leads nowhere else, so that only this one has to be looked at.
+    // Checking the parent is enough, because a folder that is created inside it cannot be a link.
     this.#inside(dirname(dir));
-    // Nearly always it is not there: to find that out costs less than to remove it.
+    // The folder almost never exists, and finding that out is cheaper than trying to remove it.
     if (mkdirSync(dir, { recursive: true }) === undefined) {
       rmSync(dir, { recursive: true, force: true });
       mkdirSync(dir, { recursive: true });
@@ -47,18 +47,18 @@ export class JobFolders {
     return this.segmentOf(attempt);
   }
 
-  /** A link is removed, and what it leads to is left alone. */
+  /** Removes an attempt's work folder. If it is a symbolic link, only the link is removed. */
   removeWorkDir(attempt: AttemptId): void {
     const dir = this.workDir(attempt);
     if (isConfined(this.#dataDir, dirname(dir))) this.#discard(dir);
   }
 
-  /** The segment that a map attempt has left, for others to read. @throws `PATH_ESCAPES` */
+  /** Returns the path of a map attempt's segment. @throws `PATH_ESCAPES` */
   segmentOf(attempt: AttemptId): string {
     return this.#inside(join(this.workDir(attempt), segmentFileName));
   }
 
-  /** Output of a job that publishes nothing. */
+  /** Returns the folder for an attempt's output when it is not staged on shared storage. */
   outputDir(attempt: AttemptId): string {
     return join(this.#jobDir(attempt.jobId), "output", formatAttemptId(attempt));
   }
@@ -68,7 +68,10 @@ export class JobFolders {
     return this.#inside(join(this.#jobDir(jobId), `sink-${participant}`));
   }
 
-  /** Output files that wait for a client, or one of them. They outlive their job. @throws `PATH_ESCAPES` */
+  /**
+   * Returns the folder of output files that wait for a client to download them, or the path of one such file.
+   * They outlive their job. @throws `PATH_ESCAPES`
+   */
   heldDir(jobId: string, file = ""): string {
     return this.#inside(join(this.#dataDir, "held", jobId, file));
   }
@@ -77,12 +80,15 @@ export class JobFolders {
     return join(this.#dataDir, "records", jobId);
   }
 
-  /** In an order of its own: file systems list a folder in any. */
+  /**
+   * Returns the jobs that have files here. They are sorted, because file systems list a folder in arbitrary
+   * order.
+   */
   heldJobs(): string[] {
     return readdirSync(join(this.#dataDir, "jobs")).sort();
   }
 
-  /** Returns what a leader is to know of the files here. */
+  /** Returns the jobs and map outputs that are stored here, to report them to a leader. */
   held(): { readonly heldJobs: readonly string[]; readonly heldOutputs: readonly AttemptId[] } {
     return { heldJobs: this.heldJobs(), heldOutputs: this.#heldOutputs() };
   }
@@ -102,18 +108,24 @@ export class JobFolders {
     });
   }
 
-  /** Segments and work of a job; its typed results stay. Returns a promise only where it takes long. */
+  /**
+   * Removes a job's segments and work files, but keeps its typed results. Returns a promise only if the
+   * removal is slow and continues in the background.
+   */
   removeJob(jobId: string): Promise<void> | undefined {
     this.#discardWork(jobId, (name) => name.startsWith(`${jobId}-`));
     return removeTree(this.#jobDir(jobId));
   }
 
-  /** Segments of one stage; `live` attempts keep their folders. */
+  /** Removes the segments of one stage. Attempts in `live` keep their folders. */
   removeStage(jobId: string, stage: number, live: { has(attempt: string): boolean }): void {
     this.#discardWork(jobId, (name) => name.startsWith(`${jobId}-${stage}-`) && !live.has(name));
   }
 
-  /** For a worker that does not come back: its next life has another name, and nobody asks that one for these. */
+  /**
+   * Removes the files of all jobs when the worker leaves for good. After a restart it has a new id, so nobody
+   * would fetch them.
+   */
   async removeAll(): Promise<void> {
     const jobs = this.heldJobs().map((jobId) => this.#jobDir(jobId));
     await Promise.all([...jobs, ...this.#discarded()].map(removeTree));

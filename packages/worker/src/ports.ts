@@ -1,5 +1,5 @@
-/** What the worker asks of its surroundings. */
-/** Where a daemon writes what it does; a pino logger is one. */
+/** Interfaces that the worker needs from its host program. */
+/** The daemon's log. A pino logger satisfies this interface. */
 export interface NodeLog {
   debug(fields: object, message: string): void;
   info(fields: object, message: string): void;

@@ -1,6 +1,7 @@
 /**
- * What a process prints, as lines. It comes by pipes, and what the process says of its work by another way; so the
- * process tells how much it has printed, and whoever reads waits for that before they believe that a piece of work is over.
+ * Splits a process's standard output and standard error into lines. Output arrives over pipes and task
+ * results over a separate link, so the two can overtake each other. The process therefore reports how many
+ * bytes it has printed, and the reader waits for them before it treats a task as finished.
  */
 import { StringDecoder } from "node:string_decoder";
 
@@ -9,7 +10,7 @@ const printedCharsMax = 16 * 1024;
 
 export type PrintedStream = "stdout" | "stderr";
 
-/** Since the process began. */
+/** The bytes printed to each stream since the process started. */
 export type PrintedBytes = Readonly<Record<PrintedStream, number>>;
 
 export class PrintedLines {
@@ -28,13 +29,13 @@ export class PrintedLines {
     this.#look();
   }
 
-  /** Calls `then` once so many bytes have come, and what was printed without a newline is told as a line. */
+  /** Calls `then` once this many bytes have arrived. An unterminated last line is delivered first. */
   await(bytes: PrintedBytes, then: () => void): void {
     this.#awaited = { bytes, then };
     this.#look();
   }
 
-  /** Nothing more will come. */
+  /** Call it when both streams have ended. It delivers unterminated lines and ends any wait. */
   end(): void {
     this.#finish();
   }
@@ -58,7 +59,7 @@ class StreamLines {
   bytes = 0;
   readonly #take: (line: string) => void;
   readonly #decoder = new StringDecoder("utf8");
-  /** The line that has not ended. */
+  /** The incomplete last line. */
   #rest = "";
 
   constructor(take: (line: string) => void) {
@@ -68,7 +69,7 @@ class StreamLines {
   add(chunk: Buffer): void {
     this.bytes += chunk.length;
     const text = this.#rest + this.#decoder.write(chunk);
-    // Its line feed may come in the next chunk.
+    // Hold back a final carriage return, because its line feed may arrive in the next chunk.
     const whole = text.endsWith("\r") ? text.slice(0, -1) : text;
     const lines = whole.split(/\r\n|\n|\r/);
     const last = lines.pop() ?? "";
@@ -76,7 +77,7 @@ class StreamLines {
     this.#rest = last.slice(0, printedCharsMax + 1) + text.slice(whole.length);
   }
 
-  /** Tells what was printed last without a newline. */
+  /** Delivers the last line if it has no newline. */
   end(): void {
     const rest = this.#rest + this.#decoder.end();
     this.#rest = "";

@@ -1,8 +1,9 @@
 /**
- * Where user code was when its process died: noted in a file before each record, and read by the daemon afterwards.
- * The file is written by plain system calls, so that what was noted outlives a crash of the process. Done only when an
- * earlier attempt has died without a word, since it costs a system call a record. (The "last gasp" packet of Dean and
- * Ghemawat, OSDI 2004, section 4.6, for processes that have no time to gasp.)
+ * Finds out which record user code was processing when its process died. The executor notes each record in a
+ * file before the call, and the daemon reads the file afterwards. Writes are unbuffered, so that they survive
+ * a crash. Since that costs one system call per record, tracing is used only after an earlier attempt has
+ * died without a report. (Compare the "last gasp" packet of Dean and Ghemawat, OSDI 2004, section 4.6, which
+ * needs a process that can still send one.)
  */
 import { closeSync, openSync, readFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
@@ -13,7 +14,10 @@ const fileName = "at-record";
 
 type UserFunction = (...given: readonly unknown[]) => unknown;
 
-/** The executor's end: returns the task with a `map` or `reduce` that notes what it is about to be given. */
+/**
+ * Wraps the task's `map` or `reduce` so that it notes each record or key before the call. Runs in the
+ * executor.
+ */
 export function traced<Task extends Pick<AttemptOptions, "program" | "workDir">>(task: Task): Task {
   const { program, workDir } = task;
   const note = notesIn(join(workDir, fileName));
@@ -27,7 +31,7 @@ export function traced<Task extends Pick<AttemptOptions, "program" | "workDir">>
       };
       return { ...chain, map: map as typeof chain.map };
     };
-    // Without its mapper, a program is not left to kernels.
+    // Removing `map` keeps the program from running in kernels, which would bypass the wrapper.
     return { ...task, program: { ...program, map: undefined, open } };
   }
   const open: typeof program.open = (running) => {
@@ -41,10 +45,10 @@ export function traced<Task extends Pick<AttemptOptions, "program" | "workDir">>
   return { ...task, program: { ...program, open } };
 }
 
-/** An executor runs one attempt at a time, and one trace. */
+/** The current trace file. An executor runs one attempt at a time, so one is enough. */
 let openFile: number | undefined;
 
-/** Writes each note over the one before, with what is left of that blanked out. */
+/** Returns a function that overwrites the previous note, padding with spaces if the new one is shorter. */
 function notesIn(path: string): (note: ErrorDetails) => void {
   if (openFile !== undefined) closeSync(openFile);
   const file = openSync(path, "w");
@@ -60,7 +64,7 @@ function notesIn(path: string): (note: ErrorDetails) => void {
   };
 }
 
-/** The daemon's end; `undefined` when nothing was noted, or not to the end. */
+/** Reads the last note, in the daemon. Returns `undefined` if there is none or it is incomplete. */
 export function readRecordTrace(workDir: string): ErrorDetails | undefined {
   try {
     return JSON.parse(readFileSync(join(workDir, fileName), "utf8")) as ErrorDetails;
@@ -69,7 +73,7 @@ export function readRecordTrace(workDir: string): ErrorDetails | undefined {
   }
 }
 
-/** For the end of a message. */
+/** Formats the record or key as a suffix for an error message. */
 export function recordText(details: ErrorDetails | undefined): string {
   if (details === undefined) return "";
   const { path, offset, key } = details as { readonly [name: string]: unknown };

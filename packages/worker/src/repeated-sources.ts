@@ -17,7 +17,7 @@ export class RepeatedSources {
     });
   }
 
-  /** Puts them back. It must get all results of `shorten`, in their order. */
+  /** Restores the omitted lists. It must receive every result of `shorten`, in order. */
   restore(sources: readonly FirstSources[]): SegmentSources[] {
     return sources.map(({ holders, entries }, read) => {
       if (entries !== undefined) this.#last[read] = entries;

@@ -1,4 +1,4 @@
-/** What a worker daemon is told, and what it is given to work with. */
+/** The options and dependencies of a worker daemon. */
 
 import { join } from "node:path";
 import type { Resources } from "@fanfold/job";
@@ -12,59 +12,65 @@ import type { NodeLog } from "./ports.js";
 import type { WorkerWatcher } from "./watcher.js";
 
 export interface WorkerOptions {
-  /** For people; stays the same over restarts. Letters, digits, `.`, `_`, `-`. */
+  /** A display name that stays the same across restarts. It may contain letters, digits, `.`, `_` and `-`. */
   readonly name: string;
-  /** Attempts at a time: executor processes. */
+  /** The number of attempts that run at once, each in its own executor process. */
   readonly slots: number;
   /** Its resources and labels. Without them it takes tasks whatever they need, as in an embedded cluster. */
   readonly has?: Resources;
-  /** As `PoolOptions` has it. */
+  /** How many executors start with the worker; see `PoolOptions`. */
   readonly slotsAhead?: number;
   /** URLs of the coordinators. */
   readonly coordinators: readonly string[];
   readonly token: string;
-  /** Segments, spills, bundles. Made when missing. */
+  /** The folder for segments, spills and bundles. It is created if it is missing. */
   readonly dataDir: string;
-  /** Where executors connect and other workers fetch; default loopback and any free port. */
+  /** The address on which executors and other workers connect. Default: loopback and any free port. */
   readonly host?: string;
   readonly port?: number;
-  /** Where others reach it, when that is another address than it listens on: a host, or host:port. */
+  /** The address for other workers, as `host` or `host:port`, if it differs from the listening address. */
   readonly advertise?: string;
-  /** The authority of the cluster's certificates (PEM), where links are encrypted. */
+  /** The cluster's certificate authority (PEM), if links are encrypted. */
   readonly tlsCa?: string;
-  /** Names it goes by, besides loopback's and bare addresses. */
+  /** Host names that the worker accepts in requests, besides loopback and IP addresses. */
   readonly hostNames?: readonly string[];
-  /** Working directory and environment of user code; default those of this process, without what is Fanfold's. */
+  /**
+   * The working directory and environment of user code. Default: those of this process, without Fanfold's
+   * variables.
+   */
   readonly cwd?: string;
   readonly env?: NodeJS.ProcessEnv;
   readonly nodeFlags?: readonly string[];
-  /** Memory of one executor, heap and buffers together; one that takes more is ended. */
+  /** The memory limit of one executor, including heap and buffers. An executor that exceeds it is killed. */
   readonly executorBytesMax?: number;
   /** `false`: fetch segments of this machine over the network too. */
   readonly readsLocalSegments?: boolean;
   /** Whether it is the only worker of its cluster, so that nobody fetches its segments over a network. */
   readonly isAlone?: boolean;
-  /** Called when a leader has taken this worker in for the first time. */
+  /** Called the first time that a leader accepts this worker. */
   onJoined?(): void;
-  /** Somebody has asked, through the coordinator, that this worker drains: whoever runs it calls `drain`, and ends. */
+  /**
+   * Called when the coordinator relays a request to drain this worker. The caller should call `drain` and
+   * then exit.
+   */
   readonly onDrainOrdered?: () => void;
-  /** Workers with the same one can read each other's files; default that of this machine. */
+  /** Workers with the same host id can read each other's files. Default: the id of this machine. */
   readonly hostId?: string;
 }
 
 export interface WorkerDependencies {
   readonly log: NodeLog;
-  /** Default those of this machine. */
+  /** The clock, network and other system services. Default: the real ones. */
   readonly surroundings?: Surroundings;
-  /** Default: as a process of its own. */
+  /** Starts an executor. Default: as a child process. */
   readonly startExecutor?: PoolDependencies["startExecutor"];
-  /** Default: on the storage that this process sees. */
+  /** Lists inputs and publishes outputs. Default: on the storage that this process can access. */
   readonly outputs?: OutputService;
-  /** How the machine fares, told to the coordinator; default: not told. */
+  /** Measures the machine's load, which is reported to the coordinator. Default: no load is reported. */
   readonly hostLoad?: (executorPids: readonly number[]) => HostLoad;
   /** The state of the data folder's disk. Default: it is not watched. */
   readonly disk?: DiskState;
-  /** Default none: requests that are no links are answered by 404. */
+  /** Observes the worker and serves plain HTTP requests. Without one, such requests get a 404. */
   readonly watcher?: WorkerWatcher;
 }
 

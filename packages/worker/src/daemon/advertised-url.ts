@@ -1,17 +1,17 @@
-/** Where a listener is reached: by this machine's own processes, and by others. */
+/** Computes the URLs at which local processes and other machines reach a listener. */
 import { isIPv6 } from "node:net";
 import { FanfoldError } from "@fanfold/job";
 import type { Listener } from "@fanfold/transport";
 
-/** Stand for every address of the machine: fine to listen on, of no use to whoever wants to connect. */
+/** Addresses that mean every interface. A server can listen on them, but a client cannot connect to them. */
 const wildcards: ReadonlySet<string> = new Set(["0.0.0.0", "::"]);
 
-/** For processes of this machine. */
+/** Returns the URL for processes on this machine. */
 export function ownUrl({ host, port, url }: Pick<Listener, "host" | "port" | "url">): string {
   return wildcards.has(host) ? withAddress(url, `127.0.0.1:${port}`) : url;
 }
 
-/** For others: `advertise` is a host, or a host and port where the port is mapped to another. */
+/** Returns the URL for other machines. `advertise` is a host, or `host:port` if the port is mapped. */
 export function advertisedUrl(
   { port, url }: Pick<Listener, "port" | "url">,
   advertise: string | undefined,
@@ -22,10 +22,10 @@ export function advertisedUrl(
 }
 
 /**
- * Refuses what others could not connect to.
+ * Rejects an advertised address that other machines could not connect to.
  *
- * @param port the one listened on. An IPv6 address that ends in it, without brackets, most likely has it behind it: both
- * together are another address (RFC 3986, 3.2.2).
+ * @param port The listening port. An unbracketed IPv6 address that ends in this number is rejected as
+ *   ambiguous: the user probably meant a port, but the text parses as a different address (RFC 3986, 3.2.2).
  * @throws `USAGE`
  */
 export function checkAdvertised(advertise: string, port: number | undefined): void {

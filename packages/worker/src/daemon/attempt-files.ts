@@ -1,4 +1,6 @@
-/** The files of one attempt: its work folder on this worker's disk, and what it stages beside the job's output. */
+/**
+ * Creates and removes the files of one attempt: its work folder on this worker's disk, and its staged output.
+ */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { formatAttemptId, type TaskAssignment } from "@fanfold/scheduler";
@@ -43,20 +45,21 @@ export class AttemptFiles {
 
   #createOutputDir(assignment: TaskAssignment): string {
     const outputDir = this.#outputDirOf(assignment);
-    // Staging was made when the job was planned. Where it is gone the job is over, and must not come back to life.
-    // Few maps have outputs of their own, and there may be many maps: their folder is made with the first file in it.
+    // The staging folder was created when the job was planned. If it is gone, the job has ended, so it must
+    // not be recreated. A job may have many map tasks and few of them write outputs, so their folders are
+    // created with their first file.
     if (isHere(assignment)) mkdirSync(outputDir, { recursive: true });
     else if (assignment.split === undefined) mkdirSync(outputDir);
     return outputDir;
   }
 
-  /** Of an attempt that is not to win: all of it. Never throws: what is left goes with the job. */
+  /** Removes all files of an attempt that will not win. Never throws: leftovers are removed with the job. */
   remove(assignment: TaskAssignment): void {
     try {
       this.#folders.removeWorkDir(assignment.attempt);
       removeTree(this.#outputDirOf(assignment))?.catch(() => undefined);
     } catch {
-      // Storage that cannot be reached now; the job's staging folder is removed as a whole later on.
+      // The storage is unreachable right now. The job's whole staging folder is removed later.
     }
   }
 
@@ -68,7 +71,10 @@ export class AttemptFiles {
   }
 }
 
-/** Whether it writes to this worker's own disk, from where its executor uploads what goes to an object store. */
+/**
+ * Whether the attempt writes its output to this worker's disk. For an object store, the executor uploads it
+ * from there.
+ */
 function isHere({ out, attempt }: TaskAssignment): boolean {
   return sharedStagingOf(out, attempt.jobId) === undefined;
 }

@@ -1,4 +1,7 @@
-/** What attempts read that came apart from their assignments: places of segments, and boundaries of ranges. */
+/**
+ * Holds the inputs of attempts that are sent separately from their assignments: segment locations and range
+ * boundaries.
+ */
 import type { SegmentSources } from "@fanfold/protocol";
 import { formatAttemptId, type SendMapOutputs, type TaskAssignment } from "@fanfold/scheduler";
 import type { RunOrder } from "../pool/executor-pool.js";
@@ -17,19 +20,19 @@ export interface AttemptInputsOptions {
 
 type Assigned = Pick<LiveAttempt, "assignment" | "segmentsToken">;
 
-/** What an attempt that runs is to be told. */
+/** New segment locations to send to a running attempt. */
 export interface MoreSources {
   readonly assignment: TaskAssignment;
   /** Index in the assignment's reads. */
   readonly read: number;
   readonly sources: SegmentSources;
-  /** Whether it knows all outputs with these. */
+  /** Whether the attempt now knows the locations of all outputs that it reads. */
   readonly isLast: boolean;
 }
 
 export class AttemptInputs {
   readonly #options: AttemptInputsOptions;
-  /** Attempts that were given less than all that they read, by name. */
+  /** The ids of attempts that do not know all their input locations yet. */
   readonly #waiting = new Set<string>();
   readonly mapOutputs: MapOutputs = new MapOutputs();
   readonly boundaries: JobBoundaries = new JobBoundaries();
@@ -68,7 +71,7 @@ export class AttemptInputs {
     return reads.every(({ stage, tasks }) => this.mapOutputs.countOf(attempt.jobId, stage) === tasks);
   }
 
-  /** Whether it is an attempt that has not been told of all outputs that it reads. */
+  /** Whether the attempt still lacks the location of an output that it reads. */
   isWaiting(attempt: string): boolean {
     return this.#waiting.has(attempt);
   }

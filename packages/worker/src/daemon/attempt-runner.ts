@@ -129,7 +129,7 @@ export class AttemptRunner {
     const key = formatAttemptId(message.attempt);
     const live = this.live.get(key);
     if (live === undefined) return;
-    // An attempt renews its lease even while its calls hang, so that is no progress.
+    // An attempt renews its lease even while its calls hang, so a renewal does not count as progress.
     if (message.type === "callsRequested") return void this.#with.send(message);
     this.#stalls.heard(key, this.#with.clock.elapsedMs());
     switch (message.type) {

@@ -34,7 +34,7 @@ export function runningAttempts(
   unsettled: ReadonlyMap<string, EndedAttempt>,
   isWaiting: (attempt: string) => boolean,
 ): readonly RunningAttempt[] {
-  // A leader adopts them in this order while there are slots.
+  // A leader adopts attempts in this order until the slots are full, so those that are stopping come last.
   const byNeed = [...live].sort(([, a], [, b]) => Number(a.isStopping) - Number(b.isStopping));
   return [...byNeed, ...unsettled].map(([name, { assignment }]): RunningAttempt => {
     const { attempt, inputsVersion } = assignment;
@@ -59,7 +59,10 @@ export function reportsDue(
   return [...Array.from(unsettled.values(), ({ report }) => report), ...stopped];
 }
 
-/** `unsettled`: attempts that have ended, and whose report is repeated until it is settled. */
+/**
+ * Lists the state of each attempt for a snapshot. `unsettled` holds ended attempts whose report is resent
+ * until the leader confirms it.
+ */
 export function attemptStates(
   live: ReadonlyMap<string, LiveAttempt>,
   unsettled: ReadonlyMap<string, unknown>,

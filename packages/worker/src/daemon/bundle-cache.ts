@@ -1,4 +1,4 @@
-/** Jobs' code on this worker's disk, by digest; fetched from the coordinator once. */
+/** Caches job bundles on this worker's disk by digest. Each is fetched from the coordinator once. */
 import { createHash } from "node:crypto";
 import { lstatSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ export class BundleCache {
     { resolve: (path: string) => void; reject: (error: Error) => void }[]
   >();
 
-  /** `request` asks the coordinator, who answers through `store` or `refuse`. */
+  /** `request` asks the coordinator for a bundle. The reply arrives through `store` or `refuse`. */
   constructor(dir: string, request: (digest: string) => void) {
     this.#dir = dir;
     this.#request = request;
@@ -35,12 +35,12 @@ export class BundleCache {
     });
   }
 
-  /** Asks again for what has not come: the link it was asked over is gone. */
+  /** Repeats all outstanding requests. Call it after the link that carried them was lost. */
   requestAgain(): void {
     for (const digest of this.#waiting.keys()) this.#request(digest);
   }
 
-  /** Takes a bundle in; one that does not have the digest it was asked for by is refused. */
+  /** Stores a received bundle. It is refused if its content does not match the digest. */
   store(digest: string, code: Uint8Array): void {
     if (createHash("sha256").update(code).digest("hex") !== digest) {
       this.refuse(digest, "was damaged in transit");

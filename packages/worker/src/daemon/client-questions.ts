@@ -55,6 +55,6 @@ export async function removeOldHeld(folders: JobFolders, nowMs: number): Promise
         await rm(dir, { recursive: true, force: true });
     }
   } catch {
-    // Mostly there is no such folder.
+    // Usually the folder does not exist.
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Compresses splits of many files for their way through the coordinators. Every replica keeps all splits in memory and in its
- * log, but schedules by a split's first range and its size alone.
+ * Compresses splits that contain many files before they pass through the coordinators. Every replica keeps
+ * all splits in memory and in its log, but scheduling needs only a split's first range and its size.
  */
 
 import { promisify } from "node:util";
@@ -8,7 +8,7 @@ import { deflate, inflateSync } from "node:zlib";
 import type { InputRange, Split } from "@fanfold/job";
 import { decodePlain, encodePlain, frameBytesMax } from "@fanfold/protocol";
 
-/** Fewer ranges have too little in common. */
+/** Splits with fewer ranges are not worth compressing. */
 const rangesMin = 4;
 
 export async function compressedSplit(split: Split): Promise<Split> {
@@ -22,7 +22,7 @@ export async function compressedSplit(split: Split): Promise<Split> {
 
 export function expandedSplit({ compressed, ...split }: Split): Split {
   if (compressed === undefined) return split;
-  // The executor's link checks them by their schema.
+  // The cast is safe because the executor's link validates the ranges against their schema.
   const rest = decodePlain(
     inflateSync(compressed.ranges, { maxOutputLength: frameBytesMax }),
   ) as InputRange[];

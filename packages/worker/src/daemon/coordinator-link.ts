@@ -60,7 +60,9 @@ export interface CoordinatorLinkHandlers {
 /** One connection to a coordinator, from the dial to its end. */
 interface Visit {
   readonly url: string;
-  /** The epoch of the leader that the search has found there; 0 for a coordinator whose turn it was. */
+  /**
+   * The epoch of the leader that the search found at this URL; 0 if the URL was dialled in round-robin order.
+   */
   readonly epoch: number;
   readonly giveUp: AbortController;
   /** Resolves when the link is over, with `true` if the coordinator had welcomed this worker. */
@@ -80,7 +82,7 @@ export class CoordinatorLink {
   #successor: Visit | undefined;
   /** Whether a coordinator has accepted this worker's credentials in the current round of dialling. */
   #isAccepted = false;
-  /** The coordinator to dial next, out of turn. */
+  /** The coordinator to dial next, ahead of the round-robin order. */
   #next: Pick<Visit, "url" | "epoch"> | undefined;
   #forgetting: Promise<unknown> | undefined;
   #problem: string | undefined;
@@ -96,12 +98,15 @@ export class CoordinatorLink {
   readonly #told = new Map<string, string>();
   #heardMs = 0;
   #heardBytes = 0;
-  /** When the latest whole order came. Mere bytes may be the closing frame of a leader that has stepped down. */
+  /**
+   * When the last complete order arrived. Raw bytes do not count, since they may be the closing frame of a
+   * leader that has stepped down.
+   */
   #orderedMs = 0;
   #leaseMs = defaultLeaseMs;
   #hasLease = false;
   readonly #lateness = new Lateness();
-  /** As in the leader's latest heartbeat. */
+  /** The overload slack from the leader's latest heartbeat. */
   #leaderSlackMs = 0;
   #leaderLateness = new Lateness();
   #isUnheard = false;
@@ -278,7 +283,10 @@ export class CoordinatorLink {
     if (urls.length > 1) this.#search.ask(urls.filter((url) => url !== own));
   }
 
-  /** Moves to a leader that the search has found, unless the one that this worker has or dials is as good. */
+  /**
+   * Moves to a leader that the search has found, unless the current or dialled leader has at least the same
+   * epoch.
+   */
   #found(url: string, { cluster, epoch }: MembersNews): void {
     if (!this.#book.trusts(url, cluster) || this.#book.isFormer(cluster)) return;
     const isSame = cluster.clusterId === this.#clusterId;
@@ -400,7 +408,7 @@ export class CoordinatorLink {
 
   #beat(): void {
     if (this.#isWelcome) this.#link?.send(this.#handlers.heartbeat());
-    // On a slow line, a message may take longer than the lease.
+    // On a slow network, one message may take longer than the lease, so partial bytes also renew it.
     const heardBytes = this.#link?.receivedBytes ?? 0;
     const nowMs = this.#options.surroundings.clock.elapsedMs();
     const isQuiet = nowMs - this.#heardMs > this.#intervalMs;
@@ -409,7 +417,8 @@ export class CoordinatorLink {
       this.#hasLease = true;
     }
     this.#heardBytes = heardBytes;
-    // A process that was stopped reads the messages of that time only after this check.
+    // After a pause of this process, queued messages are read only after this check. Wait one more beat
+    // before judging.
     if (this.#lateness.note(nowMs, this.#intervalMs) > this.#intervalMs && !this.#wasStopped) {
       this.#wasStopped = true;
       return;

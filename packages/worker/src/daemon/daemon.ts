@@ -138,7 +138,9 @@ export class WorkerDaemon {
     return url;
   }
 
-  /** Takes a new token and authority. The surroundings must use them from now on. */
+  /**
+   * Switches to a new token and certificate authority. The network in `surroundings` must already use them.
+   */
   renew(token: string, tlsCa: string | undefined): void {
     this.#listener.renewSecret(token);
     this.#attempts.pool.trust(tlsCa);

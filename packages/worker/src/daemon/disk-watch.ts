@@ -13,7 +13,7 @@ const freeBytesMin: number = 1024 * 1024;
 const measuringShare = 0.05;
 
 export interface DiskState {
-  /** Why the folder is of no use; `undefined` while it is. */
+  /** Why the data folder is unusable; `undefined` if it works. */
   readonly problem: string | undefined;
   /** The size of the file system, or the limit of the folder, at the last test. */
   readonly space: Pick<HostLoad, "disk">;

@@ -1,7 +1,7 @@
-/** A worker that has been told to go: since when, whether anybody still needs it, and until when it stays at most. */
+/** Tracks a worker's drain: whether it has begun, whether the worker is still needed, and its time limit. */
 import type { Cancel, Clock } from "@fanfold/transport";
 
-/** How long a draining worker finishes and serves, unless it is told otherwise. */
+/** The default time for which a draining worker keeps finishing tasks and serving segments. */
 export const drainTimeoutMsDefault = 300_000;
 
 export class Drain {
@@ -14,7 +14,7 @@ export class Drain {
     return this.#onDone !== undefined;
   }
 
-  /** Resolves at `finish`, or when the time is over. */
+  /** Starts the drain. Resolves when `finish` is called or the timeout expires. */
   begin(clock: Clock, timeoutMs: number, onTimeout: () => void): Promise<void> {
     return new Promise((resolve) => {
       this.#onDone = resolve;

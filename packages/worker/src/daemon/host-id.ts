@@ -3,7 +3,10 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
 
-/** The same for all processes of one running system, different on every other one; a short name. */
+/**
+ * Returns a short id that is equal for all processes that share this system's files, and differs everywhere
+ * else.
+ */
 export function currentHostId(): string {
   return `h${createHash("sha256").update(`${hostname()}\n${bootId()}\n${mountNamespace()}`).digest("hex").slice(0, 24)}`;
 }
@@ -16,7 +19,7 @@ function bootId(): string {
   }
 }
 
-/** Containers of one machine share its boot, but not its files. */
+/** Distinguishes containers on one machine, which share a boot id but not their files. */
 function mountNamespace(): string {
   try {
     return readFileSync("/proc/self/mountinfo", "utf8").split("\n", 1)[0] ?? "";

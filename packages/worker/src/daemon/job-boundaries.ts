@@ -1,4 +1,4 @@
-/** Where the keys of range-partitioned jobs are cut, as the coordinator has told; once a map stage. */
+/** Stores the key boundaries of range-partitioned stages. The coordinator sends them once per map stage. */
 import { FanfoldError } from "@fanfold/job";
 import type { AttemptId, SendBoundaries, TaskAssignment } from "@fanfold/scheduler";
 
@@ -9,7 +9,10 @@ export class JobBoundaries {
     this.#stages.set(nameOf({ jobId, stage }), boundaries);
   }
 
-  /** Of a task; `undefined` when its keys are hashed. @throws `INTERNAL` when they have not come. */
+  /**
+   * Returns a task's boundaries; `undefined` if its keys are hashed. @throws `INTERNAL` if they have not
+   * arrived
+   */
   of({ attempt, boundaryCount }: TaskAssignment): readonly Uint8Array[] | undefined {
     if (boundaryCount === undefined) return undefined;
     const known = this.#stages.get(nameOf(attempt));

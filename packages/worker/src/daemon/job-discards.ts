@@ -2,7 +2,7 @@ import type { JobFolders } from "../job-folders.js";
 import type { NodeLog } from "../ports.js";
 import type { OutputService } from "./output-service.js";
 
-/** Knows something of jobs, or of one stage of a job, until it is told to forget that. */
+/** A component that keeps state per job or stage, and drops it when `forget` is called. */
 interface Memory {
   forget(jobId: string, stage?: number): void;
 }
@@ -16,7 +16,10 @@ interface JobDiscardsOptions {
   readonly log: NodeLog;
 }
 
-/** Files that nobody needs. Those of a job that is over go when its last attempt here has ended: one that is being stopped may still write. */
+/**
+ * Removes the files of ended jobs. It waits until the job's last attempt on this worker has ended, because an
+ * attempt that is being stopped may still write.
+ */
 export class JobDiscards {
   readonly #options: JobDiscardsOptions;
   /** Output folder by job. */
@@ -36,7 +39,7 @@ export class JobDiscards {
     if (onDone !== undefined) this.#onDone.set(jobId, onDone);
   }
 
-  /** Removes what no attempt of `busy` jobs can write to any more. */
+  /** Removes the files of all waiting jobs, except those in `busy`, which still have attempts here. */
   finish(busy: ReadonlySet<string>): void {
     for (const [jobId, out] of this.#waiting) {
       if (busy.has(jobId)) continue;
@@ -47,7 +50,7 @@ export class JobDiscards {
     }
   }
 
-  /** Removes the segments of one stage of a running job, but for attempts that have not ended. */
+  /** Removes the segments of one stage of a running job, except those of attempts in `live`. */
   dropStage(
     { jobId, stage }: { readonly jobId: string; readonly stage: number },
     live: { has(attempt: string): boolean },
@@ -60,7 +63,7 @@ export class JobDiscards {
     this.#onDone.delete(jobId);
   }
 
-  /** A promise only where it takes long. */
+  /** Returns a promise only if the removal continues in the background. */
   #removeJob(jobId: string, out: string | null): Promise<unknown> | undefined {
     const { folders, outputs } = this.#options;
     const removals: Promise<void>[] = [];

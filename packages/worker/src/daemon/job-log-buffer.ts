@@ -12,9 +12,7 @@ import type { Cancel, Clock } from "@fanfold/transport";
 
 /** How long lines are collected before they are sent. */
 const flushMs = 100;
-/**
- * The number of lines that may be sent at once; after that, the number per second, and the least number per message.
- */
+/** The rate limit: the largest burst, the lines per second after that, and the minimum per message. */
 export const linesAtOnce = 10_000;
 const linesPerSecond = 2_000;
 export const linesLeast = 200;
@@ -64,7 +62,7 @@ export class JobLogBuffer {
   }
 
   addFailure(attempt: AttemptId, { message, details }: ErrorReport): void {
-    // The job goes on, and has this as a warning.
+    // The job continues with a fallback and reports this as a warning instead.
     if (details?.["fallsBack"] === true) return;
     const text = `attempt failed: ${message}`.slice(0, failureCharsMax);
     this.add({ attempt, atMs: this.#with.clock.nowMs(), level: "error", source: "failure", message: text });

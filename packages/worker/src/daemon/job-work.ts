@@ -1,4 +1,7 @@
-/** What a worker does for a job as a whole: by itself where folders are concerned, and by the job's code for sources and sinks. */
+/**
+ * Runs a worker's job-level work, such as listing inputs and publishing outputs. The daemon handles folders
+ * itself, and starts the job's code for sources and sinks.
+ */
 
 import { isDeepStrictEqual } from "node:util";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
@@ -32,7 +35,9 @@ interface JobWorkDependencies {
   track(what: string, work: Promise<WorkerToCoordinator>): void;
 }
 
-/** The fields in which the orders of two leaders for one listing differ. */
+/**
+ * Blanks the fields that differ when two leaders order the same listing, so that the orders can be compared.
+ */
 const ofTerm = { epoch: 0, mark: "" } as const;
 
 export class JobWork {
@@ -132,13 +137,13 @@ export class JobWork {
     return round !== undefined && answer.type === "outputPublished" ? { ...answer, round } : answer;
   }
 
-  /** Ends what the code of a job that is over still does before the first task. */
+  /** Cancels the listing and the setup code of a job that has ended. */
   forget(jobId: string): void {
     this.#listings.delete(jobId);
     this.#openings.forget(jobId);
   }
 
-  /** Ends all processes. */
+  /** Kills all processes that run sinks and sources. */
   close(): void {
     this.#sinkSteps.close();
     this.#openings.close();

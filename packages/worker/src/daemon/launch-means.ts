@@ -1,4 +1,7 @@
-/** What an executor needs besides an attempt's files: the job's code, its whole split, and for data on S3 the way there. */
+/**
+ * The things that an executor needs besides an attempt's folders: the job's code, the decompressed split, and
+ * S3 credentials if the job uses S3.
+ */
 import type { TaskAssignment } from "@fanfold/scheduler";
 import { isOnS3, lentS3Access } from "@fanfold/storage";
 import type { ExecutorPool, RunOrder } from "../pool/executor-pool.js";
@@ -6,12 +9,12 @@ import { expandedSplit } from "./compressed-split.js";
 
 export type LaunchMeans = Pick<RunOrder, "assignment" | "bundlePath" | "s3Access">;
 
-/** The access that each attempt on S3 was given last. */
+/** The S3 credentials that each attempt received last. */
 const accessOf = new WeakMap<TaskAssignment, string>();
 
 /**
- * Executors of a cluster do not have the worker's variables. Credentials are given to them for jobs that need them, and are
- * nowhere written down.
+ * Collects what an attempt needs to start. Executors in a cluster do not inherit the worker's environment, so
+ * credentials are passed only to jobs that need them, and are never stored.
  */
 export async function launchMeansOf(
   given: TaskAssignment,
@@ -41,6 +44,6 @@ export function renewS3Access(
       if (pool.tell({ type: "s3Access", attempt: assignment.attempt, s3Access: text }))
         accessOf.set(assignment, text);
   };
-  // An attempt fails by itself if its credentials end.
+  // If the renewal fails, the attempt reports an error once its credentials expire.
   lentS3Access().then(send, () => undefined);
 }

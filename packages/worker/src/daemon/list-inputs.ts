@@ -22,7 +22,7 @@ type ListOrder = Extract<WorkerOrder, { type: "listInputs" }> & {
   readonly isAlone?: boolean;
 };
 
-/** Has the job's own code begin, and gives the splits of each input that is a source. */
+/** Runs the job's setup code, and returns the splits of each input that is a source. */
 type OpenJob = (files: SourceFiles) => Promise<KnownSplits>;
 
 type Warn = (message: string) => void;

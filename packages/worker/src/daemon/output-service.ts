@@ -1,4 +1,6 @@
-/** What a worker does for a job as a whole, since it sees the storage: lists the input, publishes the output. */
+/**
+ * Lists a job's inputs and publishes its outputs. Workers do this because they have access to the storage.
+ */
 import { join } from "node:path";
 import { placeholderOf, skippedOutputName, twinOf } from "@fanfold/dataflow";
 import { FanfoldError, outputOptionsOf } from "@fanfold/job";
@@ -17,7 +19,10 @@ import {
 import { listInputs } from "./list-inputs.js";
 import { checkStorage } from "./storage-view.js";
 
-/** Of the packages, which are published together; stands in the manifest of every output. */
+/**
+ * The version of all Fanfold packages, which are released together. It is recorded in every output's
+ * manifest.
+ */
 export const fanfoldVersion = "0.4.0";
 
 type PublishOrder = Extract<WorkerOrder, { type: "publishOutput" }>;
@@ -27,16 +32,16 @@ interface PublishHooks {
   readonly afterStep?: AfterStep | undefined;
 }
 
-/** What a daemon has done for a job as a whole. */
+/** The storage operations that a daemon performs for a whole job. */
 export interface OutputService {
   readonly listInputs: typeof listInputs;
   readonly checkStorage: typeof checkStorage;
   publishOutput(order: PublishOrder, recordsDir: string, hooks?: PublishHooks): Promise<WorkerToCoordinator>;
-  /** A promise where it takes long. */
+  /** Removes a job's staged output. Returns a promise only if the removal continues in the background. */
   discardOutput(out: string, jobId: string): Promise<void> | undefined;
 }
 
-/** One step of a participant that is a folder. */
+/** Runs one step of the commit protocol for an output folder. */
 export async function publishOutput(
   order: PublishOrder,
   recordsDir: string,
@@ -103,7 +108,7 @@ function publicationOf(order: PublishOrder, out: string, recordsDir: string): Pu
   };
 }
 
-/** Typed records are not in the output folder, so they are named in full. */
+/** Lists the files of typed records. They are outside the output folder, so their names are full paths. */
 function recordsFiles(winners: readonly PublicationWinner[], recordsDir: string): ManifestSummary["files"] {
   return winners.flatMap(({ attempt, outputs }) => {
     return outputs.flatMap((file) => {
@@ -129,7 +134,7 @@ function totalsOf(winners: readonly PublicationWinner[]): {
   };
 }
 
-/** On the storage that this process sees. */
+/** The implementation for the storage that this process can access. */
 export const outputService: OutputService = {
   listInputs,
   checkStorage,

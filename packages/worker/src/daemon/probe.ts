@@ -59,7 +59,7 @@ async function viewAt(path: string): Promise<StorageView> {
       view.add({ ...file, fileBytes: file.bytes });
   } catch (cause) {
     const error = FanfoldError.from(cause, "INPUT_UNREADABLE");
-    // The place of an output has no files yet.
+    // The path may be a future output, which has no files yet.
     if (error.code !== "INPUT_NOT_FOUND") return viewOfError(error);
   }
   return view.end();

@@ -1,11 +1,11 @@
 /**
- * Which attempts hang. A sign of life is anything an attempt says: user code that is stuck in one record lets nothing
- * through, and the framework speaks between records. Heartbeats say nothing about it, since the daemon sends them
- * whatever its executors do.
+ * Detects hanging attempts. Any message from an attempt counts as a sign of life: the framework sends
+ * messages between records, and user code that is stuck in one record blocks them. Heartbeats do not count,
+ * because the daemon sends them regardless of its executors.
  */
 import { formatAttemptId, type TaskAssignment } from "@fanfold/scheduler";
 
-/** How often attempts are looked at, in milliseconds. */
+/** The interval between checks for hanging attempts. */
 export const stallCheckMs = 1_000;
 
 interface Watched {
@@ -17,7 +17,7 @@ interface Watched {
 export class StallWatch {
   readonly #attempts = new Map<string, Watched>();
 
-  /** From now on its executor has it. */
+  /** Starts watching an attempt. Call it when an executor receives the attempt. */
   begin({ attempt, stallTimeoutMs }: TaskAssignment, nowMs: number): void {
     this.start(formatAttemptId(attempt), stallTimeoutMs, nowMs);
   }
@@ -35,7 +35,7 @@ export class StallWatch {
     this.#attempts.delete(attempt);
   }
 
-  /** Attempts that have been silent for too long; each is named once. */
+  /** Returns the attempts that have been silent for too long. Each is returned only once. */
   takeStalled(nowMs: number): string[] {
     const stalled: string[] = [];
     for (const [attempt, watched] of this.#attempts) {
@@ -46,7 +46,7 @@ export class StallWatch {
     return stalled;
   }
 
-  /** For how long it had been silent, of an attempt that was named; `undefined` of any other. */
+  /** Returns the timeout that a stalled attempt exceeded; `undefined` if the attempt has not stalled. */
   timeoutOf(attempt: string): number | undefined {
     const watched = this.#attempts.get(attempt);
     return watched?.hasStalled === true ? watched.timeoutMs : undefined;

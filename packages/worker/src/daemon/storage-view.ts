@@ -8,7 +8,10 @@ import { hasStagingMark, isInStore, tableOf } from "@fanfold/storage";
 type CheckOrder = Extract<WorkerOrder, { type: "checkStorage" }>;
 type Places = Pick<CheckOrder, "sources" | "out" | "folders">;
 
-/** Sums up files. It covers what a task compares before it reads one. */
+/**
+ * Computes a digest of a list of files. It covers the same properties that a task checks before it reads a
+ * file.
+ */
 export class ViewOfFiles {
   readonly #hash = createHash("sha256");
   #files = 0;

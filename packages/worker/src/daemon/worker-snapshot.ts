@@ -72,7 +72,7 @@ export class WorkerSnapshot {
     this.#channels.tick();
   }
 
-  /** Processes a welcome, before everything else. */
+  /** Processes a leader's welcome. Call it before any other handling of the message. */
   welcomed({ snapshots }: Extract<CoordinatorToWorker, { type: "welcome" }>): void {
     const named = new Set(snapshots.map(({ snapshot }) => snapshot));
     // This worker has recorded its part of the snapshot, but the coordinator has not: later messages of the

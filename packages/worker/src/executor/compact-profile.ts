@@ -3,7 +3,10 @@ import type { Profiler } from "node:inspector";
 import type { CpuProfile, ProfileFrame } from "@fanfold/protocol";
 import type { FrameResolver } from "./profile-frames.js";
 
-/** Recursive code can have a different stack in every sample. Each kept node may get one more child, for the rest. */
+/**
+ * Recursive code can have a different stack in every sample, so nodes are limited. Each kept node may get one
+ * extra child that stands for the dropped ones.
+ */
 export const keptNodesMax = 4_000;
 
 const restFrame: ProfileFrame = { name: "(rare calls)", url: "", line: 0, column: 0, origin: "runtime" };

@@ -1,8 +1,8 @@
-/** The compiled code of the job whose tasks this process runs. */
+/** Caches the compiled form of the job that this process is running. */
 import { type Compiled, compile } from "@fanfold/dataflow";
 import type { AnyJob, AnyPipeline } from "@fanfold/job";
 
-/** Tasks of one job come one after the other. */
+/** One entry is enough, because the tasks of a job usually run consecutively. */
 let latest:
   | { readonly definition: unknown; readonly params: Uint8Array; readonly compiled: Compiled }
   | undefined;
@@ -10,8 +10,8 @@ let latest:
 /**
  * Compiles a definition, unless that was done for the task before.
  *
- * @param params as the schema has resolved them, and as they came
- * @throws `JOB_INVALID` for a plan that makes no sense
+ * @param params The parameters after schema validation, and in their original encoding.
+ * @throws `JOB_INVALID` if the plan is invalid
  */
 export function compiledHere(
   definition: AnyJob | AnyPipeline,

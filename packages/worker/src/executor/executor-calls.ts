@@ -17,7 +17,7 @@ export class ExecutorCalls {
     this.#send = send;
   }
 
-  /** Returns `undefined` for a task of another stage. */
+  /** Returns the journal, leases and resources of a task; `undefined` if its stage has no async step. */
   portsOf({ assignment, workDir }: Order<"run">): CallPorts | undefined {
     const { attempt, options, pipeline, winner } = assignment;
     const out = pipeline?.jobOut ?? assignment.out;

@@ -50,7 +50,7 @@ process.on("SIGINT", () => undefined);
 const parentCheckMs = 1_000;
 
 goFirstWhenMemoryRunsOut();
-// Each job needs Node's loader of modules and its clock. They are loaded while the worker is still starting.
+// Every job needs Node's module loader and its clock, so load them while the worker is still starting.
 const clockModule: string = "node:perf_hooks";
 void import(clockModule);
 
@@ -76,7 +76,9 @@ input.once("line", (line) => {
   });
 });
 
-/** Ends a process that was started for this work alone, with what came of it. */
+/**
+ * Sends the result of `work` to the parent and exits. For processes that were started for one piece of work.
+ */
 async function answer(work: Promise<UserAnswer>): Promise<void> {
   watchParent();
   const told = await work.catch((thrown: unknown) => ({ error: reportOf(thrown) }));
@@ -168,7 +170,7 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
     void link.drained(0).then(() => process.exit(1));
   };
   const heap = new HeapCollector(systemSurroundings.clock);
-  // Bun and Deno do not count them.
+  // Bun and Deno do not count written bytes.
   const printedBytes = (): PrintedBytes => ({
     stdout: process.stdout.bytesWritten ?? 0,
     stderr: process.stderr.bytesWritten ?? 0,
@@ -177,6 +179,6 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
   link.send({ type: "ready", executorId: handshake.executorId });
   if (handshake.profilerFd !== undefined) startProfiler(handshake.profilerFd);
   optimiseLater();
-  // It starts after the first task was requested, because starting a thread takes a while.
+  // Start the watcher thread after asking for the first task, because starting a thread is slow.
   if (handshake.isGuarded !== true) setImmediate(watchParent);
 }

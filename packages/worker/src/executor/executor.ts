@@ -1,4 +1,4 @@
-/** Runs one attempt at a time, in a process of its own; tells the daemon how it went. */
+/** Runs attempts one at a time in an executor process, and reports their results to the daemon. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import {
@@ -55,16 +55,16 @@ type Run = Extract<DaemonToExecutor, { type: "run" }>;
 interface Running {
   readonly attempt: AttemptId;
   readonly abort: AbortController;
-  /** Of a reduce attempt, until it has fetched. */
+  /** Set for a reduce attempt until it has fetched its input. */
   readonly snapshot: FetchSnapshot | undefined;
-  /** For each of the assignment's reads. */
+  /** The known segment locations for each of the assignment's reads. */
   readonly known: readonly KnownSegments[];
-  /** Measures what it costs. */
+  /** Returns the attempt's wall time and CPU time so far. */
   elapsed: (() => Readonly<Record<string, number>>) | undefined;
   fail(error: FanfoldError): void;
 }
 
-/** What an executor runs attempts with. */
+/** The dependencies with which an executor runs attempts. */
 export interface ExecutorMeans {
   readonly network: Network;
   readonly clock?: Clock;
@@ -72,13 +72,13 @@ export interface ExecutorMeans {
   /** Without it, an incremental job runs all its tasks. */
   loadIncremental?(): Promise<typeof import("./incremental-code.js")>;
   readonly runTask: typeof runTask;
-  /** Resolves after all promises of this turn are through, when their unhandled rejections have been told. */
+  /** Resolves after this turn's promises have settled and their unhandled rejections have been reported. */
   endOfTurn(): Promise<void>;
-  /** What this process has written to its standard streams, where somebody reads them. */
+  /** Returns the bytes that this process has written to its standard streams. Absent if nobody reads them. */
   printedBytes?(): PrintedBytes;
   /** Measures how long an attempt takes, for its metrics. */
   startWatch?(): () => Readonly<Record<string, number>>;
-  /** How a segment's bytes are spread over its partitions, roughly; nothing where that is not known. */
+  /** Returns the approximate sizes of a segment's partitions; `undefined` if they are unknown. */
   partitionSizes?(segment: DataflowSegment): PartitionSizes | undefined;
   /** Called between two attempts. */
   tidy?(): void;
@@ -97,7 +97,7 @@ export const ownMeans: ExecutorMeans = {
   skewMetrics,
 };
 
-/** What is told of user code that has failed where nobody awaits it. */
+/** Returns the error for user code that failed outside any awaited call. */
 export function strayError(
   thrown: unknown,
   { task, attempt }: Pick<AttemptId, "task" | "attempt">,
@@ -109,7 +109,10 @@ export function strayError(
   });
 }
 
-/** Codes of what is wrong with the input itself: it will be when it is read again, unless the first time it was the disk. */
+/**
+ * Error codes that mean the input itself is bad. Reading it again gives the same error, unless the disk was
+ * at fault.
+ */
 const badInput: ReadonlySet<string> = new Set([
   "RECORD_MALFORMED",
   "RECORD_TOO_LARGE",
@@ -117,7 +120,10 @@ const badInput: ReadonlySet<string> = new Set([
   "INPUT_CORRUPT",
 ]);
 
-/** Says what another try is worth, where the attempt has not. Full disks of other workers are other disks. */
+/**
+ * Limits an error that is likely to recur to one retry, unless it already has retry advice. A full disk
+ * counts only if the retry would use the same disk.
+ */
 function judged(report: ErrorReport, isLocal = false): ErrorReport {
   const isSameDisk = isLocal || report.details?.["use"] === "output";
   const isLasting = badInput.has(report.code) || (report.code === "DISK_FULL" && isSameDisk);
@@ -127,14 +133,17 @@ function judged(report: ErrorReport, isLocal = false): ErrorReport {
 /** An attempt that fails sooner than this is cheap to repeat. */
 const cheapAttemptMsMax = 5_000;
 
-/** Code that throws may wait for something, so it gets all its attempts as long as they are cheap. */
+/**
+ * Allows all retries after an error in user code if the attempt was cheap, because the code may be waiting
+ * for something external.
+ */
 function afterTime(report: ErrorReport, tookMs: number): ErrorReport {
   const isCheap =
     report.code === "USER_CODE_FAILED" && report.details?.["retry"] === "once" && tookMs < cheapAttemptMsMax;
   return isCheap ? { ...report, details: { ...report.details, retry: "atOnce" } } : report;
 }
 
-/** A log line is cut here; the rest says nothing to anybody. */
+/** Longer log lines are truncated. */
 const logCharsMax = 16 * 1024;
 
 export class Executor {
@@ -155,8 +164,8 @@ export class Executor {
   }
 
   /**
-   * User code has failed where nobody awaits it: a promise that was not returned, a timer. The attempt at hand fails,
-   * since what that code was to do is missing from its result.
+   * Handles an error in user code that nobody awaits, such as an unreturned promise or a timer. The current
+   * attempt fails, because that code's work is missing from its result.
    */
   blame(thrown: unknown): void {
     const running = this.#running;
@@ -172,7 +181,7 @@ export class Executor {
   take(message: DaemonToExecutor): void {
     switch (message.type) {
       case "preload":
-        // An error will be told by the task that needs the code.
+        // A load error is reported by the task that needs the code.
         this.#means.loadJob(message.bundlePath, message.jobName).catch(() => undefined);
         return;
       case "run":
@@ -248,7 +257,7 @@ export class Executor {
       this.#running = undefined;
       if (isStray) this.#onSpoilt();
     }
-    // The next attempt is on its way meanwhile.
+    // Collect garbage now, while the next attempt is on its way.
     this.#means.tidy?.();
   }
 
@@ -325,7 +334,10 @@ export class Executor {
     return (await this.#means.loadIncremental?.())?.incrementalJobOf(assignment, { bundlePath, cacheDir });
   }
 
-  /** What it reads of earlier stages, one after the other; nothing for a task that only reads files. */
+  /**
+   * Fetches the attempt's input from each earlier stage in turn. The result is empty for a task that only
+   * reads files.
+   */
   async #fetchAll(
     run: Run,
     known: readonly KnownSegments[],
@@ -335,13 +347,13 @@ export class Executor {
     for (const [index, read] of (run.assignment.reads ?? []).entries())
       segments.push(await this.#fetch(run, read, { index, known: known[index]!, signal }));
     this.#running?.snapshot?.end();
-    // What it waited for others is no work of its own.
+    // Restart the watch, because time spent waiting for other tasks is not this attempt's work.
     const hasWaited = known.some((each) => each.hasWaited);
     if (hasWaited && this.#running !== undefined) this.#running.elapsed = this.#means.startWatch?.();
     return segments;
   }
 
-  /** What the log keeps of an outcome. */
+  /** Reduces a task's outcome to the fields that the replicated log stores. */
   #resultOf(
     { assignment }: Run,
     { outputs, counters, metrics, skipped, keySample, segment, endsLoop, observed, warnings }: TaskOutcome,
@@ -404,7 +416,7 @@ export class Executor {
     });
   }
 
-  /** Of an attempt that does something else than to read records. */
+  /** Reports progress for an attempt that is busy with something other than reading records. */
   #showLife({ attempt }: Run["assignment"]): void {
     this.#link.send({ type: "progress", attempt, metrics: {} });
   }
@@ -450,7 +462,7 @@ export class Executor {
   }
 }
 
-/** An error that comes from what was fetched, and not from the task. */
+/** Returns the error as a fetch failure if fetched data caused it; otherwise `undefined`. */
 function fetchFailureOf(
   error: unknown,
   { assignment }: Run,
@@ -466,7 +478,7 @@ function fetchFailureOf(
   return undefined;
 }
 
-/** Just what the log keeps of a file. */
+/** Keeps only the fields of each file that the replicated log stores. */
 function outputFiles(files: readonly OutputFile[]): OutputFile[] {
   return files.map(({ name, path, bytes, records, sha256 }) => ({ name, path, bytes, records, sha256 }));
 }
@@ -481,10 +493,10 @@ function fieldsText(fields: Readonly<Record<string, unknown>>): string {
   }
 }
 
-/** A message on the wire has at most 64 K characters a text. */
+/** Error texts are truncated, because a string in a message may have at most 64 K characters. */
 const errorCharsMax = 16_000;
 
-/** An error as it is told to the daemon: with the user's own lines of its stack, and not without end. */
+/** Converts an error to a report for the daemon, with only the user's stack frames and a bounded length. */
 export function reportOf(error: unknown): ErrorReport {
   const report = FanfoldError.from(error).toReport();
   const stack = report.stack === undefined ? undefined : userStack(report.stack).slice(0, errorCharsMax);

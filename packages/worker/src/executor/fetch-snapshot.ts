@@ -1,4 +1,6 @@
-/** A reduce attempt, while it fetches, as a node in pictures of the cluster: it receives what other workers send. */
+/**
+ * Represents a reduce attempt as a node in cluster snapshots while it fetches segments from other workers.
+ */
 import type {
   DaemonToExecutor,
   ExecutorToDaemon,
@@ -43,18 +45,18 @@ export class FetchSnapshot {
     });
   }
 
-  /** From the daemon. */
+  /** Handles a snapshot signal from the daemon. */
   signal(signal: Signal): void {
     if (!this.#isOver) this.#channels.signal(this.node.worker, signal);
   }
 
-  /** A name for one more link, unlike any other in the cluster. */
+  /** Returns a name for a new link that is unique in the cluster. */
   nameLink(): string {
     this.#links += 1;
     return `${formatAttemptId(this.#attempt)}#${this.#links}`;
   }
 
-  /** The holder's greeting has come: after this, ask. */
+  /** Opens the channel once the holder's greeting has arrived. No request may be sent before this. */
   opened(
     name: string,
     { snapshots }: Extract<ShuffleReply, { type: "holderHello" }>,
@@ -65,7 +67,10 @@ export class FetchSnapshot {
     this.#channels.open(name, { send, greeting: snapshots });
   }
 
-  /** Of everything that comes, first. True for what was meant for here. */
+  /**
+   * Records a reply. Call it for every reply, before handling it. Returns true for a snapshot signal, which
+   * needs no further handling.
+   */
   heard(name: string, reply: ShuffleReply): boolean {
     if (reply.type === "snapshotSignal") {
       this.#channels.signal(name, reply.signal);
@@ -76,13 +81,13 @@ export class FetchSnapshot {
     return false;
   }
 
-  /** Nothing happens when it has been closed before. */
+  /** Records the end of a link. Idempotent. */
   closed(name: string, isDone: boolean, reason: string): void {
     this.#counts.end(name, isDone ? "done" : "broken");
     this.#channels.close(name, isDone, `${name} broke: ${reason}`);
   }
 
-  /** The fetch is over, well or not; safe to call again. */
+  /** Ends the fetch, whether or not it succeeded. Idempotent. */
   end(): void {
     if (this.#isOver) return;
     this.#isOver = true;

@@ -6,7 +6,7 @@ import { ObservedJob } from "../incremental/observed-job.js";
 import { compiledHere } from "./compiled-here.js";
 import { loadDefinition, packagesOf, resolveParams } from "./load-job.js";
 
-/** An executor takes turns between a few jobs at most. */
+/** How many loaded jobs are kept. An executor alternates between a few at most. */
 const jobsMax = 8;
 const jobs = new Map<string, IncrementalJob>();
 let loads = 0;

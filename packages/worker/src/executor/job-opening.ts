@@ -1,6 +1,6 @@
 /**
- * What a job's own code does before its first task, in a process of its own: its sinks look whether they can take the output,
- * and its sources say which splits they have.
+ * Runs a job's setup code in a separate process before the first task: sinks check that they can accept the
+ * output, and sources list their splits. This is called opening the job.
  */
 import { isDeepStrictEqual } from "node:util";
 import { compile, decodeValue } from "@fanfold/dataflow";
@@ -18,7 +18,7 @@ import { inUserProcess, type UserProcessOptions } from "./user-process.js";
 
 type ListOrder = Extract<WorkerOrder, { type: "listInputs" }>;
 
-/** What the process reads from its standard input, as one line of JSON. */
+/** The message that the process reads from its standard input, as one line of JSON. */
 export interface OpeningOrder {
   readonly opensJob: true;
   readonly bundlePath: string;
@@ -36,7 +36,7 @@ export interface OpeningAnswer {
   readonly error?: ErrorReport;
 }
 
-/** The openings that run on this worker. */
+/** Tracks the processes on this worker that are opening a job. */
 export class JobOpenings {
   readonly #options: UserProcessOptions;
   readonly #running = new Map<string, AbortController>();
@@ -78,7 +78,7 @@ export class JobOpenings {
     }
   }
 
-  /** Ends the opening of a job that is over. */
+  /** Kills the process that is opening a job, once that job has ended. */
   forget(jobId: string): void {
     this.#running.get(jobId)?.abort();
   }
@@ -88,7 +88,7 @@ export class JobOpenings {
   }
 }
 
-/** The opening in this process, which knows the job's code already. Returns as `JobOpenings.run`. */
+/** Opens a job in this process, which has already loaded its code. The result is as for `JobOpenings.run`. */
 export async function openedSplits(order: OpeningOrder): Promise<readonly (readonly Split[] | null)[]> {
   return splitsIn(await performOpening(order));
 }
@@ -97,7 +97,9 @@ function splitsIn({ splits = [] }: OpeningAnswer): readonly (readonly Split[] | 
   return splits.map((own) => own?.map((data) => ({ ranges: [], data: Buffer.from(data, "base64") })) ?? null);
 }
 
-/** The opening itself; called in its process. @throws what the sinks and sources throw, as `USER_CODE_FAILED` */
+/**
+ * Runs the setup code, in the child process. @throws `USER_CODE_FAILED` with the error of a sink or source
+ */
 export async function performOpening(order: OpeningOrder): Promise<OpeningAnswer> {
   const { bundlePath, jobId, jobName, splitBytes } = order;
   const definition = await loadDefinition(bundlePath, jobName);

@@ -1,4 +1,7 @@
-/** Where the segments are that an attempt reads of one stage, as far as is known. While that stage runs, more become known. */
+/**
+ * Tracks the known locations of the segments that an attempt reads from one stage. More become known while
+ * that stage runs.
+ */
 import type { SegmentHolder, SegmentSources } from "@fanfold/protocol";
 import type { MapOutputEntry } from "@fanfold/scheduler";
 
@@ -11,15 +14,15 @@ interface Place {
 const away: SegmentHolder = { shuffleUrl: undefined, isLocal: false, token: "" };
 
 export class KnownSegments {
-  /** How many there will be: one of each task. */
+  /** The total number of segments: one per task. */
   readonly tasks: number;
-  /** Whether it had to be waited for some. */
+  /** Whether the attempt had to wait for any location. */
   hasWaited = false;
   /** By task. */
   readonly #places: (Place | undefined)[];
-  /** Places as they were taken last. */
+  /** The location of each task's output when `take` last returned it. */
   readonly #taken: (MapOutputEntry | undefined)[];
-  /** Places that nobody has taken. */
+  /** The tasks whose current location `take` has not returned yet. */
   readonly #fresh = new Set<number>();
   #wake: (() => void) | undefined;
 
@@ -30,7 +33,7 @@ export class KnownSegments {
     if (sources !== undefined) this.add(sources);
   }
 
-  /** A later place of the same output counts: it was lost, and has been made again, or has moved. */
+  /** Adds locations. A new location replaces the old one, because the output was recomputed or has moved. */
   add({ holders, entries }: SegmentSources): void {
     for (const entry of entries) {
       const { replica } = entry;
@@ -43,17 +46,17 @@ export class KnownSegments {
     if (this.#fresh.size > 0) this.#wake?.();
   }
 
-  /** Returns whether a task's output has got another place since it was taken. */
+  /** Returns whether a task's output has a new location since `take` returned it. */
   isFresh(task: number): boolean {
     return this.#fresh.has(task);
   }
 
-  /** The place of a task's output when it was taken to be fetched. */
+  /** Returns the location from which a task's output was fetched. */
   takenOf(task: number): MapOutputEntry | undefined {
     return this.#taken[task];
   }
 
-  /** What has become known since it was asked last, but for the tasks that are `had`. */
+  /** Returns the locations that are new since the last call, except for the tasks in `had`. */
   take(had: ReadonlyMap<number, unknown>): SegmentSources {
     const holders: SegmentHolder[] = [];
     const byName = new Map<string, number>();
@@ -97,7 +100,7 @@ export class KnownSegments {
   }
 }
 
-/** Workers in containers have the same paths, so their addresses count too. */
+/** Compares addresses as well as paths, because workers in containers use the same paths. */
 function isSamePlace(known: Place | undefined, place: Place): boolean {
   const textOf = ({ entry, holder, replicaHolder }: Place): string =>
     [

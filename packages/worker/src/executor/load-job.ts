@@ -1,4 +1,4 @@
-/** From a bundle on disk to a checked job definition. */
+/** Loads a bundle from disk and validates its job definition. */
 import { pathToFileURL } from "node:url";
 import {
   type AnyJob,
@@ -17,7 +17,8 @@ import { type LocatedBundle, withOwnPackages } from "./worker-packages.js";
 const locatedBundles = new Map<string, LocatedBundle>();
 
 /**
- * Imports a bundle. The module runs once a process, whatever number of attempts use it, and again for each new `query`.
+ * Imports a bundle. The module is evaluated once per process, however many attempts use it, and again for
+ * each new `query`.
  *
  * @throws `JOB_LOAD_FAILED` when its top level throws, `JOB_NO_DEFAULT_EXPORT`, `JOB_INVALID`.
  */
@@ -34,7 +35,7 @@ export async function loadDefinition(
       readonly default?: unknown;
     };
   } catch (cause) {
-    // Read while source maps are on: afterwards it would name the bundle's lines.
+    // Format the stack while source maps are enabled. Later it would show the bundle's lines.
     if (cause instanceof Error) void cause.stack;
     if (cause instanceof FanfoldError) throw cause;
     const known = FanfoldError.from(cause, "JOB_LOAD_FAILED");
@@ -58,7 +59,7 @@ export function packagesOf(bundlePath: string): readonly string[] {
   return locatedBundles.get(bundlePath)!.packages;
 }
 
-/** As `loadDefinition`, for what only jobs can do. @throws `USAGE` for a pipeline */
+/** Like `loadDefinition`, for features that do not support pipelines. @throws `USAGE` for a pipeline */
 export async function loadJob(bundlePath: string, jobFile: string): Promise<AnyJob> {
   const definition = await loadDefinition(bundlePath, jobFile);
   if (!isPipeline(definition)) return definition;
@@ -76,13 +77,16 @@ export function defaultExportOf(module: { readonly default?: unknown }): unknown
   return isCompiled ? (exported as { readonly default?: unknown }).default : exported;
 }
 
-/** A bundle carries its own copy of `FanfoldError`: the same class by name and code, not by identity. */
+/**
+ * Recognizes a `FanfoldError` by name and code. `instanceof` fails because a bundle has its own copy of the
+ * class.
+ */
 export function isForeignFanfoldError(thrown: unknown): thrown is FanfoldError {
   return thrown instanceof Error && thrown.name === "FanfoldError" && "code" in thrown;
 }
 
 /**
- * The parameters as the job sees them: what its schema makes of the given ones, or those themselves.
+ * Returns the parameters as the job sees them: validated by its schema if it has one, otherwise unchanged.
  *
  * @throws `PARAMS_INVALID` with every issue on a line.
  */

@@ -1,8 +1,8 @@
-/** The rows of a step that somebody looks at: they travel in the attempt's report instead of staying in a file. */
+/** Moves the rows of a previewed step from the attempt's output file into its report. */
 import { closeSync, openSync, readSync } from "node:fs";
 import type { TaskResult } from "@fanfold/scheduler";
 
-/** More than this is cut, between two rows. */
+/** Rows beyond this size are dropped. No row is cut in half. */
 const shownBytesMax: number = 4 * 1024 * 1024;
 
 export function withShownRows(result: TaskResult): TaskResult {

@@ -1,6 +1,6 @@
 /**
- * One step of a job's own sink, in a process of its own: user code never runs in the daemon. It ends with the step, so a
- * sink that leaks or hangs takes nobody down.
+ * Runs one commit step of a custom sink in a separate process, because user code never runs in the daemon.
+ * The process ends with the step, so a sink that leaks or hangs affects nothing else.
  */
 import { rm } from "node:fs/promises";
 import { compile, decodeValue } from "@fanfold/dataflow";
@@ -22,7 +22,7 @@ import { inUserProcess, type UserAnswer, type UserProcessOptions } from "./user-
 
 export type PublishOrder = Extract<WorkerOrder, { type: "publishOutput" }>;
 
-/** What the process reads from its standard input, as one line of JSON. */
+/** The message that the process reads from its standard input, as one line of JSON. */
 export interface SinkStepOrder {
   readonly sinkStep: PublicationStep;
   readonly bundlePath: string;
@@ -31,7 +31,7 @@ export interface SinkStepOrder {
   readonly output: string;
   /** Encoded, in base64. */
   readonly params: string;
-  /** Of the winning attempts, in the order of tasks. */
+  /** The files with the sink's values from the winning attempts, in task order. */
   readonly paths: readonly string[];
   readonly ownerPid?: number | undefined;
 }
@@ -49,8 +49,9 @@ interface RunningStep {
 }
 
 /**
- * The steps that run on this worker, one at a time for each sink of a job: a step that is asked for again is not begun
- * again, and another one ends it first, so that a slow `prepare` cannot leave anything behind the `abort`.
+ * Tracks the sink steps that run on this worker, one at a time per sink and job. A repeated request joins the
+ * running step. A request for a different step kills it first, so that a slow `prepare` cannot write anything
+ * after the `abort`.
  */
 export class SinkSteps {
   readonly #options: SinkStepsOptions;
@@ -76,7 +77,7 @@ export class SinkSteps {
     return error === undefined ? { ...answer, manifest: { out: null, files: [] } } : { ...answer, error };
   }
 
-  /** Ends all of them. */
+  /** Kills all running steps. */
   close(): void {
     for (const { stop } of this.#running.values()) stop();
   }
@@ -140,7 +141,7 @@ function stepOf(order: PublishOrder, bundlePath: string, paths: readonly string[
   };
 }
 
-/** The step itself; called in its process. @throws what the sink throws, as `USER_CODE_FAILED`. */
+/** Runs the step, in the child process. @throws `USER_CODE_FAILED` with the sink's error */
 export async function performSinkStep(order: SinkStepOrder): Promise<void> {
   const { sinkStep, bundlePath, jobId, jobName, output, paths, ownerPid } = order;
   const job = await loadDefinition(bundlePath, jobName);
@@ -158,12 +159,15 @@ export async function performSinkStep(order: SinkStepOrder): Promise<void> {
   }
 }
 
-/** The waits before further tries. */
+/** The delay before each retry of `prepare`. */
 const prepareRetriesMs = [1_000, 4_000];
-/** Later, another try would hardly end within the time of a step. */
+/** No retry starts after this time, because it would hardly finish within the step's time limit. */
 const retryWithinMs = 4 * 60_000;
 
-/** A failure would discard the work of all tasks, so one that may pass is tried again, as in a task. */
+/**
+ * Calls the sink's `prepare`, and retries transient errors as a task would. A failure would discard the work
+ * of all tasks.
+ */
 async function prepare(
   sink: TransactionalSink,
   transaction: SinkTransaction,

@@ -26,7 +26,10 @@ export function partitionSizesOf({ path, partitions }: DataflowSegment): Partiti
   };
 }
 
-/** As metrics, which are added up by name over the tasks of a stage: so the counts of one key come together. */
+/**
+ * Returns the record counts of a segment's heaviest key and its partition, as metrics. Metrics are summed by
+ * name over a stage's tasks, which gives the key's total.
+ */
 export function skewMetrics(path: string): Readonly<Record<string, number>> {
   const heavy = heavyKeyOf(path);
   if (heavy === undefined) return {};

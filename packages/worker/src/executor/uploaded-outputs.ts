@@ -1,4 +1,4 @@
-/** Brings an attempt's files to where the job's output is to be, where that is no disk that this machine sees. */
+/** Uploads an attempt's output files when the job's output is not on a disk that this machine can access. */
 
 import { isUpdate } from "@fanfold/job";
 import { formatAttemptId, type OutputFile, type TaskAssignment } from "@fanfold/scheduler";

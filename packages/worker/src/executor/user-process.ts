@@ -1,6 +1,7 @@
 /**
- * A process for user code that is not a task: a step of a sink, or the splits of a source. User code never runs in the daemon.
- * The process ends with its work, so that code that leaks or hangs takes nothing down.
+ * Runs user code that is not a task, such as a sink's commit step or a source's split listing, in a separate
+ * process. User code never runs in the daemon. The process ends with its work, so code that leaks or hangs
+ * affects nothing else.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
@@ -9,13 +10,16 @@ import type { Clock } from "@fanfold/transport";
 import { withoutOwnVariables } from "../executor-environment.js";
 import { PrintedLines } from "../printed-lines.js";
 
-/** Work that takes longer is ended, and counts as failed: others wait for it. */
+/** Work that takes longer is killed and counts as failed, because the job is waiting for it. */
 const userProcessMs: number = 10 * 60_000;
-/** Each is sent to the leader at once. */
+/** How many printed lines are passed on. The limit is low because each is sent to the leader immediately. */
 const passedLinesMax = 100;
 
 export interface UserProcessOptions {
-  /** Those of user code; default those of this process, without what is Fanfold's. */
+  /**
+   * The working directory and environment of user code. Default: those of this process, without Fanfold's
+   * variables.
+   */
   readonly cwd?: string;
   readonly env?: NodeJS.ProcessEnv;
   readonly clock: Clock;
@@ -38,7 +42,10 @@ export interface UserAnswer {
 
 const executorMain: string = fileURLToPath(import.meta.resolve("@fanfold/worker/executor"));
 
-/** Has a new process carry out `order`, which it reads as one line of JSON, and returns its answer. Never rejects. */
+/**
+ * Starts a process that reads `order` as one line of JSON and carries it out. Returns its answer, and never
+ * rejects.
+ */
 export function inUserProcess<A extends UserAnswer>(
   order: object,
   {

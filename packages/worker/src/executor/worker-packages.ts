@@ -43,7 +43,7 @@ export function withOwnPackages(bundlePath: string): LocatedBundle {
     for (const [index, old] of spellings(from).entries())
       text = text.replaceAll(old, () => spellings(to)[index]!);
   const path = bundlePath.replace(/(\.mjs)?$/, ".here.mjs");
-  // Other executors may be reading it.
+  // Replace the file atomically, because other executors may be reading it.
   writeFileSync(`${path}.${process.pid}`, text);
   renameSync(`${path}.${process.pid}`, path);
   return { path, missing, packages };
@@ -78,7 +78,7 @@ function folderOf({ name, version, folder }: OutsidePackage, missing: string[]):
   return found.folder;
 }
 
-/** Returns an empty text if the package names none. */
+/** Returns the version of the package in a folder; an empty string if it has none. */
 export function versionAt(folder: string): string {
   try {
     return String(
@@ -89,7 +89,9 @@ export function versionAt(folder: string): string {
   }
 }
 
-/** Versions of one series are compatible by semantic versioning: `2` of 2.1.0, `0.34` of 0.34.1. */
+/**
+ * Returns the part of a version that semantic versioning keeps compatible: `2` for 2.1.0, `0.34` for 0.34.1.
+ */
 function seriesOf(version: string): string {
   return /^(?:0\.)*\d+/.exec(version)?.[0] ?? version;
 }

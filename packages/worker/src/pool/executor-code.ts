@@ -1,7 +1,7 @@
-/** An executor's code for a process that is none; loaded when it is asked for, since it carries the record path. */
+/** Loads the in-process executor on demand, because it imports the whole record path. */
 import type { PoolDependencies } from "./executor-pool.js";
 
-/** For `WorkerDependencies.startExecutor`: executors in the daemon's own process. */
+/** Returns a `WorkerDependencies.startExecutor` that runs executors in the daemon's own process. */
 export async function loadInlineExecutor(): Promise<PoolDependencies["startExecutor"]> {
   return (await import("./inline-executor.js")).startInlineExecutor;
 }

@@ -1,4 +1,4 @@
-/** What to say of an attempt whose executor has ended before it. */
+/** Builds the report for an attempt whose executor exited before the attempt finished. */
 import type { ErrorDetails, ErrorReport } from "@fanfold/job";
 import type { AttemptReport, TaskAssignment } from "@fanfold/scheduler";
 import { recordText } from "../record-trace.js";
@@ -8,13 +8,16 @@ export interface ExecutorEnd {
   readonly how: string;
   /** The last lines on standard error. */
   readonly printed: string;
-  /** The record or key it was at, where that was noted. */
+  /** The record or key that it was processing, if it was traced. */
   readonly details: ErrorDetails | undefined;
-  /** It was killed after it had been silent for so long. */
+  /** Set if it was killed for hanging: how long it had been silent. */
   readonly silentMs: number | undefined;
 }
 
-/** To hang is the code's fault, as to throw is; a process that dies may be the machine's. */
+/**
+ * A hang is reported as `failed`, like an exception, because the code is at fault. Any other death is
+ * reported as `exited`, because the machine may be at fault.
+ */
 export function executorEnded(
   assignment: TaskAssignment,
   end: ExecutorEnd,

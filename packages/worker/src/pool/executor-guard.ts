@@ -1,18 +1,24 @@
 /**
- * Ends executors whose daemon is gone: killed, it could not end them, and user code that never returns keeps them from
- * seeing that their standard input has ended.
+ * Kills executors whose daemon has died. A killed daemon cannot stop them, and user code that never returns
+ * keeps them from noticing that their standard input has closed.
  *
- * A shell waits for the end of a pipe that nobody but this process can write to, and kills those of whom it was told
- * last. A thread in each executor that looks for its parent would do as well, for 50 ms of CPU at the start of each.
+ * A shell reads process ids from a pipe that only this process can write to. When the pipe closes, it kills
+ * the last list that it read. A thread in each executor that watches its parent would also work, but costs 50
+ * ms of CPU time per start.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 
 const shellPath = "/bin/sh";
-/** Signals for all of a terminal or a service are for the daemon to act on, and for the shell to see the end of it. */
+/**
+ * The shell ignores signals that are sent to a whole terminal or service. The daemon handles them, and the
+ * shell must outlive it.
+ */
 const script =
   'trap "" HUP INT QUIT TERM; while read -r line; do pids=$line; done; [ -z "$pids" ] || kill -9 $pids';
-/** A shell that ends by itself so often does not work here, or somebody keeps killing it. */
+/**
+ * The shell is not restarted after this many starts: it does not work here, or something keeps killing it.
+ */
 const startsMax = 5;
 
 export class ExecutorGuard {
@@ -20,21 +26,21 @@ export class ExecutorGuard {
   #shell: ChildProcess | undefined;
   #starts = 0;
 
-  /** Whether there is a shell. Where not, executors have to look themselves. */
+  /** Whether the system has a shell. If not, executors must watch their parent themselves. */
   readonly isPossible: boolean = existsSync(shellPath);
 
-  /** Of the shell, while there is one. */
+  /** The shell's process id, while it runs. */
   get pid(): number | undefined {
     return this.#shell?.pid;
   }
 
-  /** From now on, the process ends with this one. */
+  /** Ensures that the process is killed when this one ends. */
   add(pid: number): void {
     this.#pids.add(pid);
     this.#tell();
   }
 
-  /** The process has ended: soon, its number may be another's. */
+  /** Call it when the process has ended, because its id may soon be reused. */
   remove(pid: number): void {
     if (this.#pids.delete(pid)) this.#tell();
   }
@@ -64,9 +70,9 @@ export class ExecutorGuard {
     shell.once("exit", isGone);
     shell.once("error", isGone);
     shell.stdin.on("error", () => {
-      // It has ended, which its other events tell.
+      // The shell has ended. Its other events handle that.
     });
-    // It is no reason for this process to stay.
+    // The shell must not keep this process alive.
     shell.unref();
     (shell.stdin as unknown as { unref?(): void }).unref?.();
     return shell;

@@ -9,14 +9,14 @@ export interface Launch {
   readonly env: NodeJS.ProcessEnv;
   /** Extra flags for Node, e.g. `--max-old-space-size=4096`. */
   readonly nodeFlags: readonly string[];
-  /** Memory that it may take, heap and buffers together. */
+  /** The memory limit, including heap and buffers. */
   readonly bytesMax?: number | undefined;
 }
 
-/** The executor as one file, made by the build's last step: it starts in half the time. */
+/** The executor's entry point. The build bundles it into one file, which starts in half the time. */
 const executorMain: string = fileURLToPath(import.meta.resolve("@fanfold/worker/executor"));
 
-/** In megabytes. V8 collects harder before it gives up. */
+/** Returns V8's heap limit in megabytes. Near this limit, V8 collects more aggressively before it fails. */
 export function heapLimitOf(bytesMax: number): number {
   return Math.max(16, Math.floor(bytesMax / 2 ** 20));
 }
@@ -25,11 +25,11 @@ export function heapLimitOf(bytesMax: number): number {
 function engineFlags(hasProfiler: boolean): readonly string[] {
   const { node, bun, deno } = process.versions;
   if (bun !== undefined || deno !== undefined) return [];
-  // V8 aborts the process if a collection that is under way drops bytecode while a profile begins. The build records compiled
-  // code with this flag and without, since V8 takes code only with the flags that it was made by.
+  // V8 aborts the process if a running collection flushes bytecode while a profile starts. The build creates
+  // code caches with and without this flag, because V8 accepts a cache only under the flags that produced it.
   const flags = hasProfiler ? ["--no-flush-bytecode"] : [];
-  // All cores run tasks, so a compiler thread only takes turns with a task that runs slow code meanwhile. From Node 22 on, V8 has a
-  // faster compiler for that time.
+  // All cores run tasks, so a compiler thread would only compete with a task that runs unoptimised code in
+  // the meantime. From Node 22 on, V8 has a faster intermediate compiler for that period.
   return Number.parseInt(node, 10) < 22 ? [...flags, "--no-concurrent-recompilation"] : flags;
 }
 
@@ -66,7 +66,8 @@ export function launchAhead(count: number): ChildProcessWithoutNullStreams[] {
   const options = localLaunch();
   const early = shared.fanfoldEarlyExecutor;
   delete shared.fanfoldEarlyExecutor;
-  // An option or a configuration file may have changed them since.
+  // The early executor is unusable if an option or a configuration file has changed the directory or
+  // environment since.
   const children = count > 0 && early?.launched === JSON.stringify(options) ? [early.child] : [];
   if (children.length === 0) early?.child.kill("SIGKILL");
   while (children.length < count) children.push(launchUnwatched(options));
@@ -77,7 +78,7 @@ function localLaunch(): Launch {
   return { cwd: process.cwd(), env: withoutOwnVariables(process.env), nodeFlags: [] };
 }
 
-/** Whoever takes the process later sees if it could not be started. */
+/** Starts a process and ignores spawn errors. The code that adopts it later detects a failed start. */
 function launchUnwatched(options: Launch): ChildProcessWithoutNullStreams {
   return launch(options).on("error", () => undefined);
 }

@@ -18,20 +18,26 @@ import { StderrTail } from "./stderr-tail.js";
 export const executorPath = "/v1/executor";
 /** How long an attempt may take to stop before its executor is killed. */
 const stopGraceMs = 1_000;
-/** The same while another job waits for the slot. */
+/** The shorter grace period that applies while another job waits for the slot. */
 const urgentStopGraceMs = 250;
 /** If an executor dies this many times in a row before it is ready, the machine has a problem. */
 const startFailuresMax = 5;
 /** An executor that is not ready by then is frozen or lost, and is replaced, because attempts may be waiting. */
 const startTimeoutMs = 60_000;
-/** So long an attempt waits for an executor that runs another one, before those are started that are not yet: most short ones have ended by then. */
+/**
+ * How long an attempt waits for a busy executor before the remaining executors are started. Most short
+ * attempts end within this time.
+ */
 const patienceMs = 50;
 
 export type RunOrder = Extract<DaemonToExecutor, { type: "run" }>;
 
 export interface PoolOptions {
   readonly slots: number;
-  /** Executors that are started at once, at least one; the others when attempts wait for them. Default: all. */
+  /**
+   * How many executors start immediately; at least one. The others start when attempts wait for them.
+   * Default: all.
+   */
   readonly slotsAhead?: number | undefined;
   readonly cwd: string;
   readonly env: NodeJS.ProcessEnv;
@@ -40,14 +46,14 @@ export interface PoolOptions {
   readonly tempDir?: string | undefined;
   /** The memory limit of one executor. A process that exceeds it is killed. */
   readonly executorBytesMax?: number | undefined;
-  /** The authority of the cluster's certificates, if links are encrypted. */
+  /** The cluster's certificate authority, if links are encrypted. */
   readonly tlsCa?: string | undefined;
 }
 
 /** An executor's process, or its stand-in within this process. */
 export interface ExecutorHandle {
   readonly pid: number | undefined;
-  /** Only the executors of `fanfold worker` have one. */
+  /** The pipe to its profiler. Only the executors of `fanfold worker` have one. */
   readonly profiler?: ProfilerPipe | undefined;
   /** Kills it. `onExit` is called when it has ended. */
   kill(): void;
@@ -97,11 +103,11 @@ interface Slot {
   readonly executorId: string;
   process: ExecutorHandle | undefined;
   link: Link<DaemonToExecutor> | undefined;
-  /** Belongs to `link`. */
+  /** The lists of map outputs that were already sent over `link`. */
   sources: RepeatedSources;
   running: RunningAttempt | undefined;
   startFailures: number;
-  /** The authority that its process was started with. */
+  /** The certificate authority that its process was started with. */
   tlsCa?: string | undefined;
   /** Set while the executor is not ready. */
   stopTimer: Cancel | undefined;
@@ -265,7 +271,7 @@ export class ExecutorPool {
     }
   }
 
-  /** Takes a new authority. Each executor is replaced when it is idle. */
+  /** Switches to a new certificate authority. Each executor is replaced when it is next idle. */
   trust(tlsCa: string | undefined): void {
     this.#tlsCa = tlsCa;
     this.#dispatch();
@@ -421,7 +427,7 @@ function freshFolder(dir: string): string {
   return dir;
 }
 
-/** Not one that has failed to start. */
+/** Whether the slot's executor was never started, as opposed to having failed to start. */
 function isUnstarted({ process, startFailures }: Slot): boolean {
   return process === undefined && startFailures === 0;
 }

@@ -1,8 +1,8 @@
 /**
- * One executor: a child process that runs user code, and the only thing of a worker that user code can take down.
+ * Runs one executor: a child process for user code. It is the only part of a worker that user code can crash.
  *
- * It is told by its standard input where to dial and with which secret; neither is in its arguments or environment.
- * When the worker is gone, its standard input ends, and it exits.
+ * The executor reads the daemon's address and its secret from standard input, so neither appears in its
+ * arguments or environment. It exits when standard input closes, which happens when the worker is gone.
  */
 import type { ChildProcess, ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
@@ -13,19 +13,19 @@ import { heapLimitOf, type Launch, launch, launchAhead } from "./executor-launch
 import { rssOf } from "./host-load.js";
 import { ProfilerPipe } from "./profiler-pipe.js";
 
-/** What an executor reads from its standard input, as one line of JSON. */
+/** The message that an executor reads from its standard input, as one line of JSON. */
 export interface ExecutorHandshake {
   readonly url: string;
   readonly path: string;
   readonly token: string;
   readonly executorId: string;
-  /** The authority of the cluster's certificates, where links are encrypted. */
+  /** The cluster's certificate authority, if links are encrypted. */
   readonly tlsCa?: string;
-  /** It is ended with its worker, also when that is killed, and need not look for it. */
+  /** Whether `ExecutorGuard` kills it when the worker dies, so that it need not watch its parent. */
   readonly isGuarded?: boolean;
   /** The file descriptor of the pipe for its profiler; without one it starts no profiler. */
   readonly profilerFd?: number;
-  /** Its folder for temporary files, of user code too. */
+  /** The folder for its temporary files, including those of user code. */
   readonly tempDir?: string | undefined;
 }
 
@@ -36,19 +36,21 @@ export interface ExecutorProcessOptions extends Launch {
 export interface ExecutorProcessHandlers {
   /** A line that user code printed. */
   onPrinted(stream: "stdout" | "stderr", line: string): void;
-  /** Exactly once, when the process and its output have ended. `how` reads like "exited with code 1". */
+  /**
+   * Called exactly once, when the process and its output have ended. `how` reads like "exited with code 1".
+   */
   onExit(how: string): void;
 }
 
-/** How often an executor's memory is looked at: a loop can fill a gigabyte in this time. */
+/** The interval between checks of an executor's memory. A loop can fill a gigabyte in this time. */
 const memoryCheckMs = 200;
-/** What Node itself takes, before user code has done anything. */
+/** The memory that Node itself uses before any user code runs. It is added to the limit. */
 const ownBytes: number = 96 * 1024 * 1024;
 
-/** Of all executors of this process. */
+/** Guards all executors of this process. */
 const guard: ExecutorGuard = new ExecutorGuard();
 const exits = new Set<Promise<void>>();
-/** A killed process that waits for a disk does not end. */
+/** The longest wait for a killed executor. A process that is blocked on a disk does not exit. */
 const exitWaitMs = 1_000;
 
 /** Waits for the executors that this process has killed. Their CPU time counts as that of its children only then. */
@@ -74,7 +76,8 @@ export function startProfilableExecutor(
 }
 
 /**
- * Executors that start before their worker listens, and get their handshake from it: Node takes as long to start as a small cluster.
+ * Starts executors before their worker listens, and sends them their handshake later. This saves time,
+ * because Node takes as long to start as a small cluster does.
  */
 export class ExecutorsAhead {
   readonly #children: ChildProcessWithoutNullStreams[];
@@ -83,19 +86,19 @@ export class ExecutorsAhead {
     this.#children = launchAhead(count);
   }
 
-  /** For a worker whose options say nothing of its executors' processes. */
+  /** Adopts a process that was started ahead. Use it only for a worker with the default executor options. */
   readonly startExecutor = (
     options: ExecutorProcessOptions,
     handlers: ExecutorProcessHandlers,
   ): ExecutorProcess => {
     const child = this.#children.shift();
-    // It could not be started, or has ended while nobody listened: another try tells why.
+    // The process failed to start or exited unobserved. Starting another one reveals the reason.
     if (child?.pid === undefined || child.exitCode !== null || child.signalCode !== null)
       return startExecutorProcess(options, handlers);
     return new ExecutorProcess(child, options, handlers);
   };
 
-  /** Ends those that no worker has taken. */
+  /** Kills the processes that no worker has adopted. */
   end(): void {
     for (const child of this.#children.splice(0)) child.kill("SIGKILL");
   }
@@ -115,7 +118,7 @@ class ExecutorProcess {
     this.#child = child;
     this.#printed = new PrintedLines((stream, line) => handlers.onPrinted(stream, line));
     let wasTooLarge: string | undefined;
-    // The limit of the heap knows nothing of buffers, so the whole is watched as well.
+    // V8's heap limit does not cover buffers, so the resident size is watched as well.
     const watch =
       bytesMax === undefined
         ? undefined
@@ -147,7 +150,7 @@ class ExecutorProcess {
       ended(signal === null ? `exited with code ${code}` : endedBy(signal)),
     );
     child.stdin.on("error", () => {
-      // The executor died before it read its handshake; `close` tells.
+      // The executor died before it read its handshake. The `close` event reports that.
     });
     const pipe = child.stdio[profilerFd] as Duplex | undefined;
     this.profiler = pipe && new ProfilerPipe(pipe);
@@ -161,7 +164,7 @@ class ExecutorProcess {
     child.stderr.on("data", (chunk: Buffer) => this.#printed.add("stderr", chunk));
   }
 
-  /** Calls `then` once so many bytes have come, or the process has ended. */
+  /** Calls `then` once this many bytes of output have arrived, or the process has ended. */
   whenPrinted(bytes: PrintedBytes, then: () => void): void {
     if (this.#hasEnded) then();
     else this.#printed.await(bytes, then);
@@ -171,13 +174,13 @@ class ExecutorProcess {
     return this.#child.pid;
   }
 
-  /** Ends it at once. User code gets no say: it may be the reason. */
+  /** Kills the process with SIGKILL. User code gets no chance to react, since it may be what hangs. */
   kill(): void {
     if (!this.#hasEnded) this.#child.kill("SIGKILL");
   }
 }
 
-/** Whoever is killed cannot say by whom. */
+/** Describes death by a signal. The sender of a SIGKILL is unknown, so the text names the likely one. */
 function endedBy(signal: NodeJS.Signals): string {
   const why = signal === "SIGKILL" ? " (possibly by the system's out-of-memory killer)" : "";
   return `was killed by ${signal}${why}`;

@@ -1,4 +1,4 @@
-/** What a worker's machine is up to, for people to see. */
+/** Measures the load of a worker's machine, for display. */
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { loadavg } from "node:os";
@@ -19,7 +19,7 @@ export function readHostLoad(executorPids: readonly number[]): HostLoad {
 }
 
 /**
- * Memory that a process holds, in bytes; 0 where it is unknown, or there is no such process any more.
+ * Returns a process's resident memory in bytes; 0 if it is unknown or the process is gone.
  *
  * Read from `status`, which counts in kB: `statm` counts in pages, whose size differs between machines (proc(5)).
  */
@@ -33,7 +33,9 @@ export function rssOf(pid: number): number {
 }
 
 const answersOfPs = new Map<number, { bytes: number; isAsked: boolean }>();
-/** Nothing says when a process is no longer asked about. */
+/**
+ * The cache of `ps` results is cleared at this size, because nothing removes the entries of ended processes.
+ */
 const answersMax = 1024;
 
 /** For systems without /proc. Returns the last answer and asks for the next, because waiting would hold up the daemon. */
@@ -49,10 +51,10 @@ function rssByPs(pid: number): number {
   return answer.bytes;
 }
 
-/** The machine is looked at every so many heartbeats. */
+/** The load is measured once per this many heartbeats. */
 const beatsPerLook = 4;
 
-/** What a heartbeat has to say of the machine: mostly nothing. */
+/** Returns a function that supplies a heartbeat's `load` field. Most calls return an empty object. */
 export function everyFewBeats(
   read: ((executorPids: readonly number[]) => HostLoad) | undefined,
 ): (executorPids: readonly number[]) => { readonly load?: HostLoad } {

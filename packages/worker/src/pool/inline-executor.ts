@@ -1,6 +1,6 @@
 /**
- * An executor in the daemon's own process, for looking at user code with a debugger: breakpoints, one stack, one heap.
- * It goes the same way as a process of its own, over the same link; but nothing separates user code from the daemon.
+ * Runs an executor inside the daemon's process, so that a debugger can step through user code. It uses the
+ * same link and protocol as a child process, but nothing isolates user code from the daemon.
  */
 import { noteOwnResources } from "@fanfold/dataflow";
 import {
@@ -32,7 +32,8 @@ export const startInlineExecutor: PoolDependencies["startExecutor"] = ({ handsha
       (opened) => {
         link = opened;
         noteOwnResources();
-        // A process would be replaced here; the stray code of this one stays where it is.
+        // A child process would be replaced after a stray error. This one cannot be, so the stray code keeps
+        // running.
         executor = new Executor(opened, () => undefined);
         opened.send({ type: "ready", executorId: handshake.executorId });
       },

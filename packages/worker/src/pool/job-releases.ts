@@ -1,10 +1,13 @@
-/** Has executors dispose of the resources of async steps when their job ends. */
+/** Tells executors to dispose of the resources of async steps when their job ends. */
 import type { DaemonToExecutor } from "@fanfold/protocol";
 import type { Clock, Link } from "@fanfold/transport";
 
 type ExecutorLink = Link<DaemonToExecutor>;
 
-/** The end of a job does not wait longer for user code, or for an executor that is busy with another job. */
+/**
+ * The longest time that the end of a job waits for user code, or for an executor that is busy with another
+ * job.
+ */
 const releaseMsMax = 5_000;
 
 export class JobReleases {
@@ -37,7 +40,7 @@ export class JobReleases {
     });
   }
 
-  /** The executor has released one job, or all of them by ending. */
+  /** Records that an executor has released the job `only`, or all jobs if it has exited. */
   remove(link: ExecutorLink, only?: string): void {
     for (const [jobId, links] of this.#holders)
       if ((only ?? jobId) === jobId && links.delete(link) && links.size === 0) this.#end(jobId);

@@ -1,17 +1,19 @@
 /**
- * How much of the machine this process may use. Containers and services get a part of it by control groups, of which
- * `totalmem()` and `freemem()` say nothing, nor does `availableParallelism()` in Node 20 (libuv counts them since 1.49).
+ * Determines how many cores and how much memory this process may use. Control groups limit containers and
+ * services, but `totalmem()` and `freemem()` ignore them, and so does `availableParallelism()` in Node 20
+ * (libuv respects them since 1.49).
  *
- * Each group has its limits in files, and is bound by those of the groups around it too: cgroups(7), and the kernel's
- * admin-guide/cgroup-v2 for `cpu.max` and `memory.max`. In the older version 1 each controller has a tree of its own.
+ * A group's limits are in files, and the limits of its ancestors apply too: see cgroups(7), and the kernel's
+ * admin-guide/cgroup-v2 for `cpu.max` and `memory.max`. In cgroups version 1, each controller has its own
+ * tree.
  */
 import { readFileSync } from "node:fs";
 import { availableParallelism, freemem, totalmem } from "node:os";
 import { dirname, join } from "node:path";
 
-/** Where the files are; another place in tests. */
+/** The paths of the cgroup files. Tests substitute their own. */
 export interface ControlGroups {
-  /** Says which groups this process is in. */
+  /** The file that lists the groups of this process. */
   readonly membership: string;
   readonly root: string;
 }
@@ -23,7 +25,9 @@ export interface MemoryShare {
 
 const ownGroups: ControlGroups = { membership: "/proc/self/cgroup", root: "/sys/fs/cgroup" };
 
-/** Cores that this process may keep busy: at least 1. A part of a core beyond whole ones is not counted, as in Node. */
+/**
+ * Returns the number of cores that this process may use; at least 1. Fractions are rounded down, as in Node.
+ */
 export function availableCores(
   groups: ControlGroups = ownGroups,
   cores: number = availableParallelism(),
@@ -49,7 +53,7 @@ export function memoryShare(
   for (const { path, isUnified } of groupFolders(groups, "memory")) {
     const [limit] = numbersIn(join(path, isUnified ? "memory.max" : "memory.limit_in_bytes"));
     const [used] = numbersIn(join(path, isUnified ? "memory.current" : "memory.usage_in_bytes"));
-    // Without a limit, the older version has a number beyond any machine.
+    // Version 1 represents "no limit" as a number larger than any machine's memory.
     if (limit === undefined || used === undefined || limit >= machine.bytes) continue;
     bytes = Math.min(bytes, limit);
     availableBytes = Math.min(availableBytes, Math.max(0, limit - used + cachedBytes(path, isUnified)));
@@ -62,7 +66,7 @@ interface GroupFolder {
   readonly isUnified: boolean;
 }
 
-/** The folders of this process's group and of those around it. Inside a container, some of them may not be there. */
+/** Returns the folders of this process's group and its ancestors. Inside a container, some may be missing. */
 function groupFolders({ membership, root }: ControlGroups, controller: string): GroupFolder[] {
   const memberships = textOf(membership)
     .split("\n")
@@ -81,14 +85,14 @@ function* selfAndParents(path: string): Generator<string> {
   if (path !== "/") yield* selfAndParents(dirname(path));
 }
 
-/** Of the files read and written last: the system gives this memory away when it is asked for. */
+/** Returns the size of the group's inactive page cache, which the system frees on demand. */
 function cachedBytes(group: string, isUnified: boolean): number {
   const name = isUnified ? "inactive_file" : "total_inactive_file";
   const found = new RegExp(`^${name} (\\d+)$`, "m").exec(textOf(join(group, "memory.stat")));
   return Number(found?.[1] ?? 0);
 }
 
-/** None where there is no such file, or no limit ("max"). */
+/** Returns the numbers in a file; none if the file is missing or says "max" (no limit). */
 function numbersIn(path: string): number[] {
   const words = textOf(path).trim().split(/\s+/);
   return words.every((word) => /^-?\d+$/.test(word)) ? words.map(Number) : [];

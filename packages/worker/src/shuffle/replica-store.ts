@@ -40,7 +40,7 @@ export class ReplicaStore {
     this.#folders = folders;
   }
 
-  /** Reserves disk space for the announced copies. */
+  /** Reserves disk space for the announced copies. @throws `DISK_FULL`; `JOB_UNKNOWN` if their job has ended */
   open(segments: readonly StoredSegment[]): IncomingCopies {
     for (const { attempt } of segments) this.#check(attempt);
     const bytes = segments.reduce((sum, segment) => sum + segment.bytes, 0);
