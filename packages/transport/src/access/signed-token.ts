@@ -14,6 +14,7 @@ import {
 } from "node:crypto";
 import { FanfoldError } from "@fanfold/job";
 import { type GrantedRole, isGrantedRole } from "./roles.js";
+import { isSameToken } from "./token.js";
 
 export interface TokenClaims {
   readonly role: GrantedRole;
@@ -145,12 +146,7 @@ export function verifyToken(
   nowMs: number,
   leaderAheadMs = 0,
 ): TokenClaims | undefined {
-  const parts = token.length > tokenCharsMax ? [] : token.split(".");
-  const [header, payload, signature] = parts;
-  // Any other header would name another algorithm.
-  if (parts.length !== 3 || header !== headerText || payload === undefined) return undefined;
-  const bytes = Buffer.from(signature ?? "", "base64url");
-  if (!verify(null, Buffer.from(`${header}.${payload}`), publicKey, bytes)) return undefined;
+  if (!isSignedBy(token, publicKey)) return undefined;
   try {
     const claims = readToken(token);
     if (claims.role === "segments") {
@@ -162,6 +158,21 @@ export function verifyToken(
   } catch {
     return undefined;
   }
+}
+
+/** Every reduce task shows its job's token to every worker, so the latest valid signature is not verified again. */
+let lastSigned: { readonly token: string; readonly publicKey: KeyObject } | undefined;
+
+function isSignedBy(token: string, publicKey: KeyObject): boolean {
+  const parts = token.length > tokenCharsMax ? [] : token.split(".");
+  const [header, payload, signature] = parts;
+  // Any other header would name another algorithm.
+  if (parts.length !== 3 || header !== headerText || payload === undefined) return false;
+  if (lastSigned?.publicKey === publicKey && isSameToken(token, lastSigned.token)) return true;
+  const bytes = Buffer.from(signature ?? "", "base64url");
+  if (!verify(null, Buffer.from(`${header}.${payload}`), publicKey, bytes)) return false;
+  lastSigned = { token, publicKey };
+  return true;
 }
 
 let lastPublicKey: { readonly text: string; readonly key: KeyObject } | undefined;

@@ -264,7 +264,9 @@ async function receive(
         }
         if (reply.type !== "done") return;
         snapshot.closed(name, true, "done");
-        from.close("done");
+        // A closing handshake could outlast the task. Its socket would then look like unfinished work of the user's code, which costs
+        // a full garbage collection to rule out (`PendingWork`).
+        from.cut("done");
       };
       // A frozen or unreachable worker keeps the connection open without sending, or does not answer the dial at all.
       silence.watch({
