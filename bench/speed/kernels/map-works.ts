@@ -30,8 +30,9 @@ const sums = { combine: sum(), reduce: sum() };
 const fields = { path: "string", status: "int32", bytes: "number" } as const;
 
 const countWords = defineJob({ name: "count", input: words(), map: countEach(), ...sums });
+/** It computes its value, so that it is really called. */
 const mapAccess = (access: Access, emit: Emit<readonly [string, number], number>): void =>
-  emit([access.path, access.status], access.bytes);
+  emit([access.path, access.status], access.bytes * 8);
 const readJson = defineJob({ name: "json", input: jsonLines({ fields }), map: mapAccess, ...sums });
 
 /** Method, status and path. */

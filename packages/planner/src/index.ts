@@ -3,6 +3,7 @@ export { stepsOfPipeline } from "./builder/builder.js";
 export { mapperBehind, promiseRefused } from "./builder/job-pairs.js";
 export { checkRounds } from "./check-rounds.js";
 export { columnsOfStep } from "./column-types.js";
+export { builtInEqualTo } from "./emitted-fields.js";
 export { type Fingerprint, fingerprintsOf, plainText, shapeOf } from "./fingerprint.js";
 export { isHarmless } from "./function-effects.js";
 export { type Fields, fieldsCopiedBy, fieldsOfAggregators, fieldsReadBy } from "./function-fields.js";

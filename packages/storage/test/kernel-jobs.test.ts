@@ -151,6 +151,9 @@ const line = fc
   .map(([record, odd]) => `{${odd}${JSON.stringify(record).slice(1)}\n`);
 const fields = { k: "string", i: "int32", n: "number", b: "boolean" } as const;
 
+type Row = { k: string; i: number; n: number; b: boolean };
+type AnyEmit = Emit<Key, unknown>;
+
 describe("keys and values of declared fields in a kernel", () => {
   test.each([
     ["a sum by one field", keyBy("k", pick("n")), sum()],
@@ -166,6 +169,13 @@ describe("keys and values of declared fields in a kernel", () => {
     ["pairs of a text and a number", keyBy("k", pick("n")), undefined],
     ["pairs of a tuple and a text", keyBy(["b", "i"], pick("k")), undefined],
     ["pairs of a number and a truth value", keyBy("n", pick("b")), undefined],
+    [
+      "a sum by a function that emits fields",
+      (row: Row, emit: AnyEmit) => emit([row.k, row.i], row.n),
+      sum(),
+    ],
+    ["a count by such a function", ({ b: flag }: Row, emit: AnyEmit) => emit(flag, 1), sum()],
+    ["pairs by such a function", ({ k, n }: Row, emit: AnyEmit) => emit([n], k), undefined],
     ["what no kernel does", keyBy("k", pick("i", "n")), undefined],
   ] as const)("give %s as the ordinary way does", async (_, map, combine) => {
     const job: AnyJob = checkJob({

@@ -14,6 +14,7 @@ import {
   type MapperSpec,
   mapperSpecOf,
 } from "@fanfold/job";
+import { builtInEqualTo } from "@fanfold/planner";
 import { combineOf, numericFoldOf } from "../fold/combine-groups.js";
 import type { NumericFold } from "../fold/numeric-table.js";
 import { partialAggregatorOf } from "../fold/partial-aggregation.js";
@@ -63,21 +64,30 @@ export type Obstacle =
 export function kernelPathOf(program: MapProgram): KernelPath | Obstacle | undefined {
   const [shuffle] = program.exchanges;
   if (shuffle === undefined || program.reader.kind === "source") return undefined;
-  const spec = mapperSpecOf(program.map);
+  const spec = mapperSpecOf(program.map) ?? specOfFunction(program);
   const fold = numericFoldOf(combineOf(shuffle));
   if (spec === undefined) return fold === undefined ? undefined : "map";
-  const path = fold === undefined ? pairsPathOf(program, shuffle) : foldPathOf(program, spec, fold);
+  const path = fold === undefined ? pairsPathOf(program, spec, shuffle) : foldPathOf(program, spec, fold);
   if (typeof path !== "object") return path;
   if (shuffle.groupBy !== undefined) return "groupBy";
   return typeof shuffle.partitioner === "function" ? "partitioner" : path;
 }
 
+/** The function itself still maps the lines that the kernel leaves. */
+function specOfFunction({ map, reader }: MapProgram): MapperSpec | undefined {
+  return map !== undefined && typeof declaredFields(reader) === "object" ? builtInEqualTo(map) : undefined;
+}
+
 /** Without a combiner. For other reducers than `identity()`, keys that repeat are better stored once. */
-function pairsPathOf(program: MapProgram, shuffle: Shuffle): KernelPath | Obstacle | undefined {
+function pairsPathOf(
+  program: MapProgram,
+  spec: MapperSpec,
+  shuffle: Shuffle,
+): KernelPath | Obstacle | undefined {
   if (combineOf(shuffle) !== undefined) return undefined;
   if (emitsFixed(program) && program.reader.kind === "fixedRecords") return { kind: "fixedRecords" };
   if (!isIdentity(shuffle.reduce)) return undefined;
-  const plan = keyPlanOf(program, ["string", "int32", "number", "boolean"]);
+  const plan = keyPlanOf(program, spec, ["string", "int32", "number", "boolean"]);
   return typeof plan === "object" ? { kind: "pairs", plan } : plan;
 }
 
@@ -92,17 +102,17 @@ function foldPathOf(
     const isClass = reader.pattern === undefined || WordClass.of(reader.pattern) !== undefined;
     return isClass ? { kind: "words" } : "pattern";
   }
-  const plan = keyPlanOf(program, ["int32", "number"]);
+  const plan = keyPlanOf(program, spec, ["int32", "number"]);
   return typeof plan === "object" ? { kind: "fields", plan, fold } : plan;
 }
 
 /** @param valueTypes of fields that a kernel can take as the value */
 function keyPlanOf(
   program: MapProgram,
+  spec: MapperSpec,
   valueTypes: readonly FieldSpec["type"][],
 ): KeyPlan | Obstacle | undefined {
-  const spec = mapperSpecOf(program.map);
-  if (spec === undefined || spec.kind === "pick" || spec.fields === undefined) return undefined;
+  if (spec.kind === "pick" || spec.fields === undefined) return undefined;
   const partial = partialAggregatorOf(program.exchanges[0]!);
   const isCount = spec.kind === "countEach" || partial?.kind === "count";
   const picked = isCount ? undefined : valueFieldOf(spec.pick, partial?.field);

@@ -31,7 +31,7 @@ export function stepsOf(kind: Stage["kind"], job: AnyJob, options: PathOptions):
 
 export function mapStep({ map }: Pick<AnyJob, "map">, path: RecordPath["map"]): ExplainedStep {
   const spec = mapperSpecOf(map);
-  if (spec === undefined) return user("map");
+  if (spec === undefined && path.kind === "records") return user("map");
   const where = {
     words: "on the bytes of the input, word by word",
     fields: "on the bytes of the input, field by field",
@@ -39,7 +39,9 @@ export function mapStep({ map }: Pick<AnyJob, "map">, path: RecordPath["map"]): 
     fixedRecords: "on whole blocks of records",
     records: "on each record",
   }[path.kind];
-  return builtIn(`map by ${spec.kind}() ${where}`);
+  return builtIn(
+    `${spec === undefined ? "emit the fields that map names" : `map by ${spec.kind}()`} ${where}`,
+  );
 }
 
 export function reduceStep({ reduce }: Shuffle, path: RecordPath): ExplainedStep {
