@@ -64,12 +64,16 @@ const programs: readonly Program[] = [
   { name: "main", entry: "packages/cli/dist/main.js", dir: "packages/cli/dist/bundle", starter: "main.cjs" },
 ];
 
-/** The jobs that are recorded, of `bench/jobs`, each with the content of a small input. */
+/** The jobs that are recorded, of `bench/speed/jobs`, each with the content of a small input. */
 const recordedJobs: Readonly<Record<string, string>> = {
   words: "one two two\n".repeat(2_000),
   "json-kernel": `{"path":"/","status":200,"bytes":1}\n{"path":"/\\n","status":404,"bytes":1}\n`.repeat(500),
   stations: "Oslo;-1.5\nRome;20.1\n".repeat(500),
   "sort-fixed": Array.from({ length: 500 }, (_, index) => `${index * 7 + 1_000}`.padEnd(100)).join(""),
+  "table-write": Array.from(
+    { length: 500 },
+    (_, n) => `${n},shop ${n % 7},2024-01-1${n % 9},${n / 4}\n`,
+  ).join(""),
 };
 
 await Promise.all([
@@ -177,9 +181,14 @@ function recordCode(): void {
       entryPoints: [join(root, "scripts/dist/record-code.js")],
       outfile: recorder,
     });
-    for (const [name, content] of Object.entries(recordedJobs)) record(name, content, { dir, recorder });
+    const inputOf = (name: string): string => join(dir, `${name}.input`);
+    for (const [name, content] of Object.entries(recordedJobs)) {
+      writeFileSync(inputOf(name), content);
+      record(name, inputOf(name), { dir, recorder });
+    }
+    record("table-query", join(dir, "table-write", "sales"), { dir, recorder });
     // One job is enough for the executors of a daemon: most of their code is for starting.
-    record("words", recordedJobs["words"] ?? "", { dir, recorder, flag: "--no-flush-bytecode" });
+    record("words", inputOf("words"), { dir, recorder, flag: "--no-flush-bytecode" });
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }
@@ -188,12 +197,10 @@ function recordCode(): void {
 
 function record(
   name: string,
-  content: string,
+  input: string,
   place: { readonly dir: string; readonly recorder: string; readonly flag?: string },
 ): void {
   const { dir, recorder, flag } = place;
-  const input = join(dir, `${name}.input`);
-  writeFileSync(input, content);
   const command = join(root, "packages/cli/bin/fanfold.js");
   const job = join(root, `bench/speed/jobs/${name}.ts`);
   const args = [command, "run", job, input, "--out", join(dir, name), "--workers", "1", "--force"];

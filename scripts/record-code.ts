@@ -11,6 +11,17 @@ import type { Script } from "node:vm";
 /** Short: the last tasks of a small job take milliseconds. */
 const writeEveryMs = 5;
 
+const { setFlagsFromString } = v8;
+
+/**
+ * V8 drops bytecode that has not run for five collections, which would lose the code of the jobs recorded earlier. The flag must have its
+ * default while the code is written, and that default differs between versions of Node.
+ */
+function keepUnusedCode(isKept: boolean): void {
+  if (process.versions.node.startsWith("20."))
+    setFlagsFromString(`--bytecode-old-age=${isKept ? 10_000 : 5}`);
+}
+
 // V8 takes code only with the flags that it was made by, and a program is loaded before it can set its own.
 Object.assign(v8, { setFlagsFromString: () => undefined });
 
@@ -28,9 +39,12 @@ Object.assign(globalThis, {
   fanfoldRecordCode(script: Script, codeFile: string): void {
     const write = (): void => {
       const own = `${codeFile}.${process.pid}`;
+      keepUnusedCode(false);
       writeFileSync(own, script.createCachedData());
+      keepUnusedCode(true);
       renameSync(own, codeFile);
     };
+    keepUnusedCode(true);
     // The command ends by itself, and writing takes longer than the time between two writes.
     if (basename(codeFile).startsWith("executor")) setInterval(write, writeEveryMs).unref();
     process.on("exit", write);
