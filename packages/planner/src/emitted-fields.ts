@@ -12,7 +12,7 @@ export function builtInEqualTo(map: UserFunction): MapperSpec | undefined {
 }
 
 const specOf = perFunction((tree): MapperSpec | undefined => {
-  if (tree === undefined || tree.async || tree.generator || tree.params.length !== 2) return undefined;
+  if (tree === undefined || tree["async"] || tree.generator || tree.params.length !== 2) return undefined;
   const [record, emit] = tree.params as readonly AnyNode[] as [AnyNode, AnyNode];
   const call = onlyExpressionOf(tree);
   if (emit.type !== "Identifier" || call?.type !== "CallExpression" || call.arguments.length !== 2)
