@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type JobRun, type JobSummary, submitJob } from "fanfold";
 import { beforeEach, describe, expect, it } from "vitest";
+import { sampled } from "../sweeps.js";
 import { fanfold, jobs, startWorker, tempFolder, token } from "./fanfold-process.js";
 import { patiently, Replicas } from "./replicas.js";
 
@@ -59,7 +60,7 @@ async function submitted(): Promise<{ replicas: Replicas; run: JobRun; out: stri
 }
 
 describe("a job whose leader is killed", () => {
-  it.each(phases)("%s gives the bytes of an undisturbed run, once", async (_when, isTime) => {
+  it.each(sampled(phases, 2, 1))("%s gives the bytes of an undisturbed run, once", async (_when, isTime) => {
     const { replicas, run, out } = await submitted();
     let killed: string | undefined;
     for await (const event of run.events()) {

@@ -4,6 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type AnyPipeline, type JobSummary, runJob, submitJob } from "fanfold";
 import { beforeEach, expect, it } from "vitest";
+import { sampled } from "../sweeps.js";
 import { fanfold, jobs, startWorker, tempFolder, token } from "./fanfold-process.js";
 import { patiently, Replicas } from "./replicas.js";
 
@@ -48,15 +49,17 @@ const isAt =
       ({ name, kind, done, tasks }) => name === step && kind !== "sample" && done >= 1 && done < tasks,
     );
 
-it.each([
-  ["a worker", "words"],
-  ["a worker", "count"],
-  ["a worker", "double/again#2"],
-  ["a worker", "names"],
-  ["the leader", "count"],
-  ["the leader", "double/again#3"],
-  ["the leader", "greatest first"],
-])("%s is killed in the step %s", async (who, step) => {
+it.each(
+  sampled([
+    ["a worker", "words"],
+    ["a worker", "count"],
+    ["a worker", "double/again#2"],
+    ["a worker", "names"],
+    ["the leader", "count"],
+    ["the leader", "double/again#3"],
+    ["the leader", "greatest first"],
+  ]),
+)("%s is killed in the step %s", async (who, step) => {
   const replicas = await Replicas.start(dir);
   await replicas.leader();
   const [first] = await Promise.all(

@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { Coordinator } from "@fanfold/coordinator";
 import { type JobResult, type JobRun, runJob, submitJob } from "fanfold";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { sweep } from "../sweeps.js";
 import { type FanfoldProcess, jobs, startWorker, tempFolder, token } from "./fanfold-process.js";
 import { ShuffleGate } from "./shuffle-gate.js";
 
@@ -181,8 +182,11 @@ const phases: readonly Phase[] = [
   { when: "while it publishes the output", signal: "SIGSTOP", reached: () => heldAt("commit") },
 ];
 
+/** Each moment once, with the signals in turn. */
+const sample = phases.filter(({ signal }, index) => index % 2 === Number(signal === "SIGKILL"));
+
 describe("a job, one of whose workers gets", () => {
-  it.each(phases)("($when) a $signal", async ({ signal, reached, cost }) => {
+  it.each(sweep({ sample, full: [...phases] }))("($when) a $signal", async ({ signal, reached, cost }) => {
     await startWorkers();
     const submitted = submitJob(job, { ...optionsOf(), coordinators: [coordinator.url], token });
     const victim = await reached(submitted);

@@ -4,6 +4,7 @@ import { postgres, postgresSink } from "fanfold/postgres";
 import { sinkContract } from "fanfold/testing";
 import pg from "pg";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
+import { sampled } from "../sweeps.js";
 import { hasPgBouncer, PgBouncer } from "./pgbouncer.js";
 import { defaultSettings, hasPostgres, leftoversQuery, PostgresServer, psql } from "./postgres-server.js";
 import { collectWarnings, jobOf, partsOf, rowsOf, write } from "./steps.js";
@@ -17,10 +18,12 @@ function sql(command: string, url = server.url): string {
   return stdout.trim().replaceAll("\n", " ");
 }
 
-describe.skipIf(!hasPostgres).each([
-  { name: "with default settings", settings: defaultSettings },
-  { name: "with prepared transactions", settings: {} },
-])("on a server $name", ({ settings }) => {
+describe.skipIf(!hasPostgres).each(
+  sampled([
+    { name: "with default settings", settings: defaultSettings },
+    { name: "with prepared transactions", settings: {} },
+  ]),
+)("on a server $name", ({ settings }) => {
   const isDefault = settings === defaultSettings;
 
   beforeAll(async () => {

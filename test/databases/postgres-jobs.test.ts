@@ -134,6 +134,8 @@ describe.skipIf(!hasPostgres).each([
     },
   );
 
+  const isLeftOut = sweep({ sample: settings === defaultSettings, full: false });
+
   it("removes what a killed `fanfold run` has left, and writes each row once", async () => {
     writeFileSync(at("hold"), "after-prepare");
     const args = [
@@ -160,7 +162,7 @@ describe.skipIf(!hasPostgres).each([
     expect(await prepared()).toEqual([]);
   });
 
-  it("resumes a pipeline whose sink failed, without running a task again", async () => {
+  it.skipIf(isLeftOut)("resumes a pipeline whose sink failed, without running a task again", async () => {
     await server.query(
       `DROP TABLE IF EXISTS few, many; CREATE TABLE few (id int); CREATE TABLE many (id int CONSTRAINT low CHECK (id < 2999))`,
     );
@@ -184,7 +186,7 @@ describe.skipIf(!hasPostgres).each([
     expect(await prepared()).toEqual([]);
   });
 
-  it("leaves nothing of a job that is cancelled when its rows are prepared", async () => {
+  it.skipIf(isLeftOut)("leaves nothing of a job that is cancelled when its rows are prepared", async () => {
     const { run } = await heldAt("after-prepare");
     expect(await prepared()).toHaveLength(1);
     await run.cancel();

@@ -1,6 +1,7 @@
 /** A value reaches its column or its job as it is, or there is a warning or an error. `psql` says what a column holds. */
 import { postgres } from "fanfold/postgres";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
+import { sampled } from "../sweeps.js";
 import { hasPostgres, PostgresServer, psql } from "./postgres-server.js";
 import { collectWarnings, partsOf, rowsOf, write } from "./steps.js";
 
@@ -116,7 +117,7 @@ const samples: readonly (readonly [type: string, text: string, isExactAsAny?: fa
 ];
 
 describe.skipIf(!hasPostgres)("a column that is read and written again", () => {
-  it.each(samples.map(([type, text, isExact]) => ({ type, text, isExact })))(
+  it.each(sampled(samples).map(([type, text, isExact]) => ({ type, text, isExact })))(
     "keeps the $type $text, alone and in an array",
     async ({ type, text, isExact }) => {
       const value = `$$${text}$$::${type}`;

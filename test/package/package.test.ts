@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { sweep } from "../sweeps.js";
 
 const root: string = fileURLToPath(new URL("../../", import.meta.url));
 const tools: string = fileURLToPath(new URL("../node_modules/.bin/", import.meta.url));
@@ -43,6 +44,9 @@ beforeAll(() => {
 
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
+/** Each further way to install takes half a minute. */
+const isSample = sweep({ sample: true, full: false });
+
 describe("the installed package", () => {
   it("starts a project whose job runs, whose types and test pass, and which runs the program of the README", () => {
     const home = join(dir, "home");
@@ -66,7 +70,7 @@ describe("the installed package", () => {
     expect(type(/^npx .*tsx program\.ts/m.exec(readme)?.[0] ?? "", words)).toContain("line 4");
   });
 
-  it("starts a project from a global installation, to which the project links", () => {
+  it.skipIf(isSample)("starts a project from a global installation, to which the project links", () => {
     type(`npm install --global --omit=peer --prefix prefix ${packed}`, dir);
     type("prefix/bin/fanfold init linked", dir);
     // npm runs `prepare` of a linked package, which has no sources to build.
@@ -112,14 +116,17 @@ export default definePipeline({ name: "copy", inputs: { rows: ${input} }, plan: 
     );
   });
 
-  it("keeps the files of a project that is there, and says how to run the test beside them", () => {
-    const old = join(dir, "home", "old");
-    mkdirSync(old);
-    writeFileSync(join(old, "package.json"), '{ "name": "old", "scripts": { "test": "exit 1" } }');
-    const said = type(`${fanfold} init`, old);
-    expect(readFileSync(join(old, "package.json"), "utf8")).toContain("exit 1");
-    type(/^ {2}(npm install .*)$/m.exec(said)?.[1] ?? "no command", old);
-  });
+  it.skipIf(isSample)(
+    "keeps the files of a project that is there, and says how to run the test beside them",
+    () => {
+      const old = join(dir, "home", "old");
+      mkdirSync(old);
+      writeFileSync(join(old, "package.json"), '{ "name": "old", "scripts": { "test": "exit 1" } }');
+      const said = type(`${fanfold} init`, old);
+      expect(readFileSync(join(old, "package.json"), "utf8")).toContain("exit 1");
+      type(/^ {2}(npm install .*)$/m.exec(said)?.[1] ?? "no command", old);
+    },
+  );
 
   it("shows the user's own lines of a job that fails, and no others", () => {
     const home = join(dir, "home");

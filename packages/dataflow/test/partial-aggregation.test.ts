@@ -20,6 +20,7 @@ import {
   textLines,
 } from "@fanfold/job";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { sampled } from "../../../test/sweeps.js";
 import { keepsNumbers } from "../src/fold/combine-groups.js";
 import { partialAggregatorOf } from "../src/fold/partial-aggregation.js";
 import { type JobRun, makeFolder, type RunSettings, runJob } from "./memory-ports.js";
@@ -65,7 +66,7 @@ async function errorOf(run: Promise<unknown>): Promise<FanfoldError> {
 const numbers = Array.from({ length: 3000 }, (_, i): Pair => [`k${i % 10}`, i / 8]);
 const ways = ["on", "off"].flatMap((kernels) => [2 ** 11, 2 ** 23].map((bytes) => [kernels, bytes] as const));
 
-describe.each(ways)("with kernels %s and %d bytes", (kernels, memoryBytes) => {
+describe.each(sampled(ways, 3))("with kernels %s and %d bytes", (kernels, memoryBytes) => {
   beforeEach(() => {
     env["FANFOLD_KERNELS"] = kernels;
   });

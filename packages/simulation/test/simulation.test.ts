@@ -154,6 +154,7 @@ describe("a simulated cluster", () => {
 
   it("goes the same way in every folder, for files of any age and in a scratch folder of any name", async () => {
     const hashes: string[] = [];
+    const seeds = sweep({ sample: [1], full: [1, 2, 3] });
     for (const [n, name] of ["a", "a folder with quite a long name/and another in it"].entries()) {
       const folder = join(dir, name);
       const tempDir = join(folder, "scratch".repeat(n + 1));
@@ -163,10 +164,10 @@ describe("a simulated cluster", () => {
       utimesSync(join(folder, "in.txt"), n * 1_000.5, n * 1_000.5);
       const options = { inputs: [join(folder, "*.txt")], tempDir };
       const simulation = await Simulation.prepare(join(folder, "words.ts"), options);
-      for (const seed of [1, 2, 3]) hashes.push((await simulation.run(seed)).traceHash);
+      for (const seed of seeds) hashes.push((await simulation.run(seed)).traceHash);
       simulation.close();
     }
-    expect(hashes.slice(3)).toEqual(hashes.slice(0, 3));
+    expect(hashes.slice(seeds.length)).toEqual(hashes.slice(0, seeds.length));
   });
 
   it("goes the same way wherever it is called from", async () => {

@@ -7,6 +7,7 @@ import { promisify } from "node:util";
 import { csv, inFolders } from "@fanfold/job";
 import { build } from "esbuild";
 import { describe, expect, test, vi } from "vitest";
+import { sampled } from "../../../test/sweeps.js";
 import { DiskSort } from "../src/disk-sort.js";
 import { FileList } from "../src/formats/folders/file-list.js";
 import {
@@ -119,10 +120,12 @@ test("a large staging folder is removed in the background, also by two workers a
   expect(readdirSync(dirname(out))).toEqual([]);
 });
 
-describe.each([
-  ["is renamed", "move the old output aside", () => ({})],
-  ["is filled", "move in id=1000", () => ({ out: linkedOut() })],
-])("a large output in a folder that %s", (_, lastStep, place) => {
+describe.each(
+  sampled([
+    ["is renamed", "move the old output aside", () => ({})],
+    ["is filled", "move in id=1000", () => ({ out: linkedOut() })],
+  ]),
+)("a large output in a folder that %s", (_, lastStep, place) => {
   test("comes back if the next job fails while replacing it, and is replaced by one that two workers prepare", async () => {
     const first = await largeJob(place());
     const { out } = first;

@@ -212,7 +212,7 @@ test(
         expect(found).toEqual(expected);
       },
     );
-    await fc.assert(property, limitsOf(sweep({ sample: 40, full: 100 })));
+    await fc.assert(property, limitsOf(sweep({ sample: 20, full: 100 })));
   },
   timeout,
 );
