@@ -1,11 +1,11 @@
-/** What the daemons have in common: their log, and when they end. */
+/** The log and signal handling that both daemons share. */
 import { FanfoldError } from "@fanfold/job";
 import type { RecentLines } from "@fanfold/monitor";
 import type { Logger } from "pino";
 
 /**
- * On standard error: JSON lines, or lines for people where it is a terminal and they are not asked for. `FANFOLD_LOG` sets
- * the level. `lines` remembers the latest, for the page.
+ * Creates a daemon's log on standard error. It prints readable lines on a terminal unless `isJson` is set,
+ * and JSON lines otherwise. `FANFOLD_LOG` sets the level. `lines` keeps the latest lines for the web page.
  */
 export async function createLog(name: string, isJson: boolean, lines: RecentLines): Promise<Logger> {
   const { levels, pino } = await import("pino");

@@ -1,4 +1,4 @@
-/** An error as one paragraph for a person: a stable code, what happened, and the user's own lines of the stack. */
+/** Formats an error for the user: a stable code, the message, and the user's own stack frames. */
 import { bytesText, replayCommand } from "@fanfold/history";
 import { type ErrorCode, FanfoldError, isTransientError, userStack } from "@fanfold/job";
 import { isInStore } from "@fanfold/storage";
@@ -7,10 +7,13 @@ import type { JobRun } from "fanfold";
 import { terminalSafe } from "./display/terminal-safe.js";
 import { ExitError } from "./exit-codes.js";
 
-/** Frames of the user's stack that are shown. */
+/** How many of the user's stack frames are shown. */
 const framesMax = 6;
 
-/** What to do next, where the message does not know: it may be read on another machine than it was made. */
+/**
+ * Advice that is appended to a message, by error code. It is added here because an error may come from
+ * another machine, where the right command is unknown.
+ */
 const nextSteps: Partial<Readonly<Record<ErrorCode, string>>> = {
   JOB_NOT_FOUND: "Create one: fanfold init",
   JOB_UNKNOWN: "See: fanfold jobs",
@@ -25,7 +28,10 @@ const nextSteps: Partial<Readonly<Record<ErrorCode, string>>> = {
   CONNECTION_LOST: "It is safe to try again.",
 };
 
-/** Of a pipeline whose cluster has ended with it. */
+/**
+ * Marks a pipeline's error as not resumable, because its temporary cluster has ended and its results are
+ * gone.
+ */
 export function withoutResults(thrown: unknown): unknown {
   if (!(thrown instanceof FanfoldError) || thrown.code === "JOB_CANCELLED") return thrown;
   // No work has been done when a check fails.
@@ -59,19 +65,19 @@ function ended(message: string): string {
   return /[.?!]$/.test(message) ? message : `${message}.`;
 }
 
-/** Of a failed job that has kept its results. */
+/** Formats the error of a failed job that has kept its results, with the command that resumes it. */
 function resumableText(error: FanfoldError, frames: readonly string[]): string {
   const replay = isOfService(error) ? undefined : replayStep(error);
   const head = `error ${error.code}: ${ended(error.message)}${replay === undefined ? "" : ` ${replay}`}`;
   return `${[head, ...frames].join("\n")}\nFinished work is kept. Fix the cause, then continue: fanfold resume ${error.details["jobId"]} (add the job file if you have changed it)`;
 }
 
-/** Of a job that a cluster remembers. */
+/** Returns the `fanfold replay` advice for an error in user code, if a cluster still knows the job. */
 function replayStep({ code, details: { replay } }: FanfoldError): string | undefined {
   return code === "USER_CODE_FAILED" && replay !== undefined ? `Debug it: ${replay}` : undefined;
 }
 
-/** Which option names another folder than the one that is full or cannot be written. */
+/** Returns advice for a full or unwritable folder: the option that selects another one. */
 function folderStep({ code, details }: FanfoldError): string | undefined {
   const { use } = details;
   if (use === undefined) return undefined;
@@ -82,7 +88,7 @@ function folderStep({ code, details }: FanfoldError): string | undefined {
     : `Choose ${choice}`;
 }
 
-/** How large the full disk is, and what the job needs there, as far as it is known. */
+/** Describes the size of the full disk and the space that the job needs, as far as they are known. */
 function roomText({ diskBytes, neededBytes, inputBytes }: FanfoldError["details"]): string {
   if (typeof diskBytes !== "number") return "";
   const size = `It has ${bytesText(diskBytes)}`;
@@ -93,7 +99,7 @@ function roomText({ diskBytes, neededBytes, inputBytes }: FanfoldError["details"
     : `${size}. `;
 }
 
-/** The error with the id of the job that it is about, by which the job can be asked for, and whether the job can go on. */
+/** Adds the job's id, whether it can be resumed, and the replay command to an error's details. */
 export function ofJob(thrown: unknown, { id, job }: Pick<JobRun, "id" | "job">): unknown {
   if (!(thrown instanceof FanfoldError)) return thrown;
   const report = thrown.toReport();
@@ -103,7 +109,7 @@ export function ofJob(thrown: unknown, { id, job }: Pick<JobRun, "id" | "job">):
   return FanfoldError.fromReport({ ...report, details });
 }
 
-/** Empty for what commander has printed itself. */
+/** Returns the text to print for an error; empty if commander has already printed it. */
 export function errorText(error: unknown): string {
   if (error instanceof ExitError && error.cause !== undefined) return errorText(error.cause);
   if (error instanceof CommanderError) return "";

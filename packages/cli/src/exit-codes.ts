@@ -1,14 +1,17 @@
-/** How the command ends: 0 done, 1 the job failed, 2 wrong usage, 3 no coordinator or refused, 4 not found, 5 cancelled, 124 timed out, 130 interrupted. */
+/**
+ * The command's exit codes: 0 success, 1 job failed, 2 wrong usage, 3 no coordinator or refused, 4 not found,
+ * 5 cancelled, 124 timed out, 130 interrupted.
+ */
 import { type ErrorCode, FanfoldError } from "@fanfold/job";
 import { CommanderError } from "commander";
 
-/** As shells count them. */
+/** By shell convention, 128 plus the signal's number. */
 export const signalExitCodes = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
 
-/** Ends the command with a code of its own. */
+/** An error that ends the command with a specific exit code. */
 export class ExitError extends Error {
   readonly exitCode: number;
-  /** The user has been told already. */
+  /** Whether the error has already been shown to the user. */
   readonly isTold: boolean;
 
   constructor(exitCode: number, message: string, options: { isTold?: boolean; cause?: unknown } = {}) {
@@ -18,7 +21,7 @@ export class ExitError extends Error {
   }
 }
 
-/** Found before any work: the caller has to change the command. */
+/** Errors that are detected before any work, and mean that the user must change the command. */
 const usageCodes: ReadonlySet<ErrorCode> = new Set([
   "USAGE",
   "CONFIG_INVALID",
@@ -48,7 +51,7 @@ const refusedCodes: ReadonlySet<ErrorCode> = new Set([
   "PROTOCOL_MISMATCH",
 ]);
 
-/** An error from before any work was done: whatever it is called, the caller has to change something. */
+/** Gives an error from before any work the exit code for wrong usage, whatever its error code. */
 export function earlyError(error: unknown): unknown {
   if (!(error instanceof FanfoldError) || error.code === "INTERNAL" || exitCodeOf(error) !== 1) return error;
   return new ExitError(2, error.message, { cause: error });

@@ -1,11 +1,14 @@
-/** The command's entry: parses, runs, and is the one place that ends the process. */
+/**
+ * The command's entry point. It parses the arguments, runs the command, and is the only place that exits the
+ * process.
+ */
 
 import { terminalSafe } from "./display/terminal-safe.js";
 import { errorText } from "./error-text.js";
 import { ExitError, exitCodeOf } from "./exit-codes.js";
 import { createProgram } from "./program.js";
 
-// `fanfold … | head` ends the reader, not in an error.
+// A closed pipe, as in `fanfold … | head`, is not an error.
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {
   if (error.code === "EPIPE") process.exit(0);
   const code = error.code === "ENOSPC" ? "DISK_FULL" : "OUTPUT_UNWRITABLE";
@@ -13,16 +16,17 @@ process.stdout.on("error", (error: NodeJS.ErrnoException) => {
   process.exit(1);
 });
 
-// Nobody reads it any more, as after `2>&1 | head`, or its disk is full: what the command does goes on without a word.
+// If standard error is closed, as after `2>&1 | head`, or its disk is full, the command continues silently.
 process.stderr.on("error", () => undefined);
 
-// A signal's handler ends the command by throwing; anything else that gets here is a bug, and is told as one.
+// Signal handlers end the command by throwing. Anything else that arrives here is a bug, and is reported as
+// one.
 process.on("uncaughtException", (error) => {
   tell(error);
   process.exit(exitCodeOf(error));
 });
 
-// Others, such as those of Node and of the job's packages, keep the form that they are known by.
+// Fanfold's warnings get a short form. Those of Node and of the job's packages keep Node's usual form.
 const [tellAny] = process.listeners("warning");
 process.removeAllListeners("warning");
 process.on("warning", (warning) => {
@@ -36,7 +40,7 @@ createProgram()
     tell(error);
     process.exitCode = exitCodeOf(error);
   })
-  // Handles that a job left behind must not keep the command from ending; what was printed is flushed first.
+  // Exit explicitly, because a job may have left open handles. Standard output is flushed first.
   .finally(() => process.stdout.write("", () => process.exit()));
 
 function tell(error: unknown): void {

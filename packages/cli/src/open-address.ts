@@ -1,18 +1,21 @@
-/** The door is shut by default: these processes run code that others send them. */
+/** Keeps daemons off the network unless they are secured, because they run code that clients send them. */
 import { FanfoldError } from "@fanfold/job";
 import { isLoopback } from "@fanfold/transport";
 
 export interface DoorLocks {
-  /** Somebody has chosen a token; the one that is made on first use is of this user and this machine. */
+  /**
+   * Whether the user has specified a token. The default token, which is local to this user and machine, does
+   * not count.
+   */
   readonly hasToken: boolean;
-  /** A certificate and its key. */
+  /** Whether a certificate and its key are given. */
   readonly hasTls: boolean;
   readonly isInsecure: boolean;
 }
 
 /**
- * Refuses an address that other machines can reach, unless whoever comes has to show something and nobody can listen.
- * Returns what is to be said at every start, where that was overruled.
+ * Rejects an address that other machines can reach, unless both a token and TLS are configured. If
+ * `--insecure` overrides this, it returns a warning to log at every start.
  *
  * @throws `USAGE`
  */

@@ -1,4 +1,4 @@
-/** The words of a command line as numbers and names. */
+/** Parses the values of command-line options. */
 import { FanfoldError, type Resources, resourcesOf } from "@fanfold/job";
 import { InvalidArgumentError } from "commander";
 
@@ -10,7 +10,7 @@ const unitBytes: Readonly<Record<string, number>> = {
   t: 1024 ** 4,
 };
 
-/** `65536`, `64K`, `256M`, `1.5G` (also `KiB`, `MB` …): powers of 1024. */
+/** Parses a size such as `65536`, `64K`, `256M` or `1.5G` (also `KiB`, `MB` …). Units are powers of 1024. */
 export function parseBytes(text: string): number {
   const match = /^(\d+(?:\.\d+)?)\s*([kmgt]?)(?:i?b)?$/i.exec(text.trim());
   const bytes =
@@ -37,7 +37,10 @@ const unitMs: Readonly<Record<string, number>> = {
   d: 86_400_000,
 };
 
-/** `500ms`, `30s`, `10m`, `2h`, `7d`; a number alone is seconds. Gives milliseconds. */
+/**
+ * Parses a duration such as `500ms`, `30s`, `10m`, `2h` or `7d` into milliseconds. A bare number means
+ * seconds.
+ */
 export function parseDuration(text: string, least = 1): number {
   const match = /^(\d+(?:\.\d+)?)\s*(ms|s|m|h|d)?$/.exec(text.trim());
   const ms = Math.round(Number(match?.[1]) * (unitMs[match?.[2] ?? "s"] ?? 1));
@@ -57,7 +60,7 @@ export function collectParam(text: string, before: Readonly<Record<string, strin
   return { ...before, [name]: text.slice(at + 1) };
 }
 
-/** Collects files by the name of the input that they are; a name may be given several times. */
+/** Collects `name=file` words by input name. A name may be given several times. */
 export function collectFiles(
   text: string,
   before: Readonly<Record<string, readonly string[]>>,
@@ -113,7 +116,7 @@ export interface Address {
   readonly port: number;
 }
 
-/** An option that has this very object was not given. */
+/** The default listening addresses. They are compared by identity to tell whether `--listen` was given. */
 export const defaultListen: Readonly<Record<"coordinator" | "worker", Address>> = {
   coordinator: { host: "127.0.0.1", port: 7101 },
   worker: { host: "127.0.0.1", port: 0 },
@@ -123,7 +126,7 @@ export function urlOf({ host, port }: Address): string {
   return `ws://${host.includes(":") ? `[${host}]` : host}:${port}`;
 }
 
-/** `host:port`, `[::1]:port` or a port alone (on loopback). */
+/** Parses `host:port`, `[::1]:port`, or a bare port, which means loopback. */
 export function parseListen(text: string): Address {
   const match = /^(?:\[([^\]]+)\]:|([^:]+):|:)?(\d{1,5})$/.exec(text.trim());
   const port = Number(match?.[3]);
@@ -132,7 +135,7 @@ export function parseListen(text: string): Address {
   return { host: match[1] ?? match[2] ?? "127.0.0.1", port };
 }
 
-/** Ids become file names and words in logs. */
+/** The characters are restricted because ids appear in file names and logs. */
 const replicaIdPattern = /^[A-Za-z0-9_][A-Za-z0-9._-]{0,99}$/;
 
 export function parseReplicaId(text: string): string {
@@ -140,7 +143,7 @@ export function parseReplicaId(text: string): string {
   throw new InvalidArgumentError("It must be 1 to 100 letters, digits, '.', '_' or '-'.");
 }
 
-/** `a=127.0.0.1:7101,b=127.0.0.1:7102`: every replica's id and address, each once. */
+/** Parses `a=127.0.0.1:7101,b=127.0.0.1:7102`: the id and address of every replica, without duplicates. */
 export function parsePeers(text: string): ReadonlyMap<string, string> {
   const peers = new Map<string, string>();
   for (const part of text.split(",").map((each) => each.trim())) {
@@ -157,7 +160,7 @@ export function parsePeers(text: string): ReadonlyMap<string, string> {
   return peers;
 }
 
-/** `5%` or `0.05`: a share, from 0 to less than 1. */
+/** Parses `5%` or `0.05` into a fraction that is at least 0 and less than 1. */
 export function parseShare(text: string): number {
   const match = /^(\d+(?:\.\d+)?)(%?)$/.exec(text.trim());
   const share = match === null ? Number.NaN : Number(match[1]) / (match[2] === "%" ? 100 : 1);
@@ -171,7 +174,7 @@ export interface TaskName {
   readonly task: number;
 }
 
-/** `map.3`, `reduce.0`; also a stage's number, as in `1.3`. */
+/** Parses a task name such as `map.3` or `reduce.0`. The stage may also be a number, as in `1.3`. */
 export function parseTaskName(text: string): TaskName {
   const match = /^([\p{L}\d](?:.*[^.:/-])?)[.:/-](\d{1,9})$/u.exec(text.trim());
   if (match === null) {

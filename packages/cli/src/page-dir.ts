@@ -1,4 +1,4 @@
-/** Where the built page lies: beside the dashboard's own package file, wherever that is installed. */
+/** Returns the folder of the built web page, wherever the dashboard package is installed. */
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 

@@ -1,4 +1,4 @@
-/** The command's words: a table of verbs by group, and what they have in common. */
+/** Builds the command-line parser from the tables of subcommands, and adds the hooks that they share. */
 import { Command, Help, type Option } from "commander";
 import { clusterVerbs } from "./verbs/cluster-verbs.js";
 import { jobVerbs } from "./verbs/job-verbs.js";
@@ -20,12 +20,15 @@ export const verbs: readonly Verb[] = [
   ...settingVerbs,
 ];
 
-/** A switch that is off, and a list that is empty, need not be told. */
+/** Returns an option's help text, omitting a default of false or an empty list. */
 function descriptionOf(option: Option): string {
   return new Help().optionDescription(option).replace(/ \(default: (false|none)\)$/, "");
 }
 
-/** Gives a command that asks a cluster the address and credentials of the user's login. A worker has its own. */
+/**
+ * Fills in the address and credentials of the user's login for a command that contacts a cluster. A worker
+ * uses its own credentials instead.
+ */
 async function applyLogin(command: Command): Promise<void> {
   const isWorker = command.name() === "worker" && command.getOptionValue("drain") === undefined;
   if (
@@ -43,18 +46,18 @@ export function createProgram(): Command {
   const program = new Command("fanfold")
     .description("MapReduce for TypeScript, on every core of this machine or on a cluster.")
     .version(version)
-    // What stands behind `cluster up` is said to `up`, though `cluster` has options of the same name.
+    // Options after `cluster up` belong to `up`, even if `cluster` has options with the same names.
     .enablePositionalOptions()
     .configureHelp({ optionDescription: descriptionOf })
     .configureOutput({ outputError: (text, write) => write(usageErrorText(text, "")) })
     .exitOverride();
   for (const verb of verbs) addVerb(program, verb);
-  // Loaded here, for every verb alike: what is not on the command line may be in the environment or a file.
+  // For every subcommand, options that are not on the command line may come from the environment or a file.
   program.hook("preAction", async (_program, command) => {
     const { applySettings } = await import("./settings/apply-settings.js");
     await applySettings(command);
     await applyLogin(command);
-    // As the variable, it reaches all that reads or writes there, in this process and in those that it starts.
+    // Setting the variable makes the endpoint apply to all S3 access, in this process and in its children.
     const { s3Endpoint } = command.opts<{ readonly s3Endpoint?: string }>();
     if (s3Endpoint !== undefined) process.env["AWS_ENDPOINT_URL_S3"] = s3Endpoint;
   });

@@ -1,4 +1,7 @@
-/** `fanfold certs create`: an authority of one's own, and certificates signed by it; no other program is needed. */
+/**
+ * `fanfold certs create`: creates a private certificate authority and certificates signed by it, without any
+ * other program.
+ */
 import { createPublicKey } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -21,9 +24,9 @@ export interface CertsOptions {
   /** In milliseconds. */
   readonly ttl: number;
   readonly force: boolean;
-  /** Certificates that are there are left as they are. */
+  /** Leaves existing certificates unchanged. */
   readonly keep: boolean;
-  /** Also makes a secret for the cluster, where there is none. */
+  /** Also creates a cluster secret if there is none. */
   readonly secret: boolean;
   readonly json: boolean;
 }
@@ -63,7 +66,7 @@ export async function createCertificates(names: readonly string[], options: Cert
   }
 }
 
-/** The one that is there, or a new one. */
+/** Returns the authority in the folder, creating one if there is none. */
 async function authorityIn(dir: string): Promise<Authority> {
   const [certPath, keyPath] = [join(dir, "ca.pem"), join(dir, "ca-key.pem")];
   if (existsSync(certPath))

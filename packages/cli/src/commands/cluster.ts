@@ -1,4 +1,7 @@
-/** `fanfold cluster`: who leads, who follows, what may still fail, and which workers there are. */
+/**
+ * `fanfold cluster`: shows the leader, the followers, how many more failures the cluster tolerates, and the
+ * workers.
+ */
 import { clockSkewText } from "@fanfold/transport";
 import { type ClusterSummary, CoordinatorClient } from "fanfold";
 import { targetOf } from "../connection/target.js";

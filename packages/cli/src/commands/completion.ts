@@ -1,16 +1,16 @@
-/** `fanfold completion`: scripts by which a shell completes verbs, options and file names. */
+/** `fanfold completion`: prints shell scripts that complete commands, options and file names. */
 import { FanfoldError } from "@fanfold/job";
 import type { Command } from "commander";
 
 interface Words {
-  /** The verb, of one or two words; empty for the command itself. */
+  /** The subcommand, as one or two words; empty for `fanfold` itself. */
   readonly path: string;
   readonly summary: string;
   readonly verbs: readonly string[];
   readonly options: readonly string[];
 }
 
-/** @throws `USAGE` for a shell that there is no script for. */
+/** @throws `USAGE` for an unsupported shell */
 export async function completion(shell: string): Promise<void> {
   const { createProgram } = await import("../program.js");
   const make = shell in scripts ? scripts[shell as keyof typeof scripts] : undefined;
@@ -23,7 +23,7 @@ export async function completion(shell: string): Promise<void> {
   process.stdout.write(make(wordsOf(createProgram())));
 }
 
-/** Every verb with its words, the command itself first. */
+/** Returns the completions of every subcommand, starting with those of `fanfold` itself. */
 export function wordsOf(program: Command): Words[] {
   const of = (command: Command, path: string): Words => ({
     path,
@@ -83,7 +83,7 @@ function zshScript(words: readonly Words[]): string {
     const described = verbs.map((verb) => quote(`${verb}:${summaryOf(words, path, verb)}`));
     return `    ${quote(path)}) verbs=(${described.join(" ")}); options=(${options.join(" ")}) ;;`;
   });
-  // Not named "path": in zsh that is the list of folders of commands.
+  // The variable is not named "path", because zsh uses that name for its command search path.
   return `#compdef fanfold
 # fanfold completion for zsh: source <(fanfold completion zsh), or as _fanfold in a folder of fpath
 _fanfold() {
@@ -125,7 +125,7 @@ function fishScript(words: readonly Words[]): string {
   const lines = words.flatMap(({ path, verbs, options }) => {
     const here = `complete -c fanfold -n ${quote(`__fanfold_at ${quote(path)}`)}`;
     return [
-      // Where a verb is to come, no file is.
+      // Do not offer file names where a subcommand is expected.
       ...(verbs.length > 0 ? [`${here} -f`] : []),
       ...verbs.map((verb) => `${here} -a ${verb} -d ${quote(summaryOf(words, path, verb))}`),
       ...options.map((option) => `${here} -l ${option.replace(/^--/, "")}`),

@@ -1,4 +1,4 @@
-/** `fanfold config view`: the settings that hold here, and where each comes from. */
+/** `fanfold config view`: shows the settings in effect and the source of each. */
 import { columns } from "../display/columns.js";
 import { terminalSafe } from "../display/terminal-safe.js";
 import { type FoundSetting, findSetting, readSources } from "../settings/apply-settings.js";
@@ -38,7 +38,7 @@ function rowOf(setting: Setting, found: FoundSetting | undefined): Row {
   return { setting: setting.name, value: setting.option.defaultValue ?? null, source: "default", variable };
 }
 
-/** Whether there is one is worth knowing; what it is, nobody should read over a shoulder. */
+/** Shows whether a token is set, without revealing it. */
 function tokenRow(): Row {
   const isSet = Boolean(process.env["FANFOLD_TOKEN"]);
   const source = isSet ? "FANFOLD_TOKEN" : "default";

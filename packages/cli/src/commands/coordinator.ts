@@ -75,7 +75,10 @@ async function optionsOfJoined(
   return { ...given, ...defaults, ...stored, ...folder.options, ...chosenOptions(given), id: identity.name };
 }
 
-/** Makes a coordinator that has joined by invitation a member, and keeps the list of the others in its folder current. */
+/**
+ * Adds a coordinator that joined by invitation to the cluster's members, and keeps the member list in its
+ * folder up to date.
+ */
 async function settleIn(
   { folder, identity }: Joined,
   options: CoordinatorCommandOptions,
@@ -207,7 +210,7 @@ async function initialEntry(
     others.length === 0
       ? undefined
       : await CoordinatorClient.describe({ coordinators, token, surroundings }).catch(() => undefined);
-  // While the founders are the members, `--peers` is right also for a lost disk, and needs no leader.
+  // As long as the membership has not changed, `--peers` also works after a lost disk, and needs no leader.
   const hasChanged =
     view !== undefined &&
     (view.replicas.length !== initialPeers.size || view.replicas.some((each) => !initialPeers.has(each.id)));

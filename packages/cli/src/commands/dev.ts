@@ -1,4 +1,4 @@
-/** `fanfold dev`: a job on a sample of its input, again whenever a file of its code changes. */
+/** `fanfold dev`: runs a job on a sample of its input, and again whenever one of its source files changes. */
 
 import { type FSWatcher, mkdirSync, rmSync, watch } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -39,7 +39,7 @@ export interface DevOptions extends InputOptions {
 
 const sampleBytesDefault: number = 1024 * 1024;
 const linesDefault = 20;
-/** Editors write a file in several steps; what comes within this time is one change. */
+/** Editors write a file in several steps, so events within this time count as one change. */
 const settleMs = 50;
 
 export async function dev(jobFile: string, files: readonly string[], options: DevOptions): Promise<void> {
@@ -54,7 +54,7 @@ export async function dev(jobFile: string, files: readonly string[], options: De
   for (let round = 1; ; round += 1) {
     const place = join(dir, String(round));
     mkdirSync(place);
-    // Listened to before the run: a change during it starts the next one at once.
+    // Start watching before the run, so that a change during the run triggers the next one.
     const changed = watched.nextChange(
       options.once ? [] : [jobFile, ...(await sourcesOf(jobFile, bundling(options)))],
     );
@@ -128,7 +128,9 @@ async function sampleOf(
   return { inputs: Object.fromEntries(named), bytes };
 }
 
-/** Prints the job's pairs, or the rows of a pipeline after the names of their outputs, and returns how many there are, in words. */
+/**
+ * Prints a job's pairs, or a pipeline's rows under the name of each output. Returns a text with their number.
+ */
 async function showOutputs(
   run: JobRun,
   outputs: readonly string[],
@@ -155,10 +157,13 @@ function lineOf(key: unknown, value: unknown, isJson: boolean): string {
   return `${terminalSafe(`${inspect(key, shown)}\t${inspect(value, shown)}`)}\n`;
 }
 
-/** Values as people write them in code, on one line. */
+/** Options for `inspect` that print a value like source code, on one line. */
 const shown = { breakLength: Number.POSITIVE_INFINITY, depth: 6, maxArrayLength: 50, maxStringLength: 500 };
 
-/** Watches folders, not files: editors replace files, which a watched file does not survive. */
+/**
+ * Waits for changes to files. It watches their folders, because editors replace files, which would end a
+ * watch on the file itself.
+ */
 class WatchedFiles {
   #watchers: FSWatcher[] = [];
 

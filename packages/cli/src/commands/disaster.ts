@@ -97,7 +97,7 @@ async function whileLocked(dataDir: string, work: () => Promise<void>): Promise<
   await work().finally(() => lock.release());
 }
 
-/** @throws `USAGE` if the cluster works, or another coordinator of it knows more */
+/** @throws `USAGE` if the cluster still works, or another of its coordinators has a longer log */
 async function checkOthers({ id, members, table, index }: Survivor, options: RecoverOptions): Promise<void> {
   const recorded = members
     .filter((member) => member.id !== id && URL.canParse(member.url) && !isWildcardUrl(member.url))
@@ -105,7 +105,7 @@ async function checkOthers({ id, members, table, index }: Survivor, options: Rec
   const urls = [...new Set([...recorded, ...(options.coordinators ?? [])])];
   const describe = (url: string): Promise<ClusterSummary | undefined> =>
     CoordinatorClient.describe(targetOf({ ...options, coordinators: [url] })).catch((error: unknown) => {
-      // A coordinator that refuses the question may be leading.
+      // A coordinator that refuses the request may be the leader, so recovery is not safe.
       if (error instanceof FanfoldError && error.code === "UNAUTHORIZED") throw error;
       return undefined;
     });

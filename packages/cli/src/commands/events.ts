@@ -1,4 +1,4 @@
-/** `fanfold events`: what has happened in the cluster, and what happens. */
+/** `fanfold events`: prints the cluster's past events and, with `--follow`, new ones. */
 import { type ClusterEvent, CoordinatorClient, FanfoldError, isPassing, whileLeadersChange } from "fanfold";
 import { targetOf } from "../connection/target.js";
 import { terminalSafe } from "../display/terminal-safe.js";
@@ -9,7 +9,7 @@ export interface EventsOptions extends JobCommandOptions {
   readonly follow: boolean;
 }
 
-/** How long a cluster without a leader is waited for. */
+/** How long to wait for a cluster that has no leader. */
 const reconnectTimeoutMs = 60_000;
 const reconnectPauseMs = 500;
 
@@ -84,7 +84,7 @@ async function connect(options: EventsOptions, printer: EventPrinter): Promise<E
   };
 }
 
-/** Prints each event once, whichever leader tells it. */
+/** Prints events and remembers the last index, so that none is repeated after a leader change. */
 class EventPrinter {
   seenIndex = 0;
   readonly #isJson: boolean;
@@ -101,7 +101,7 @@ class EventPrinter {
   }
 }
 
-/** `2026-11-23 02:10:07  j1abc  jobFailed  failed: …` */
+/** Formats an event as `2026-11-23 02:10:07  j1abc  jobFailed  failed: …`. */
 export function eventText({ atMs, type, jobId, text }: ClusterEvent): string {
   const time = new Date(atMs).toISOString().slice(0, 19).replace("T", " ");
   return terminalSafe(`${time}  ${jobId ?? "-"}  ${type}  ${text.replaceAll("\n", " ")}`);

@@ -1,4 +1,4 @@
-/** `fanfold explain`: how a job would run. */
+/** `fanfold explain`: shows how a job would run. */
 import { bytesText, groupRounds } from "@fanfold/history";
 import { explainJob, type JobExplanation } from "fanfold";
 import { counted, countText } from "../display/figures.js";
@@ -33,7 +33,7 @@ export async function explain(
   else process.stdout.write(`${terminalSafe(planText(plan))}\n`);
 }
 
-/** The plan as a few lines, a stage each with the steps of its tasks below. Loops show their first round. */
+/** Formats the plan: a line per stage, with its steps below. A loop shows its first round. */
 export function planText(plan: JobExplanation): string {
   const { input, code } = plan;
   const lines = [

@@ -1,4 +1,4 @@
-/** `fanfold head`: the first rows of an input. */
+/** `fanfold head`: prints the first rows of an input. */
 import { firstRows, jsonTextOf, resolveLocation, surveyInput } from "@fanfold/storage";
 import { rowTable } from "../display/row-table.js";
 import { visibleText } from "../display/terminal-safe.js";

@@ -1,4 +1,7 @@
-/** `fanfold init`: a project with a job that runs, its test, and what editors and `tsc` need. */
+/**
+ * `fanfold init`: creates a project with a runnable job, its test, and the configuration for editors and
+ * `tsc`.
+ */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -29,11 +32,11 @@ interface InitOptions {
 
 interface Project {
   readonly template: ProjectTemplate;
-  /** By their path in the project. */
+  /** The content of each file, by its path in the project. */
   readonly files: ReadonlyMap<string, string | Buffer>;
 }
 
-/** @throws `OUTPUT_EXISTS` rather than overwrite anything; `OUTPUT_UNWRITABLE`. */
+/** @throws `OUTPUT_EXISTS` if a file would be overwritten; `OUTPUT_UNWRITABLE` */
 export async function init(dir: string, options: InitOptions): Promise<void> {
   const target = resolve(dir);
   const { template, files: own } =

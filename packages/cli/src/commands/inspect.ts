@@ -1,4 +1,7 @@
-/** `fanfold inspect`: what a picture of a cluster shows, whether it adds up, and what changed between two. */
+/**
+ * `fanfold inspect`: prints a cluster snapshot and checks its consistency, or lists the changes between two
+ * snapshots.
+ */
 import { checkClusterSnapshot } from "@fanfold/protocol";
 import { pictureChanges } from "../display/snapshot-changes.js";
 import { pictureText } from "../display/snapshot-text.js";

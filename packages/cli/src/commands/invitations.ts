@@ -100,7 +100,7 @@ export async function revoke(
       "USAGE",
       `${what} is the name of a ${roles.join(" and a ")}. Choose one with --role.`,
     );
-  // An open invitation for that name would admit it again.
+  // Also revoke open invitations for that name, which would let it join again.
   const open = invitations.filter(
     ({ id, name, role }) => id === what || (name === what && role === roles[0]),
   );

@@ -182,7 +182,7 @@ async function enrol(
 ): Promise<JoinAnswer> {
   checkedName(wish.name);
   const ca = await fetchAuthority(url, invitation.authority);
-  // The key is stored first, so that a request whose answer was lost can be repeated.
+  // The key is stored first, so that a request whose reply was lost can be repeated with the same key.
   if (!folder.has("key.pem")) folder.write("key.pem", createKey());
   const publicKey = createPublicKey(folder.read("key.pem"))
     .export({ type: "spki", format: "pem" })

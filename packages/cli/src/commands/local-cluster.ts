@@ -1,4 +1,4 @@
-/** `fanfold cluster up`, `down`, `status`: a real cluster of several processes on this machine. */
+/** `fanfold cluster up`, `down` and `status`: manages a real multi-process cluster on this machine. */
 import { join, resolve } from "node:path";
 import { shellWord } from "@fanfold/storage";
 import { FanfoldError } from "fanfold";
@@ -23,7 +23,10 @@ export interface ClusterUpOptions extends LocalClusterOptions {
   readonly slots: number;
 }
 
-/** An odd number up to this: every command waits for a majority of disks. */
+/**
+ * The largest number of coordinators. More would be slower, because every command waits for a majority of
+ * their disks.
+ */
 const coordinatorsMax = 9;
 const workersMax = 64;
 
@@ -39,7 +42,7 @@ export async function clusterUp(options: ClusterUpOptions): Promise<void> {
       `A local cluster can have at most ${workersMax} workers, not ${workers}.`,
     );
   const processes = new LocalProcesses(dirOf(options));
-  // With a handler of its own, no signal comes between the start of a process and its being written down.
+  // Handle signals, so that none can end the command between starting a process and recording its id.
   const signalled = untilSignalled();
   const up = processes.up({ coordinators, workers, slots }, (line) => {
     process.stderr.write(`${terminalSafe(line)}\n`);
@@ -55,7 +58,8 @@ export async function clusterUp(options: ClusterUpOptions): Promise<void> {
   ]);
   if (options.json) printJson(describe(plan, processes));
   else {
-    // A person at a terminal needs none of it where every command finds the cluster by itself.
+    // In the default folder, commands find the cluster by themselves, so a user at a terminal does not need
+    // the variables.
     if (options.dir !== undefined || !process.stdout.isTTY)
       process.stdout.write(`${reachText(plan, processes.dir)}\n`);
     process.stderr.write(`${upText(plan, processes.dir, started)}${dirFlag(options)}\n`);
@@ -110,7 +114,7 @@ function dirFlag({ dir }: LocalClusterOptions): string {
   return dir === undefined ? "" : ` --dir ${shellWord(dir)}`;
 }
 
-/** Lines that a shell can take: `eval "$(fanfold cluster up)"`. */
+/** Returns shell lines that set the cluster's address and token, for `eval "$(fanfold cluster up)"`. */
 function reachText(plan: ClusterPlan, dir: string): string {
   const urls = plan.coordinators.map(({ url }) => url).join(",");
   return `export FANFOLD_COORDINATORS=${shellWord(urls)}\nexport FANFOLD_TOKEN_FILE=${shellWord(join(dir, "token"))}`;

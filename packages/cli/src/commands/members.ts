@@ -26,7 +26,8 @@ export function replaceMember(id: string, member: string, options: JobCommandOpt
 async function changeMembers({ add, remove }: MembersChange, options: JobCommandOptions): Promise<void> {
   const before = await ask(options, clusterOf);
   const ids = before.replicas.map(({ id }) => id);
-  // The leader takes the removal of an unknown member for a repeated request.
+  // Check here, because the leader treats the removal of an unknown member as a repeated request and accepts
+  // it.
   if (remove !== undefined && !ids.includes(remove))
     throw new FanfoldError("MEMBERS_REFUSED", `${remove} is not among the coordinators ${ids.join(", ")}.`);
   const isEncrypted = before.replicas.some(({ url }) => url.startsWith("wss:"));
@@ -37,7 +38,8 @@ async function changeMembers({ add, remove }: MembersChange, options: JobCommand
   const result = await ask(options, (client) => client.request({ type: "changeMembers", change }));
   if (result.type !== "cluster")
     throw new FanfoldError("INTERNAL", `Unexpected reply from the coordinator: ${result.type}.`);
-  // Asked again so that the new members are remembered: the given address may be that of the one that has left.
+  // Ask again so that the new members are remembered. The given address may belong to the removed
+  // coordinator.
   await ask(options, clusterOf).catch(() => undefined);
   const members = result.cluster.replicas.map(({ id, url }) => ({ id, url }));
   if (options.json) printJson({ members });

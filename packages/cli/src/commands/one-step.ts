@@ -1,4 +1,7 @@
-/** `fanfold map` and `fanfold reduce`: one step of a job as a filter, from standard input to standard output. */
+/**
+ * `fanfold map` and `fanfold reduce`: run one step of a job as a filter from standard input to standard
+ * output.
+ */
 import { rmSync } from "node:fs";
 import { basename } from "node:path";
 import { jsonTextOf, makeTemporaryFolder, spoolStandardInput } from "@fanfold/storage";
@@ -15,7 +18,10 @@ export interface MapCommandOptions extends StepCommandOptions {
   readonly input: Readonly<Record<string, readonly string[]>>;
 }
 
-/** Records of standard input through `map`, a line a pair; of a pipeline, the rows of a step as `fanfold show` prints them. */
+/**
+ * Runs `map` on the records of standard input and prints one pair per line. For a pipeline, it prints a
+ * step's rows as `fanfold show` does.
+ */
 export async function mapStep(
   jobFile: string,
   step: string | undefined,
@@ -24,7 +30,7 @@ export async function mapStep(
   await runMapStep(jobFile, { ...stepOptions(options), inputs, ...(step === undefined ? {} : { step }) });
 }
 
-/** Lines of `fanfold map`, sorted by key, through `reduce`. */
+/** Runs `reduce` on the output of `fanfold map`, which must be sorted by key. */
 export async function reduceStep(jobFile: string, options: StepCommandOptions): Promise<void> {
   await runReduceStep(jobFile, stepOptions(options), parsePairLine);
 }
@@ -45,7 +51,10 @@ function stepOptions({ set, external }: StepCommandOptions): StepOptions {
   };
 }
 
-/** Named outputs would be mixed with the main one: they are for people, and go where people look. */
+/**
+ * Sends the main output to standard output. Named outputs go to standard error, so that they do not mix with
+ * it.
+ */
 function sinkFor(stem: string): LineSink {
   const name = basename(stem);
   if (name === "part") return new LineSink((line) => process.stdout.write(line), jsonTextOf);

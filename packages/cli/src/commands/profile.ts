@@ -95,7 +95,7 @@ function treeRows(root: CallNode, indent: string, node: CallNode = root): (reado
     .flatMap((child) => [[child, indent] as const, ...treeRows(root, `${indent}  `, child)]);
 }
 
-/** Files below the working directory are named from there. */
+/** Returns a function's source location, relative to the working directory if the file is inside it. */
 function placeOf({ frame }: FunctionSamples): string {
   const place = sourcePlace(frame);
   const near = place.startsWith("/") ? relative(process.cwd(), place) : place;

@@ -1,4 +1,4 @@
-/** `fanfold replay`: one task of a job, here. */
+/** `fanfold replay`: reruns one task of a job in this process. */
 import { rmSync } from "node:fs";
 import { makeTemporaryFolder } from "@fanfold/storage";
 import { FanfoldError, fetchJob, replayTask } from "fanfold";
@@ -16,7 +16,7 @@ export interface ReplayCommandOptions extends JobCommandOptions {
 
 const linesShown = 20;
 
-/** @throws what the task fails with. */
+/** @throws the task's error */
 export async function replay(
   jobId: string,
   { stage, task }: TaskName,

@@ -1,4 +1,4 @@
-/** `fanfold report`: a finished job as one HTML file that needs no server. */
+/** `fanfold report`: saves a finished job as one HTML file that needs no server. */
 import { createHash } from "node:crypto";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -42,7 +42,7 @@ export async function report(jobId: string, options: ReportOptions): Promise<voi
   process.stdout.write(`${told}\n`);
 }
 
-/** What the page would ask for, by the paths that it would ask for it. */
+/** Fetches the API responses that the web page needs for the job, keyed by request path. */
 async function answersOf(
   options: ClusterOptions,
   jobId: string,
@@ -63,7 +63,7 @@ async function answersOf(
   };
 }
 
-/** All pages, in order. */
+/** Fetches all pages of the job's attempts, in order. */
 async function attemptsOf(options: ClusterOptions, base: string): Promise<readonly AttemptsView[]> {
   const pages: AttemptsView[] = [];
   for (let since = 0, hasMore = true; hasMore; ) {

@@ -1,4 +1,4 @@
-/** `fanfold resume`: a paused job goes on, or one that has failed and kept its results. */
+/** `fanfold resume`: continues a paused job, or a failed job that has kept its results. */
 import { type JobOptions, jobOptions, settingName } from "@fanfold/job";
 import { resumeJob } from "fanfold";
 import { targetOf } from "../connection/target.js";
@@ -12,7 +12,7 @@ export interface ResumeCommandOptions extends JobCommandOptions {
   readonly external?: readonly string[];
 }
 
-/** @throws `USAGE` for a job that has nothing to go on from; `PLAN_DIFFERS`. */
+/** @throws `USAGE` if the job has no results to continue from; `PLAN_DIFFERS` */
 export async function resume(
   id: string,
   jobFile: string | undefined,
@@ -37,7 +37,7 @@ export async function resume(
   process.stderr.write(`Follow it: fanfold status ${job.id} --follow\n`);
 }
 
-/** Returns the job's own options that the user has given. They have other names as flags. */
+/** Returns the job options that the user gave as flags, under their names in the API. */
 function howToGoOn(options: object): JobOptions {
   // A flag such as --no-backups is true when it is not given.
   const given = new Map(Object.entries(options).filter(([, value]) => value !== true));

@@ -1,4 +1,4 @@
-/** `fanfold retry`: a job that failed or was cancelled, again. */
+/** `fanfold retry`: resubmits a job that failed or was cancelled. */
 import { retryJob } from "fanfold";
 import { targetOf } from "../connection/target.js";
 import { printJson } from "../display/json-answer.js";

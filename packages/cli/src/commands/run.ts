@@ -1,4 +1,4 @@
-/** `fanfold run`: a job on a cluster of this machine, from start to end. */
+/** `fanfold run`: runs a job to completion on a temporary cluster on this machine. */
 
 import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -21,9 +21,12 @@ import { joinedParts } from "../running/joined-parts.js";
 
 type GivenInputs = NonNullable<SubmitOptions["inputs"]>;
 
-/** Besides those of `jobOptions`, which go to the API unread. */
+/**
+ * The options of `run` and `submit`. Those listed in `jobOptions` are not declared here, and are passed to
+ * the API unchanged.
+ */
 export interface SubmissionOptions extends InputOptions {
-  /** Folders by the names of outputs. */
+  /** The folder of each named output. */
   readonly folder: Readonly<Record<string, string>>;
   readonly set: Readonly<Record<string, string>>;
   readonly external?: readonly string[];
@@ -36,7 +39,7 @@ export interface SubmissionOptions extends InputOptions {
 }
 
 export interface RunCommandOptions extends Omit<SubmissionOptions, "out"> {
-  /** Without it, all that the job writes goes to sinks. */
+  /** May be omitted only if the job writes everything to sinks. */
   readonly out?: string;
   readonly workers?: number;
   readonly tempDir?: string;
@@ -45,7 +48,7 @@ export interface RunCommandOptions extends Omit<SubmissionOptions, "out"> {
   readonly runner?: Runner;
 }
 
-/** The options as the programmatic API takes them. */
+/** Converts command-line options to those of the programmatic API. */
 export function submitOptions(
   options: Pick<SubmissionOptions, "set" | "folder" | "external" | "force" | "mode">,
 ): Omit<SubmitOptions, "inputs"> {
@@ -70,7 +73,8 @@ export async function run(
   if (toStdout && options.json) {
     throw new FanfoldError("USAGE", "--out - and --json both write to standard output: give --out a folder.");
   }
-  // `--out -` and input `-` need room on the disk for a moment; a job that needs neither leaves no folder.
+  // Words after `--` belong to the engine. Only `--out -` and input `-` need a scratch folder, so other jobs
+  // create none.
   const files =
     options.runner === undefined ? given : given.slice(0, given.length - wordsForEngine(process.argv).length);
   const named = givenInputs(files, options);
@@ -81,7 +85,7 @@ export async function run(
   const removeScratch = (): void => {
     if (scratch !== undefined && !isKept) rmSync(scratch, { recursive: true, force: true });
   };
-  // Also when the reader of standard output is gone, which ends the process at once.
+  // Also clean up if the reader of standard output closes it, which ends the process immediately.
   process.once("exit", removeScratch);
   try {
     const inputs = await inputsOf(named, scratch);
@@ -106,12 +110,18 @@ export async function run(
   }
 }
 
-/** Whether there are files with anything in them, which somebody may want who has not named a folder for them. */
+/**
+ * Whether the job wrote any records to files. If so, they are kept even though the user named no output
+ * folder.
+ */
 function hasRecords({ files }: JobResult): boolean {
   return files.some(({ records }) => records > 0);
 }
 
-/** Looks at the job before it is run. @throws `USAGE` where it writes files, which need a folder */
+/**
+ * Checks before the run that the job writes only to sinks. @throws `USAGE` if it writes files, which need a
+ * folder
+ */
 async function checkWritesToSinks(jobFile: string, options: SubmitOptions): Promise<void> {
   const dir = makeTemporaryFolder("fanfold-job-");
   try {
@@ -131,7 +141,7 @@ async function checkWritesToSinks(jobFile: string, options: SubmitOptions): Prom
   );
 }
 
-/** What lies on this machine alone is of no use to others. */
+/** Rejects options and inputs that work only on this machine, and so cannot be used with `--runner`. */
 function checkRunner(
   { runner, inline, workers, out, incremental }: RunCommandOptions,
   inputs: GivenInputs,
@@ -163,7 +173,7 @@ function makeScratch({ tempDir }: RunCommandOptions): string {
   }
 }
 
-/** What goes to standard output is put together among the temporary files. */
+/** Relabels an output error as one of temporary files, because `--out -` assembles its output there. */
 function asTemporary(error: unknown): unknown {
   if (!(error instanceof FanfoldError) || error.details["use"] !== "output") return error;
   const report = error.toReport();
@@ -226,7 +236,7 @@ function deferEngineWork(): void {
   if (Number.parseInt(process.versions.node, 10) >= 22) return;
   // Optimizes only functions that run for long.
   setFlagsFromString("--interrupt-budget=1000000");
-  // Collects the old generation when it reaches its limit, and not ahead of that.
+  // Collects the old generation only when it reaches its limit.
   setFlagsFromString("--no-incremental-marking-task");
 }
 
@@ -234,7 +244,7 @@ function isPipelineRun({ job }: Awaited<ReturnType<typeof runJob>>): boolean {
   return job?.stages.some(({ name, done }) => name !== undefined && done > 0) === true;
 }
 
-/** What is thrown here was found before any work. */
+/** Starts the job. Errors from here occur before any work, so they get the exit code for wrong usage. */
 async function start(jobFile: string, options: Parameters<typeof runJob>[1]): ReturnType<typeof runJob> {
   try {
     return await runJob(jobFile, options);
@@ -243,7 +253,10 @@ async function start(jobFile: string, options: Parameters<typeof runJob>[1]): Re
   }
 }
 
-/** Ctrl-C, SIGTERM and a closed terminal cancel the job and wait for it to be cleaned up; a second one does not wait. */
+/**
+ * Cancels the job on Ctrl-C, SIGTERM or a closed terminal, and waits for its cleanup. A second signal exits
+ * without waiting.
+ */
 class Interruption {
   readonly #abort = new AbortController();
   #signal: keyof typeof signalExitCodes | undefined;
@@ -263,7 +276,7 @@ class Interruption {
 
   errorFor(error: unknown): unknown {
     if (this.#signal === undefined) return error;
-    // For `--json`, which is told as well.
+    // The cause is printed by `--json`.
     const cause = new FanfoldError("JOB_CANCELLED", "The job was interrupted.");
     return new ExitError(signalExitCodes[this.#signal], "interrupted", { isTold: true, cause });
   }
@@ -286,7 +299,7 @@ class Interruption {
   }
 }
 
-/** The outputs of a pipeline have folders of their own, and come one after the other. */
+/** Writes the job's part files to standard output. A pipeline's outputs follow one another. */
 export async function writeToStdout(
   files: JobResult["files"],
   pathOf: (file: JobResult["files"][number]) => string,
@@ -299,7 +312,7 @@ export async function writeToStdout(
   }
 }
 
-/** Refuses files that would lose something as one stream. */
+/** Rejects outputs that would lose information if they were concatenated into one stream. */
 function checkJoinable(names: readonly string[]): void {
   const named = names.find((name) => !/-\d{5,}\.[^/]+$/.test(name));
   if (named !== undefined)

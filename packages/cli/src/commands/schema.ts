@@ -1,4 +1,4 @@
-/** `fanfold schema`: the reader of an input, ready to paste. */
+/** `fanfold schema`: prints the code of a reader for an input, ready to paste. */
 import { optionsOf, resolveLocation, surveyInput } from "@fanfold/storage";
 import { visibleText } from "../display/terminal-safe.js";
 import { readerLines, readerNotes } from "../scaffold/reader-code.js";

@@ -1,4 +1,4 @@
-/** `fanfold show`: the rows of a pipeline's step. */
+/** `fanfold show`: prints the rows of a pipeline's step. */
 import { stepRows } from "fanfold";
 import { type ClusterOptions, targetOf } from "../connection/target.js";
 import { terminalSafe } from "../display/terminal-safe.js";

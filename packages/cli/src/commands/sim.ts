@@ -1,4 +1,7 @@
-/** `fanfold sim`: a job on simulated clusters, each a seed's mixture of faults, and what its output should be. */
+/**
+ * `fanfold sim`: runs a job on simulated clusters, with different faults for each seed, and checks its
+ * output.
+ */
 import { createHash } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import {
@@ -28,7 +31,7 @@ export interface SimCommandOptions
   readonly partition: boolean;
   readonly slow: boolean;
   readonly drop?: number;
-  /** `--no-faults` */
+  /** False with `--no-faults`. */
   readonly faults: boolean;
   readonly coordinators: number;
   readonly workers: number;
@@ -38,7 +41,7 @@ export interface SimCommandOptions
   readonly trace?: string;
 }
 
-/** How often progress is told. */
+/** The interval between progress reports. */
 const progressIntervalMs = 1_000;
 
 export async function sim(
@@ -65,7 +68,10 @@ export async function sim(
   }
 }
 
-/** For ends that the simulation cannot contain: while the client loads the module, as it does before any run. */
+/**
+ * Reports a `process.exit` that the simulation cannot intercept: one that happens while the client first
+ * loads the job's module.
+ */
 function tellExit(code: number): void {
   process.exitCode = 1;
   process.stderr.write(
@@ -89,7 +95,7 @@ function simulationOptions(files: readonly string[], options: SimCommandOptions)
   return { ...wishes, inputs, faults: faultsOf(options), coordinators, workers, slots };
 }
 
-/** Those that were asked for; all, when none was. */
+/** Returns the faults that the options select; all of them if none is selected. */
 function faultsOf(options: SimCommandOptions): Faults {
   const { killWorkers, killLeader, changeMembers, partition, slow, drop } = options;
   const isChosen = killWorkers || killLeader || changeMembers || partition || slow || drop !== undefined;
@@ -154,7 +160,10 @@ interface Replay {
   readonly isSame: boolean;
 }
 
-/** Runs the seed that matters once more, with its events kept: it must go the same way. */
+/**
+ * Reruns the first failing seed, or else the first seed, and records its events. The rerun must behave
+ * identically.
+ */
 async function replayed(
   simulation: Simulation,
   { results, failures }: Tally,
@@ -167,7 +176,7 @@ async function replayed(
   return { seed: subject.seed, isSame: again.traceHash === subject.traceHash };
 }
 
-/** One hash over all seeds: the same on every machine that goes through the same seeds of the same job. */
+/** Returns one hash over all seeds' traces. It is the same on every machine for the same job and seeds. */
 function hashOf(results: readonly SeedResult[]): string {
   const hash = createHash("sha256");
   for (const { seed, traceHash } of results) hash.update(`${seed} ${traceHash}\n`);

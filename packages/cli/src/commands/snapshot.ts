@@ -1,4 +1,4 @@
-/** `fanfold snapshot`: one consistent picture of the running cluster, into a file. */
+/** `fanfold snapshot`: writes a consistent snapshot of the running cluster to a file. */
 import { FanfoldError } from "@fanfold/job";
 import { checkClusterSnapshot } from "@fanfold/protocol";
 import { CoordinatorClient } from "fanfold";
@@ -13,7 +13,7 @@ export interface SnapshotCommandOptions extends ClusterOptions {
   readonly timeout: number;
 }
 
-/** As long as a coordinator waits for one at most. */
+/** The longest time that a coordinator waits for a snapshot. */
 const timeoutMsMax = 60_000;
 
 export async function takeSnapshot(options: SnapshotCommandOptions): Promise<void> {

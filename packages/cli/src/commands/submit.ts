@@ -1,4 +1,4 @@
-/** `fanfold submit`: a job for a cluster that is there. */
+/** `fanfold submit`: submits a job to a running cluster. */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { heldPrefix, makeTemporaryFolder } from "@fanfold/storage";
@@ -73,10 +73,13 @@ async function wait(run: JobRun, options: SubmitCommandOptions): Promise<void> {
   else printResult(result, options.quiet);
 }
 
-/** All files are fetched before the first is printed, so that a lost one does not leave half an output. */
+/**
+ * Prints the output that workers hold for the client. All files are downloaded first, so that a lost file
+ * cannot leave partial output.
+ */
 async function printHeld({ id, job }: JobRun, options: SubmitCommandOptions): Promise<void> {
   const [held, dir] = [new HeldOutput(targetOf(options), id), makeTemporaryFolder("fanfold-io-")];
-  // Also when the reader of standard output is gone, which ends the process at once.
+  // Also clean up if the reader of standard output closes it, which ends the process immediately.
   process.once("exit", () => rmSync(dir, { recursive: true, force: true }));
   const outputs = job?.outputs ?? [];
   try {

@@ -81,7 +81,7 @@ export async function inspectToken(
   const nowMs = Date.now();
   const authenticator = new Authenticator({ secret: readToken(options.tokenFile), nowMs: () => nowMs });
   const isValid = authenticator.signer !== undefined && authenticator.byToken(token) !== undefined;
-  // Unless one was chosen, the secret is that of this machine's own cluster, which says nothing about others.
+  // The default secret belongs to this machine's own cluster, so it cannot verify the tokens of others.
   const doubt =
     authenticator.signer === undefined || !hasChosenToken(options.tokenFile)
       ? "not checked: --token-file must name the cluster's secret"

@@ -74,7 +74,9 @@ function untilStopped(): { readonly promise: Promise<true>; release(): void } {
   };
 }
 
-/** Without a leader there are no jobs to show, but still the replicas. */
+/**
+ * Fetches the cluster's state. Without a leader there are no jobs to show, but the replicas are still listed.
+ */
 async function lookOnce(options: TopOptions): Promise<Look> {
   try {
     return await ask(options, async (client) => {
@@ -132,7 +134,7 @@ function jobRows(jobs: readonly JobSummary[], nowMs: number): string[][] {
   });
 }
 
-/** Cuts the text to the size of the screen. */
+/** Formats a table with at most `rowsMax` rows. */
 function firstRows(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const text = columns(head, rows.slice(0, rowsMax));
   return rows.length > rowsMax ? `${text}\n… and ${rows.length - rowsMax} more` : text;

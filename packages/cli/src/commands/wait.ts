@@ -1,4 +1,4 @@
-/** `fanfold wait`: until jobs have ended, or the time is up. */
+/** `fanfold wait`: waits until jobs have ended or a timeout expires. */
 import { FanfoldError, JobRun, type JobSummary } from "fanfold";
 import { targetOf } from "../connection/target.js";
 import { durationText } from "../display/figures.js";
@@ -13,7 +13,7 @@ export interface WaitOptions extends JobCommandOptions {
   readonly timeout?: number;
 }
 
-/** @throws `TIMED_OUT`; what the first of the jobs that did not succeed failed with. */
+/** @throws `TIMED_OUT`; the error of the first job that did not succeed */
 export async function wait(ids: readonly string[], options: WaitOptions): Promise<void> {
   const runs = [...new Set(ids)].map((jobId) => new JobRun({ ...targetOf(options), jobId }));
   const ended = Promise.all(runs.map((run) => run.follow())).then(() =>
@@ -33,7 +33,7 @@ export async function wait(ids: readonly string[], options: WaitOptions): Promis
   }
 }
 
-/** False when the time was up first. */
+/** Waits for the promise. Returns false if the timeout expires first. */
 async function inTime(promise: Promise<unknown>, timeoutMs: number | undefined): Promise<boolean> {
   if (timeoutMs === undefined) return promise.then(() => true);
   let timer: NodeJS.Timeout | undefined;

@@ -63,7 +63,10 @@ export async function worker(given: WorkerCommandOptions): Promise<void> {
   await run(joined === undefined ? given : await optionsOfJoined(given, joined), joined);
 }
 
-/** The address is found anew at each start, because a laptop's changes. @throws `UNAUTHORIZED` */
+/**
+ * Returns the options of a worker that has joined by invitation. Its address is determined at each start,
+ * because a laptop's address changes. @throws `UNAUTHORIZED`
+ */
 async function optionsOfJoined(
   given: WorkerCommandOptions,
   { folder, identity }: Joined,

@@ -1,4 +1,4 @@
-/** Makes keys and X.509 certificates, by the library `@peculiar/x509`. */
+/** Creates keys and X.509 certificates with the library `@peculiar/x509`. */
 import {
   createPrivateKey,
   createPublicKey,
@@ -20,7 +20,7 @@ export interface Holder {
   readonly name: string;
   readonly role: string;
   readonly publicKey: KeyObject;
-  /** The names under which it may listen. Without any, it can only call. */
+  /** The host names for which it may serve. Without any, it is a client certificate only. */
   readonly hosts: readonly string[];
   readonly ttlMs: number;
 }
@@ -29,7 +29,7 @@ export interface Holder {
 export const backdatedMs = 300_000;
 export const loopbackHosts: readonly string[] = ["localhost", "127.0.0.1", "::1"];
 
-/** NIST P-256 (FIPS 186-5): known to every TLS, and small. */
+/** NIST P-256 (FIPS 186-5): every TLS implementation supports it, and its keys are small. */
 const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
 const authorityTtlMs: number = 3_650 * 24 * 3_600_000;
 const authorityNameDigits = 12;
@@ -44,7 +44,8 @@ export function createKey(): string {
 export async function createAuthority(depth: number, parent?: Authority): Promise<Authority> {
   const x509 = await loadX509();
   const key = createKey();
-  // A name of its own: where an old and a new authority are trusted together, issuers are looked up by name.
+  // The name must be unique, because issuers are looked up by name when an old and a new authority are both
+  // trusted.
   const kind = parent === undefined ? "authority" : "signer";
   const subject = `CN=Fanfold cluster ${kind} ${serialNumber().slice(0, authorityNameDigits)}`;
   const extensions = [
@@ -128,7 +129,7 @@ async function sign(
   return `${certificate.toString("pem")}\n`;
 }
 
-/** Positive, and never the same twice (RFC 5280, 4.1.2.2). */
+/** Returns a random positive serial number (RFC 5280, 4.1.2.2). */
 function serialNumber(): string {
   const bytes = webcrypto.getRandomValues(new Uint8Array(16));
   bytes[0] = ((bytes[0] ?? 0) & 0x7f) | 0x40;

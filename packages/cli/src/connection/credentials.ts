@@ -81,7 +81,7 @@ export class Credentials {
 
   readonly expiries = (): readonly Expiry[] => this.#expiries;
 
-  /** Names a credential that has expired. */
+  /** Describes an expired credential; `undefined` if all are valid. */
   get problem(): string | undefined {
     const expired = this.#expiries.find(({ expiresMs }) => expiresMs <= Date.now());
     return expired === undefined ? undefined : `its ${expired.credential} has expired`;
@@ -184,7 +184,10 @@ function endOfCertificates(
   return certificatesIn(pem).length === 0 ? undefined : endOf(() => choose(...ends()));
 }
 
-/** A credential that cannot be parsed has no known end. Whoever it is shown to says what is wrong. */
+/**
+ * Returns the expiry time, or `undefined` if the credential cannot be parsed. The peer that receives it
+ * reports that error.
+ */
 function endOf(read: () => number): number | undefined {
   try {
     return read();

@@ -1,4 +1,7 @@
-/** Remembers the coordinators of clusters in files, so that the addresses on a command line may grow old. */
+/**
+ * Caches each cluster's current coordinators in a file, so that outdated addresses on a command line keep
+ * working.
+ */
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,8 +1,8 @@
-/** Tables as kubectl and docker print them: no lines, so that they can be read, cut and searched. */
+/** Formats tables as kubectl and docker do: without borders, so that `cut` and `grep` work on them. */
 
 const gap = "   ";
 
-/** A line for the head and for each row, in columns as wide as their widest cell. */
+/** Returns a header line and one line per row. Each column is as wide as its widest cell. */
 export function columns(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const lines = [head, ...rows];
   const widths = head.map((_, i) => Math.max(...lines.map((cells) => cells[i]?.length ?? 0)));

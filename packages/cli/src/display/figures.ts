@@ -1,6 +1,8 @@
-/** Numbers for people. */
+/** Formats numbers and durations for display. */
 
-/** `1,234,567`. `Intl` would do it too, but takes 15 ms to load, which a short job notices. */
+/**
+ * Formats a count as `1,234,567`. It avoids `Intl`, which takes 15 ms to load and would slow down short jobs.
+ */
 export function countText(value: number): string {
   return Math.round(value)
     .toString()

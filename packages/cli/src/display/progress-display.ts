@@ -1,4 +1,7 @@
-/** What a person sees while a job runs: a live display on a terminal, a line at a time elsewhere. Always on stderr. */
+/**
+ * Shows a running job's progress on standard error: as a live display on a terminal, and as plain lines
+ * otherwise.
+ */
 import { bytesText, clippedName, currentRound, groupRounds, stepName } from "@fanfold/history";
 import type { JobSummary, StageSummary } from "fanfold";
 import { counted, countText, durationText } from "./figures.js";
@@ -7,9 +10,9 @@ import { terminalSafe } from "./terminal-safe.js";
 
 export interface ProgressDisplay {
   show(job: JobSummary): void;
-  /** A line of user code, above the display. */
+  /** Prints a line from user code above the display. */
   print(line: string): void;
-  /** Leaves the screen tidy; nothing is shown afterwards. */
+  /** Ends the display and leaves the screen clean. Nothing is shown afterwards. */
   end(): void;
 }
 
@@ -18,9 +21,9 @@ const barWidth = 24;
 const roomyColumns = 58;
 const shortBarWidth = 8;
 const columnsDefault = 80;
-/** Of a stage's work, before the time that is left is told. */
+/** The fraction of a stage that must be done before its remaining time is estimated. */
 const shareToGoBy = 0.1;
-/** Between plain lines. */
+/** The interval between progress lines when there is no terminal. */
 const plainIntervalMs = 5_000;
 
 /** No display, for `--quiet` and `--json` in a script. */
@@ -77,7 +80,7 @@ async function liveDisplay(): Promise<ProgressDisplay> {
 const stagesShownMax = 8;
 
 interface ShownStage extends StageSummary {
-  /** Until the last round that its loop may have. */
+  /** The estimated time until its loop has run the maximum number of rounds. */
   readonly loopLeftMs?: number;
 }
 
@@ -124,7 +127,7 @@ function stagesText({ stages }: JobSummary): string {
 
 type Paint = (text: string) => string;
 
-/** One line of the terminal, with as much behind the bar as there is room for. */
+/** Formats a stage as one terminal line, with as many details after the bar as fit. */
 export function stageLine(stage: ShownStage, columns: number, paint: Paint, dim: Paint): string {
   const { share } = stage;
   const labelWidth =
@@ -134,15 +137,15 @@ export function stageLine(stage: ShownStage, columns: number, paint: Paint, dim:
   const bar = `${paint("█".repeat(full))}${dim("░".repeat(width - full))}`;
   const label = terminalSafe(stepName(stage));
   const before = `  ${clippedName(label, labelWidth).padEnd(labelWidth)} `;
-  // A line that fills the terminal to its last column is wrapped by some.
+  // Leave the last column empty, because some terminals wrap a line that fills it.
   const room = columns - before.length - width - 2;
   return `${before}${bar} ${fitting(stageParts(stage), room)}`;
 }
 
-/** Room for the names of steps. */
+/** The maximum width of a step's name. */
 const labelWidthMax = 32;
 
-/** The first always, others while they fit. */
+/** Joins the first part with as many of the following ones as fit. */
 function fitting([first = "", ...others]: readonly string[], room: number): string {
   let text = first;
   for (const part of others) {
@@ -152,7 +155,7 @@ function fitting([first = "", ...others]: readonly string[], room: number): stri
   return text;
 }
 
-/** What matters most comes first. */
+/** Returns the details of a stage's progress, most important first. */
 function stageParts(stage: ShownStage): readonly string[] {
   const parts = [`${stage.done}/${counted(stage.tasks, "task")}`];
   if (stage.incremental !== undefined) parts.push(reuseText(stage.incremental));
@@ -174,7 +177,7 @@ function stageParts(stage: ShownStage): readonly string[] {
   return parts;
 }
 
-/** As if the rest took as long as the same share of the work before it; nothing until there is enough to go by. */
+/** Estimates a stage's remaining time by linear extrapolation; `undefined` until enough of it is done. */
 function remainingMs({ startedMs, finishedMs, share }: StageSummary): number | undefined {
   if (startedMs === null || finishedMs !== null || share < shareToGoBy || share === 1) return undefined;
   return ((Date.now() - startedMs) * (1 - share)) / share;

@@ -1,6 +1,7 @@
 /**
- * Pairs as lines of text, for looking at single steps: the key as JSON, a tab, the value as JSON. What JSON cannot
- * carry exactly is refused rather than changed, since the next step would work on something else.
+ * Converts pairs to and from lines of text for `fanfold map` and `fanfold reduce`: a JSON key, a tab and a
+ * JSON value. A value that JSON cannot represent exactly is rejected, because the next step would receive
+ * different data.
  */
 import { FanfoldError } from "@fanfold/job";
 
@@ -10,7 +11,7 @@ export function pairLine(key: unknown, value: unknown): string {
 }
 
 function exactJson(value: unknown): string {
-  // As it is, not as its `toJSON` says.
+  // Check the original value, not the result of its `toJSON`.
   const text = JSON.stringify(value, function (this: Readonly<Record<string, unknown>>, name) {
     const inner = this[name];
     if (isJson(inner)) return inner;
@@ -44,13 +45,13 @@ export function parsePairLine(line: string, number: number): readonly [key: unkn
   }
 }
 
-/** A sink that writes such lines to `write`; the files of an attempt, for those who only want to look. */
+/** A sink that passes these lines to `write`, in place of an attempt's output files. */
 export class LineSink {
   readonly #write: (line: string) => void;
   readonly #textOf: (value: unknown) => string;
   #records = 0;
 
-  /** `textOf` a value that comes without a key. */
+  /** `textOf` formats a value that has no key. */
   constructor(write: (line: string) => void, textOf: (value: unknown) => string = exactJson) {
     this.#write = write;
     this.#textOf = textOf;
@@ -71,6 +72,6 @@ export class LineSink {
   }
 
   abort(): void {
-    // What was printed stays printed.
+    // Printed lines cannot be taken back.
   }
 }

@@ -1,4 +1,4 @@
-/** A finished job, as one JSON object or a few lines. */
+/** Formats the result of a finished job as JSON or as a short summary. */
 import { isAbsolute } from "node:path";
 import { bytesText, inputTotals } from "@fanfold/history";
 import { isInStore } from "@fanfold/storage";
@@ -66,7 +66,7 @@ export function resultText(result: JobResult): string {
     lines.push(`counters: ${counters.map(([name, n]) => `${name} ${countText(n)}`).join(", ")}`);
   }
   if (result.skippedRecords > 0) lines.push(skippedText(result));
-  // Files of further folders have full paths.
+  // Files in other output folders have absolute paths, and are not counted here.
   const files = result.files
     .filter(({ name }) => !isAbsolute(name) && !isInStore(name))
     .reduce((sum, { count = 1 }) => sum + count, 0);

@@ -1,4 +1,4 @@
-/** Rows of users' data as an aligned table. */
+/** Formats rows of user data as an aligned table. */
 import { jsonTextOf } from "@fanfold/storage";
 import { visibleText } from "./terminal-safe.js";
 

@@ -1,4 +1,4 @@
-/** Prints a snapshot of a cluster: what each node has, and which messages were on their way. */
+/** Prints a cluster snapshot: the state of each node, and the messages in flight. */
 import type { ClusterSnapshotPart, LinkCount, MessageSummary, Violation } from "@fanfold/protocol";
 import type { SnapshotFile } from "../files/snapshot-file.js";
 

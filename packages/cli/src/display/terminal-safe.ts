@@ -1,4 +1,4 @@
-/** Text from jobs and files may hold anything; a terminal must not obey it. */
+/** Escapes text from jobs and files, so that a terminal cannot interpret it as commands. */
 
 /** Shows control characters other than newline and tab as `\xNN`, so that no escape sequence gets through. */
 export function terminalSafe(text: string): string {

@@ -1,4 +1,4 @@
-/** Commands that only watch: a signal ends them, and not what they watch. */
+/** Signal handling for commands that only watch a job: a signal ends the command, but not the job. */
 import { ExitError, signalExitCodes } from "../exit-codes.js";
 
 type Signal = keyof typeof signalExitCodes;
@@ -18,7 +18,7 @@ export async function watching<T>(farewell: () => string, watch: () => Promise<T
   }
 }
 
-/** For a job that goes on. */
+/** Returns the message for a user who has stopped watching a job that is still running. */
 export function jobGoesOn(id: string): string {
   return `Stopped watching; the job is still running. Watch it again: fanfold status ${id} --follow; cancel it: fanfold cancel ${id}`;
 }

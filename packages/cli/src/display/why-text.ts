@@ -1,13 +1,13 @@
-/** What a job waits for, with figures as the command writes them. */
+/** Explains what a job is waiting for, using the command's number formats. */
 import { jobReasons, type Reason } from "@fanfold/history";
 import type { ClusterEvent, ClusterSummary, JobSummary } from "fanfold";
 import { countText, durationText } from "./figures.js";
 
 export interface WhySources {
-  /** Undefined when nobody leads, and nobody can tell. */
+  /** Undefined when there is no leader to ask. */
   readonly job: JobSummary | undefined;
   readonly cluster: ClusterSummary;
-  /** Of the job, oldest first. */
+  /** The job's events, oldest first. */
   readonly events: readonly ClusterEvent[];
   readonly nowMs: number;
 }

@@ -1,11 +1,11 @@
-/** What is said of a worker that gets no tasks. */
+/** Describes a quarantined worker, which gets no tasks. */
 import { quarantineText } from "@fanfold/history";
 import type { ClusterSummary } from "fanfold";
 import { durationText } from "./figures.js";
 
 type Worker = Pick<ClusterSummary["workers"][number], "workerId" | "quarantine">;
 
-/** How long it still lasts. */
+/** Formats the remaining time of a quarantine. */
 export function remainingText({ untilMs }: { readonly untilMs: number }, nowMs: number = Date.now()): string {
   return durationText(Math.max(0, untilMs - nowMs));
 }

@@ -1,4 +1,7 @@
-/** A picture of a cluster as a file: JSON, so that people and their tools can read it; checked by schema when read. */
+/**
+ * Reads and writes a cluster snapshot as a JSON file, so that people and other tools can read it. It is
+ * validated against a schema when read.
+ */
 import {
   closeSync,
   fsyncSync,
@@ -16,7 +19,7 @@ import { safeParse } from "valibot";
 const format = "fanfold-snapshot";
 /** Bumped when an older `fanfold inspect` could misread a file. */
 const formatVersion = 1;
-/** A cluster of 2,000 workers fills some ten megabytes. */
+/** The largest file that is read. The snapshot of a cluster with 2,000 workers has roughly 10 MB. */
 const fileBytesMax: number = 256 * 1024 * 1024;
 
 export interface SnapshotFile {
@@ -24,7 +27,7 @@ export interface SnapshotFile {
   readonly picture: ClusterSnapshotData;
 }
 
-/** The file appears whole or not at all. @throws `OUTPUT_UNWRITABLE` */
+/** Writes the file atomically. @throws `OUTPUT_UNWRITABLE` */
 export function writeSnapshotFile(path: string, { takenAt, picture }: SnapshotFile): void {
   const temporary = `${path}.${process.pid}.tmp`;
   try {

@@ -1,6 +1,6 @@
 /**
- * The secret that the processes of one cluster share. On one machine nobody has to hand it around: it lies in the
- * user's own configuration folder, readable by nobody else, and is made on first use.
+ * Finds the secret that a cluster's processes share. On a single machine it needs no setup: it is created on
+ * first use in the user's configuration folder, readable only by that user.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -8,7 +8,10 @@ import { FanfoldError } from "@fanfold/job";
 import { createToken } from "@fanfold/transport";
 import { userFolder } from "./user-folders.js";
 
-/** `--token-file`, else `FANFOLD_TOKEN`, else the user's own. @throws `USAGE` when it cannot be read or made. */
+/**
+ * Returns the token from `--token-file`, else from `FANFOLD_TOKEN`, else the user's default token. @throws
+ * `USAGE` if it cannot be read or created
+ */
 export function readToken(file: string | undefined): string {
   const given = process.env["FANFOLD_TOKEN"];
   if (file === undefined && given !== undefined && given !== "") return checked(given, "FANFOLD_TOKEN");
@@ -24,14 +27,14 @@ export function readToken(file: string | undefined): string {
   }
 }
 
-/** A token travels in a header, as one word. */
+/** Validates a token. It is sent in an HTTP header, so it must be one word of printable ASCII. */
 function checked(token: string, where: string): string {
   if (token.length >= tokenCharsMin && /^[\x21-\x7e]+$/.test(token)) return token;
   const message = `${where} does not contain a valid token: expected at least ${tokenCharsMin} letters, digits or punctuation characters, without spaces.`;
   throw new FanfoldError("USAGE", message);
 }
 
-/** Whether somebody has said which token; the one that is made on first use is nobody's choice. */
+/** Whether the user has specified a token, as opposed to relying on the default one. */
 export function hasChosenToken(file: string | undefined): boolean {
   return file !== undefined || Boolean(process.env["FANFOLD_TOKEN"]);
 }

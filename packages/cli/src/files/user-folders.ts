@@ -1,16 +1,16 @@
 /**
- * Where the user's own files are, by the XDG Base Directory Specification. A variable that is empty or holds a relative
- * path does not count: a secret must never land in the folder that somebody happens to be in.
+ * Locates the user's folders by the XDG Base Directory Specification. A variable that is empty or holds a
+ * relative path is ignored, so that a secret never lands in the current directory.
  */
 import { homedir, userInfo } from "node:os";
 import { isAbsolute, join } from "node:path";
 
-/** Settings and the token. */
+/** Returns the folder for settings and the token. */
 export function userFolder(env: NodeJS.ProcessEnv = process.env): string {
   return join(baseFolder(env["XDG_CONFIG_HOME"], ".config"), "fanfold");
 }
 
-/** What runs on this machine. */
+/** Returns the folder for the state of clusters and daemons on this machine. */
 export function stateFolder(env: NodeJS.ProcessEnv = process.env): string {
   return join(baseFolder(env["XDG_STATE_HOME"], join(".local", "state")), "fanfold");
 }

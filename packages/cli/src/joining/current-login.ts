@@ -19,7 +19,10 @@ export function logInWith(folder: IdentityFolder): void {
   writeFileSync(loginFile(), `${folder.dir}\n`);
 }
 
-/** A service's user may have no home folder, and the daemon does not need the login. */
+/**
+ * Logs the user in on a coordinator's machine. A failure is only a warning: a service account may have no
+ * home folder, and the daemon does not need the login.
+ */
 export function logInOnCoordinator(folder: IdentityFolder): void {
   try {
     logInWith(folder);
@@ -49,7 +52,7 @@ export function loginFor(options: ClusterOptions): IdentityFolder | undefined {
 export async function loginOptions(options: ClusterOptions): Promise<ClusterOptions> {
   const folder = loginFor(options);
   if (folder === undefined) return {};
-  // The command itself says what is wrong, if the old certificate is refused.
+  // Ignore a failed renewal. The command itself reports it if the old certificate is refused.
   await keepRenewed(folder, { urls: () => knownCoordinators(folder), onFailure: () => undefined });
   return { ...folder.options, coordinators: options.coordinators ?? folder.identity?.coordinators ?? [] };
 }

@@ -41,11 +41,14 @@ export interface Enquiry {
   readonly path: string;
   readonly body: object;
   readonly tls: TlsIdentity;
-  /** How long to go on while no coordinator answers or leads. */
+  /** How long to keep retrying while no coordinator answers or leads. */
   readonly patienceMs: number;
 }
 
-/** Asks the coordinators in turn, and those that they name. @throws their refusal, `NO_COORDINATOR`, `NO_LEADER` */
+/**
+ * Asks each coordinator in turn, including those that the replies name. @throws the coordinator's refusal,
+ * `NO_COORDINATOR`, `NO_LEADER`
+ */
 export async function enquire<T>(enquiry: Enquiry): Promise<T> {
   const urls = new Set(enquiry.urls);
   const reasons = new Map<string, string>();
@@ -83,7 +86,8 @@ function post(
       method: "POST",
       agent: false,
       signal: AbortSignal.timeout(patienceMs === 0 ? answerTimeoutMs / 5 : answerTimeoutMs),
-      // Workers have certificates of the same authority, and must not get an invitation.
+      // Check the role, because workers have certificates from the same authority and must not receive an
+      // invitation.
       checkServerIdentity: (_host, { subject }) =>
         subject?.OU === "coordinator"
           ? undefined

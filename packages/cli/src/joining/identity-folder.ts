@@ -19,7 +19,7 @@ export interface Identity {
   readonly isNewcomer?: boolean;
 }
 
-/** In the order in which they are written. */
+/** The files of the folder, in the order in which they are written. */
 const fileNames = [
   "ca.pem",
   "ca-key.pem",

@@ -26,7 +26,7 @@ export function parseInvitation(text: string): InvitationText {
   throw new FanfoldError("INVITATION_REFUSED", message);
 }
 
-/** Takes a certificate as PEM or DER. */
+/** Returns the SHA-256 fingerprint of a certificate in PEM or DER form. */
 export function fingerprintOf(certificate: string | Buffer): string {
   return createHash("sha256").update(new X509Certificate(certificate).raw).digest("base64url");
 }

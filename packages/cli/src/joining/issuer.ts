@@ -10,7 +10,8 @@ export function issuerIn(folder: IdentityFolder, settings: ClusterSettings): Iss
   const signerKey = new X509Certificate(signer.cert).publicKey;
   return {
     issue: async ({ name, role, publicKey, host }) => {
-      // Callers know a coordinator by its host name, so no other role may choose one. They know a worker by its role.
+      // Clients identify a coordinator by its host name, so no other role may choose one. Workers are
+      // identified by their role.
       const own = role === "coordinator" && host !== undefined ? [host] : [];
       const hosts = role === "coordinator" || role === "worker" ? [...loopbackHosts, ...own] : [];
       const holder = { name, role, publicKey, hosts, ttlMs: settings.certificateTtlMs };

@@ -36,12 +36,18 @@ export function chosenOptions<T extends object>(options: T): Partial<T> {
   return Object.fromEntries(Object.entries(options).filter(([, value]) => !isDefault(value))) as Partial<T>;
 }
 
-/** A daemon that is reached by loopback listens only there. */
+/**
+ * Returns the address to listen on for an advertised one: loopback if that is advertised, otherwise all
+ * interfaces.
+ */
 export function listenerFor({ host, port }: Address): Address {
   return { host: isLoopback(host) ? host : "::", port };
 }
 
-/** Returns this machine's address on the way to one of these; `undefined` without a network. No packet is sent. */
+/**
+ * Returns the local address that this machine would use to reach one of the URLs; `undefined` without a
+ * network. No packet is sent.
+ */
 export async function addressTowards(urls: readonly string[]): Promise<string | undefined> {
   for (const url of urls) {
     const found = await lookup(hostOfUrl(url)).catch(() => undefined);

@@ -28,7 +28,8 @@ export async function keepRenewed(folder: IdentityFolder, renewer: Renewer): Pro
   const signsItself = folder.identity?.settings !== undefined;
   const renewIfDue = async (): Promise<void> => {
     const { fromMs, untilMs } = storedLife(folder);
-    // It was made with a clock that was ahead. Only a coordinator can replace it: others would have to show it.
+    // The certificate was made with a clock that was ahead. Only a coordinator can replace it, because others
+    // must present it in order to renew it.
     const isEarly = signsItself && Date.now() < fromMs - backdatedMs;
     if (isEarly || Date.now() >= fromMs + (untilMs - fromMs) / 3)
       await renew(folder, renewer.urls()).catch((error: Error) => renewer.onFailure(error));
@@ -40,7 +41,7 @@ export async function keepRenewed(folder: IdentityFolder, renewer: Renewer): Pro
   await renewIfDue();
 }
 
-/** A coordinator signs its own certificate, so it can start after any time. */
+/** Renews the certificate. A coordinator signs its own, so it can start even after a long downtime. */
 export async function renew(folder: IdentityFolder, urls: readonly string[]): Promise<void> {
   const { name = "", settings, options } = folder.identity ?? {};
   if (settings !== undefined) {

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 
-/** Returns the words that a process was started with; undefined where the system does not tell. */
+/** Returns the command line of a process; `undefined` if the system does not reveal it. */
 export function commandLineOf(pid: number): string | undefined {
   try {
     if (process.platform === "linux")

@@ -1,4 +1,7 @@
-/** Where the cluster of `fanfold cluster up` keeps what it is, and how the other verbs find it without being told. */
+/**
+ * Locates the files of the cluster that `fanfold cluster up` starts, so that other commands find it without
+ * options.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { stateFolder } from "../files/user-folders.js";
@@ -29,7 +32,8 @@ function plannedCoordinators(dir: string): readonly { readonly url?: unknown; re
     };
     return coordinators.map(({ url, pid }) => ({ url, pid }));
   } catch {
-    // `cluster status` says what is wrong with it; other verbs may be meant for another cluster.
+    // Ignore a damaged file. `cluster status` reports it, and other commands may be meant for another
+    // cluster.
     return [];
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Decides what the file of a cluster on this machine says: which processes there should be, with which words, and where.
- * It outlives the build that wrote it, so it names its format; the first builds did not, and wrote the first.
+ * The format of the file that lists a local cluster's processes with their arguments and addresses. The file
+ * outlives the build that wrote it, so it records its format version. A file without one has version 1.
  */
 import { FanfoldError } from "fanfold";
 
@@ -12,7 +12,7 @@ export interface ClusterPlan {
 export interface PlannedProcess {
   readonly name: string;
   readonly args: readonly string[];
-  /** Of a coordinator. */
+  /** Set only for a coordinator. */
   readonly url?: string;
   readonly pid?: number;
 }
@@ -23,7 +23,7 @@ export function encodePlan(plan: ClusterPlan): string {
   return `${JSON.stringify({ format: planFormat, ...plan }, null, 2)}\n`;
 }
 
-/** @throws `CONFIG_INVALID` for what is no plan; `FORMAT_UNSUPPORTED` for one of a newer build. */
+/** @throws `CONFIG_INVALID` if the text is not a plan; `FORMAT_UNSUPPORTED` if a newer build wrote it */
 export function decodePlan(path: string, text: string): ClusterPlan {
   let found: unknown;
   try {

@@ -9,7 +9,7 @@ export interface Answer {
   readonly name: string;
   readonly view: ClusterSummary | undefined;
   readonly error: string;
-  /** The message of the error. */
+  /** The error's code, if the request failed. */
   readonly code?: ErrorCode;
 }
 

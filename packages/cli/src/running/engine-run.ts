@@ -1,4 +1,4 @@
-/** `--runner`: the job's tasks on an engine that the user has already. */
+/** `--runner`: runs the job's tasks on an existing Spark or Hadoop cluster. */
 import type { JobResult, JobSummary, SubmitOptions } from "fanfold";
 import type { ProgressDisplay } from "../display/progress-display.js";
 import { terminalSafe } from "../display/terminal-safe.js";
@@ -7,7 +7,7 @@ import { earlyError } from "../exit-codes.js";
 export const runners = ["spark", "hadoop"] as const;
 export type Runner = (typeof runners)[number];
 
-/** What the command line has behind `--`. */
+/** Returns the arguments after `--`, which are passed to the engine. */
 export function wordsForEngine(argv: readonly string[]): readonly string[] {
   const end = argv.indexOf("--");
   return end < 0 ? [] : argv.slice(end + 1);

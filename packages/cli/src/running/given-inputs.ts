@@ -1,14 +1,14 @@
-/** Which files a job or pipeline is to read, as the command line says. */
+/** Collects the input files of a job or pipeline from the command line. */
 import { FanfoldError, type SubmitOptions } from "fanfold";
 
 type GivenInputs = NonNullable<SubmitOptions["inputs"]>;
 
 export interface InputOptions {
-  /** Files by the names of a pipeline's inputs. */
+  /** The files of each of a pipeline's named inputs. */
   readonly input: Readonly<Record<string, readonly string[]>>;
 }
 
-/** @throws `USAGE` where some have a name and some have none */
+/** @throws `USAGE` if named and unnamed inputs are mixed */
 export function givenInputs(files: readonly string[], { input }: InputOptions): GivenInputs {
   const isNamed = Object.keys(input).length > 0;
   if (isNamed && files.length > 0)
@@ -19,7 +19,7 @@ export function givenInputs(files: readonly string[], { input }: InputOptions): 
   return isNamed ? input : files;
 }
 
-/** The same with other files in place of some. */
+/** Returns the inputs with `replace` applied to each file. */
 export function replaced(inputs: GivenInputs, replace: (file: string) => string): GivenInputs {
   if (typeof inputs === "string") return replace(inputs);
   if (Array.isArray(inputs)) return inputs.map(replace);

@@ -1,4 +1,4 @@
-/** The beginning of a job's input, copied: enough to see what its code does, little enough to see it at once. */
+/** Copies the beginning of a job's input, so that `fanfold dev` can show results immediately. */
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -13,18 +13,19 @@ export interface InputSample {
 
 export interface SampleRequest {
   readonly inputs: readonly string[];
-  /** The job's own, which says where a file may be cut. */
+  /** The job's reader, which determines where a file may be cut. */
   readonly reader: ReaderSpec;
   readonly bytesMax: number;
 }
 
-/** Files that a sample is taken of. */
+/** The largest number of files in a sample. */
 const filesMax = 16;
 /** Longer records are refused by every reader. */
 const recordBytesMax: number = 256 * 1024 * 1024;
 
 /**
- * About `bytesMax` bytes of whole records, from the first files of the input; at least one record of each.
+ * Copies about `bytesMax` bytes of whole records from the input's first files, with at least one record from
+ * each.
  *
  * @throws `INPUT_NOT_FOUND` and the like, as a run would.
  */
@@ -32,7 +33,7 @@ export async function sampleInputs(request: SampleRequest, dir: string): Promise
   const { reader, bytesMax } = request;
   const inputs = request.inputs.map((input) => resolveLocation(input));
   if (reader.table !== undefined) {
-    // Its files mean nothing without its log.
+    // A table's files cannot be read without its log, so the whole table is used.
     const { bytes = 0 } = await tableOf({ inputs, reader }).statistics();
     return { paths: inputs, bytes };
   }
@@ -56,7 +57,10 @@ export async function sampleInputs(request: SampleRequest, dir: string): Promise
   return { paths, bytes };
 }
 
-/** A file that is a record, or has its columns at its end, is read where it is. */
+/**
+ * Selects whole files, without copying them, for formats that cannot be cut: those where a file is one record
+ * or has a footer.
+ */
 function firstFiles(files: readonly InputRange[], bytesMax: number): InputSample {
   let bytes = 0;
   const wanted = files.filter(({ fileBytes }) => {
@@ -67,7 +71,10 @@ function firstFiles(files: readonly InputRange[], bytesMax: number): InputSample
   return { paths: wanted.map(({ path }) => path), bytes };
 }
 
-/** The whole file, or as many whole records as `bytes` hold; one that is longer is looked for in more of the file. */
+/**
+ * Returns the whole file, or as many whole records as fit in `bytes`. If the first record is longer, it reads
+ * more.
+ */
 async function wholeBeginningOf(range: InputRange, reader: ReaderSpec, bytes: number): Promise<Buffer> {
   const beginning = await beginningOf(range, bytes);
   if (beginning.length < bytes || bytes > recordBytesMax) return beginning;

@@ -1,8 +1,11 @@
-/** The files of an output as one stream. */
+/** Concatenates the part files of an output into one stream. */
 import { createReadStream } from "node:fs";
 import { FanfoldError } from "@fanfold/job";
 
-/** The content of all files, one after the other. The header of CSV files comes once. @throws `USAGE` before any content, if their headers differ */
+/**
+ * Yields the content of all files in order, with the CSV header only once. @throws `USAGE` before any content
+ * if the headers differ
+ */
 export async function* joinedParts(paths: readonly string[]): AsyncGenerator<Buffer> {
   const [first, ...others] = paths;
   if (first === undefined) return;
@@ -27,7 +30,7 @@ async function sharedHeader(first: string, others: readonly string[]): Promise<B
   return header;
 }
 
-/** Returns the first row, in which a line end between quotes is part of a name. */
+/** Returns the header row of a CSV file. A newline inside quotes is part of a column name. */
 async function headerOf(path: string): Promise<Buffer> {
   const bytes: number[] = [];
   let isQuoted = false;

@@ -1,10 +1,12 @@
-/** The `package.json` of a new project: how it gets the very Fanfold that made it. */
+/**
+ * Writes the `package.json` of a new project, which depends on the same Fanfold installation that created it.
+ */
 import { readFileSync } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve } from "node:path";
 import { shellWord } from "@fanfold/storage";
 import { type ProjectTemplate, runArguments } from "./project-templates.js";
 
-/** What programs and tests in TypeScript need under Node 20, and `tsc`. */
+/** The packages needed to run TypeScript programs and tests under Node 20, and to check their types. */
 const developmentTools: Readonly<Record<string, string>> = {
   "@types/node": "^20.19.0",
   tsx: "^4.20.0",
@@ -28,7 +30,10 @@ export function projectPackage(folder: string, fanfold: string, template: Projec
   return `${JSON.stringify(content, null, 2)}\n`;
 }
 
-/** npm takes lower-case letters, digits, `-`, `_` and `.` that does not stand first. */
+/**
+ * Converts a folder name to an npm package name: lower-case letters, digits, `-`, `_` and `.`, starting with
+ * a letter or digit.
+ */
 function packageName(folder: string): string {
   const name = folder
     .toLowerCase()
@@ -38,8 +43,8 @@ function packageName(folder: string): string {
 }
 
 /**
- * What `dependencies` of a project in `target` say for the package at `ownRoot`: the place that npm has installed it
- * from, or else the package's folder.
+ * Returns the dependency specifier of Fanfold for a project in `target`: the source from which npm installed
+ * the package at `ownRoot`, or else its folder.
  */
 export function ownDependency(ownRoot: string, target: string): string {
   const modules = dirname(resolve(ownRoot));
@@ -57,7 +62,7 @@ interface Installed {
   readonly version?: string;
 }
 
-/** What npm has written down about the installed package, where npm has installed it. */
+/** Returns npm's lock file entry for the installed package; empty if npm did not install it. */
 function installedFrom(modules: string): Installed {
   try {
     const lock = JSON.parse(readFileSync(join(modules, ".package-lock.json"), "utf8")) as {

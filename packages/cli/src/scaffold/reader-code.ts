@@ -11,7 +11,7 @@ export function literal(value: unknown): string {
 }
 
 export function keyOf(name: string): string {
-  // Unless it is computed, this name sets the prototype.
+  // Unless it is written as a computed key, this name sets the object's prototype.
   if (name === "__proto__") return `[${literal(name)}]`;
   return /^[A-Za-z_$][\w$]*$/.test(name) ? name : literal(name);
 }

@@ -1,6 +1,7 @@
 /**
- * What an option is when the command line does not say: `FANFOLD_*`, then the project's file, then the user's, then the
- * option's default. Whatever the source, the option's own parser reads it, so that a size is a size everywhere.
+ * Fills in options that the command line omits: from `FANFOLD_*`, then the project's file, then the user's
+ * file, then the option's default. Every source goes through the option's own parser, so values have the same
+ * syntax everywhere.
  */
 import { dirname, resolve } from "node:path";
 import { FanfoldError, nearestName } from "@fanfold/job";
@@ -17,7 +18,7 @@ import {
 /** Where settings come from, apart from the command line. */
 export interface SettingSources {
   readonly env: NodeJS.ProcessEnv;
-  /** The project's, then the user's, as far as they are there. */
+  /** The project's file and then the user's, if they exist. */
   readonly files: readonly SettingFile[];
 }
 
@@ -27,7 +28,7 @@ export interface FoundSetting {
   readonly source: string;
 }
 
-/** Sets those options of a verb that its words have left open. @throws `CONFIG_INVALID` */
+/** Sets the options that the command line did not specify. @throws `CONFIG_INVALID` */
 export async function applySettings(command: Command): Promise<void> {
   const open = command.options.filter((option) => {
     const source = command.getOptionValueSource(option.attributeName());
@@ -44,8 +45,8 @@ export async function applySettings(command: Command): Promise<void> {
 }
 
 /**
- * A sentence on each variable that looks like one of the settings that are open, without being it. No error: scripts
- * have variables of their own, and those may well begin with the same word.
+ * Returns a warning for each variable that looks like a misspelling of an unset setting. This is not an
+ * error, because scripts may have their own variables with the same prefix.
  */
 export function misspelledVariables(open: readonly Option[], env: NodeJS.ProcessEnv): readonly string[] {
   const known = new Set(allSettings().map(({ name }) => environmentName(name)));
@@ -73,14 +74,16 @@ export async function readSources(
   return { env, files: await Promise.all(paths.map((path) => readSettingFile(path, names))) };
 }
 
-/** The value that holds where the command line is silent; undefined where the option's default does. */
+/**
+ * Looks a setting up in the environment and the files. Returns `undefined` if the option's default applies.
+ */
 export function findSetting(setting: Setting, sources: SettingSources): FoundSetting | undefined {
   const variable = environmentName(setting.name);
   const text = sources.env[variable];
   if (text !== undefined && text !== "") {
     return { value: parse(setting.option, text, variable), source: variable };
   }
-  // The token itself, in the environment, goes before any file that could hold another.
+  // `FANFOLD_TOKEN` takes precedence over a token file that is named in a settings file.
   if (setting.name === "tokenFile" && sources.env["FANFOLD_TOKEN"]) return undefined;
   for (const { path, values } of sources.files) {
     const given = values.get(setting.name);

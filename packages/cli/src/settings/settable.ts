@@ -1,20 +1,20 @@
 /**
- * Options that need not be given on the command line: `FANFOLD_*`, the project's `fanfold.config.ts` and the user's own
- * file may set them. One that says what a single call is to do (`--force`, `--out`) is none of them.
+ * Marks options that can also be set by `FANFOLD_*`, the project's `fanfold.config.ts` or the user's file.
+ * Options that apply to a single call, such as `--force` and `--out`, are not settable.
  */
 import type { Option } from "commander";
 
 export interface Setting {
-  /** As configuration files have it: `splitSize`, `worker.slots`. */
+  /** Its name in configuration files, such as `splitSize` or `worker.slots`. */
   readonly name: string;
   readonly option: Option;
-  /** Relative paths in a file are meant from the file's folder. */
+  /** Whether the value is a path. A relative path in a file is resolved against that file's folder. */
   readonly isPath: boolean;
 }
 
 const byOption = new Map<Option, Setting>();
 
-/** Makes an option settable; `section` is for one that only a daemon has. */
+/** Makes an option settable. `section` names the daemon, for an option that only one daemon has. */
 export function settable(
   option: Option,
   about: { readonly section?: "coordinator" | "worker"; readonly isPath?: boolean } = {},
@@ -33,7 +33,7 @@ export function allSettings(): readonly Setting[] {
   return [...byOption.values()];
 }
 
-/** `worker.dataDir` is `FANFOLD_WORKER_DATA_DIR`. */
+/** Returns a setting's environment variable: `FANFOLD_WORKER_DATA_DIR` for `worker.dataDir`. */
 export function environmentName(setting: string): string {
   const words = setting.replace(/[A-Z]/g, (letter) => `_${letter}`).replaceAll(".", "_");
   return `FANFOLD_${words.toUpperCase()}`;

@@ -1,6 +1,7 @@
 /**
- * The project's `fanfold.config.ts`, found from the working directory upwards, and the user's own file. A file is
- * refused as a whole when it has a name in it that is no setting: a misspelled one would be silently without effect.
+ * Reads the project's `fanfold.config.ts`, searched upwards from the working directory, and the user's own
+ * file. A file with an unknown setting is rejected, because a misspelled name would otherwise be silently
+ * ignored.
  */
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -36,7 +37,7 @@ function firstOf(dir: string, stem: string): string | undefined {
   return endings.map((ending) => join(dir, `${stem}.${ending}`)).find((path) => existsSync(path));
 }
 
-/** @throws `CONFIG_INVALID` when it cannot be loaded, or says something that is no setting. */
+/** @throws `CONFIG_INVALID` if the file cannot be loaded or contains an unknown setting */
 export async function readSettingFile(path: string, names: readonly string[]): Promise<SettingFile> {
   const content = path.endsWith(".json") ? readJson(path) : await loadModule(path);
   return { path, values: flatten(content, path, names) };
@@ -50,7 +51,10 @@ function readJson(path: string): unknown {
   }
 }
 
-/** Bundled as a job is, so that it may be TypeScript, and import from `fanfold` where nothing is installed. */
+/**
+ * Loads a configuration module. It is bundled like a job, so that it can be TypeScript and can import
+ * `fanfold` without an installation.
+ */
 async function loadModule(path: string): Promise<unknown> {
   const { bundleJob } = await import("fanfold");
   try {
@@ -66,7 +70,7 @@ async function loadModule(path: string): Promise<unknown> {
 async function importBundle(code: Uint8Array): Promise<{ readonly default?: unknown }> {
   const dir = makeTemporaryFolder("fanfold-config-");
   const bundle = join(dir, "config.mjs");
-  // It has no line of its own, which would shift the source map.
+  // The statement shares the bundle's first line, because an extra line would shift the source map.
   const removal = `import { rmSync as fanfoldRemove } from "node:fs"; fanfoldRemove(${JSON.stringify(dir)}, { recursive: true, force: true });`;
   const hadSourceMaps = process.sourceMapsEnabled === true;
   try {
@@ -74,7 +78,7 @@ async function importBundle(code: Uint8Array): Promise<{ readonly default?: unkn
     process.setSourceMapsEnabled(true);
     return (await import(pathToFileURL(bundle).href)) as { readonly default?: unknown };
   } catch (error) {
-    // Read while source maps are on, it names the user's own file and line.
+    // Format the stack while source maps are enabled, so that it names the user's file and line.
     if (error instanceof Error) void error.stack;
     throw error;
   } finally {
@@ -83,7 +87,7 @@ async function importBundle(code: Uint8Array): Promise<{ readonly default?: unkn
   }
 }
 
-/** `{ worker: { slots: 2 } }` as `worker.slots`. */
+/** Flattens sections into dotted names: `{ worker: { slots: 2 } }` becomes `worker.slots`. */
 export function flatten(
   content: unknown,
   path: string,

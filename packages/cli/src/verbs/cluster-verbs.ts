@@ -1,4 +1,4 @@
-/** Verbs for a cluster as a whole, and the daemons that it is made of. */
+/** The subcommands for a cluster as a whole and for its daemons. */
 import { labelAmount } from "@fanfold/job";
 import { Option } from "commander";
 import {
@@ -46,7 +46,7 @@ const coordinatorDir = ofCoordinator(
 );
 const newMember = ["<member>", "id=host:port of a coordinator that was started with --join"] as const;
 
-/** How a worker runs its tasks. */
+/** The options that control how a worker runs tasks. */
 export const taskOptions: readonly Option[] = [
   ofWorker(
     resourceOption(

@@ -26,7 +26,7 @@ export function resourceOption(name: string, description: string, perLabel: numb
   );
 }
 
-/** A switch that is off. */
+/** Creates a boolean option that defaults to false. */
 export function flag(flags: string, description: string): Option {
   return new Option(flags, description).default(false);
 }
@@ -41,7 +41,7 @@ export const tokenFile: Option = settable(
   { isPath: true },
 );
 
-/** Encrypted links. */
+/** The options for TLS. */
 export const tlsOptions: readonly Option[] = [
   settable(option("--tls-ca <file>", "the cluster's certificate authority (PEM)"), {
     isPath: true,
@@ -59,13 +59,13 @@ export const hostName: Option = new Option(
   .argParser(collectWord)
   .default([], "none");
 
-/** Of processes that others connect to. */
+/** The options of daemons that accept connections. */
 export const listenerOptions: readonly Option[] = [
   hostName,
   settable(flag("--insecure", "allow other machines to connect without a token or TLS")),
 ];
 
-/** Which cluster is meant. */
+/** The options that select a cluster and authenticate to it. */
 export const clusterOptions: readonly Option[] = [
   settable(
     option(
@@ -82,7 +82,7 @@ export const set: Option = new Option("--set <name=value>", "a parameter of the 
   .argParser(collectParam)
   .default({}, "none");
 
-/** How a job file is bundled. */
+/** Excludes packages from a job's bundle. */
 export const external: Option = settable(
   new Option(
     "--external <package>",
@@ -127,7 +127,7 @@ export const howToRun: readonly Option[] = Object.entries(jobOptions).flatMap(
   },
 );
 
-/** What a failed job can go on with: its splits and partitions stay. */
+/** The job options that `resume` accepts. The others would change the job's splits or partitions. */
 export const howToGoOn: readonly Option[] = howToRun.filter(
   (each) => !["reducers", "splitSize", "incremental"].includes(each.attributeName()),
 );
@@ -142,12 +142,12 @@ export const tempDir: Option = settable(
   { isPath: true },
 );
 
-/** Of processes that read or write data themselves. */
+/** For commands that read or write data themselves. */
 export const s3Endpoint: Option = settable(
   option("--s3-endpoint <url>", "endpoint for s3:// paths (default: AWS_ENDPOINT_URL_S3, or AWS)"),
 );
 
-/** How a job is run, wherever it is. */
+/** The options that `run` and `submit` share. */
 export const runOptions: readonly Option[] = [
   input,
   ...howToRun,

@@ -1,6 +1,6 @@
 /**
- * A verb of the command as data: its words, its options, an example, and where its code is. What a verb does is loaded
- * only when it is called: a short job is mostly start-up.
+ * Describes a subcommand (a verb) as data: its name, options, examples and implementation. The implementation
+ * is loaded only when it is called, because start-up time dominates short jobs.
  */
 import { FanfoldError } from "@fanfold/job";
 import { Argument, type Command, InvalidArgumentError, type Option } from "commander";
@@ -15,16 +15,19 @@ export interface Verb {
   /** Syntax and description of each argument, e.g. `["<id>", "the job's id"]`; a third element is its default. */
   readonly args?: readonly (readonly [syntax: string, description: string, fallback?: string])[];
   readonly options?: readonly Option[];
-  /** Command lines that work as they stand, apart from names of files and jobs. */
+  /** Example command lines. They must work as written, apart from the names of files and jobs. */
   readonly examples: readonly [string, ...string[]];
-  /** What is called with the arguments, then the options. */
+  /** Loads the function that is called with the arguments, followed by the options. */
   load(): Promise<VerbAction>;
 }
 
-/** Of any parameters: what commander hands over is shaped by the verb's own `args` and `options`. */
+/**
+ * A verb's implementation. Its parameters are untyped here, because they depend on the verb's `args` and
+ * `options`.
+ */
 export type VerbAction = (...words: never[]) => unknown;
 
-/** Options without which a verb does nothing. Checked after the others: a misspelled one is told of first. */
+/** The required options. They are checked after parsing, so that a misspelled option is reported first. */
 const neededOptions = new WeakSet<Option>();
 
 export function needed(option: Option): Option {
@@ -33,7 +36,7 @@ export function needed(option: Option): Option {
   return option;
 }
 
-/** What commander has found wrong, as one line like any other error: code, what, and what to do next. */
+/** Formats a commander error like any other error: one line with the code, the problem and the next step. */
 export function usageErrorText(text: string, path: string): string {
   const what = text.trim().replace(/^error: /, "");
   const line = what.replace(/\n\((Did you mean .*)\)$/, ". $1");
@@ -41,7 +44,7 @@ export function usageErrorText(text: string, path: string): string {
   return `error USAGE: ${line}${end} See: fanfold ${path === "" ? "" : `${path} `}--help\n`;
 }
 
-/** Ids go into messages, and are refused there if they are none: better here, where it can be said what is wrong. */
+/** Validates an id early. The protocol would also reject an invalid one, but with a less helpful message. */
 function checkedId(id: string): string {
   if (/^[A-Za-z0-9_][A-Za-z0-9._-]{0,99}$/.test(id)) return id;
   throw new InvalidArgumentError("An id can contain only letters, digits, '.', '_' and '-'.");
@@ -69,7 +72,7 @@ export function addVerb(program: Command, verb: Verb): void {
   const lines = verb.examples.map((example) => `  ${example}`);
   command.addHelpText("after", `\nExample${lines.length > 1 ? "s" : ""}:\n${lines.join("\n")}\n`);
   command.action(async (...given: unknown[]) => {
-    // Last comes the command itself, which no verb needs.
+    // Commander passes the command object as the last argument, and no verb needs it.
     const action = await verb.load();
     try {
       const missing = verb.options?.find(
@@ -110,7 +113,7 @@ function commandOf(parent: Command, name: string): Command {
   const command = parent.createCommand(name).copyInheritedSettings(parent);
   const path = parent.parent === null ? name : `${parent.name()} ${name}`;
   const told = (text: string): string => {
-    // What stands behind a verb that has verbs of its own was meant to be one of them.
+    // An extra word after a verb that has subcommands was meant as one of them.
     if (command.commands.length === 0 || !text.includes("too many arguments")) return text;
     const known = command.commands.map((inner) => inner.name()).join(", ");
     return `unknown command '${path} ${command.args[0]}'. Available commands: ${known}.`;
