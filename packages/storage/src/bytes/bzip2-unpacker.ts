@@ -1,11 +1,14 @@
-/** Decompresses bzip2 data: stream after stream, a block of up to 900 kB at a time, with checksums compared. */
+/**
+ * Decompresses bzip2 data, including concatenated streams, one block of up to 900 kB at a time. Checksums are
+ * verified.
+ */
 /// <reference path="./seek-bzip.d.ts" />
 import type Bunzip from "seek-bzip";
 import { PackedDamage, type Unpacker } from "./unpacker.js";
 
-/** A block has 900,000 symbols of 20 bits at most, and tables before them. */
+/** The largest compressed block: 900,000 symbols of at most 20 bits, plus their tables. */
 const packedBlockBytesMax = 2_500_000;
-/** What each stream begins with. */
+/** The signature at the start of each stream. */
 const magic = "BZh";
 
 export async function bzip2Unpacker(): Promise<Unpacker> {
@@ -17,7 +20,7 @@ class Bzip2Unpacker implements Unpacker {
   readonly #decoder: typeof Bunzip;
   readonly #packed = new PackedBytes();
   readonly #block = new BlockBytes();
-  /** Decodes the stream that has begun. */
+  /** The decoder of the current stream. */
   #stream: Bunzip | undefined;
 
   constructor(decoder: typeof Bunzip) {
@@ -55,7 +58,7 @@ class Bzip2Unpacker implements Unpacker {
       else throw new PackedDamage("data", this.#packed.position);
     } catch (error) {
       if (error instanceof PackedDamage) throw error;
-      // The package throws errors of its own, and whatever else comes of data that makes no sense.
+      // The package throws its own errors, and arbitrary others on invalid data.
       throw new PackedDamage("data", start);
     }
   }
@@ -97,7 +100,7 @@ class PackedBytes {
   }
 }
 
-/** What a block decompresses to: mostly as much as was packed, and fifty times that at most. */
+/** The output of one block. It is usually the size of the original block, and at most fifty times that. */
 class BlockBytes {
   #bytes: Buffer = Buffer.allocUnsafeSlow(1024 * 1024);
   #length = 0;

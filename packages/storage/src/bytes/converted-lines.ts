@@ -1,12 +1,15 @@
 /**
- * Makes UTF-8 of the lines of other encodings, block by block: readers and kernels know nothing else.
+ * Converts lines in other encodings to UTF-8, block by block, because readers and kernels handle only UTF-8.
  *
- * Positions in the new text are not those in the file. A converted block can tell the latter of the former.
+ * Positions in the converted text differ from those in the file. A converted block can map them back.
  */
 import type { LineBlock } from "./line-blocks.js";
 import type { TextEncoding } from "./text-encoding.js";
 
-/** No text in UTF-8 has this byte: readers refuse the line that it is in, or put U+FFFD, as they do with UTF-8 files. */
+/**
+ * A byte that never occurs in UTF-8. It marks invalid input, so that readers reject the line or substitute
+ * U+FFFD, as they do for UTF-8 files.
+ */
 const invalidByte: Buffer = Buffer.of(0xff);
 const lineFeed = 10;
 
@@ -34,7 +37,7 @@ export class ConvertedBlock implements LineBlock {
     this.length = this.#bytes?.length ?? Buffer.byteLength(text);
   }
 
-  /** Made for those who ask: most readers take the text. */
+  /** The UTF-8 bytes. They are encoded on demand, because most readers use the text. */
   get bytes(): Buffer {
     this.#bytes ??= Buffer.from(this.text!);
     return this.#bytes;
@@ -44,7 +47,7 @@ export class ConvertedBlock implements LineBlock {
     this.#block.putBack(this.#sourceAt(at));
   }
 
-  /** Position in the file of what is at `offset` for those who read this block. */
+  /** Maps an offset in the converted block to its position in the file. */
   sourceOf(offset: number): number {
     return this.offset + this.#sourceAt(offset - this.offset);
   }
@@ -53,7 +56,10 @@ export class ConvertedBlock implements LineBlock {
     return this.#block.bytes.subarray(0, this.#block.length);
   }
 
-  /** Of some encodings, only the line is known. */
+  /**
+   * Maps an index in the converted bytes to the source bytes. For variable-width encodings, it returns the
+   * start of the line.
+   */
   #sourceAt(position: number): number {
     const before = this.bytes.subarray(0, position);
     const { units, bytesPerCharacter } = this.#encoding;
@@ -66,7 +72,7 @@ export class ConvertedBlock implements LineBlock {
   }
 }
 
-/** A decoded text as UTF-8, with a byte that UTF-8 does not have for what the encoding does not have. */
+/** Encodes decoded text as UTF-8, with `invalidByte` wherever the source had invalid bytes. */
 export function utf8Of(text: string, { invalid }: TextEncoding): Buffer {
   if (invalid === undefined) return Buffer.from(text);
   const parts = text.split(invalid).flatMap((part) => [invalidByte, Buffer.from(part)]);

@@ -6,17 +6,20 @@ import { FanfoldError } from "@fanfold/job";
 import { type Command, commandFor, shellWord, toPlain } from "../shell-words.js";
 import { inputName, isStandardInput } from "./standard-input.js";
 
-/** What a file is, and how its owner makes text of it. */
+/** A file type, and how to convert it to text. */
 export interface Signature {
   /** Completes "FILE is …". */
   readonly is: string;
   /** The command that turns its bytes into text, from standard input or a file to standard output. */
   readonly filter?: string;
-  /** The shell command that makes files of the one at `path`; with neither, no common command does. */
+  /**
+   * Returns the shell command that extracts the file at `path`. If this and `filter` are absent, no common
+   * command does.
+   */
   readonly unpack?: (path: string) => string;
-  /** The reader of such files. */
+  /** The Fanfold reader for such files. */
   readonly reader?: string;
-  /** Set for compressed formats that are read as what they decompress to. */
+  /** Set for compression formats that are decompressed transparently. */
   readonly packing?: "zstd" | "bzip2";
 }
 
@@ -47,13 +50,16 @@ const sqlite: Signature = {
   unpack: (path) => `sqlite3 -csv -header ${shellWord(path)} "SELECT * FROM TABLE" > TABLE.csv`,
 };
 
-/** Bytes, as Latin-1 text, that stand at a position. */
+/** Expected bytes, as Latin-1 text, at a position. */
 type Magic = readonly [at: number, bytes: string];
 
-/** How each format starts, by its own specification: all of an entry's bytes must be there. The first that fits counts. */
+/**
+ * The magic bytes of each format, from its specification. All parts of an entry must match, and the first
+ * matching entry wins.
+ */
 const table: readonly (readonly [Signature, ...Magic[]])[] = [
   [bzip2, [0, "BZh"], [4, "1AY&SY"]],
-  // Of no data.
+  // An empty bzip2 stream.
   [bzip2, [0, "BZh"], [4, "\x17\x72\x45\x38\x50\x90"]],
   [packedBy("xz"), [0, "\xfd7zXZ\0"]],
   [zstd, [0, "\x28\xb5\x2f\xfd"]],
@@ -101,7 +107,10 @@ const table: readonly (readonly [Signature, ...Magic[]])[] = [
   [pdf, [0, "%PDF-1."]],
   [pdf, [0, "%PDF-2."]],
 ];
-/** What entries have as their first or second byte, one of which each names: most texts begin with none, and need no further look. */
+/**
+ * The possible first and second bytes of the signatures. Every entry specifies one of the two, so most text
+ * files are ruled out without searching the table.
+ */
 const firstBytes = bytesOfAll(0);
 const secondBytes = bytesOfAll(1);
 
@@ -112,12 +121,12 @@ function bytesOfAll(position: number): ReadonlySet<number | undefined> {
 
 const tar: Signature = { is: "a tar archive", unpack: on("tar -xf") };
 
-/** Longest start that an entry of the table looks at. */
+/** The most leading bytes that any entry of the table examines. */
 const magicBytesMax = 80;
 const tarHeaderBytes = 512;
 const tarChecksum = { start: 148, end: 156 } as const;
 
-/** What the file is that starts with `head`, or `undefined` for text and for anything unknown. */
+/** Returns the type of the file that starts with `head`; `undefined` for text and unknown types. */
 export function signatureOf(head: Buffer): Signature | undefined {
   if (!firstBytes.has(head[0]) && !secondBytes.has(head[1])) return unmarkedSignatureOf(head);
   const start = head.toString("latin1", 0, magicBytesMax);
@@ -125,7 +134,7 @@ export function signatureOf(head: Buffer): Signature | undefined {
   return found?.[0] ?? unmarkedSignatureOf(head);
 }
 
-/** Formats without a mark at their start, or with one that a text may have too. */
+/** Recognises formats that have no magic bytes at their start, or magic bytes that a text could also have. */
 function unmarkedSignatureOf(head: Buffer): Signature | undefined {
   if (head.toString("latin1", 0, 3) === "ORC" && head.subarray(0, magicBytesMax).includes(0))
     return { is: "an ORC file" };
@@ -133,12 +142,15 @@ function unmarkedSignatureOf(head: Buffer): Signature | undefined {
   return isTar(head) ? tar : undefined;
 }
 
-/** The signature of a file packed by `program` that holds what `inner` says. `tar` unpacks both at once. */
+/**
+ * Returns the signature of a file that `program` compressed and whose content is `inner`. `tar` undoes both
+ * steps at once.
+ */
 export function insidePacked(inner: Signature, program: string): Signature {
   return inner === tar ? tar : { is: `${inner.is}, inside ${program} data`, filter: `${program} -dc` };
 }
 
-/** The refusal of a file that was to be read as text. */
+/** Returns the error for a binary file that was to be read as text. */
 export function notText(path: string, signature: Signature): FanfoldError {
   const message = `${inputName(path)} is ${signature.is}, not text; ${adviceFor(path, signature)}`;
   return new FanfoldError("INPUT_UNSUPPORTED", message, { details: { path } });
@@ -151,7 +163,7 @@ function adviceFor(path: string, { filter, unpack, reader }: Signature): string 
       ? "extract it first, and use the extracted files as input"
       : `pipe it through ${filter} first`;
   }
-  // Only its name tells what is inside without unpacking it.
+  // Without decompressing the file, only its name shows that it contains a tar archive.
   const isPackedTar = filter !== undefined && /\.(tar\.\w+|t[bgx]z2?|tzst)$/i.test(path);
   const command = isPackedTar ? on("tar -xf") : filter === undefined ? unpack : toPlain(filter);
   return command === undefined
@@ -160,13 +172,14 @@ function adviceFor(path: string, { filter, unpack, reader }: Signature): string 
 }
 
 /**
- * Whether a header starts here whose checksum is right: the sum of its bytes, with blanks for the checksum itself. The oldest
- * archives have no other mark (POSIX.1-2017, pax, "ustar Interchange Format").
+ * Whether the bytes start with a tar header that has a valid checksum: the sum of its bytes, counting the
+ * checksum field as spaces. The oldest archives have no other signature (POSIX.1-2017, pax, "ustar
+ * Interchange Format").
  */
 function isTar(head: Buffer): boolean {
   if (head.length < tarHeaderBytes || head[0] === 0) return false;
   const { start, end } = tarChecksum;
-  // A blank, or a digit below 8.
+  // The checksum starts with a space or an octal digit.
   const first = head[start]!;
   if (first !== 0x20 && first >> 3 !== 6) return false;
   const written = /^ *([0-7]{1,7})[ \0]/.exec(head.toString("latin1", start, end))?.[1];

@@ -1,6 +1,6 @@
 /**
- * Finds what is wrong with a gzip file that could not be read: where, how much of its data is whole, and how to get at
- * that. It reads the file a second time, member by member (RFC 1952), since zlib says neither.
+ * Diagnoses a gzip file that could not be read: where the damage is, how much data is intact, and how to
+ * recover it. zlib reports none of this, so the file is read again, member by member (RFC 1952).
  */
 import { crc32, createInflateRaw, type InflateRaw } from "node:zlib";
 import { FanfoldError } from "@fanfold/job";
@@ -17,9 +17,9 @@ interface Damage {
   readonly wholeBytes: number;
 }
 
-/** What a member's compressed data is found to be. */
+/** The result of decompressing one member. */
 interface MemberData {
-  /** Position behind it, or of the damage. */
+  /** The position after the member's data, or of the damage. */
   readonly end: number;
   readonly bytes: number;
   readonly crc: number;
@@ -27,7 +27,7 @@ interface MemberData {
 }
 
 const chunkBytes = 256 * 1024;
-/** Read at a time around the damage: its position is found as exactly as this. */
+/** The read size near the damage, which is the precision of the reported position. */
 const pieceBytes = 64;
 const fixedHeaderBytes = 10;
 const trailerBytes = 8;
@@ -35,9 +35,9 @@ const trailerBytes = 8;
 const flag = { crc: 2, extra: 4, name: 8, comment: 16 } as const;
 
 /**
- * Returns the error for a file that zlib has refused with `cause`, or that has bytes behind its data.
+ * Returns the error for a file that zlib rejected with `cause`, or that has trailing garbage.
  *
- * `goodBytes` of the compressed file are known to be whole, so they are read in large pieces.
+ * The first `goodBytes` of the compressed file are known to be intact, so they are read in large pieces.
  */
 export async function gzipDamage(
   file: Pick<InputFile, "range" | "seek" | "read">,
@@ -123,7 +123,7 @@ function headerBytesOf(head: Buffer): number | "cut" | "none" {
 
 type Read = (at: number, length: number) => Promise<Buffer>;
 
-/** Zeros are padding; what comes behind them is not. */
+/** Returns the position of the next non-zero byte. Trailing zeros are only padding. */
 async function nextNonZero(read: Read, start: number): Promise<number | undefined> {
   for (let at = start; ; at += chunkBytes) {
     const bytes = await read(at, chunkBytes);
@@ -133,7 +133,7 @@ async function nextNonZero(read: Read, start: number): Promise<number | undefine
   }
 }
 
-/** Decompresses the data of one member, and only counts it. */
+/** Decompresses one member to compute its size and checksum, and discards the output. */
 async function inflateFrom(read: Read, start: number, goodBytes: number): Promise<MemberData> {
   const inflate = createInflateRaw({ chunkSize: chunkBytes });
   let [bytes, crc] = [0, 0];

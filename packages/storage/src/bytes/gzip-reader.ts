@@ -1,20 +1,20 @@
 /**
- * What a gzip file decompresses to (RFC 1952), as a stream: all its members one after the other, in bounded memory
- * however much they expand to.
+ * Streams the decompressed content of a gzip file (RFC 1952), including all its members, in bounded memory.
  *
- * zlib stops silently at bytes after the last member if they start with a zero. Zeros to the end are padding, as tape and
- * block devices leave it; anything else means that the file is damaged or was put together wrongly, and part of its
- * data would be missing without a word.
+ * zlib silently ignores bytes after the last member if they start with a zero. Zeros up to the end are
+ * padding from tapes and block devices. Anything else means that the file is damaged or was concatenated
+ * wrongly, so it is reported instead of silently losing data.
  *
- * A file that has grown since the job was planned may end within a member. What was there is read then, so its end must
- * not be told to zlib before all is read: zlib's error would take with it what it has just decompressed.
+ * A file that has grown since the job was planned may end inside a member, and is then read up to that point.
+ * zlib must not be told of the end before all output was read, because its error would discard the last
+ * decompressed bytes.
  */
 import { createGunzip, type Gunzip } from "node:zlib";
 import { inputError, osCodeOf } from "../os-error.js";
 import { gzipDamage } from "./gzip-damage.js";
 import { type ByteReader, bytesAt, type InputFile } from "./input-file.js";
 
-/** Compressed bytes read at a time, and decompressed bytes made at a time. */
+/** The chunk size for both compressed input and decompressed output. */
 const chunkBytes = 256 * 1024;
 
 export class GzipReader implements ByteReader {
@@ -26,7 +26,7 @@ export class GzipReader implements ByteReader {
   #fed = 0;
   #state: "feeding" | "fed" | "ending" | "ended" = "feeding";
   #error: Error | undefined;
-  /** The next compressed bytes, where the file has to fetch them. */
+  /** The pending read of compressed bytes, if the file is remote. */
   #fetching: Promise<void> | undefined;
   #wake: () => void = () => undefined;
 
@@ -81,7 +81,7 @@ export class GzipReader implements ByteReader {
     return this.#failed(this.#error);
   }
 
-  /** Gives zlib the next bytes once it is through with the last ones, and stops when it wants no more. */
+  /** Feeds zlib the next chunk once it has consumed the last one, and stops when it accepts no more. */
   #feed(): void {
     const isWanted = this.#gunzip.bytesWritten === this.#fed && !this.#gunzip.destroyed;
     if (!isWanted || this.#state !== "feeding") return;
@@ -97,7 +97,7 @@ export class GzipReader implements ByteReader {
   }
 
   #give(chunk: Buffer, count: number): void {
-    // It ended meanwhile: what is behind its data is looked at by itself.
+    // The stream ended meanwhile. Any bytes after its data are checked separately.
     if (this.#state !== "feeding" || this.#gunzip.destroyed) return;
     if (count === 0) {
       this.#enter("fed");

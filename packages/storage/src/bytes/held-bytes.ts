@@ -1,4 +1,4 @@
-/** Bytes that are in memory, for readers of files. */
+/** A `ByteReader` over a buffer in memory. */
 import type { ByteReader } from "./input-file.js";
 
 export class HeldBytes implements ByteReader {

@@ -1,17 +1,21 @@
 /**
  * Decides whether a file is still the one that a job was planned on.
  *
- * Splits are byte positions in the file as it was then. A file that has only grown, as a log does, still holds those
- * bytes, and every attempt reads the same ones. A file that became shorter, was replaced or was written over does not.
+ * Splits are byte positions in the file as it was at planning time. A file that has only grown, like a log,
+ * still has those bytes, so every attempt reads the same ones. A file that was truncated, replaced or
+ * overwritten does not.
  */
 import { readSync } from "node:fs";
 import { crc32 } from "node:zlib";
 import { FanfoldError, type InputRange } from "@fanfold/job";
 
-/** Bytes looked at on each end of a file: enough to tell most files apart, and one page to read. */
+/**
+ * How many bytes are checksummed at each end of a file. This distinguishes most files and costs one page
+ * read.
+ */
 export const edgeBytes: number = 4096;
 
-/** What the system says about a file; the fields of `Stats` that matter here. */
+/** The fields of `Stats` that matter here. */
 export interface FileState {
   readonly size: number;
   readonly mtimeMs: number;
@@ -21,8 +25,8 @@ export interface FileState {
 /**
  * Returns what has happened to the file, or `undefined` when the planned bytes are still there.
  *
- * The same size and time are enough, since some network file systems give a file another inode number on each machine.
- * `edgesCrc` computes the checksum of the planned edges from the file as it is now.
+ * Equal size and modification time suffice, since some network file systems give a file a different inode
+ * number on each machine. `edgesCrc` computes the checksum of the planned edges from the current file.
  */
 export function changeOf(planned: InputRange, found: FileState, edgesCrc: () => number): string | undefined {
   const { fileBytes, modifiedMs, inode } = planned;
@@ -39,7 +43,10 @@ export function shortened(fromBytes: number, toBytes: number): string {
   return `it became shorter, from ${fromBytes} to ${toBytes} bytes`;
 }
 
-/** CRC-32 of the first and the last `edgeBytes` of the file's first `fileBytes` bytes. `head` is what it starts with. */
+/**
+ * Returns the CRC-32 of the first and last `edgeBytes` within the file's first `fileBytes` bytes. `head`
+ * holds the file's first bytes.
+ */
 export function edgesCrcOf(descriptor: number, fileBytes: number, head: Buffer): number {
   const first = head.subarray(0, Math.min(edgeBytes, fileBytes));
   const length = Math.min(edgeBytes, fileBytes - first.length);
@@ -49,7 +56,7 @@ export function edgesCrcOf(descriptor: number, fileBytes: number, head: Buffer):
   return crc32(last.subarray(0, count), crc32(first));
 }
 
-/** One for all files, since memory of its own for each would cost more than to read it. */
+/** One buffer for all files, since allocating one per file would cost more than the read. */
 const edge = Buffer.allocUnsafeSlow(edgeBytes);
 
 /** The first bytes of a file, valid until the next call. */
@@ -57,7 +64,10 @@ export function headOf(descriptor: number): Buffer {
   return edge.subarray(0, readSync(descriptor, edge, 0, edgeBytes, 0));
 }
 
-/** Another attempt would find the same, so the job fails with the first. */
+/**
+ * Creates the error for a changed input. It is never retried, because another attempt would fail the same
+ * way.
+ */
 export function inputChanged(path: string, change: string): FanfoldError {
   const message = `input changed while the job ran: ${path}: ${change}`;
   return new FanfoldError("INPUT_CHANGED", message, { details: { path, retry: "never" } });

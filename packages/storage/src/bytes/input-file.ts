@@ -1,11 +1,12 @@
-/** What readers ask of an input file, wherever it is stored. */
+/** The interface of an input file for readers, wherever it is stored. */
 import type { InputRange } from "@fanfold/job";
 
-/** Where bytes come from, one after the other: a file, or what a compressed file decompresses to. */
+/** A sequential source of bytes: a file, or the decompressed content of one. */
 export interface ByteReader {
   /**
-   * Puts up to `length` bytes at `at`; 0 at the end. A number for bytes that are at hand, a promise where they must be
-   * fetched or decompressed first: files on disk are read five times as fast without promises.
+   * Reads up to `length` bytes into `target` at `at`, and returns their number; 0 at the end. It returns a
+   * promise only if the bytes must be fetched or decompressed, because local files are read five times as
+   * fast without promises.
    */
   read(target: Buffer, at: number, length: number): number | Promise<number>;
 }
@@ -17,8 +18,8 @@ export interface ByteSpan {
 }
 
 /**
- * An open file that is known to hold what the job was planned on. It ends for its readers where it ended then, however
- * much is appended. One `read` at a time.
+ * An open file that is known to hold the content that the job was planned on. Readers see it end at its
+ * planned size, even if it has grown. Only one `read` may be pending at a time.
  */
 export interface InputFile extends ByteReader {
   readonly range: InputRange;
@@ -26,16 +27,21 @@ export interface InputFile extends ByteReader {
   seek(position: number): void;
   /** Announces the spans that will be read, so that a remote file prefetches these and not its whole range. */
   willRead?(spans: readonly ByteSpan[]): void;
-  /** Bytes of the range read since the last call: over all splits, they add up to the size of the input. */
+  /**
+   * Returns the bytes of the range that were read since the last call. Over all splits, they add up to the
+   * input's size.
+   */
   takeBytesRead(): number;
-  /** Whether the file goes on behind what was planned, so that its last record may have been half written then. */
+  /** Whether the file has grown since planning, so that its last planned record may be incomplete. */
   hasGrown(): boolean;
-  /** @throws `INPUT_CHANGED` when the file does not hold any more what was planned. */
+  /** @throws `INPUT_CHANGED` if the file no longer holds the planned content */
   checkUnchanged(): Promise<void>;
   close(): void;
 }
 
-/** The bytes from `position` on; fewer than `length` only where the file ends before. Leaves the file behind them. */
+/**
+ * Reads `length` bytes from `position`, or fewer if the file ends. The file's position is left after them.
+ */
 export async function bytesAt(
   file: Pick<InputFile, "seek" | "read">,
   position: number,

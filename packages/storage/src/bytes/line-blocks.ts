@@ -1,12 +1,11 @@
 /**
  * Cuts a byte range of a file into blocks of whole lines.
  *
- * The rule that makes every line belong to one range, wherever the cuts fall: a line belongs to the range that holds
- * its first byte. A range that does not start at 0 begins after the first `\n` found from the byte *before* it
- * (if that byte is the `\n`, the range starts with a line of its own); a range reads past its end to finish the line
- * it has begun. Neither side needs to know of the other.
+ * A line belongs to the range that contains its first byte, so every line is read exactly once wherever the
+ * cuts fall. A range that does not start at 0 searches for `\n` from the byte *before* its start, and begins
+ * after it. A range reads past its end to finish its last line. Ranges need no coordination.
  *
- * Only `\n` is looked for, so a cut between `\r` and `\n`, or inside a character of several bytes, changes nothing.
+ * Only `\n` is searched for, so a cut between `\r` and `\n` or inside a multi-byte character does no harm.
  */
 import { returnBytes, takeBuffer } from "@fanfold/dataflow";
 import { FanfoldError } from "@fanfold/job";
@@ -15,13 +14,19 @@ import { firstLineFeed, lastLineFeed } from "./line-feeds.js";
 import { singleBytes, type Units } from "./text-encoding.js";
 
 /**
- * How much is read and handed on at a time. Reading is as fast with more, but a batch's records then outlive V8's young
- * generation, and collecting them costs more than parsing: CSV is three times as slow with blocks of 1 MiB.
+ * The default block size. Larger blocks are read just as fast, but their records outlive V8's young
+ * generation, and collecting them costs more than parsing: CSV is three times slower with blocks of 1 MiB.
  */
 export const blockBytesDefault: number = 64 * 1024;
-/** A longer record would be held in memory several times over, and end at V8's limit for strings (512 Mi characters). */
+/**
+ * The largest record. A longer one would be held in memory several times, and approach V8's limit for strings
+ * (512 Mi characters).
+ */
 export const recordBytesMax: number = 256 * 1024 * 1024;
-/** First read past the end of the range, to finish its last line; doubled as long as that does not do. */
+/**
+ * The size of the first read past the end of the range, to finish its last line. It doubles until the line
+ * ends.
+ */
 const overreadBytes = 64 * 1024;
 
 export interface LineBlocksOptions {
@@ -31,9 +36,12 @@ export interface LineBlocksOptions {
   /** A line that starts here or later is not wanted. */
   readonly end: number;
   readonly recordBytesMax: number;
-  /** Of the file's encoding; `start` is at a whole character. */
+  /** The code units of the file's encoding. `start` must be at a character boundary. */
   readonly units?: Units;
-  /** Asked at the end: whether a writer was at work when the job was planned, and may have been within a record. */
+  /**
+   * Called at the end of the file. If it returns true, the file was still being written, and its last record
+   * may be incomplete.
+   */
   readonly hasGrown?: () => boolean;
 }
 
@@ -41,13 +49,16 @@ export interface LineBlocksOptions {
 export interface LineBlock {
   readonly bytes: Buffer;
   readonly length: number;
-  /** The same as text, where it is known. */
+  /** The same content as text, if it is already decoded. */
   readonly text?: string | undefined;
   /** Position of the first byte in the (uncompressed) file. */
   readonly offset: number;
   /** Nothing comes after this block. */
   readonly isLast: boolean;
-  /** Takes back the end of the block from `at` on, since the record that starts there is not complete: before the next is asked for. */
+  /**
+   * Returns the block's bytes from `at` on to the reader, because the record that starts there is incomplete.
+   * Call it before requesting the next block.
+   */
   putBack(at: number): void;
 }
 
@@ -62,18 +73,18 @@ export class LineBlocks {
   #room: number;
   /** Bytes in the buffer. */
   #filled = 0;
-  /** Bytes at the start of the buffer that were handed on. */
+  /** Bytes at the start of the buffer that were already returned in a block. */
   #taken = 0;
-  /** Bytes at the start of the buffer known to hold no `\n`, after the taken ones are gone. */
+  /** Bytes after the taken ones that are known to contain no `\n`. */
   #scanned = 0;
   #offset: number;
   #overread = overreadBytes;
   #isAtEnd = false;
   #isDone = false;
-  /** What is left behind the last whole record is not read: its writer had not finished it. */
+  /** Whether the bytes after the last complete line are dropped, because the file was still being written. */
   #isCutOff = false;
 
-  /** To be closed when no block is looked at any more. */
+  /** Call `close` once no block is in use any more. */
   constructor(reader: ByteReader, blockBytes: number, options: LineBlocksOptions) {
     this.#reader = reader;
     this.#buffer = takeBuffer(blockBytes);
@@ -84,7 +95,10 @@ export class LineBlocks {
     this.#offset = options.start;
   }
 
-  /** Goes behind the first `\n`: for a range that starts inside a file, on the byte before the range. */
+  /**
+   * Skips past the first `\n`. Use it for a range inside a file, with the reader positioned on the byte
+   * before the range.
+   */
   async skipLine(): Promise<void> {
     while (!this.#isDone) {
       await this.#fill();
@@ -124,7 +138,7 @@ export class LineBlocks {
     }
   }
 
-  /** How many bytes the blocks to come hold at most, unless a line is longer. */
+  /** Sets the maximum size of later blocks. A longer line still makes a longer block. */
   resize(bytes: number): void {
     this.#makeRoom(bytes);
   }
@@ -161,7 +175,7 @@ export class LineBlocks {
     return last;
   }
 
-  /** Index behind the last line end from `from` on; 0 if there is none. */
+  /** Returns the index after the last line end from `from` on; 0 if there is none. */
   #behindLastLine(from: number): number {
     const last = lastLineFeed(this.#buffer.subarray(from, this.#filled), this.#units);
     return last < 0 ? 0 : from + last + this.#units.bytes;
@@ -197,7 +211,7 @@ export class LineBlocks {
     this.#taken = 0;
   }
 
-  /** Doubling, so that a long record is looked at a bounded number of times. */
+  /** Doubles the buffer, so that a long record is scanned only a bounded number of times. */
   #growIfFull(): void {
     const { path, recordBytesMax: limit } = this.#options;
     // One byte more may still be the `\r` of a line end.

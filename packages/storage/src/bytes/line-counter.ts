@@ -6,7 +6,7 @@ import type { Units } from "./text-encoding.js";
 const chunkBytes = 256 * 1024;
 const blank = 32;
 
-/** Goes once through what `bytes` gives from its start on, so positions must be asked for in ascending order. */
+/** Counts lines in a single pass over `bytes`, so positions must be requested in ascending order. */
 export class LineCounter {
   readonly #bytes: ByteReader;
   readonly #units: Units;
@@ -21,14 +21,14 @@ export class LineCounter {
     this.#units = units;
   }
 
-  /** Up to here, lines are counted. */
+  /** The position up to which lines have been counted. */
   get position(): number {
     return this.#position;
   }
 
   /**
-   * The number of the line that has the byte at `position` or, without blanks, the first one behind it that is none; undefined
-   * where the bytes end before.
+   * Returns the number of the line that contains the byte at `position`, or with `isWithoutBlanks` the first
+   * non-whitespace byte from there. Returns undefined if the bytes end first.
    */
   async lineAt(position: number, isWithoutBlanks: boolean): Promise<number | undefined> {
     while (this.#position < position) {

@@ -1,4 +1,4 @@
-/** Finds line ends in bytes whose characters have one or two of them. */
+/** Finds line ends in encodings with one-byte or two-byte code units. */
 import type { Units } from "./text-encoding.js";
 
 const lineFeed = 10;
@@ -7,7 +7,7 @@ const lineFeed = 10;
 export function firstLineFeed(bytes: Buffer, from: number, units: Units): number {
   let found = bytes.indexOf(lineFeed, from);
   if (units.bytes === 1) return found;
-  // Other characters have the same byte.
+  // In UTF-16, other characters may contain the same byte.
   while (found >= 0 && !isLineFeed(bytes, found, units)) found = bytes.indexOf(lineFeed, found + 1);
   return found < 0 ? -1 : found - units.low;
 }

@@ -1,26 +1,26 @@
 /**
- * Puts lines together byte by byte. For numbers and short texts, that takes a fraction of the time of making a string of the line and
- * having it encoded.
+ * Builds lines byte by byte. For numbers and short texts, that is several times faster than building a string
+ * and encoding it.
  */
 import type { OutputFile } from "./output-file.js";
 
-/** Lines gathered before they are handed to the file; a longer one makes room for itself. */
+/** The size of the line buffer. It grows for a longer line. */
 const bufferBytes = 64 * 1024;
-/** Longer texts are encoded faster by a call. */
+/** Longer texts are encoded faster by Node than by a loop. */
 const loopedTextMax = 64;
 /** A UTF-16 unit is at most this long in UTF-8. */
 const bytesPerUnitMax = 3;
-/** Room for a whole number of 31 bits, in words of four digits. */
+/** The space for a 31-bit integer, which is written in words of four digits. */
 const digitBytesMax = 12;
 
 export class LineWriter {
   readonly #file: OutputFile;
   #buffer: Buffer = Buffer.allocUnsafeSlow(bufferBytes);
   #view: DataView = new DataView(this.#buffer.buffer);
-  /** Characters of ASCII that texts have only in an escaped form. */
+  /** Flags for the ASCII characters that need escaping. */
   readonly #isSpecial: Uint8Array;
   #filled = 0;
-  /** Where the line begins that is not ended. */
+  /** The start of the current, unfinished line. */
   #lineStart = 0;
   #lines = 0;
 
@@ -31,13 +31,16 @@ export class LineWriter {
     for (const character of special) this.#isSpecial[character.charCodeAt(0)] = 1;
   }
 
-  /** As JavaScript prints it. */
+  /** Writes a number as JavaScript prints it. */
   number(value: number): void {
     if (value >= 0 && (value | 0) === value) this.#digits(value | 0);
     else this.text(String(value));
   }
 
-  /** Writes a short text of ordinary ASCII; false, and nothing done, for any other. */
+  /**
+   * Writes a short ASCII text that needs no escaping. For any other text, it writes nothing and returns
+   * false.
+   */
   plain(text: string): boolean {
     if (this.#filled + loopedTextMax > this.#buffer.length) this.#makeRoom(loopedTextMax);
     const end = putPlain(this.#view, this.#filled, text, this.#isSpecial);
@@ -46,8 +49,9 @@ export class LineWriter {
   }
 
   /**
-   * Writes the first cells of a row, as far as they are whole numbers and plain texts, each with a separator behind it, and ends the line
-   * if that is all. Returns how many it has written. One loop on local variables is faster than a call per cell.
+   * Writes the leading cells of a row that are integers or plain texts, each followed by a separator, and
+   * ends the line if no others remain. Returns how many cells it wrote. One loop over local variables is
+   * faster than a call per cell.
    */
   simpleCells(cells: readonly unknown[], separator: number): number {
     const view = this.#view;
@@ -93,12 +97,15 @@ export class LineWriter {
     this.#lines += 1;
   }
 
-  /** Takes back what there is of a line that cannot be ended. */
+  /** Discards the current, unfinished line. */
   drop(): void {
     this.#filled = this.#lineStart;
   }
 
-  /** Hands all lines to the file; to be called before anything else is written there, and before it is closed. */
+  /**
+   * Passes all finished lines to the file. Call it before anything else is written there, and before the file
+   * is closed.
+   */
   flush(): void {
     if (this.#lineStart > 0) this.#file.writeRange(this.#buffer, 0, this.#lineStart, this.#lines);
     this.#buffer.copyWithin(0, this.#lineStart, this.#filled);
@@ -135,7 +142,10 @@ function putPlain(view: DataView, start: number, text: string, isSpecial: Uint8A
   return start + length;
 }
 
-/** Writes four digits at a time, and up to three bytes behind them. Returns where the digits end. */
+/**
+ * Writes an integer four digits at a time, and returns where the digits end. It may overwrite up to three
+ * bytes after them.
+ */
 function putDigits(view: DataView, start: number, value: number): number {
   const high = (value / 10_000) | 0;
   const highest = (high / 10_000) | 0;

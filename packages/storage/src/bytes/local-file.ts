@@ -1,9 +1,9 @@
 /**
- * An input file on a disk that this machine sees, open for reading.
+ * An input file on a local or mounted disk, open for reading.
  *
- * A split is byte positions in a file as it was when the job was planned, and every attempt of a task has to read the
- * same bytes. So the file ends for its readers where it ended then, however much is appended, and it is compared with
- * what was planned when it is opened and again when its range has been read.
+ * Every attempt of a task must read the same bytes. So readers see the file end at its planned size, even if
+ * it has grown. The file is compared with its planned state when it is opened, and again after its range has
+ * been read.
  */
 import { closeSync, constants, fstatSync, openSync, readSync, type Stats } from "node:fs";
 import { setTimeout } from "node:timers/promises";
@@ -13,8 +13,8 @@ import { changeOf, edgesCrcOf, headOf, inputChanged, shortened } from "./input-c
 import type { InputFile } from "./input-file.js";
 
 /**
- * A file that seems changed is looked at again after these times: while it is appended to, its time may be new and its
- * size still old, and network file systems may tell both up to a second late.
+ * The delays before a file that seems changed is checked again. During an append, its time may be new while
+ * its size is still old, and network file systems may report both up to a second late.
  */
 const looksAgainMs: readonly number[] = [10, 90, 1000];
 
@@ -25,7 +25,10 @@ export class LocalFile implements InputFile {
   #end: number;
   #position: number;
   #bytesRead = 0;
-  /** Up to here the range's bytes are counted: what is read beyond it, or twice, is no progress. */
+  /**
+   * The position up to which the range's bytes have been counted. Bytes beyond the range, or read twice, are
+   * not progress.
+   */
   #countedTo: number;
   #isOpen = true;
 
@@ -40,7 +43,7 @@ export class LocalFile implements InputFile {
   /** @throws `INPUT_NOT_FOUND`, `INPUT_UNREADABLE`, `INPUT_UNSUPPORTED`, `INPUT_CHANGED`. */
   static async open(range: InputRange): Promise<LocalFile> {
     for (let look = 0; ; look += 1) {
-      // Opened anew, since network file systems ask their server then.
+      // Reopen the file, which makes network file systems ask their server again.
       const file = new LocalFile(range);
       const change = file.#changeOrClose();
       if (change === undefined) return file;
@@ -70,7 +73,7 @@ export class LocalFile implements InputFile {
       const reached = Math.min(this.#position, this.range.end);
       this.#bytesRead += Math.max(0, reached - this.#countedTo);
       this.#countedTo = Math.max(this.#countedTo, reached);
-      // Otherwise what is missing would be reported as a malformed record.
+      // Check for truncation, which would otherwise be reported as a malformed record.
       if (count === 0) this.#checkLength();
       return count;
     } catch (error) {
@@ -111,7 +114,7 @@ export class LocalFile implements InputFile {
     const { path, fileBytes } = this.range;
     const stats = statOf(this.#descriptor, path);
     if (!stats.isFile()) throw unsupportedInput(path, stats);
-    // Files that the system makes up as they are read, as in /proc, have no size.
+    // Virtual files, such as those in /proc, report a size of 0.
     if (fileBytes === 0 && stats.size === 0) this.#end = Number.POSITIVE_INFINITY;
     return changeOf(this.range, stats, () =>
       edgesCrcOf(this.#descriptor, fileBytes, headOf(this.#descriptor)),
@@ -134,7 +137,10 @@ export function openInput(path: string): number {
   }
 }
 
-/** What is read must be a regular file: anything else cannot be read twice, or not by byte range. */
+/**
+ * Creates the error for an input that is not a regular file. Other kinds cannot be read twice or by byte
+ * range.
+ */
 export function unsupportedInput(path: string, stats: Stats): FanfoldError {
   const message = `input is not a regular file: ${path} is ${kindOf(stats)}`;
   return new FanfoldError("INPUT_UNSUPPORTED", message, { details: { path } });

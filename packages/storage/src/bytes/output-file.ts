@@ -1,9 +1,9 @@
 /**
- * A file being written: text is gathered, encoded in one go, hashed and handed to the disk in large pieces.
+ * An output file. Text is buffered, encoded in bulk, hashed, and written in large pieces.
  *
- * Writes are synchronous: a task has nothing else to do, and back-pressure comes for nothing. The file is fsynced
- * when it is closed, since a published output must survive a power cut; a long one also on its way, in the background, so
- * that the disk works while the task does.
+ * Writes are synchronous, since a task has nothing else to do and this gives back-pressure for free. The file
+ * is fsynced when it is closed, because a published output must survive a power failure. A long file is also
+ * synced in the background, so that the disk works while the task does.
  */
 import { createHash } from "node:crypto";
 import { closeSync, fdatasync, fsyncSync, mkdirSync, openSync, rmSync, writeSync } from "node:fs";
@@ -13,13 +13,15 @@ import { osCodeOf, outputError } from "../os-error.js";
 
 /** Up to this many bytes a loop beats a call. */
 const loopedCopyMax = 32;
-/** Text gathered before it is encoded. Larger is not faster, since it falls out of the cache. */
+/**
+ * How much text is buffered before it is encoded. More is not faster, since it falls out of the CPU cache.
+ */
 const textCharsMax = 64 * 1024;
 /** Bytes gathered before they are hashed and written. */
 const bufferBytes = 512 * 1024;
-/** From here on, a copy costs more than another call. */
+/** Data of at least this size is written directly, because copying it costs more than a system call. */
 const writtenAtOnce = 128 * 1024;
-/** What may wait for the disk before it is told to go on with it. */
+/** A background sync starts when this many bytes are unsynced. */
 const unsyncedBytesMax = 16 * 1024 * 1024;
 /** A UTF-16 unit is at most this long in UTF-8. */
 const bytesPerUnitMax = 3;
@@ -37,7 +39,10 @@ export class OutputFile {
   #syncedTo = 0;
   #sync: Promise<void> | undefined;
   #syncError: unknown;
-  /** Nothing is synced in the background any more, since nobody would hear of an error. */
+  /**
+   * Set when the file is about to close. No further background sync starts, because its error would go
+   * unnoticed.
+   */
   #isEnding = false;
 
   /** Creates the file, or empties the one that an earlier try left. @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`. */
@@ -83,11 +88,11 @@ export class OutputFile {
   async settled(): Promise<void> {
     this.#isEnding = true;
     if (this.#sync !== undefined) await this.#sync;
-    // The system tells such an error once: to the sync in the background, and not to the one that closes the file.
+    // The system reports such an error only once: to the background sync, and not to the final one.
     if (this.#syncError !== undefined) throw outputError(this.path, this.#syncError);
   }
 
-  /** Bytes to disk, for good. Not before it has `settled`. @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`. */
+  /** Flushes, syncs and closes the file. Await `settled` first. @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`. */
   close(): SinkSummary {
     try {
       this.#encode();
@@ -106,7 +111,7 @@ export class OutputFile {
       this.#closeDescriptor();
       rmSync(this.path, { force: true });
     } catch {
-      // The attempt has failed already; what is left goes with its folder.
+      // The attempt has already failed, and leftovers are removed with its folder.
     }
   }
 
@@ -162,14 +167,15 @@ export class OutputFile {
     this.#isOpen = false;
     returnBytes(this.#buffer);
     this.#buffer = nothing;
-    // The descriptor must not be another file's before a sync of it has begun.
+    // A pending sync closes the descriptor itself. Otherwise it could be reused for another file before the
+    // sync starts.
     if (this.#sync === undefined) closeSync(this.#descriptor);
   }
 }
 
 const nothing: Buffer = Buffer.alloc(0);
 
-/** Makes the file's folder as well, but not what that is in. */
+/** Creates the file, and its folder if that is missing. Folders further up are not created. */
 function created(path: string): number {
   try {
     return openSync(path, "w");

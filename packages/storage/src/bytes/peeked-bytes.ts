@@ -1,9 +1,9 @@
-/** Lets the beginning of a stream be looked at before it is read. */
+/** Allows peeking at the beginning of a stream before it is read. */
 import type { ByteReader } from "./input-file.js";
 
 export class PeekedBytes implements ByteReader {
   readonly #reader: ByteReader;
-  /** Bytes that were looked at, and are yet to be read from `#used` on. */
+  /** The peeked bytes. Those from `#used` on have not been read yet. */
   #peeked: Buffer = Buffer.alloc(0);
   #used = 0;
 
@@ -11,7 +11,7 @@ export class PeekedBytes implements ByteReader {
     this.#reader = reader;
   }
 
-  /** The first `count` bytes; fewer only where the stream ends before. To be called before anything is read. */
+  /** Returns the first `count` bytes, or fewer if the stream is shorter. Call it before any read. */
   async peek(count: number): Promise<Buffer> {
     if (count <= this.#peeked.length) return this.#peeked.subarray(0, count);
     const bytes = Buffer.allocUnsafe(count);
@@ -26,7 +26,7 @@ export class PeekedBytes implements ByteReader {
     return this.#peeked;
   }
 
-  /** Passes over `count` bytes of those that were looked at. */
+  /** Skips `count` of the peeked bytes. */
   skip(count: number): void {
     this.#used += count;
   }

@@ -1,10 +1,10 @@
-/** Replaces bytes of a stream by as many others, so that positions stay what they are. */
+/** Replaces bytes of a stream one for one, so that positions are preserved. */
 import type { ByteReader } from "./input-file.js";
 import type { Units } from "./text-encoding.js";
 
 /**
- * Replaces what has to be replaced in `bytes`, and returns how many of them are done with: the rest comes again, with what follows
- * it. At the end of the stream all are.
+ * Rewrites `bytes` in place, and returns how many are finished. The rest is passed again with the following
+ * bytes. At the end of the stream, all must be finished.
  */
 export type Rewrite = (bytes: Buffer, isLast: boolean) => number;
 
@@ -14,7 +14,7 @@ export class RewrittenBytes implements ByteReader {
   readonly #reader: ByteReader;
   readonly #rewrite: Rewrite;
   readonly #chunk: Buffer = Buffer.allocUnsafe(chunkBytes);
-  /** Bytes of the chunk that were given away, that are rewritten, and that are there. */
+  /** How many bytes of the chunk were returned, rewritten and filled, respectively. */
   #given = 0;
   #done = 0;
   #filled = 0;
@@ -46,7 +46,7 @@ export class RewrittenBytes implements ByteReader {
 const carriageReturn = 13;
 const lineFeed = 10;
 
-/** Makes `\n` of each `\r` that none follows. */
+/** Returns a rewrite that replaces each lone `\r` with `\n`. */
 export function returnsToLineFeeds({ bytes: width, low }: Units): Rewrite {
   const isCode = (bytes: Buffer, at: number, code: number): boolean =>
     bytes[at + low] === code && (width === 1 || bytes[at + 1 - low] === 0);

@@ -1,4 +1,7 @@
-/** What is used of the package, which has no types. It decodes a block at a time by these methods of its decoder. */
+/**
+ * Types for the parts of this untyped package that are used: the decoder's methods for decoding one block at
+ * a time.
+ */
 declare module "seek-bzip" {
   interface Source {
     /** The next byte. */
@@ -17,7 +20,9 @@ declare module "seek-bzip" {
     /** Checksum of the stream so far. */
     readonly streamCRC: number;
     readonly reader: { read(bits: number): number };
-    /** Reads the next block; false behind the last one of the stream, before the stream's checksum. */
+    /**
+     * Reads the next block. Returns false after the stream's last block, just before the stream's checksum.
+     */
     _init_block(): boolean;
     /** Writes the block to the target, and compares its checksum. */
     _read_bunzip(): void;

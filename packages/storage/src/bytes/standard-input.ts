@@ -1,4 +1,7 @@
-/** Standard input as a file: it can be read once only, but a job reads its input by range, and again after a failure. */
+/**
+ * Copies standard input to a file. It can be read only once, but a job reads its input by range, and again
+ * after a failure.
+ */
 import { createWriteStream } from "node:fs";
 import { rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
@@ -31,7 +34,7 @@ export function isStandardInput(path: string): boolean {
   return basename(path) === spooledName && basename(dirname(path)).startsWith("fanfold-");
 }
 
-/** What messages call the input at `path`. */
+/** Returns the name of an input for messages. */
 export function inputName(path: string): string {
   return isStandardInput(path) ? "standard input" : path;
 }

@@ -1,23 +1,24 @@
 /**
- * Encodings of text other than UTF-8, as readers see them: how lines end in the bytes, and what text the bytes are.
+ * Describes text encodings other than UTF-8: how to find line ends in their bytes, and how to decode them.
  *
- * `TextDecoder` knows them all but one: Node's takes Windows-1252 for ISO 8859-1, in which € – “ ” are control characters.
+ * `TextDecoder` handles all but one. Node decodes Windows-1252 as ISO 8859-1, in which € – “ ” are control
+ * characters.
  */
 
 export interface TextEncoding {
-  /** By its standard name (WHATWG, Encoding). */
+  /** Its standard name (WHATWG Encoding). */
   readonly name: string;
   readonly units: Units;
   /** Whether bytes below 0x80 are always the characters of ASCII. */
   readonly keepsAscii: boolean;
   textOf(bytes: Buffer): string;
-  /** Matches what `textOf` gives for bytes that the encoding does not have; undefined if it has all. */
+  /** Matches what `textOf` returns for invalid bytes; undefined if all bytes are valid. */
   readonly invalid: RegExp | undefined;
-  /** How many bytes a text of one line has; undefined where that depends on the characters. */
+  /** The bytes per character; undefined for a variable-width encoding. */
   readonly bytesPerCharacter: number | undefined;
 }
 
-/** How characters of ASCII, line ends among them, stand in the bytes: in one byte, or in one of two whose other is 0. */
+/** How ASCII characters, including line ends, are stored: in one byte, or in two of which one is 0. */
 export interface Units {
   readonly bytes: 1 | 2;
   /** Which byte of a unit has the character's code. */
@@ -35,7 +36,7 @@ const windows1252: TextEncoding = {
     bytes
       .toString("latin1")
       .replace(/[\x80-\x9f]/g, (character) => windows1252Characters[character.charCodeAt(0) - 0x80]!),
-  // Bytes without a character are controls, as the standard has it.
+  // Unassigned bytes decode to control characters, as the standard specifies.
   invalid: undefined,
   bytesPerCharacter: 1,
 };
@@ -58,16 +59,16 @@ const utf16be: TextEncoding = utf16("utf-16be", 1, (bytes) =>
 );
 
 function wholeUnits(bytes: Buffer): string {
-  // Half a unit at the end of a file that was cut off.
+  // A truncated file may end in half a code unit, which is marked as invalid.
   return bytes.toString("utf16le") + (bytes.length % 2 === 0 ? "" : "\uD800");
 }
 
 const own: readonly TextEncoding[] = [windows1252, utf16le, utf16be];
 
-/** Decoders take longer to make than a small file to read. */
+/** Cached, because creating a decoder takes longer than reading a small file. */
 const known = new Map<string, TextEncoding | undefined>();
 
-/** How the encoding named so is read; undefined for UTF-8, which needs nothing. */
+/** Returns the encoding with this name; undefined for UTF-8, which needs no conversion. */
 export function encodingOf(label = "utf-8"): TextEncoding | undefined {
   if (!known.has(label)) known.set(label, newEncoding(label));
   return known.get(label);
@@ -90,7 +91,10 @@ function newEncoding(label: string): TextEncoding | undefined {
   );
 }
 
-/** What the byte-order mark says that a file starts with: an encoding, UTF-8 (`undefined`), or nothing, as there is none. */
+/**
+ * Returns the encoding that a file's byte-order mark indicates (`undefined` for UTF-8); no result if there is
+ * no mark.
+ */
 export function markedEncoding(head: Buffer): { readonly encoding: TextEncoding | undefined } | undefined {
   const start = head.toString("latin1", 0, 3);
   if (start === "\xef\xbb\xbf") return { encoding: undefined };

@@ -1,4 +1,4 @@
-/** What the first bytes of a text tell: its encoding, and how its lines end. */
+/** Detects a text's encoding and line-end style from its first bytes. */
 import { isAscii, isUtf8 } from "node:buffer";
 import { FanfoldError, type TextDecoding } from "@fanfold/job";
 import { inputName } from "./standard-input.js";
@@ -9,14 +9,17 @@ export interface TextForm {
   readonly encoding: TextEncoding | undefined;
   /** Whether lines end in `\r` alone, as those of old Macintosh files. Elsewhere such a `\r` is part of the line. */
   readonly endsInReturns: boolean;
-  /** Why the text is most likely misread, though it can be read as the job says. */
+  /** A warning if the text can be read with the job's options, but is probably misread. */
   readonly doubt?: string;
 }
 
-/** Bytes that tell: a line end is hardly ever further away, and if it is, a `\r` before it is taken for one. */
+/** How many leading bytes are examined. If they contain no `\n`, a `\r` in them is taken as the line end. */
 export const textHeadBytes: number = 64 * 1024;
 
-/** The encoding of a text that starts with `head`, undefined for UTF-8. A byte-order mark goes before what the job says. */
+/**
+ * Returns the encoding of a text that starts with `head`; undefined for UTF-8. A byte-order mark overrides
+ * the job's option.
+ */
 export function textEncodingOf(head: Buffer, decoding: Partial<TextDecoding>): TextEncoding | undefined {
   const marked = markedEncoding(head);
   return marked === undefined ? encodingOf(decoding.encoding) : marked.encoding;
@@ -34,20 +37,21 @@ export function textFormOf(path: string, head: Buffer, decoding: Partial<TextDec
 function hasOnlyReturns(head: Buffer, encoding: TextEncoding | undefined): boolean {
   if (encoding === undefined && head.includes(lineFeed)) return false;
   const text = encoding === undefined ? head.toString("latin1") : encoding.textOf(head);
-  // What follows the last one is not known.
+  // Ignore the last character, since it may be the `\r` of a `\r\n`.
   const end = head.length < textHeadBytes ? text.length : text.length - 1;
   return !text.includes("\n") && text.slice(0, end).includes("\r");
 }
 
 const lineFeed = 10;
-/** Fewer bytes than this say nothing. */
+/** Shorter files are not checked for UTF-16. */
 const zerosBytesMin = 16;
 /** The share of zeros in UTF-16 that is mostly ASCII. */
 const utf16ZerosMin = 0.4;
 
 /**
- * Letters of other encodings are hardly ever valid UTF-8 by chance: a folder has files of both. `latin1` takes them all the same,
- * as it always has, and there is a doubt to be told.
+ * Detects a UTF-8 file that the job reads in a single-byte encoding. Such text is hardly ever valid UTF-8 by
+ * chance, so the input probably mixes encodings. For `latin1` it only returns a warning, as earlier releases
+ * accepted such files.
  *
  * @throws `INPUT_ENCODING` for the other encodings.
  */
@@ -70,7 +74,10 @@ export function encodingDoubt(
   throw new FanfoldError("INPUT_ENCODING", message, { details: { path, offset: 0 } });
 }
 
-/** UTF-16 without a byte-order mark is valid UTF-8 as long as all is ASCII: every second byte is a zero. */
+/**
+ * Rejects UTF-16 without a byte-order mark. If its text is ASCII, it is also valid UTF-8 in which every
+ * second byte is zero.
+ */
 function checkHasNoZeros(path: string, head: Buffer): void {
   if (head.length < zerosBytesMin || !head.includes(0)) return;
   const zeros: [number, number] = [0, 0];

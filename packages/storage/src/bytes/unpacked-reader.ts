@@ -1,6 +1,6 @@
 /**
- * What a file packed by zstd or bzip2 holds, as a stream: all its frames one after the other, in bounded memory. Zeros behind them are
- * padding, as behind gzip data.
+ * Streams the decompressed content of a zstd or bzip2 file, including all its frames, in bounded memory.
+ * Trailing zeros are padding, as for gzip.
  */
 import { FanfoldError } from "@fanfold/job";
 import { commandFor, toPlain } from "../shell-words.js";
@@ -86,7 +86,10 @@ export class UnpackedReader implements ByteReader {
     }
   }
 
-  /** Whether the data is whole in spite of what was found: of a file that has grown, or behind its last frame. */
+  /**
+   * Whether the reported damage is really a normal end: a cut in a file that has since grown, or zero padding
+   * after the last frame.
+   */
   async #isEnd({ kind, at }: PackedDamage): Promise<boolean> {
     if (kind === "cut") return this.#file.hasGrown();
     if (kind !== "garbage") return false;

@@ -1,8 +1,9 @@
-/** What decompresses the data of a format, step by step. `zstd-unpacker.ts` and `bzip2-unpacker.ts` are two. */
+/** An incremental decompressor. It is implemented for zstd and bzip2. */
 
 export interface Unpacker {
   /**
-   * Gives what comes out once `bytes` have gone in, in pieces that are valid until the next one is asked for. `isLast`: the data ends with them.
+   * Decompresses the next `bytes`, and yields pieces that are valid until the next one is requested. `isLast`
+   * marks the end of the data.
    *
    * @throws `PackedDamage`
    */
@@ -12,8 +13,8 @@ export interface Unpacker {
 }
 
 /**
- * `cut`: the data ends too early. `garbage`: something else follows it. `data`: it is not what was packed. `memory`: it needs more memory than
- * its own program would take without being told.
+ * `cut`: the data is truncated. `garbage`: other bytes follow it. `data`: it is corrupt. `memory`: it needs
+ * more memory than the format's own program allows by default.
  */
 export type DamageKind = "cut" | "garbage" | "data" | "memory";
 

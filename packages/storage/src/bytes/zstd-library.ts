@@ -1,6 +1,6 @@
 /**
- * The format's own library, compiled to WebAssembly. The package that carries it has functions of its own to call it, which take no notice
- * of errors in streams; so only the library itself is used.
+ * The reference zstd library, compiled to WebAssembly. It is called directly, because the wrapper functions
+ * of its npm package ignore errors in streams.
  */
 import { FanfoldError } from "@fanfold/job";
 
@@ -51,12 +51,12 @@ export function noAddressSpace(cause: Error): FanfoldError {
 
 const errorCodesMax = 120;
 
-/** The error that a result stands for, as the library numbers them; undefined for a result. */
+/** Returns the library's error code for a return value; undefined if it is not an error. */
 export function zstdErrorOf(result: number): number | undefined {
   return result < 0 && result >= -errorCodesMax ? -result : undefined;
 }
 
-/** Decompresses data whose size is known. */
+/** Returns a function that decompresses zstd data whose size is known. */
 export async function unpackZstd(): Promise<(bytes: Uint8Array, length: number) => Uint8Array> {
   const { memory, malloc, free, ZSTD_decompress } = await zstdLibrary();
   return (bytes, length) => {

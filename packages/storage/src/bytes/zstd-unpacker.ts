@@ -1,14 +1,17 @@
-/** Decompresses Zstandard data (RFC 8878): frame after frame, in bounded memory, with checksums compared. */
+/**
+ * Decompresses Zstandard data (RFC 8878), including concatenated frames, in bounded memory. Checksums are
+ * verified.
+ */
 import { type DamageKind, PackedDamage, type Unpacker } from "./unpacker.js";
 import { type ZstdLibrary, zstdErrorOf, zstdLibrary } from "./zstd-library.js";
 
-/** What a call may take in, and give out: a block of the format. */
+/** The most input and output per call, which is one block of the format. */
 const inputBytes = 128 * 1024;
 const outputBytes = 128 * 1024;
-/** Two structures of three 32-bit numbers: where bytes are, how many, and how many of them are used. */
+/** The size of the input and output structs. Each has three 32-bit numbers: address, size and position. */
 const structBytes = 12;
 
-/** The library's numbers of errors that say more than that data is damaged. */
+/** The library's error codes that mean something more specific than corrupt data. */
 const kinds: Readonly<Record<number, DamageKind>> = { 10: "garbage", 16: "memory" };
 
 export async function zstdUnpacker(): Promise<Unpacker> {
@@ -21,7 +24,7 @@ class ZstdUnpacker implements Unpacker {
   readonly #place: number;
   readonly #out: Buffer = Buffer.allocUnsafeSlow(outputBytes);
   #taken = 0;
-  /** Whether the last frame has ended, and nothing of the next one was there. */
+  /** Whether the last frame has ended and no next one has begun. */
   #isBetween = true;
 
   constructor(library: ZstdLibrary) {
@@ -57,7 +60,7 @@ class ZstdUnpacker implements Unpacker {
       const result = this.#library.ZSTD_decompressStream(this.#context, output, input);
       const error = zstdErrorOf(result);
       if (error !== undefined) throw this.#damage(error);
-      // The memory has moved if it has grown.
+      // Fetch the buffer again, because it is replaced when the memory grows.
       const { buffer } = this.#library.memory;
       const [, , taken = 0, , , made = 0] = new Uint32Array(buffer, input, 6);
       this.#taken += taken - used;

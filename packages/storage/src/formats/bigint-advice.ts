@@ -18,7 +18,7 @@ export function withBigintAdvice(
   return new FanfoldError(code, `${message}. ${advice}`, { details, cause });
 }
 
-/** The function may have put a cycle into its record. */
+/** The search depth is limited, because user code may have put a cycle into its record. */
 const depthMax = 8;
 
 function bigintPath(value: unknown, depth: number): readonly string[] | undefined {

@@ -1,8 +1,11 @@
-/** Names the line that an error is about by its number, as editors show it. */
+/** Replaces the byte offset in an error with the line number that editors show. */
 import { type ErrorDetails, FanfoldError, type ReaderSpec, readerFacts, type Split } from "@fanfold/job";
 import { SplitLineNumbers } from "./text/line-numbers.js";
 
-/** The error as it is, where it is about no line, or its line cannot be found soon. */
+/**
+ * Returns the error with a line number. It is unchanged if it refers to no line, or the line would take too
+ * long to find.
+ */
 export async function withLineNumber(
   error: FanfoldError,
   reader: ReaderSpec,
@@ -24,7 +27,7 @@ export async function withLineNumber(
   }
 }
 
-/** The error with other words for the place that it names. */
+/** Returns a copy of the error in which `place` is replaced by `name`. */
 function naming(error: FanfoldError, place: string, name: string, more: ErrorDetails): FanfoldError {
   const { code, details, cause } = error;
   const words = ["the line at ", "record ", ""].find((before) => error.message.includes(before + place));

@@ -1,4 +1,4 @@
-/** Errors about a binary file as a whole, which another attempt would find again. */
+/** Errors about a binary file as a whole. A retry would fail the same way. */
 import type { InputRange } from "@fanfold/job";
 import { FanfoldError } from "@fanfold/job";
 import { inputName } from "../bytes/standard-input.js";

@@ -1,4 +1,7 @@
-/** Compares the headers of an input's files: where the files have none, the first row of each is taken for one, and they differ. */
+/**
+ * Compares the headers of an input's files. Differing headers suggest that the files have none, and that
+ * their first data rows were mistaken for one.
+ */
 import type { ReaderSpec } from "@fanfold/job";
 import type { ColumnNames } from "./columns/column-names.js";
 
@@ -32,7 +35,7 @@ export class FileHeaders {
     this.#warn(`${this.#reader.kind}: ${reason}`);
   }
 
-  /** Whether the job says what the first row is, or names columns that are there. */
+  /** Whether the job specifies what the first row is, or declares a field that the header has. */
   #isTold(columns: ColumnNames): boolean {
     const reader = this.#reader;
     if (reader.kind !== "csv" || Array.isArray(reader.header) || reader.skip !== undefined) return true;
@@ -40,12 +43,15 @@ export class FileHeaders {
   }
 }
 
-/** What `csv()` writes where a task has no rows to take the names from. */
+/** Whether this is the header that `csv()` writes for a task without rows. */
 function isOfNoRows({ names }: ColumnNames): boolean {
   return names.join() === "key,value";
 }
 
-/** A table that has got more columns with time is still one. */
+/**
+ * Whether `columns` has a name that `than` lacks. Callers test both directions, because a table that gains
+ * columns over time is still one table.
+ */
 function haveOthers(columns: ColumnNames, than: ColumnNames): boolean {
   return columns.names.some((name) => than.indexOf(name) < 0);
 }

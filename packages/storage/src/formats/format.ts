@@ -1,4 +1,7 @@
-/** What a format implements. `known-formats.ts` lists the implementations, and `format-facts.ts` of `@fanfold/job` their properties. */
+/**
+ * The interfaces that a file format implements. `known-formats.ts` lists the implementations, and
+ * `format-facts.ts` in `@fanfold/job` lists their properties.
+ */
 import type { RecordBatch, RecordSink } from "@fanfold/dataflow";
 import type { InputRange, ReaderSpec, ScanRequest, WriterSpec } from "@fanfold/job";
 import type { ColumnNames } from "./columns/column-names.js";
@@ -13,9 +16,12 @@ export type WriterOf<Kind> = Extract<WriterSpec, { readonly kind: Kind }>;
 export interface FormatReader<Spec> {
   /** Yields the records that begin in the input's range. The caller closes the input. */
   read(spec: Spec, input: OpenInput, context: ReadContext): AsyncIterable<RecordBatch>;
-  /** Looks at a file before any task runs. @throws what is wrong with the file as a whole. */
+  /** Inspects a file before any task runs. @throws if the file as a whole cannot be read */
   look?(spec: Spec, input: OpenInput, request: ScanRequest): Promise<FileLook>;
-  /** Returns where to cut a large file, at or after the wanted positions; nothing if one task must read it. Default: as wanted. */
+  /**
+   * Returns where to split a large file, at or after the wanted positions; empty if one task must read it.
+   * Default: the wanted positions.
+   */
   cuts?(spec: Spec, file: InputRange, wanted: readonly number[]): Promise<readonly number[]>;
   /** Returns how many bytes of a file's beginning are whole records that can be read as a file of their own. Default: none. */
   wholeRecordsIn?(spec: Spec, beginning: Buffer): number;
@@ -24,7 +30,7 @@ export interface FormatReader<Spec> {
 }
 
 export interface ReadContext extends Pick<ScanRequest, "where"> {
-  /** Lasts for one split, and says whether to go on after a malformed record. */
+  /** State that lasts for one split, including whether to continue after a malformed record. */
   readonly session: ReadSession;
   /** Bytes to read at once; undefined for the format's default. */
   readonly blockBytes: number | undefined;
@@ -32,9 +38,9 @@ export interface ReadContext extends Pick<ScanRequest, "where"> {
   readonly warn: Warn;
 }
 
-/** What the beginning of a file shows. */
+/** The result of inspecting a file. */
 export interface FileLook {
-  /** How it is written, in words. */
+  /** A description of the file's layout, for the user. */
   readonly written?: string;
   readonly columns?: ColumnNames;
   /** Set if the format stores types, in the order of the columns. */
@@ -42,7 +48,7 @@ export interface FileLook {
 }
 
 export interface FormatWriter<Spec> {
-  /** Loads libraries. Sinks write without waiting, so this is awaited before one is opened. */
+  /** Loads the format's libraries. Sinks write synchronously, so this is awaited before one is opened. */
   load?(spec: Spec): Promise<void>;
   /** Creates the file: the stem plus the format's extension. */
   open(spec: Spec, fileStem: string): RecordSink;

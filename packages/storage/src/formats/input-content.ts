@@ -1,20 +1,23 @@
-/** What the first bytes of a file say about how to read it, or whether it can be read at all. */
+/** Determines from a file's first bytes whether it is compressed, and whether it can be read as text. */
 import { constants, gunzipSync } from "node:zlib";
 import { FanfoldError } from "@fanfold/job";
 import { insidePacked, notText, signatureOf } from "../bytes/file-signature.js";
 
-/** The magic number and "deflate", the only method there is (RFC 1952, 2.3.1). No valid UTF-8 text starts so. */
+/**
+ * The gzip magic number, followed by the only compression method, deflate (RFC 1952, 2.3.1). No valid UTF-8
+ * text starts with these bytes.
+ */
 const gzipMagic: readonly number[] = [0x1f, 0x8b, 0x08];
-/** Compressed bytes that are enough to see what is inside. */
+/** How many compressed bytes are decompressed to identify the content. */
 const glimpseBytes = 1024;
 
-/** Compressed formats that are read as what they decompress to, by the names of their programs. */
+/** The compression formats that are decompressed transparently, named after their programs. */
 export type Packing = "gzip" | "zstd" | "bzip2";
 
 /**
- * How a file that starts with `head` is compressed, if it is.
+ * Returns the compression of a file that starts with `head`; undefined if it has none.
  *
- * @throws `INPUT_CORRUPT` when only its name says so.
+ * @throws `INPUT_CORRUPT` if the file is named `.gz` but has no gzip header
  */
 export function packingOf(path: string, head: Buffer): Packing | undefined {
   const packing = isGzip(head) ? "gzip" : signatureOf(head)?.packing;
@@ -28,8 +31,8 @@ function isGzip(head: Buffer): boolean {
 }
 
 /**
- * @throws `INPUT_UNSUPPORTED` for a file that is known to be something else, also inside of gzip data. What other compressed files hold,
- * their readers see.
+ * @throws `INPUT_UNSUPPORTED` if the file, or the content of a gzip file, has a known binary format. Readers
+ *   check the content of other compressed files.
  */
 export function checkIsText(path: string, head: Buffer): void {
   if (isGzip(head)) checkUnpacked(path, unpackedStart(head), "gzip");
@@ -37,13 +40,18 @@ export function checkIsText(path: string, head: Buffer): void {
   if (signature !== undefined && signature.packing === undefined) throw notText(path, signature);
 }
 
-/** @throws `INPUT_UNSUPPORTED` for compressed data that is known to be something else than text; `start` is what it begins with. */
+/**
+ * @throws `INPUT_UNSUPPORTED` if `start`, the beginning of the decompressed data, has a known binary format
+ */
 export function checkUnpacked(path: string, start: Buffer, packing: Packing): void {
   const signature = signatureOf(start);
   if (signature !== undefined) throw notText(path, insidePacked(signature, packing));
 }
 
-/** What the data decompresses to, as far as it is given; nothing where it is damaged, which its reader will report. */
+/**
+ * Decompresses the beginning of gzip data. The result is empty for damaged data, which the reader reports
+ * later.
+ */
 function unpackedStart(head: Buffer): Buffer {
   try {
     return gunzipSync(head.subarray(0, glimpseBytes), { finishFlush: constants.Z_SYNC_FLUSH });

@@ -8,18 +8,18 @@ import { UnpackedReader } from "../bytes/unpacked-reader.js";
 import { openFile } from "../stores/open-file.js";
 import { type Packing, packingOf } from "./input-content.js";
 
-/** A file of the split and what reads it. */
+/** An open input file and the reader of its decompressed bytes. */
 export interface OpenInput {
   readonly file: InputFile;
   readonly bytes: ByteReader;
   readonly isCompressed: boolean;
   readonly packing: Packing | undefined;
-  /** The first bytes of the file as they are, which also show whether it is compressed. */
+  /** The file's first bytes, before any decompression. */
   readonly head: Buffer;
   close(): void;
 }
 
-/** @param isRaw a compressed file is read as it is stored */
+/** @param isRaw Reads a compressed file without decompressing it. */
 export async function openRange(range: InputRange, isRaw = false): Promise<OpenInput> {
   const file = await openFile(range);
   try {
@@ -38,12 +38,12 @@ export async function openRange(range: InputRange, isRaw = false): Promise<OpenI
   }
 }
 
-/** The library of a format is loaded here, when a file of it is read. */
+/** Opens a decompressing reader. The compression library is loaded on first use. */
 async function unpackedBytes(file: InputFile, packing: Packing): Promise<GzipReader | UnpackedReader> {
   return packing === "gzip" ? new GzipReader(file) : UnpackedReader.open(file, packing);
 }
 
-/** The first bytes of a file, decompressed; fewer than `bytesMax` only where it ends before. */
+/** Returns the first bytes of a file, decompressed; fewer than `bytesMax` only if the file is shorter. */
 export async function beginningOf(range: InputRange, bytesMax: number): Promise<Buffer> {
   const input = await openRange(range);
   try {

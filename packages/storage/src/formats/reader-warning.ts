@@ -1,8 +1,8 @@
-/** Warnings about files that can be read or written, but probably not as the job means. */
+/** Warnings about files that can be read or written, but probably not as the job intends. */
 
 import { warnJob } from "@fanfold/job";
 
-/** Reports a doubt about a file, once per kind. */
+/** Reports a warning about a file, once per kind. */
 export type Warn = (kind: string, message: string) => void;
 
 /** The kinds that have been reported in the present attempt, by reader or writer. */
@@ -14,7 +14,8 @@ export function beginWarnings(): void {
 }
 
 /**
- * Warns of the first file only of each kind of doubt: others of the same job are mostly written alike.
+ * Reports each kind of warning only for the first file, since a job's other files are usually written the
+ * same way.
  */
 export function warnOnce(format: { readonly kind: string }, kind: string, message: string): void {
   if (isFirstWarning(format, kind)) warnJob(`${format.kind}: ${message}`, `${format.kind} ${kind}`);

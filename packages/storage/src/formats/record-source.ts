@@ -1,8 +1,8 @@
 /**
  * Reads the records of a split.
  *
- * Files are read synchronously into one buffer that is used again and again: five times as fast as a stream, and a
- * map task has nothing else to do meanwhile. The event loop gets its turn between batches.
+ * Files are read synchronously into one reused buffer. That is five times as fast as a stream, and a map task
+ * has nothing else to do meanwhile. The event loop runs between batches.
  */
 
 import type { LineNumbers, RecordBatch, RecordSource } from "@fanfold/dataflow";
@@ -25,13 +25,16 @@ import { warnOnce } from "./reader-warning.js";
 import { ReadSession } from "./text/block-batch.js";
 import { SplitLineNumbers } from "./text/line-numbers.js";
 
-/** Sizes, in bytes; the defaults are right unless memory is tight. */
+/** Options for reading. Sizes are in bytes, and their defaults are right unless memory is tight. */
 export interface RecordSourceLimits extends ScanRequest {
   /** Bytes of a batch; default 64 KiB. A longer record makes a longer batch. */
   readonly blockBytes?: number;
   /** Longest record; default 256 MiB. */
   readonly recordBytesMax?: number;
-  /** Go on after a record that is malformed: batches name those under `malformed`. Default: it is thrown. */
+  /**
+   * Whether to continue after a malformed record and list it in the batch's `malformed`. By default it is
+   * thrown.
+   */
   readonly keepsGoing?: boolean;
 
   /** Parameters of the run, for sources. */
@@ -39,7 +42,7 @@ export interface RecordSourceLimits extends ScanRequest {
 }
 
 /**
- * Reads files in the format that `reader` says. Compressed files (gzip) are read as what they decompress to.
+ * Reads files in the reader's format. Compressed files are decompressed.
  *
  * @throws in the iteration: `INPUT_NOT_FOUND`, `INPUT_UNREADABLE`, `INPUT_UNSUPPORTED`, `INPUT_CHANGED`,
  * `INPUT_CORRUPT`, `INPUT_ENCODING`, `RECORD_TOO_LARGE`, `RECORD_MALFORMED`, each with `path` and, where there is one,
@@ -50,9 +53,10 @@ export function fileRecords(reader: ReaderSpec, limits: RecordSourceLimits = {})
 }
 
 /**
- * Looks at how a file begins. Returns its columns, and in words how it is written, where the format leaves that open.
+ * Inspects the beginning of a file. Returns its columns and, if the format has variants, a description of its
+ * layout.
  *
- * @throws what every task that reads the file would throw, for what is wrong with it as a whole.
+ * @throws the error that every task would get if the file as a whole is unreadable
  */
 export async function lookIntoFile(
   given: ReaderSpec,
@@ -72,16 +76,19 @@ export async function lookIntoFile(
   }
 }
 
-/** Returns how many bytes of `beginning` can be read as a file of their own; 0 when the first record goes on behind it. */
+/**
+ * Returns how many bytes of `beginning` can be read as a complete file; 0 if the first record extends beyond
+ * it.
+ */
 export function wholeRecordsIn(reader: ReaderSpec, beginning: Buffer): number {
   return formatReader(reader).wholeRecordsIn?.(reader, beginning) ?? 0;
 }
 
 class FileRecordSource implements RecordSource {
   readonly #reader: ReaderSpec;
-  /** The reader as the job has it: the same object in all its tasks. */
+  /** The job's own reader object, which is identical in all its tasks. */
   readonly #given: ReaderSpec;
-  /** Where some columns are not in the files. */
+  /** Set if the table has partition columns. */
   readonly #folders: FolderColumns | undefined;
   readonly #blockBytes: number | undefined;
   readonly #recordBytesMax: number;

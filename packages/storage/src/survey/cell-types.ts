@@ -21,7 +21,9 @@ export function typeOfTexts(texts: readonly string[], style: CellStyle): TypeGue
   return numberTypeOf(texts, style) ?? dateTypeOf(texts, style.isDayFirst) ?? { type: "string" };
 }
 
-/** A column of only `F` may be of another kind. */
+/**
+ * Whether all texts are booleans. A column with only `F` does not count, since it may mean something else.
+ */
 function areBooleans(texts: readonly string[]): boolean {
   if (texts.every((text) => /^(?:true|false)$/i.test(text))) return true;
   return texts.every((text) => /^[tf]$/i.test(text)) && texts.some((text) => /t/i.test(text));
@@ -75,7 +77,10 @@ export function integerTypeOf(values: readonly number[]): string {
   return values.every(Number.isSafeInteger) ? "number" : "bigint";
 }
 
-/** A column is ambiguous if all its points or commas have three digits behind them. */
+/**
+ * Returns a note if the column is ambiguous, because each of its points or commas is followed by three
+ * digits.
+ */
 export function ambiguityNote(texts: readonly string[], style: CellStyle): Pick<TypeGuess, "note"> {
   const marked = texts.filter((text) => /[.,]/.test(text));
   if (marked.length === 0 || !marked.every((text) => openShape.test(text))) return {};

@@ -11,7 +11,7 @@ export async function firstRows(survey: Survey, count: number): Promise<unknown[
   }));
   const call: ReaderCall = { ...survey, fields: survey.format === "jsonLines" ? [] : asText };
   const rows: unknown[] = [];
-  // The survey has reported them.
+  // Suppress warnings, which the survey has already reported.
   const dropWarnings = collectWarnings();
   try {
     for await (const { records } of createRecordSource(readerOf(call)).batches({

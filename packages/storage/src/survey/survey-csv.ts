@@ -79,7 +79,10 @@ interface Layout {
   readonly note?: string;
 }
 
-/** The reader finds most layouts itself. Where it refuses to choose, this takes the likelier one, and says so. */
+/**
+ * Returns the table's layout. The reader detects most layouts itself. If it finds one ambiguous, this picks
+ * the likelier reading and adds a note.
+ */
 async function layoutOf(file: InputRange, start: string, text: Options): Promise<Layout> {
   const [sample, plain] = [
     { text: start, isWhole: true },
@@ -123,7 +126,7 @@ async function layoutOf(file: InputRange, start: string, text: Options): Promise
 
 interface Cells {
   readonly name: string;
-  /** Without blanks and marks. */
+  /** The distinct texts, excluding empty ones and those in `marks`. */
   readonly present: readonly string[];
   /** The texts in it that may stand for a missing value. */
   readonly marks: readonly string[];
@@ -140,7 +143,10 @@ function columnOf(name: string, cells: Texts): Cells {
   };
 }
 
-/** Other words of three letters are more often part of a code, as in `SKU-123`. */
+/**
+ * Matches currency signs and common codes. Other three-letter words are more often part of an id, as in
+ * `SKU-123`.
+ */
 const currencyPattern = /\p{Sc}|^(?:USD|EUR|GBP|CHF|JPY|CAD|AUD|)$/u;
 
 /** Chooses the separator and the currency that make most columns numbers. Commas between cells suggest English conventions. */

@@ -98,7 +98,7 @@ async function surveyText(files: readonly InputRange[], options: Findings["optio
   }
 }
 
-/** Sentences with commas can pass for a table of strings. */
+/** Whether the findings describe a real table. Prose with commas can also parse as a table of strings. */
 function isTable({ fields, notes, sample }: Findings): boolean {
   const hasTypes = fields.some(({ type }) => !type.startsWith("string"));
   return fields.length > 1 && (hasTypes || (notes.length === 0 && sample!.count > 0));

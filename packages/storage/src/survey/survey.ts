@@ -1,4 +1,4 @@
-/** A first look at an input: the call that makes its reader, as data. */
+/** The result of surveying an input: a description of the call that creates its reader. */
 import {
   arrow,
   csv,
@@ -21,7 +21,7 @@ export interface FieldGuess {
   readonly dateFormat?: string;
   /** Set for a nested value of JSON. */
   readonly path?: string | readonly string[];
-  /** Why it has this type, or how else it may be meant. */
+  /** Why it has this type, or which other reading is possible. */
   readonly note?: string;
 }
 
@@ -31,7 +31,7 @@ const formats = { csv, jsonLines, parquet, delta, arrow, textLines, splitFields 
 
 export interface ReaderCall {
   readonly format: FormatName;
-  /** Without `fields` and `dateFormat`. */
+  /** The reader's options, except `fields` and `dateFormat`. */
   readonly options: Readonly<Record<string, unknown>>;
   /** Empty if the records have no fields that can be declared. */
   readonly fields: readonly FieldGuess[];
@@ -49,7 +49,7 @@ export interface Findings extends ReaderCall {
 export interface Survey extends Findings {
   /** All files of the input that are not empty. */
   readonly files: readonly InputRange[];
-  /** How many of them were looked into. */
+  /** How many of them were inspected. */
   readonly filesSeen: number;
   /** The `data` of their splits, if they need it to be read. */
   readonly data?: Split["data"];
@@ -78,10 +78,10 @@ export function readerOf(call: ReaderCall): ReaderSpec {
 }
 
 export interface Sample {
-  /** By file. */
+  /** The sampled records of each file. */
   readonly records: readonly (readonly unknown[])[];
   readonly count: number;
-  /** It has all records of its files. */
+  /** Whether the sample contains all records of its files. */
   readonly isWhole: boolean;
 }
 

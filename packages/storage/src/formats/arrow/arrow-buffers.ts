@@ -1,4 +1,6 @@
-/** Lays out a column without lists or objects as Arrow does: a place for every row, and a bit that says whether it has a value. */
+/**
+ * Converts a column without lists or objects to Arrow's layout: a slot for every row, and a validity bitmap.
+ */
 import { BinaryBuffer, copyBytes } from "../columns/binary-buffer.js";
 import {
   bitsOf,
@@ -17,7 +19,7 @@ export interface FlatBuffers {
   readonly offsets?: Int32Array;
 }
 
-/** Returns undefined for other columns. */
+/** Returns a column's Arrow buffers; `undefined` if it holds lists or objects. */
 export function flatBuffersOf(buffer: ColumnBuffer): FlatBuffers | undefined {
   const { rows, missing } = buffer;
   const isPresent = new Uint8Array(missing.length === 0 ? 0 : rows).fill(1);

@@ -68,8 +68,8 @@ export class ArrowEncoder implements TableEncoder {
 const timeUnits = { timestamp: 1, timestamp_us: 2, timestamp_ns: 3 } as const;
 
 /**
- * @param isStandIn asks for a type with the same buffers that Flechette can build. It cannot build the null type inside of a list or
- * struct, and takes times only as milliseconds.
+ * @param isStandIn Requests a substitute type with the same buffers, for types that Flechette cannot build:
+ *   the null type inside a list or struct, and times finer than milliseconds.
  */
 function arrowType(type: ColumnType, library: ArrowLibrary, isStandIn: boolean): DataType {
   if (isStandIn && isExactTime(type.kind)) return library.int64();

@@ -1,4 +1,4 @@
-/** `arrow()`: Arrow IPC files (also called Feather) and streams. */
+/** The reader of `arrow()`: Arrow IPC files (also called Feather) and streams. */
 import type { ArrowSpec } from "@fanfold/job";
 import { tableBigintAdvice } from "../columns/table-rows.js";
 import { TableSink } from "../columns/table-sink.js";
@@ -12,7 +12,7 @@ import { fileStart, isArrowFile } from "./ipc-messages.js";
 export const arrowReader: FormatReader<ArrowSpec> = {
   read: arrowBatches,
   look: describeArrow,
-  // A stream has no index of its batches.
+  // A stream cannot be split, because it has no index of its batches.
   cuts: async (_, file, wanted) => (isArrowFile(await beginningOf(file, fileStart.length)) ? wanted : []),
   bigintAdvice: tableBigintAdvice,
 };

@@ -1,4 +1,7 @@
-/** Finds the messages of an input range: by the footer of a file, or one after the other in a stream or a compressed file. */
+/**
+ * Finds the Arrow messages of an input range. It uses the footer of a file, and reads a stream or a
+ * compressed file sequentially.
+ */
 import type { InputRange } from "@fanfold/job";
 import { featherOne, signatureOf } from "../../bytes/file-signature.js";
 import { type ByteReader, bytesAt, type InputFile } from "../../bytes/input-file.js";
@@ -25,7 +28,7 @@ export interface Message extends MessageHeader {
 
 export interface ArrowInput {
   readonly schema: Buffer;
-  /** Of the whole file; undefined if it has no index. */
+  /** The number of record batches in the whole file; undefined if it has no index. */
   readonly batchCount: number | undefined;
   /** Counts the rows of the file before the range. */
   rowsBefore(): Promise<number>;
@@ -35,11 +38,11 @@ export interface ArrowInput {
   messages(): AsyncGenerator<Message, void, undefined>;
 }
 
-/** A message is held whole, and one read of a file returns no more than this. */
+/** The largest message. A message is held in memory whole, and a single file read cannot return more. */
 const messageBytesMax: number = 2 ** 31 - 1;
-/** The schema of a hundred thousand columns is smaller. */
+/** The largest metadata of a message. This is more than a schema with 100,000 columns needs. */
 const metadataBytesMax: number = 64 * 1024 * 1024;
-/** Enough for every signature. */
+/** How many leading bytes are read to recognize the file type. This covers every known signature. */
 const startBytes = 512;
 
 /** @throws `INPUT_UNSUPPORTED` for a file of another kind, and other errors for one that is damaged. */
@@ -74,7 +77,10 @@ async function streamRows(range: InputRange): Promise<number> {
   }
 }
 
-/** Streams have no magic. They begin with a length that keeps the alignment, and the short offset of a root table. */
+/**
+ * Whether the bytes could start an Arrow stream. Streams have no magic number, but begin with a length that
+ * preserves alignment and the small offset of a root table.
+ */
 function mayBeStream(start: Buffer): boolean {
   if (start.length < prefixBytes + 4) return false;
   const { prefix, metadata } = prefixOf(start);
@@ -108,7 +114,7 @@ async function openFile(file: InputFile): Promise<ArrowInput> {
   const own = batches.filter((block) => block.start >= start && block.start < end);
   const blocks = own.length === 0 ? [] : [...dictionaries, ...own];
   const rowsOf = async (counted: readonly Block[]): Promise<number> => {
-    // Nothing is to be prefetched yet.
+    // Disable prefetching, because only the headers are read here.
     file.willRead?.([]);
     let rows = 0;
     for (const block of counted) rows += headerOf(await bytesAt(file, block.start, block.headBytes)).rows;
@@ -169,7 +175,7 @@ async function nextMessage(bytes: ByteReader, path: string): Promise<Message | "
   return { ...header, bytes: await extended(head, header.bodyBytes, bytes) };
 }
 
-/** Returns `start` with the next `count` bytes behind it. */
+/** Returns `start` followed by the next `count` bytes of the input. */
 async function extended(start: Buffer, count: number, bytes: ByteReader): Promise<Buffer> {
   const all = Buffer.allocUnsafeSlow(start.length + count);
   if ((await fill(bytes, all.subarray(start.copy(all)))) < count) throw cutOff();

@@ -7,7 +7,7 @@ import { compressLz4, decompressLz4 } from "./lz4-frame.js";
 export type ArrowLibrary = typeof import("@uwdata/flechette");
 
 let library: ArrowLibrary | undefined;
-/** Each direction has a module of its own, which is loaded only for those who need it. */
+/** Compression and decompression are separate modules, and each is loaded only when needed. */
 let decompressZstd: ((bytes: Uint8Array, length: number) => Uint8Array) | undefined;
 let compressZstd: ((bytes: Uint8Array) => Uint8Array) | undefined;
 
@@ -33,7 +33,7 @@ export async function arrowLibrary(): Promise<ArrowLibrary> {
   return loaded;
 }
 
-/** To be awaited before a batch that is compressed with zstd is decoded. */
+/** Loads the zstd decoder. Await it before decoding a batch that is compressed with zstd. */
 export async function loadZstdReader(): Promise<void> {
   if (decompressZstd !== undefined) return;
   if (hasRoomForWasm()) decompressZstd = await unpackZstd();

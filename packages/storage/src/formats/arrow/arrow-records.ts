@@ -1,6 +1,6 @@
 /**
- * Reads the rows of Arrow files and streams. A record batch belongs to the range that has its first byte, so files can be cut anywhere
- * before anybody has looked into them.
+ * Reads the rows of Arrow files and streams. A record batch belongs to the range that contains its first
+ * byte, so files can be split anywhere without opening them.
  */
 import type { RecordBatch } from "@fanfold/dataflow";
 import type { ArrowSpec } from "@fanfold/job";
@@ -52,11 +52,11 @@ export async function* arrowBatches(
   } catch (error) {
     throw corrupt(file.range, error);
   }
-  // Also where no batch begins: all ranges add up to the size of the file.
+  // Yield even if no batch begins in this range, so that the bytes of all ranges add up to the file's size.
   yield { path, records: [], offsetOf: () => 0, inputBytes: file.takeBytesRead() };
 }
 
-/** Says what a file has. @throws as `arrowBatches` does before the first row. */
+/** Describes a file's columns and batches. @throws as `arrowBatches` does before the first row */
 export async function describeArrow(spec: ArrowSpec, input: OpenInput): Promise<FileLook> {
   try {
     const { opened, rows } = await openTable(spec, input, "describe");
@@ -87,7 +87,7 @@ async function openTable(
   if (schema.endianness) throw unsupported(path, "is big-endian; write it again on a little-endian machine");
   const stored = storedColumnsOf(schema.fields, library, path, (name) => cutTimesWarning(name, warn, reads));
   const index = pandasIndexOf(schema.metadata?.get("pandas"), stored);
-  // Counting is slow, and only rows need it.
+  // Counting rows is slow, so it is skipped when the file is only described.
   const hasIndex =
     index !== undefined && (purpose === "describe" || index.rows === (await opened.rowCount()));
   const columns = hasIndex ? [...stored, index.column] : stored;

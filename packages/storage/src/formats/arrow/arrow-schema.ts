@@ -1,8 +1,9 @@
 /**
  * Decodes the schema of an Arrow file (Schema.fbs).
  *
- * Flechette trusts every count and offset, so they are checked first. It also fails on a few valid types, even in columns that nobody
- * reads. It is shown those as bytes of the same width, which `arrow-values.ts` converts.
+ * Flechette trusts every count and offset, so they are checked first. It also fails on a few valid types,
+ * even in columns that are not read. Those are presented to it as bytes of the same width, which
+ * `arrow-values.ts` converts.
  */
 import type { DataType, Field, Schema } from "@uwdata/flechette";
 import { scaleMax } from "../columns/stored-values.js";
@@ -11,7 +12,7 @@ import { FlatTable } from "./flat-table.js";
 import { messageOf, metadataOf } from "./ipc-messages.js";
 
 export interface ArrowSchema extends Schema {
-  /** The message that Flechette is to decode batches with. */
+  /** The schema message to pass to Flechette when it decodes batches. */
   readonly message: Buffer;
 }
 
@@ -45,29 +46,32 @@ export function schemaOf(original: Buffer, library: ArrowLibrary): ArrowSchema {
   return { ...schema, message };
 }
 
-/** Limits the work of decoding metadata to a multiple of its size. Offsets can lead to one large table again and again. */
+/**
+ * Limits the work of decoding metadata to a multiple of its size, because many offsets can point to the same
+ * large table.
+ */
 export class DecodingBudget {
   #left: number;
 
   constructor(metadata: Buffer) {
-    // Writers may share equal strings.
+    // The factor leaves room for writers that share equal strings.
     this.#left = 16 * metadata.length;
   }
 
-  /** Counts one table with these bytes. */
+  /** Charges the budget for one table with this content. @throws if the budget is exhausted */
   spend({ length }: Buffer): void {
     this.#left -= 16 + length;
     if (this.#left < 0) throw new Error("its metadata lists more than it contains");
   }
 
-  /** Counts a vector of keys and values. */
+  /** Charges the budget for a vector of key-value pairs. */
   spendOnNotes(table: FlatTable, field: number): void {
     for (const note of table.tables(field)) for (const part of [0, 1]) this.spend(note.vector(part));
   }
 }
 
 interface StoredField {
-  /** Set if Flechette is shown another type. */
+  /** The real type, if Flechette is given a substitute. */
   readonly type: DataType | undefined;
   readonly children: readonly StoredField[];
 }
@@ -81,11 +85,15 @@ function restoreTypes(fields: readonly Field[], stored: readonly StoredField[]):
   }
 }
 
-/** A table `FixedSizeBinary` behind its vtable, without its last four bytes, which are the width. */
+/**
+ * A `FixedSizeBinary` table preceded by its vtable. The last four bytes, which hold the width, are missing.
+ */
 const fixedSizeBinary = Buffer.from([6, 0, 8, 0, 4, 0, 0, 0, 8, 0, 0, 0]);
 const vtableBytes = 8;
 
-/** Makes a copy of a schema in which some fields point to types that are appended to it. */
+/**
+ * Builds a copy of a schema in which undecodable fields point to substitute types that are appended to it.
+ */
 class Substitutes {
   readonly #copy: Buffer;
   readonly #Type: ArrowLibrary["Type"];
@@ -96,7 +104,10 @@ class Substitutes {
     this.#Type = Type;
   }
 
-  /** Returns the field's real type if it has been replaced. Its `stride` is the width of a value. */
+  /**
+   * Substitutes the field's type if Flechette cannot decode it, and returns the real type. Its `stride` is
+   * the width of a value.
+   */
   replace(field: FlatTable): DataType | undefined {
     const type = this.#undecodable(field);
     if (type === undefined) return undefined;
@@ -110,7 +121,7 @@ class Substitutes {
     return type as DataType;
   }
 
-  /** Returns undefined if nothing was replaced. */
+  /** Returns the modified schema message; undefined if nothing was replaced. */
   message(): Buffer | undefined {
     return this.#tables.length === 0 ? undefined : messageOf(this.#copy, Buffer.concat(this.#tables));
   }
@@ -118,7 +129,7 @@ class Substitutes {
   #undecodable(field: FlatTable): { readonly stride: number; readonly [fact: string]: unknown } | undefined {
     const { Int, Decimal, Interval } = this.#Type;
     const [typeId, type] = [field.integer(slots.typeId, 1), field.table(slots.type)];
-    // Polars has such integers.
+    // Polars writes 128-bit integers.
     if (typeId === Int && type?.integer(0, 4) === 128)
       return { typeId, bitWidth: 128, signed: type.integer(1, 1) !== 0, stride: 16 };
     // Flechette refuses nanoseconds from 2^53 on.

@@ -1,4 +1,7 @@
-/** What the values of an Arrow column are in JavaScript: the same as those of a Parquet column with that type. */
+/**
+ * Converts the values of Arrow columns to JavaScript, with the same results as for a Parquet column of that
+ * type.
+ */
 import { exactTypeOf } from "@fanfold/job";
 import type { DataType, ExtractionOptions, Field } from "@uwdata/flechette";
 import { distinctNames } from "../columns/column-names.js";
@@ -28,7 +31,7 @@ export const rawValues: ExtractionOptions = {
   useDecimalInt: true,
 };
 
-/** By Arrow's TimeUnit. */
+/** Nanoseconds per unit, indexed by Arrow's TimeUnit. */
 const nanosOf: readonly bigint[] = [1_000_000_000n, 1_000_000n, 1000n, 1n];
 
 /** @param onCut returns the function to call when a time in a column loses digits */
@@ -57,10 +60,10 @@ export function storedColumnsOf(
   });
 }
 
-/** The numbers of Arrow's types. They are passed around because the library is loaded late. */
+/** Arrow's type ids. They are passed as an argument because the library is loaded lazily. */
 type TypeIds = ArrowLibrary["Type"];
 
-/** Dictionaries and runs are only encodings. */
+/** Returns the type of the values, looking through dictionary and run-end encoding. */
 function plainType(type: DataType, Type: TypeIds): DataType {
   if (type.typeId === Type.Dictionary) return plainType(type.dictionary, Type);
   return type.typeId === Type.RunEndEncoded ? plainType(type.children[1].type, Type) : type;
@@ -80,7 +83,7 @@ const extensionTypes: Readonly<Record<string, string>> = {
   "arrow.bool8": "boolean",
 };
 
-/** Says how a job would declare a column. */
+/** Returns the type name with which a job would declare the column. */
 function declarationOf(field: Field, Type: TypeIds): string {
   const type = plainType(field.type, Type);
   if (extensionConversion(field, type, Type) !== undefined)
@@ -122,7 +125,10 @@ interface ColumnContext {
   readonly onCut: () => void;
 }
 
-/** The canonical extension types that Parquet has too. Others are read as they are stored. */
+/**
+ * Returns the conversion for the canonical extension types that Parquet also has. Other extension types are
+ * read as they are stored.
+ */
 function extensionConversion({ metadata }: Field, type: DataType, Type: TypeIds): Conversion {
   switch (metadata?.get("ARROW:extension:name")) {
     case "arrow.uuid":
@@ -200,7 +206,7 @@ function storedConversion(type: DataType, context: ColumnContext, asText: boolea
   }
 }
 
-/** Takes a number, or its bytes in little-endian order. */
+/** Converts a number, or its little-endian bytes, to a bigint. */
 function wholeNumberOf(raw: unknown, isSigned: boolean): bigint {
   if (!(raw instanceof Uint8Array)) return BigInt(raw as number | bigint);
   const value = BigInt(`0x${Buffer.from(raw).reverse().toString("hex")}`);
@@ -217,7 +223,7 @@ function secondsText(nanos: bigint): string {
   return decimalText(nanos, 9).replace(/\.?0+$/, "");
 }
 
-/** By Arrow's IntervalUnit, as durations of ISO 8601. */
+/** Functions that format an interval as an ISO 8601 duration, indexed by Arrow's IntervalUnit. */
 const intervalTexts: readonly Conversion[] = [
   (months) => `P${months}M0DT0S`,
   (raw) => {

@@ -11,9 +11,12 @@ import { metadataOf } from "./ipc-messages.js";
 
 /** Values of MetadataVersion. Before V4, each buffer begins with the id of a page. Before V5, unions have a validity bitmap. */
 const versions = { v4: 3, v5: 4 } as const;
-/** zstd, which compresses best, needs four bytes for a block of 128 KiB. */
+/**
+ * The highest possible compression ratio. zstd, which compresses best, needs four bytes for a block of 128
+ * KiB.
+ */
 const ratioMax = 32 * 1024;
-/** The length of a buffer that a compressed batch stores as it is. */
+/** The length prefix that marks an uncompressed buffer in a compressed batch. */
 const notCompressed = -1;
 
 export class BatchChecks {
@@ -33,7 +36,7 @@ export class BatchChecks {
     for (const field of schema.fields) visit(field);
   }
 
-  /** Takes a record batch or a dictionary, whose codec must be loaded. @throws `Error` if it is damaged */
+  /** Checks a record batch or a dictionary. Its codec must be loaded. @throws `Error` if it is damaged */
   check(message: Message): void {
     const { fields, version = 0 } = this.#schema;
     const walk = new BatchWalk(message, version, this.#library);
@@ -64,7 +67,7 @@ class Int64Reader {
   }
 }
 
-/** Takes the arrays and buffers of a batch in the order in which they are stored. */
+/** Checks the arrays and buffers of a batch in the order in which they are stored. */
 class BatchWalk {
   readonly rows: number;
   readonly #library: ArrowLibrary;
@@ -154,7 +157,10 @@ class BatchWalk {
     for (const child of type.children) if (needed < 0 || this.array(child.type) < needed) throw damaged();
   }
 
-  /** Negative offsets are read as large ones, which no child is long enough for. */
+  /**
+   * Returns a reader of the next offsets buffer. Negative offsets are read as huge ones, so they fail the
+   * length check.
+   */
   #offsets(count: number, width: number): (index: number) => number {
     const { buffer, byteOffset, length } = this.#buffer(count * width)();
     const view = new DataView(buffer, byteOffset, length);

@@ -1,4 +1,7 @@
-/** A table of FlatBuffers, as far as the framing of Arrow needs it. Fields are numbered in the order of their schema. */
+/**
+ * A minimal reader of FlatBuffers tables, enough for Arrow's framing. Fields are numbered in the order of
+ * their schema.
+ */
 
 const noBytes = Buffer.alloc(0);
 
@@ -12,7 +15,9 @@ export class FlatTable {
     if (this.position >= bytes.length) throw new RangeError("an offset points beyond the end of its message");
   }
 
-  /** All methods throw a `RangeError` for an offset outside of the bytes. */
+  /**
+   * Returns the root table. This and all other methods throw a `RangeError` for an offset outside the bytes.
+   */
   static root(bytes: Buffer): FlatTable {
     return new FlatTable(bytes, 0);
   }
@@ -55,12 +60,12 @@ export class FlatTable {
     return this.#bytes.subarray(vector + 4, end);
   }
 
-  /** Returns undefined for a field that is absent. */
+  /** Returns the position of a field's value; undefined if the field is absent. */
   positionOf(field: number): number | undefined {
     const vtable = this.position - this.#bytes.readInt32LE(this.position);
     const entry = 4 + 2 * field;
     const offset = entry < this.#bytes.readUInt16LE(vtable) ? this.#bytes.readUInt16LE(vtable + entry) : 0;
-    // Flechette takes these 16 bits as signed, and would look somewhere else.
+    // Flechette reads these 16 bits as signed, and would use a different position.
     if (offset >= 2 ** 15) throw new RangeError("a field lies outside of its table");
     return offset === 0 ? undefined : this.position + offset;
   }

@@ -8,9 +8,9 @@ import { FlatTable } from "./flat-table.js";
 
 const magic = "ARROW1";
 export const fileStart: Buffer = Buffer.from(`${magic}\0\0`);
-/** The length of the footer, and the magic again. */
+/** The size of a file's tail, which holds the footer's length and the magic string. */
 export const fileTailBytes: number = 4 + magic.length;
-/** Before the length of a message. Writers before Arrow 0.15 have left it out. */
+/** The marker before a message's length. Writers before Arrow 0.15 omit it. */
 const continuation = -1;
 export const prefixBytes = 8;
 export const streamEnd: Buffer = Buffer.from([0xff, 0xff, 0xff, 0xff, 0, 0, 0, 0]);
@@ -19,7 +19,7 @@ export function isArrowFile(head: Buffer): boolean {
   return head.subarray(0, fileStart.length).equals(fileStart);
 }
 
-/** Returns the bytes before a message's metadata, and the length of that; 0 at the end of a stream. */
+/** Returns the size of a message's prefix and of its metadata. The latter is 0 at the end of a stream. */
 export function prefixOf(start: Buffer): { readonly prefix: number; readonly metadata: number } {
   const prefix = start.readInt32LE(0) === continuation ? prefixBytes : 4;
   return { prefix, metadata: start.readUInt32LE(prefix - 4) };
@@ -50,7 +50,10 @@ export function messageOf(...metadata: readonly Buffer[]): Buffer {
   return message;
 }
 
-/** `message` may end behind the metadata. @throws for one that is damaged, or not part of a table. */
+/**
+ * Parses a message's header. The body need not be included. @throws if the message is damaged or not part of
+ * a table
+ */
 export function headerOf(message: Buffer): MessageHeader {
   const { prefix, metadata } = prefixOf(message);
   const root = FlatTable.root(metadataOf(message));
@@ -84,7 +87,7 @@ export interface Block {
 const blockBytes = 24;
 
 export interface Footer {
-  /** As a message. */
+  /** The schema, framed as a message. */
   readonly schema: Buffer;
   readonly dictionaries: readonly Block[];
   readonly batches: readonly Block[];
@@ -108,9 +111,9 @@ export function footerOf(bytes: Buffer): Footer {
 }
 
 /**
- * Offsets in FlatBuffers are relative and point forward. So a table that is put before other FlatBuffers can point to a table in them,
- * which need not be encoded again. This returns the start of such a buffer: the pointer to the root, its vtable, and room for `bytes` in
- * all. The root is at `rootAt`, and has its fields at `offsets` from there.
+ * Starts a FlatBuffer that is prepended to an existing one. Offsets are relative and point forward, so the
+ * new root can point to an existing table without encoding it again. The result has `bytes` bytes and holds
+ * the root pointer and the vtable. The root is at `rootAt`, with its fields at `offsets` from there.
  */
 function rootBefore(bytes: number, offsets: readonly number[], tableBytes: number): Buffer {
   const head = Buffer.alloc(bytes);
@@ -121,14 +124,17 @@ function rootBefore(bytes: number, offsets: readonly number[], tableBytes: numbe
   return head;
 }
 
-/** Leaves room for a vtable of four fields. */
+/** The position of the root table, which leaves room for a vtable of four fields. */
 const rootAt = 16;
 
 function point(bytes: Buffer, offset: number, target: number): void {
   bytes.writeUInt32LE(target - (rootAt + offset), rootAt + offset);
 }
 
-/** The schema is taken from the footer, because not all writers have one with a proper prefix at the start of a file. */
+/**
+ * Builds a schema message from the footer, because some writers omit the proper prefix of the one at the
+ * start of a file.
+ */
 function schemaMessage(footer: Buffer, schema: FlatTable, version: number): Buffer {
   const at = { version: 8, type: 10, header: 4 };
   const head = rootBefore(32, Object.values(at), 12);
@@ -138,7 +144,10 @@ function schemaMessage(footer: Buffer, schema: FlatTable, version: number): Buff
   return messageOf(head, footer);
 }
 
-/** Returns all that follows the stream in a file without dictionaries. `schema` is its first message. */
+/**
+ * Returns the bytes that follow the stream in a file without dictionaries. `schema` is the file's first
+ * message.
+ */
 export function fileEnd(schema: Buffer, batches: readonly Block[]): Buffer {
   const metadata = schema.subarray(prefixBytes);
   const message = FlatTable.root(metadata);

@@ -1,4 +1,4 @@
-/** `fixedRecords()`, and the engine's own files of records. */
+/** The reader and writer of `fixedRecords()`, and the writer of Fanfold's own record files. */
 
 import type { FormatReader, FormatWriter, ReaderOf, WriterOf } from "../format.js";
 import { FixedRecordsSink, fixedRecordBatches } from "./fixed-records.js";

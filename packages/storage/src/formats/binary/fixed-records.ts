@@ -1,6 +1,6 @@
 /**
- * Records of one size. Record boundaries follow from the positions alone: a record belongs to the range that holds its
- * first byte, so a range begins at the first multiple of the size within it.
+ * Reads and writes records of a fixed size. A record belongs to the range that contains its first byte, so a
+ * range starts reading at the first multiple of the size within it.
  */
 import {
   type GatheredLayout,
@@ -15,14 +15,14 @@ import { FanfoldError, type FixedRecord } from "@fanfold/job";
 import type { InputFile } from "../../bytes/input-file.js";
 import { OutputFile } from "../../bytes/output-file.js";
 
-/** Compressed data has no positions: it is one range, read to its end. */
+/** The input of the reader. Compressed data cannot be seeked, so it is one range that is read to its end. */
 export interface FixedRecordsInput {
   readonly file: Pick<InputFile, "range" | "seek" | "takeBytesRead" | "hasGrown">;
   readonly bytes: { read(target: Buffer, at: number, length: number): number | Promise<number> };
   readonly isCompressed: boolean;
 }
 
-/** How much is read at a time, about. */
+/** The approximate size of one read. */
 const batchBytes = 256 * 1024;
 
 /** @throws `RECORD_MALFORMED` for a file that ends within a record. */
@@ -36,7 +36,10 @@ export async function* fixedRecordBatches(
   if (!input.isCompressed) input.file.seek(offset);
   const perBatch = Math.max(1, Math.floor(batchBytes / size));
   let room = takeBuffer(perBatch * size);
-  /** Whether records were made, which are views of the bytes and may be kept: the next batch needs others then. */
+  /**
+   * Set once records were created. They are views of the buffer and user code may keep them, so the next
+   * batch needs a new buffer.
+   */
   let isShared = false;
   const share = (): void => {
     isShared = true;
@@ -93,7 +96,7 @@ function fixedBatch(
   };
 }
 
-/** Plain `Uint8Array`s: what a user gets should not depend on Node's `Buffer`. */
+/** Creates records as plain `Uint8Array`s, so that user code does not come to depend on Node's `Buffer`. */
 function recordsOf(bytes: Buffer, count: number, size: number, keyBytes: number): FixedRecord[] {
   const { buffer, byteOffset } = bytes;
   return Array.from({ length: count }, (_, index) => {
@@ -108,7 +111,7 @@ function cut(path: string, offset: number, size: number): FanfoldError {
   return new FanfoldError("RECORD_MALFORMED", message, { details: { path, offset } });
 }
 
-/** Key and value as bytes, one after the other; `fixedRecords()` says what may be one. */
+/** Writes each key and its value as consecutive bytes. `fixedRecords()` documents the accepted types. */
 export class FixedRecordsSink implements RecordSink {
   readonly gathers: GatheredLayout;
   readonly #file: OutputFile;

@@ -1,9 +1,9 @@
 /**
- * Pairs with their types, for the programmatic API: what `runJob` streams back to its caller.
+ * A file of typed pairs, from which `runJob` streams results back to its caller.
  *
- * Format, numbers little-endian: the 8 bytes `FFPAIRS1`; for each pair the lengths of key and value (32 bits each), then
- * their bytes by dataflow's value codec (the key too, since `reduce` may emit anything); at the end 0xFFFFFFFF and the
- * number of pairs (64 bits), without which the file is not complete.
+ * The format is little-endian. It starts with the 8 bytes `FFPAIRS1`. Each pair has the lengths of key and
+ * value (32 bits each), followed by both in dataflow's value codec; keys use it too, since `reduce` may emit
+ * anything. The file ends with 0xFFFFFFFF and the number of pairs (64 bits), and is incomplete without them.
  */
 import { closeSync, fstatSync, readSync } from "node:fs";
 import { decodeValue, encodeValue, type RecordSink, type SinkSummary } from "@fanfold/dataflow";
@@ -16,7 +16,7 @@ const magic = Buffer.from("FFPAIRS1");
 const endMark = 0xffff_ffff;
 const frameHeadBytes = 8;
 const trailerBytes = 12;
-/** Bytes gathered before they are handed to the file, and read at once. */
+/** The buffer size for writing and reading. */
 const chunkBytes = 256 * 1024;
 
 export class RecordFileSink implements RecordSink {
@@ -44,7 +44,7 @@ export class RecordFileSink implements RecordSink {
     this.#records += 1;
   }
 
-  /** A value alone is a pair without a key. */
+  /** Writes the value as a pair with an undefined key. */
   writeValue(value: unknown): void {
     this.writePair(undefined, value);
   }
@@ -129,7 +129,7 @@ class RecordFileReader {
   readonly #size: number;
   #buffer: Buffer = Buffer.alloc(0);
   #used = 0;
-  /** Position in the file of the first byte behind the buffer. */
+  /** The file position of the first byte after the buffer. */
   #position = 0;
 
   constructor(descriptor: number, path: string) {
@@ -142,7 +142,7 @@ class RecordFileReader {
     return this.#position - this.#buffer.length + this.#used === this.#size;
   }
 
-  /** The next `length` bytes, which stay as they are. */
+  /** Returns the next `length` bytes. Later reads do not overwrite them. */
   take(length: number): Buffer {
     if (this.#buffer.length - this.#used < length) this.#refill(length);
     this.#used += length;
@@ -165,7 +165,7 @@ class RecordFileReader {
 
   #refill(length: number): void {
     const rest = this.#buffer.subarray(this.#used);
-    // Checked before anything is allocated: a damaged length may be any number.
+    // Check before allocating, because a damaged length may be any number.
     if (rest.length + this.#size - this.#position < length) throw this.corrupt("it ends too early");
     const next = Buffer.allocUnsafeSlow(Math.max(length, chunkBytes));
     let filled = rest.copy(next);

@@ -1,11 +1,14 @@
-/** Collects the strings or bytes of one column of a row group. A value that repeats is encoded once, as long as enough of them do. */
+/**
+ * Collects the strings or bytes of one column of a row group. It builds a dictionary as long as enough values
+ * repeat.
+ */
 import { AsciiTexts, type Column, copyWords, textSlackBytes } from "@fanfold/dataflow";
 import { ColumnBuffer } from "./column-buffers.js";
 import { entriesMax, isWorthGrowing } from "./dictionary-limits.js";
 
 /** Up to this length, a loop is faster than a call of Node's own code. */
 const loopedMax = 40;
-/** Readers hold a dictionary in memory. */
+/** The largest dictionary, since readers must hold it in memory. */
 const dictionaryBytesMax = 4 * 1024 * 1024;
 /** More memory than this is not kept for the next row group. */
 const keptBytesMax = 4 * 1024 * 1024;
@@ -48,7 +51,7 @@ export class BinaryEntries {
     this.#end(start, to - from);
   }
 
-  /** Copies from a source that has `textSlackBytes` behind its end. */
+  /** Copies an entry word by word. The source must have `textSlackBytes` of padding after its end. */
   addWords(source: DataView, from: number, to: number): void {
     const start = this.#reserve(to - from);
     copyWords(this.view, start, source, from, to);
@@ -113,10 +116,16 @@ export class BinaryEntries {
   }
 }
 
-/** The entries that the strings of a batch's dictionary have in the buffer. It saves encoding and hashing them for each row. */
+/**
+ * Maps the entries of a batch's dictionary to entries of this buffer, which saves encoding and hashing the
+ * string for each row.
+ */
 interface KnownEntries {
   readonly values: Column["values"];
-  /** By index: the entry plus `base`. A smaller number is from an earlier row group. */
+  /**
+   * For each index of the batch's dictionary: the entry plus `base`. A number below `base` is left over from
+   * an earlier row group.
+   */
   readonly ids: Int32Array;
   base: number;
 }
@@ -128,7 +137,10 @@ export class BinaryBuffer extends ColumnBuffer {
   #ids: Int32Array = new Int32Array(8);
   /** False once the dictionary is given up. */
   #hasDictionary = true;
-  /** Open addressing. A slot has the number of an entry plus one, and at most a quarter are used. */
+  /**
+   * A hash table with open addressing. A slot holds an entry's index plus one, and at most a quarter of the
+   * slots are used.
+   */
   #slots: Uint16Array = new Uint16Array(16);
   #known: KnownEntries | undefined;
 

@@ -1,4 +1,7 @@
-/** Values of cells by their declared types, however people and programs write them. */
+/**
+ * Parses the text of cells as their declared types, accepting the notations that people and programs commonly
+ * write.
+ */
 
 import {
   decimalOf,
@@ -23,15 +26,18 @@ import {
 /** How the cells of a table are written. */
 export interface CellOptions {
   readonly decimal?: "." | ",";
-  /** Whether the first rows have told the decimal separator, and not the job. */
+  /** Whether the decimal separator was detected from the first rows instead of specified by the job. */
   readonly isDecimalFound?: boolean;
-  /** Whether `1.234` must be refused, as nothing tells what the point is. */
+  /** Whether `1.234` must be rejected as ambiguous, because the decimal separator is unknown. */
   readonly isDecimalOpen?: boolean;
-  /** Fields whose decimal comma only other columns have shown, so that `52.520` is still ambiguous in them. */
+  /**
+   * Fields for which the decimal comma was detected only in other columns, so that `52.520` is still
+   * ambiguous in them.
+   */
   readonly unsettled?: readonly FieldSpec[];
   /** If present, an ambiguous number is read with a decimal point and reported here, instead of being refused. */
   readonly warnOfPoint?: (text: string) => void;
-  /** What stands for a missing value, besides nothing. */
+  /** Texts that mean a missing value, in addition to the empty cell. */
   readonly nulls?: readonly string[];
   /** The sign or code around amounts of money. */
   readonly currency?: string | undefined;
@@ -40,18 +46,21 @@ export interface CellOptions {
 
 export type CellProblem = (reason: string) => FanfoldError;
 
-/** What may be a number in a cell: signs, leading zeros and missing digits on one side of the point included. */
+/** Matches a number in a cell. It allows a sign, leading zeros, and no digits on one side of the point. */
 const numberText = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?$/;
-/** As pandas, R and PostgreSQL write it. */
+/** Matches infinity as pandas, R and PostgreSQL write it. */
 const infinityText = /^[+-]?inf(?:inity)?$/i;
-/** C libraries print a sign too. */
+/** Matches NaN, including the sign that C libraries print. */
 const nanText = /^[+-]?nan$/i;
-/** Three digits each, with the same sign between them. With a leading zero, as in `0.125`, they are decimals. */
+/**
+ * Matches digits in groups of three with one consistent separator. A leading zero, as in `0.125`, means
+ * decimals instead.
+ */
 const groupedText = /^([+-]?[1-9]\d{0,2})((?:([.,'\u2019 \u00a0\u2009\u202f])\d{3})(?:\3\d{3})*)(?!\d)(.*)$/;
-/** What programs write for a missing value. */
+/** Matches the texts that programs commonly write for a missing value. */
 export const nullText: RegExp = /^(?:#?n\/?a|null|nil|none|nan|nat|\\n|-+|\?|0000-00-00(?: 00:00:00)?)$/i;
 
-/** The value of a field whose text is known. @throws `RECORD_MALFORMED` by `problem`. */
+/** Parses a cell's text as the field's type. @throws the `RECORD_MALFORMED` error that `problem` creates */
 export function cellValue(
   text: string,
   field: FieldSpec,
@@ -86,10 +95,13 @@ export function cellValue(
   throw problem(`${shown(text, field)}, not ${typeNamed(field)}${advice(content, field, options)}`);
 }
 
-/** Returns an amount without its currency, and with a minus in front for any of the ways that accountants write one. */
+/**
+ * Removes the currency from an amount, and converts accounting notations for negative amounts to a leading
+ * minus.
+ */
 function amountOf(text: string, currency: string): string {
   const bare = text.replace(currency, "");
-  // Only around the number: "1$2" is not 12.
+  // The currency may only precede or follow the number: "1$2" is not 12.
   if (
     bare !== text &&
     /\d/.test(text.slice(0, text.indexOf(currency))) &&
@@ -118,7 +130,10 @@ function hasUnexpectedPoint(text: string, field: FieldSpec, { unsettled }: CellO
   );
 }
 
-/** Returns the number in a cell with a point and without grouping; undefined if the options do not make it one. */
+/**
+ * Normalizes a cell's number to a decimal point and no grouping. Returns undefined if it is not a number
+ * under these options.
+ */
 export function numberTextOf(text: string, { decimal, currency }: CellOptions): string | undefined {
   const plain = plainNumber(currency === undefined ? text : amountOf(text, currency), decimal);
   return numberText.test(plain) || infinityText.test(plain) ? plain : undefined;
@@ -152,7 +167,10 @@ function typedValue(text: string, field: FieldSpec, { decimal, longNumbers }: Ce
   return value;
 }
 
-/** The number without thousands separators, and with a point. They are taken for such only where the job names the decimal separator. */
+/**
+ * Removes thousands separators and converts the decimal separator to a point. The text is unchanged if the
+ * decimal separator is unknown.
+ */
 function plainNumber(text: string, decimal: CellOptions["decimal"]): string {
   if (decimal === undefined) return text;
   const [, first = "", groups = "", separator, rest = ""] = groupedText.exec(text) ?? [];

@@ -2,10 +2,10 @@
 import { type Column, storedAt } from "@fanfold/dataflow";
 import { msPerDay } from "./whole-days.js";
 
-/** Small, because a partitioned table may have a million files of a few rows. */
+/** The initial capacity is small, because a partitioned table may have a million files of a few rows each. */
 const firstCapacity = 8;
 
-/** Only the values that are present are stored, one after the other. */
+/** The values of one column. Missing values take no slot; their rows are listed in `missing`. */
 export abstract class ColumnBuffer {
   /** The number of values that are present. */
   count = 0;
@@ -51,7 +51,7 @@ export abstract class ColumnBuffer {
   }
 }
 
-/** Values as both formats store them. Booleans have a byte each. */
+/** Fixed-width values as Parquet and Arrow store them. Booleans take one byte each. */
 export type FixedValues = Int32Array | Float32Array | Float64Array | BigInt64Array | Uint8Array;
 
 export type NumberKind = "number" | "int32" | "float32" | "boolean" | "date" | "timestamp";
@@ -134,7 +134,10 @@ export class NumberBuffer extends ColumnBuffer {
   }
 }
 
-/** The bits of a NaN depend on how it was computed, and the bytes of a file must not. */
+/**
+ * Replaces every NaN with the canonical one. A NaN's bits depend on how it was computed, but a file's bytes
+ * must not.
+ */
 function withOneNaN(values: Float64Array): Float64Array {
   for (let i = 0; i < values.length; i++) if (Number.isNaN(values[i])) values[i] = Number.NaN;
   return values;
@@ -158,7 +161,7 @@ function putHalves(halves: Int32Array, index: number, integer: number): void {
   halves[2 * index + 1] = Math.floor(integer / 2 ** 32);
 }
 
-/** Takes bigints and safe integers. */
+/** Holds 64-bit integers, given as bigints or safe integers. */
 export class Int64Buffer extends ColumnBuffer {
   #values: BigInt64Array = new BigInt64Array(firstCapacity);
   #halves: Int32Array = new Int32Array(this.#values.buffer);
@@ -185,7 +188,7 @@ export class Int64Buffer extends ColumnBuffer {
   }
 }
 
-/** Holds lists, objects, and the values of a column whose type is still open. */
+/** Holds lists, objects, and the values of a column whose type is not known yet. */
 export class ValueBuffer extends ColumnBuffer {
   #values: unknown[] = [];
 

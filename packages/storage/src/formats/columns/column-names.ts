@@ -1,13 +1,13 @@
-/** Names of a table's columns, as people and programs write them into a header. */
+/** The names of a table's columns, with a lookup that tolerates differences in case and whitespace. */
 
-/** Columns named in a message. */
+/** The largest number of column names in a message. */
 const shownMax = 30;
 
 export class ColumnNames {
   readonly names: readonly string[];
-  /** What to do where a column is not found, for messages: the names may be a row of data. */
+  /** Advice to append when a column is not found, since the supposed header may be a row of data. */
   readonly advice: string;
-  /** Made when a name is not found as it is. */
+  /** The normalized names. They are computed when an exact lookup first fails. */
   #plain: readonly string[] | undefined;
 
   constructor(names: readonly string[], advice = "") {
@@ -16,8 +16,8 @@ export class ColumnNames {
   }
 
   /**
-   * The names of a header: without the blanks around them, `column3` for one that is missing, `name_2` for the second
-   * column called `name`.
+   * Creates the names from a header row. Names are trimmed, a missing one becomes `column3` by its position,
+   * and a second `name` becomes `name_2`.
    */
   static ofHeader(cells: readonly string[]): ColumnNames {
     const trimmed = cells.map((cell, index) => (cell.trim() === "" ? `column${index + 1}` : cell.trim()));
@@ -27,7 +27,10 @@ export class ColumnNames {
     );
   }
 
-  /** The column of this name or, if there is none, the only one whose name differs just in case and blanks; else -1. */
+  /**
+   * Returns the index of the column with this name, or else of the only one that differs just in case and
+   * whitespace. Returns -1 if there is none.
+   */
   indexOf(name: string): number {
     const exact = this.names.indexOf(name);
     if (exact >= 0) return exact;
@@ -37,7 +40,7 @@ export class ColumnNames {
     return found === this.#plain.lastIndexOf(plain) ? found : -1;
   }
 
-  /** For messages. */
+  /** Lists the names for a message. */
   toString(): string {
     const shown = this.names.slice(0, shownMax).map((name) => JSON.stringify(name));
     const others = this.names.length - shown.length;

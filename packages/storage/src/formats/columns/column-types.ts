@@ -1,6 +1,7 @@
 /**
- * Types of the columns of a typed table (Parquet, Arrow) that is written: as the writer or the plan declares them, or as the first rows have them. Whole numbers that nobody has declared
- * are doubles as well: another task's file may have others in the same column, and programs that read both take the type of the first file.
+ * Determines the column types of a Parquet or Arrow output: from the writer's or the plan's declaration, or
+ * else from the first rows. Undeclared whole numbers are written as doubles, because another task's file may
+ * have fractions in the same column, and programs that read both files use the type of the first.
  */
 import {
   type ColumnSpec,
@@ -16,7 +17,7 @@ import { isFields } from "./json-text.js";
 import { isWholeDay } from "./whole-days.js";
 import { isExactInteger } from "./whole-numbers.js";
 
-/** What a column, or a part of one, holds. `nothing`: only missing values so far. */
+/** The type of a column or of a nested part of it. `nothing` means that all values so far were missing. */
 export type ColumnType =
   | { readonly kind: Exclude<ColumnValueType, "any"> | ExactType | "nothing" }
   | { readonly kind: "list"; readonly item: ColumnType }
@@ -49,7 +50,7 @@ function typeOf(value: unknown, name: string): ColumnType {
   throw unfit(name, `cannot hold ${value instanceof Object ? value.constructor.name : kind}`);
 }
 
-/** A type for all values. @throws `UnfitValue` where there is none. */
+/** Returns a type that can hold all the values. @throws `UnfitValue` if there is none */
 export function typeOfAll(values: readonly unknown[], name: string): ColumnType {
   return values.reduce<ColumnType>((type, value) => commonType(type, typeOf(value, name), name), {
     kind: "nothing",
@@ -70,9 +71,10 @@ export function commonType(a: ColumnType, b: ColumnType, name: string): ColumnTy
   }
   if (a.kind === b.kind) return a;
   if ([a, b].every(({ kind }) => ["number", "float32", "int32"].includes(kind))) return { kind: "number" };
-  // A job that was running at an upgrade has files with the plan's types, and files without them.
+  // A job that ran across an upgrade has some files with the plan's types and some without.
   if ([a, b].every(({ kind }) => kind === "date" || kind === "timestamp")) return { kind: "timestamp" };
-  // A column of 64-bit integers is read as both. A fraction among them is refused when it is stored.
+  // A column of 64-bit integers is read as a mix of numbers and bigints. A fraction among them is rejected
+  // when it is stored.
   if ([a, b].every(({ kind }) => kind === "number" || kind === "bigint")) return { kind: "bigint" };
   throw unfit(name, `holds values of types ${a.kind} and ${b.kind}`);
 }
@@ -83,7 +85,10 @@ export function lacksType(type: ColumnType): boolean {
   return type.kind === "object" ? [...type.fields.values()].some(lacksType) : type.kind === "nothing";
 }
 
-/** A value that its column cannot hold. The code that finds it does not know the format, which the message names. */
+/**
+ * The error for a value that its column cannot hold. `namingFormat` converts it for the user, because the
+ * code that throws it does not know the format's name.
+ */
 class UnfitValue extends Error {
   readonly hasAdvice: boolean;
 
@@ -93,12 +98,15 @@ class UnfitValue extends Error {
   }
 }
 
-/** To be thrown within reach of `namingFormat`. */
+/** Creates an `UnfitValue`. A caller up the stack must convert it with `namingFormat`. */
 export function unfit(name: string, problem: string): Error {
   return new UnfitValue(name, problem, false);
 }
 
-/** Returns `VALUE_UNSUPPORTED` for what the functions of this file throw, and other errors as they are. */
+/**
+ * Converts an `UnfitValue` to a `VALUE_UNSUPPORTED` error that names the format. Other errors are returned
+ * unchanged.
+ */
 export function namingFormat(error: unknown, format: string): unknown {
   if (!(error instanceof UnfitValue)) return error;
   const advice = error.hasAdvice
@@ -107,7 +115,9 @@ export function namingFormat(error: unknown, format: string): unknown {
   return new FanfoldError("VALUE_UNSUPPORTED", `${format}(): ${error.message}${advice}`);
 }
 
-/** What a declared column holds; one of any type takes it from its first values. */
+/**
+ * Returns the type of a declared column; undefined for `any`, whose type is inferred from its first values.
+ */
 export function declaredType({ type, elements }: ColumnSpec): ColumnType | undefined {
   if (type === "any") return undefined;
   return elements === undefined ? { kind: type } : { kind: "list", item: { kind: type } };
@@ -129,7 +139,7 @@ export function checkPresent(value: unknown, { name, isOptional }: Omit<ColumnSp
     throw unfit(name, 'has a missing value, but its type has no "?"');
 }
 
-/** The value as the file holds it. @throws `UnfitValue` where it is of another type. */
+/** Converts a value to the form that the file stores. @throws `UnfitValue` if it has a different type */
 export function storedValue(value: unknown, type: ColumnType, name: string): unknown {
   if (value === null || value === undefined) return null;
   if (type.kind === "list") {
@@ -174,11 +184,13 @@ function storedScalar(value: unknown, kind: Scalar | ExactType): unknown {
   return text && BigInt(text.replace(".", ""));
 }
 
-/** Undefined for what the type cannot hold exactly. */
+/**
+ * The conversion for each scalar type. Each returns undefined for a value that the type cannot hold exactly.
+ */
 const scalars: Readonly<Record<Scalar, (value: unknown) => unknown>> = {
   string: (value) => (typeof value === "string" && value.isWellFormed() ? value : undefined),
   int32: (value) => (typeof value === "number" && value === (value | 0) ? value | 0 : undefined),
-  // Declaring the type asks for the rounding.
+  // Rounding is allowed, because the user has declared this type.
   float32: (value) => (typeof value === "number" ? Math.fround(value) : undefined),
   number(value) {
     if (typeof value === "number") return value;

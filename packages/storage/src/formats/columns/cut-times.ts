@@ -1,4 +1,7 @@
-/** A Date has only milliseconds. Times that differ by less become equal, which changes orders, "latest" rows and joins. */
+/**
+ * Returns the warning for times that lose digits in a Date. Times that differ by less than a millisecond
+ * become equal, which affects sorting, "latest" rows and joins.
+ */
 import type { Warn } from "../reader-warning.js";
 
 export function cutTimesMessage(column: string): string {

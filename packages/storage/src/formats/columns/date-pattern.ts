@@ -168,7 +168,10 @@ export class DatePattern {
     this.#years = this.#tokens.includes(tokens.yy) ? [shortYearMin, shortYearMin + 99] : [0, 9999];
   }
 
-  /** A process sees only the few patterns that its jobs name. */
+  /**
+   * Compiled patterns. The cache needs no limit, because a process sees only the few patterns that its jobs
+   * use.
+   */
   static readonly #known: Map<string, DatePattern> = new Map();
 
   static of(pattern: string): DatePattern {
@@ -213,13 +216,16 @@ export class DatePattern {
   }
 }
 
-/** Also with a space before the time or the zone, as databases write it. */
+/** Matches ISO 8601, also with a space before the time or the zone, as databases write it. */
 const iso = new RegExp(
   `^(\\d{4}|[+-]\\d{6})-(\\d\\d)-(\\d\\d)(?:[T ](\\d\\d):(\\d\\d)(?::(\\d\\d)(?:[.,](\\d+))?)? ?(${zoneSource})?)?$`,
   "i",
 );
 
-/** The basic form, as in 20261221T103000Z. Without a time, eight digits might be in any order. */
+/**
+ * Matches the basic form, as in 20261221T103000Z. The time is required, because eight digits alone could be
+ * in any order.
+ */
 const basicIso = new RegExp(
   `^(\\d{4})(\\d\\d)(\\d\\d)T(\\d\\d)(\\d\\d)(?:(\\d\\d)(?:[.,](\\d+))?)?(${zoneSource})?$`,
   "i",
@@ -244,10 +250,10 @@ export function readIso(text: string, onCut?: OnCut): number | undefined {
   );
 }
 
-/** Gets all digits of a fraction of a second that a Date cannot hold. */
+/** Called with all digits of a fractional second if a Date cannot hold them. */
 type OnCut = (fraction: string) => void;
 
-/** Faster than `Number`. Returns 0 for a part that is absent. */
+/** Parses two digits, faster than `Number`. Returns 0 for an absent part. */
 function twoDigits(text: string | undefined): number {
   return text === undefined ? 0 : (text.charCodeAt(0) - 48) * 10 + text.charCodeAt(1) - 48;
 }

@@ -15,7 +15,10 @@ export function dateValue(text: string, field: FieldSpec): Date | undefined {
   return field.type === "date" && time % msPerDay !== 0 ? undefined : new Date(time);
 }
 
-/** ISO 8601 is read beside a pattern, so that one pattern serves a table whose other columns have none. */
+/**
+ * Parses a text by the field's pattern and falls back to ISO 8601, so that one `dateFormat` can serve a table
+ * whose other columns use ISO.
+ */
 export function timeIn(
   text: string,
   field: FieldSpec,
@@ -66,7 +69,7 @@ function numberAdvice(meaning: string, ms: string, type = "number"): string {
   return `it may be ${meaning}, which dateFormat cannot read; declare it as "${type}", and convert it with new Date(${ms})`;
 }
 
-/** Texts that no pattern can read, with the advice for each. */
+/** Date notations that no pattern can read, with the advice for each. */
 const withoutPattern: readonly (readonly [RegExp, string])[] = [
   [/^\d{5}(?:[.,]\d+)?$/, numberAdvice("a day number of Excel", "Math.round((value - 25569) * 86400000)")],
   [/^-?\d{9,10}(?:\.\d+)?$/, numberAdvice("a Unix time in seconds", "value * 1000")],
@@ -80,7 +83,7 @@ const withoutPattern: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-/** Common spellings. Within each group, the day comes first, then the month does. */
+/** Common date patterns, in groups. In a group of two, the first has the day before the month. */
 const commonDays: readonly (readonly string[])[] = [
   ...["yyyy", "yy"].flatMap((year) =>
     [..."./-"].map((sign) => [`d${sign}M${sign}${year}`, `M${sign}d${sign}${year}`]),
@@ -110,7 +113,10 @@ const commonTimes: readonly string[] = [
   " h:mm:ss a",
 ];
 
-/** Returns the common patterns that read all these texts. If there are two, the day comes first in the first. */
+/**
+ * Returns the common patterns that can read all these texts. If there are two, the first has the day before
+ * the month.
+ */
 export function patternsFitting(...texts: readonly string[]): readonly string[] {
   const fits = (pattern: string): boolean =>
     texts.every((text) => Number.isFinite(DatePattern.of(pattern).read(text)));

@@ -1,4 +1,4 @@
-/** Spells the Dates and exact values of a text output as its declared types and `dateFormat` say. */
+/** Formats the Dates and exact values of a text output according to its declared types and `dateFormat`. */
 import { type DateColumn, type DateColumns, FanfoldError, isExactTime, isExactType } from "@fanfold/job";
 import { quotedStart } from "../quoted-start.js";
 import { DatePattern } from "./date-pattern.js";
@@ -20,7 +20,8 @@ export class DateWriter {
   }
 
   /**
-   * Returns the text of a Date, or of a value in a column of an exact type; undefined for other values, and where the job says nothing of the column.
+   * Returns the text of a Date, or of a value in a column of an exact type. Returns undefined for other
+   * values, and if the job declares nothing for the column.
    *
    * @throws `VALUE_UNSUPPORTED` for a Date that would be read back as another day, or lose its time of day.
    */

@@ -1,4 +1,4 @@
-/** Values as declared for columns of typed tables (Parquet, Arrow). */
+/** Converts values from Parquet and Arrow columns to their declared types. */
 import { isUtf8 } from "node:buffer";
 import {
   type ColumnSpec,
@@ -53,7 +53,10 @@ function shown(value: unknown): string {
   return typeof value === "object" ? "an object" : String(value);
 }
 
-/** Decimals come as text. Undefined for a value that is of another type. */
+/**
+ * The conversion to each declared type. Decimals arrive as text. Each returns undefined for a value of an
+ * incompatible type.
+ */
 const typedAs: Readonly<Record<ColumnValueType, (value: unknown) => unknown>> = {
   string(value) {
     if (value instanceof Uint8Array) return isUtf8(value) ? Buffer.from(value).toString("utf8") : undefined;

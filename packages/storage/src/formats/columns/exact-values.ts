@@ -1,4 +1,7 @@
-/** Converts the values of the exact types, for all readers and writers of files. Undefined stands for a value that a type cannot hold. */
+/**
+ * Converts values of the exact time and decimal types for all file readers and writers. The functions return
+ * undefined for a value that the type cannot hold.
+ */
 import {
   type ColumnSpec,
   type DecimalType,
@@ -11,7 +14,7 @@ import {
 import { timeIn } from "./date-values.js";
 import { isoText } from "./stored-values.js";
 
-/** Takes a time as text, a Date, or a count of the type's units. */
+/** Converts text, a Date or a count of units to a count of the type's units. */
 export function exactTime(
   value: unknown,
   field: FieldSpec | ColumnSpec,
@@ -30,7 +33,10 @@ export function exactTime(
   return Number.isNaN(ms) ? undefined : exactTimeOf(ms, fraction, type);
 }
 
-/** The same for writers, whose files hold 64 bits. A number is refused, because it is more likely to be of `Date.now()`. */
+/**
+ * Like `exactTime`, for writers: the result must fit in 64 bits. A number is rejected, because it is probably
+ * milliseconds from `Date.now()`.
+ */
 export function writtenTime(value: unknown, type: ExactTimeType): bigint | undefined {
   const time =
     typeof value === "number" ? undefined : exactTime(value, { name: "", type, isOptional: false }, type);
@@ -45,7 +51,10 @@ export function exactTimeText(value: unknown, type: ExactTimeType): string | und
   return Number.isNaN(new Date(Number(nanos / 1_000_000n)).getTime()) ? undefined : isoText(nanos);
 }
 
-/** Takes text, a bigint or a number. Only a number is rounded, and only if `rounds`. */
+/**
+ * Converts text, a bigint or a number to the text of a decimal. Only a number is rounded, and only if
+ * `rounds` is set.
+ */
 export function decimalValue(value: unknown, type: DecimalType, rounds = false): string | undefined {
   if (typeof value === "number") return decimalOf(String(value), type, rounds);
   return typeof value === "string" || typeof value === "bigint" ? decimalOf(String(value), type) : undefined;

@@ -1,5 +1,5 @@
 /**
- * Values as JSON (RFC 8259), for what JSON has no word for:
+ * Writes values as JSON (RFC 8259). Values that JSON cannot represent are written as follows:
  *
  * | value | JSON |
  * |---|---|
@@ -16,7 +16,7 @@
  * | RegExp, Error | string |
  * | an instance without fields of its own, such as a URL | the result of its `toJSON()`; without one `{}`, with a warning |
  *
- * Lone surrogates are escaped, hence kept. Nothing becomes `null` or is left out silently that was something.
+ * Lone surrogates are escaped, and so preserved. No other value silently becomes `null` or is omitted.
  */
 
 import { isPlainPrototype } from "@fanfold/dataflow";
@@ -24,7 +24,7 @@ import { FanfoldError, warnJob } from "@fanfold/job";
 import { isFirstWarning } from "../reader-warning.js";
 import { isHeldByDouble } from "./whole-numbers.js";
 
-/** Deeper values are taken for cycles. */
+/** A value that is nested more deeply is assumed to be a cycle. */
 const depthMax = 256;
 
 /** @throws `VALUE_UNSUPPORTED` for functions, symbols, promises and cycles. */
@@ -33,7 +33,7 @@ export function jsonTextOf(value: unknown): string {
   return isPlainJson(value, 0) ? JSON.stringify(value) : convert(value, 0);
 }
 
-/** Whether `JSON.stringify`, which is much faster, does the right thing. */
+/** Whether `JSON.stringify`, which is much faster, gives the same result for this value. */
 function isPlainJson(value: unknown, depth: number): boolean {
   if (typeof value === "string" || typeof value === "boolean" || value === null) return true;
   if (typeof value === "number")
@@ -96,7 +96,10 @@ function convertObject(value: object, depth: number): string {
   return `{${fields.join(",")}}`;
 }
 
-/** Objects that are one piece of text in every text format: dates, bytes, regular expressions, errors. */
+/**
+ * Returns the text of an object that all text formats write as a single string: a date, bytes, a regular
+ * expression or an error.
+ */
 export function simpleTextOf(value: object): string | undefined {
   if (value instanceof Date) return Number.isNaN(value.getTime()) ? "Invalid Date" : value.toISOString();
   if (value instanceof Uint8Array) {
@@ -109,7 +112,10 @@ export function simpleTextOf(value: object): string | undefined {
   return undefined;
 }
 
-/** An object that is fields by name, rather than a date, an array or a collection. @throws `VALUE_UNSUPPORTED` for a promise */
+/**
+ * Whether a value is an object with named fields, as opposed to a date, an array or a collection. @throws
+ * `VALUE_UNSUPPORTED` for a promise
+ */
 export function isFields(value: unknown): value is Readonly<Record<string, unknown>> {
   if (typeof value !== "object" || value === null || Array.isArray(value) || ArrayBuffer.isView(value))
     return false;
@@ -126,7 +132,10 @@ function hasOnlyJson(value: object): value is { toJSON(): unknown } {
   );
 }
 
-/** Only an object's own fields are written, and the content of a promise, an iterator or a WeakMap is not among them. */
+/**
+ * Rejects or warns about instances whose content would be lost, such as a promise, an iterator or a WeakMap.
+ * Only an object's own fields are written.
+ */
 function checkInstance(value: object): void {
   const prototype: object | null = Object.getPrototypeOf(value);
   if (prototype === null || isPlainPrototype(prototype) || Array.isArray(value)) return;
@@ -142,7 +151,10 @@ function checkInstance(value: object): void {
   );
 }
 
-/** Numbers, bigints and booleans; anything else is refused as by JSON. */
+/**
+ * Returns the text of a number, bigint or boolean. Any other value is passed to `jsonTextOf`, which may
+ * reject it.
+ */
 export function scalarText(value: unknown): string {
   if (typeof value === "number" || typeof value === "bigint" || typeof value === "boolean")
     return String(value);

@@ -1,17 +1,17 @@
 /**
- * The JSON values of a line, with what `JSON.parse` loses or refuses: whole numbers that a double does not hold, which become
- * bigints, NaN and Infinity as Python writes them, and several values in one line.
+ * Parses JSON that `JSON.parse` would round or reject: integers that a double cannot hold, which become
+ * bigints; NaN and Infinity as Python writes them; and several values on one line.
  */
 import { isHeldByDouble, unsafeDigits, wholeDigits } from "./whole-numbers.js";
 
-/** A whole number of so many digits may be one that a double does not hold. */
+/** An integer with this many digits may not fit in a double. */
 const manyDigits = 16;
 
 /**
- * Whether `JSON.parse` reads all numbers of a block as they are; false says that it may not.
+ * Returns true if `JSON.parse` certainly reads all numbers in the block exactly.
  *
- * Of so many digits in a row, one is at a multiple of their number, and another half as far before or behind it: nearly all
- * others are never looked at.
+ * It samples every 16th byte. A run of 16 digits must contain a sampled byte and one that is 8 bytes before
+ * or after it, so most bytes are never examined.
  */
 export function hasPlainNumbers(bytes: Buffer, length: number): boolean {
   for (let at = manyDigits - 1; at < length; at += manyDigits) {
@@ -33,20 +33,24 @@ function isDigit(code: number | undefined): boolean {
   return code !== undefined && code >= 48 && code <= 57;
 }
 
-/** The same of a line, more slowly. */
+/** Like `hasPlainNumbers`, for one line of text. It is slower. */
 export function isPlainLine(text: string): boolean {
   return !/(?:^|[\s:,[-])\d{16,}(?:\.0+)?(?:[\s,}\]]|$)/.test(text);
 }
 
-/** Which integers from 2^53 on become bigints: those that a double does not hold, or all, for a caller that converts them itself. */
+/**
+ * Which integers from 2^53 on become bigints: only those that a double cannot hold, or all of them, for a
+ * caller that converts them itself.
+ */
 export type Bigints = "needed" | "all";
 
-/** The value of a line that is not plain. @throws `SyntaxError` */
+/** Parses a line that may contain large integers, NaN or Infinity. @throws `SyntaxError` */
 export function exactValue(line: string, bigints: Bigints = "needed"): unknown {
   const text = line.includes("\\u00") ? line.replace(escapes, withoutEscape) : line;
   const marks = new NumberMarks(text, bigints);
   try {
-    // Within a string, the quotes of a mark end it, and the mark itself is no JSON then.
+    // Try the quick replacement first. If it hits a number inside a string, the mark's quotes make the JSON
+    // invalid, and the careful way follows.
     return marks.valueIn(text.replace(longNumbers, (number) => marks.marked(number)));
   } catch {
     return marks.valueIn(
@@ -64,7 +68,7 @@ export function withNumbersAsText(text: string): Record<string, unknown> {
   );
 }
 
-/** Values that stand behind one another in a text that is not one; undefined where it is not JSON either way. */
+/** Parses a text that holds several consecutive JSON values. Returns undefined if any of them is invalid. */
 export function severalValues(
   text: string,
   bigints: Bigints,
@@ -76,17 +80,20 @@ export function severalValues(
   }
 }
 
-/** A mark is known by how it is written, so its characters may not be written otherwise. */
+/** Marks are recognized by their spelling, so `\u` escapes of `#` and of digits are resolved first. */
 const escapes = /\\(?:u00(?:23|3\d)|.)/g;
 const withoutEscape = (pair: string): string =>
   pair.length > 2 ? String.fromCharCode(Number.parseInt(pair.slice(2), 16)) : pair;
 const longNumbers = /(?<=^|[\s:,[])-?\d{16,}(?:\.0+)?(?=[\s,}\]]|$)/g;
-/** Numbers, and the words that Python writes for some. */
+/** Matches numbers, including Python's `NaN` and `Infinity`. */
 const numbers = /-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|-?\bInfinity\b|\bNaN\b/g;
 
-/** Strings that stand for the numbers that JSON has no way to say, or `JSON.parse` none to read. */
+/**
+ * Replaces numbers that `JSON.parse` cannot read exactly with marked strings, and restores them after
+ * parsing.
+ */
 class NumberMarks {
-  /** What such strings start with, and no other of the text. */
+  /** The prefix of marked strings. No other string in the text starts with it. */
   readonly #mark: string;
   readonly #bigints: Bigints;
   #hasMarks = false;
@@ -106,7 +113,7 @@ class NumberMarks {
     return `"${this.#mark}${number}"`;
   }
 
-  /** The value of JSON with marks. @throws `SyntaxError` */
+  /** Parses JSON that contains marks, and restores the numbers. @throws `SyntaxError` */
   valueIn(text: string): unknown {
     const value: unknown = JSON.parse(text);
     return this.#hasMarks ? this.#unmarked(value) : value;
@@ -140,7 +147,9 @@ function outsideStrings(text: string, edit: (part: string) => string): string {
   }
 }
 
-/** Cuts behind each object and array that is not within another, and at blanks between other values. */
+/**
+ * Splits a text into top-level values: after each object or array, and at whitespace between other values.
+ */
 function valueTextsOf(text: string): string[] {
   const texts: string[] = [];
   let depth = 0;
@@ -164,7 +173,7 @@ function valueTextsOf(text: string): string[] {
   return texts;
 }
 
-/** Index of the closing quote, of a line end that may not be in a string, or -1. */
+/** Returns the index of the string's closing quote or of an illegal newline in it; -1 if there is neither. */
 export function endOfString(text: string, start: number): number {
   for (let at = start + 1; at < text.length; at += 1) {
     const character = text[at];

@@ -1,6 +1,6 @@
 /**
- * Writes flat rows as lines of CSV or JSON straight to bytes. It puts ordinary numbers and strings there without making a string for the cell
- * or the line, and asks the format for the text of all other values.
+ * Writes flat rows as CSV or JSON lines directly into a byte buffer. Ordinary numbers and strings need no
+ * intermediate string; the format supplies the text of all other values.
  */
 import { type Column, isPlainPrototype, storedAt } from "@fanfold/dataflow";
 import type { OutputFile } from "../../bytes/output-file.js";
@@ -9,31 +9,37 @@ import { numberBytesMax, putNumber } from "./number-bytes.js";
 export interface LineFormat {
   /** The fields of a row, in the order of its cells. */
   readonly names: readonly string[];
-  /** The text before each cell, and the text behind the last one. */
+  /** The text before each cell, followed by the text after the last one. */
   readonly frame: readonly string[];
   /** The ASCII characters that need an escape or quotes, beside the control characters. */
   readonly special: string;
   /** Whether ordinary strings are written between double quotes. */
   readonly quotesStrings: boolean;
-  /** Whether a line whose cells are all empty needs a closer look. */
+  /** Whether a row whose cells are all empty must take the slow path. */
   readonly refusesEmpty: boolean;
   /** Whether a string without special characters can be written as it is. */
   isOrdinary(text: string): boolean;
-  /** Returns the text of any other value, or undefined if its row needs a closer look. */
+  /** Returns the text of any other value, or undefined if its row must take the slow path. */
   textOf(value: unknown): string | undefined;
 }
 
 const flushedBytes = 128 * 1024;
-/** A batch is held whole, so that it can be taken back. */
+/** The largest batch. A batch is buffered whole, so that it can be undone. */
 const batchBytesMax = 16 * 1024 * 1024;
 /** Longer strings are checked and encoded faster by Node's own code. */
 const loopedCharsMax = 64;
 
-/** Each `write` method returns false, and appends nothing, if a row needs a closer look. The sink's general code then reports its error. */
+/**
+ * The fast path for writing rows. Each `write` method returns false and appends nothing if a row is unusual.
+ * The sink's general code then writes it or reports its error.
+ */
 export class LineWriter {
   readonly #file: OutputFile;
   readonly #format: LineFormat;
-  /** As keys of an object, they are interned and compared by address. Undefined if no object has them in this order. */
+  /**
+   * The field names as object keys, which are interned and so compared by address. Undefined if no object can
+   * have them in this order.
+   */
   readonly #keys: readonly string[] | undefined;
   readonly #frame: Uint8Array;
   readonly #frameStarts: Int32Array;
@@ -55,7 +61,7 @@ export class LineWriter {
     for (const code of Buffer.from(special)) this.#isSpecial[code] = 1;
   }
 
-  /** Takes a plain object that has exactly the format's fields, in their order. */
+  /** Writes a plain object that has exactly the format's fields, in the same order. */
   writeObject(row: unknown): boolean {
     const keys = this.#keys;
     if (keys === undefined || typeof row !== "object" || row === null || Array.isArray(row)) return false;
@@ -76,7 +82,7 @@ export class LineWriter {
     return this.#commit(this.#endLine(this.#end, at), 1);
   }
 
-  /** Takes a column for each of the format's fields. */
+  /** Writes a batch, given as one column for each of the format's fields. */
   writeColumns(columns: readonly Column[], count: number): boolean {
     let at = this.#end;
     for (let row = 0; row < count; row++) {
@@ -95,7 +101,7 @@ export class LineWriter {
     return this.#commit(at, count);
   }
 
-  /** To be called before anything else is written to the file. */
+  /** Flushes buffered lines. Call it before anything else is written to the file. */
   flush(): void {
     if (this.#end === 0) return;
     this.#file.writeRange(this.#bytes, 0, this.#end, this.#rows);
@@ -110,14 +116,14 @@ export class LineWriter {
     return true;
   }
 
-  /** Like the `put` methods, it returns the position behind what it has written, or -1. */
+  /** Ends a line. Like the `put` methods, it returns the position after what it wrote, or -1. */
   #endLine(start: number, at: number): number {
     if (at < 0) return -1;
     const end = this.#putFrame(this.#format.names.length, at);
     return this.#format.refusesEmpty && end - start === this.#frame.length ? -1 : end;
   }
 
-  /** Leaves room for a number or a short string. */
+  /** Writes the text before cell `n`, and reserves room for a number or a short string after it. */
   #putFrame(n: number, start: number): number {
     const from = this.#frameStarts[n]!;
     const length = this.#frameStarts[n + 1]! - from;

@@ -1,13 +1,16 @@
 /** Writes the numbers that are most common in tables as `String()` does, at a fraction of its cost. */
 
-/** A sign, ten digits, a point and six decimals. */
+/** The longest result: a sign, ten digits, a point and six decimals. */
 export const numberBytesMax = 18;
 
 const scale = 1e6;
 /** Below this, a number with six decimals has at most 15 digits. Two such decimals are never the same double, so none is shorter. */
 const wholeMax = 1e9;
 
-/** Returns the position behind the number. Returns -1 unless it is a 32-bit integer other than -0, or has at most 15 digits, 6 of them decimals. */
+/**
+ * Writes a number and returns the position after it. Returns -1 unless it is a 32-bit integer other than -0,
+ * or has at most 15 digits with at most 6 decimals.
+ */
 export function putNumber(bytes: Uint8Array, start: number, value: number): number {
   const size = Math.abs(value);
   let at = start;

@@ -13,10 +13,10 @@ import { isWholeDay, msPerDay } from "./whole-days.js";
 
 type Test = (value: unknown) => boolean;
 
-/** `integer` is a bigint or a safe integer. */
+/** The name of a value test. `integer` means a bigint or a safe integer. */
 export type TestName = Exclude<ColumnValueType, "any" | "float32"> | "integer" | "none";
 
-/** The values that a buffer takes without a conversion. `storedValue` decides on all others. */
+/** Tests for the values that a buffer accepts without conversion. All others go through `storedValue`. */
 const tests: Readonly<Record<TestName, Test>> = {
   string: (value) => typeof value === "string" && value.isWellFormed(),
   number: (value) => typeof value === "number",
@@ -57,7 +57,7 @@ function testNameOf({ kind }: ColumnType): TestName {
 
 export class OutputColumn {
   readonly spec: Omit<ColumnSpec, "type">;
-  /** Undefined as long as the first rows can change it. */
+  /** The column's type; undefined while it is still being inferred from the first rows. */
   type: ColumnType | undefined;
   buffer: ColumnBuffer;
   testName: TestName = "none";
@@ -73,7 +73,10 @@ export class OutputColumn {
     if (type !== undefined) this.#setTest(testNameOf(type));
   }
 
-  /** Returns the value as it is to be written, or a copy: the caller may change what it has written. @throws what `namingFormat` takes */
+  /**
+   * Validates a value and returns it in the form to be stored. Mutable values are copied, because the caller
+   * may change them later. @throws `UnfitValue`
+   */
   checked(value: unknown): unknown {
     if (this.takes(value)) return value;
     const { name, elements } = this.spec;
@@ -95,7 +98,10 @@ export class OutputColumn {
     }
   }
 
-  /** Fixes the type by the values so far. Calls `onMix` if numbers have to become bigints. @throws what `namingFormat` takes */
+  /**
+   * Fixes the column's type from the values so far. Calls `onMix` if numbers have to become bigints. @throws
+   * `UnfitValue`
+   */
   settle(onMix: () => void): void {
     const inferred = inferredKinds.find((kind) => kind === this.testName);
     if (inferred !== undefined) {
@@ -112,7 +118,10 @@ export class OutputColumn {
     this.#refill(bufferFor(type), testNameOf(type), stored);
   }
 
-  /** Returns what some rows of a batch count toward the size of the row group, or NaN unless `buffer.addRows` can take them all. */
+  /**
+   * Returns the size that these rows of a batch add to the row group; NaN if `buffer.addRows` cannot take
+   * them all.
+   */
   sizeOfRows(column: Column, from: number, to: number): number {
     const { values, indices, holds } = column;
     const isNumeric = values instanceof Float64Array || values instanceof Int32Array;
@@ -134,7 +143,7 @@ export class OutputColumn {
     return isComplete ? scalarBytes * (to - from) : Number.NaN;
   }
 
-  /** Each entry of a dictionary is checked once. */
+  /** Like `sizeOfRows`, for a dictionary column. Each entry is checked only once. */
   #sizeOfEntries(column: Column, indices: Int32Array, { from, to }: Rows): number {
     const { values } = column;
     if (this.#checked?.values !== values)
@@ -186,7 +195,7 @@ function copyOf(value: unknown, name: string): unknown {
   }
 }
 
-/** Returns what a value counts toward the size of its row group. */
+/** Returns the size that a value adds to its row group. */
 export function sizeOf(value: unknown): number {
   if (typeof value === "string") return value.length;
   if (typeof value !== "object" || value === null) return scalarBytes;

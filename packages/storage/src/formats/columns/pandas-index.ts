@@ -4,7 +4,10 @@ import type { StoredColumn } from "./table-rows.js";
 export interface PandasIndex {
   /** Its stored values are the numbers of the rows in the file. */
   readonly column: StoredColumn;
-  /** Like pandas, readers must ignore the index in a file of another length: the parts of a dataset inherit the range of the whole table. */
+  /**
+   * The length of the range. Like pandas, readers must ignore the index in a file of a different length,
+   * because the parts of a dataset inherit the range of the whole table.
+   */
   readonly rows: number;
 }
 

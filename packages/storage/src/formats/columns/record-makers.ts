@@ -1,10 +1,13 @@
 import type { FieldSpec } from "@fanfold/job";
 import { generated, literalCode } from "@fanfold/job";
 
-/** Makes a record of the values of its fields, in the order of their declaration. */
+/** Creates a record from its field values, given in declaration order. */
 export type RecordMaker = (values: readonly unknown[]) => unknown;
 
-/** Objects of one shape, made as a literal with these names would be: several times as fast as naming field by field. */
+/**
+ * Returns a function that creates records with a generated object literal, which is several times faster than
+ * assigning each field.
+ */
 export function objectMaker(fields: readonly FieldSpec[]): RecordMaker {
   const literal = literalCode(fields.map(({ name }, index) => [name, `values[${index}]`]));
   return (

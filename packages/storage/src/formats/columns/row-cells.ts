@@ -1,7 +1,7 @@
 /** Spreads pairs and values over named columns, for the writers of tables. */
 import { FanfoldError } from "@fanfold/job";
 import { isFields } from "./json-text.js";
-/** The cells of a pair, one for each column. */
+/** Returns the cells of a pair, one per column. */
 export function pairCells(columns: readonly string[], key: unknown, value: unknown): unknown[] {
   if (isFields(value)) {
     return columns.map((column) =>
@@ -11,7 +11,7 @@ export function pairCells(columns: readonly string[], key: unknown, value: unkno
   return fitted(columns, [...partsOf(key), ...partsOf(value)]);
 }
 
-/** The same of a single value. */
+/** Returns the cells of a value without a key, one per column. */
 export function valueCells(columns: readonly string[], value: unknown, areColumnsFound: boolean): unknown[] {
   if (!isFields(value)) return fitted(columns, partsOf(value));
   const unknown = areColumnsFound ? Object.keys(value).find((name) => !columns.includes(name)) : undefined;

@@ -1,22 +1,23 @@
 /**
- * The rows of a typed table that are not encoded yet, column by column.
+ * Buffers the rows of a Parquet or Arrow file, column by column, until they are encoded.
  *
- * `addCells` defines what a row becomes. `addObject` and `addBatch` are faster ways to the same buffers, and refuse whatever is unusual.
+ * `addCells` defines how a row is stored. `addObject` and `addBatch` are fast paths with the same result, and
+ * decline anything unusual.
  */
 import type { Column, ColumnBatch } from "@fanfold/dataflow";
 import { type ColumnType, unfit } from "./column-types.js";
 import { OutputColumn, sizeOf } from "./output-column.js";
 import { type RowSplitter, rowSplitter } from "./row-splitter.js";
 
-/** A row group is what other programs read in one piece. */
+/** The most rows in a row group, which is the unit that other programs read at once. */
 const groupRowsMax = 64 * 1024;
-/** About so much memory do the values of a row group take. */
+/** The approximate memory limit for the values of a row group. */
 const groupBytesMax = 32 * 1024 * 1024;
-/** Code is generated for the shape of one in so many rows that took the slow way. Small files get none. */
+/** Code is generated for a row's shape once per this many rows on the slow path, so small files get none. */
 const slowRowsPerShape = 64;
 /** V8 does not optimize the code for much wider rows. */
 const shapeFieldsMax = 128;
-/** Each shape is tried in turn. */
+/** The number of shapes is limited because they are tried in turn. */
 const shapesMax = 8;
 
 export class RowGroup {
@@ -51,7 +52,7 @@ export class RowGroup {
     return this.rows >= groupRowsMax || this.#bytes >= groupBytesMax;
   }
 
-  /** @throws what `namingFormat` takes. A row that does not fit leaves nothing behind. */
+  /** Adds a row. If it does not fit, nothing is added. @throws `UnfitValue` */
   addCells(names: readonly string[], cells: readonly unknown[]): void {
     const columns = names.map((name) => this.#columns.get(name) ?? this.#newColumn(name));
     const values = cells.map((cell, index) => columns[index]!.checked(cell));
@@ -67,7 +68,7 @@ export class RowGroup {
     if (columns.length < this.#columns.size) for (const column of this.#columns.values()) this.#pad(column);
   }
 
-  /** Returns false, and adds nothing, unless the row is an object that generated code can take apart. */
+  /** Adds an object whose shape has generated code. Otherwise it returns false and adds nothing. */
   addObject(row: unknown): boolean {
     const splitters = this.#splitters;
     for (let n = 0; n < splitters.length; n++) {
@@ -80,7 +81,10 @@ export class RowGroup {
     return false;
   }
 
-  /** Is told the fields of each object that went to `addCells`. */
+  /**
+   * Records the field names of an object that went to `addCells`, and occasionally generates code for that
+   * shape.
+   */
   learnShape(names: readonly string[]): void {
     this.#slowRows += 1;
     if (this.#slowRows % slowRowsPerShape !== 0 || this.#shapes.size === shapesMax) return;
@@ -91,13 +95,16 @@ export class RowGroup {
     if (splitter !== undefined) this.#splitters.push(splitter);
   }
 
-  /** To be called when a column has changed its type or its buffer. */
+  /** Discards the generated code. Call it when a column has changed its type or its buffer. */
   forgetShapes(): void {
     this.#splitters = [];
     this.#shapes.clear();
   }
 
-  /** Returns false, and adds nothing, unless all rows can be added as they are. Calls `onFull` to empty the group. */
+  /**
+   * Adds a whole batch if no value needs conversion. Otherwise it returns false and adds nothing. It calls
+   * `onFull` to empty the group.
+   */
   addBatch(batch: ColumnBatch, onFull: () => void): boolean {
     const sources = this.#sourcesOf(batch);
     if (sources === undefined) return false;
@@ -107,7 +114,7 @@ export class RowGroup {
     for (let from = 0, { rows } = this, before = this.#bytes; from < batch.count; rows = 0, before = 0) {
       const to = Math.min(batch.count, from + groupRowsMax - rows);
       const bytes = sizeOfRows(from, to);
-      // Only single rows show where a group reaches its size.
+      // If the size limit falls within this slice, only adding row by row finds the exact boundary.
       if (!(to > from && before + bytes < groupBytesMax)) return false;
       slices.push({ from, to, bytes });
       from = to;
@@ -127,7 +134,7 @@ export class RowGroup {
     [this.rows, this.#bytes] = [0, 0];
   }
 
-  /** Returns undefined if a field has no column yet. */
+  /** Maps each output column to its column in the batch; undefined if a field has no output column yet. */
   #sourcesOf(batch: ColumnBatch): ReadonlyMap<OutputColumn, Column> | undefined {
     const given = new Map(batch.columns.map((column) => [column.name, column]));
     const names = this.#declared ?? [...given.keys()];

@@ -3,7 +3,10 @@ import { isPlainPrototype } from "@fanfold/dataflow";
 import { fieldCode, generated } from "@fanfold/job";
 import { type OutputColumn, objectBytes, scalarBytes } from "./output-column.js";
 
-/** Returns what the row counts toward the size of its group. Returns -1, and appends nothing, if the row needs a closer look. */
+/**
+ * Appends a row and returns the size that it adds to its group. Returns -1 and appends nothing if the row
+ * must take the slow path.
+ */
 export type RowSplitter = (row: unknown) => number;
 
 const isPlainCode = `if (typeof row !== "object" || row === null || Array.isArray(row)) return -1;
@@ -13,7 +16,8 @@ const hasKeysCode = `let found = 0;
   if (found !== keys.length) return -1;`;
 
 /**
- * The result is valid until a column is added or changes its buffer. It is undefined where code cannot be generated.
+ * Generates a `RowSplitter`, which is valid until a column is added or changes its buffer. Returns undefined
+ * if code cannot be generated.
  *
  * @param fields the columns that rows give values to. Unless they are declared, rows must have exactly these keys.
  */
@@ -48,7 +52,8 @@ export function rowSplitter(
 
 function codeOf({ testName }: OutputColumn, n: number): { test: string; add: string; size: string | number } {
   const value = `v${n}`;
-  // The name keeps V8 from sharing what it has learned about a call between different tests.
+  // The name in the comment makes the source unique, so that V8 does not share call feedback between
+  // different tests.
   const test = `takes${n}(${value}) /* ${testName} */`;
   switch (testName) {
     case "number":

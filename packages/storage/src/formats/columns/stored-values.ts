@@ -1,6 +1,9 @@
-/** Makes JavaScript values of the numbers and bytes that typed tables (Parquet, Arrow) store, so that all of them give the same. */
+/**
+ * Converts the numbers and bytes that Parquet and Arrow store to JavaScript values, so that both formats give
+ * the same results.
+ */
 import { jsonTextOf, simpleTextOf } from "./json-text.js";
-/** Makes the value of what the library gives; undefined where that is the value. */
+/** Converts a library's raw value to a record's value; undefined if no conversion is needed. */
 export type Conversion = ((raw: unknown) => unknown) | undefined;
 
 export function converted(conversion: Conversion, raw: unknown): unknown {
@@ -8,12 +11,12 @@ export function converted(conversion: Conversion, raw: unknown): unknown {
   return conversion === undefined ? raw : conversion(raw);
 }
 
-/** Keys that are bytes, lists or structs are written as `jsonLines()` writes them. */
+/** Converts a map's key to text. Bytes, lists and structs are written as `jsonLines()` writes them. */
 export function keyText(key: unknown): string {
   return typeof key === "object" && key !== null ? (simpleTextOf(key) ?? jsonTextOf(key)) : String(key);
 }
 
-/** More digits after the point than PostgreSQL has, and it has the most. */
+/** The largest scale of a decimal. It exceeds that of PostgreSQL, which has the largest of any writer. */
 export const scaleMax = 20_000;
 const isoDateLength = "1970-01-01T".length;
 export const nanosPerDay: bigint = 86_400_000_000_000n;
@@ -22,14 +25,17 @@ export function timeText(nanos: bigint): string {
   return nanos === nanosPerDay ? "24:00:00.000" : isoText(nanos).slice(isoDateLength, -1);
 }
 
-/** DuckDB stores `infinity` as the largest number, which would become an invalid Date. */
+/**
+ * Returns the Date at `ms`. @throws if it is out of range, like the largest number, which DuckDB stores for
+ * `infinity`
+ */
 export function dateAt(ms: number): Date {
   const date = new Date(ms);
   if (Number.isNaN(date.getTime())) throw new Error("has a date that a Date cannot hold, such as infinity");
   return date;
 }
 
-/** Calls `onCut` if the time has digits below a millisecond. */
+/** Converts nanoseconds to a Date. Calls `onCut` if digits below a millisecond are lost. */
 export function dateOfNanos(nanos: bigint, onCut: () => void): Date {
   const [ms, rest] = [nanos / 1_000_000n, nanos % 1_000_000n];
   const date = dateAt(Number(ms) - (rest < 0n ? 1 : 0));
@@ -37,7 +43,10 @@ export function dateOfNanos(nanos: bigint, onCut: () => void): Date {
   return date;
 }
 
-/** The same, and faster. Far from 1970, a double would round the last microsecond of a day up to the next day. */
+/**
+ * Like `dateOfNanos`, for microseconds, and faster. Far from 1970 it uses bigints, because a double would
+ * round the last microsecond of a day up to the next day.
+ */
 export function dateOfMicros(micros: bigint, onCut: () => void): Date {
   const value = Number(micros);
   if (Math.abs(value) >= 2 ** 51) return dateOfNanos(micros * 1000n, onCut);
@@ -72,7 +81,7 @@ export function floorDivided(value: bigint, by: bigint): bigint {
   return (value - rest) / by;
 }
 
-/** ISO 8601, with as many digits as needed, but three at least. */
+/** Formats a time in ISO 8601, with as many fractional digits as needed and at least three. */
 export function isoText(nanos: bigint): string {
   const ms = floorDivided(nanos, 1_000_000n);
   const rest = String(nanos - ms * 1_000_000n)

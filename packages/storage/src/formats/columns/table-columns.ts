@@ -16,23 +16,25 @@ export interface StoredCells {
   readonly isDictionary?: boolean;
 }
 
-/** Does the work of a conversion and of the check of the declared type, on many values. */
+/** Converts many values at once and checks them against the declared type. */
 export interface BulkConversion {
   readonly holds: "scalars" | "times";
-  /** It returns strings as they are. */
+  /** Set if strings are returned unchanged. */
   readonly keepsTexts?: true;
-  /** Returns `undefined` if some value needs a closer look. */
+  /** Returns `undefined` if any value must take the slow path. */
   convert(stored: ArrayLike<unknown>): ArrayLike<unknown> | undefined;
 }
 
 export class TableColumn {
   readonly name: string;
-  /** In the file; -1 if it has no such column. */
+  /** The column's index in the file; -1 if the file lacks it. */
   readonly index: number;
   readonly #field: ColumnSpec | undefined;
   readonly #conversion: Conversion;
   readonly #bulk: BulkConversion | undefined;
-  /** The page or dictionary that was converted last; no result if rows cannot share its values. */
+  /**
+   * The page or dictionary that was converted last. `result` is undefined if rows cannot share its values.
+   */
   #last:
     | { readonly stored: unknown; readonly result: Pick<Column, "values" | "holds"> | undefined }
     | undefined;
@@ -82,7 +84,10 @@ export class TableColumn {
     return this.#last.result;
   }
 
-  /** Returns `undefined` if a value is an object, of which each row needs its own, or is bad. The latter matters only if a row has it. */
+  /**
+   * Converts values so that rows can share them. Returns `undefined` if one is an object, which each row must
+   * own, or is invalid, which is an error only if a row uses it.
+   */
   #scalarsOf(stored: ArrayLike<unknown>): readonly unknown[] | undefined {
     const values: unknown[] = [];
     try {
@@ -97,14 +102,14 @@ export class TableColumn {
     return values;
   }
 
-  /** @throws what is wrong with the value */
+  /** Converts one stored value. @throws if it does not match the declared type */
   #valueOf(raw: unknown): unknown {
     const value = converted(this.#conversion, raw);
     return this.#field === undefined ? value : fieldValue(value, this.#field);
   }
 }
 
-/** A batch whose records are made of its columns when they are asked for. */
+/** A batch that holds columns, and creates records from them only on demand. */
 export class ColumnsBatch implements RecordBatch {
   readonly path: string;
   readonly inputBytes: number;

@@ -9,17 +9,17 @@ import type { Conversion } from "./stored-values.js";
 import { type BulkConversion, ColumnsBatch, type StoredCells, TableColumn } from "./table-columns.js";
 import type { TableSpec } from "./table-sink.js";
 
-/** Rows that are made at once; more would only be garbage that lives longer. */
+/** The rows per batch. Larger batches would only keep garbage alive longer. */
 export const batchRows = 512;
 
 export interface StoredType {
-  /** The declaration that reads all its values, without the `?` at its end. */
+  /** The declared type that can read all its values, without a trailing `?`. */
   readonly declared: string;
-  /** False only if the file shows, without its rows, that there are none. */
+  /** False only if the file's metadata proves that there are no nulls. */
   readonly hasNulls: boolean;
 }
 
-/** A column as a file has it. */
+/** A column as it is stored in a file. */
 export interface StoredColumn {
   readonly name: string;
   /** Whether it, or a part of it, has decimals, which are read as strings. */
@@ -29,9 +29,12 @@ export interface StoredColumn {
   type(): StoredType;
   /** Is called only for columns that are read. `asText` keeps all digits of times. */
   conversion(asText: boolean): Conversion;
-  /** Without a field, the column is not declared. */
+  /**
+   * Returns a conversion for many values at once, if there is one. `field` is undefined for an undeclared
+   * column.
+   */
   bulk?(field: ColumnSpec | undefined): BulkConversion | undefined;
-  /** Whether the file shows, without its rows, that no row is bad for this column. */
+  /** Whether the file's metadata proves that every value of this column matches the field. */
   isValid?(field: ColumnSpec | undefined): boolean;
 }
 
@@ -46,7 +49,7 @@ export interface StoredTable {
 interface BatchPlace {
   readonly from: number;
   readonly to: number;
-  /** Set if the batch has only these of the rows. */
+  /** Set if the batch contains only the rows with these numbers. */
   readonly numbers?: readonly number[] | undefined;
   readonly inputBytes: number;
 }
@@ -67,7 +70,7 @@ export class TableRows {
     this.#path = table.path;
     this.names = new ColumnNames(table.columns.map(({ name }) => name));
     const all = spec.fields === undefined ? this.#all(table, warn) : this.#declared(spec.fields, table, warn);
-    // With a name that the file lacks, rows keep all fields, so that an error can list them.
+    // If a requested field is not in the file, rows keep all fields, so that the error can list them.
     const reads = table.reads?.every((name) => all.some((column) => column.name === name))
       ? table.reads
       : undefined;
@@ -98,7 +101,7 @@ export class TableRows {
   /**
    * Makes the batch of the rows that have the numbers from `from` to `to` in the file. `cellsOf` returns their values in a wanted column.
    *
-   * @throws `RECORD_MALFORMED`, unless `keepsGoing`: then the batch names such rows.
+   * @throws `RECORD_MALFORMED`, unless `keepsGoing` is set, in which case the batch lists the malformed rows
    */
   rows(
     cellsOf: (index: number) => StoredCells,
@@ -183,7 +186,10 @@ export function tableBigintAdvice({ kind, fields }: TableSpec): string | undefin
     : undefined;
 }
 
-/** A warning and no change of type: other files of the table may have only numbers, and their keys must go on matching. */
+/**
+ * Wraps a conversion so that it warns at the first bigint. The type is not changed, because other files of
+ * the table may have only numbers, and their keys must still match.
+ */
 function withMixWarning(
   conversion: (raw: unknown) => unknown,
   { name, kind }: { readonly name: string; readonly kind: string },

@@ -1,8 +1,8 @@
 /**
- * The schema that the files of one output share, where their columns are not all declared.
+ * Finds a common schema for the files of one output whose columns are not all declared.
  *
- * Each task finds the types of its own rows, and notes them in a file beside its output. Publication compares the notes
- * (`output/shared-schema.ts`).
+ * Each task infers the types of its own rows, and records them in a note file beside its output. Publication
+ * compares the notes.
  */
 import { writeFileSync } from "node:fs";
 import { outputError } from "../../os-error.js";
@@ -19,7 +19,7 @@ export function schemaNotePath(output: string): string {
   return `${output}.schema`;
 }
 
-/** Whether the writer takes a type from its rows. */
+/** Whether the writer infers any column's type from its rows. */
 export function infersTypes(writer: { readonly kind: string }): writer is TableSpec {
   const { kind, fields } = writer as TableSpec;
   return (kind === "parquet" || kind === "arrow") && (fields?.some(({ type }) => type === "any") ?? true);
@@ -34,7 +34,7 @@ export function infersHeader(writer: { readonly kind: string; readonly columns?:
   return writer.kind === "csv" && writer.columns === undefined;
 }
 
-/** Does nothing unless the writer is to note its schema. @throws as `noteSchema` */
+/** Records a CSV file's header in a schema note, if the writer keeps such notes. @throws as `noteSchema` */
 export function noteHeader(
   output: string,
   { kind, notesSchema }: Pick<TableSpec, "kind" | "notesSchema">,
@@ -73,11 +73,11 @@ export function schemaNoteIn(text: string): SchemaNote {
   );
 }
 
-/** Finds columns that can hold all that it is given. */
+/** Merges column types into a schema that can hold all of them. */
 export class SchemaUnion {
   readonly #types = new Map<string, ColumnType>();
 
-  /** @throws what `namingFormat` takes, if a column would have two types */
+  /** @throws `UnfitValue` if a column would have two incompatible types */
   add(name: string, type: ColumnType): void {
     this.#types.set(name, commonType(this.#types.get(name) ?? type, type, name));
   }
@@ -115,7 +115,7 @@ export class RowSchema {
     }
   }
 
-  /** Undefined if there is no such schema. Each file may still have one of its own. */
+  /** The common schema; undefined if there is none. Each file may still have a valid schema of its own. */
   get columns(): readonly TypedColumn[] | undefined {
     const { columns } = this.#union;
     const isLossy = columns.some(({ name, type }) => type.kind === "bigint" && this.#fractional.has(name));

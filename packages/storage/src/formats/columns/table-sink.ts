@@ -1,6 +1,7 @@
 /**
- * Writes typed tables (Parquet, Arrow). Rows are checked and gathered column by column, and the format encodes a group of them when they are
- * many. Which values a pair becomes is as for `csv()`, but without declared columns a pair is `key` and `value`.
+ * Writes Parquet and Arrow files. Rows are checked and buffered by column, and the format encodes them one
+ * row group at a time. Pairs map to columns as for `csv()`; without declared columns, they become `key` and
+ * `value`.
  */
 
 import type { ColumnBatch, RecordSink, SinkSummary } from "@fanfold/dataflow";
@@ -16,15 +17,18 @@ import { RowGroup } from "./row-group.js";
 import { noteSchema, plannedTypes } from "./table-schema.js";
 import { UnusedColumns } from "./unused-columns.js";
 
-/** The writer and the reader of a typed table. */
+/** The options that readers and writers of Parquet and Arrow share. */
 export interface TableSpec {
   readonly kind: string;
   readonly fields?: readonly ColumnSpec[];
   /** Without `fields`: the types that a pipeline's plan knows. The rows still decide which columns there are. */
   readonly planned?: readonly ColumnSpec[];
-  /** The types of all columns, where they were found from more rows than this file gets. */
+  /** The types of all columns, if they were inferred from more rows than this file gets. */
   readonly columnTypes?: readonly TypedColumn[] | undefined;
-  /** The types that are found are noted for publication, which also gives the warnings about them. */
+  /**
+   * Whether to record the inferred types in a note. Publication then compares the notes and gives any
+   * warnings.
+   */
   readonly notesSchema?: boolean;
 }
 
@@ -35,12 +39,15 @@ export interface TypedColumn {
 
 /** Turns groups of rows into the bytes of one file. */
 export interface TableEncoder {
-  /** Takes a buffer for each column, as `bufferFor` makes it for the column's type. */
+  /**
+   * Encodes one row group. It takes a buffer per column, of the kind that `bufferFor` creates for the
+   * column's type.
+   */
   write(buffers: readonly ColumnBuffer[], rows: number): void;
   finish(): void;
 }
 
-/** Is called once, when the types of the columns are known. */
+/** Creates a file's encoder. It is called once, when the column types are known. */
 export type BeginTable = (
   columns: readonly TypedColumn[],
   append: (bytes: Uint8Array) => void,
@@ -84,7 +91,10 @@ export class TableSink implements RecordSink {
     this.#unused.see(cells, value);
   }
 
-  /** An array is spread over the columns after the key's, unless only one is left and that is declared as a list. */
+  /**
+   * Whether an array value goes into a single list column. Otherwise it is spread over the columns after the
+   * key's.
+   */
   #isOneList(key: unknown, value: unknown): boolean {
     const keyColumns = Array.isArray(key) ? key.length : 1;
     return this.#endsInList && Array.isArray(value) && keyColumns === this.#group.columns.length - 1;
@@ -114,7 +124,7 @@ export class TableSink implements RecordSink {
     return this.#file.settled();
   }
 
-  /** A file has columns: declared ones, or those of its rows. */
+  /** Whether no columns are known, neither declared nor from rows, so that no file can be written. */
   get hasNothing(): boolean {
     return this.#group.columns.length === 0;
   }

@@ -14,7 +14,7 @@ export class UnusedColumns {
     this.#unused = [...names.keys()];
   }
 
-  /** Takes the cells of a row, and the value that they were made of. */
+  /** Marks the columns that a row uses. `value` is the value that its cells came from. */
   see(cells: readonly unknown[], value: unknown): void {
     this.#hasRows = true;
     if (this.#unused.length === 0) return;
@@ -23,7 +23,7 @@ export class UnusedColumns {
     if (!this.#unused.every(isUnused)) this.#unused = this.#unused.filter(isUnused);
   }
 
-  /** Takes a row that is a plain object. */
+  /** Marks the columns that a plain object uses. */
   seeObject(row: object): void {
     this.#hasRows = true;
     if (this.#unused.length > 0) this.#seeNames((name) => Object.hasOwn(row, name));

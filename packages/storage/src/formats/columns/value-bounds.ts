@@ -1,15 +1,18 @@
-/** Decides from the least and the greatest value of some rows whether one of them may meet a condition. */
+/** Uses the minimum and maximum of some rows to decide whether any of them can meet a condition. */
 import { type ColumnSpec, type FieldCondition, isDateType, isExactTime, unitsPerMs } from "@fanfold/job";
 
 type Comparable = string | number | bigint | boolean;
 
-/** No value of a field is outside of these, apart from missing ones and `NaN`. A Date counts as its milliseconds. */
+/** The range of a field's values, ignoring missing ones and `NaN`. A Date counts as its milliseconds. */
 export type Bounds = readonly [min: Comparable, max: Comparable];
 
 /** `none`: all values are missing. Undefined: nothing is known. */
 export type FieldBounds = Bounds | "none" | undefined;
 
-/** The bounds of a column as a file or a table has them. Days and times are milliseconds, cut in either direction. */
+/**
+ * A column's bounds as a file or table stores them. Days and times are in milliseconds, and may be rounded
+ * either way.
+ */
 export interface StoredBounds {
   readonly kind: "text" | "number" | "boolean" | "day" | "time";
   readonly min: unknown;
@@ -44,7 +47,7 @@ export function boundsOfValue(value: unknown): FieldBounds {
 /** Returns the bounds of the values that a field reads from a column; undefined if reading them could change their order, or fail. */
 export function declaredBounds({ type }: ColumnSpec, { kind, min, max }: StoredBounds): Bounds | undefined {
   if (typeof min === "string" && typeof max === "string")
-    // A bound that was cut in the middle of a character is no longer one.
+    // A bound that was truncated in the middle of a character is not valid.
     return kind === "text" && type === "string" && !(min + max).includes("\ufffd") ? [min, max] : undefined;
   if (typeof min === "boolean" && typeof max === "boolean")
     return type === "boolean" ? [min, max] : undefined;
@@ -65,7 +68,7 @@ function numberBounds(type: string, min: number | bigint, max: number | bigint):
   return type === "bigint" || (type === "number" && isHeld(min) && isHeld(max)) ? [min, max] : undefined;
 }
 
-/** Outside of the years 0 to 9999, the order of days as text is another. */
+/** The years 0 to 9999. Outside them, dates sort differently as text. */
 const textDaysMs = { min: -62_167_219_200_000, max: 253_402_214_400_000 } as const;
 
 function timeBounds(

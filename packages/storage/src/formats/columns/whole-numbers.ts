@@ -1,22 +1,23 @@
-/** Whole numbers that are written with more digits than a double has. */
+/** Detects integers that are written with more digits than a double can hold. */
 import { warnJob } from "@fanfold/job";
 import { isFirstWarning } from "../reader-warning.js";
 
-/** Whole numbers of fewer digits are doubles. */
+/** Every integer with at most this many digits fits in a double. */
 const exactDigits = 15;
 /** From here on, JavaScript writes numbers with an exponent. */
 const exponentFrom = 1e21;
-/** A whole number, which programs that keep decimals write with zeros behind a point. */
+/** Matches an integer, also with zeros after a point, as programs write it from decimal types. */
 const wholeNumber = /^([+-]?\d+)(?:\.0*)?$/;
 
-/** The digits of a whole number, with its sign, and without the zeros behind its point; undefined for any other text. */
+/** Returns an integer's sign and digits, without zeros after its point; undefined for any other text. */
 export function wholeDigits(text: string): string | undefined {
   return wholeNumber.exec(text)?.[1]?.replace("+", "");
 }
 
 /**
- * Whether the number that `text` is read as is written so again, where it is a whole one: the double nearest to an id such as
- * 1234567890123456789 is another id. Programs write large doubles in this way, so a field declared as `"number"` accepts such a text.
+ * Whether an integer's text survives a round trip through a double; true for other texts. An id such as
+ * 1234567890123456789 does not: its nearest double prints as a different id. Programs write large doubles in
+ * a form that survives, so a `"number"` field accepts such a text.
  */
 export function isWrittenAsDouble(text: string): boolean {
   const written = unsafeDigits(text);
@@ -28,8 +29,9 @@ export function isWrittenAsDouble(text: string): boolean {
 }
 
 /**
- * Whether, besides, the double has exactly that value: 1234567890123456800 is written so, but its double is 1234567890123456768. With
- * `.0` behind it, as DuckDB writes doubles, the text means that double.
+ * Like `isWrittenAsDouble`, but the double must also have exactly that value. 1234567890123456800 survives
+ * the round trip, yet its double is 1234567890123456768. With a trailing `.0`, as DuckDB writes doubles, the
+ * text stands for that double.
  */
 export function isHeldByDouble(text: string): boolean {
   const written = unsafeDigits(text);
@@ -37,7 +39,10 @@ export function isHeldByDouble(text: string): boolean {
   return isWrittenAsDouble(text) && (text.endsWith(".0") || BigInt(Number(written)) === BigInt(written));
 }
 
-/** Whether a number is an integer with all its digits, as those are that `jsonLines()` returns beside bigints. */
+/**
+ * Whether a number is an integer that prints as its exact value, like those that `jsonLines()` returns
+ * alongside bigints.
+ */
 export function isExactInteger(value: unknown): boolean {
   return (
     Number.isSafeInteger(value) ||
@@ -60,10 +65,13 @@ export function warnIfRounded(text: string, field: { readonly name: string }): v
   );
 }
 
-/** Excel writes whole numbers from 12 digits on with six digits and an exponent; pandas and R do so with those that a double rounds. */
+/**
+ * Matches an id in scientific notation. Excel shortens integers of 12 or more digits to six digits and an
+ * exponent; pandas and R do so for those that a double rounds.
+ */
 const shortenedId = /^[1-9](?:(?:[.,]\d{1,5})?E\+(?:1[1-9]|2[01])|(?:[.,]\d+)?[eE]\+(?:1[6-9]|2[01]))$/;
 
-/** Whether a text may be what is left of an id of 12 to 22 digits, such as `1.23457E+18`. */
+/** Whether a text may be the shortened form of an id with 12 to 22 digits, such as `1.23457E+18`. */
 export function isShortenedId(text: string): boolean {
   return shortenedId.test(text);
 }

@@ -1,4 +1,7 @@
-/** How the cells of a table's declared fields are written: as the job says, or else as the first rows show. */
+/**
+ * Determines the number notation of a table's declared fields, from the job's options or else from the first
+ * rows.
+ */
 
 import type { CsvReaderSpec } from "@fanfold/job";
 import type { CellOptions } from "../columns/cell-values.js";
@@ -8,13 +11,16 @@ import type { CsvDialect, DialectProblem } from "./csv-dialect.js";
 import type { CsvSample } from "./csv-separator.js";
 import { findDecimal, isNumeric } from "./decimal-separator.js";
 
-/** Where faults and doubts of a file's beginning go. */
+/** Callbacks for the errors and warnings that are found in a file's first rows. */
 export interface TableReports {
   readonly problem: DialectProblem;
   readonly warn: Warn;
 }
 
-/** `data` is the text from the first row on. @throws by `problem` for a number that can be read in two ways. */
+/**
+ * Returns the options for parsing cells. `data` is the text from the first data row on. @throws the error of
+ * `problem` for an ambiguous number
+ */
 export function cellOptionsOf(
   spec: CsvReaderSpec,
   dialect: CsvDialect,
@@ -36,10 +42,11 @@ function decimalOptionsOf(
   const columnsOfFields = fields.map(({ name }) => columns.indexOf(name));
   const fieldsOfColumns = columns.names.map((_, column) => fields[columnsOfFields.indexOf(column)]);
   const { separator, openText, isMixed, unsettled = [] } = findDecimal(data, style, fieldsOfColumns);
-  // Earlier versions have read such files with decimal points, and their jobs must keep working.
+  // Earlier releases read such files with decimal points, and their jobs must keep working.
   const prefersPoints = delimiter !== undefined || style.delimiter === ",";
   const warnOfPoint = (text: string): void => warn("numbers", readWithPoint(text));
-  // They refused a table whose declared numbers have decimal commas.
+  // Those releases rejected a table whose declared numbers have decimal commas, so no job relies on points
+  // there.
   const hasOwnCommas = unsettled.length < fieldsOfColumns.filter(isNumeric).length;
   if (separator !== undefined)
     return {
@@ -49,7 +56,7 @@ function decimalOptionsOf(
       unsettled,
       ...(prefersPoints && !hasOwnCommas ? { warnOfPoint } : {}),
     };
-  // Semicolons are common where points set thousands apart.
+  // Semicolons are common in locales where the point is the thousands separator.
   if (openText === undefined && delimiter === ";") return { isDecimalOpen: true, warnOfPoint, nulls };
   if (openText === undefined) return { isDecimalOpen: !prefersPoints, nulls };
   const at = data.text.lastIndexOf("\n", data.text.indexOf(openText)) + 1;

@@ -1,25 +1,25 @@
-/** Values as cells of CSV, which Fanfold and other programs read back as the same text. */
+/** Formats values as CSV cells that Fanfold and other programs read back as the same text. */
 
 import { type CsvWriterSpec, FanfoldError, isSwitchedOff } from "@fanfold/job";
 import { jsonTextOf, scalarText, simpleTextOf } from "../columns/json-text.js";
 import type { LineFormat } from "../columns/line-writer.js";
 import { quotedStart } from "../quoted-start.js";
 
-/** What a spreadsheet takes for a formula. */
+/** Matches a text that a spreadsheet would treat as a formula. */
 const formula = /^\s*[=+\-@]/;
-/** Longer texts with letters in them are not taken for dates or numbers. */
+/** Spreadsheets do not convert longer texts that contain letters to dates or numbers. */
 const dateCharsMax = 32;
-/** What a text within a formula may have at most, in Excel. */
+/** Excel's limit on the length of a string literal in a formula. */
 const formulaTextMax = 255;
 
 export class CellWriter {
-  /** How an empty text is written: nothing stands for null. */
+  /** The cell for an empty string. It is quoted, because an empty cell means null. */
   readonly emptyText: string;
   readonly #spec: CsvWriterSpec;
   readonly #quote: string | null;
-  /** Finds what cannot stand in a cell without quotes. */
+  /** Matches characters that require quotes around the cell. */
   readonly #special: RegExp;
-  /** Finds what must be escaped between quotes. */
+  /** Matches characters that must be escaped inside quotes. */
   readonly #escaped: RegExp;
 
   constructor(spec: CsvWriterSpec) {
@@ -48,7 +48,10 @@ export class CellWriter {
     return this.#quoted(simpleTextOf(value) ?? jsonTextOf(value), path);
   }
 
-  /** Returns undefined for a dialect in which ordinary numbers and strings are not written as they are. */
+  /**
+   * Returns the format for the fast `LineWriter`; undefined for a dialect that does not write ordinary
+   * numbers and strings unchanged.
+   */
   lineFormat(names: readonly string[], path: string): LineFormat | undefined {
     const { delimiter, decimal, isForSpreadsheets, dates } = this.#spec;
     const special = `${delimiter.charAt(0)}${this.#quote ?? ""}\\`;
@@ -66,7 +69,9 @@ export class CellWriter {
     };
   }
 
-  /** A date is not guarded, because a spreadsheet should read it as one. */
+  /**
+   * Returns a date's cell. It is not wrapped in a formula, because a spreadsheet should read it as a date.
+   */
   dateCell(text: string, path: string): string {
     return this.#quoted(text, path);
   }
@@ -98,14 +103,14 @@ function unsupported(message: string, path: string): FanfoldError {
   return new FanfoldError("VALUE_UNSUPPORTED", message, { details: { path } });
 }
 
-/** Characters for a class of a regular expression. */
+/** Escapes characters for use in a regular expression's character class. */
 function codesOf(characters: string): string {
   return [...characters].map((one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`).join("");
 }
 
 /**
- * Whether some program would not read the text as it is: nothing is null, blanks around a cell are left out, a byte-order mark
- * too, and # may begin a comment.
+ * Whether a text needs quotes because of its first or last character. Some programs read an empty cell as
+ * null, trim whitespace and byte-order marks, or treat # as a comment.
  */
 function hasOddEnds(text: string): boolean {
   const first = text.charCodeAt(0);
@@ -114,7 +119,10 @@ function hasOddEnds(text: string): boolean {
   return text === "" || first === 35 || text.trim() !== text;
 }
 
-/** The text, or a formula that gives it where a spreadsheet would make something else of it. */
+/**
+ * Wraps a text in a formula that returns it, if a spreadsheet would otherwise convert it to a number, date,
+ * boolean or formula.
+ */
 function guarded(text: string): string {
   const mayBeNumber = /\d/.test(text) && (text.length <= dateCharsMax || !/\p{L}/u.test(text));
   if (!mayBeNumber && !formula.test(text) && !/^(?:true|false)$/i.test(text)) return text;

@@ -1,6 +1,6 @@
 /**
- * How a CSV file is written, as its beginning and the options of the job say. Nothing else has a say in it, so every
- * task of a file that is read in parts finds the same without asking another.
+ * Detects the dialect of a CSV file. It depends only on the file's beginning and the job's options, so all
+ * tasks of a split file reach the same result independently.
  */
 import type { CsvReaderSpec } from "@fanfold/job";
 import { ColumnNames } from "../columns/column-names.js";
@@ -24,30 +24,31 @@ export interface CsvDialect {
   readonly columns: ColumnNames;
   /** Cells that are missing at the end of a row are empty. */
   readonly fills: boolean;
-  /** Characters before the first row of data. */
+  /** The number of characters before the first data row. */
   readonly dataAt: number;
-  /** The line of the header, from 1; 0 where the job gives the names. */
+  /** The header's line number, from 1; 0 if the job gives the names. */
   readonly headerLine: number;
-  /** The header as the file has it, without its line end; where there is none, the given names as a row. */
+  /** The header's text without its line end. If there is no header, the given names formatted as a row. */
   readonly headerText: string;
-  /** How else the file may be meant, and what to say then. */
+  /** A warning, with advice, if the file could also be read another way. */
   readonly doubt?: string;
-  /** Whether there are rows of data in what was looked at. */
+  /** Whether the sample contains any data rows. */
   readonly hasData: boolean;
 }
 
-/** What is wrong, and where in the text. */
+/** Creates the error for a problem at position `at` of the text. */
 export type DialectProblem = (at: number, reason: string) => Error;
 
-/** A header whose names have more line breaks than this is not one, however much more of the file is looked at. */
+/** The most line breaks that the names in a header may contain, however much of the file is examined. */
 const headerLinesMax = 100;
-/** So many short rows are a habit of the program that wrote the file, not an accident. */
+/** With this many short rows, the file's writer is assumed to omit trailing empty cells on purpose. */
 const habitRowsMin = 16;
 
 /**
- * Decides on the dialect of the beginning of a file. Returns undefined if its first row is longer than that.
+ * Detects the dialect from the beginning of a file. Returns undefined if the first row is longer than the
+ * sample.
  *
- * @throws what `problem` makes of a file that is not as the options say, or that can be read in two ways.
+ * @throws the error of `problem` if the file contradicts the options or is ambiguous
  */
 export function dialectOf(
   sample: CsvSample,
@@ -57,7 +58,9 @@ export function dialectOf(
   return usualDialect(sample, spec) ?? studiedDialect(sample, spec, problem);
 }
 
-/** The same of any file, without a guess at what most are. */
+/**
+ * The full detection, for any file. `dialectOf` calls it when the shortcut for ordinary files does not apply.
+ */
 export function studiedDialect(
   { text, isWhole }: CsvSample,
   spec: CsvReaderSpec,
@@ -107,7 +110,7 @@ function hiddenTable(
   return undefined;
 }
 
-/** Behind the lines that the job skips, or behind the line by which Excel is told the separator. */
+/** Returns where the table starts: after the lines that the job skips, or after Excel's `sep=` line. */
 function tableStart(
   text: string,
   { skip, delimiter }: CsvReaderSpec,
@@ -126,7 +129,10 @@ function tableStart(
   return { at: line.length, separator };
 }
 
-/** The row in which a quote may have a backslash before it, and some behind it: few rows have such a quote. */
+/**
+ * Returns a sample that starts at the first row with a backslash before a quote. Such rows are rare, so the
+ * usual sample may have none.
+ */
 function escapedSample(text: string, isWhole: boolean): CsvSample | undefined {
   const found = text.indexOf('\\"');
   if (found < 0) return undefined;
@@ -157,7 +163,7 @@ function bestTrial(
   return withoutBlanks(best, sample);
 }
 
-/** Whether more rows make sense if a backslash belongs to the quote behind it. */
+/** Whether fewer rows are malformed if a backslash escapes the quote after it. */
 function hasBackslashes(sample: CsvSample, style: CsvStyle): boolean {
   const [plain, escaped] = [false, true].map(
     (isEscaped) => tryStyle(sample, { ...style, hasBackslashes: isEscaped }).malformed.length,
@@ -188,8 +194,8 @@ function mayBeOneColumn({ rows }: Trial, { header }: CsvReaderSpec): boolean {
 }
 
 /**
- * The sample read without the blanks behind delimiters, if that is how the file is written, as in `1, "a", 2`: the header has
- * them, and so have most cells. There may be none before a quote.
+ * Returns the trial with spaces after delimiters removed, if the file is written like `1, "a", 2`. That is
+ * assumed if the header and most cells have them. The space may be missing before a quote.
  */
 function withoutBlanks(plain: Trial, sample: CsvSample): Trial {
   const blanksIn = (row: readonly string[]): number => row.filter((cell) => cell.startsWith(" ")).length;
@@ -205,7 +211,7 @@ function total(rows: Trial["rows"], of: (row: readonly string[]) => number): num
   return rows.reduce((sum, row) => sum + of(row), 0);
 }
 
-/** A file that another delimiter cuts better than the given one is not as the job says. */
+/** Rejects a file that another delimiter splits better than the one that the job specifies. */
 function checkDelimiter(
   { rows, style }: Trial,
   sample: CsvSample,
@@ -226,14 +232,19 @@ function checkDelimiter(
   if (isBetter) throw problem(0, otherSeparator(other.separator, delimiter));
 }
 
-/** Whether the header has a column for each declared field, and so is cut as the job means it. */
+/**
+ * Whether the header has a column for each declared field, which shows that it was split as the job intends.
+ */
 function hasFields(rows: Trial["rows"], { header, fields = [] }: CsvReaderSpec): boolean {
   if (Array.isArray(header) || fields.length === 0) return false;
   const columns = ColumnNames.ofHeader(rows[findHeader(rows).index] ?? []);
   return fields.every(({ name }) => columns.indexOf(name) >= 0);
 }
 
-/** Whether a table in this style has a header, and is no column of texts with the delimiter in them. */
+/**
+ * Whether the sample has a header in this style, as opposed to being one column of texts that contain the
+ * delimiter.
+ */
 function hasHeader(sample: CsvSample, style: CsvStyle): boolean {
   const { rows } = tryStyle(sample, style);
   const { index, width, isSure } = findHeader(rows);
@@ -271,7 +282,10 @@ function withColumns(
   return rival === undefined ? dialect : { ...dialect, doubt: openDelimiter(style.delimiter, rival) };
 }
 
-/** The first row may still be a header: of a table that was cut into several files, the first has it. */
+/**
+ * Builds the dialect when the job gives the column names. The first row may still be a header, as in the
+ * first file of a table that was split into several.
+ */
 function withNames(
   { rows: [first, ...others], edges, starts, style }: Trial,
   text: string,
@@ -288,7 +302,7 @@ function withNames(
   return { columns: new ColumnNames(names), dataAt: start + end, headerLine: 0, headerText, hasData };
 }
 
-/** The row that a text begins with, without its line end and the empty lines or comments below it. */
+/** Returns the first row of a text, without its line end or the empty lines and comments after it. */
 function rowText(text: string, cells: readonly string[]): string {
   const lines = countOf("\n", cells.join("")) + 1;
   return text
@@ -297,7 +311,7 @@ function rowText(text: string, cells: readonly string[]): string {
     .replace(/\r\r?$/, "");
 }
 
-/** Whether a row has the names of the columns, and maybe empty cells behind them. */
+/** Whether a row consists of the column names, optionally followed by empty cells. */
 function areNames(row: readonly string[], names: readonly string[]): boolean {
   return row.length >= names.length && row.every((cell, index) => cell.trim() === (names[index] ?? ""));
 }
@@ -354,7 +368,10 @@ function otherHeader(taken: number, rival: number): string {
 const headerAdvice =
   'if it is, name the columns: csv({ header: ["…"] }); if it is the header, use csv({ skip: 0 })';
 
-/** Whether many rows of a text are short: few are where the last columns are empty, so all that there is of it is looked at. */
+/**
+ * Whether the file habitually omits trailing empty cells. Such rows may be rare, so the whole text is
+ * examined.
+ */
 function leavesCellsOut(text: string, style: CsvStyle, width: number): boolean {
   if (countOf(style.delimiter, text) >= (width - 1) * countOf("\n", text)) return false;
   const { rows } = tryStyle({ text, isWhole: false }, style);
@@ -367,19 +384,22 @@ function countOf(character: string, text: string): number {
   return count;
 }
 
-/** Cells up to the last one that is not empty. */
+/** Returns the number of cells up to the last non-empty one. */
 function namedCells(header: readonly string[]): number {
   return header.findLastIndex((cell) => cell.trim() !== "") + 1;
 }
 
-/** How to read a column of texts that have a delimiter in them: with one that they do not have. */
+/**
+ * Returns advice for reading a single column whose texts contain a delimiter: specify one that they do not
+ * contain.
+ */
 export function oneColumn(text: string): string {
   return `if the table has one column, use csv({ delimiter: ${JSON.stringify(separatorBesides(text))} })`;
 }
 
 const separatorNames: Readonly<Record<string, string>> = { "\t": "tabs", " ": "blanks" };
 
-/** A dialect in a few words, for people. */
+/** Describes a dialect in a few words, for the user. */
 export function descriptionOf({ style, columns, fills, headerLine, doubt }: CsvDialect): string {
   const { delimiter, quote, hasBackslashes, comment, hasBlanks } = style;
   const parts = [

@@ -1,4 +1,4 @@
-/** `csv()`. */
+/** The reader of `csv()`. */
 
 import { basename } from "node:path";
 import { setImmediate } from "node:timers/promises";
@@ -29,7 +29,7 @@ export const csvReader: FormatReader<ReaderOf<"csv">> = {
   cuts: async (spec, file, wanted) => (spec.isMultiline ? await rowStartsIn(spec, file, wanted) : wanted),
 };
 
-/** The output of a job, which takes pairs. No other output can have this name. */
+/** The name of a job's main output, which takes pairs. No other output can have this name. */
 const mainOutputName = "part";
 
 export const csvWriter: FormatWriter<CsvWriterSpec> = {
@@ -47,12 +47,15 @@ async function beginTable(
   return { text, records, first: await showBeginning(text, records, context) };
 }
 
-/** So much is looked at between two turns of the event loop. More would fall out of the cache between read and scan. */
+/**
+ * The bytes scanned per turn of the event loop. More would fall out of the CPU cache between reading and
+ * scanning.
+ */
 const scannedAtOnce = 64 * 1024;
 
 /**
- * Where a file of CSV can be cut whose fields may hold line breaks: for each position the first row from there on, as far as that is
- * known without reading the rows.
+ * Finds split points in a CSV file whose fields may contain line breaks. For each wanted position, it returns
+ * the start of the next row, if that can be determined without parsing the rows.
  *
  * @param wanted positions, ascending
  */
@@ -83,7 +86,10 @@ async function rowStartsIn(
 
 const byteOrderMark = "\uFEFF";
 
-/** A line may end within a quoted field. What is wrong with the file or a row is for the job's own reader to say. */
+/**
+ * Returns the length of the complete rows in `lines`, given that a line may end inside a quoted field. Errors
+ * are left for the job's reader to report.
+ */
 function wholeRowsIn(lines: Buffer, reader: CsvReaderSpec): number {
   const all = lines.toString("utf8");
   const text = all.startsWith(byteOrderMark) ? all.slice(1) : all;

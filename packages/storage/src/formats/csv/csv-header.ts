@@ -1,20 +1,20 @@
 /** Finds the header of a table that may have a title, notes or blank columns around it. */
 
-/** Rows above a header; what has more is not a title. */
+/** The most rows of title and notes that may precede a header. */
 const titleRowsMax = 30;
 
 export interface FoundHeader {
-  /** Which of the rows it is. */
+  /** The index of the header among the rows. */
   readonly index: number;
-  /** Columns that have a name or any text. */
+  /** The number of columns that have a name or any text. */
   readonly width: number;
-  /** Whether nothing else is likely. */
+  /** Whether no other row is likely to be the header. */
   readonly isSure: boolean;
-  /** Another row that may be the header, where that deserves a warning but no refusal. */
+  /** The index of another possible header, if the ambiguity deserves a warning but not an error. */
   readonly rival?: number;
 }
 
-/** Looks for the header in the first rows of a file; the first of them is it unless that lacks cells or names. */
+/** Finds the header among the first rows of a file. It is the first row, unless that lacks cells or names. */
 export function findHeader(rows: readonly (readonly string[])[]): FoundHeader {
   const width = widthOf(rows);
   const isHeader = (row: readonly string[]): boolean =>
@@ -46,7 +46,7 @@ function filledCells(row: readonly string[]): number {
   return row.filter((cell) => !isBlank(cell)).length;
 }
 
-/** Notes have a cell or two, and rows of the table have most. */
+/** Whether a row looks like part of the table. Notes fill one or two cells, while table rows fill most. */
 function isLikeRow(row: readonly string[], width: number): boolean {
   return row.length >= width && filledCells(row) > Math.max(1, width / 2);
 }
@@ -57,7 +57,10 @@ function isLikeTitle(row: readonly string[], width: number): boolean {
   return filledCells(row) * 2 <= width - start;
 }
 
-/** Whether the first row names its columns by years, months or days, has other things below them, and only a title above. */
+/**
+ * Whether the first row names its columns by years, months or days, with other kinds of values below and only
+ * a title above.
+ */
 function isOfPeriods(
   [names = [], ...rows]: readonly (readonly string[])[],
   top: readonly string[],
@@ -84,10 +87,10 @@ export function shortTableAt(rows: readonly (readonly string[])[]): number | und
   return isTable ? index : undefined;
 }
 
-/** What a line that is no row may begin with. */
+/** Matches the prefixes that start a comment line. */
 export const commentMark: RegExp = /^(?:#|\/\/|--|%|```)/;
 
-/** What the first rows begin with, if the header is sure to be the row below them. */
+/** Returns the comment prefix of the first rows, if the row after them is certainly the header. */
 export function commentAbove(rows: readonly (readonly string[])[]): string | undefined {
   const mark = commentMark.exec(rows[0]?.[0] ?? "")?.[0];
   if (mark === undefined) return undefined;
@@ -96,10 +99,10 @@ export function commentAbove(rows: readonly (readonly string[])[]): string | und
   return index === 0 && hasNumbersBelow(others, width) ? mark : undefined;
 }
 
-/** What the first row of a table is: the names of its columns, data, or either. */
+/** The classification of a table's first row: column names, data, or ambiguous (`open`). */
 export type FirstRow = "header" | "data" | "open";
 
-/** Looks for what tells names from data in the columns below them. */
+/** Classifies the first row by comparing its cells with the columns below them. */
 export function firstRowOf(rows: readonly (readonly string[])[]): FirstRow {
   if (beginsWithData(rows)) return "data";
   if (hasDecimalsAboveDecimals(rows)) return "open";
@@ -136,7 +139,10 @@ export function hasNameAboveNumbers([first = [], ...others]: readonly (readonly 
   });
 }
 
-/** A byte-order mark is where another file began, and hides the quotes of the cell behind it. */
+/**
+ * Whether a row repeats the header. A cell with a byte-order mark matches any name: it starts a concatenated
+ * file, and the mark hid its quotes from the parser.
+ */
 function isRepetition(row: readonly string[], header: readonly string[]): boolean {
   return header.every((name, column) => row[column] === name || row[column]?.startsWith("\uFEFF"));
 }
@@ -146,7 +152,7 @@ function isCounted(names: readonly number[], starts: readonly number[]): boolean
   return starts.some((start) => names.every((name, index) => name === start + index));
 }
 
-/** Whether two texts are written by the same rule, as A17, ada@example.org and 10:30 are by one each. */
+/** Whether two texts follow the same pattern, like that of A17, ada@example.org or 10:30. */
 export function areOfOneRule(one: string, other: string): boolean {
   return /[\d@:/]/.test(one) && formOf(one) === formOf(other);
 }
@@ -168,8 +174,9 @@ function isYear(cell: string): boolean {
 }
 
 /**
- * Whether the first row is most likely data: a date above dates, or a number above numbers beside a word that stands below it again.
- * Names of columns may be numbers and dates too, but those have other things below.
+ * Whether the first row is most likely data: it has a date above dates, or a number above numbers next to a
+ * word that recurs below. Column names may also be numbers or dates, but then the values below differ in
+ * kind.
  */
 function beginsWithData([first = [], ...others]: readonly (readonly string[])[]): boolean {
   const isLike = (is: (cell: string) => boolean) => (cell: string, column: number) => {
@@ -185,7 +192,10 @@ function beginsWithData([first = [], ...others]: readonly (readonly string[])[])
   return !isRepeated && first.some(comesAgain);
 }
 
-/** Such a row is mostly data, but columns may be named by quantiles or wavelengths. */
+/**
+ * Whether the first row has only numbers, with a decimal above another decimal. Such a row is usually data,
+ * but columns may be named by quantiles or wavelengths.
+ */
 function hasDecimalsAboveDecimals([first = [], second = []]: readonly (readonly string[])[]): boolean {
   const isNumber = (cell: string): boolean => isNumeric(cell) || hasDecimals(cell);
   return (
@@ -209,27 +219,30 @@ function hasDecimals(cell: string): boolean {
   return /^\s*[+-]?\d*[.,]\d+(?:e[+-]?\d+)?\s*$/i.test(cell);
 }
 
-/** One column without a name, among several with one. */
+/** Whether a row looks like a header in which exactly one of several columns has no name. */
 function isHeaderWithGap(row: readonly string[], width: number): boolean {
   const names = row.slice(0, width);
   return row.length >= width && width > 3 && names.filter(isBlank).length === 1 && !names.some(isNumeric);
 }
 
-/** A row that begins with # is the header, as NumPy writes it, unless a better one is below. */
+/**
+ * Whether a first row that starts with # is a comment. It is the header, as NumPy writes it, unless a better
+ * one follows.
+ */
 function isComment(rows: readonly (readonly string[])[], width: number): boolean {
   const [first, second] = rows;
   if (first?.[0]?.startsWith("#") !== true || second === undefined) return false;
   return second.length >= width && !second.some(isNumeric) && hasNumbersBelow(rows.slice(1), width);
 }
 
-/** As many cells as most rows have, without those at the end that are empty in all rows. */
+/** Returns the most common number of cells, without trailing columns that are empty in all rows. */
 export function widthOf(rows: readonly (readonly string[])[]): number {
   let { width } = usualWidth(rows.map((row) => row.length));
   while (width > 1 && rows.every((row) => isBlank(row[width - 1] ?? ""))) width -= 1;
   return width;
 }
 
-/** The most common width, the larger of two that are as common, and how many rows have it. */
+/** Returns the most common width and the number of rows that have it. A tie goes to the larger width. */
 export function usualWidth(widths: readonly number[]): { readonly width: number; readonly rows: number } {
   const counts = new Map<number, number>();
   for (const width of widths) counts.set(width, (counts.get(width) ?? 0) + 1);
@@ -248,7 +261,7 @@ function hasNumbersBelow([names, ...rows]: readonly (readonly string[])[], width
   });
 }
 
-/** Digits without letters: a number, an amount, a date or a time. */
+/** Whether a cell has digits but no letters, like a number, an amount, a date or a time. */
 export function isNumeric(cell: string): boolean {
   return /\d/.test(cell) && !/\p{L}/u.test(cell);
 }

@@ -1,4 +1,6 @@
-/** CSV rows as records: objects from column name to text, or declared fields. */
+/**
+ * Converts CSV rows to records: objects that map column names to text, or objects with the declared fields.
+ */
 
 import { isUtf8 } from "node:buffer";
 import type { FieldLayout, RecordBatch } from "@fanfold/dataflow";
@@ -28,7 +30,7 @@ import { ShortenedIds, unitsRow } from "./spreadsheet-traces.js";
 
 type Problem = (at: number, reason: string) => FanfoldError;
 
-/** What the beginning of a file has told. */
+/** The state that is derived from the beginning of a file. */
 interface Table {
   readonly dialect: CsvDialect;
   readonly scanner: CsvScanner;
@@ -41,7 +43,7 @@ interface Table {
   readonly columnsOfFields: readonly number[];
   /** How its cells are written. */
   readonly cells: CellOptions;
-  /** How kernels read rows, when they can. */
+  /** The format for reading rows with kernels; undefined if they cannot read this file. */
   readonly quick: BlockFormat | undefined;
 }
 
@@ -55,9 +57,9 @@ export class CsvRecords {
   #table: Table | undefined;
 
   /**
-   * Where the session keeps going, malformed rows are named in the batch, and the next one is read.
+   * If the session skips bad records, malformed rows are listed in the batch and reading continues.
    *
-   * @throws `JOB_INVALID` for a delimiter that could not be told from the rest, and for names that are not one for each column.
+   * @throws `JOB_INVALID` for an ambiguous delimiter, or names that do not identify one column each
    */
   constructor(spec: CsvReaderSpec, session: ReadSession) {
     checkSpec(spec);
@@ -69,8 +71,8 @@ export class CsvRecords {
   }
 
   /**
-   * Finds out from its beginning how the file is written, and returns where its first row is; undefined where its header is longer
-   * than that.
+   * Detects the dialect from the file's beginning, and returns the position of the first data row. Returns
+   * undefined if the header is longer than the given block.
    *
    * @throws `RECORD_MALFORMED`, `INPUT_ENCODING`.
    */
@@ -83,7 +85,7 @@ export class CsvRecords {
     const dialect = dialectOf({ text: head.text, isWhole }, this.#spec, problem);
     if (dialect === undefined) return undefined;
     const dataAt = mark + head.offsetOf(dialect.dataAt);
-    // Refused in the header as in any line.
+    // Invalid bytes in the header are an error, as in any line. The constructor throws it.
     if (!head.isValid) new TextBlock(path, { bytes, length: dataAt, offset: 0 }, context.decoding);
     const data = { text: head.text.slice(dialect.dataAt), isWhole };
     const warn = (kind: string, reason: string): void => context.warn?.(kind, `${path}: ${reason}`);
@@ -93,7 +95,7 @@ export class CsvRecords {
     return dataAt;
   }
 
-  /** How the file is written, in words. */
+  /** A description of the dialect for the user. */
   get description(): string {
     return descriptionOf(this.#table!.dialect);
   }
@@ -130,7 +132,7 @@ export class CsvRecords {
     const ids = new ShortenedIds(data, dialect, this.#spec.fields);
     const shortened = ids.inHead();
     if (shortened !== undefined) warn("ids", shortened);
-    // Other types refuse units.
+    // A row of units needs a warning only if all fields are strings. Other types reject it as malformed.
     const units = fields.every(({ type }) => type === "string") ? unitsRow(data, dialect) : undefined;
     if (units !== undefined) warn("units", units);
     const header = new RepeatedHeader(this.#spec, dialect, data);
@@ -156,14 +158,15 @@ export class CsvRecords {
     const { fields, isMultiline } = this.#spec;
     const isOdd = style.hasUnquotedEscapes || style.hasDoubledReturns || this.#spec.emptyRows === "keep";
     const isUsual = style.quote === '"' && !style.hasBackslashes && !style.hasBlanks && !isOdd;
-    // Kernels look for these where there is no value.
+    // Kernels check for null texts only in cells that do not parse, so these must not look like values.
     const mayBeValues = nulls.some((text) => /\d|^(?:true|false)$/i.test(text));
     if (fields === undefined || !isUsual || mayBeValues) return undefined;
     if (found.includes(-1) || new Set(found).size < found.length) return undefined;
     if (style.delimiter.charCodeAt(0) > 0x7f) return undefined;
     const width = columns.names.length;
     const openFields = unsettled.map((field) => fields.indexOf(field));
-    // Kernels stop anyway where a name stands in place of a number, and need not look for the header then.
+    // A repeated header stops a kernel anyway if it has a name where a number is expected. The kernel then
+    // need not look for it.
     const stops = fields.some(
       ({ name, type }) => type !== "string" && hasLetters(name) && !/^(?:t|f|true|false)$/i.test(name),
     );
@@ -192,7 +195,7 @@ export class CsvRecords {
 
   #rows(block: LineBlock, context: BlockContext): RecordBatch {
     const { path, inputBytes, decoding } = context;
-    // Then the rows are looked at one by one.
+    // When bad records are skipped, invalid bytes are replaced here and each row is checked separately.
     const text = new TextBlock(
       path,
       block,
@@ -221,7 +224,7 @@ export class CsvRecords {
       const repeated = header.match(row);
       if (repeated !== undefined && header.isSkipped(warn)) {
         if (repeated === "same") continue;
-        // Not a bad record that may be skipped: all rows behind it would be misread.
+        // This must not be skipped as a bad record, because all later rows would be misread.
         throw problem(
           start,
           "the header is repeated with its columns in a different order: pass the concatenated files separately",
@@ -244,8 +247,8 @@ export class CsvRecords {
   }
 
   /**
-   * Spreadsheets write delimiters alone for the empty rows of a table. One delimiter is a row, though: earlier versions of
-   * `csv()` have written a pair of empty texts so.
+   * Whether a row has only delimiters, as spreadsheets write an empty row. A single delimiter still counts as
+   * a row, because earlier releases of `csv()` wrote a pair of empty strings that way.
    */
   #isBlankRow(row: readonly string[], text: string): boolean {
     const { columns, style } = this.#table!.dialect;
@@ -254,7 +257,7 @@ export class CsvRecords {
     return mayBe && row.every(isBlank) && (style.quote === null || !text.includes(style.quote));
   }
 
-  /** The record of a row, or what is wrong with the row. */
+  /** Returns the record of a row, or its error. */
   #made(
     row: string[],
     at: number,
@@ -274,7 +277,10 @@ export class CsvRecords {
     }
   }
 
-  /** A short row is read with empty cells and a warning, unless the job has a say: by its options, or by skipping bad records. */
+  /**
+   * Handles a row of the wrong width. A short row is padded with empty cells and a warning, unless the job
+   * sets `fill` or `strict`, or skips bad records.
+   */
   #madeOfOdd(
     row: string[],
     at: number,
@@ -314,7 +320,7 @@ export class CsvRecords {
   }
 }
 
-/** The refusal of a row that has bytes for which there is U+FFFD in the text. */
+/** Returns an encoding error if a row's U+FFFD characters stand for invalid bytes. */
 function invalidRow(
   text: TextBlock,
   { bytes, offset }: LineBlock,
@@ -326,7 +332,10 @@ function invalidRow(
   return isUtf8(row) ? undefined : invalidText(path, row, from, decoding);
 }
 
-/** Puts what is missing at the end of a row, if that may be so. Empty cells behind the last column do no harm. */
+/**
+ * Pads a short row if the dialect allows it, and returns whether the row now fits. Extra empty cells at the
+ * end are accepted.
+ */
 function isFilled(row: string[], { columns, fills }: CsvDialect): boolean {
   const width = columns.names.length;
   if (row.length > width) return row.slice(width).every(isBlank);
@@ -347,7 +356,8 @@ function wrongWidth(
   if (row.length > width) return width === 1 ? `${found}; ${oneColumn(row.join())}` : found;
   const comment = commentMark.exec(row[0]!)?.[0];
   if (comment !== undefined) return `${found}; to skip such lines, use csv({ comment: "${comment}" })`;
-  // "(2 rows)", "Total: 17": one cell alone may also be the beginning of a row.
+  // Recognize a footer such as "(2 rows)" or "Total: 17". A single word may instead be the start of a
+  // truncated row.
   if (isLast && row.length === 1 && /[\s(]/.test(row[0]!))
     return `${found}; the last line seems to be a footer: remove it from the file, or use csv({ comment: ${JSON.stringify(row[0])} })`;
   const broken = isMultiline ? "" : "; if a field has a line break, remove multiline: false";
@@ -359,7 +369,7 @@ function missingColumn(fields: readonly FieldSpec[], columns: ColumnNames): stri
   return `there is no column ${names}; the columns are ${columns}${columns.advice}`;
 }
 
-/** The beginning of a file as characters, which are its bytes where some of them are not UTF-8. */
+/** The beginning of a file as text. If it is not valid UTF-8, each byte becomes one character. */
 class TableHead {
   readonly text: string;
   readonly isValid: boolean;
@@ -373,7 +383,7 @@ class TableHead {
     return this.isValid ? Buffer.byteLength(this.text.slice(0, at)) : at;
   }
 
-  /** The dialect with the names that the bytes of the header are. */
+  /** Returns the dialect with its column names decoded as UTF-8, if the text was read byte by byte. */
   named(dialect: CsvDialect): CsvDialect {
     if (this.isValid || dialect.headerLine === 0) return dialect;
     const decoded = (text: string): string => Buffer.from(text, "latin1").toString("utf8");
@@ -394,7 +404,10 @@ function checkSpec({ delimiter, header }: CsvReaderSpec): void {
   throw new FanfoldError("JOB_INVALID", `csv: header: ${reason}`);
 }
 
-/** Another try would find the same, where the file as a whole is wrong. */
+/**
+ * Creates the error for a malformed row. Pass `retry: "never"` if the whole file is wrong, since a retry
+ * would fail the same way.
+ */
 function malformedRow(path: string, offset: number, reason: string, retry?: "never"): FanfoldError {
   const message = `malformed CSV: the row at ${path} byte ${offset}: ${reason}`;
   const details = retry === undefined ? { path, offset } : { path, offset, retry };

@@ -1,31 +1,34 @@
 /**
- * CSV (RFC 4180) as a stream of rows, with the byte offset of each.
+ * Parses CSV (RFC 4180) into rows, with the position of each.
  *
- * What the RFC leaves open: an empty line is not a row; a quote inside an unquoted field is data; blanks behind a closing quote are
- * not; both `\n` and `\r\n` end a row.
+ * Beyond the RFC: an empty line is not a row, a quote inside an unquoted field is data, spaces after a
+ * closing quote are ignored, and both `\n` and `\r\n` end a row.
  */
 import { FanfoldError } from "@fanfold/job";
 
-/** A quoted field, or the whole row, goes on behind the end of the text. */
+/** Returned when a quoted field or a row continues past the end of the text. */
 const incomplete = -1;
 
 export interface CsvRows {
   readonly rows: string[][];
   /** Index in the text at which each row starts. */
   readonly starts: number[];
-  /** Characters used up: the start of the first row that is not complete. */
+  /** The number of characters consumed, which is the start of the first incomplete row. */
   readonly used: number;
 }
 
 /** How the rows of a file are written. */
 export interface CsvStyle {
-  /** Between cells: one character. */
+  /** The single character between cells. */
   readonly delimiter: string;
-  /** Around cells that hold a delimiter, a quote or a line end: one character; null: quotes are data. */
+  /**
+   * The single character around cells that contain a delimiter, a quote or a line end. If null, quotes are
+   * data.
+   */
   readonly quote: string | null;
   /** Quotes and backslashes in quoted cells have a backslash before them. Doubled quotes are read either way. */
   readonly hasBackslashes: boolean;
-  /** What lines that are not rows begin with. */
+  /** The prefix of comment lines. */
   readonly comment: string | null;
   /** Cells have blanks around them that are not part of them. */
   readonly hasBlanks: boolean;
@@ -35,7 +38,7 @@ export interface CsvStyle {
   readonly hasDoubledReturns?: true;
 }
 
-/** What is wrong with the row that starts at `at`. */
+/** Creates the error for the row that starts at `at`. */
 export type CsvProblem = (at: number, reason: string) => FanfoldError;
 
 const lineFeed = 10;
@@ -45,7 +48,7 @@ const tab = 9;
 const backslash = 92;
 const noCharacter = -1;
 
-/** Cuts all complete rows off a text; at the end of the last text, its end completes a row. */
+/** Parses all complete rows of a text. In a file's last text, the end of the text also completes a row. */
 export class CsvScanner {
   readonly #delimiter: number;
   readonly #quote: number;
@@ -70,7 +73,7 @@ export class CsvScanner {
   #fields: string[] = [];
   #isLast = false;
   #hasEscapes = false;
-  /** Behind the problem that was thrown last: the next line end from here on ends the row. */
+  /** The position after the last reported problem. The malformed row ends at the next line end from here. */
   #problemEnd = 0;
 
   constructor(style: CsvStyle, isMultiline = true) {
@@ -88,10 +91,12 @@ export class CsvScanner {
   }
 
   /**
-   * With `skip`, a malformed row is handed to it and left out. A row that ends in text behind a closing quote ends
-   * with that line; of a quote that is never closed, the line that it is in is left out.
+   * Parses the complete rows of `text`. With `skip`, a malformed row is passed to it and omitted. A row with
+   * text after a closing quote ends with that line. For a quote that is never closed, only its line is
+   * omitted.
    *
-   * @throws what `problem` makes of an unclosed quote, of text behind a closing one, or of a line break that may not be.
+   * @throws the error of `problem` for an unclosed quote, text after a closing quote, or a forbidden line
+   *   break
    */
   scan(text: string, isLast: boolean, problem: CsvProblem, skip?: (error: FanfoldError) => void): CsvRows {
     this.#text = text;
@@ -135,7 +140,7 @@ export class CsvScanner {
     return this.#isLast ? this.#text.length : incomplete;
   }
 
-  /** Reads the row at `start` into `#fields` and returns the index behind its line end. */
+  /** Reads the row at `start` into `#fields`, and returns the index after its line end. */
   #row(start: number, problem: CsvProblem): number {
     const text = this.#text;
     if (text.charCodeAt(start) === lineFeed) return start + 1;
@@ -204,7 +209,7 @@ export class CsvScanner {
     return [from, cell];
   }
 
-  /** Ends before the delimiter, before the line end, or at the end of the text. */
+  /** Reads an unquoted field, which ends at the delimiter, the line end or the end of the text. */
   #plainField(start: number): number {
     const text = this.#text;
     const delimiter = this.#delimiter;
@@ -255,7 +260,10 @@ export class CsvScanner {
     return isEscaped ? '; if \\" is a quote in a cell, use csv({ escape: "\\\\" })' : "";
   }
 
-  /** The quote that closes the field whose content begins at `start`, and whether there are escapes before it. */
+  /**
+   * Returns the index of the quote that closes the field whose content begins at `start`, and sets
+   * `#hasEscapes`.
+   */
   #closingQuote(start: number): number {
     const text = this.#text;
     const quote = this.#quoteText;
@@ -284,7 +292,10 @@ export class CsvScanner {
     return content.replaceAll(this.#quoteText + this.#quoteText, this.#quoteText);
   }
 
-  /** The delimiter or line end behind a closing quote, and behind blanks; `incomplete` where there is other text. */
+  /**
+   * Returns the index of the delimiter or line end after a closing quote, skipping spaces; `incomplete` if
+   * other text follows.
+   */
   #fieldEnd(start: number): number {
     if (this.#endsField(start)) return start;
     const text = this.#text;
@@ -305,13 +316,16 @@ export class CsvScanner {
   }
 }
 
-/** Returns the end of the text if there is no such character. */
+/** Like `indexOf`, but returns the text's length if the character is not found. */
 function positionOf(character: string, text: string, from: number): number {
   const found = text.indexOf(character, from);
   return found < 0 ? text.length : found;
 }
 
-/** What stands for one character in a quoted field; MySQL escapes line ends too. A backslash before any other character is data. */
+/**
+ * Returns a pattern for the escape sequences in a quoted field. MySQL also escapes line ends. A backslash
+ * before any other character is data.
+ */
 function escapesOf(quote: string): RegExp {
   const quoted = quote.replace(/[^\w]/, "\\$&");
   return new RegExp(`\\\\[\\\\\r\n${quoted}]|${quoted}${quoted}`, "g");

@@ -1,12 +1,12 @@
-/** Finds what is between the cells of a table, by trying. */
+/** Detects a table's delimiter by trying each candidate. */
 import { FanfoldError } from "@fanfold/job";
 import { isBlank, usualWidth } from "./csv-header.js";
 import { type CsvRows, CsvScanner, type CsvStyle } from "./csv-rows.js";
 
-/** The more usual ones first, which win where two would do. */
+/** The candidate delimiters, most common first. The earlier one wins a tie. */
 export const separators: readonly string[] = [",", ";", "\t", "|"];
 
-/** Characters looked at, unless the first row is longer: the first rows of a file say how it is written. */
+/** How many characters are examined to detect a dialect, unless the first row is longer. */
 export const sampleChars: number = 4 * 1024;
 
 /** The beginning of a file, or all of it. */
@@ -15,18 +15,21 @@ export interface CsvSample {
   readonly isWhole: boolean;
 }
 
-/** What a text is when it is read in one style. */
+/** The result of parsing a sample in one style. */
 export interface Trial {
   readonly style: CsvStyle;
-  /** Without those that are blank. */
+  /** The rows, excluding blank ones. */
   readonly rows: readonly (readonly string[])[];
   readonly starts: readonly number[];
-  /** Where anything begins, malformed and blank rows included, and where the last whole row ends; in order. */
+  /**
+   * The start of every row, including malformed and blank ones, and the end of the last complete row, in
+   * ascending order.
+   */
   readonly edges: readonly number[];
   readonly malformed: readonly { readonly at: number; readonly reason: string }[];
-  /** Another delimiter that does as well as that of the style. */
+  /** Another delimiter that fits as well as the style's. */
   readonly rival?: string;
-  /** A delimiter that many rows have, where the file is read as one column. */
+  /** A delimiter that many rows contain although the file is read as one column. */
   readonly unused?: string;
 }
 
@@ -49,7 +52,10 @@ export function tryStyle({ text, isWhole }: CsvSample, style: CsvStyle): Trial {
   };
 }
 
-/** Whether a text can be cut without a look at each character, which would cost a process that reads one file more than the rest. */
+/**
+ * Whether a text can be split without the character-by-character scanner. For a process that reads one file,
+ * that scanner would cost more than the rest.
+ */
 function isPlain(text: string, style: CsvStyle): boolean {
   const { quote, comment, hasBlanks } = style;
   if (style.hasUnquotedEscapes || style.hasDoubledReturns) return false;
@@ -78,15 +84,18 @@ const carriageReturn = 13;
 
 export interface FoundSeparator {
   readonly separator: string;
-  /** Cells that most rows have. */
+  /** The most common number of cells per row. */
   readonly width: number;
-  /** How many of all rows have as many. */
+  /** The fraction of rows with that width. */
   readonly share: number;
-  /** Another one that does as well, if nothing speaks for either. */
+  /** Another separator that fits equally well, if nothing decides between them. */
   readonly rival?: string;
 }
 
-/** The separator that cuts most rows into as many cells, two or more; undefined where none does. */
+/**
+ * Returns the separator that splits most rows into the same number of cells, at least two; undefined if none
+ * does.
+ */
 export function findSeparator(sample: CsvSample, style: CsvStyle): FoundSeparator | undefined {
   const { text } = sample;
   const [header = "", second = ""] = text.split("\n", 2);
@@ -103,7 +112,8 @@ export function findSeparator(sample: CsvSample, style: CsvStyle): FoundSeparato
   const share = Math.max(...fitting.map((found) => found.share));
   const [first, ...others] = fitting.filter((found) => found.share === share);
   if (first?.separator !== ",") return first;
-  // Both may cut all rows alike: a table with ; between cells and one decimal comma in each row, or a comma in a name and in each text.
+  // Two separators may both split all rows evenly, such as semicolons between cells with one decimal comma
+  // per row, or with a comma in one name and in each text.
   const isLikelier = ({ separator, width }: FoundSeparator): boolean =>
     width > first.width || header.includes(separator) || hasOnlyDecimalCommas(text);
   const other = others.find(isLikelier);
@@ -111,7 +121,7 @@ export function findSeparator(sample: CsvSample, style: CsvStyle): FoundSeparato
   return other.width > first.width || !hasTightComma(header) ? other : { ...other, rival: first.separator };
 }
 
-/** Whether a header has a comma as between cells, and not one as in `area, km2`. */
+/** Whether a header has a comma without a space after it, unlike the one in `area, km2`. */
 function hasTightComma(header: string): boolean {
   return /,(?!\s)/.test(header);
 }
@@ -122,7 +132,7 @@ function cutBy(separator: string, sample: CsvSample, style: CsvStyle): FoundSepa
   return { separator, width: usual.width, share: usual.rows / (rows.length + malformed.length) };
 }
 
-/** One that a text does not have. */
+/** Returns a separator that does not occur in the text. */
 export function separatorBesides(text: string): string {
   return ["\t", "|", ";"].find((separator) => !text.includes(separator)) ?? "\u001f";
 }

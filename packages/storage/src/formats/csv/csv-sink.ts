@@ -1,18 +1,19 @@
 /**
- * Writer of CSV (RFC 4180): a header row, then a row a pair, each ended by `\n`.
+ * Writes CSV (RFC 4180): a header row and then one row per pair, each ending in `\n`.
  *
- * Which cells a pair becomes:
- * - without `columns`, two: `key` and `value`; tuples, arrays and objects as JSON;
- * - with `columns` and an object as value: its fields by name; the column `key` is the pair's key where the object has no
- *   such field; columns it does not have are empty, fields without a column are left out, as asked;
- * - with `columns` and any other value: the key (or the elements of a tuple), then the value (or the elements of an
- *   array), one column after the other; more of them than columns are refused.
+ * A pair maps to cells as follows:
+ * - Without `columns`, there are two: `key` and `value`. Tuples, arrays and objects are written as JSON.
+ * - With `columns` and an object as the value, fields are matched by name. The column `key` gets the pair's
+ *   key unless the object has such a field. Missing fields are empty, and fields without a column are
+ *   omitted.
+ * - With `columns` and any other value, the key (or a tuple's elements) and then the value (or an array's
+ *   elements) fill the columns in order. More cells than columns are an error.
  *
- * A single value (a named output) is treated likewise, without the key; where there are no `columns`, the first value
- * sets them: its field names, or `value`. A later value with another field is refused rather than cut.
+ * A single value, as in a named output, is treated the same way without the key. Without `columns`, the first
+ * value determines them: its field names, or `value`. A later value with an extra field is an error.
  *
- * null and `undefined` are empty cells, and an empty text is `""`; the rest is written as by `tsv()`, unescaped. A lone
- * surrogate is refused, since UTF-8 cannot hold it and CSV has no escape.
+ * `null` and `undefined` become empty cells, and an empty string becomes `""`. Other values are written as by
+ * `tsv()`, without its escapes. A lone surrogate is an error, because neither UTF-8 nor CSV can represent it.
  */
 
 import type { ColumnBatch, RecordSink, SinkSummary } from "@fanfold/dataflow";
@@ -36,7 +37,7 @@ export class CsvSink implements RecordSink {
   /** The columns that the first value of a named output has set. */
   #foundColumns: readonly string[] | undefined;
   #hasHeader = false;
-  /** Excel takes a text without this byte-order mark for one in the encoding of its Windows. */
+  /** The byte-order mark for spreadsheets. Without it, Excel assumes the system's Windows code page. */
   readonly #mark: string;
   readonly #cells: CellWriter;
   readonly #dates: DateWriter | undefined;
@@ -96,7 +97,10 @@ export class CsvSink implements RecordSink {
     return this.#file.settled();
   }
 
-  /** An invented header would differ from that of the other parts, and DuckDB would refuse them all. */
+  /**
+   * Whether no header is known. An invented one would differ from that of the other parts, and DuckDB would
+   * then reject them all.
+   */
   get hasNothing(): boolean {
     return !this.#hasHeader && this.#columns === undefined && !this.#takesPairs;
   }
@@ -135,7 +139,8 @@ export class CsvSink implements RecordSink {
       const date = columns && this.#dates?.textOf(cell, columns[index]!);
       return date === undefined ? this.#cells.textOf(cell, path) : this.#cells.dateCell(date, path);
     });
-    // One empty cell would be an empty line, and many are what spreadsheets write for an empty row: neither is read as a row.
+    // Quote the first cell of an all-empty row. Otherwise it would look like an empty line or a spreadsheet's
+    // empty row, and readers would skip it.
     if (texts.length !== 2 && !texts.some((text) => text !== "")) texts[0] = this.#cells.emptyText;
     return `${texts.join(this.#delimiter)}\n`;
   }

@@ -1,6 +1,6 @@
 /**
- * Finds the sign before the decimals of a table's numbers. `126.329` is a number in English and 126,329 things in German, so it
- * says nothing by itself: other cells of the table do, such as `12.5`, `12,5` or `1.234.567`.
+ * Detects a table's decimal separator. `126.329` is a fraction in English and a whole number in German, so it
+ * proves nothing. Other cells decide, such as `12.5`, `12,5` or `1.234.567`.
  */
 
 import { type FieldSpec, isDecimalType } from "@fanfold/job";
@@ -11,32 +11,33 @@ import { type CsvSample, sampleChars, tryStyle } from "./csv-separator.js";
 
 type DecimalSeparator = "." | ",";
 
-/** What the first rows of a table tell of its numbers. */
+/** The number notation that was detected in a table's first rows. */
 export interface FoundDecimal {
-  /** Undefined where no number tells. */
+  /** Undefined if no number is conclusive. */
   readonly separator?: DecimalSeparator;
-  /** The first declared number that can be read in two ways, where no other number tells. */
+  /** The first ambiguous number in a declared field, if no other number is conclusive. */
   readonly openText?: string;
-  /** Whether others have commas before decimals, as in a table that is put together from two programs. */
+  /** Whether other cells have decimal commas, as in a table that combines the output of two programs. */
   readonly isMixed?: boolean;
-  /** With decimal commas: the declared numbers whose own column has not shown them. */
+  /** With decimal commas: the numeric fields whose own column has shown none. */
   readonly unsettled?: readonly FieldSpec[];
 }
 
-/** As in `1.234.567`. */
+/** Matches a number with several thousands separators, such as `1.234.567`. */
 const groups = /^[+-]?\d{1,3}([.,])\d{3}(?:\1\d{3})+$/;
-/** As in `12,5`, `0,125`, `1234,567`, `1.234,50` and `1 234,5e3`. */
+/** Matches a number with decimals, such as `12,5`, `0,125`, `1234,567`, `1.234,50` or `1 234,5e3`. */
 const decimals =
   /^[+-]?(?:\d+|\d{1,3}(?:([.,'\u2019 \u00a0\u2009\u202f])\d{3})(?:\1\d{3})*)([.,])\d+(?:[eE][+-]?\d+)?$/;
-/** As people write a time, or a day and its month. */
+/** Matches a time or a day and month written with a point, such as `10.30`. */
 const timeOrDay = /^(?:[0-2]?\d|3[01])\.[0-5]\d$/;
 
 const otherOf = { ".": ",", ",": "." } as const;
 
 /**
- * Looks at the rows of a text for numbers that tell. `columns` has the declared field of each column that has one: the numbers of
- * those say it; where they do not, those of other columns do, as long as they have nothing but numbers. That others have `2,50` does not
- * make thousands of a latitude such as `52.520`, though: only numbers of its own column do.
+ * Detects the decimal separator from a sample. `columns` holds the declared field of each column, if any.
+ * Declared numeric columns decide first, and then other columns that contain only numbers. However, `2,50` in
+ * another column does not turn a latitude such as `52.520` into thousands; only numbers in its own column can
+ * do that.
  */
 export function findDecimal(
   sample: CsvSample,
@@ -45,7 +46,7 @@ export function findDecimal(
 ): FoundDecimal {
   if (!columns.some(isNumeric) || !mayTell(sample.text, style.delimiter)) return {};
   if (sample.text.length > sampleChars) {
-    // The first rows mostly settle it, in a tenth of the time.
+    // The first rows usually decide it, in a tenth of the time.
     const { rows } = tryStyle({ text: sample.text.slice(0, sampleChars), isWhole: false }, style);
     const declared = rows.map((row) => row.filter((_, index) => isNumeric(columns[index])));
     const found = decimalOf(declared, columns.filter(isNumeric));
@@ -94,8 +95,8 @@ export function isNumeric(field: FieldSpec | undefined): field is FieldSpec {
 }
 
 /**
- * Whether a text may have numbers that tell. Where commas are between cells, points are before decimals unless a number in quotes
- * has a comma, or one has several points.
+ * A quick test of whether the text can contain a conclusive number. In a comma-separated file, points are
+ * decimal separators unless a quoted number has a comma or a number has several points.
  */
 function mayTell(text: string, delimiter: string): boolean {
   return delimiter === "," ? /"\s*[+-]?[\d.]*,\d|\d\.\d{3}\.\d{3}/.test(text) : /\d[.,]\d/.test(text);

@@ -1,10 +1,10 @@
-/** Recognises texts that are no tables, though they come where tables are expected, and says how to get the table. */
+/** Recognises other formats that are often mistaken for CSV, and says how to convert them. */
 
-/** As programs save tables "for Excel", and as a login page begins that came in the place of a file. */
+/** Matches HTML. Some programs export it "for Excel", and a failed download may be a login page. */
 const webPage = /^\s*<(?:!doctype\s+html|html|table)\b/i;
-/** Git has it in the place of a large file that was not fetched. */
+/** Matches the pointer that Git LFS leaves in place of a file that was not fetched. */
 const pointer = /^version https:\/\/git-lfs\.github\.com\/spec\/v\d+\r?\noid /;
-/** Comments, then a statement with which programs begin a dump. */
+/** Matches an SQL dump: comments, followed by a typical first statement. */
 const sqlDump =
   /^(?:\s|--.*\n|\\restrict.*\n|\/\*[^*]*\*\/;?)*(?:(?:create|drop) (?:table|database|schema)|insert into|lock tables|begin transaction;|pragma foreign_keys|use `|set [@\w.]+ *=)/i;
 const dumpAdvice =
@@ -20,7 +20,10 @@ export function otherThanCsv(text: string): string | undefined {
 const jsonStart = /^\s*(?:\[\s*)?\{\s*"(?:[^"\\\n]|\\.){0,200}"\s*:/;
 const xmlStart = /^\s*<(?:\?xml\s|!--|!DOCTYPE\s)/i;
 
-/** The same for formats whose lines a job may mean to read as cells, which it shows by giving the names of the columns. */
+/**
+ * Returns an error message for JSON or XML. Callers skip this check if the job names the columns, since it
+ * may mean to read such lines as cells.
+ */
 export function otherDocument(text: string): string | undefined {
   if (jsonStart.test(text)) return "it is JSON, not CSV; read it with jsonLines()";
   const element = /^\s*<([\w:.-]+)(?:\s[^<>]*)?>\s*</.exec(text)?.[1];

@@ -1,4 +1,4 @@
-/** Recognises a header that comes again among the rows, as `cat a.csv b.csv` leaves it. */
+/** Recognises a header that is repeated among the rows, as after `cat a.csv b.csv`. */
 import type { CsvReaderSpec } from "@fanfold/job";
 import { quotedStart } from "../quoted-start.js";
 import type { Warn } from "../reader-warning.js";
@@ -11,9 +11,11 @@ export class RepeatedHeader {
   readonly #dialect: CsvDialect;
   readonly #data: CsvSample;
   readonly #text: string;
-  /** The cells of the header in lower case; none where it could not be told from a row of numbers. */
+  /**
+   * The header's cells in lower case. Empty if the header could not be distinguished from a row of numbers.
+   */
   readonly names: readonly string[];
-  /** By the signature of a text, whether a name has it. */
+  /** A lookup table of the names' signatures, for rejecting most rows quickly. */
   readonly #signatures = new Uint8Array(256);
   /** Decided at the first repetition, since most files have none. */
   #isSkipped: boolean | undefined;
@@ -41,7 +43,10 @@ export class RepeatedHeader {
     return known.size === found.size && cells.every((cell) => known.has(cell)) ? "reordered" : undefined;
   }
 
-  /** Whether such a row is left out. Among words it may be data, like `word` in a list of words: then it stays, with a warning. */
+  /**
+   * Whether a repeated header is skipped. In a table of words it may be data, like `word` in a word list. It
+   * is then kept, with a warning.
+   */
   isSkipped(warn: Warn): boolean {
     this.#isSkipped ??= this.#cannotBeData();
     if (this.#isSkipped || this.#spec.skip !== undefined) return this.#isSkipped;
@@ -66,19 +71,21 @@ export class RepeatedHeader {
   }
 }
 
-/** Rules out most texts without comparing them. */
+/** Returns a cheap one-byte hash of a text that ignores case. */
 function signatureOf(text: string): number {
   return text === "" ? 0 : (text.length * 37 + (text.charCodeAt(text.length - 1) | caseBit)) & 255;
 }
 
 const caseBit = 0x20;
 
-/** Only letters of ASCII change, as in the kernel that looks for these names. */
+/** Lower-cases ASCII letters only, like the kernel that looks for these names. */
 function lowerCase(text: string): string {
   return text.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
 }
 
-/** Each of the joined files may have had a byte-order mark, behind which quotes were taken for data. */
+/**
+ * Removes the byte-order mark that starts a concatenated file, and the quotes that it hid from the parser.
+ */
 function withoutMark(cell: string): string {
   return cell.startsWith("\uFEFF") ? cell.slice(1).replace(/^"(.*)"$/, "$1") : cell;
 }

@@ -1,4 +1,4 @@
-/** Rows of a table as objects by column name. */
+/** Converts the rows of a table to objects keyed by column name. */
 
 import { addPlainPrototype } from "@fanfold/dataflow";
 import { generated, warnJob } from "@fanfold/job";
@@ -8,19 +8,24 @@ import { isFirstWarning } from "../reader-warning.js";
 /** Makes an object of the cells of a row. */
 export type RowMaker = (cells: readonly string[]) => unknown;
 
-/** Of the headers met last. Objects of one shape, whichever file they are from, keep the code that reads them fast. */
+/**
+ * The makers for the most recent headers. Sharing them across files gives objects one shape, which keeps the
+ * code that reads them fast.
+ */
 const makers = new Map<string, RowMaker>();
 const makersMax = 32;
 
 /**
- * Objects of one shape, several times as fast as naming column by column. One that is asked for a column which it does not
- * have gives the one whose name differs just in case and blanks; if there is none either, it warns, once per name and job.
+ * Returns a function that creates row objects of one shape, which is several times faster than assigning each
+ * column. Reading a missing column from such an object returns the column whose name differs only in case and
+ * whitespace. If there is none, it warns once per name and job.
  */
 export function rowMaker(columns: ColumnNames): RowMaker {
   const header = JSON.stringify(columns.names);
   const known = makers.get(header);
   if (known !== undefined) return known;
-  // Fields of a class are defined without a look at the prototype. A literal with `__proto__` would call V8's runtime for each row.
+  // Class fields are defined without consulting the prototype. A literal with `__proto__` would call V8's
+  // runtime for each row.
   const fields = columns.names.map((name, index) => {
     const key = JSON.stringify(name);
     return `${name === "constructor" ? `[${key}]` : key} = cells[${index}];`;
@@ -48,14 +53,14 @@ function addLookUp(prototype: object, columns: ColumnNames): void {
       if (typeof name !== "string" || name in plain) return Reflect.get(plain, name, row);
       const found = columns.names[columns.indexOf(name)];
       if (found !== undefined && found !== name) return row[found];
-      // Asked of anything that is awaited.
+      // `await` reads `then` on every object, so that is no reason to warn.
       if (name !== "then" && isFirstWarning(prototype, name)) warn(name, columns);
       return undefined;
     },
   });
   Object.defineProperties(Object.setPrototypeOf(prototype, names), {
     constructor: { value: Object, writable: true },
-    // Found here, JSON.stringify() need not ask further.
+    // Defined here so that JSON.stringify() does not reach the lookup of missing columns.
     toJSON: { value: undefined, writable: true },
   });
   addPlainPrototype(prototype);

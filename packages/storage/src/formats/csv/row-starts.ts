@@ -1,6 +1,6 @@
 /**
- * Finds where rows of CSV start, without reading them: a quoted field may hold line ends, so only who has gone through the quotes
- * from the start of a file knows. Most of a file is passed at the speed of memory.
+ * Finds where CSV rows start, without parsing them. A quoted field may contain line ends, so the quotes must
+ * be tracked from the start of the file. Most of a file is scanned at memory speed.
  */
 import type { CsvStyle } from "./csv-rows.js";
 
@@ -10,11 +10,14 @@ const blank = 32;
 const tab = 9;
 const backslash = 92;
 
-/** What the next byte belongs to. */
+/** The scanner's state before the next byte. */
 const state = { cell: 0, quoted: 1, escaped: 2, closed: 3, behind: 4 } as const;
 
 export class RowStarts {
-  /** The first start at or behind each position that was asked for; fewer where several have the same, or there is none. */
+  /**
+   * The first row start at or after each wanted position. Duplicates are omitted, as are positions with no
+   * row after them.
+   */
   readonly found: number[] = [];
   readonly #wanted: readonly number[];
   readonly #style: CsvStyle;
@@ -26,7 +29,9 @@ export class RowStarts {
   /** Whether a quote would open a field here. */
   #isAtStart = true;
 
-  /** @param wanted positions, ascending; `start`: of a row. */
+  /**
+   * @param wanted Positions in ascending order. Scanning begins at `start`, which must be the start of a row.
+   */
   constructor(style: CsvStyle, start: number, wanted: readonly number[]) {
     this.#style = style;
     this.#delimiter = style.delimiter.charCodeAt(0);
@@ -35,7 +40,7 @@ export class RowStarts {
     this.#wanted = wanted;
   }
 
-  /** Whether rows can be told by quotes alone, whatever the file holds. */
+  /** Whether quotes alone determine the row boundaries in this style, for any content. */
   static canTell({ delimiter, quote, comment, hasUnquotedEscapes }: CsvStyle): boolean {
     if (hasUnquotedEscapes) return false;
     return comment === null && delimiter.charCodeAt(0) < 0x80 && (quote ?? '"').charCodeAt(0) < 0x80;
@@ -45,7 +50,10 @@ export class RowStarts {
     return this.#next === this.#wanted.length;
   }
 
-  /** Goes on with the next bytes. Returns false behind a malformed row: only a reader can say where the next one starts. */
+  /**
+   * Scans the next bytes. Returns false after a malformed row, because only a reader can tell where the next
+   * row starts.
+   */
   take(bytes: Buffer): boolean {
     const hasQuotes = this.#quote >= 0 && bytes.includes(this.#quote);
     const isRight = hasQuotes || this.#state !== state.cell ? this.#walk(bytes) : this.#passLines(bytes);
@@ -53,7 +61,7 @@ export class RowStarts {
     return isRight;
   }
 
-  /** Each line end is that of a row. */
+  /** Scans bytes without quotes, in which every line end also ends a row. */
   #passLines(bytes: Buffer): boolean {
     for (let at = 0; !this.isDone; ) {
       const from = Math.max(at, this.#wanted[this.#next]! - this.#position - 1);
@@ -64,7 +72,7 @@ export class RowStarts {
     }
     const last = bytes.at(-1);
     const isBlank = last === blank && this.#style.hasBlanks;
-    // Blanks behind a delimiter may go on in the next bytes.
+    // Spaces after a delimiter may continue in the next chunk.
     this.#isAtStart = isBlank ? this.#endsInBlankStart(bytes) : last === lineFeed || last === this.#delimiter;
     return true;
   }
@@ -81,7 +89,7 @@ export class RowStarts {
     const { hasBackslashes, hasBlanks } = this.#style;
     let now = this.#state;
     let isAtStart = this.#isAtStart;
-    // A search in a string costs a third of one in a buffer.
+    // Searching a string takes a third of the time of searching a buffer.
     const text = hasBackslashes || hasBlanks || quote < 0 ? undefined : bytes.toString("latin1");
     const mark = this.#style.quote!;
     for (let at = 0; at < bytes.length; at += 1) {

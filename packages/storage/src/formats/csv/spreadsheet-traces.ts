@@ -1,6 +1,6 @@
 /**
- * Warns of what spreadsheets leave in a table besides its data: shortened ids and units. Each may also be data, so all are
- * read as they are. Nothing here is done per row.
+ * Warns about artifacts of spreadsheets in a table: shortened ids and rows of units. Either may also be real
+ * data, so they are read unchanged. Nothing here runs per row.
  */
 import type { FieldSpec } from "@fanfold/job";
 import type { LineBlock } from "../../bytes/line-blocks.js";
@@ -9,9 +9,9 @@ import type { CsvDialect } from "./csv-dialect.js";
 import { isBlank, isNumeric } from "./csv-header.js";
 import { type CsvSample, sampleChars, tryStyle } from "./csv-separator.js";
 
-/** Plus signs that are examined per block. Time zones and phone numbers put one in each row. */
+/** The most plus signs that are examined per block. Time zones and phone numbers put one in every row. */
 const signsMax = 16;
-/** Blocks of one range that are parsed in the search. Measurements put exponents in each block. */
+/** The most blocks per range that are parsed for the search. Measurements put exponents in every block. */
 const parsedBlocksMax = 2;
 const [plus, letterE, lowerCaseBit, digitOne, digitTwo] = [0x2b, 0x65, 0x20, 0x31, 0x32];
 
@@ -81,7 +81,10 @@ function isMeasurement(cell: string): boolean {
   return /^-?\d+[.,]0*[1-9]|\de[+-]/i.test(cell) && !isShortenedId(cell);
 }
 
-/** A symbol or a short word, as in `€`, `kg` and `m/s`, or anything in brackets; but not a text for a missing value. */
+/**
+ * Matches a unit: a symbol or short word such as `€`, `kg` or `m/s`, or anything in brackets. Texts for
+ * missing values do not match.
+ */
 const unit = /^(?!(?:#?n\/?a|null|nil|none|nan|-?inf|\\n|[-?.]+)$)(?:\S{1,6}|\[.+\]|\(.+\))$/i;
 
 /** Returns a warning if the first row has no digit, and a unit above a column of numbers. */

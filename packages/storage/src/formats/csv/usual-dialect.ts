@@ -1,6 +1,6 @@
 /**
- * Recognises tables without anything special, as most are: what is found here is what a closer look would find, at a small part of the
- * time that this takes. Folders of thousands of small files would feel it.
+ * A fast path that recognises ordinary tables. It gives the same dialect as the full detection in a fraction
+ * of the time, which matters for folders with thousands of small files.
  */
 import type { CsvReaderSpec } from "@fanfold/job";
 import { ColumnNames } from "../columns/column-names.js";
@@ -8,7 +8,7 @@ import type { CsvDialect } from "./csv-dialect.js";
 import { areOfOneRule } from "./csv-header.js";
 import { type CsvSample, sampleChars } from "./csv-separator.js";
 
-/** A name that is no date or number, and has no blanks around it. */
+/** Matches a column name that is not a date or number, and has no surrounding spaces. */
 const name = /^[\p{L}_](?:.*\S)?$/u;
 const [lineFeed, blank] = [10, 32];
 
@@ -18,10 +18,10 @@ interface Header {
   readonly columns: ColumnNames;
 }
 
-/** The latest one: files of one folder mostly have the same. */
+/** The last header seen. Files in one folder usually share it. */
 let latest: Header | undefined;
 
-/** Undefined for a file that must be looked at more closely. */
+/** Returns the dialect of an ordinary file; undefined if the file needs the full detection. */
 export function usualDialect({ text }: CsvSample, spec: CsvReaderSpec): CsvDialect | undefined {
   const { delimiter, fill = false, header, skip, comment, quote = '"', escape: escaping } = spec;
   const isTold = Array.isArray(header) || (skip ?? comment ?? escaping) !== undefined || quote !== '"';
@@ -54,7 +54,10 @@ function headerOf(line: string): Header | undefined {
   return { line, separator, columns: ColumnNames.ofHeader(names) };
 }
 
-/** Whether names come again below them, or are written as the cells of the first row are. */
+/**
+ * Whether the header may really be data: its names recur in the rows, or follow the same pattern as the first
+ * row's cells.
+ */
 function mayBeData(names: readonly string[], rows: string, separator: string): boolean {
   const isEdge = (character: string): boolean => character === separator || "\r\n".includes(character);
   const comesAgain = (name: string): boolean => {
@@ -67,7 +70,10 @@ function mayBeData(names: readonly string[], rows: string, separator: string): b
   return names.some((name, index) => comesAgain(name) || areOfOneRule(name, cells[index] ?? ""));
 }
 
-/** Whether there are rows from `start` on, the first of them not empty, and each has so many cells. The last may be cut off. */
+/**
+ * Whether rows follow `start`, the first is not empty, and each has `width` cells. The last row may be
+ * truncated.
+ */
 function hasRows(text: string, start: number, separator: string, width: number): boolean {
   const code = separator.charCodeAt(0);
   if (start === text.length || text.charCodeAt(start) <= blank || text.charCodeAt(start) === code)

@@ -26,7 +26,10 @@ export class FileList {
     this.#file = new OutputFile(fileStem + fileListExtension);
   }
 
-  /** The path of a file on disk is relative to the list's folder. `ownName` is its path in the output, if a row has given one. */
+  /**
+   * Adds a file. A path on disk is relative to the list's folder. `ownName` is the file's path in the output,
+   * if a row specified one.
+   */
   add({
     path,
     bytes,
@@ -50,7 +53,10 @@ export class FileList {
   }
 }
 
-/** Yields the files of a list on disk, some hundred at a time, with their full paths. @throws `OUTPUT_UNWRITABLE` */
+/**
+ * Yields the files of a list on disk with their full paths, a few hundred at a time. @throws
+ * `OUTPUT_UNWRITABLE`
+ */
 export async function* listedFiles<F extends SinkSummary>(list: F): AsyncGenerator<F[]> {
   const folder = dirname(list.path);
   for await (const files of listEntries(list, createReadStream(list.path)))

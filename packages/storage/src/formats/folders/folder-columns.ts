@@ -1,4 +1,4 @@
-/** Columns of a table whose values are in the names of its folders, not in its files. */
+/** Handles the partition columns of a table, whose values are stored in folder names instead of files. */
 
 import type { Column as BatchColumn, RecordBatch } from "@fanfold/dataflow";
 import {
@@ -21,7 +21,7 @@ import { folderDate, folderValues } from "./folder-names.js";
 
 type Column = FieldSpec | ColumnSpec;
 
-/** What is in the files alone: the reader without the folders and their columns. */
+/** Returns the reader for the files themselves, without the partition columns. */
 export function fileReader(reader: ReaderSpec): ReaderSpec {
   const { folders, ...rest } = reader;
   if (folders === undefined) return reader;
@@ -30,13 +30,13 @@ export function fileReader(reader: ReaderSpec): ReaderSpec {
   const isInFile = ({ name }: Column): boolean => !folders.names.includes(name);
   const { fields, ...others } = rest;
   const kept = (fields as readonly Column[]).filter(isInFile);
-  // Readers of text take no empty declaration, so they read all columns then.
+  // Text readers do not accept an empty field list, so they read all columns in that case.
   return (
     kept.length === 0 && readerFacts[rest.kind].isText ? others : { ...others, fields: kept }
   ) as ReaderSpec;
 }
 
-/** The same of a writer. */
+/** Returns the writer for the files themselves, without the partition columns. */
 export function fileWriter(writer: WriterSpec): WriterSpec {
   const { folders, ...rest } = writer;
   if (folders === undefined) return writer;
@@ -85,14 +85,14 @@ export function folderMayMatch(
         bounds.set(name, boundsOfValue(valueOfText(own, columnOf(reader, name), problem)));
       }
     } catch {
-      // The task that reads it reports the name.
+      // The folder name is malformed. The task that reads it reports the error.
       return true;
     }
     return mayMatch(where, (name) => bounds.get(name));
   };
 }
 
-/** Adds the columns to the rows of files. */
+/** Adds the partition columns to the rows of each file. */
 export class FolderColumns {
   readonly #reader: ReaderSpec;
   readonly #columns: readonly Column[];
@@ -104,10 +104,10 @@ export class FolderColumns {
     this.#columns = (reader.folders?.names ?? []).map((name) => columnOf(reader, name));
   }
 
-  /** @throws `RECORD_MALFORMED` for a file that is not in such folders. */
+  /** @throws `RECORD_MALFORMED` for a file that is not inside the partition folders */
   added(batch: RecordBatch): RecordBatch {
     const { path, malformed, inputBytes } = batch;
-    // The only file of an empty table lies in no folder.
+    // The only file of an empty table is in no partition folder.
     if (batch.records.length === 0) return batch;
     if (path !== this.#path) this.#values = this.#valuesOf(path);
     this.#path = path;
@@ -186,7 +186,7 @@ function valueOfText(
   const type = column.type === "float32" ? "number" : column.type;
   if (type === "any") return text;
   if (type === "bytes") return Buffer.from(text);
-  // No option of csv() applies to a folder.
+  // Rewrite the advice, because the options of csv() do not apply to folder names.
   const ofFolder = (reason: string): FanfoldError =>
     problem(
       reason.replace("use csv({ nulls", "use inFolders(…, { nulls").replace(/[;,] [^;,]*csv\(\{.*/, ""),

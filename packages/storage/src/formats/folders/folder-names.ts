@@ -1,17 +1,20 @@
-/** Names of folders that say a column's value, `country=de`, as Hive and Spark write them. */
+/** Formats and parses the names of partition folders, such as `country=de`, as Hive and Spark write them. */
 import { isUtf8 } from "node:buffer";
 import { FanfoldError, type FolderSpec, type FolderValue } from "@fanfold/job";
 
-/** What Hive calls the folder of rows without a value. */
+/** Hive's folder name for a null value. */
 const nullName = "__HIVE_DEFAULT_PARTITION__";
-/** What Hive escapes (`FileUtils.escapePathName`). It is all ASCII: DuckDB and pyarrow read an escape as a byte of UTF-8. */
+/**
+ * The characters that Hive escapes (`FileUtils.escapePathName`). All are ASCII, because DuckDB and pyarrow
+ * read an escape as one byte of UTF-8.
+ */
 const escaped = /[^ -~\P{ASCII}]|["#%'*/:=?\\{[\]^]/gu;
-/** Windows refuses these in a name. */
+/** The characters that Windows forbids in a file name. */
 const refusedByWindows = /[<>|]|[. ]$/g;
 const folderTime =
   /^(\d{4}|[+-]\d{6})-(\d\d?)-(\d\d?)(?:[ T](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+-]\d\d(?::?\d\d)?)?)?$/;
 
-/** @throws `VALUE_UNSUPPORTED` for a value that no name can stand for. */
+/** @throws `VALUE_UNSUPPORTED` for a value that cannot be written as a folder name */
 export function folderName(column: string, value: unknown, isTimestamp = false): string {
   const text = valueText(column, value, isTimestamp);
   const name = `${column.replaceAll(escaped, escapeOf)}=${text.replaceAll(escaped, escapeOf)}`;
@@ -23,13 +26,13 @@ function escapeOf(character: string): string {
 }
 
 function valueText(column: string, value: unknown, isTimestamp: boolean): string {
-  // As in Hive, an empty text is no value.
+  // As in Hive, an empty string counts as null.
   if (value === null || value === undefined || value === "") return nullName;
   if (typeof value === "string" && value.isWellFormed()) return value;
   if (typeof value === "number" || typeof value === "bigint" || typeof value === "boolean")
     return String(value);
   if (value instanceof Date && !Number.isNaN(value.getTime())) {
-    // Spark takes only this form for a time.
+    // Spark accepts only this format for a timestamp.
     const time = value
       .toISOString()
       .replace("T", " ")
@@ -44,7 +47,7 @@ function valueText(column: string, value: unknown, isTimestamp: boolean): string
   );
 }
 
-/** The values that the folders of a path name, by column; null for the folder of rows without one. */
+/** Returns the partition values in a path, by column. The folder for missing values gives null. */
 export function folderValues(path: string): ReadonlyMap<string, string | null> {
   const folders = foldersOf(path);
   return new Map(
@@ -61,7 +64,10 @@ export function foldersOf(path: string): string[] {
   return path.split(process.platform === "win32" ? /[/\\]/ : "/").slice(0, -1);
 }
 
-/** What is no escape stays. DuckDB escapes the bytes of all other characters, too. */
+/**
+ * Decodes `%XX` escapes and leaves other text alone. DuckDB also escapes the UTF-8 bytes of non-ASCII
+ * characters.
+ */
 function unescaped(text: string): string {
   return text.replaceAll(/(?:%[0-9a-f]{2})+/gi, (escapes) => {
     const bytes = Buffer.from(escapes.replaceAll("%", ""), "hex");
@@ -83,7 +89,10 @@ export function folderChoice(
   };
 }
 
-/** Others write `month=01`, `paid=True` and `hour=2026-12-21 10:00:00`. */
+/**
+ * Returns a test for a folder's value that tolerates other programs' spellings, such as `month=01`,
+ * `paid=True` and `hour=2026-12-21 10:00:00`.
+ */
 function valueChoice(
   wanted: readonly FolderValue[],
   nulls: readonly string[],
@@ -105,7 +114,10 @@ function valueChoice(
   };
 }
 
-/** A time without a zone is one in UTC, as in the files. The Date is invalid for any other text, and for a day that does not exist. */
+/**
+ * Parses the date or time in a folder's name. A time without a zone is UTC, as in the files. Returns an
+ * invalid Date for any other text, and for a day that does not exist.
+ */
 export function folderDate(text: string): Date {
   const [, year = "", month = "", day = "", time = "00:00", zone = "Z"] =
     folderTime.exec(text.replace(/^(\d{4})(\d\d)(\d\d)$/, "$1-$2-$3")) ?? [];

@@ -1,8 +1,9 @@
 /**
- * Writes rows to files in folders that are named by their values.
+ * Writes rows to partition folders.
  *
- * Rows come in any order, and there may be more folders than files can be open. So rows are sorted by folder and written when all are
- * there, one folder after the other. The sink's summary is that of the list of its files (`file-list.ts`).
+ * Rows arrive in any order, and there may be more folders than the limit on open files. So rows are sorted by
+ * folder, and written one folder at a time at the end. The sink reports the list of its files
+ * (`file-list.ts`) as its summary.
  */
 
 import { basename, dirname, join } from "node:path";
@@ -55,14 +56,17 @@ const blankRow = { column0: "" } as const;
 export class FolderSink implements RecordSink {
   readonly #open: OpenSink;
   readonly #writer: WriterSpec;
-  /** All declared columns of a CSV table are those of its folders. */
+  /** Whether all declared columns of a CSV table are partition columns. */
   readonly #hasNoColumns: boolean;
   readonly #names: readonly string[];
-  /** Those of the folders' columns that have a type. The files' sinks never see them. */
+  /**
+   * The partition columns that have a declared type. They are checked here, because the files' sinks never
+   * see them.
+   */
   readonly #declared: readonly ColumnSpec[];
   readonly #timestamps: ReadonlySet<string>;
   readonly #schema: RowSchema | undefined;
-  /** The folders' columns that no row has had so far. */
+  /** The partition columns that no row has contained so far. */
   readonly #unseen: Set<string>;
   readonly #stem: string;
   readonly #rows = new DiskSort<object>(() => dirname(this.#stemIn("")));
@@ -72,7 +76,7 @@ export class FolderSink implements RecordSink {
   #list: FileList | undefined;
   #summary: SinkSummary | undefined;
   #current: RecordSink | undefined;
-  /** That of the first CSV file, if its columns are not declared. */
+  /** The header of the first CSV file, if the columns are not declared. */
   #header: readonly string[] | undefined;
 
   constructor(fileStem: string, writer: WriterSpec, open: OpenSink) {
@@ -91,7 +95,7 @@ export class FolderSink implements RecordSink {
     this.#open = open;
   }
 
-  /** A pair is a row of its own key and the fields of its value, or of `key` and `value`. */
+  /** Writes a pair as a row with `key` and the value's fields, or with `key` and `value`. */
   writePair(key: unknown, value: unknown): void {
     this.writeValue(isFields(value) ? { key, ...value } : { key, value });
   }
@@ -181,7 +185,7 @@ export class FolderSink implements RecordSink {
       // The attempt has failed, so the folders that its other outputs share may go too.
       atOnce(valueFolderRemoval(dirname(this.#stem)));
     } catch {
-      // The rest goes with the attempt's folder.
+      // Leftovers are removed with the attempt's folder.
     }
   }
 
@@ -208,7 +212,10 @@ export class FolderSink implements RecordSink {
     warnOnce(this.#writer, "headers", message);
   }
 
-  /** Makes the attempt's folder and `name` in it. It never makes the staging folder, which is gone when the job is over. */
+  /**
+   * Creates the attempt's folder and the folder `name` in it, and returns the file stem there. It never
+   * creates the staging folder, which must stay gone once the job has ended.
+   */
   #stemIn(name: string): string {
     const parts = name.split("/").filter((part) => part !== "");
     let path = "";

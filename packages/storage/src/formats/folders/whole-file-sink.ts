@@ -1,6 +1,7 @@
 /**
- * Writes each row as a file of its own. The attempt's files are numbered, and their list has the names that they are published under. So a
- * row's path is never opened before publication has checked it against those of all other tasks.
+ * Writes each row as a separate file. The files get numbered names, and their list records the names to
+ * publish them under. So a row's path is never opened before publication has checked it against those of all
+ * other tasks.
  */
 import { mkdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -12,7 +13,7 @@ import type { FormatWriter, WriterOf } from "../format.js";
 import { FileList } from "./file-list.js";
 
 const nameBytesMax = 255;
-/** Object stores allow 1,024 bytes for this and the output's own path. */
+/** The longest path of a file. Object stores allow 1,024 bytes, including the output's own path. */
 const pathBytesMax = 800;
 
 export const wholeFilesWriter: FormatWriter<WriterOf<"wholeFiles">> = {
@@ -21,7 +22,10 @@ export const wholeFilesWriter: FormatWriter<WriterOf<"wholeFiles">> = {
 
 class WholeFileSink implements RecordSink {
   readonly #stem: string;
-  /** With "=", it is removed step by step, as other folders that may be very large. */
+  /**
+   * The folder of the numbered files. Its name contains "=", so that it is removed incrementally like a
+   * partition folder, since it may be very large.
+   */
   readonly #folder: string;
   #list: FileList | undefined;
   #summary: SinkSummary | undefined;
@@ -76,7 +80,7 @@ class WholeFileSink implements RecordSink {
     return this.#summary!;
   }
 
-  /** The files go with the attempt's folder. */
+  /** The files themselves are removed with the attempt's folder. */
   abort(): void {
     this.#list?.abort();
   }

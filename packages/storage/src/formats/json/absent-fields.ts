@@ -1,15 +1,15 @@
-/** Tells of optional fields that no record seems to have: most likely, their names are misspelt. */
+/** Warns about optional fields that no record seems to have, since their names are probably misspelt. */
 import type { FieldSpec } from "@fanfold/job";
 import type { LineBlock } from "../../bytes/line-blocks.js";
 import { ColumnNames } from "../columns/column-names.js";
 import { valueAt } from "./json-field.js";
 
-/** Fields that are rare come later. */
+/** The most records that are examined. A rare field may first appear later. */
 const recordsMax = 1000;
 
 /**
- * Looks for the optional fields in the first lines of JSON, and returns what to say if these lack one. Mostly the first line has all,
- * and no other is looked at.
+ * Returns a warning if an optional field is missing from the first JSON lines. Usually the first line has all
+ * fields, and no other is parsed.
  */
 export function absentJsonFields(
   { bytes, length }: LineBlock,
@@ -28,7 +28,7 @@ export function absentJsonFields(
     for (const name of Object.keys(record)) names.add(name);
     absent = absent.filter((field) => valueAt(record as Record<string, unknown>, field) === undefined);
   }
-  // Where the job declares all names that there are, it has misspelt none.
+  // If the job declares every field that the records have, none of its names is misspelt.
   const hasOthers =
     absent.some(({ path }) => path !== undefined) ||
     [...names].some((name) => !fields.some((field) => field.name === name));
@@ -37,7 +37,7 @@ export function absentJsonFields(
   return `${which} no field ${absent.map(({ name, path }) => `"${path?.join(".") ?? name}"`).join(" or ")}; the fields are ${new ColumnNames([...names])}`;
 }
 
-/** What is no object is told when it is read. */
+/** Parses a line as an object. Anything else gives undefined, and is reported when it is read. */
 function objectIn(line: string): object | undefined {
   try {
     const value: unknown = JSON.parse(line.replace(/^\uFEFF/, ""));

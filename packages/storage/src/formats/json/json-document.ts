@@ -1,9 +1,10 @@
 /**
- * JSON that is not a value a line: an array around the records, as most programs save a table, or values over several lines.
+ * Reads JSON files that do not have one value per line: a top-level array of records, as most programs export
+ * a table, or pretty-printed values.
  *
- * It becomes a value a line by replacing bytes one for one, so that all that is known of lines holds for it, positions
- * included: what is around and between the elements of an array becomes blanks and line ends, and line ends within a value
- * become blanks.
+ * The text is converted to JSON lines by replacing bytes one for one, so that all line-based code works and
+ * positions are preserved. The array's brackets and commas become spaces and line ends, and line ends within
+ * a value become spaces.
  */
 
 import { FanfoldError } from "@fanfold/job";
@@ -11,15 +12,15 @@ import type { Rewrite } from "../../bytes/rewritten-bytes.js";
 import type { TextEncoding, Units } from "../../bytes/text-encoding.js";
 import { endOfString } from "../columns/json-values.js";
 
-/** First bytes that usually show it. */
+/** How many leading bytes usually suffice to recognize a document. */
 const firstBytes = 4096;
-/** An array whose first line is longer is taken for the only one of its file. */
+/** An array whose first line is longer than this is assumed to be the whole file. */
 const firstLineBytesMax = 16 * 1024 * 1024;
 
 /**
- * Whether a file is such JSON. `peek` gives its first bytes.
+ * Whether a file is a JSON document instead of JSON lines. `peek` returns its first bytes.
  *
- * @throws `INPUT_ENCODING` where brackets cannot be told from parts of other characters.
+ * @throws `INPUT_ENCODING` if the encoding makes brackets indistinguishable from parts of other characters
  */
 export async function isDocument(
   path: string,
@@ -39,9 +40,10 @@ export async function isDocument(
 }
 
 /**
- * Whether a file that begins with `text` is such JSON; undefined where more of it must be known.
+ * Whether a file that begins with `text` is a JSON document; undefined if more text is needed.
  *
- * Lines that are arrays are records as they are. One line alone that is an array of objects, or an empty one, is a saved table, though.
+ * Lines that are arrays count as records. However, a file whose only line is an empty array or an array of
+ * objects is a document.
  */
 export function isJsonDocument(text: string, isWhole: boolean): boolean | undefined {
   const start = text.search(/[^\s\uFEFF]/);
@@ -56,7 +58,9 @@ export function isJsonDocument(text: string, isWhole: boolean): boolean | undefi
   return isWhole ? true : undefined;
 }
 
-/** A complete object in a line of its own, behind one that is cut off, is a record. */
+/**
+ * Whether a line is a complete object. After a truncated first line, that shows that the file is JSON lines.
+ */
 function isObject(line: string): boolean {
   try {
     return line.trimStart().startsWith("{") && JSON.parse(line) !== null;
@@ -65,7 +69,10 @@ function isObject(line: string): boolean {
   }
 }
 
-/** Behind the array or object at `start`, if it ends in its line; undefined if the text ends before. */
+/**
+ * Returns the index after the array or object at `start` if it ends on the same line; undefined if the text
+ * ends first.
+ */
 function endOfValue(text: string, start: number): number | "over lines" | "broken" | undefined {
   let depth = 0;
   for (let at = start; at < text.length; at += 1) {
@@ -84,7 +91,10 @@ function endOfValue(text: string, start: number): number | "over lines" | "broke
 const code = { lineFeed: 10, blank: 32, quote: 34, comma: 44, open: 91, backslash: 92, close: 93 } as const;
 const [openBrace, closeBrace] = [123, 125];
 
-/** @throws in use: `RECORD_MALFORMED` where the file ends within a value. */
+/**
+ * Returns the rewrite that converts a document to lines. It throws `RECORD_MALFORMED` if the file ends inside
+ * a value.
+ */
 export function documentToLines(path: string, { bytes: width, low }: Units): Rewrite {
   const scan = {
     depth: 0,
@@ -110,13 +120,16 @@ interface DocumentScan {
   isInArray: boolean;
   /** Whether an element has begun since the last comma, or the start of the array. */
   hasValue: boolean;
-  /** Whether there was a comma, behind which an element must follow. */
+  /** Whether a comma was seen, so that an element must follow. */
   hasComma: boolean;
   isInString: boolean;
   isEscaped: boolean;
 }
 
-/** What stands for a character when each record has a line. What may not be there is left for the records' reader to refuse. */
+/**
+ * Returns the replacement for one byte of the document. Invalid characters are left for the line reader to
+ * reject.
+ */
 function lineByte(scan: DocumentScan, byte: number): number {
   if (scan.isInString) {
     if (scan.isEscaped) scan.isEscaped = false;

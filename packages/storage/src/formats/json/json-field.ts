@@ -1,4 +1,4 @@
-/** Values of the declared fields of a JSON object. */
+/** Extracts and converts the declared fields of a JSON object. */
 
 import type { FieldSpec } from "@fanfold/job";
 import { type FanfoldError, isDateType, isDecimalType, isExactTime } from "@fanfold/job";
@@ -27,7 +27,7 @@ export function valueAt(record: Readonly<Record<string, unknown>>, { name, path 
   return value;
 }
 
-/** Converts a JSON value to its field's type. @throws `RECORD_MALFORMED` by `problem`. */
+/** Converts a JSON value to its field's type. @throws the `RECORD_MALFORMED` error that `problem` creates */
 export function jsonField(
   value: unknown,
   field: FieldSpec,
@@ -87,7 +87,10 @@ function jsonDate(value: unknown, field: FieldSpec, problem: (reason: string) =>
   );
 }
 
-/** Also of the digits in quotes, as `jsonLines()` writes a bigint. */
+/**
+ * Converts an integer to a bigint. It also accepts digits in a string, which is how `jsonLines()` writes a
+ * bigint.
+ */
 function wholeNumberOf(value: unknown): bigint | undefined {
   if (typeof value === "bigint") return value;
   const isWhole = typeof value === "string" ? /^-?\d+$/.test(value) : Number.isSafeInteger(value);

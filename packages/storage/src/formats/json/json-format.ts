@@ -1,4 +1,4 @@
-/** `jsonLines()`. */
+/** The reader and writer of `jsonLines()`. */
 
 import { RewrittenBytes } from "../../bytes/rewritten-bytes.js";
 import type { FormatReader, FormatWriter, ReaderOf, WriterOf } from "../format.js";
@@ -19,7 +19,7 @@ export const jsonReader: FormatReader<JsonSpec> = {
   ...textReader<JsonSpec>({
     open: valueLinesOf,
     records: (spec, session) => lineRecords(parserOf(spec, session), session),
-    // A document is one value, or its end belongs to its beginning.
+    // A document cannot be cut, because its beginning is not valid without its end.
     wholeRecordsIn: (lines) => (isJsonDocument(lines.toString(), false) === true ? 0 : lines.length),
   }),
   async cuts(spec, file, wanted) {

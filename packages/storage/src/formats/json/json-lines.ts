@@ -1,4 +1,4 @@
-/** JSON values (RFC 8259), usually one per line; lines of nothing but white space are skipped. */
+/** Parses JSON values (RFC 8259), usually one per line. Blank lines are skipped. */
 
 import type { RecordBatch } from "@fanfold/dataflow";
 import { FanfoldError, type FieldSpec, isDecimalType, isExactTime } from "@fanfold/job";
@@ -18,7 +18,10 @@ import { type BlockContext, linesOf } from "../text/text-lines.js";
 import { absentJsonFields } from "./absent-fields.js";
 import { jsonField, valueAt } from "./json-field.js";
 
-/** Declared fields of an object a line. @throws in the parser as `jsonLineBatch` does. */
+/**
+ * Returns a parser that reads the declared fields of one object per line. The parser throws as
+ * `jsonLineBatch` does.
+ */
 export function jsonFieldParser(
   fields: readonly FieldSpec[],
   session: ReadSession,
@@ -40,7 +43,7 @@ export function jsonFieldParser(
             throw problem("it is not an object, but fields are declared");
           }
           const record = value as Record<string, unknown>;
-          // A double has lost the last digits of a long decimal.
+          // Parse again with numbers as text if a double may have lost digits of a long decimal.
           const spelled = hasDecimals && /[\d.]{16}/.test(text) ? withNumbersAsText(text) : undefined;
           return make(
             fields.map((field) => {
@@ -79,7 +82,7 @@ export function rounded(value: unknown): unknown {
   return value;
 }
 
-/** What is to be made of a JSON value. */
+/** Converts a parsed JSON value to a record. */
 type Projection = (value: unknown, problem: (reason: string) => FanfoldError, text: string) => unknown;
 
 /** @throws `RECORD_MALFORMED` with the parser's reason, and what `linesOf` throws. */
@@ -119,12 +122,12 @@ export function jsonLineBatch(
   return { path, records, offsetOf, inputBytes };
 }
 
-/** Looks further than the first character only where that is white space. */
+/** Whether a line has only whitespace. Most lines are decided by their first character. */
 function isBlank(line: string): boolean {
   return line.length === 0 || (line.charCodeAt(0) <= 32 && /^[ \t\r]*$/.test(line));
 }
 
-/** Of a line that is not one JSON value. */
+/** The result of `parsed` for a line that is not exactly one JSON value. */
 const noValue = Symbol("no value");
 
 function parsed(line: string, isPlain: boolean, bigints: Bigints): unknown {
@@ -150,7 +153,7 @@ function severalOf(
   throw new FanfoldError("RECORD_MALFORMED", message, { details: { path, offset } });
 }
 
-/** What JSON.parse says, with a column and the text there in place of a position. */
+/** Returns the message of JSON.parse for a line, with a column and an excerpt in place of the position. */
 function reasonOf(line: string): string {
   try {
     JSON.parse(line);
@@ -164,7 +167,7 @@ function reasonOf(line: string): string {
   }
 }
 
-/** Characters of a line that are shown before and behind the one in question. */
+/** How many characters are shown before and after the position of an error. */
 const [shownBefore, shownBehind] = [40, 20];
 
 function malformed(path: string, offset: number, reason: string): FanfoldError {

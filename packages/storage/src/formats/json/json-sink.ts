@@ -7,10 +7,13 @@ import { DateWriter } from "../columns/date-writer.js";
 import { isFields, jsonTextOf } from "../columns/json-text.js";
 import { type LineFormat, LineWriter } from "../columns/line-writer.js";
 
-/** The shape of one in so many rows that took the slow way is tried on those that follow. */
+/** Once per this many rows on the slow path, the current row's shape is used to set up the fast path. */
 const slowRowsPerShape = 64;
 
-/** `{"key":…,"value":…}` a line, or the bare value; `json-text.ts` says how values look. */
+/**
+ * Writes `{"key":…,"value":…}` or the bare value on each line. `json-text.ts` documents how values are
+ * written.
+ */
 export class JsonLinesSink implements RecordSink {
   readonly kernelLines?: "jsonLines";
   readonly #file: OutputFile;
@@ -46,7 +49,7 @@ export class JsonLinesSink implements RecordSink {
   }
 
   writeColumns({ columns, count }: ColumnBatch): boolean {
-    // An object has each name once, and those that are numbers first.
+    // Order the columns as an object would: each name once, and integer-like names first.
     const ordered = Object.values(Object.fromEntries(columns.map((column) => [column.name, column])));
     return this.#writerFor(ordered.map(({ name }) => name))?.writeColumns(ordered, count) ?? false;
   }
@@ -60,7 +63,10 @@ export class JsonLinesSink implements RecordSink {
     return this.#lines!.writer;
   }
 
-  /** As for reading, only the fields at the top of an object are declared. */
+  /**
+   * Returns a value's JSON, with declared dates formatted. As for reading, declarations apply only to
+   * top-level fields.
+   */
   #textOf(value: unknown, name: string): string {
     const dates = this.#dates;
     if (dates === undefined) return jsonTextOf(value);
@@ -87,7 +93,10 @@ export class JsonLinesSink implements RecordSink {
   }
 }
 
-/** `JSON.stringify` is faster for a whole row than for each of its lists and objects. */
+/**
+ * Whether a value has no nested lists or objects. Rows that have some are faster to write with one call of
+ * `JSON.stringify`.
+ */
 function isFlat(value: unknown): boolean {
   return typeof value !== "object" || value === null || value instanceof Date || value instanceof Uint8Array;
 }

@@ -8,13 +8,13 @@ import { jsonTextOf, scalarText, simpleTextOf } from "../columns/json-text.js";
 import { quotedStart } from "../quoted-start.js";
 
 /**
- * `key`, tab, `value` a line, as PostgreSQL's and MySQL's text formats read it.
+ * Writes the key, a tab and the value on each line, in the text format of PostgreSQL and MySQL.
  *
- * The elements of an array (a tuple) are fields of their own. Numbers are written as JavaScript prints them, bigints
- * as digits, null as `\N`, an `undefined` element as nothing, dates in ISO 8601, bytes in base64, other objects and
- * nested arrays as JSON, which has no raw tabs or line ends. In strings, tab, newline, carriage return and backslash
- * are escaped as `\t \n \r \\`, and a lone surrogate, which UTF-8 cannot hold, as `\uD800`: no two different strings
- * look the same.
+ * Each element of an array (a tuple) is a separate field. Numbers are written as JavaScript prints them,
+ * bigints as digits, null as `\N`, an `undefined` element as an empty field, dates in ISO 8601, and bytes in
+ * base64. Other objects and nested arrays are written as JSON, which has no raw tabs or line ends. In
+ * strings, tab, newline, carriage return and backslash are escaped as `\t \n \r \\`, and a lone surrogate as
+ * `\uD800`, so different strings always look different.
  */
 export class TsvSink implements RecordSink {
   readonly kernelLines = "tsv" as const;
@@ -68,7 +68,7 @@ export class TsvSink implements RecordSink {
 
 const tab = 9;
 
-/** A field, or the fields of an array with tabs between them. */
+/** Writes a field, or the elements of an array separated by tabs. */
 function writeField(line: LineWriter, value: unknown): void {
   if (!Array.isArray(value)) {
     writeElement(line, value);
@@ -107,8 +107,8 @@ function escapeSurrogate(found: string): string {
 }
 
 /**
- * The value alone as a line, strings as they are; the key where the value is `undefined`. What would not read back as
- * the same one line is refused.
+ * Writes each value as a line, or the key if the value is `undefined`. Strings are not escaped. A value that
+ * would not be read back as the same single line is an error.
  */
 export class LinesSink implements RecordSink {
   readonly gathers: GatheredLayout = { kind: "textLines" };
@@ -126,7 +126,9 @@ export class LinesSink implements RecordSink {
     this.#file.writeRange(bytes, start, end, records);
   }
 
-  /** Text without line ends of its own; anything else is looked at as a value. */
+  /**
+   * Copies encoded text that has no line ends. Returns false for anything else, which must then be decoded.
+   */
   writeRaw({ bytes, valueKind, valueStart, valueEnd }: RawPair): boolean {
     if (valueKind !== "text" || isBroken(bytes, valueStart, valueEnd)) return false;
     this.#file.writeRange(bytes, valueStart, valueEnd, 1);

@@ -1,4 +1,4 @@
-/** Delimited lines without quoting: a tuple of the fields named. */
+/** Splits lines at a delimiter, without quoting, into a tuple of the selected fields. */
 
 import type { FieldLayout, RecordBatch } from "@fanfold/dataflow";
 import { FanfoldError } from "@fanfold/job";
@@ -21,7 +21,7 @@ export function splitFieldsParser(
   session: ReadSession,
 ): (block: LineBlock, context: BlockContext) => RecordBatch {
   const fallback = (block: LineBlock, context: BlockContext): RecordBatch => splitBatch(spec, block, context);
-  // A kernel puts a field into one column only.
+  // A kernel cannot put one field into two columns.
   if (new Set(spec.fields).size < spec.fields.length) return fallback;
   const layout = layoutOf(spec);
   const columns = new ColumnRecords(layout, "tuple");
@@ -40,7 +40,10 @@ export function splitFieldsParser(
   };
 }
 
-/** Warns of a file that `tsv()` has written, as its name shows, and that has escapes. Each job in a chain would double its backslashes. */
+/**
+ * Warns if a file looks like the output of `tsv()` and contains escapes. Otherwise each job in a chain would
+ * double its backslashes.
+ */
 function lookForEscapes(
   { delimiter }: SplitFieldsSpec,
   { bytes, length }: LineBlock,
@@ -95,12 +98,12 @@ function lookForOtherRows(
   warn?.("empty", `${path} has lines that contain only delimiters, which are read as records; ${advice}`);
 }
 
-/** Searched at either end of a block: enough for a title, or for an empty row. */
+/** How many bytes are searched at each end of a block. This covers a title or an empty row. */
 const edgeBytes = 1024;
 const [lineFeed, quote] = [10, 34];
 
 const backslash = 92;
-/** What `tsv()` writes for characters that would end a field or a line, and for the backslash itself. */
+/** Matches the escapes that `tsv()` writes for tabs, line ends and backslashes. */
 const escaped = /\\[tnr\\]/g;
 const characters: Readonly<Record<string, string>> = { "\\t": "\t", "\\n": "\n", "\\r": "\r", "\\\\": "\\" };
 
@@ -139,7 +142,7 @@ function splitBatch(spec: SplitFieldsSpec, block: LineBlock, context: BlockConte
   return { path, records, offsetOf: (index) => offsetOf(lineOfRecord[index]!), inputBytes };
 }
 
-/** The fields of a line in which a delimiter behind a backslash is data, as MySQL writes it. */
+/** Splits a line in which a backslash escapes the delimiter, as MySQL writes it. */
 function escapedFields(line: string, delimiter: string): string[] {
   const parts = line.split(delimiter);
   if (!line.includes(`\\${delimiter}`)) return parts;
@@ -154,7 +157,7 @@ function escapedFields(line: string, delimiter: string): string[] {
   return open === "" ? fields : [...fields, open];
 }
 
-/** Whether the last of the backslashes that a text ends in stands for none itself. */
+/** Whether a text ends in a backslash that is not itself escaped. */
 function endsInEscape(text: string): boolean {
   return text.endsWith("\\") && /\\*$/.exec(text)![0].length % 2 === 1;
 }

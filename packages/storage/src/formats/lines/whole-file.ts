@@ -1,4 +1,4 @@
-/** A whole file as one record. */
+/** Reads a whole file as one record. */
 import type { RecordBatch } from "@fanfold/dataflow";
 import type { WholeFile, WholeFileBytes } from "@fanfold/job";
 import { utf8Of } from "../../bytes/converted-lines.js";
@@ -8,7 +8,7 @@ import { encodingDoubt, textEncodingOf, textHeadBytes } from "../../bytes/text-f
 import { TextBlock } from "../text/text-block.js";
 import type { BlockContext } from "../text/text-lines.js";
 
-/** First size of the buffer for what is compressed, and whose length is hence not known. */
+/** The smallest size to which the buffer grows for compressed data, whose length is unknown. */
 const grownBytesLeast = 1024 * 1024;
 const lineFeed = 10;
 
@@ -36,7 +36,7 @@ export async function wholeFileBatch(
     const record: WholeFileBytes = { path, bytes: new Uint8Array(bytes.buffer, bytes.byteOffset, length) };
     return { path, records: [record], offsetOf: () => 0, inputBytes: file.takeBytesRead() };
   }
-  // A writer was at work when the job was planned: its last line may not have been whole.
+  // The file was being written when the job was planned, so its last line may be incomplete.
   if (file.hasGrown()) length = bytes.subarray(0, length).lastIndexOf(lineFeed) + 1;
   const text = new TextBlock(
     path,

@@ -1,9 +1,9 @@
-/** Warns of characters that make `words()` cut a text in other places than its reader would: no editor shows the difference. */
+/** Warns about characters that make `words()` split a text differently from how it looks in an editor. */
 import type { LineBlock } from "../../bytes/line-blocks.js";
 import type { BlockContext } from "../text/text-lines.js";
 
 interface WordDoubt {
-  /** In UTF-8. */
+  /** The bytes to search for, in UTF-8. */
   readonly bytes: Buffer;
   /** Whether only the first block of a split is searched, because the first of the bytes is frequent and slows the search. */
   readonly isSampled: boolean;

@@ -1,4 +1,4 @@
-/** The words of lines: what blanks separate, or what a regular expression matches. */
+/** Reads the words of lines, which are separated by whitespace or matched by a regular expression. */
 import {
   type NumberedWords,
   type RecordBatch,
@@ -15,9 +15,12 @@ import { wordCheck } from "./word-doubts.js";
 
 export type WordsSpec = Extract<ReaderSpec, { kind: "words" }>;
 
-/** Whatever is none of the six blanks of ASCII. */
+/** The default pattern: a run of anything but the six ASCII whitespace characters. */
 const betweenBlanks = { source: "[^ \\t\\n\\v\\f\\r]+", flags: "" };
-/** Of patterns, the classes of characters that kernels can look for instead: found once, not for each split. */
+/**
+ * Caches the character class that kernels can use in place of a pattern, so that it is not derived for each
+ * split.
+ */
 const classes = new WeakMap<object, WordClass | undefined>();
 
 type WordParser = (block: LineBlock, context: BlockContext) => RecordBatch;
@@ -29,7 +32,7 @@ export function wordParser(spec: WordsSpec, session: ReadSession): WordParser {
   const parse = uncheckedParser(spec, expression, session);
   const check = wordCheck(spec.pattern === undefined ? undefined : expression);
   return (block, context) => {
-    // First, so that a block in another encoding is refused without a warning about its bytes.
+    // Parse first, so that a block in the wrong encoding fails without a misleading warning.
     const batch = parse(block, context);
     check(block, context);
     return batch;
@@ -59,14 +62,15 @@ function uncheckedParser({ pattern }: WordsSpec, expression: RegExp, session: Re
 }
 
 /**
- * Tells whether words are worth numbering, which costs more than it saves where most of them come once. After a block of such
- * words one is read by the fallback, and twice as many each time that it was so again.
+ * Decides whether words are worth interning, which costs more than it saves if most occur only once. After
+ * such a block, the fallback reads the next one. The number of fallback blocks doubles each time this
+ * repeats.
  */
 class Repetition {
   #passed = 0;
   #toPass = 0;
 
-  /** Of so many words numbered, `fresh` had not been met before. */
+  /** Records that `fresh` of a block's `words` words were new. */
   note(fresh: number, words: number): void {
     const isRare = fresh > words * freshShareMax;
     this.#toPass = isRare ? Math.min(2 * this.#toPass + 1, passedMax) : 0;
@@ -80,7 +84,10 @@ class Repetition {
   }
 }
 
-/** A text of 300,000 different words, as frequent as those of a language, begins with half of them new. */
+/**
+ * The fraction of new words above which interning is skipped. In natural language with a vocabulary of
+ * 300,000, half of the first block's words are new.
+ */
 const freshShareMax = 0.8;
 const passedMax = 63;
 
@@ -97,12 +104,15 @@ function numberedWords(
   const wordsFrom = (start: number): NumberedWords =>
     numberer.words(block.bytes, start, block.end, characters);
   const first = wordsFrom(block.start);
-  // Behind a byte order mark, words are counted from elsewhere.
+  // After a byte order mark, the positions of words are relative to a different start.
   if (first.end >= block.end && block.start === 0) return { starts: first.starts, numbered: first };
   return joined(block, first, wordsFrom);
 }
 
-/** Numbering began again within the block: its numbers mean nothing as a whole, its strings do. */
+/**
+ * Reads a block in which the word numbering restarted. Its numbers are not consistent, so the words are
+ * returned as strings.
+ */
 function joined(
   block: RecordBlock,
   first: NumberedWords,
@@ -122,7 +132,10 @@ function joined(
   return { records, starts };
 }
 
-/** As `lineBatch`, of words that hold no line end: no line is made unless somebody asks where a word is. */
+/**
+ * Like `lineBatch`, for patterns that never match a line end. The text is split into lines only if a word's
+ * position is requested.
+ */
 function textBatch(pattern: RegExp, block: LineBlock, context: BlockContext): RecordBatch {
   if (block.length > context.recordBytesMax) return lineBatch(pattern, block, context);
   const { path, inputBytes } = context;
@@ -144,7 +157,7 @@ function lineBatch(pattern: RegExp, block: LineBlock, context: BlockContext): Re
     for (const word of line.match(pattern) ?? []) if (word !== "") records.push(word);
     ends.push(records.length);
   }
-  /** The line last asked about, its first record, and where its records start: offsets are mostly asked for in order. */
+  /** Cache the last line that was asked about, because offsets are usually requested in order. */
   let known = { line: 0, first: 0, starts: [] as readonly number[] };
   const offset = (index: number): number => {
     if (index < known.first || index >= known.first + known.starts.length) {
@@ -152,13 +165,13 @@ function lineBatch(pattern: RegExp, block: LineBlock, context: BlockContext): Re
       while (index >= ends[line]!) line += 1;
       known = { line, first: ends[line - 1] ?? 0, starts: startsOf(pattern, lines[line]!) };
     }
-    // Replaced bytes cannot be counted back: then this is somewhere in the line.
+    // If invalid bytes were replaced, this is only an approximate position within the line.
     return offsetOf(known.line) + known.starts[index - known.first]!;
   };
   return { path: context.path, records, offsetOf: offset, inputBytes: context.inputBytes };
 }
 
-/** For each word of a line, the bytes before it. */
+/** Returns the byte offset of each word in a line. */
 function startsOf(pattern: RegExp, line: string): number[] {
   const starts: number[] = [];
   let at = 0;

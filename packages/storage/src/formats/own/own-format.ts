@@ -1,4 +1,4 @@
-/** Reads and writes files by the functions of a user's own format. */
+/** Reads and writes files with the functions of a custom format. */
 
 import type { RecordBatch, RecordSink, SinkSummary } from "@fanfold/dataflow";
 import {
@@ -17,7 +17,7 @@ import { wholeLinesIn } from "../text/text-batches.js";
 export const ownReader: FormatReader<OwnReaderSpec> = {
   read: (spec, input, { recordBytesMax, blockBytes }) =>
     ownRecordBatches(spec, { ...input, wholeBytesMax: recordBytesMax, chunkBytes: blockBytes }),
-  // Only the format knows where its records end. A line end is the likeliest place.
+  // Only the format knows where its records end, so assume that they end with lines.
   wholeRecordsIn: (spec, beginning) => wholeLinesIn(spec, beginning),
 };
 
@@ -26,13 +26,13 @@ export const ownWriter: FormatWriter<OwnWriterSpec> = {
 };
 
 const chunkBytesDefault = 256 * 1024;
-/** Records that are mapped together; more would only be garbage that lives longer. */
+/** The records per batch. Larger batches would only keep garbage alive longer. */
 const batchRecords = 256;
 
 interface OwnInput {
   readonly file: InputFile;
   readonly bytes: ByteReader;
-  /** Most bytes of a file that is asked for whole. */
+  /** The size limit for a file that the format reads whole. */
   readonly wholeBytesMax: number;
   readonly chunkBytes?: number | undefined;
 }
@@ -67,7 +67,10 @@ async function* ownRecordBatches(
   yield batchOf(records);
 }
 
-/** Its functions need no `this`: they are often taken out of the object. */
+/**
+ * Returns the `FileBytes` that a custom format reads. Its functions do not use `this`, because users often
+ * destructure them.
+ */
 function fileBytesOf({
   file,
   bytes,

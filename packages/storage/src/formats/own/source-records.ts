@@ -1,4 +1,4 @@
-/** Reads a source by its own function. */
+/** Reads a custom source by calling its `read` function. */
 import { decodeValue, type RecordBatch, type RecordSource } from "@fanfold/dataflow";
 import {
   describeThrown,
@@ -9,7 +9,7 @@ import {
   type Split,
 } from "@fanfold/job";
 
-/** Records that are mapped together; more would only be garbage that lives longer. */
+/** The records per batch. Larger batches would only keep garbage alive longer. */
 const batchRecords = 256;
 
 /** The records of a source. Their path is the source's name, and their offset counts them from 0. */
@@ -50,7 +50,7 @@ export function withoutFunctions(name: string): FanfoldError {
   return new FanfoldError("INTERNAL", `the source ${name} is missing its functions`);
 }
 
-/** What a function of a source has thrown. */
+/** Wraps an error that a source's function has thrown. */
 export function sourceFailed(what: string, thrown: unknown): FanfoldError {
   if (thrown instanceof FanfoldError) return thrown;
   const details = isTransientError(thrown) ? {} : { retry: "once" };

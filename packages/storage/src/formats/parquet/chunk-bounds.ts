@@ -24,11 +24,11 @@ export function fixedBounds(values: FixedValues): Bounds {
     else if (value > max) max = value;
     else return { hasNaN: true };
   }
-  // The format wants both zeros within the bounds.
+  // The Parquet specification requires both -0 and +0 to be within the bounds.
   return { min: min === 0 ? -0 : min, max: max === 0 ? 0 : max };
 }
 
-/** Compares the halves, because each value would otherwise become a bigint. */
+/** Compares 32-bit halves, to avoid creating a bigint for each value. */
 function int64Bounds(values: BigInt64Array): Bounds {
   const halves = new Int32Array(values.buffer, values.byteOffset, 2 * values.length);
   const isLess = (a: number, b: number): boolean =>

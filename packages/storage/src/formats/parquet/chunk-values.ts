@@ -28,7 +28,10 @@ export function chunkValuesOf(buffer: ColumnBuffer): ChunkValues {
   return fixedValues(isFixed ? buffer.stored() : new Int32Array());
 }
 
-/** Stores bigints as 16 bytes in two's complement. They get no bounds, because those of bytes are in another order. */
+/**
+ * Encodes wide decimals as 16 bytes in two's complement. They get no bounds, because bytes sort differently
+ * from signed numbers.
+ */
 export function wideDecimalsOf(integers: ColumnBuffer): ChunkValues {
   const buffer = new BinaryBuffer("bytes");
   for (let i = 0; i < integers.count; i++)
@@ -103,7 +106,10 @@ export function widthOf(greatest: number): number {
   return 32 - Math.clz32(greatest | 1);
 }
 
-/** Numbers the distinct values by their bits, of which each has `size` words. Returns undefined if too few repeat. */
+/**
+ * Builds a dictionary of the distinct values, compared by their bits. Each value has `size` 32-bit words.
+ * Returns undefined if too few repeat.
+ */
 function distinctOf(
   words: Int32Array,
   size: number,
@@ -112,7 +118,7 @@ function distinctOf(
   const most = Math.min(ids.length, entriesMax);
   const entries = new Int32Array(most * size);
   const bits = widthOf(2 * most);
-  // Open addressing. A slot has the number of an entry plus one.
+  // A hash table with open addressing. A slot holds an entry's index plus one.
   const slots = new Uint16Array(1 << bits);
   const mask = slots.length - 1;
   const last = size - 1;

@@ -3,10 +3,10 @@ import type { ColumnBuffer } from "../columns/column-buffers.js";
 import type { ColumnType } from "../columns/column-types.js";
 import { bufferFor } from "../columns/output-column.js";
 
-/** An entry is a value, a null or an empty list. */
+/** One leaf column. Each of its entries is a value, a null or an empty list. */
 export interface Leaf {
   readonly path: string[];
-  /** Has the values, without the other entries. */
+  /** Holds only the values, without nulls and empty lists. */
   readonly buffer: ColumnBuffer;
   readonly entries: number;
   /** For each entry: how many of its optional parts are there. Undefined if every entry is a value. */

@@ -22,13 +22,13 @@ export type ViewColumn =
     }
   | ({ readonly name: string } & Constant);
 
-/** The value of all rows, as a page of that type would hold it. Null has no value. */
+/** A value that all rows share, as a page of that type would store it. For null, `values` is empty. */
 export interface Constant {
   readonly type: ColumnType;
   readonly values: ArrayLike<unknown>;
 }
 
-/** A column with the place of its values: a column of the file, or a function. */
+/** A column and the source of its values: a column of the file (`tree`) or a function (`cells`). */
 export interface SourcedColumn extends StoredColumn {
   readonly tree?: SchemaTree;
   cells?(from: number, to: number): StoredCells;

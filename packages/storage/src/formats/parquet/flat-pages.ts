@@ -8,21 +8,24 @@ import type { ParquetLibrary } from "./parquet-library.js";
 import type { PageDecoder } from "./parquet-pages.js";
 import { PlainTexts } from "./plain-texts.js";
 
-/** It is valid until the next page of its column is decoded. */
+/** A decoded page. It is valid until the next page of its column is decoded. */
 export interface FlatPage {
   readonly rows: number;
-  /** Returns the values of some rows. Each call goes on where the last one ended. */
+  /** Returns the values of some rows. Each call must start where the previous one ended. */
   take(from: number, to: number): StoredCells;
 }
 
 type RoomUse = "levels" | "indices" | "page" | "dictionary" | "bounds";
 
-/** The memory that all pages of a column use in turn. New memory costs more than filling it, and makes V8 collect the whole heap. */
+/**
+ * Buffers that all pages of a column reuse. Allocating costs more than filling them, and triggers full
+ * garbage collections.
+ */
 export class PageRooms {
   readonly #buffers = new Map<RoomUse, ArrayBuffer>();
 
   bytes(use: RoomUse, length: number): Uint8Array {
-    // Pages differ a little in size.
+    // Allocate some extra, because pages vary slightly in size.
     if ((this.#buffers.get(use)?.byteLength ?? -1) < length + textSlackBytes)
       this.#buffers.set(use, new ArrayBuffer(length + (length >>> 3) + textSlackBytes));
     return new Uint8Array(this.#buffers.get(use)!, 0, length);
@@ -35,7 +38,7 @@ export class PageRooms {
 
 export class FlatPages implements PageDecoder<FlatPage> {
   readonly #library: ParquetLibrary;
-  /** For values alone, without levels. */
+  /** A decoder for the values only, without levels. */
   readonly #decoder: ColumnDecoder;
   readonly #isOptional: boolean;
   readonly #rooms: PageRooms;
@@ -49,7 +52,8 @@ export class FlatPages implements PageDecoder<FlatPage> {
   }
 
   dictionary(bytes: Uint8Array, header: PageHeader): void {
-    // Strings are made at once, and integers of 64 bits are converted while their pages are read.
+    // Buffers can be reused if strings are copied out immediately, or if 64-bit integers are converted as
+    // each page is read.
     const use = this.#isPlainText("PLAIN") ? "page" : this.#isCopied("PLAIN") ? "dictionary" : undefined;
     const plain = this.#unpacked(bytes, header.uncompressed_page_size, use);
     this.#dictionary = this.#values(plain, header.dictionary_page_header?.num_values ?? 0, "PLAIN");
@@ -81,12 +85,18 @@ export class FlatPages implements PageDecoder<FlatPage> {
     return encoding === "PLAIN" && type === "BYTE_ARRAY" && element.converted_type === "UTF8";
   }
 
-  /** Whether batches get only what is made from a page's bytes. They get other numbers as views of the page, and may keep them. */
+  /**
+   * Whether batches get only copies of a page's data, so that its buffer can be reused. Other numbers are
+   * passed as views of the page, which batches may keep.
+   */
   #isCopied(encoding: DataPageHeader["encoding"]): boolean {
     return encoding.endsWith("_DICTIONARY") || this.#isPlainText(encoding) || this.#decoder.type === "INT64";
   }
 
-  /** Version 1 of pages compresses the levels too, and has their length before them. */
+  /**
+   * Splits a page into its levels and its data. In version 1, the levels are compressed too, and preceded by
+   * their length.
+   */
   #partsOf(
     bytes: Uint8Array,
     header: PageHeader,
@@ -128,7 +138,10 @@ export class FlatPages implements PageDecoder<FlatPage> {
   }
 }
 
-/** Strings are made for one batch at a time. Those of a whole page would survive into the old generation, which doubles their cost. */
+/**
+ * Returns a page that creates strings one batch at a time. Those of a whole page would survive into the old
+ * generation, which doubles their cost.
+ */
 function textPage(
   texts: PlainTexts,
   { rows, isThere }: { readonly rows: number; readonly isThere: Int32Array | undefined },
@@ -169,7 +182,7 @@ function countThere(isThere: Int32Array): number {
   return count;
 }
 
-/** Returns the greatest index. */
+/** Decodes dictionary indices, and returns the largest. */
 function readIndices(data: Uint8Array, into: Int32Array): number {
   const width = data[0] ?? 0;
   if (width > 0) return decodeRuns(data.subarray(1), width, into);
@@ -177,7 +190,7 @@ function readIndices(data: Uint8Array, into: Int32Array): number {
   return 0;
 }
 
-/** Puts the index of its value in the place of each row that has one. */
+/** Overwrites each row's presence flag with the index of its value, or with `missing`. */
 function spread(indices: Int32Array, isThere: Int32Array, missing: number): void {
   for (let row = 0, next = 0; row < isThere.length; row++)
     isThere[row] = isThere[row] === 0 ? missing : indices[next++]!;

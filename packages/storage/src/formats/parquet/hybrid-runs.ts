@@ -1,8 +1,8 @@
 /** Decodes and encodes Parquet's mix of repeated and bit-packed runs, in which dictionary indices and definition levels are stored. */
 
-/** A value of up to this many bits is within four bytes, wherever it begins. */
+/** A value of up to this many bits fits in one 32-bit read, wherever it begins. */
 const quickWidthMax = 25;
-/** The position of a bit in a run of this many values is a 32-bit integer. */
+/** In a run of up to this many values, a bit position fits in a 32-bit integer. */
 const quickCountMax = 2 ** 26;
 /** Up to so many values, a loop is faster than a call. */
 const loopedFillMax = 32;
@@ -50,7 +50,7 @@ export function isOneRun(bytes: Uint8Array, value: number, count: number): boole
   return repeatedRun(value, count, 8).every((byte, at) => bytes[at] === byte);
 }
 
-/** Each `| 0` spares a check for overflow. */
+/** Unpacks bit-packed values, and returns the largest. Each `| 0` avoids an overflow check. */
 function unpack(
   words: DataView,
   start: number,
@@ -90,7 +90,7 @@ export function runsOf(values: Int32Array, width: number): Uint8Array {
   // A repeated run takes at most 7 bytes, and the header of the packed run before it 5.
   const bytes = Buffer.allocUnsafe(Math.ceil(length / 8) * width + 12 * Math.ceil(length / repeatsMin) + 8);
   let [at, packedFrom] = [0, 0];
-  // A packed run has a multiple of eight values, so a repeated run can begin only behind one.
+  // A bit-packed run has a multiple of eight values, so a repeated run can begin only at such a boundary.
   for (let from = 0; from < length; ) {
     const value = values[from]!;
     let to = from + 1;
@@ -143,7 +143,7 @@ function pack(values: Int32Array, width: number, bytes: Buffer, start: number): 
   return end;
 }
 
-/** Writes seven bits per byte, the lowest first, and returns the position behind them. */
+/** Writes seven bits per byte, the lowest first, and returns the position after them. */
 export function putVarint(bytes: Uint8Array, start: number, value: number): number {
   let [at, rest] = [start, value];
   for (; rest >= 0x80; rest >>>= 7) bytes[at++] = rest | 0x80;

@@ -1,4 +1,7 @@
-/** Runs the WebAssembly decoders of `assembly/kernel.ts`. They take only valid input, and leave all errors to the decoders in JavaScript. */
+/**
+ * Runs the WebAssembly decoders of `assembly/kernel.ts`. They handle only valid input, and leave error
+ * reporting to the JavaScript decoders.
+ */
 import { areKernelsOn, instantiate, wasmPageBytes } from "@fanfold/dataflow";
 import { kernelBinary } from "./kernel-binary.js";
 
@@ -8,18 +11,21 @@ interface Calls {
   decodeRuns(from: number, end: number, width: number, output: number, count: number): number;
 }
 
-/** Enough for all but unusually large pages. */
+/** The initial memory size, which is enough for all but unusually large pages. */
 const bytesAtFirst = 16 * 1024 * 1024;
 /** The kernel reads and writes a little beyond the ends. */
 const slackBytes = 128;
 /** Addresses are 32-bit integers. */
 const memoryBytesMax = 2 ** 30;
-/** Two values of this width are within one 64-bit word, wherever they begin. */
+/** Two values of up to this width fit in one 64-bit read, wherever they begin. */
 const widthMax = 28;
 
 let calls: Calls | undefined;
 
-/** Fills `output` and returns true, unless the bytes are not Snappy's for so many or there is no kernel. */
+/**
+ * Decompresses Snappy data into `output`. Returns false if the data is invalid, has a different length, or
+ * kernels are unavailable.
+ */
 export function kernelSnappy(bytes: Uint8Array, output: Uint8Array): boolean {
   let [head, length] = [0, 0];
   for (; head === 0 || (head < 5 && bytes[head - 1]! >= 0x80); head += 1)
@@ -31,7 +37,7 @@ export function kernelSnappy(bytes: Uint8Array, output: Uint8Array): boolean {
   return true;
 }
 
-/** Does the work of `readRuns`. Returns undefined if it cannot. */
+/** The kernel version of `readRuns`. Returns undefined if it cannot decode the data. */
 export function kernelRuns(bytes: Uint8Array, width: number, into: Int32Array): number | undefined {
   const start = width >= 1 && width <= widthMax ? load(bytes, into.byteLength) : undefined;
   if (start === undefined) return undefined;

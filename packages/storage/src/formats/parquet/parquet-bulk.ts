@@ -1,4 +1,7 @@
-/** Converts all values of a page or a dictionary at once, for the common pairs of stored and declared type. `parquet-values.ts` does all others. */
+/**
+ * Converts all values of a page or dictionary at once, for the common combinations of stored and declared
+ * type. `parquet-values.ts` handles the others.
+ */
 import type { ColumnSpec } from "@fanfold/job";
 import type { ColumnMetaData, SchemaElement } from "hyparquet";
 import type { BulkConversion } from "../columns/table-columns.js";
@@ -131,7 +134,7 @@ function wholes(halves: Int32Array): Float64Array | undefined {
   return values;
 }
 
-/** Decimals may be stored as the bytes of a number in two's complement. */
+/** Decodes decimals that are stored as big-endian two's complement bytes. */
 function ofBigEndian(stored: readonly unknown[]): Float64Array | undefined {
   const values = new Float64Array(stored.length);
   for (let i = 0; i < values.length; i++) {
@@ -148,13 +151,16 @@ function ofBigEndian(stored: readonly unknown[]): Float64Array | undefined {
 function divided(stored: Stored, divisor: number): Float64Array | undefined {
   const integers = stored instanceof BigInt64Array ? wholes(halvesOf(stored)) : integersOf(stored);
   if (integers === undefined) return undefined;
-  // A Float64Array of integers is a new one.
+  // A Float64Array here is already a copy, so it can be modified in place.
   const values = integers instanceof Float64Array ? integers : new Float64Array(integers);
   for (let i = 0; i < values.length; i++) values[i]! /= divisor;
   return values;
 }
 
-/** Far from 1970, a double would round the last microsecond of a day up to the next day. */
+/**
+ * Converts times to milliseconds. Returns undefined far from 1970, where a double would round the last
+ * microsecond of a day up to the next day.
+ */
 function millisecondsOf(
   integers: Integers | undefined,
   perMs: number,
@@ -181,7 +187,7 @@ function dayTimes(days: Stored): Float64Array | undefined {
   return times;
 }
 
-/** Every row group has its own dictionary of nearly the same days. */
+/** Caches the text of each day, because the dictionaries of all row groups contain nearly the same days. */
 const textsOfDays = new Map<number, string>();
 const textsOfDaysMax = 100_000;
 

@@ -18,7 +18,7 @@ import { snappyCompress } from "./snappy-compress.js";
 
 type Statistics = NonNullable<ColumnMetaData["statistics"]>;
 
-/** Readers decode a page in one piece. */
+/** The target size of a page, which readers decode in one piece. */
 const pageBytesMax = 1024 * 1024;
 const magic = Buffer.from("PAR1");
 
@@ -39,7 +39,7 @@ export class ParquetEncoder implements TableEncoder {
   readonly #groups: RowGroup[] = [];
   readonly #indexes: { readonly chunk: ColumnChunk; readonly offsetIndex: OffsetIndex }[] = [];
 
-  /** @throws what `namingFormat` takes, for a type that Parquet cannot store */
+  /** @throws `UnfitValue` for a type that Parquet cannot store */
   constructor(columns: readonly TypedColumn[], append: (bytes: Uint8Array) => void) {
     this.#columns = columns;
     this.#schemas = columns.map(({ name, type }) => schemaOf(name, type));
@@ -211,7 +211,7 @@ export class ParquetEncoder implements TableEncoder {
   }
 }
 
-/** Returns where each page begins, and the end. A page begins with a row. */
+/** Returns the start of each page, followed by the end of the last. Pages begin at row boundaries. */
 function cutsOf(leaf: Leaf, { bytesUpTo }: ChunkValues, rows: number): readonly Cut[] {
   const { entries, definitions, definitionMax, repetitions, buffer } = leaf;
   const cuts = [{ entry: 0, value: 0, row: 0 }];

@@ -1,4 +1,4 @@
-/** A Parquet file that is open: its columns and row groups, and the libraries that read it, loaded with the first one. */
+/** An open Parquet file: its columns, its row groups, and the lazily loaded libraries that decode it. */
 
 import { brotliDecompressSync, gunzipSync } from "node:zlib";
 import { hasRoomForWasm } from "@fanfold/dataflow";
@@ -37,11 +37,11 @@ export interface RowGroup {
   readonly start: number;
   readonly rowStart: number;
   readonly rowEnd: number;
-  /** Of some columns, decompressed. */
+  /** Returns the decompressed size of these columns. */
   bytesOf(columns: ReadonlySet<string>): number;
-  /** Returns where some columns lie in the file, with all their parts. */
+  /** Returns the byte ranges of these columns in the file, including nested parts. */
   spansOf(columns: ReadonlySet<string>): ByteSpan[];
-  /** Where a column without parts, or one part, lies in the file. */
+  /** Returns the metadata and the byte range of one leaf column. */
   chunkOf(path: readonly string[]): {
     readonly meta: ColumnMetaData;
     readonly start: number;
@@ -88,12 +88,12 @@ export async function openParquet(file: InputFile, head: Buffer): Promise<Parque
 
 let lastFooter: { readonly file: string; readonly metadata: FileMetaData } | undefined;
 
-/** Smaller files that are read whole have short footers. */
+/** The footer of a smaller file that is read whole is short, and not worth caching. */
 const sharedFooterBytesMin = 256 * 1024 * 1024;
 
 /**
- * Each split of a large file needs its whole footer, and so does a look at its columns. Parsing it takes as long as reading
- * several row groups.
+ * Returns a file's footer, and caches the last one. Every split of a large file needs it, and parsing it
+ * takes as long as reading several row groups.
  */
 async function footerOf({ range }: InputFile, read: () => Promise<FileMetaData>): Promise<FileMetaData> {
   const { start, end, ...identity } = range;
@@ -135,7 +135,10 @@ export function checkNotEncrypted(
   }
 }
 
-/** The library asks for several parts at once, and a file reads one after the other. */
+/**
+ * Serializes reads, because the library requests several ranges at once and an `InputFile` allows one at a
+ * time.
+ */
 function slicesOf(file: InputFile): AsyncBuffer["slice"] {
   let last: Promise<unknown> = Promise.resolve();
   return (start, end = file.range.fileBytes) => {
@@ -161,7 +164,7 @@ async function compressors({ decompressPage }: ParquetLibrary, metadata: FileMet
   const more = needsMore ? await import("hyparquet-compressors") : undefined;
   const zstd: Unpack =
     used.has("ZSTD") && hasWasm ? await unpackZstd() : (bytes) => more!.decompressZstd(bytes);
-  // A page of nulls has no values, which writers pack as a byte or not at all.
+  // A page of nulls has no values. Writers compress that to one byte or to nothing.
   const unlessEmpty = (unpack: Unpack): Unpack => {
     return (bytes, length) => (length === 0 ? new Uint8Array() : unpack(bytes, length));
   };
@@ -178,7 +181,10 @@ async function compressors({ decompressPage }: ParquetLibrary, metadata: FileMet
   };
 }
 
-/** @throws `Error` for a row group that cannot be what the footer says: its rows would be lost, or never end. */
+/**
+ * Returns the row groups. @throws `Error` if the footer describes an impossible one, whose rows would be lost
+ * or never end
+ */
 export function rowGroupsOf({ metadata, buffer }: ParquetFile): RowGroup[] {
   let rows = 0;
   return metadata.row_groups.map(({ columns, num_rows }) => {

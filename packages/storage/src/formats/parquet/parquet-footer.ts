@@ -35,11 +35,14 @@ export interface Calendar {
   /** Dates, and timestamps of 64 bits. */
   readonly isJulian: boolean;
   readonly isInt96Julian: boolean;
-  /** Is called with each timestamp, in milliseconds since 1970, that was stored in that calendar. */
+  /** Called with each timestamp, in milliseconds since 1970, that was stored in that calendar. */
   readonly onTime?: (ms: number) => void;
 }
 
-/** Spark wrote that calendar before version 3.0, INT96 before 3.1, and later versions say so when they do. */
+/**
+ * Returns the calendar of a file. Spark used the Julian calendar before version 3.0, and for INT96 before
+ * 3.1. Later versions note in the footer when they use it.
+ */
 export function calendarOf(metadata: FileMetaData, warn?: (message: string) => void): Calendar {
   const [major = 3, minor = 1] = noteOf(metadata, "org.apache.spark.version")?.split(".").map(Number) ?? [];
   const has = (name: string): boolean => noteOf(metadata, `org.apache.spark.${name}`) !== undefined;

@@ -1,4 +1,4 @@
-/** `parquet()`. */
+/** The reader and writer of `parquet()`. */
 
 import type { ParquetSpec } from "@fanfold/job";
 import { tableBigintAdvice } from "../columns/table-rows.js";

@@ -19,14 +19,14 @@ const windowBytes = 4 * 1024 * 1024;
 
 export interface GroupColumn {
   readonly name: string;
-  /** The most rows that `take` can give. If there are none, `load` must be awaited. */
+  /** The number of rows that `take` can return now. If it is 0, await `load`. */
   readonly rows: number;
   load(): Promise<void>;
   /** Returns the values of the next `count` rows. */
   take(count: number): StoredCells | Promise<StoredCells>;
 }
 
-/** Returns the named columns in the file's order: going back would discard prefetched bytes. */
+/** Returns the named columns in file order, because seeking backwards would discard prefetched bytes. */
 export function groupColumnsOf(
   file: ParquetFile,
   group: RowGroup,
@@ -112,11 +112,11 @@ class FlatColumn implements GroupColumn {
 }
 
 interface Page {
-  /** Values, nulls and empty lists together. */
+  /** The number of values, nulls and empty lists together. */
   readonly entries: number;
-  /** Those that are not null. */
+  /** The non-null values. */
   readonly values: DecodedArray;
-  /** How many of an entry's optional parts are there; empty if all are, in all entries. */
+  /** For each entry, how many of its optional parts are present; empty if all entries are complete. */
   readonly definitions: number[];
   /** The depth of the list that an entry continues, or 0 where it begins a row; empty without lists. */
   readonly repetitions: number[];
@@ -161,7 +161,7 @@ class NestedPages implements PageDecoder<Page> {
   }
 }
 
-/** The values at one place in a column of lists, structs or maps. A row may go on in the next page. */
+/** Reads one leaf of a column of lists, structs or maps. A row may continue in the next page. */
 class NestedLeaf {
   readonly name: string;
   readonly #library: ParquetLibrary;
@@ -177,7 +177,8 @@ class NestedLeaf {
   constructor(library: ParquetLibrary, path: SchemaTree[], pages: ChunkPages<Page>) {
     this.name = path.at(-1)!.path.join(".");
     this.#library = library;
-    // The library reads an empty repeated value as null, and an empty repeated group rightly as an empty list.
+    // The library reads an empty repeated value as null, but an empty repeated group correctly as an empty
+    // list. So the value is presented as a group.
     const leaf = path.at(-1)!;
     const element = { ...leaf.element, repetition_type: "REQUIRED" } as const;
     this.#path = leaf.element.repetition_type === "REPEATED" ? [...path, { ...leaf, element }] : path;
@@ -188,7 +189,7 @@ class NestedLeaf {
   async take(count: number): Promise<DecodedArray> {
     this.#rowsLeft = count;
     const parts = [this.#cut()];
-    // The last row is whole only when another begins, or the pages end.
+    // The last row is complete only when another begins or the pages end.
     while (this.#entry === this.#page.entries) {
       const page = await this.#pages.next();
       if (page === undefined) break;
@@ -196,12 +197,12 @@ class NestedLeaf {
       parts.push(this.#cut());
     }
     if (this.#rowsLeft > 0) tooShort();
-    // In one call, because the library does not continue a row rightly in every layout of lists.
+    // Assemble in one call, because the library cannot resume a row correctly in every list layout.
     const { definitions, repetitions, values } = parts.length === 1 ? parts[0]! : this.#joined(parts);
     return this.#library.assembleLists([], definitions, repetitions, values, this.#path);
   }
 
-  /** Takes the entries of the present page that belong to the rows that are wanted. */
+  /** Takes the entries of the current page that belong to the requested rows. */
   #cut(): Page {
     const { entries, values, definitions, repetitions } = this.#page;
     const [start, firstValue] = [this.#entry, this.#value];

@@ -1,11 +1,11 @@
-/** The pages of one column chunk of a Parquet file, each read, checked and decoded when it is asked for. */
+/** Reads, checks and decodes the pages of one Parquet column chunk on demand. */
 import { crc32 } from "node:zlib";
 import type { PageHeader } from "hyparquet/src/types.js";
 import type { ByteSpan } from "../../bytes/input-file.js";
 import type { ParquetFile } from "./parquet-file.js";
 import { hasShortChunkSizes } from "./parquet-footer.js";
 
-/** Makes values of the bytes of pages, as they are stored. */
+/** Decodes the stored bytes of pages to values. */
 export interface PageDecoder<Page> {
   dictionary(bytes: Uint8Array, header: PageHeader): void;
   page(bytes: Uint8Array, header: PageHeader): Page;
@@ -21,14 +21,17 @@ export class ChunkPages<Page> {
   readonly #column: string;
   #end: number;
   readonly #readBytes: number;
-  /** The position in the file behind `#held`. */
+  /** The file position after `#held`. */
   #position: number;
   #held: Uint8Array = new Uint8Array();
   #entriesLeft: number;
-  /** Whether `#end` may lie behind the last page. */
+  /** Whether `#end` may be beyond the last page. */
   #isEndGuessed = false;
 
-  /** @param span `readBytes` is how much is read from the file at a time, `entries` how many the footer gives the chunk */
+  /**
+   * @param span The chunk's byte range. `readBytes` is the size of each read, and `entries` is the count in
+   *   the footer.
+   */
   constructor(
     file: ParquetFile,
     decoder: PageDecoder<Page>,
@@ -80,7 +83,7 @@ export class ChunkPages<Page> {
     this.#entriesLeft -= entries;
   }
 
-  /** A header does not say how long it is. */
+  /** Parses the next page header. Its length is not stored, so more bytes are read until it parses. */
   async #header(): Promise<PageHeader> {
     for (let bytes = headerBytesUsual; ; bytes *= 4) {
       await this.#hold(bytes);
@@ -112,7 +115,7 @@ export class ChunkPages<Page> {
     return bytes;
   }
 
-  /** Reads on until so many bytes are held, or all that the chunk has. */
+  /** Reads until this many bytes are buffered, or the chunk ends. */
   async #hold(bytes: number): Promise<void> {
     const lacking = bytes - this.#held.length;
     const end = Math.min(this.#end, this.#position + Math.max(lacking, this.#readBytes));

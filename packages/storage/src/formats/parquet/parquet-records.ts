@@ -1,6 +1,6 @@
 /**
- * Reads the rows of Parquet files. A row group belongs to the range that has its first byte, so files can be cut anywhere before anybody
- * has looked into them. Only the columns that are declared are read and decompressed.
+ * Reads the rows of Parquet files. A row group belongs to the range that contains its first byte, so files
+ * can be split anywhere without opening them. Only declared columns are read and decompressed.
  */
 
 import type { RecordBatch } from "@fanfold/dataflow";
@@ -32,13 +32,13 @@ import { groupColumnsOf } from "./parquet-group.js";
 import { storedTypeOf } from "./parquet-types.js";
 import { conversionOf, hasDecimals, isFlat, meaningOf } from "./parquet-values.js";
 
-/** A batch of columns costs about as much as a thousand of its rows. */
+/** The rows per batch of flat columns. The overhead of a batch equals the cost of about a thousand rows. */
 const flatBatchRows = 4096;
 
 export interface ParquetInput {
   readonly file: InputFile;
   readonly head: Buffer;
-  /** Name malformed rows in the batch, and go on. */
+  /** Whether to list malformed rows in the batch and continue. */
   readonly keepsGoing: boolean;
   /** The fields that records need. Default: all. */
   readonly reads?: readonly string[] | undefined;
@@ -79,7 +79,8 @@ export async function* parquetBatches(
       yield table.rows(cellsOf, { from, to, numbers, inputBytes }, input.keepsGoing);
     }
   }
-  // Also where no row group begins: all ranges add up to the size of the file.
+  // Yield even if no row group begins in this range, so that the bytes of all ranges add up to the file's
+  // size.
   yield { path, records: [], offsetOf: () => 0, inputBytes: bytesLeft };
 }
 
@@ -114,7 +115,7 @@ async function* batchesOf(
   }
 }
 
-/** Says what a file has. @throws as `parquetBatches` does before the first row. */
+/** Describes a file's columns and row groups. @throws as `parquetBatches` does before the first row */
 export async function describeParquet(
   spec: TableSpec,
   input: Pick<ParquetInput, "file" | "head" | "where" | "view">,
@@ -138,7 +139,7 @@ interface Layout {
   readonly columns: readonly SourcedColumn[];
   /** The columns that must be read. */
   readonly wanted: ReadonlySet<string>;
-  /** Those that may have a wanted row. */
+  /** The row groups that may contain a matching row. */
   readonly rowGroups: readonly RowGroup[];
 }
 

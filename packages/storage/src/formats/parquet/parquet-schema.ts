@@ -1,4 +1,4 @@
-/** The schema of a Parquet file that is written. */
+/** Builds the schema of a Parquet output file. */
 
 import { type DecimalType, digitsOf, isDecimalType } from "@fanfold/job";
 import type { SchemaElement } from "hyparquet";
@@ -28,11 +28,12 @@ const schemaElements: Readonly<
   },
   timestamp_ns: { type: "INT64", logical_type: { type: "TIMESTAMP", isAdjustedToUTC: true, unit: "NANOS" } },
   bytes: { type: "BYTE_ARRAY" },
-  // The type of no values. With any other, readers would convert the values of other files to it.
+  // The null type, for a column without values. With any other type, readers would convert the values of
+  // other files to it.
   nothing: { type: "INT32", logical_type: { type: "NULL" } },
 };
 
-/** The column in the file's schema, with all its parts. */
+/** Returns the schema elements of a column and all its nested parts. */
 export function schemaOf(name: string, type: ColumnType): SchemaElement[] {
   const optional = { name, repetition_type: "OPTIONAL" } as const;
   if (type.kind === "list") {

@@ -1,4 +1,4 @@
-/** Says how a job would declare a Parquet column. */
+/** Determines the type with which a job would declare a Parquet column. */
 import { exactTypeOf } from "@fanfold/job";
 import type { FileMetaData, SchemaElement, SchemaTree } from "hyparquet";
 import type { StoredType } from "../columns/table-rows.js";
@@ -11,7 +11,7 @@ export function storedTypeOf(tree: SchemaTree, { row_groups: groups }: FileMetaD
     converted_type: converted,
     logical_type: logical,
   } = tree.element;
-  // The count of a list includes empty lists and null elements.
+  // For a list, the null count includes empty lists and null elements.
   const hasNulls = groups.some(({ columns }) =>
     columns.some(
       ({ meta_data: chunk }) => chunk?.path_in_schema[0] === name && chunk.statistics?.null_count !== 0n,

@@ -1,6 +1,6 @@
 /**
- * What the values of a Parquet column are in JavaScript. The library that decodes the files rounds decimals, and times below a
- * millisecond, on its way; so it is shown columns without what their numbers and bytes mean, and that is applied here.
+ * Converts the values of Parquet columns to JavaScript. The decoding library would round decimals and
+ * sub-millisecond times. So it gets a schema without logical types, and they are applied here.
  *
  * | column | value |
  * |---|---|
@@ -35,7 +35,7 @@ import {
 import { msPerDay } from "../columns/whole-days.js";
 import { type Calendar, gregorianDay } from "./parquet-footer.js";
 
-/** What the numbers or bytes of a column mean. */
+/** The logical type of a column's numbers or bytes. */
 type Meaning = "decimal" | "date" | "time" | "timestamp" | "interval" | "uuid" | "json" | "text" | "plain";
 
 const nanosOf = { MILLIS: 1_000_000n, MICROS: 1000n, NANOS: 1n } as const;
@@ -67,12 +67,12 @@ export function meaningOf({
   return meanings[logical?.type ?? ""] ?? meanings[converted ?? ""] ?? "plain";
 }
 
-/** Numbers that the library reads right, and that would be others without their kind. */
+/** Number types that the library decodes correctly, and that need their annotation for it. */
 const readNumbers: ReadonlySet<string> = new Set(["INTEGER", "UINT_32", "UINT_64", "FLOAT16"]);
 
-/** The schema as the library is to see it: numbers and bytes come as they are stored, and texts as such. */
+/** Returns the schema to pass to the library: numbers and bytes stay as stored, and only text is decoded. */
 export function plainElements(tree: SchemaTree, isInVariant = false): SchemaElement[] {
-  // The library puts a variant together, and needs the types of its parts for that.
+  // The library assembles variants itself, and needs the types of their parts.
   const isKept = isInVariant || isVariant(tree);
   return [
     isKept ? tree.element : plainElement(tree),
@@ -83,7 +83,7 @@ export function plainElements(tree: SchemaTree, isInVariant = false): SchemaElem
 function plainElement(tree: SchemaTree): SchemaElement {
   const { element } = tree;
   const { converted_type: _, logical_type: __, ...rest } = element;
-  // The library would make the names of an object of a map's keys as they are stored.
+  // Hide the map type, because the library would use the unconverted keys as property names.
   if (isMap(element) || isOldStructList(tree)) return rest;
   if (element.logical_type?.type === "LIST") return { ...rest, converted_type: "LIST" };
   if (element.type === undefined) return element;
@@ -107,7 +107,10 @@ export function isVariant({ element }: SchemaTree): boolean {
   return element.logical_type?.type === "VARIANT";
 }
 
-/** Whether a list has no level for its elements, which are structs. Parquet's rules for old files tell that by the names. */
+/**
+ * Whether a list of structs uses the legacy layout without an element level. Parquet's compatibility rules
+ * detect that by the names.
+ */
 function isOldStructList({ element, children: [inner] }: SchemaTree): boolean {
   if ((element.converted_type ?? element.logical_type?.type) !== "LIST" || inner === undefined) return false;
   if (inner.children.length !== 1) return inner.children.length > 1;
@@ -119,7 +122,10 @@ function isMap({ converted_type: converted, logical_type: logical }: SchemaEleme
   return converted === "MAP" || converted === "MAP_KEY_VALUE" || logical?.type === "MAP";
 }
 
-/** How the library is to read texts and old timestamps. Texts are parts of pages, and a buffer for each would cost more than its text. */
+/**
+ * Returns the library's parsers for text and INT96 timestamps. Texts are decoded from one buffer per page,
+ * because a buffer for each would cost more than the text.
+ */
 export function parsersOf(): Partial<ParquetParsers> {
   let page: Buffer = Buffer.alloc(0);
   return {
@@ -135,7 +141,7 @@ export function parsersOf(): Partial<ParquetParsers> {
 
 /** How the times of a column are read. */
 interface Times extends Calendar {
-  /** Is called for a time with digits below a millisecond. */
+  /** Called for a time with digits below a millisecond. */
   readonly onCut: () => void;
 }
 
@@ -233,7 +239,9 @@ function leaf(element: SchemaElement, asText: boolean, onCut: () => void): Conve
   }
 }
 
-/** Moves dates and timestamps of the Julian calendar to the Gregorian one, which JavaScript has for all times. */
+/**
+ * Converts dates and timestamps from the Julian calendar to the proleptic Gregorian one that JavaScript uses.
+ */
 function rebased(element: SchemaElement, calendar: Calendar, conversion: Conversion): Conversion {
   const { type, logical_type: logical } = element;
   const meaning = meaningOf(element);
@@ -256,7 +264,7 @@ export function hasDecimals(tree: SchemaTree): boolean {
   return !isVariant(tree) && (meaningOf(tree.element) === "decimal" || tree.children.some(hasDecimals));
 }
 
-/** Months, days and milliseconds, as a duration of ISO 8601. */
+/** Formats months, days and milliseconds as an ISO 8601 duration. */
 function intervalText(bytes: Buffer): string {
   return `P${bytes.readUInt32LE(0)}M${bytes.readUInt32LE(4)}DT${bytes.readUInt32LE(8) / 1000}S`;
 }
@@ -267,7 +275,7 @@ export function unitOf({ type, converted_type: converted, logical_type: logical 
   return converted?.endsWith("MICROS") === true ? "MICROS" : "MILLIS";
 }
 
-/** Of a decimal: a number, or the bytes of one in two's complement. */
+/** Returns the unscaled integer of a decimal, which is stored as a number or as two's complement bytes. */
 function wholeNumberOf(raw: unknown): bigint {
   if (!(raw instanceof Uint8Array)) return BigInt(raw as number | bigint);
   if (raw.length === 0) return 0n;

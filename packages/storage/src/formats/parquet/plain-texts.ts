@@ -3,7 +3,10 @@ import { AsciiTexts, isAsciiText, latin1Slice, textSlackBytes, utf8Slice } from 
 
 /** V8 copies a substring up to this length. A longer one would keep its whole window in memory. */
 const copiedCharsMax = 12;
-/** A substring costs a quarter of a call to Node's decoder, so short ASCII strings are cut from so many decoded bytes. */
+/**
+ * Short ASCII strings are sliced from a decoded window of this size, because a substring costs a quarter of a
+ * call to Node's decoder.
+ */
 const windowBytes = 4096;
 
 export class PlainTexts {
@@ -19,7 +22,10 @@ export class PlainTexts {
     this.#total = byteLength;
   }
 
-  /** Returns the next strings as bytes of the page, if they are such. Otherwise it takes none. `bounds` has two elements for each. */
+  /**
+   * Returns the next strings as ranges of the page's bytes if all are ASCII. Otherwise it consumes nothing.
+   * `bounds` has two elements per string.
+   */
   takeAscii(bounds: Int32Array): AsciiTexts | undefined {
     const view = this.#view;
     const last = Math.min(this.#total, view.byteLength - textSlackBytes);

@@ -1,15 +1,15 @@
 /**
  * Compresses pages in Snappy's format (format_description.txt in github.com/google/snappy).
  *
- * It is about as fast as a WebAssembly build, and gives the same bytes where WebAssembly is not available. Each `| 0` spares a check for
- * overflow.
+ * It is about as fast as a WebAssembly build, and also works where WebAssembly is unavailable. Each `| 0`
+ * avoids an overflow check.
  */
 import { putVarint } from "./hybrid-runs.js";
 
 /** Matches are sought within a block, so their offsets have 16 bits. */
 const blockBytes = 64 * 1024;
 const hashBits = 14;
-/** By the hash of four bytes: where in the block they were seen last. */
+/** The last position in the block of each four-byte sequence, by its hash. */
 const seen = new Uint16Array(1 << hashBits);
 /** Holds the result for all but unusually large pages. */
 const sharedBytes = 1536 * 1024;
@@ -38,7 +38,7 @@ function compressBlock(
   first: number,
 ): number {
   const table = seen.fill(0);
-  // Words are read beyond the position, also by `putLiteral`.
+  // Stop early, because this loop and `putLiteral` read whole words beyond the position.
   const limit = (end - 8) | 0;
   let at = first | 0;
   let literal = start | 0;
@@ -71,7 +71,7 @@ function compressBlock(
   return literal < end ? putLongLiteral(source, literal, end, target, at) : at;
 }
 
-/** May read and write three bytes too many. */
+/** Writes a literal. It may read and write up to three bytes beyond its end. */
 function putLiteral(source: DataView, from: number, to: number, target: DataView, at: number): number {
   const length = (to - from) | 0;
   if (length > 60) return putLongLiteral(source, from, to, target, at);

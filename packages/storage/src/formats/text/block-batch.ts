@@ -1,6 +1,6 @@
 /**
- * A block of lines whose records are made when somebody asks for them: by kernels, several at a time, with the
- * fallback for lines that those leave. A mapper that works on blocks never asks.
+ * A batch that parses its block of lines only when records are requested. Kernels parse several lines at a
+ * time, and the fallback handles those that they skip. A mapper that works on blocks never requests records.
  */
 import { isAscii, isUtf8 } from "node:buffer";
 import {
@@ -19,31 +19,31 @@ import type { BlockContext } from "./text-lines.js";
 
 /** Records of a block, and the position in the block of each. */
 export interface MadeRecords {
-  /** Either the records themselves … */
+  /** The records, unless `numbered` is set. */
   readonly records?: readonly unknown[];
   readonly starts: ArrayLike<number> | ((index: number) => number);
-  /** … or what they are the texts of. */
+  /** The records as numbers of interned strings. */
   readonly numbered?: Numbers;
 }
 
 /** A format that kernels can read. */
 export interface BlockFormat {
   readonly layout: BlockLayout;
-  /** All records of a block, by the fallback. */
+  /** Parses all records of a block in JavaScript. */
   fallback(block: LineBlock, context: BlockContext): RecordBatch;
-  /** All records of `bytes[start, end)`, by kernels. */
+  /** Parses all records of a block with kernels. */
   make(block: RecordBlock, numberer: TextNumberer): MadeRecords;
   /** The same records in batches of columns, if they are objects. */
   parts?(block: RecordBlock, numberer: TextNumberer, path: string): Iterable<RecordBatch>;
 }
 
-/** Lends a numberer for as long as a split is read, and makes it only if it is needed. */
+/** State that lasts while one split is read. It borrows a `TextNumberer` on first use. */
 export class ReadSession {
-  /** Malformed records are to be named, and the next one to be read: for the fallback to do. */
+  /** Whether malformed records are listed and skipped, which only the fallback can do. */
   readonly keepsGoing: boolean;
   /** The fields that records need. Default: all. */
   readonly reads: readonly string[] | undefined;
-  /** Asked once: the environment takes longer to answer than a kernel for a thousand records. */
+  /** Cached, because reading the environment takes longer than a kernel needs for a thousand records. */
   readonly areKernelsOn: boolean = areKernelsOn();
   #numberer: TextNumberer | undefined;
 
@@ -63,7 +63,10 @@ export class ReadSession {
   }
 }
 
-/** The batch of a block: made later if kernels can read it, by the fallback at once if not. */
+/**
+ * Returns a block's batch: a lazy one if kernels can read it, otherwise one that the fallback parses
+ * immediately.
+ */
 export function blockBatch(
   format: BlockFormat,
   block: LineBlock,
@@ -78,7 +81,10 @@ export function blockBatch(
     : format.fallback(block, context);
 }
 
-/** The JSON kernel notes the fields of a line in one 64-bit word. The other takes 32 KiB of memory for each field. */
+/**
+ * The most fields that each kernel supports. The JSON kernel tracks a line's fields in one 64-bit word, and
+ * the other needs 32 KiB of memory per field.
+ */
 const kernelFieldsMax = { json: 64, delimited: 512 } as const;
 
 function fitsKernels(layout: BlockLayout): boolean {
@@ -96,10 +102,13 @@ function canBeRead(block: LineBlock, context: BlockContext): boolean {
   return isAscii(bytes) || isUtf8(bytes);
 }
 
-/** Blocks that kernels map leave no records behind, so larger ones save calls. With the usual size, this is the most that kernels take. */
+/**
+ * Blocks that kernels map create no garbage, so they can be larger, which saves calls. This factor times the
+ * usual size is the most that kernels accept.
+ */
 const mappedBlocksFactor = 4;
 
-/** Returns the best size of the next block, by the way in which this batch was read. */
+/** Returns the best size for the next block, based on how this batch was consumed. */
 export function nextBlockBytes(batch: RecordBatch, usualBytes: number): number {
   if (!(batch instanceof BlockBatch) || batch.isMade) return usualBytes;
   const larger = usualBytes * mappedBlocksFactor;
@@ -116,7 +125,7 @@ class BlockBatch implements RecordBatch {
   readonly #context: BlockContext;
   readonly #session: ReadSession;
   #made: MadeRecords | undefined;
-  /** Instead, for a block that is too long for kernels to make records of. */
+  /** The fallback's result, for a block that is too long for kernels. */
   #fallback: RecordBatch | undefined;
 
   constructor(format: BlockFormat, block: LineBlock, context: BlockContext, session: ReadSession) {
@@ -138,7 +147,10 @@ class BlockBatch implements RecordBatch {
     };
   }
 
-  /** As many lines more as it takes to have a whole record, which may be of several. What is left of one at the end of the block is put back. */
+  /**
+   * Parses `count` lines with the fallback, and more if a record spans several lines. An incomplete record at
+   * the end of the block is put back.
+   */
   #linesAt(start: number, count: number): { readonly batch: RecordBatch; readonly end: number } {
     const block = this.#lines;
     for (let lines = count; ; lines *= 2) {
@@ -161,7 +173,7 @@ class BlockBatch implements RecordBatch {
     }
   }
 
-  /** Whether somebody has asked for records. */
+  /** Whether the records have been requested. */
   get isMade(): boolean {
     return this.#made !== undefined || this.#fallback !== undefined;
   }
@@ -206,7 +218,7 @@ class BlockBatch implements RecordBatch {
   }
 }
 
-/** Where the last of `count` lines from `start` on ends. */
+/** Returns the position after `count` lines from `start`. */
 function endOfLines({ bytes, length }: LineBlock, start: number, count: number): number {
   let end = start;
   for (let i = 0; i < count && end < length; i++) {

@@ -19,14 +19,14 @@ import type { MadeRecords } from "./block-batch.js";
 const lineFeed = 10;
 const timesMax = 10_000;
 
-/** Reads lines by a kernel. */
+/** Parses lines into columns with a kernel. */
 export class ColumnRecords {
   readonly #layout: FieldLayout;
-  /** Records are arrays, and not objects by the names of their fields. */
+  /** Whether records are arrays instead of objects. */
   readonly #isTuple: boolean;
   readonly #reads: readonly string[] | undefined;
   readonly #fallbackLines: FallbackLines = new FallbackLines();
-  /** By field: the times of recent texts. */
+  /** For each field, a cache of recently parsed times. */
   readonly #times: Map<string, number>[];
   #reader: { readonly of: TextNumberer; readonly reader: ColumnReader } | undefined;
 

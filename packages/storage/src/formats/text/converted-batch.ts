@@ -1,9 +1,12 @@
-/** Records of converted lines, whose readers know positions in the new text only: tells those in the file. */
+/**
+ * Wraps a batch that was parsed from text converted to UTF-8, and maps its positions back to those in the
+ * file.
+ */
 import type { Numbers, RecordBatch, RecordBlock } from "@fanfold/dataflow";
 import { FanfoldError } from "@fanfold/job";
 import type { ConvertedBlock } from "../../bytes/converted-lines.js";
 
-/** `parse` makes the batch of `block`. */
+/** Calls `parse` on the block, and maps the positions in its batch and errors back to the file. */
 export function convertedBatch(
   block: ConvertedBlock,
   parse: (block: ConvertedBlock) => RecordBatch,
@@ -60,7 +63,7 @@ function placed<T>(source: ConvertedBlock, act: () => T): T {
   }
 }
 
-/** The error with the position in the file, in its fields and where its message names it. */
+/** Returns the error with the file position in its details and its message. */
 function moved(error: FanfoldError, source: ConvertedBlock): FanfoldError {
   const { offset } = error.details;
   if (typeof offset !== "number") return error;

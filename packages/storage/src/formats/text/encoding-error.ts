@@ -1,4 +1,4 @@
-/** Says what is wrong with bytes that are not of a file's encoding, and which option reads them. */
+/** Builds the error for bytes that are invalid in a file's encoding, with the option that would read them. */
 import { isUtf8 } from "node:buffer";
 import { FanfoldError } from "@fanfold/job";
 import { notText, signatureOf } from "../../bytes/file-signature.js";
@@ -6,12 +6,12 @@ import { encodingOf } from "../../bytes/text-encoding.js";
 import type { TextRules } from "./text-block.js";
 
 const lineFeed = 10;
-/** Characters of a line that are shown on either side of the one in question. */
+/** How many characters are shown on each side of the invalid one. */
 const shownCharacters = 30;
-/** Bytes on either side of a line that tell what kind of file it is in. */
+/** How many bytes on each side of a line are examined to guess the file's encoding. */
 const nearBytes = 32 * 1024;
 
-/** The refusal of `bytes`, some of which are not UTF-8 and hence not of the encoding. They start at `offset` in the file. */
+/** Returns the error for `bytes`, which start at `offset` in the file and contain invalid UTF-8. */
 export function invalidText(path: string, bytes: Buffer, offset: number, rules: TextRules): FanfoldError {
   const refused = (message: string, place: number): FanfoldError =>
     new FanfoldError("INPUT_ENCODING", message, { details: { path, offset: place } });
@@ -39,7 +39,7 @@ function adviceFor(near: string, line: Buffer, column: number, rules: TextRules)
   const replace = `${withOption(rules, 'invalid: "replace"')} replaces such bytes with U+FFFD`;
   const others = near.match(/[^\0-\x7f]/g) ?? [];
   const wrong = others.filter((character) => character === "\uFFFD").length;
-  // A few bytes that are wrong do not make another encoding likely.
+  // A few invalid bytes suggest damage, not a different encoding.
   if (rules.encoding !== "UTF-8" || wrong < others.length / 3) return replace;
   const readings = likelyEncodings(line).map((name) => {
     const text = encodingOf(name)!.textOf(line).trimEnd();
@@ -67,7 +67,10 @@ const scripts = (): readonly (readonly [encoding: string, words: RegExp])[] => [
 ];
 const readingsMax = 4;
 
-/** Latin text has single letters beyond ASCII, and other scripts have whole words of them. Only a reader of the script can choose. */
+/**
+ * Guesses the encodings of a line. Latin text has isolated non-ASCII letters, while other scripts have whole
+ * words of them. Several may fit, and only the user can choose.
+ */
 function likelyEncodings(line: Buffer): readonly string[] {
   const start = line.subarray(0, nearBytes);
   if (!/[\x80-\xff]{3}/.test(start.toString("latin1"))) return ["latin1"];

@@ -1,11 +1,13 @@
-/** Tells people the lines of records, which Fanfold knows by their offsets. */
+/** Converts the byte offsets of records to line numbers, for messages. */
 import type { LineNumbers } from "@fanfold/dataflow";
 import type { ReaderSpec, Split } from "@fanfold/job";
 import { LineCounter } from "../../bytes/line-counter.js";
 import { type OpenInput, openRange } from "../open-input.js";
 import { plainInputOf, unitsOf } from "./text-input.js";
 
-/** Further on, looking for a line takes longer than a message is worth, and hardly an editor opens the file. */
+/**
+ * Beyond this offset, lines are not counted. It would take too long, and few editors can open such a file.
+ */
 const countedBytesMax = 256 * 1024 * 1024;
 
 export class SplitLineNumbers implements LineNumbers {
@@ -23,10 +25,10 @@ export class SplitLineNumbers implements LineNumbers {
     if (offset > countedBytesMax) return undefined;
     try {
       const counter = await this.#counterOf(path, offset);
-      // Before an element of a JSON array, there may be line ends.
+      // An element of a JSON array may be preceded by line ends, which are skipped.
       return await counter?.lineAt(offset, this.#reader.kind === "jsonLines");
     } catch {
-      // What cannot be read any more has been told.
+      // If the file has become unreadable, that was already reported.
       return undefined;
     }
   }

@@ -1,4 +1,4 @@
-/** Reads on after records that are malformed, for jobs that skip such. */
+/** Continues after malformed records, for jobs that skip them. */
 import type { RecordBatch } from "@fanfold/dataflow";
 import { FanfoldError } from "@fanfold/job";
 import type { LineBlock } from "../../bytes/line-blocks.js";
@@ -8,14 +8,17 @@ type LineParser = (block: LineBlock, context: BlockContext) => RecordBatch;
 
 const lineFeed = 10;
 
-/** Whether one record cannot be read, and those after it can. */
+/** Whether an error affects only one record, so that the following ones can still be read. */
 export function isMalformed(error: unknown): error is FanfoldError {
   return (
     error instanceof FanfoldError && (error.code === "RECORD_MALFORMED" || error.code === "INPUT_ENCODING")
   );
 }
 
-/** A parser of lines that names malformed ones and goes on. A block is read line by line only where it has any. */
+/**
+ * Wraps a parser so that it lists malformed lines and continues. A block is parsed line by line only if it
+ * has any.
+ */
 export function goingOn(parse: LineParser): LineParser {
   return (block, context) => {
     try {

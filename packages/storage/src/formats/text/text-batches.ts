@@ -35,7 +35,10 @@ export interface BlockRecords {
   readonly spansLines?: boolean;
 }
 
-/** For formats in which no record goes beyond its line, so that a malformed line can be skipped. */
+/**
+ * Returns the `BlockRecords` of a format whose records never span lines, so that a malformed line can be
+ * skipped.
+ */
 export function lineRecords(parse: BatchParser, { keepsGoing }: ReadSession): BlockRecords {
   return { batch: keepsGoing ? goingOn(parse) : parse };
 }
@@ -43,7 +46,7 @@ export function lineRecords(parse: BatchParser, { keepsGoing }: ReadSession): Bl
 /** The parts of reading that differ between text formats. */
 export interface TextParsing<Spec> {
   records(spec: Spec, session: ReadSession): BlockRecords;
-  /** Default: the text with the lines that the file has. */
+  /** Opens the input as text. Default: with the file's own lines. */
   open?(input: OpenInput, spec: Spec): Promise<TextInput>;
   /** Returns how many bytes of these whole lines are whole records. Default: all. */
   wholeRecordsIn?(lines: Buffer, spec: Spec): number;
@@ -57,7 +60,10 @@ export function textReader<Spec extends ReaderSpec>(parsing: TextParsing<Spec>):
   };
 }
 
-/** Returns how many bytes of a file's beginning are whole lines. `shortened` gets those as UTF-8, and may choose fewer. */
+/**
+ * Returns how many bytes of a file's beginning are whole lines. `shortened` receives those lines as UTF-8,
+ * and may return a smaller length.
+ */
 export function wholeLinesIn(
   spec: ReaderSpec,
   beginning: Buffer,
@@ -116,10 +122,10 @@ async function* textBatches<Spec extends ReaderSpec>(
   }
 }
 
-/** A header that is longer is not one. */
+/** The most bytes that are searched for the end of a header. */
 const beginningBytesMax: number = 16 * 1024 * 1024;
 
-/** Returns where the first record may be. */
+/** Passes the file's beginning to `records.begin`, and returns where the first record may start. */
 export async function showBeginning(
   text: TextInput,
   records: BlockRecords,

@@ -1,27 +1,28 @@
 /**
- * A block of bytes as one string, from which records are cut as slices.
+ * Decodes a block of bytes to one string, from which records are sliced.
  *
- * Decoding once a block costs a memory copy where all bytes are ASCII, and V8 cuts slices without copying; decoding
- * once a line would cost ten times that. A string kept by user code keeps its whole block alive, which is the price.
+ * For ASCII, decoding a whole block is a memory copy, and V8 slices without copying. Decoding each line would
+ * cost ten times as much. The drawback is that a string which user code keeps holds its whole block in
+ * memory.
  *
- * Byte offsets of lines are found from the string when somebody asks, since nearly nobody does.
+ * Byte offsets of lines are computed on demand, since they are rarely needed.
  */
 import { isAscii, isUtf8, transcode } from "node:buffer";
 import type { LineBlock } from "../../bytes/line-blocks.js";
 import { invalidText } from "./encoding-error.js";
 
-/** What readers are told of the bytes of a text, which are UTF-8 by now. */
+/** The decoding options of a text, whose bytes have already been converted to UTF-8. */
 export interface TextRules {
   /** For messages: the reader's function, whether the job calls it with options, and the encoding. */
   readonly reader: string;
   readonly hasOptions: boolean;
   readonly encoding: string;
-  /** The encoding as the job has it. */
+  /** The encoding name that the job specified. */
   readonly told?: string | undefined;
   readonly invalid: "error" | "replace";
 }
 
-/** How far `offset` was followed through the text: at the start of line `line`. */
+/** A cached position: the start of line `line` as an index in the text (`at`) and as a byte offset. */
 interface Cursor {
   line: number;
   at: number;
@@ -35,7 +36,10 @@ export class TextBlock {
   readonly text: string;
   /** Position in the file of the first character. */
   readonly offset: number;
-  /** The bytes themselves, where characters cannot be counted back to bytes. */
+  /**
+   * The original bytes. They are kept only if invalid ones were replaced, so that offsets cannot be computed
+   * from the text.
+   */
   readonly #bytes: Buffer | undefined;
   readonly #isOneByteEach: boolean;
   #cursor: Cursor;
@@ -74,7 +78,7 @@ export class TextBlock {
     return this.#cursor.offset;
   }
 
-  /** Whether U+FFFD stands for some of the bytes. */
+  /** Whether invalid bytes were replaced with U+FFFD. */
   get hasReplacements(): boolean {
     return this.#bytes !== undefined;
   }
@@ -103,7 +107,10 @@ export class TextBlock {
   }
 }
 
-/** Valid UTF-8 goes by way of UTF-16, for which there is SIMD code in Node: 1.6 times as fast as decoding it directly. */
+/**
+ * Decodes a block. Valid UTF-8 is transcoded through UTF-16, for which Node has SIMD code. That is 1.6 times
+ * as fast as decoding it directly.
+ */
 function textOf(bytes: Buffer, isOneByteEach: boolean, isValid: boolean): string {
   if (isOneByteEach) return bytes.toString("latin1");
   return isValid ? transcode(bytes, "utf8", "utf16le").toString("utf16le") : bytes.toString("utf8");

@@ -1,4 +1,6 @@
-/** A file of text as readers need it: bytes that are cut at `\n`, and how the lines become UTF-8. */
+/**
+ * Presents a text file to readers as bytes whose lines end in `\n`, with the encoding to convert them from.
+ */
 
 import { isAscii } from "node:buffer";
 import type { RecordBatch } from "@fanfold/dataflow";
@@ -18,19 +20,22 @@ import type { OpenInput } from "../open-input.js";
 import { convertedBatch } from "./converted-batch.js";
 import type { TextRules } from "./text-block.js";
 
-/** A file's bytes, and what kind of text they are. */
+/** A file's bytes, with their encoding and line-end style. */
 export interface TextInput {
   readonly form: TextForm;
   readonly bytes: ByteReader;
-  /** The first `count` bytes; fewer only where there are no more. To be called before anything is read. */
+  /** Returns the first `count` bytes, or fewer if the file is shorter. Call it before any read. */
   peek(count: number): Buffer | Promise<Buffer>;
-  /** Goes to a position, of compressed files one in what was looked at. */
+  /** Seeks to a position. In a compressed file, it must be within the bytes that were peeked. */
   goTo(position: number): void;
-  /** Whether the range at the start of the file has all its records. */
+  /** Whether the file is one JSON document, so that the range at its start contains all records. */
   readonly isDocument?: boolean;
 }
 
-/** The text with the lines that the file has. @throws `INPUT_ENCODING` for text that cannot be read without an option. */
+/**
+ * Opens a file as text with its own lines. @throws `INPUT_ENCODING` for text that cannot be read without an
+ * option
+ */
 export async function plainInputOf(
   { file, bytes, packing, head }: OpenInput,
   reader: ReaderSpec,
@@ -77,7 +82,7 @@ function heldInput(bytes: Buffer, form: TextForm): TextInput {
   };
 }
 
-/** The whole lines of the first bytes, as readers are to see them. */
+/** Returns the complete lines in a file's first bytes, converted as readers expect them. */
 export function beginningBlock(
   bytes: Buffer,
   isLast: boolean,
@@ -104,13 +109,16 @@ export function unitsOf({ encoding }: TextForm): Units {
   return encoding?.units ?? singleBytes;
 }
 
-/** Of a range inside a file, the character before it shows whether it starts with a line of its own. */
+/**
+ * Returns where to start reading a range: one character early, which shows whether the range starts at a new
+ * line.
+ */
 export function firstByteOf({ start }: InputRange, form: TextForm): number {
   const { bytes } = unitsOf(form);
   return Math.max(0, Math.ceil(start / bytes) - 1) * bytes;
 }
 
-/** What `parse` makes of a block, once that is UTF-8. */
+/** Converts a block to UTF-8 if necessary, and parses it. */
 export function utf8Batch(
   block: LineBlock,
   { encoding }: TextForm,
@@ -123,8 +131,8 @@ export function utf8Batch(
 }
 
 /**
- * The batches of a block, which `parse` refuses as a whole if some of its bytes are not of the encoding. The lines before them are read
- * first, so that of several faults the first is told, however much is read at once.
+ * Parses a block. `parse` rejects a whole block that has invalid bytes, so the lines before them are parsed
+ * separately first. That way the earliest error is reported, whatever the block size.
  */
 export function* batchesOf(
   block: LineBlock,
@@ -147,7 +155,7 @@ function linesBefore(block: LineBlock, { code, details }: FanfoldError): LineBlo
   return { bytes: block.bytes, length, offset: block.offset, isLast: false, putBack: () => undefined };
 }
 
-/** What the job says of a text's bytes. Earlier versions have stored no such option for some readers. */
+/** Returns the job's decoding options. Jobs stored by earlier releases lack them for some readers. */
 function decodingOf(reader: ReaderSpec): Partial<TextDecoding> {
   return "encoding" in reader || "invalid" in reader || "lineEnd" in reader ? reader : {};
 }
@@ -164,7 +172,7 @@ export function rulesOf(reader: ReaderSpec, form?: TextForm): TextRules {
   };
 }
 
-/** Asked for each file, though only messages need it. */
+/** Cached, because it is computed for every file although only messages need it. */
 const readersWithOptions = new WeakMap<ReaderSpec, boolean>();
 
 function hasOptions(reader: ReaderSpec): boolean {

@@ -1,14 +1,14 @@
-/** Lines of a text block: what `\n` ends, without the `\r` before it. A `\r` anywhere else is data. */
+/** Splits a text block into lines. A line ends in `\n` or `\r\n`; a `\r` anywhere else is data. */
 import type { RecordBatch } from "@fanfold/dataflow";
 import { type LineBlock, recordTooLarge } from "../../bytes/line-blocks.js";
 import { TextBlock, type TextRules } from "./text-block.js";
 
-/** What the parsers of all line-wise formats are given with each block. */
+/** The context that the parsers of line-based formats get with each block. */
 export interface BlockContext {
   readonly path: string;
   readonly decoding: TextRules;
   readonly recordBytesMax: number;
-  /** Tells the user of what may be misread, once for each kind of it. */
+  /** Warns about something that may be misread, once per kind. */
   readonly warn?: (kind: string, message: string) => void;
   readonly inputBytes: number;
 }
@@ -42,7 +42,7 @@ function splitLines(text: string): string[] {
   return lines;
 }
 
-/** The last line only has a line end, of which a `\r` may be part, if the text ends in `\n`. */
+/** Removes the `\r` of each `\r\n`. The last line keeps it unless the text ends in `\n`. */
 function stripCarriageReturns(lines: string[], isLastEnded: boolean): void {
   const ended = isLastEnded ? lines.length : lines.length - 1;
   for (let i = 0; i < ended; i += 1) {
@@ -51,7 +51,7 @@ function stripCarriageReturns(lines: string[], isLastEnded: boolean): void {
   }
 }
 
-/** Only a block longer than the limit can hold a line that is. */
+/** Rejects lines over the size limit. Only a block that exceeds the limit needs this check. */
 function checkLengths(
   lines: readonly string[],
   offsetOf: (index: number) => number,

@@ -1,7 +1,9 @@
 /** Notices a row of totals at the end of a table, as spreadsheets have it. */
 import type { LineBlock } from "../../bytes/line-blocks.js";
 
-/** With a capital, as people write it: counts of words may well end with `total`. */
+/**
+ * Matches the label of a totals row. It must be capitalized, because a word count may well end with `total`.
+ */
 const totalLabel =
   /^[\s,;|"]*(?:(?:Grand [Tt]|T)otal[es]?|(?:GRAND )?TOTALS?|Sum(?:me)?|SUM(?:ME)?|Gesamt(?:summe|ergebnis)?|Insgesamt)[:" ]*[,;|\t].*\d/;
 /** Room for a row of totals and some empty rows below it. */
