@@ -2,7 +2,7 @@
 import { FanfoldError } from "@fanfold/job";
 import { isLoopback } from "@fanfold/transport";
 
-export interface DoorLocks {
+export interface Protections {
   /**
    * Whether the user has specified a token. The default token, which is local to this user and machine, does
    * not count.
@@ -19,16 +19,16 @@ export interface DoorLocks {
  *
  * @throws `USAGE`
  */
-export function checkAddress(host: string, locks: DoorLocks): string | undefined {
+export function checkAddress(host: string, protections: Protections): string | undefined {
   if (isLoopback(host)) return undefined;
   const missing = [
-    ...(locks.hasToken ? [] : ["a token of your own (--token-file or FANFOLD_TOKEN)"]),
-    ...(locks.hasTls ? [] : ["TLS (--tls-cert, --tls-key, --tls-ca; see fanfold certs create)"]),
+    ...(protections.hasToken ? [] : ["a token of your own (--token-file or FANFOLD_TOKEN)"]),
+    ...(protections.hasTls ? [] : ["TLS (--tls-cert, --tls-key, --tls-ca; see fanfold certs create)"]),
   ];
   if (missing.length === 0) return undefined;
   const danger = `${host} can be reached from other machines, and anyone who connects can run code here`;
-  if (locks.isInsecure) {
-    return `INSECURE: ${danger}. There is no ${locks.hasTls ? "token: anybody can connect" : "encryption: anybody on the network can read and forge everything"}.`;
+  if (protections.isInsecure) {
+    return `INSECURE: ${danger}. There is no ${protections.hasTls ? "token: anybody can connect" : "encryption: anybody on the network can read and forge everything"}.`;
   }
   throw new FanfoldError(
     "USAGE",

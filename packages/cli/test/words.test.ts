@@ -55,15 +55,15 @@ describe("the words of a command line", () => {
   });
 
   it("keep the door shut", () => {
-    const locks = { hasToken: true, hasTls: true, isInsecure: false };
+    const protections = { hasToken: true, hasTls: true, isInsecure: false };
     const none = { hasToken: false, hasTls: false, isInsecure: false };
     for (const host of ["127.0.0.1", "127.9.9.9", "::1", "localhost"])
       expect(checkAddress(host, none)).toBeUndefined();
     for (const host of ["0.0.0.0", "::", "192.168.1.1", "127.0.0.1.evil.example", "example.org"]) {
-      expect(checkAddress(host, locks)).toBeUndefined();
+      expect(checkAddress(host, protections)).toBeUndefined();
       expect(() => checkAddress(host, none)).toThrow(/needs a token .* and TLS/);
-      expect(() => checkAddress(host, { ...locks, hasTls: false })).toThrow(/needs TLS/);
-      expect(() => checkAddress(host, { ...locks, hasToken: false })).toThrow(/needs a token/);
+      expect(() => checkAddress(host, { ...protections, hasTls: false })).toThrow(/needs TLS/);
+      expect(() => checkAddress(host, { ...protections, hasToken: false })).toThrow(/needs a token/);
       expect(checkAddress(host, { ...none, isInsecure: true })).toMatch(/^INSECURE: /);
     }
   });

@@ -53,11 +53,11 @@ const remoteOptions: OptionNames<RemoteOptions> = {
   collectRecords: [],
 };
 
-const { reducers: _reducers, splitBytes: _splitBytes, incremental: _incremental, ...howToGoOn } = howToRun;
+const { reducers: _reducers, splitBytes: _splitBytes, incremental: _incremental, ...howToResume } = howToRun;
 
 const resumeOptions: OptionNames<ResumeOptions> = {
   ...bundleOptions,
-  ...howToGoOn,
+  ...howToResume,
   ...clientOptions,
   module: ["job", "jobFile"],
   from: ["step"],

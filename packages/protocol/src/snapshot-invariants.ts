@@ -19,8 +19,8 @@ export interface Violation {
 }
 
 /** Returns the violated invariants; none for a consistent snapshot. */
-export function checkClusterSnapshot(picture: ClusterSnapshotData): readonly Violation[] {
-  const view = viewOf(picture);
+export function checkClusterSnapshot(snapshot: ClusterSnapshotData): readonly Violation[] {
+  const view = viewOf(snapshot);
   return [...checkAttempts(view), ...checkLinks(view), ...checkEpochs(view), ...checkReplicas(view)];
 }
 

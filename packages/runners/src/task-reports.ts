@@ -153,8 +153,8 @@ export class TaskReports {
     this.#errors.set(name, [...errors, error]);
     const retry = error.details?.["retry"];
     const isTold = errors.some(({ code, message }) => code === error.code && message === error.message);
-    const isLasting = retry === "never" || (isTold && retry !== undefined);
-    if (isLasting || errors.length + 1 >= (this.#job.options.maxAttempts ?? Number.POSITIVE_INFINITY))
+    const isPermanent = retry === "never" || (isTold && retry !== undefined);
+    if (isPermanent || errors.length + 1 >= (this.#job.options.maxAttempts ?? Number.POSITIVE_INFINITY))
       this.error ??= error;
   }
 

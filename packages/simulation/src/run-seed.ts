@@ -66,7 +66,7 @@ export interface SeedResult {
   readonly trace: readonly string[];
   readonly virtualMs: number;
   /** How many snapshots of the cluster were taken. Each must be consistent. */
-  readonly pictures: number;
+  readonly snapshots: number;
   /** How many runs of tasks were repetitions. */
   readonly repeats: number;
   /** Calls of the job's code whose results differ between runs. */
@@ -96,11 +96,11 @@ export async function runSeed(job: SimulatedJob, options: SeedOptions): Promise<
   mkdirSync(join(options.dir, "out"), { recursive: true });
   let summary: JobSummary | undefined;
   let failure: string | undefined;
-  let pictures = 0;
+  let snapshots = 0;
   try {
     const life = new Life(job, cluster, plan, options.dir);
     ({ summary, failure } = await life.run());
-    pictures = life.pictures;
+    snapshots = life.snapshots;
   } catch (error) {
     failure = `the cluster broke: ${FanfoldError.from(error).message}`;
   } finally {
@@ -119,7 +119,7 @@ export async function runSeed(job: SimulatedJob, options: SeedOptions): Promise<
     events: trace.count,
     trace: trace.lines,
     virtualMs: world.nowMs,
-    pictures,
+    snapshots,
     repeats: repeatsOf(cluster),
     impurities: cluster.impurities,
   };
@@ -150,7 +150,7 @@ class Life {
   #rivalFailure: string | null | undefined;
   #summary: JobSummary | undefined;
   /** How many snapshots of the running cluster were taken and checked. */
-  pictures = 0;
+  snapshots = 0;
 
   constructor(job: SimulatedJob, cluster: Cluster, plan: FaultPlan, dir: string) {
     this.#job = job;
@@ -179,7 +179,7 @@ class Life {
     if (!ended)
       return { summary: undefined, failure: "the job did not end, long after all faults had stopped" };
     const leftovers = await this.#cleanedUp();
-    this.pictures = onlooker.pictures;
+    this.snapshots = onlooker.snapshots;
     return {
       summary: this.#summary,
       failure:

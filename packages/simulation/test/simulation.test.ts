@@ -55,8 +55,8 @@ describe("a simulated cluster", () => {
       let taken = 0;
       let resumed = 0;
       for (let seed = 1; seed <= seeds; seed += 1) {
-        const { failure, state, error, pictures, trace } = await simulation.run(seed, true);
-        taken += pictures;
+        const { failure, state, error, snapshots, trace } = await simulation.run(seed, true);
+        taken += snapshots;
         if (trace.some((line) => line.includes(" dies of its task"))) resumed += 1;
         if (failure !== undefined) failures.push({ seed, failure, state, error });
       }

@@ -3,8 +3,8 @@
  * snapshots.
  */
 import { checkClusterSnapshot } from "@fanfold/protocol";
-import { pictureChanges } from "../display/snapshot-changes.js";
-import { pictureText } from "../display/snapshot-text.js";
+import { snapshotChanges } from "../display/snapshot-changes.js";
+import { snapshotText } from "../display/snapshot-text.js";
 import { terminalSafe } from "../display/terminal-safe.js";
 import { ExitError } from "../exit-codes.js";
 import { readSnapshotFile } from "../files/snapshot-file.js";
@@ -16,7 +16,7 @@ export function inspectSnapshot(
 ): void {
   const file = readSnapshotFile(path);
   if (other !== undefined) {
-    const changes = pictureChanges(file.picture, readSnapshotFile(other).picture);
+    const changes = snapshotChanges(file.picture, readSnapshotFile(other).picture);
     const text = changes.length === 0 ? "nothing has changed" : changes.join("\n");
     print(options.json ? JSON.stringify({ changes }, null, 2) : text);
     return;
@@ -24,7 +24,7 @@ export function inspectSnapshot(
   const violations = checkClusterSnapshot(file.picture);
   if (options.json)
     print(JSON.stringify({ takenAt: file.takenAt, violations, picture: file.picture }, null, 2));
-  else print(pictureText(file, violations));
+  else print(snapshotText(file, violations));
   if (violations.length > 0)
     throw new ExitError(1, `${violations.length} invariant(s) do not hold`, { isTold: true });
 }

@@ -8,7 +8,7 @@ import { countText, durationText } from "../display/figures.js";
 import { printJson } from "../display/json-answer.js";
 import { createDisplay } from "../display/progress-display.js";
 import { terminalSafe } from "../display/terminal-safe.js";
-import { jobGoesOn, watching } from "../display/watching.js";
+import { stillRunningText, watching } from "../display/watching.js";
 import { quarantineLine } from "../display/worker-text.js";
 import { ofJob } from "../error-text.js";
 import { followRun, logText } from "../running/follow-run.js";
@@ -67,7 +67,7 @@ async function followStatus(id: string, options: JobCommandOptions): Promise<voi
   const display = await createDisplay(false);
   const farewell = (): string => {
     display.end();
-    return jobGoesOn(id);
+    return stillRunningText(id);
   };
   try {
     await watching(farewell, () => followRun(run, display)).catch((error: unknown) => {
@@ -105,7 +105,7 @@ export async function showLogs(
   const run = new JobRun({ ...targetOf(options), jobId: id });
   await run.follow();
   await watching(
-    () => jobGoesOn(id),
+    () => stillRunningText(id),
     async () => {
       for await (const event of run.events()) if (event.type === "logged") print(event.entry, run.job);
     },

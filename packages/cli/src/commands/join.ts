@@ -13,7 +13,7 @@ import { schemed } from "../connection/tls-options.js";
 import { printJson } from "../display/json-answer.js";
 import { stateFolder, userFolder } from "../files/user-folders.js";
 import { currentLogin, logInOnCoordinator, logInWith, loginFile } from "../joining/current-login.js";
-import { enquire, fetchAuthority } from "../joining/enrolment-client.js";
+import { askCoordinators, fetchAuthority } from "../joining/enrolment-client.js";
 import { IdentityFolder } from "../joining/identity-folder.js";
 import { fingerprintOf, type InvitationText, parseInvitation } from "../joining/invitation-text.js";
 import { addressTowards, chosenOptions } from "../joining/joined-daemon.js";
@@ -188,14 +188,14 @@ async function enrol(
     .export({ type: "spki", format: "pem" })
     .toString();
   const body: JoinRequest = { ...wish, invitation: invitation.id, secret: invitation.secret, publicKey };
-  const enquiry = {
+  const enrolment = {
     urls: [url],
     path: enrolmentPaths.join,
     body,
     tls: { ca },
     patienceMs: electionPatienceMs,
   };
-  const answer = await enquire<JoinAnswer>(enquiry);
+  const answer = await askCoordinators<JoinAnswer>(enrolment);
   if (answer.role !== invitation.role)
     throw new FanfoldError("INVITATION_REFUSED", `The invitation was altered: it is for a ${answer.role}.`);
   folder.write("ca.pem", ca);

@@ -21,7 +21,7 @@ export async function resume(
   const { from, external } = options;
   const run = await resumeJob(id, {
     ...targetOf(options),
-    ...howToGoOn(options),
+    ...jobOptionsOf(options),
     ...(jobFile === undefined ? {} : { module: jobFile }),
     ...(from === undefined ? {} : { from }),
     ...(external === undefined ? {} : { external }),
@@ -38,7 +38,7 @@ export async function resume(
 }
 
 /** Returns the job options that the user gave as flags, under their names in the API. */
-function howToGoOn(options: object): JobOptions {
+function jobOptionsOf(options: object): JobOptions {
   // A flag such as --no-backups is true when it is not given.
   const given = new Map(Object.entries(options).filter(([, value]) => value !== true));
   const names = Object.keys(jobOptions).filter((name) => given.has(settingName(name)));

@@ -192,7 +192,7 @@ function report(tally: Tally, replay: Replay | undefined, options: SimCommandOpt
     ended[end] = (ended[end] ?? 0) + 1;
     if (end === "failed" && error !== undefined) reasons[error.code] = (reasons[error.code] ?? 0) + 1;
   }
-  const pictures = results.reduce((total, result) => total + result.pictures, 0);
+  const snapshots = results.reduce((total, result) => total + result.snapshots, 0);
   const rate = Math.round(results.length / seconds);
   if (options.json) {
     const shown = failures.map(({ seed, failure, traceHash, events, virtualMs }) => ({
@@ -208,7 +208,7 @@ function report(tally: Tally, replay: Replay | undefined, options: SimCommandOpt
       seedsPerSecond: rate,
       ended,
       reasons,
-      pictures,
+      pictures: snapshots,
     };
     const whole = { ...summary, traceHash: hashOf(results), failures: shown, replay: replay ?? null };
     process.stdout.write(`${JSON.stringify(whole, null, 2)}\n`);
@@ -219,7 +219,7 @@ function report(tally: Tally, replay: Replay | undefined, options: SimCommandOpt
   const why = Object.entries(reasons).map(([code, count]) => `${count} ${code}`);
   const because = why.length === 0 ? "" : ` (${why.join(", ")})`;
   process.stdout.write(
-    `${results.length} seeds from ${options.seed}: ${how.join(", ")}${because}; ${pictures} snapshots of the cluster checked; ${rate} seeds per second; trace ${hashOf(results)}\n`,
+    `${results.length} seeds from ${options.seed}: ${how.join(", ")}${because}; ${snapshots} snapshots of the cluster checked; ${rate} seeds per second; trace ${hashOf(results)}\n`,
   );
   if (replay !== undefined) {
     const same = replay.isSame

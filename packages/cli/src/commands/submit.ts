@@ -7,7 +7,7 @@ import { type ClusterOptions, targetOf } from "../connection/target.js";
 import { printJobError, printJson } from "../display/json-answer.js";
 import { createDisplay, noDisplay } from "../display/progress-display.js";
 import { printResult, resultJson } from "../display/result-report.js";
-import { jobGoesOn, watching } from "../display/watching.js";
+import { stillRunningText, watching } from "../display/watching.js";
 import { ofJob } from "../error-text.js";
 import { earlyError } from "../exit-codes.js";
 import { followRun } from "../running/follow-run.js";
@@ -62,7 +62,7 @@ async function wait(run: JobRun, options: SubmitCommandOptions): Promise<void> {
   const display = options.json && !process.stderr.isTTY ? noDisplay : await createDisplay(options.quiet);
   const farewell = (): string => {
     display.end();
-    return jobGoesOn(run.id);
+    return stillRunningText(run.id);
   };
   const result = await watching(farewell, () => followRun(run, display)).catch((thrown: unknown) => {
     const error = ofJob(thrown, run);

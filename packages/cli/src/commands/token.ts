@@ -16,7 +16,7 @@ import { printJson } from "../display/json-answer.js";
 import { terminalSafe } from "../display/terminal-safe.js";
 import { hasChosenToken, readToken } from "../files/token-file.js";
 import { knownCoordinators, loginFor, loginOptions } from "../joining/current-login.js";
-import { enquire } from "../joining/enrolment-client.js";
+import { askCoordinators } from "../joining/enrolment-client.js";
 import type { IdentityFolder } from "../joining/identity-folder.js";
 
 export interface TokenCreateOptions {
@@ -67,8 +67,8 @@ async function tokenOfLogin({ role, ttl, name }: TokenCreateOptions, login: Iden
       `You are logged in as ${login.identity?.name}, and can create tokens only for that name.`,
     );
   const tls = tlsIdentityOf(await loginOptions({})) ?? {};
-  const enquiry = { urls: knownCoordinators(login), path: enrolmentPaths.token, body: { role, ttlMs: ttl } };
-  return (await enquire<{ readonly token: string }>({ ...enquiry, tls, patienceMs: 0 })).token;
+  const enrolment = { urls: knownCoordinators(login), path: enrolmentPaths.token, body: { role, ttlMs: ttl } };
+  return (await askCoordinators<{ readonly token: string }>({ ...enrolment, tls, patienceMs: 0 })).token;
 }
 
 /** @throws `UNAUTHORIZED` if the text is not a token */
@@ -82,11 +82,11 @@ export async function inspectToken(
   const authenticator = new Authenticator({ secret: readToken(options.tokenFile), nowMs: () => nowMs });
   const isValid = authenticator.signer !== undefined && authenticator.byToken(token) !== undefined;
   // The default secret belongs to this machine's own cluster, so it cannot verify the tokens of others.
-  const doubt =
+  const unverified =
     authenticator.signer === undefined || !hasChosenToken(options.tokenFile)
       ? "not checked: --token-file must name the cluster's secret"
       : "signed by another cluster";
-  const state = nowMs >= claims.expiresMs ? "expired" : isValid ? "valid" : doubt;
+  const state = nowMs >= claims.expiresMs ? "expired" : isValid ? "valid" : unverified;
   if (options.json) {
     const { role, name, issuedMs, expiresMs, id } = claims;
     printJson({ role, name: name ?? null, issuedMs, expiresMs, id, state });

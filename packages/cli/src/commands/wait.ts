@@ -4,7 +4,7 @@ import { targetOf } from "../connection/target.js";
 import { durationText } from "../display/figures.js";
 import { printJson } from "../display/json-answer.js";
 import { terminalSafe } from "../display/terminal-safe.js";
-import { jobGoesOn, watching } from "../display/watching.js";
+import { stillRunningText, watching } from "../display/watching.js";
 import { ofJob } from "../error-text.js";
 import { type JobCommandOptions, statusJson } from "./jobs.js";
 
@@ -20,7 +20,7 @@ export async function wait(ids: readonly string[], options: WaitOptions): Promis
     Promise.allSettled(runs.map((run) => run.result())),
   );
   const farewell = (): string =>
-    ids.length === 1 ? jobGoesOn(ids[0] ?? "") : "Stopped waiting; the jobs are still running.";
+    ids.length === 1 ? stillRunningText(ids[0] ?? "") : "Stopped waiting; the jobs are still running.";
   const isOver = await watching(farewell, () => inTime(ended, options.timeout));
   const jobs = runs.flatMap(({ job }) => job ?? []);
   if (options.json) printJson(jobs.map((job) => statusJson(job)));

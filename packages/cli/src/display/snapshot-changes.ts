@@ -1,7 +1,7 @@
 /** Lists the differences between two snapshots of a cluster, one per line. */
 import type { ClusterSnapshotData, NodeState } from "@fanfold/protocol";
 
-export function pictureChanges(before: ClusterSnapshotData, after: ClusterSnapshotData): readonly string[] {
+export function snapshotChanges(before: ClusterSnapshotData, after: ClusterSnapshotData): readonly string[] {
   const old = new Map(before.parts.map(({ node, state }) => [node, state]));
   const now = new Map(after.parts.map(({ node, state }) => [node, state]));
   const gone = [...old]

@@ -5,7 +5,7 @@ import type { SnapshotFile } from "../files/snapshot-file.js";
 /** How many attempts and segments are listed per node. The file has all of them. */
 const namedMax = 20;
 
-export function pictureText({ takenAt, picture }: SnapshotFile, violations: readonly Violation[]): string {
+export function snapshotText({ takenAt, picture }: SnapshotFile, violations: readonly Violation[]): string {
   const lines = [`snapshot ${picture.snapshot}, taken ${takenAt}, ${picture.parts.length} nodes`];
   for (const part of picture.parts) lines.push("", ...partLines(part));
   lines.push("", "in flight:", ...flightLines(picture.parts));

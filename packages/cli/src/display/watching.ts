@@ -19,6 +19,6 @@ export async function watching<T>(farewell: () => string, watch: () => Promise<T
 }
 
 /** Returns the message for a user who has stopped watching a job that is still running. */
-export function jobGoesOn(id: string): string {
+export function stillRunningText(id: string): string {
   return `Stopped watching; the job is still running. Watch it again: fanfold status ${id} --follow; cancel it: fanfold cancel ${id}`;
 }

@@ -36,7 +36,7 @@ export async function fetchAuthority(url: string, fingerprint: string): Promise<
   );
 }
 
-export interface Enquiry {
+export interface EnrolmentRequest {
   readonly urls: readonly string[];
   readonly path: string;
   readonly body: object;
@@ -49,14 +49,14 @@ export interface Enquiry {
  * Asks each coordinator in turn, including those that the replies name. @throws the coordinator's refusal,
  * `NO_COORDINATOR`, `NO_LEADER`
  */
-export async function enquire<T>(enquiry: Enquiry): Promise<T> {
-  const urls = new Set(enquiry.urls);
+export async function askCoordinators<T>(enrolment: EnrolmentRequest): Promise<T> {
+  const urls = new Set(enrolment.urls);
   const reasons = new Map<string, string>();
-  const endMs = performance.now() + enquiry.patienceMs;
+  const endMs = performance.now() + enrolment.patienceMs;
   let code: "NO_COORDINATOR" | "NO_LEADER" = "NO_COORDINATOR";
   for (;;) {
     for (const url of urls) {
-      const answer = await post(url, enquiry).catch((error: Error) => {
+      const answer = await post(url, enrolment).catch((error: Error) => {
         if (error instanceof FanfoldError) throw error;
         reasons.set(url, error.message);
       });
@@ -75,7 +75,7 @@ export async function enquire<T>(enquiry: Enquiry): Promise<T> {
 
 function post(
   url: string,
-  { path, body, tls, patienceMs }: Enquiry,
+  { path, body, tls, patienceMs }: EnrolmentRequest,
 ): Promise<{ readonly error?: ErrorReport; readonly members?: readonly string[] }> {
   return new Promise((resolve, reject) => {
     const asked = request({

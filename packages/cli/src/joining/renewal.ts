@@ -5,7 +5,7 @@ import { hostOfUrl } from "@fanfold/transport";
 import { backdatedMs } from "../connection/certificates.js";
 import { tlsIdentityOf } from "../connection/tls-options.js";
 import { type Address, urlOf } from "../option-values.js";
-import { enquire } from "./enrolment-client.js";
+import { askCoordinators } from "./enrolment-client.js";
 import type { IdentityFolder } from "./identity-folder.js";
 import { issuerIn } from "./issuer.js";
 
@@ -53,7 +53,7 @@ export async function renew(folder: IdentityFolder, urls: readonly string[]): Pr
     );
     return;
   }
-  const { certificate, members } = await enquire<Pick<JoinAnswer, "certificate" | "members">>({
+  const { certificate, members } = await askCoordinators<Pick<JoinAnswer, "certificate" | "members">>({
     urls,
     path: enrolmentPaths.renew,
     body: {},

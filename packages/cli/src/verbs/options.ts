@@ -128,7 +128,7 @@ export const howToRun: readonly Option[] = Object.entries(jobOptions).flatMap(
 );
 
 /** The job options that `resume` accepts. The others would change the job's splits or partitions. */
-export const howToGoOn: readonly Option[] = howToRun.filter(
+export const resumeFlags: readonly Option[] = howToRun.filter(
   (each) => !["reducers", "splitSize", "incremental"].includes(each.attributeName()),
 );
 

@@ -35,7 +35,7 @@ export interface ClusterSnapshotDependencies {
 
 interface Taking {
   readonly collector: SnapshotCollector<NodeState, MessageSummary>;
-  readonly resolve: (picture: ClusterSnapshotData) => void;
+  readonly resolve: (snapshot: ClusterSnapshotData) => void;
   readonly reject: (error: FanfoldError) => void;
   readonly stopTimer: Cancel;
 }

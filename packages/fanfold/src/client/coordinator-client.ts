@@ -94,7 +94,7 @@ const askedBytesMin: number = 64 * 1024;
 const electionPauseMs = 100;
 
 /** Errors after which the same request may be repeated, to the next leader. */
-const passing: ReadonlySet<ErrorCode> = new Set([
+const transientCodes: ReadonlySet<ErrorCode> = new Set([
   "CONNECTION_LOST",
   "NOT_LEADER",
   "NO_LEADER",
@@ -103,7 +103,7 @@ const passing: ReadonlySet<ErrorCode> = new Set([
 
 /** Whether the error is transient: the coordinator is gone, or is no longer the leader. */
 export function isPassing(error: unknown): boolean {
-  return error instanceof FanfoldError && passing.has(error.code);
+  return error instanceof FanfoldError && transientCodes.has(error.code);
 }
 
 /** How long a request is repeated while leaders change. */

@@ -172,8 +172,8 @@ export class Leader {
 
   #prepareAndAdopt(now: number): void {
     const { learner, rules } = this.#with;
-    const mayGoOn = this.#phase === "adopting" && !rules.mustAskNewMembers();
-    if (!mayGoOn && !this.#preparation.isComplete(this.#with.members())) return;
+    const mayProceed = this.#phase === "adopting" && !rules.mustAskNewMembers();
+    if (!mayProceed && !this.#preparation.isComplete(this.#with.members())) return;
     const decided = learner.decidedIndex;
     if (decided < rules.decidedFloor(decided, this.#preparation.decidedIndex())) return;
     if (this.#phase === "preparing") {

@@ -15,7 +15,7 @@ const snapshotTimeoutMs = 1_500;
 
 export class Onlooker {
   readonly #cluster: Cluster;
-  pictures = 0;
+  snapshots = 0;
   /** The description of the first violated invariant. */
   violation: string | undefined;
 
@@ -45,7 +45,7 @@ export class Onlooker {
   async #take(client: CoordinatorClient): Promise<void> {
     const answer = await client.request({ type: "takeSnapshot", timeoutMs: snapshotTimeoutMs });
     if (answer.type !== "snapshot") return;
-    this.pictures += 1;
+    this.snapshots += 1;
     const [violation] = checkClusterSnapshot(answer.picture);
     if (violation === undefined) return;
     const { rule, message } = violation;

@@ -16,7 +16,7 @@ export interface Signature {
    * Returns the shell command that extracts the file at `path`. If this and `filter` are absent, no common
    * command does.
    */
-  readonly unpack?: (path: string) => string;
+  readonly extract?: (path: string) => string;
   /** The Fanfold reader for such files. */
   readonly reader?: string;
   /** Set for compression formats that are decompressed transparently. */
@@ -29,25 +29,25 @@ const on =
     `${command} ${shellWord(path)}`;
 const toCsv: Command = on("libreoffice --headless --convert-to csv");
 
-const packedBy = (program: string, filter = `${program} -dc`): Signature => ({
+const compressedBy = (program: string, filter = `${program} -dc`): Signature => ({
   is: `compressed with ${program}`,
   filter,
 });
-const bzip2: Signature = { ...packedBy("bzip2"), packing: "bzip2" };
-const zstd: Signature = { ...packedBy("zstd"), packing: "zstd" };
-const lz4 = packedBy("lz4");
-const office: Signature = { is: "an Office document, such as .xlsx", unpack: toCsv };
-const openDocument: Signature = { is: "an OpenDocument file, such as .ods", unpack: toCsv };
-const zip: Signature = { is: "a zip archive", unpack: on("unzip") };
-const pdf: Signature = { is: "a PDF document", unpack: on("pdftotext") };
+const bzip2: Signature = { ...compressedBy("bzip2"), packing: "bzip2" };
+const zstd: Signature = { ...compressedBy("zstd"), packing: "zstd" };
+const lz4 = compressedBy("lz4");
+const office: Signature = { is: "an Office document, such as .xlsx", extract: toCsv };
+const openDocument: Signature = { is: "an OpenDocument file, such as .ods", extract: toCsv };
+const zip: Signature = { is: "a zip archive", extract: on("unzip") };
+const pdf: Signature = { is: "a PDF document", extract: on("pdftotext") };
 const richText: Signature = {
   is: "a Rich Text document",
-  unpack: on("libreoffice --headless --convert-to txt:Text"),
+  extract: on("libreoffice --headless --convert-to txt:Text"),
 };
 export const featherOne: Signature = { is: "an Arrow file (Feather 1)" };
 const sqlite: Signature = {
   is: "an SQLite database",
-  unpack: (path) => `sqlite3 -csv -header ${shellWord(path)} "SELECT * FROM TABLE" > TABLE.csv`,
+  extract: (path) => `sqlite3 -csv -header ${shellWord(path)} "SELECT * FROM TABLE" > TABLE.csv`,
 };
 
 /** Expected bytes, as Latin-1 text, at a position. */
@@ -61,17 +61,17 @@ const table: readonly (readonly [Signature, ...Magic[]])[] = [
   [bzip2, [0, "BZh"], [4, "1AY&SY"]],
   // An empty bzip2 stream.
   [bzip2, [0, "BZh"], [4, "\x17\x72\x45\x38\x50\x90"]],
-  [packedBy("xz"), [0, "\xfd7zXZ\0"]],
+  [compressedBy("xz"), [0, "\xfd7zXZ\0"]],
   [zstd, [0, "\x28\xb5\x2f\xfd"]],
   // A skippable frame, with which parallel compressors start; its first byte is 0x50 to 0x5f.
   [zstd, [1, "\x2a\x4d\x18"]],
   [lz4, [0, "\x04\x22\x4d\x18"]],
   [lz4, [0, "\x02\x21\x4c\x18"]],
-  [packedBy("lzip"), [0, "LZIP\x01"]],
-  [packedBy("compress", "gzip -dc"), [0, "\x1f\x9d"]],
+  [compressedBy("lzip"), [0, "LZIP\x01"]],
+  [compressedBy("compress", "gzip -dc"), [0, "\x1f\x9d"]],
   [{ is: "compressed with Snappy" }, [0, "\xff\x06\0\0sNaPpY"]],
-  [{ is: "a 7z archive", unpack: on("7z x") }, [0, "7z\xbc\xaf\x27\x1c"]],
-  [{ is: "a RAR archive", unpack: on("unrar x") }, [0, "Rar!\x1a\x07"]],
+  [{ is: "a 7z archive", extract: on("7z x") }, [0, "7z\xbc\xaf\x27\x1c"]],
+  [{ is: "a RAR archive", extract: on("unrar x") }, [0, "Rar!\x1a\x07"]],
   // The name of a zip archive's first entry is at byte 30.
   ...["[Content_Types].xml", "_rels/", "docProps/", "xl/", "word/", "ppt/"].map(
     (entry) => [office, [0, "PK\x03\x04"], [30, entry]] satisfies readonly [Signature, ...Magic[]],
@@ -119,7 +119,7 @@ function bytesOfAll(position: number): ReadonlySet<number | undefined> {
   return new Set(found.map(([, bytes]) => bytes.charCodeAt(0)));
 }
 
-const tar: Signature = { is: "a tar archive", unpack: on("tar -xf") };
+const tar: Signature = { is: "a tar archive", extract: on("tar -xf") };
 
 /** The most leading bytes that any entry of the table examines. */
 const magicBytesMax = 80;
@@ -146,7 +146,7 @@ function unmarkedSignatureOf(head: Buffer): Signature | undefined {
  * Returns the signature of a file that `program` compressed and whose content is `inner`. `tar` undoes both
  * steps at once.
  */
-export function insidePacked(inner: Signature, program: string): Signature {
+export function insideCompressed(inner: Signature, program: string): Signature {
   return inner === tar ? tar : { is: `${inner.is}, inside ${program} data`, filter: `${program} -dc` };
 }
 
@@ -156,7 +156,7 @@ export function notText(path: string, signature: Signature): FanfoldError {
   return new FanfoldError("INPUT_UNSUPPORTED", message, { details: { path } });
 }
 
-function adviceFor(path: string, { filter, unpack, reader }: Signature): string {
+function adviceFor(path: string, { filter, extract, reader }: Signature): string {
   if (reader !== undefined) return `read it with ${reader}, as the job's input`;
   if (isStandardInput(path)) {
     return filter === undefined
@@ -164,8 +164,8 @@ function adviceFor(path: string, { filter, unpack, reader }: Signature): string 
       : `pipe it through ${filter} first`;
   }
   // Without decompressing the file, only its name shows that it contains a tar archive.
-  const isPackedTar = filter !== undefined && /\.(tar\.\w+|t[bgx]z2?|tzst)$/i.test(path);
-  const command = isPackedTar ? on("tar -xf") : filter === undefined ? unpack : toPlain(filter);
+  const isCompressedTar = filter !== undefined && /\.(tar\.\w+|t[bgx]z2?|tzst)$/i.test(path);
+  const command = isCompressedTar ? on("tar -xf") : filter === undefined ? extract : toPlain(filter);
   return command === undefined
     ? "convert it to text first"
     : `convert it to text first: ${commandFor(path, command)}`;

@@ -10,7 +10,7 @@ export interface TextForm {
   /** Whether lines end in `\r` alone, as those of old Macintosh files. Elsewhere such a `\r` is part of the line. */
   readonly endsInReturns: boolean;
   /** A warning if the text can be read with the job's options, but is probably misread. */
-  readonly doubt?: string;
+  readonly warning?: string;
 }
 
 /** How many leading bytes are examined. If they contain no `\n`, a `\r` in them is taken as the line end. */
@@ -29,9 +29,9 @@ export function textEncodingOf(head: Buffer, decoding: Partial<TextDecoding>): T
 export function textFormOf(path: string, head: Buffer, decoding: Partial<TextDecoding>): TextForm {
   const encoding = textEncodingOf(head, decoding);
   if (encoding === undefined) checkHasNoZeros(path, head);
-  const doubt = encodingDoubt(path, head, encoding, decoding.encoding);
+  const warning = encodingWarning(path, head, encoding, decoding.encoding);
   const form = { encoding, endsInReturns: decoding.lineEnd === undefined && hasOnlyReturns(head, encoding) };
-  return doubt === undefined ? form : { ...form, doubt };
+  return warning === undefined ? form : { ...form, warning };
 }
 
 function hasOnlyReturns(head: Buffer, encoding: TextEncoding | undefined): boolean {
@@ -55,7 +55,7 @@ const utf16ZerosMin = 0.4;
  *
  * @throws `INPUT_ENCODING` for the other encodings.
  */
-export function encodingDoubt(
+export function encodingWarning(
   path: string,
   head: Buffer,
   encoding: TextEncoding | undefined,

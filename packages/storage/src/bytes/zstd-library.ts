@@ -57,7 +57,7 @@ export function zstdErrorOf(result: number): number | undefined {
 }
 
 /** Returns a function that decompresses zstd data whose size is known. */
-export async function unpackZstd(): Promise<(bytes: Uint8Array, length: number) => Uint8Array> {
+export async function zstdBufferDecompressor(): Promise<(bytes: Uint8Array, length: number) => Uint8Array> {
   const { memory, malloc, free, ZSTD_decompress } = await zstdLibrary();
   return (bytes, length) => {
     const source = bytes.length + length < 2 ** 31 ? malloc(bytes.length + length) : 0;

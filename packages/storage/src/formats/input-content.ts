@@ -1,7 +1,7 @@
 /** Determines from a file's first bytes whether it is compressed, and whether it can be read as text. */
 import { constants, gunzipSync } from "node:zlib";
 import { FanfoldError } from "@fanfold/job";
-import { insidePacked, notText, signatureOf } from "../bytes/file-signature.js";
+import { insideCompressed, notText, signatureOf } from "../bytes/file-signature.js";
 
 /**
  * The gzip magic number, followed by the only compression method, deflate (RFC 1952, 2.3.1). No valid UTF-8
@@ -35,7 +35,7 @@ function isGzip(head: Buffer): boolean {
  *   check the content of other compressed files.
  */
 export function checkIsText(path: string, head: Buffer): void {
-  if (isGzip(head)) checkUnpacked(path, unpackedStart(head), "gzip");
+  if (isGzip(head)) checkDecompressed(path, decompressedStart(head), "gzip");
   const signature = signatureOf(head);
   if (signature !== undefined && signature.packing === undefined) throw notText(path, signature);
 }
@@ -43,16 +43,16 @@ export function checkIsText(path: string, head: Buffer): void {
 /**
  * @throws `INPUT_UNSUPPORTED` if `start`, the beginning of the decompressed data, has a known binary format
  */
-export function checkUnpacked(path: string, start: Buffer, packing: Packing): void {
+export function checkDecompressed(path: string, start: Buffer, packing: Packing): void {
   const signature = signatureOf(start);
-  if (signature !== undefined) throw notText(path, insidePacked(signature, packing));
+  if (signature !== undefined) throw notText(path, insideCompressed(signature, packing));
 }
 
 /**
  * Decompresses the beginning of gzip data. The result is empty for damaged data, which the reader reports
  * later.
  */
-function unpackedStart(head: Buffer): Buffer {
+function decompressedStart(head: Buffer): Buffer {
   try {
     return gunzipSync(head.subarray(0, glimpseBytes), { finishFlush: constants.Z_SYNC_FLUSH });
   } catch {

@@ -4,7 +4,7 @@ import { GzipReader } from "../bytes/gzip-reader.js";
 import { edgeBytes } from "../bytes/input-change.js";
 import { type ByteReader, bytesAt, type InputFile } from "../bytes/input-file.js";
 import { PeekedBytes } from "../bytes/peeked-bytes.js";
-import { UnpackedReader } from "../bytes/unpacked-reader.js";
+import { DecompressingReader } from "../bytes/decompressing-reader.js";
 import { openFile } from "../stores/open-file.js";
 import { type Packing, packingOf } from "./input-content.js";
 
@@ -26,12 +26,12 @@ export async function openRange(range: InputRange, isRaw = false): Promise<OpenI
     const head = await bytesAt(file, 0, Math.min(edgeBytes, range.fileBytes));
     file.seek(range.start);
     const packing = range.start === 0 && !isRaw ? packingOf(range.path, head) : undefined;
-    const unpacked = packing === undefined ? undefined : await unpackedBytes(file, packing);
+    const decompressed = packing === undefined ? undefined : await decompressedBytes(file, packing);
     const close = (): void => {
-      unpacked?.close();
+      decompressed?.close();
       file.close();
     };
-    return { file, bytes: unpacked ?? file, isCompressed: packing !== undefined, packing, head, close };
+    return { file, bytes: decompressed ?? file, isCompressed: packing !== undefined, packing, head, close };
   } catch (error) {
     file.close();
     throw error;
@@ -39,8 +39,8 @@ export async function openRange(range: InputRange, isRaw = false): Promise<OpenI
 }
 
 /** Opens a decompressing reader. The compression library is loaded on first use. */
-async function unpackedBytes(file: InputFile, packing: Packing): Promise<GzipReader | UnpackedReader> {
-  return packing === "gzip" ? new GzipReader(file) : UnpackedReader.open(file, packing);
+async function decompressedBytes(file: InputFile, packing: Packing): Promise<GzipReader | DecompressingReader> {
+  return packing === "gzip" ? new GzipReader(file) : DecompressingReader.open(file, packing);
 }
 
 /** Returns the first bytes of a file, decompressed; fewer than `bytesMax` only if the file is shorter. */

@@ -61,7 +61,7 @@ export class AttemptRunner {
     this.pool = new ExecutorPool(
       poolOptionsOf(options),
       {
-        onBegun: (assignment) => this.#mustGetOn(assignment),
+        onBegun: (assignment) => this.#watchForStall(assignment),
         onMessage: (message) => this.#heard(message),
         onDeath: (attempt, how, printed, wasStopped) => this.#died(attempt, how, printed, wasStopped),
         onStopped: (attempt) => this.#stopped(attempt),
@@ -106,11 +106,11 @@ export class AttemptRunner {
   learn(order: Parameters<AttemptInputs["learn"]>[0]): void {
     for (const { assignment, read, sources, isLast } of this.inputs.learn(order, this.live)) {
       const isRunning = this.pool.tell({ type: "sources", attempt: assignment.attempt, read, sources });
-      if (isLast && isRunning) this.#mustGetOn(assignment);
+      if (isLast && isRunning) this.#watchForStall(assignment);
     }
   }
 
-  #mustGetOn(assignment: TaskAssignment): void {
+  #watchForStall(assignment: TaskAssignment): void {
     if (this.inputs.isWaiting(formatAttemptId(assignment.attempt))) return;
     this.#stalls.begin(assignment, this.#with.clock.elapsedMs());
   }

@@ -115,7 +115,7 @@ export class WorkerDaemon {
         hello: () => this.#hello(),
         heartbeat: () => this.#heartbeat(),
         onWelcome: (isNewTerm, welcome) => this.#welcomed(isNewTerm, welcome),
-        onOtherCluster: (isSuccessor) => this.#startAfresh(isSuccessor),
+        onOtherCluster: (isSuccessor) => this.#reset(isSuccessor),
         onOrder: (order) => this.#obey(order),
         onSignal: (signal) => this.#snapshot.signal(signal),
         onLost: (reason) => this.#snapshot.coordinatorLost(reason),
@@ -306,7 +306,7 @@ export class WorkerDaemon {
   }
 
   /** Forgets an earlier cluster: attempts, open reports and files. A successor runs the same jobs, so their staging folders stay. */
-  #startAfresh(isSuccessor: boolean): Promise<unknown> {
+  #reset(isSuccessor: boolean): Promise<unknown> {
     const outs = new Map(
       [...this.#attempts.live.values()].map(({ assignment: a }) => [a.attempt.jobId, a.out]),
     );

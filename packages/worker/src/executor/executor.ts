@@ -126,8 +126,8 @@ const badInput: ReadonlySet<string> = new Set([
  */
 function judged(report: ErrorReport, isLocal = false): ErrorReport {
   const isSameDisk = isLocal || report.details?.["use"] === "output";
-  const isLasting = badInput.has(report.code) || (report.code === "DISK_FULL" && isSameDisk);
-  return isLasting ? { ...report, details: { retry: "once", ...report.details } } : report;
+  const isPermanent = badInput.has(report.code) || (report.code === "DISK_FULL" && isSameDisk);
+  return isPermanent ? { ...report, details: { retry: "once", ...report.details } } : report;
 }
 
 /** An attempt that fails sooner than this is cheap to repeat. */
@@ -148,7 +148,7 @@ const logCharsMax = 16 * 1024;
 
 export class Executor {
   readonly #link: Link<ExecutorToDaemon>;
-  readonly #onSpoilt: () => void;
+  readonly #onTainted: () => void;
   readonly #means: ExecutorMeans;
   readonly #calls = new ExecutorCalls((message) => this.#link.send(message));
   readonly #sources = new RepeatedSources();
@@ -156,10 +156,10 @@ export class Executor {
   #running: Running | undefined;
   #observed: IncrementalJob | undefined;
 
-  /** `onSpoilt` is called when stray code of an attempt may still be running, and the process should be replaced. */
-  constructor(link: Link<ExecutorToDaemon>, onSpoilt: () => void, means: ExecutorMeans = ownMeans) {
+  /** `onTainted` is called when stray code of an attempt may still be running, and the process should be replaced. */
+  constructor(link: Link<ExecutorToDaemon>, onTainted: () => void, means: ExecutorMeans = ownMeans) {
     this.#link = link;
-    this.#onSpoilt = onSpoilt;
+    this.#onTainted = onTainted;
     this.#means = means;
   }
 
@@ -172,7 +172,7 @@ export class Executor {
     const isOfOtherJob = thrown instanceof LateCall && thrown.jobId !== running?.attempt.jobId;
     if (running === undefined || isOfOtherJob) {
       console.error("User code failed after its task had ended:", thrown);
-      if (running === undefined) this.#onSpoilt();
+      if (running === undefined) this.#onTainted();
       return;
     }
     running.fail(thrown instanceof LateCall ? thrown : strayError(thrown, running.attempt));
@@ -255,7 +255,7 @@ export class Executor {
       }
     } finally {
       this.#running = undefined;
-      if (isStray) this.#onSpoilt();
+      if (isStray) this.#onTainted();
     }
     // Collect garbage now, while the next attempt is on its way.
     this.#means.tidy?.();

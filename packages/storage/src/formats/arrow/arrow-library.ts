@@ -1,7 +1,7 @@
 /** Flechette and its codecs, loaded with the first Arrow file. `scripts/lazy-packages.ts` lists the exports that are used. */
 import { hasRoomForWasm } from "@fanfold/dataflow";
 import { type ArrowSpec, FanfoldError } from "@fanfold/job";
-import { noAddressSpace, unpackZstd } from "../../bytes/zstd-library.js";
+import { noAddressSpace, zstdBufferDecompressor } from "../../bytes/zstd-library.js";
 import { compressLz4, decompressLz4 } from "./lz4-frame.js";
 
 export type ArrowLibrary = typeof import("@uwdata/flechette");
@@ -36,7 +36,7 @@ export async function arrowLibrary(): Promise<ArrowLibrary> {
 /** Loads the zstd decoder. Await it before decoding a batch that is compressed with zstd. */
 export async function loadZstdReader(): Promise<void> {
   if (decompressZstd !== undefined) return;
-  if (hasRoomForWasm()) decompressZstd = await unpackZstd();
+  if (hasRoomForWasm()) decompressZstd = await zstdBufferDecompressor();
   else {
     const { decompressZstd: inJavaScript } = await import("hyparquet-compressors");
     decompressZstd = (bytes) => inJavaScript(bytes).slice();

@@ -31,7 +31,7 @@ export interface CsvDialect {
   /** The header's text without its line end. If there is no header, the given names formatted as a row. */
   readonly headerText: string;
   /** A warning, with advice, if the file could also be read another way. */
-  readonly doubt?: string;
+  readonly warning?: string;
   /** Whether the sample contains any data rows. */
   readonly hasData: boolean;
 }
@@ -83,8 +83,8 @@ export function studiedDialect(
     const isEnough = trial.rows.length > (isAll ? 0 : 1) || sample.isWhole;
     if (isEnough) {
       const dialect = withColumns(trial, text, start.at, spec, problem);
-      const doubt = isTold ? undefined : (lookalikeOf(text) ?? hiddenTable(sample, dialect, spec));
-      return doubt === undefined ? dialect : { ...dialect, doubt };
+      const warning = isTold ? undefined : (lookalikeOf(text) ?? hiddenTable(sample, dialect, spec));
+      return warning === undefined ? dialect : { ...dialect, warning };
     }
     if (isAll && sample.text.split("\n", headerLinesMax + 1).length > headerLinesMax) {
       throw problem(start.at, "a quote is never closed");
@@ -276,10 +276,10 @@ function withColumns(
   const dialect = { style, fills, ...table };
   if (unused !== undefined && spec.skip === undefined) {
     const shown = JSON.stringify(unused);
-    const doubt = `it is read as one column, although rows contain ${shown}; if that is the delimiter, use csv({ delimiter: ${shown} }), with skip for a title; ${oneColumn(text)}`;
-    return { ...dialect, doubt };
+    const warning = `it is read as one column, although rows contain ${shown}; if that is the delimiter, use csv({ delimiter: ${shown} }), with skip for a title; ${oneColumn(text)}`;
+    return { ...dialect, warning };
   }
-  return rival === undefined ? dialect : { ...dialect, doubt: openDelimiter(style.delimiter, rival) };
+  return rival === undefined ? dialect : { ...dialect, warning: openDelimiter(style.delimiter, rival) };
 }
 
 /**
@@ -346,14 +346,14 @@ function withHeader(
   if (firstRow === "data") throw problem(0, `the first row seems to be data; ${headerAdvice}`);
   if (header.some((name) => /\r(?!\n)/.test(name))) throw problem(0, "lines end in \\r alone, not in \\n");
   const rival = isDeclared || skip !== undefined ? undefined : found.rival;
-  const doubt =
+  const warning =
     rival !== undefined
       ? otherHeader(headerLine, 1 + countOf("\n", text.slice(0, start + starts[rival]!))) +
         (header.length === 1 ? `; ${oneColumn(text)}` : "")
       : firstRow === "open" && `the first row is read as the header, but may be data; ${headerAdvice}`;
   return {
     columns,
-    ...(doubt === false ? {} : { doubt }),
+    ...(warning === false ? {} : { warning }),
     dataAt: start + (rows.length === 0 ? 0 : edges.find((at) => at > headerAt)!),
     headerLine,
     headerText: rowText(text.slice(start + headerAt), header),
@@ -400,7 +400,7 @@ export function oneColumn(text: string): string {
 const separatorNames: Readonly<Record<string, string>> = { "\t": "tabs", " ": "blanks" };
 
 /** Describes a dialect in a few words, for the user. */
-export function descriptionOf({ style, columns, fills, headerLine, doubt }: CsvDialect): string {
+export function descriptionOf({ style, columns, fills, headerLine, warning }: CsvDialect): string {
   const { delimiter, quote, hasBackslashes, comment, hasBlanks } = style;
   const parts = [
     `${separatorNames[delimiter] ?? JSON.stringify(delimiter)} between cells${hasBlanks ? ", followed by a space" : ""}`,
@@ -410,5 +410,5 @@ export function descriptionOf({ style, columns, fills, headerLine, doubt }: CsvD
     ...(comment === null ? [] : [`comments after ${comment}`]),
     ...(fills ? ["short rows filled"] : []),
   ];
-  return `${parts.join("; ")}; columns ${columns}${doubt === undefined ? "" : `; ${doubt}`}`;
+  return `${parts.join("; ")}; columns ${columns}${warning === undefined ? "" : `; ${warning}`}`;
 }

@@ -89,8 +89,8 @@ export class CsvRecords {
     if (!head.isValid) new TextBlock(path, { bytes, length: dataAt, offset: 0 }, context.decoding);
     const data = { text: head.text.slice(dialect.dataAt), isWhole };
     const warn = (kind: string, reason: string): void => context.warn?.(kind, `${path}: ${reason}`);
-    if (dialect.doubt !== undefined && this.#spec.strict === true) throw problem(0, dialect.doubt);
-    if (dialect.doubt !== undefined) warn("dialect", dialect.doubt);
+    if (dialect.warning !== undefined && this.#spec.strict === true) throw problem(0, dialect.warning);
+    if (dialect.warning !== undefined) warn("dialect", dialect.warning);
     this.#table = this.#tableOf(head.named(dialect), data, { problem, warn });
     return dataAt;
   }
@@ -230,8 +230,8 @@ export class CsvRecords {
           "the header is repeated with its columns in a different order: pass the concatenated files separately",
         );
       }
-      const isDoubtful = checksBytes && row.some((cell) => cell.includes("\uFFFD"));
-      const error = isDoubtful ? invalidRow(text, block, [start, end], context) : undefined;
+      const mayBeInvalid = checksBytes && row.some((cell) => cell.includes("\uFFFD"));
+      const error = mayBeInvalid ? invalidRow(text, block, [start, end], context) : undefined;
       const isLastRow = block.isLast && end === text.text.length;
       const made = error === undefined ? this.#made(row, start, isLastRow, problem) : { error };
       if (made.error !== undefined) {

@@ -4,7 +4,7 @@ import type { WholeFile, WholeFileBytes } from "@fanfold/job";
 import { utf8Of } from "../../bytes/converted-lines.js";
 import type { ByteReader, InputFile } from "../../bytes/input-file.js";
 import { type LineBlock, recordTooLarge } from "../../bytes/line-blocks.js";
-import { encodingDoubt, textEncodingOf, textHeadBytes } from "../../bytes/text-form.js";
+import { encodingWarning, textEncodingOf, textHeadBytes } from "../../bytes/text-form.js";
 import { TextBlock } from "../text/text-block.js";
 import type { BlockContext } from "../text/text-lines.js";
 
@@ -52,8 +52,8 @@ function asUtf8(
   { path, decoding, warn }: Pick<BlockContext, "path" | "decoding" | "warn">,
 ): Pick<LineBlock, "bytes" | "length"> {
   const encoding = textEncodingOf(bytes, decoding);
-  const doubt = encodingDoubt(path, bytes.subarray(0, textHeadBytes), encoding, decoding.told);
-  if (doubt !== undefined) warn?.("encoding", doubt);
+  const warning = encodingWarning(path, bytes.subarray(0, textHeadBytes), encoding, decoding.told);
+  if (warning !== undefined) warn?.("encoding", warning);
   const converted = encoding === undefined ? bytes : utf8Of(encoding.textOf(bytes), encoding);
   return { bytes: converted, length: converted.length };
 }

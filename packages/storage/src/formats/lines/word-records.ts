@@ -11,7 +11,7 @@ import type { LineBlock } from "../../bytes/line-blocks.js";
 import { type BlockFormat, blockBatch, type MadeRecords, type ReadSession } from "../text/block-batch.js";
 import { TextBlock } from "../text/text-block.js";
 import { type BlockContext, linesOf } from "../text/text-lines.js";
-import { wordCheck } from "./word-doubts.js";
+import { wordCheck } from "./word-warnings.js";
 
 export type WordsSpec = Extract<ReaderSpec, { kind: "words" }>;
 

@@ -55,7 +55,7 @@ export class FlatPages implements PageDecoder<FlatPage> {
     // Buffers can be reused if strings are copied out immediately, or if 64-bit integers are converted as
     // each page is read.
     const use = this.#isPlainText("PLAIN") ? "page" : this.#isCopied("PLAIN") ? "dictionary" : undefined;
-    const plain = this.#unpacked(bytes, header.uncompressed_page_size, use);
+    const plain = this.#decompressed(bytes, header.uncompressed_page_size, use);
     this.#dictionary = this.#values(plain, header.dictionary_page_header?.num_values ?? 0, "PLAIN");
   }
 
@@ -104,7 +104,7 @@ export class FlatPages implements PageDecoder<FlatPage> {
   ): { readonly levels: Uint8Array; readonly data: Uint8Array } {
     const { data_page_header_v2: second, uncompressed_page_size: length } = header;
     if (header.data_page_header !== undefined || second === undefined) {
-      const page = this.#unpacked(bytes, length, use);
+      const page = this.#decompressed(bytes, length, use);
       const end = this.#isOptional ? 4 + bufferOf(page).readUInt32LE(0) : 0;
       return { levels: page.subarray(4, end), data: page.subarray(end) };
     }
@@ -112,11 +112,11 @@ export class FlatPages implements PageDecoder<FlatPage> {
     const data = bytes.subarray(end);
     return {
       levels: bytes.subarray(second.repetition_levels_byte_length, end),
-      data: second.is_compressed === false ? data : this.#unpacked(data, length - end, use),
+      data: second.is_compressed === false ? data : this.#decompressed(data, length - end, use),
     };
   }
 
-  #unpacked(bytes: Uint8Array, length: number, use: RoomUse | undefined): Uint8Array {
+  #decompressed(bytes: Uint8Array, length: number, use: RoomUse | undefined): Uint8Array {
     const room =
       use !== undefined && this.#decoder.codec === "SNAPPY" && length > 0
         ? this.#rooms.bytes(use, length)

@@ -12,7 +12,7 @@ import type {
 } from "hyparquet";
 import { signatureOf } from "../../bytes/file-signature.js";
 import { type ByteSpan, bytesAt, type InputFile } from "../../bytes/input-file.js";
-import { unpackZstd } from "../../bytes/zstd-library.js";
+import { zstdBufferDecompressor } from "../../bytes/zstd-library.js";
 import { corrupt, unsupported } from "../file-errors.js";
 import type { PageRooms } from "./flat-pages.js";
 import { kernelSnappy } from "./page-kernel.js";
@@ -152,7 +152,7 @@ function slicesOf(file: InputFile): AsyncBuffer["slice"] {
   };
 }
 
-type Unpack = (bytes: Uint8Array, length: number) => Uint8Array;
+type Decompress = (bytes: Uint8Array, length: number) => Uint8Array;
 
 /** Loads only the codecs that the file uses: zstd alone takes as long as reading a million rows. */
 async function compressors({ decompressPage }: ParquetLibrary, metadata: FileMetaData): Promise<Compressors> {
@@ -162,11 +162,11 @@ async function compressors({ decompressPage }: ParquetLibrary, metadata: FileMet
   const hasWasm = hasRoomForWasm();
   const needsMore = used.has("LZ4") || used.has("LZ4_RAW") || (used.has("ZSTD") && !hasWasm);
   const more = needsMore ? await import("hyparquet-compressors") : undefined;
-  const zstd: Unpack =
-    used.has("ZSTD") && hasWasm ? await unpackZstd() : (bytes) => more!.decompressZstd(bytes);
+  const zstd: Decompress =
+    used.has("ZSTD") && hasWasm ? await zstdBufferDecompressor() : (bytes) => more!.decompressZstd(bytes);
   // A page of nulls has no values. Writers compress that to one byte or to nothing.
-  const unlessEmpty = (unpack: Unpack): Unpack => {
-    return (bytes, length) => (length === 0 ? new Uint8Array() : unpack(bytes, length));
+  const unlessEmpty = (decompress: Decompress): Decompress => {
+    return (bytes, length) => (length === 0 ? new Uint8Array() : decompress(bytes, length));
   };
   return {
     SNAPPY: unlessEmpty((bytes, length) => {

@@ -19,7 +19,7 @@ export function isMalformed(error: unknown): error is FanfoldError {
  * Wraps a parser so that it lists malformed lines and continues. A block is parsed line by line only if it
  * has any.
  */
-export function goingOn(parse: LineParser): LineParser {
+export function skippingMalformed(parse: LineParser): LineParser {
   return (block, context) => {
     try {
       return parse(block, context);

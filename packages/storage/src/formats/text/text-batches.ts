@@ -8,7 +8,7 @@ import { textFormOf, textHeadBytes } from "../../bytes/text-form.js";
 import type { FormatReader, ReadContext } from "../format.js";
 import type { OpenInput } from "../open-input.js";
 import { nextBlockBytes, type ReadSession } from "./block-batch.js";
-import { goingOn } from "./malformed.js";
+import { skippingMalformed } from "./malformed.js";
 import type { TextInput } from "./text-input.js";
 import {
   batchesOf,
@@ -40,7 +40,7 @@ export interface BlockRecords {
  * skipped.
  */
 export function lineRecords(parse: BatchParser, { keepsGoing }: ReadSession): BlockRecords {
-  return { batch: keepsGoing ? goingOn(parse) : parse };
+  return { batch: keepsGoing ? skippingMalformed(parse) : parse };
 }
 
 /** The parts of reading that differ between text formats. */
@@ -89,7 +89,7 @@ async function* textBatches<Spec extends ReaderSpec>(
   const text = await (parsing.open ?? plainInputOf)(input, spec);
   const { form, isDocument = false } = text;
   const context = { path, decoding: rulesOf(spec, form), recordBytesMax, warn };
-  if (form.doubt !== undefined) warn("encoding", form.doubt);
+  if (form.warning !== undefined) warn("encoding", form.warning);
   const records = parsing.records(spec, session);
   const first = await showBeginning(text, records, context);
   const isWithin = file.range.start > first;

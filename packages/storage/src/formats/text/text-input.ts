@@ -15,7 +15,7 @@ import { PeekedBytes } from "../../bytes/peeked-bytes.js";
 import { RewrittenBytes, returnsToLineFeeds } from "../../bytes/rewritten-bytes.js";
 import { encodingOf, singleBytes, type Units } from "../../bytes/text-encoding.js";
 import { type TextForm, textFormOf, textHeadBytes } from "../../bytes/text-form.js";
-import { checkUnpacked } from "../input-content.js";
+import { checkDecompressed } from "../input-content.js";
 import type { OpenInput } from "../open-input.js";
 import { convertedBatch } from "./converted-batch.js";
 import type { TextRules } from "./text-block.js";
@@ -45,7 +45,7 @@ export async function plainInputOf(
   if (packing !== undefined) {
     const peeked = new PeekedBytes(bytes);
     const start = await peeked.peek(textHeadBytes);
-    if (readerFacts[reader.kind].isText) checkUnpacked(path, start, packing);
+    if (readerFacts[reader.kind].isText) checkDecompressed(path, start, packing);
     const form = textFormOf(path, start, decoding);
     return {
       form,

@@ -2,7 +2,7 @@
  * Decompresses Zstandard data (RFC 8878), including concatenated frames, in bounded memory. Checksums are
  * verified.
  */
-import { type DamageKind, PackedDamage, type Unpacker } from "./unpacker.js";
+import { type DamageKind, CompressedDataError, type Decompressor } from "./decompressor.js";
 import { type ZstdLibrary, zstdErrorOf, zstdLibrary } from "./zstd-library.js";
 
 /** The most input and output per call, which is one block of the format. */
@@ -14,11 +14,11 @@ const structBytes = 12;
 /** The library's error codes that mean something more specific than corrupt data. */
 const kinds: Readonly<Record<number, DamageKind>> = { 10: "garbage", 16: "memory" };
 
-export async function zstdUnpacker(): Promise<Unpacker> {
-  return new ZstdUnpacker(await zstdLibrary());
+export async function zstdDecompressor(): Promise<Decompressor> {
+  return new ZstdDecompressor(await zstdLibrary());
 }
 
-class ZstdUnpacker implements Unpacker {
+class ZstdDecompressor implements Decompressor {
   readonly #library: ZstdLibrary;
   readonly #context: number;
   readonly #place: number;
@@ -33,10 +33,10 @@ class ZstdUnpacker implements Unpacker {
     this.#place = library.malloc(2 * structBytes + inputBytes + outputBytes);
   }
 
-  *unpack(bytes: Buffer, isLast: boolean): Generator<Buffer, void, undefined> {
+  *decompress(bytes: Buffer, isLast: boolean): Generator<Buffer, void, undefined> {
     for (let at = 0; at < bytes.length; at += inputBytes)
       yield* this.#step(bytes.subarray(at, at + inputBytes));
-    if (isLast && !this.#isBetween) throw new PackedDamage("cut", this.#taken);
+    if (isLast && !this.#isBetween) throw new CompressedDataError("cut", this.#taken);
   }
 
   close(): void {
@@ -72,8 +72,8 @@ class ZstdUnpacker implements Unpacker {
     }
   }
 
-  #damage(error: number): PackedDamage {
+  #damage(error: number): CompressedDataError {
     const kind = kinds[error] ?? "data";
-    return new PackedDamage(kind === "garbage" && !this.#isBetween ? "data" : kind, this.#taken);
+    return new CompressedDataError(kind === "garbage" && !this.#isBetween ? "data" : kind, this.#taken);
   }
 }

@@ -2,7 +2,7 @@
 import type { LineBlock } from "../../bytes/line-blocks.js";
 import type { BlockContext } from "../text/text-lines.js";
 
-interface WordDoubt {
+interface WordWarning {
   /** The bytes to search for, in UTF-8. */
   readonly bytes: Buffer;
   /** Whether only the first block of a split is searched, because the first of the bytes is frequent and slows the search. */
@@ -10,7 +10,7 @@ interface WordDoubt {
   readonly message: string;
 }
 
-const spaces: readonly WordDoubt[] = Object.entries({
+const spaces: readonly WordWarning[] = Object.entries({
   "\u00a0": "no-break spaces (U+00A0)",
   "\u202f": "narrow no-break spaces (U+202F)",
   "\u2009": "thin spaces (U+2009)",
@@ -21,7 +21,7 @@ const spaces: readonly WordDoubt[] = Object.entries({
   message: `has ${name}, which join words; to split at them, use words({ pattern: /\\S+/ })`,
 }));
 
-const accents: WordDoubt = {
+const accents: WordWarning = {
   // The first byte of U+0300 to U+033F.
   bytes: Buffer.of(0xcc),
   isSampled: false,
@@ -31,12 +31,12 @@ const accents: WordDoubt = {
 
 /** Returns a check for the blocks of one split. `pattern` is the job's own, with the flag `g`. */
 export function wordCheck(pattern: RegExp | undefined): (block: LineBlock, context: BlockContext) => void {
-  let doubts = pattern === undefined ? spaces : dropsAccents(pattern) ? [accents] : [];
+  let warnings = pattern === undefined ? spaces : dropsAccents(pattern) ? [accents] : [];
   return (block, { path, warn }) => {
     const text = block.bytes.subarray(0, block.length);
-    const found = doubts.find(({ bytes }) => text.includes(bytes));
+    const found = warnings.find(({ bytes }) => text.includes(bytes));
     if (found !== undefined) warn?.("words", `${path} ${found.message}`);
-    doubts = found === undefined ? doubts.filter(({ isSampled }) => !isSampled) : [];
+    warnings = found === undefined ? warnings.filter(({ isSampled }) => !isSampled) : [];
   };
 }
 

@@ -4,43 +4,43 @@
  */
 import { FanfoldError } from "@fanfold/job";
 import { commandFor, toPlain } from "../shell-words.js";
-import { bzip2Unpacker } from "./bzip2-unpacker.js";
+import { bzip2Decompressor } from "./bzip2-decompressor.js";
 import type { ByteReader, InputFile } from "./input-file.js";
 import { inputName, isStandardInput } from "./standard-input.js";
-import { PackedDamage, type Unpacker } from "./unpacker.js";
-import { zstdUnpacker } from "./zstd-unpacker.js";
+import { CompressedDataError, type Decompressor } from "./decompressor.js";
+import { zstdDecompressor } from "./zstd-decompressor.js";
 
 /** The formats, by the names of their programs. */
-export const unpackers: Readonly<Record<"zstd" | "bzip2", () => Promise<Unpacker>>> = {
-  zstd: zstdUnpacker,
-  bzip2: bzip2Unpacker,
+export const decompressors: Readonly<Record<"zstd" | "bzip2", () => Promise<Decompressor>>> = {
+  zstd: zstdDecompressor,
+  bzip2: bzip2Decompressor,
 };
 
-type PackedFile = Pick<InputFile, "range" | "seek" | "read" | "hasGrown">;
+type CompressedFile = Pick<InputFile, "range" | "seek" | "read" | "hasGrown">;
 
 /** Compressed bytes read at a time. */
 const chunkBytes = 256 * 1024;
 
-export class UnpackedReader implements ByteReader {
-  readonly #file: PackedFile;
-  readonly #program: keyof typeof unpackers;
-  readonly #unpacker: Unpacker;
+export class DecompressingReader implements ByteReader {
+  readonly #file: CompressedFile;
+  readonly #program: keyof typeof decompressors;
+  readonly #decompressor: Decompressor;
   readonly #chunk: Buffer = Buffer.allocUnsafeSlow(chunkBytes);
   #pieces: Iterator<Buffer, unknown> = [].values();
   #piece: Buffer = Buffer.alloc(0);
   #used = 0;
-  #unpackedBytes = 0;
+  #decompressedBytes = 0;
   #isAtEnd = false;
 
-  private constructor(file: PackedFile, program: keyof typeof unpackers, unpacker: Unpacker) {
+  private constructor(file: CompressedFile, program: keyof typeof decompressors, decompressor: Decompressor) {
     this.#file = file;
     this.#program = program;
-    this.#unpacker = unpacker;
+    this.#decompressor = decompressor;
     file.seek(0);
   }
 
-  static async open(file: PackedFile, program: keyof typeof unpackers): Promise<UnpackedReader> {
-    return new UnpackedReader(file, program, await unpackers[program]());
+  static async open(file: CompressedFile, program: keyof typeof decompressors): Promise<DecompressingReader> {
+    return new DecompressingReader(file, program, await decompressors[program]());
   }
 
   read(target: Buffer, at: number, length: number): number | Promise<number> {
@@ -50,7 +50,7 @@ export class UnpackedReader implements ByteReader {
   }
 
   close(): void {
-    this.#unpacker.close();
+    this.#decompressor.close();
   }
 
   #copy(target: Buffer, at: number, length: number): number {
@@ -66,22 +66,22 @@ export class UnpackedReader implements ByteReader {
         if (next.done !== true) {
           this.#piece = next.value;
           this.#used = 0;
-          this.#unpackedBytes += next.value.length;
+          this.#decompressedBytes += next.value.length;
           return this.#copy(target, at, length);
         }
         if (this.#isAtEnd) return 0;
         const count = await this.#file.read(this.#chunk, 0, chunkBytes);
         this.#isAtEnd = count === 0;
-        this.#pieces = this.#unpacker
-          .unpack(this.#chunk.subarray(0, count), this.#isAtEnd)
+        this.#pieces = this.#decompressor
+          .decompress(this.#chunk.subarray(0, count), this.#isAtEnd)
           [Symbol.iterator]();
       }
     } catch (error) {
-      if (!(error instanceof PackedDamage)) throw error;
+      if (!(error instanceof CompressedDataError)) throw error;
       this.#pieces = [].values();
       this.#isAtEnd = true;
       if (!(await this.#isEnd(error)))
-        throw damaged(this.#file.range, this.#program, error, this.#unpackedBytes);
+        throw damaged(this.#file.range, this.#program, error, this.#decompressedBytes);
       return 0;
     }
   }
@@ -90,7 +90,7 @@ export class UnpackedReader implements ByteReader {
    * Whether the reported damage is really a normal end: a cut in a file that has since grown, or zero padding
    * after the last frame.
    */
-  async #isEnd({ kind, at }: PackedDamage): Promise<boolean> {
+  async #isEnd({ kind, at }: CompressedDataError): Promise<boolean> {
     if (kind === "cut") return this.#file.hasGrown();
     if (kind !== "garbage") return false;
     this.#file.seek(at);
@@ -105,13 +105,13 @@ export class UnpackedReader implements ByteReader {
 function damaged(
   { path, fileBytes }: InputFile["range"],
   program: string,
-  { kind, at }: PackedDamage,
-  unpackedBytes: number,
+  { kind, at }: CompressedDataError,
+  decompressedBytes: number,
 ): FanfoldError {
   const name = inputName(path);
   const plain = (command: string): string =>
     isStandardInput(path) ? `pipe it through ${command}` : commandFor(path, toPlain(command));
-  const rest = `continue with the ${unpackedBytes} bytes of text before: ${plain(`${program} -dcq`)}`;
+  const rest = `continue with the ${decompressedBytes} bytes of text before: ${plain(`${program} -dcq`)}`;
   const messages = {
     cut: `${name} is truncated: it ends within its ${program} data, at byte ${at}. Get the complete file, or ${rest}`,
     garbage: `${name} has ${fileBytes - at} trailing bytes after its ${program} data that are not ${program} data, from byte ${at}. To drop them, ${rest}`,

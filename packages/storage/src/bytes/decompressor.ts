@@ -1,13 +1,13 @@
 /** An incremental decompressor. It is implemented for zstd and bzip2. */
 
-export interface Unpacker {
+export interface Decompressor {
   /**
    * Decompresses the next `bytes`, and yields pieces that are valid until the next one is requested. `isLast`
    * marks the end of the data.
    *
-   * @throws `PackedDamage`
+   * @throws `CompressedDataError`
    */
-  unpack(bytes: Buffer, isLast: boolean): Iterable<Buffer>;
+  decompress(bytes: Buffer, isLast: boolean): Iterable<Buffer>;
   /** Releases its memory. */
   close(): void;
 }
@@ -18,14 +18,14 @@ export interface Unpacker {
  */
 export type DamageKind = "cut" | "garbage" | "data" | "memory";
 
-export class PackedDamage extends Error {
+export class CompressedDataError extends Error {
   readonly kind: DamageKind;
   /** Position in the compressed data. */
   readonly at: number;
 
   constructor(kind: DamageKind, at: number) {
     super(`${kind} at byte ${at}`);
-    this.name = "PackedDamage";
+    this.name = "CompressedDataError";
     this.kind = kind;
     this.at = at;
   }

@@ -4,21 +4,21 @@
  */
 /// <reference path="./seek-bzip.d.ts" />
 import type Bunzip from "seek-bzip";
-import { PackedDamage, type Unpacker } from "./unpacker.js";
+import { CompressedDataError, type Decompressor } from "./decompressor.js";
 
 /** The largest compressed block: 900,000 symbols of at most 20 bits, plus their tables. */
-const packedBlockBytesMax = 2_500_000;
+const compressedBlockBytesMax = 2_500_000;
 /** The signature at the start of each stream. */
 const magic = "BZh";
 
-export async function bzip2Unpacker(): Promise<Unpacker> {
+export async function bzip2Decompressor(): Promise<Decompressor> {
   const { default: decoder } = await import("seek-bzip");
-  return new Bzip2Unpacker(decoder);
+  return new Bzip2Decompressor(decoder);
 }
 
-class Bzip2Unpacker implements Unpacker {
+class Bzip2Decompressor implements Decompressor {
   readonly #decoder: typeof Bunzip;
-  readonly #packed = new PackedBytes();
+  readonly #compressed = new CompressedBytes();
   readonly #block = new BlockBytes();
   /** The decoder of the current stream. */
   #stream: Bunzip | undefined;
@@ -27,11 +27,11 @@ class Bzip2Unpacker implements Unpacker {
     this.#decoder = decoder;
   }
 
-  *unpack(bytes: Buffer, isLast: boolean): Generator<Buffer, void, undefined> {
-    this.#packed.add(bytes);
+  *decompress(bytes: Buffer, isLast: boolean): Generator<Buffer, void, undefined> {
+    this.#compressed.add(bytes);
     while (
-      this.#packed.left >= packedBlockBytesMax ||
-      (isLast && (this.#packed.left > 0 || this.#stream !== undefined))
+      this.#compressed.left >= compressedBlockBytesMax ||
+      (isLast && (this.#compressed.left > 0 || this.#stream !== undefined))
     ) {
       this.#block.clear();
       this.#step();
@@ -46,26 +46,26 @@ class Bzip2Unpacker implements Unpacker {
 
   /** Decodes a block, or the end of a stream. */
   #step(): void {
-    const start = this.#packed.position;
-    if (this.#stream === undefined && !magic.startsWith(this.#packed.peek(magic.length))) {
-      throw new PackedDamage("garbage", start);
+    const start = this.#compressed.position;
+    if (this.#stream === undefined && !magic.startsWith(this.#compressed.peek(magic.length))) {
+      throw new CompressedDataError("garbage", start);
     }
     try {
-      const stream = this.#stream ?? new this.#decoder(this.#packed, this.#block);
+      const stream = this.#stream ?? new this.#decoder(this.#compressed, this.#block);
       this.#stream = stream;
       if (stream._init_block()) stream._read_bunzip();
       else if (stream.reader.read(32) >>> 0 === stream.streamCRC) this.#stream = undefined;
-      else throw new PackedDamage("data", this.#packed.position);
+      else throw new CompressedDataError("data", this.#compressed.position);
     } catch (error) {
-      if (error instanceof PackedDamage) throw error;
+      if (error instanceof CompressedDataError) throw error;
       // The package throws its own errors, and arbitrary others on invalid data.
-      throw new PackedDamage("data", start);
+      throw new CompressedDataError("data", start);
     }
   }
 }
 
 /** Compressed bytes that are to be decoded. */
-class PackedBytes {
+class CompressedBytes {
   #bytes: Buffer = Buffer.alloc(0);
   #used = 0;
   /** Position in the compressed data of the first of `#bytes`. */
@@ -90,7 +90,7 @@ class PackedBytes {
   }
 
   readByte(): number {
-    if (this.#used === this.#bytes.length) throw new PackedDamage("cut", this.position);
+    if (this.#used === this.#bytes.length) throw new CompressedDataError("cut", this.position);
     return this.#bytes[this.#used++]!;
   }
 
