@@ -3,6 +3,7 @@
  * reconnects and continues from the last event. The updates go into signals that views read.
  */
 import type { AttemptsView, GoneWorker, HistoryEvent } from "@fanfold/history";
+import { type Backoff, backoffMs } from "@fanfold/job";
 import type { ClusterSummary, JobLogEntry, WorkerView } from "@fanfold/protocol";
 import type { JobSummary } from "@fanfold/scheduler";
 import { batch, type Signal, signal } from "@preact/signals";
@@ -34,8 +35,9 @@ export const attemptsChanged: Signal<number> = signal(0);
 
 const eventsMax = 4_000;
 const linesMax = 5_000;
-const retryMinMs = 150;
-const retryMaxMs = 3_000;
+const retry: Backoff = { firstMs: 150, maxMs: 3_000 };
+/** After this many retries in a row, the page shows the connection as lost. */
+const quietRetries = 3;
 const fetchAttemptsMs = 400;
 /** How often the other coordinators are asked for a leader while the one that answers knows none. */
 const seekLeaderMs = 2_000;
@@ -70,7 +72,7 @@ export function restart(): void {
 }
 
 async function follow(signal: AbortSignal, jobId: string | undefined): Promise<void> {
-  let retryMs = retryMinMs;
+  let retries = 0;
   while (!signal.aborted && token.peek() !== "") {
     const left = new AbortController();
     const seeking = setInterval(async () => {
@@ -83,7 +85,7 @@ async function follow(signal: AbortSignal, jobId: string | undefined): Promise<v
         headers,
         signal: AbortSignal.any([signal, left.signal]),
       });
-      retryMs = retryMinMs;
+      retries = 0;
       await readEvents(response, (event) => take(event, jobId));
     } catch (error) {
       if (error instanceof RequestError && error.status === 401) return;
@@ -92,9 +94,9 @@ async function follow(signal: AbortSignal, jobId: string | undefined): Promise<v
       clearInterval(seeking);
     }
     if (signal.aborted) return;
-    standing.value = retryMs > retryMinMs * 4 ? "lost" : "connecting";
-    await new Promise((resolve) => setTimeout(resolve, retryMs));
-    retryMs = Math.min(retryMaxMs, retryMs * 2);
+    standing.value = retries >= quietRetries ? "lost" : "connecting";
+    await new Promise((resolve) => setTimeout(resolve, backoffMs(retry, retries)));
+    retries += 1;
   }
 }
 

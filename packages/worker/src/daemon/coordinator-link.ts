@@ -4,7 +4,7 @@
  * later term. A worker that hears no leader for the length of a lease stops its
  * attempts, because the leader may have assigned them to others by then.
  */
-import { FanfoldError } from "@fanfold/job";
+import { type Backoff, backoffMs, FanfoldError } from "@fanfold/job";
 import {
   type CoordinatorToWorker,
   frameBytesMax,
@@ -18,8 +18,7 @@ import type { NodeLog } from "../ports.js";
 import { LeaderSearch, type MembersNews, workerPath } from "./leader-search.js";
 
 /** The shortest and the longest pause between rounds of dialling. */
-const redialMinMs = 50;
-const redialMaxMs = 1_000;
+const redial: Backoff = { firstMs: 50, maxMs: 1_000 };
 /** The heartbeat interval until the first welcome sets another one. */
 const defaultHeartbeatMs = 1_000;
 const defaultLeaseMs = 10_000;
@@ -175,7 +174,7 @@ export class CoordinatorLink {
   }
 
   async #dialUntilClosed(): Promise<void> {
-    let pauseMs = redialMinMs;
+    let failedRounds = 0;
     let round: string[] = [...this.#book.urls];
     while (!this.#isClosed) {
       const target = this.#next ?? { url: round.shift(), epoch: 0 };
@@ -184,8 +183,8 @@ export class CoordinatorLink {
       if (url === undefined) {
         if (this.#problem !== undefined && !this.#isAccepted) this.#handlers.onRefused();
         this.#isAccepted = false;
-        await this.#pause(pauseMs);
-        pauseMs = Math.min(pauseMs * 2, redialMaxMs);
+        await this.#pause(backoffMs(redial, failedRounds));
+        failedRounds += 1;
         round = [...this.#book.urls];
         continue;
       }
@@ -197,10 +196,10 @@ export class CoordinatorLink {
       this.#forgetting = undefined;
       if (!wasWelcome || this.#isClosed) continue;
       // Only the link may have been lost, and the leader waits a short time for its workers.
-      [round, pauseMs] = [[url], redialMinMs];
+      [round, failedRounds] = [[url], 0];
       if (this.#next === undefined) {
         this.#lookAround();
-        await this.#pause(redialMinMs);
+        await this.#pause(redial.firstMs);
       }
     }
   }
