@@ -38,6 +38,7 @@ export { pivot } from "./aggregators/pivot.js";
 export { quantiles } from "./aggregators/quantiles.js";
 export { max, maxBy, min, minBy, type Ordered, topK } from "./aggregators/ranking.js";
 export { type Backoff, backoffMs } from "./backoff.js";
+export { type JsonDialect, writeJson } from "./json-writer.js";
 export {
   type CallCounts,
   type CallLease,

@@ -20,17 +20,30 @@
  */
 
 import { isPlainPrototype } from "@fanfold/dataflow";
-import { FanfoldError, warnJob } from "@fanfold/job";
+import { FanfoldError, type JsonDialect, warnJob, writeJson } from "@fanfold/job";
 import { isFirstWarning } from "../reader-warning.js";
 import { isHeldByDouble } from "./whole-numbers.js";
 
-/** A value that is nested more deeply is assumed to be a cycle. */
 const depthMax = 256;
+
+const inFiles: JsonDialect = {
+  depthMax,
+  quotesBigints: true,
+  omitsUndefined: false,
+  objectJson(value, depth) {
+    const simple = simpleTextOf(value);
+    if (simple !== undefined) return JSON.stringify(simple);
+    if (hasOnlyJson(value)) return writeJson(value.toJSON(), inFiles, depth);
+    checkInstance(value);
+    return undefined;
+  },
+  error: (message) => new FanfoldError("VALUE_UNSUPPORTED", message),
+};
 
 /** @throws `VALUE_UNSUPPORTED` for functions, symbols, promises and cycles. */
 export function jsonTextOf(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value);
-  return isPlainJson(value, 0) ? JSON.stringify(value) : convert(value, 0);
+  return isPlainJson(value, 0) ? JSON.stringify(value) : writeJson(value, inFiles);
 }
 
 /** Whether `JSON.stringify`, which is much faster, gives the same result for this value. */
@@ -49,51 +62,6 @@ function isPlainJson(value: unknown, depth: number): boolean {
     if (!isPlainJson((value as Record<string, unknown>)[name], depth + 1)) return false;
   }
   return true;
-}
-
-function convert(value: unknown, depth: number): string {
-  switch (typeof value) {
-    case "number":
-      if (!Number.isFinite(value)) return `"${value}"`;
-      if (Object.is(value, -0)) return "-0";
-      return isHeldByDouble(String(value)) ? String(value) : `${value}.0`;
-    case "bigint":
-      return `"${value}"`;
-    case "string":
-    case "boolean":
-      return JSON.stringify(value);
-    case "undefined":
-      return "null";
-    case "object":
-      return value === null ? "null" : convertObject(value, depth + 1);
-    default:
-      throw new FanfoldError("VALUE_UNSUPPORTED", `a ${typeof value} cannot be written as JSON`);
-  }
-}
-
-function convertObject(value: object, depth: number): string {
-  if (depth > depthMax) {
-    throw new FanfoldError(
-      "VALUE_UNSUPPORTED",
-      `a value over ${depthMax} levels deep, or with a cycle, cannot be written as JSON`,
-    );
-  }
-  const simple = simpleTextOf(value);
-  if (simple !== undefined) return JSON.stringify(simple);
-  if (hasOnlyJson(value)) return convert(value.toJSON(), depth);
-  checkInstance(value);
-  if (Array.isArray(value) || value instanceof Set || ArrayBuffer.isView(value)) {
-    const elements = Array.from(value as Iterable<unknown>);
-    return `[${elements.map((element) => convert(element, depth)).join(",")}]`;
-  }
-  if (value instanceof Map) {
-    const pairs = Array.from(value, ([key, mapped]) => `[${convert(key, depth)},${convert(mapped, depth)}]`);
-    return `[${pairs.join(",")}]`;
-  }
-  const fields = Object.entries(value).map(
-    ([name, field]) => `${JSON.stringify(name)}:${convert(field, depth)}`,
-  );
-  return `{${fields.join(",")}}`;
 }
 
 /**
