@@ -9,9 +9,9 @@ overrides:
   '@aws-sdk/credential-providers': '-'
 
 patchedDependencies:
-  hyparquet@1.31.5:
-    hash: 7a8c495143fb28d76e795edd5760aa0437fe169398e83c744693c27071226998
-    path: patches/hyparquet@1.31.5.patch
+  hyparquet@1.35.0:
+    hash: 209c1148710852e431291889ce6130f2c4e9f3e63f63b3811632d66a962a33fa
+    path: patches/hyparquet@1.35.0.patch
 
 importers:
 
@@ -522,8 +522,8 @@ importers:
         specifier: ^1.13.2
         version: 1.13.2
       hyparquet:
-        specifier: 1.31.5
-        version: 1.31.5(patch_hash=7a8c495143fb28d76e795edd5760aa0437fe169398e83c744693c27071226998)
+        specifier: 1.35.0
+        version: 1.35.0(patch_hash=209c1148710852e431291889ce6130f2c4e9f3e63f63b3811632d66a962a33fa)
       hyparquet-compressors:
         specifier: ^1.1.2
         version: 1.1.2
@@ -1759,6 +1759,9 @@ packages:
 
   hyparquet@1.31.5:
     resolution: {integrity: sha512-KPVfaxW8xOiO2/4fjeiBfFNEXhGVw9tfcb9ha2iNZdJ3J/yBjEwIeAnTyyuhllFFTb9YO9wg0DfRAOnm6KCvBg==}
+
+  hyparquet@1.35.0:
+    resolution: {integrity: sha512-q3OnNzTk/o4zMeMA4O0UE0+nTOwRBV+o82tV5e+/R75SSQH5+Ty4JsXktygoiC9xiUqd1FPY6qItNABb5oA0Lg==}
 
   hysnappy@1.1.1:
     resolution: {integrity: sha512-/V9XcN2NtRyWjR4LYMfvnvasVVF8jbT/ej0eofBQjZel91E3D813FQ3mQC6gDSMMTCq/FJh28XHeyqr3I/oBRw==}
@@ -3219,9 +3222,11 @@ snapshots:
 
   hyparquet-writer@0.17.0:
     dependencies:
-      hyparquet: 1.31.5(patch_hash=7a8c495143fb28d76e795edd5760aa0437fe169398e83c744693c27071226998)
+      hyparquet: 1.31.5
 
-  hyparquet@1.31.5(patch_hash=7a8c495143fb28d76e795edd5760aa0437fe169398e83c744693c27071226998): {}
+  hyparquet@1.31.5: {}
+
+  hyparquet@1.35.0(patch_hash=209c1148710852e431291889ce6130f2c4e9f3e63f63b3811632d66a962a33fa): {}
 
   hysnappy@1.1.1: {}
 

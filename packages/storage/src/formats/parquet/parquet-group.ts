@@ -3,7 +3,7 @@
  * for a million lists, and is slower for plain columns.
  */
 import type { DecodedArray, SchemaTree } from "hyparquet";
-import type { ColumnDecoder, PageHeader } from "hyparquet/src/types.js";
+import type { AsyncPages, ColumnDecoder, Levels, PageHeader } from "hyparquet/src/types.js";
 import type { StoredCells } from "../columns/table-columns.js";
 import { batchRows } from "../columns/table-rows.js";
 import { type FlatPage, FlatPages, PageRooms } from "./flat-pages.js";
@@ -62,16 +62,14 @@ export function groupColumnsOf(
     const leaves = leafPaths([root, tree]).map(
       (path) =>
         new NestedLeaf(
-          library,
           path,
           pagesOf(path, (decoder) => new NestedPages(library, decoder)),
         ),
     );
     const take = async (count: number): Promise<StoredCells> => {
-      const parts = new Map<string, DecodedArray>();
+      const parts = new Map<string, AsyncPages>();
       for (const leaf of leaves) parts.set(leaf.name, await leaf.take(count));
-      library.assembleNested(parts, tree, library.DEFAULT_PARSERS);
-      return { values: parts.get(name)! };
+      return { values: library.assembleColumn(tree, parts, library.DEFAULT_PARSERS, 0, count) };
     };
     return { name, rows: batchRows, load: async () => undefined, take };
   };
@@ -116,13 +114,14 @@ interface Page {
   readonly entries: number;
   /** The non-null values. */
   readonly values: DecodedArray;
-  /** For each entry, how many of its optional parts are present; empty if all entries are complete. */
-  readonly definitions: number[];
+  /** For each entry, how many of its optional parts are present; empty if it has no such parts. */
+  readonly definitions: Levels;
   /** The depth of the list that an entry continues, or 0 where it begins a row; empty without lists. */
-  readonly repetitions: number[];
+  readonly repetitions: Levels;
 }
 
-const noPage: Page = { entries: 0, values: [], definitions: [], repetitions: [] };
+const noLevels = new Uint8Array();
+const noPage: Page = { entries: 0, values: [], definitions: noLevels, repetitions: noLevels };
 
 class NestedPages implements PageDecoder<Page> {
   readonly #library: ParquetLibrary;
@@ -140,7 +139,6 @@ class NestedPages implements PageDecoder<Page> {
       header,
       this.#decoder,
       undefined,
-      undefined,
       0,
     );
     this.#dictionary = this.#library.convert(data, this.#decoder);
@@ -156,16 +154,13 @@ class NestedPages implements PageDecoder<Page> {
         ? readDataPageV2(bytes, header, decoder)
         : readDataPage(decompressPage(bytes, length, decoder.codec, decoder.compressors), first, decoder);
     const values = convertWithDictionary(dataPage, this.#dictionary, data.encoding, decoder);
-    const definitions = values.length < data.num_values ? (definitionLevels ?? []) : [];
-    return { entries: data.num_values, values, definitions, repetitions: repetitionLevels };
+    return { entries: data.num_values, values, definitions: definitionLevels, repetitions: repetitionLevels };
   }
 }
 
 /** Reads one leaf of a column of lists, structs or maps. A row may continue in the next page. */
 class NestedLeaf {
   readonly name: string;
-  readonly #library: ParquetLibrary;
-  readonly #path: SchemaTree[];
   readonly #pages: ChunkPages<Page>;
   /** The definition level of an entry that has a value. */
   readonly #defined: number;
@@ -174,19 +169,14 @@ class NestedLeaf {
   #value = 0;
   #rowsLeft = 0;
 
-  constructor(library: ParquetLibrary, path: SchemaTree[], pages: ChunkPages<Page>) {
+  constructor(path: SchemaTree[], pages: ChunkPages<Page>) {
     this.name = path.at(-1)!.path.join(".");
-    this.#library = library;
-    // The library reads an empty repeated value as null, but an empty repeated group correctly as an empty
-    // list. So the value is presented as a group.
-    const leaf = path.at(-1)!;
-    const element = { ...leaf.element, repetition_type: "REQUIRED" } as const;
-    this.#path = leaf.element.repetition_type === "REPEATED" ? [...path, { ...leaf, element }] : path;
     this.#pages = pages;
     this.#defined = path.slice(1).filter(({ element }) => element.repetition_type !== "REQUIRED").length;
   }
 
-  async take(count: number): Promise<DecodedArray> {
+  /** Returns the values and levels of the next `count` rows. */
+  async take(count: number): Promise<AsyncPages> {
     this.#rowsLeft = count;
     const parts = [this.#cut()];
     // The last row is complete only when another begins or the pages end.
@@ -197,9 +187,12 @@ class NestedLeaf {
       parts.push(this.#cut());
     }
     if (this.#rowsLeft > 0) tooShort();
-    // Assemble in one call, because the library cannot resume a row correctly in every list layout.
-    const { definitions, repetitions, values } = parts.length === 1 ? parts[0]! : this.#joined(parts);
-    return this.#library.assembleLists([], definitions, repetitions, values, this.#path);
+    return {
+      skipped: 0,
+      data: parts.map(({ values }) => values),
+      definitionLevels: joined(parts.map(({ definitions }) => definitions)),
+      repetitionLevels: joined(parts.map(({ repetitions }) => repetitions)),
+    };
   }
 
   /** Takes the entries of the current page that belong to the requested rows. */
@@ -216,21 +209,20 @@ class NestedLeaf {
     return {
       entries: this.#entry - start,
       values: values.slice(firstValue, this.#value),
-      definitions: definitions.slice(start, this.#entry),
-      repetitions: repetitions.slice(start, this.#entry),
+      definitions: definitions.subarray(start, this.#entry),
+      repetitions: repetitions.subarray(start, this.#entry),
     };
   }
+}
 
-  #joined(parts: readonly Page[]): Omit<Page, "entries"> {
-    const allDefined = (entries: number): number[] => new Array<number>(entries).fill(this.#defined);
-    // Several times as fast as `flatMap`.
-    const all = <T>(of: (part: Page) => T[]): T[] => ([] as T[]).concat(...parts.map(of));
-    return {
-      values: all(({ values }) => (Array.isArray(values) ? values : Array.from<unknown>(values))),
-      definitions: all(({ entries, definitions }) =>
-        definitions.length > 0 ? definitions : allDefined(entries),
-      ),
-      repetitions: all(({ repetitions }) => repetitions),
-    };
+function joined(parts: readonly Levels[]): Levels {
+  if (parts.length === 1) return parts[0]!;
+  const length = parts.reduce((sum, part) => sum + part.length, 0);
+  const all = parts.at(-1) instanceof Uint32Array ? new Uint32Array(length) : new Uint8Array(length);
+  let at = 0;
+  for (const part of parts) {
+    all.set(part, at);
+    at += part.length;
   }
+  return all;
 }

@@ -2,7 +2,7 @@
 import { FanfoldError } from "@fanfold/job";
 
 export type ParquetLibrary = Pick<typeof import("hyparquet"), "parquetMetadataAsync" | "parquetSchema"> &
-  Pick<typeof import("hyparquet/src/assemble.js"), "assembleLists" | "assembleNested"> &
+  Pick<typeof import("hyparquet/src/assemble.js"), "assembleColumn"> &
   Pick<typeof import("hyparquet/src/column.js"), "parquetHeader" | "readPage"> &
   Pick<typeof import("hyparquet/src/convert.js"), "convert" | "convertWithDictionary" | "DEFAULT_PARSERS"> &
   Pick<typeof import("hyparquet/src/datapage.js"), "decompressPage" | "readDataPage" | "readDataPageV2">;
