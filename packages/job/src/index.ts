@@ -37,6 +37,7 @@ export { corr, stddev, variance } from "./aggregators/moments.js";
 export { pivot } from "./aggregators/pivot.js";
 export { quantiles } from "./aggregators/quantiles.js";
 export { max, maxBy, min, minBy, type Ordered, topK } from "./aggregators/ranking.js";
+export { type Moment, type OnCut, secondsOfZone, timeOf } from "./formats/moment.js";
 export { type Backoff, backoffMs } from "./backoff.js";
 export { type JsonDialect, writeJson } from "./json-writer.js";
 export {

@@ -2,8 +2,7 @@
  * Parses columns into JavaScript values without rounding. Large integers become bigints, as in `parquet()`
  * for columns and as in `jsonLines()` within JSON. `numeric` stays text.
  */
-import {
-  type ColumnSpec,
+import { type ColumnSpec,
   type ColumnValueType,
   columnTypeText,
   type DecimalType,
@@ -11,8 +10,7 @@ import {
   type ExactTimeType,
   exactTimeOf,
   isDecimalType,
-  isExactTime,
-} from "@fanfold/job";
+  isExactTime, timeOf } from "@fanfold/job";
 import { PostgresError } from "../server/server-options.js";
 import type { ResolvedType } from "../server/type-catalog.js";
 import type { Warn } from "./column-warnings.js";
@@ -107,17 +105,18 @@ const datePattern = /^(\d{4,})-(\d\d)-(\d\d)(?: (\d\d):(\d\d):(\d\d)(?:\.(\d{1,6
 function dateFrom(text: string): Date | number {
   if (text === "infinity") return Number.POSITIVE_INFINITY;
   if (text === "-infinity") return Number.NEGATIVE_INFINITY;
-  const [, year, month, day, hours = 0, minutes = 0, seconds = 0, fraction = "", bc] =
-    datePattern.exec(text) ?? [];
-  const date = new Date(0);
-  date.setUTCFullYear(bc === undefined ? Number(year) : 1 - Number(year), Number(month) - 1, Number(day));
-  date.setUTCHours(
-    Number(hours),
-    Number(minutes),
-    Number(seconds),
-    Number(fraction.padEnd(3, "0").slice(0, 3)),
-  );
-  if (!Number.isNaN(date.getTime())) return date;
+  const [, year, month, day, hour = 0, minute = 0, second = 0, fraction, bc] = datePattern.exec(text) ?? [];
+  const time = timeOf({
+    year: bc === undefined ? Number(year) : 1 - Number(year),
+    month: Number(month),
+    day: Number(day),
+    hour: Number(hour),
+    minute: Number(minute),
+    second: Number(second),
+    fraction,
+    zoneSeconds: 0,
+  });
+  if (!Number.isNaN(time)) return new Date(time);
   throw new PostgresError(`${text} is outside the range of a Date: declare the column as "string"`);
 }
 

@@ -1,22 +1,5 @@
 /** Reads and writes Dates as text: in ISO 8601, or by the pattern of `dateFormat`. All times are in UTC unless the text has a zone. */
-import { type DateToken, dateParts } from "@fanfold/job";
-
-/** The parts of a date as they are written, not yet checked. */
-interface Moment {
-  year: number;
-  month: number;
-  day: number;
-  hour: number;
-  minute: number;
-  second: number;
-  zoneSeconds: number;
-  /** Present on a 12-hour clock. */
-  isAfternoon?: boolean;
-  /** From 0 for Sunday. */
-  weekday?: number;
-  /** The digits after the seconds. */
-  fraction?: string | undefined;
-}
+import { type DateToken, dateParts, type Moment, type OnCut, secondsOfZone, timeOf } from "@fanfold/job";
 
 interface Token {
   /** A regular expression without capturing groups. */
@@ -94,15 +77,6 @@ function zone(utc: string): Token {
     },
     write: () => utc,
   };
-}
-
-function secondsOfZone(text: string): number {
-  if (text[0] !== "+" && text[0] !== "-") return 0;
-  const hours = Number(text.slice(1, 3));
-  const minutes = Number(text[3] === ":" ? text.slice(4, 6) : text.slice(3));
-  const seconds = Number(text.slice(7));
-  if (hours > 23 || minutes > 59 || seconds > 59) return Number.NaN;
-  return (text[0] === "-" ? -1 : 1) * (hours * 3600 + minutes * 60 + seconds);
 }
 
 const tokens: Readonly<Record<Exclude<DateToken, "SSS">, Token>> = {
@@ -250,32 +224,7 @@ export function readIso(text: string, onCut?: OnCut): number | undefined {
   );
 }
 
-/** Called with all digits of a fractional second if a Date cannot hold them. */
-type OnCut = (fraction: string) => void;
-
 /** Parses two digits, faster than `Number`. Returns 0 for an absent part. */
 function twoDigits(text: string | undefined): number {
   return text === undefined ? 0 : (text.charCodeAt(0) - 48) * 10 + text.charCodeAt(1) - 48;
-}
-
-const daysOfMonths: readonly number[] = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
-/** The calendar repeats every 400 years. */
-const msPerCycle = 146_097 * 86_400_000;
-/** The range of a Date, to both sides of 1970. */
-const timeMax = 8.64e15;
-
-function timeOf(moment: Moment, onCut: OnCut | undefined): number {
-  const { year, month, day, hour, minute, second, fraction, weekday, zoneSeconds } = moment;
-  const isLeap = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
-  const days = month === 2 && isLeap ? 29 : (daysOfMonths[month - 1] ?? 0);
-  if (day < 1 || day > days || hour > 23 || minute > 59 || second > 59) return Number.NaN;
-  // Date.UTC would take the years 0 to 99 for 1900 to 1999.
-  const cycles = year >= 0 && year < 100 ? 1 : 0;
-  const ms = fraction === undefined ? 0 : Number(fraction.slice(0, 3).padEnd(3, "0"));
-  const local = Date.UTC(year + cycles * 400, month - 1, day, hour, minute, second, ms) - cycles * msPerCycle;
-  if (weekday !== undefined && weekday !== new Date(local).getUTCDay()) return Number.NaN;
-  const time = local - zoneSeconds * 1000;
-  if (!(Math.abs(time) <= timeMax)) return Number.NaN;
-  if (fraction !== undefined && fraction.length > 3 && Number(fraction.slice(3)) > 0) onCut?.(fraction);
-  return time;
 }

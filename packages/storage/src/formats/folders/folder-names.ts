@@ -1,6 +1,7 @@
 /** Formats and parses the names of partition folders, such as `country=de`, as Hive and Spark write them. */
 import { isUtf8 } from "node:buffer";
-import { FanfoldError, type FolderSpec, type FolderValue } from "@fanfold/job";
+import { FanfoldError, type FolderSpec, type FolderValue, secondsOfZone, timeOf } from "@fanfold/job";
+import { msPerDay } from "../columns/whole-days.js";
 
 /** Hive's folder name for a null value. */
 const nullName = "__HIVE_DEFAULT_PARTITION__";
@@ -12,7 +13,7 @@ const escaped = /[^ -~\P{ASCII}]|["#%'*/:=?\\{[\]^]/gu;
 /** The characters that Windows forbids in a file name. */
 const refusedByWindows = /[<>|]|[. ]$/g;
 const folderTime =
-  /^(\d{4}|[+-]\d{6})-(\d\d?)-(\d\d?)(?:[ T](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+-]\d\d(?::?\d\d)?)?)?$/;
+  /^(\d{4}|[+-]\d{6})-(\d\d?)-(\d\d?)(?:[ T](\d\d):(\d\d)(?::(\d\d)(?:\.(\d+))?)? ?(Z|[+-]\d\d(?::?\d\d)?)?)?$/;
 
 /** @throws `VALUE_UNSUPPORTED` for a value that cannot be written as a folder name */
 export function folderName(column: string, value: unknown, isTimestamp = false): string {
@@ -119,10 +120,12 @@ function valueChoice(
  * invalid Date for any other text, and for a day that does not exist.
  */
 export function folderDate(text: string): Date {
-  const [, year = "", month = "", day = "", time = "00:00", zone = "Z"] =
-    folderTime.exec(text.replace(/^(\d{4})(\d\d)(\d\d)$/, "$1-$2-$3")) ?? [];
-  const date = `${year}-${month.padStart(2, "0")}-${day.padStart(2, "0")}`;
-  const exists = year !== "" && new Date(`${date}T00:00Z`).getUTCDate() === Number(day);
-  const offset = zone.replace(/^([+-]\d\d):?(\d\d)?$/, (_, hours, minutes = "00") => `${hours}:${minutes}`);
-  return new Date(exists ? `${date}T${time}${offset}` : Number.NaN);
+  const found = folderTime.exec(text.replace(/^(\d{4})(\d\d)(\d\d)$/, "$1-$2-$3"));
+  if (found === null) return new Date(Number.NaN);
+  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = found.slice(1, 7).map((part) => Number(part ?? 0));
+  const [fraction, zone = "Z"] = found.slice(7);
+  const moment = { year, month, day, hour, minute, second, fraction, zoneSeconds: secondsOfZone(zone) };
+  // ISO 8601 allows 24:00 for the end of a day.
+  const isEndOfDay = hour === 24 && minute + second + Number(fraction ?? 0) === 0;
+  return new Date(isEndOfDay ? timeOf({ ...moment, hour: 0 }) + msPerDay : timeOf(moment));
 }
