@@ -11,9 +11,10 @@ import {
   inputBytesOf,
   type ScanRequest,
   type Split,
+  type Stage,
   taskCount,
 } from "@fanfold/job";
-import { adviceOn, type PipelineSteps, type PlanHints, planOf } from "@fanfold/planner";
+import { adviceOn, type PipelineSteps, planOf } from "@fanfold/planner";
 import { type JobSource, partitionsFor, type TaskReuse, taskCacheOf } from "@fanfold/scheduler";
 import {
   cacheDirOf,
@@ -140,22 +141,15 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
     const slots = options.workers ?? availableCores();
     const asked = spec.options.reducers;
     const { partitions, reuse } = await tasksOf(prepared, { splits, slots, dir });
-    const planHints = {
-      sourceBytes: spec.plan.sourceBytes,
-      shufflesAll: spec.plan.hasFallenBack,
-      bundle: new TextDecoder().decode(bundle.code),
-    };
+    const parts =
+      prepared.steps === undefined
+        ? partsOfJob(prepared.job, spec, looked[0]!)
+        : partsOfPipeline(prepared.steps, spec, { code, looked, splits: splits.flat(), bundle: bundle.code });
     const planned = { sources: splits.map(({ length }) => length), partitions };
     return {
       name: spec.name,
       code: { digest: bundle.digest, bytes: bundle.code.byteLength },
-      ...(prepared.steps === undefined
-        ? { input: looked[0]! }
-        : {
-            input: { reader: looked.map((each) => each.reader).join(", "), ...sizesOf(splits.flat()) },
-            rules: planOf(prepared.steps, planHints).rules,
-            inputs: prepared.steps.sources.map(({ name }, index) => ({ name, ...looked[index]! })),
-          }),
+      ...parts.inputs,
       ...(await cachesOf(prepared.steps, options)),
       stages: spec.plan.stages.map((stage) => {
         const { id, kind, name, after } = stage;
@@ -167,25 +161,17 @@ export async function explainJob(module: string, options: ExplainOptions): Promi
           tasks,
           waves: Math.ceil(tasks / slots),
           after,
-          steps:
-            prepared.steps === undefined
-              ? stepsOf(kind, prepared.job, spec.options)
-              : stepsOfStage(code, stage, spec.options),
+          steps: parts.stepsOf(stage),
           ...(reuse[id] && { incremental: reuse[id] }),
         };
       }),
       partitions,
       partitionsFrom: partitions === 0 ? "none" : originOf(options.reducers, asked),
-      partitioner: prepared.steps === undefined ? partitionerText(prepared.job) : "stable hash of the key",
-      writer:
-        prepared.steps === undefined
-          ? formatName(prepared.job.output?.writer ?? { kind: "jsonLines" })
-          : prepared.steps.outputs
-              .map(({ writer, sink }) => (sink === undefined ? formatName(writer) : "sink"))
-              .join(", "),
+      partitioner: parts.partitioner,
+      writer: parts.writer,
       slots,
       memoryBytes: spec.options.memoryBytes,
-      hints: hintsFor(prepared, code, planHints),
+      hints: parts.hints,
     };
   } catch (error) {
     throw FanfoldError.from(error);
@@ -224,12 +210,44 @@ function numbered(splits: readonly (readonly Split[])[]): readonly Split[] {
     : splits.flatMap((own, source) => own.map((split) => ({ ...split, source })));
 }
 
-function hintsFor(prepared: Prepared, code: Compiled, planHints: PlanHints): readonly string[] {
-  const { plan, options } = prepared.spec;
-  if (prepared.steps !== undefined)
-    return [...hintsOfPipeline(code, plan.stages, options), ...adviceOn(prepared.steps, plan, planHints)];
-  const isUnsplit = keepsFilesWhole(prepared.job) && options.splitBytes === undefined;
-  return [...hintsOf(prepared.job, options), ...(isUnsplit ? [unsplitHint] : [])];
+/** The parts of an explanation that differ between jobs and pipelines. */
+interface OwnParts extends Pick<JobExplanation, "partitioner" | "writer" | "hints"> {
+  readonly inputs: Pick<JobExplanation, "input" | "inputs" | "rules">;
+  stepsOf(stage: Stage): readonly ExplainedStep[];
+}
+
+function partsOfJob(job: AnyJob, { options }: Prepared["spec"], input: JobExplanation["input"]): OwnParts {
+  const isUnsplit = keepsFilesWhole(job) && options.splitBytes === undefined;
+  return {
+    inputs: { input },
+    stepsOf: ({ kind }) => stepsOf(kind, job, options),
+    partitioner: partitionerText(job),
+    writer: formatName(job.output?.writer ?? { kind: "jsonLines" }),
+    hints: [...hintsOf(job, options), ...(isUnsplit ? [unsplitHint] : [])],
+  };
+}
+
+function partsOfPipeline(
+  steps: PipelineSteps,
+  { plan, options }: Prepared["spec"],
+  { code, looked, splits, bundle }: { readonly code: Compiled; readonly looked: readonly JobExplanation["input"][]; readonly splits: readonly Split[]; readonly bundle: Uint8Array },
+): OwnParts {
+  const planHints = {
+    sourceBytes: plan.sourceBytes,
+    shufflesAll: plan.hasFallenBack,
+    bundle: new TextDecoder().decode(bundle),
+  };
+  return {
+    inputs: {
+      input: { reader: looked.map((each) => each.reader).join(", "), ...sizesOf(splits) },
+      rules: planOf(steps, planHints).rules,
+      inputs: steps.sources.map(({ name }, index) => ({ name, ...looked[index]! })),
+    },
+    stepsOf: (stage) => stepsOfStage(code, stage, options),
+    partitioner: "stable hash of the key",
+    writer: steps.outputs.map(({ writer, sink }) => (sink === undefined ? formatName(writer) : "sink")).join(", "),
+    hints: [...hintsOfPipeline(code, plan.stages, options), ...adviceOn(steps, plan, planHints)],
+  };
 }
 
 async function inputOf(

@@ -3,8 +3,10 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {
   type AttemptSettings,
+  type Compiled,
   compile,
   memoryBytesDefault,
+  type PlannedJob,
   PlanRun,
   type SinkFactory,
 } from "@fanfold/dataflow";
@@ -19,7 +21,7 @@ import {
   type Plan,
   textLines,
 } from "@fanfold/job";
-import { createRecordSource, wholeSplitOf } from "@fanfold/storage";
+import { taskPorts, wholeSplitOf } from "@fanfold/storage";
 import { loadDefinition, resolveParams } from "@fanfold/worker";
 import { type BundleOptions, bundleJob } from "../submission/bundle-job.js";
 
@@ -48,16 +50,18 @@ export async function runMapStep(jobFile: string, options: StepOptions): Promise
   const definition = await load(jobFile, options);
   const params = await resolveParams(definition, options.params);
   const code = compile(definition, params);
-  const { job } = code;
-  if (job === undefined) {
-    const { runPipelineStep } = await import("./pipeline-step.js");
-    await runPipelineStep(code, { ...options, attempt: attemptsOf(params, options) });
-    return;
-  }
+  await run(await (code.job === undefined ? pipelineStep : mapOnly)(code, options), params, options);
+}
+
+async function pipelineStep(code: Compiled, options: StepOptions): Promise<PlannedJob> {
+  return (await import("./pipeline-step.js")).planPipelineStep(code, options);
+}
+
+function mapOnly(code: Compiled, options: StepOptions): Promise<PlannedJob> {
+  const { reduce: _reduce, ...job } = code.job!;
   if (options.step !== undefined || Object.keys(options.inputs ?? {}).length > 0)
     throw new FanfoldError("USAGE", `${job.name} is not a pipeline: it has no named steps or inputs.`);
-  const { reduce: _reduce, ...mapOnly } = job;
-  await runAll(job, compilePlan(mapOnly), options);
+  return planJob(code, compilePlan(job), options);
 }
 
 /**
@@ -76,7 +80,8 @@ export async function runReduceStep(
     throw new FanfoldError("USAGE", `${own.name} is a pipeline: fanfold map shows the rows of any step.`);
   if (own.reduce === undefined) throw new FanfoldError("USAGE", `${own.name} has no reduce.`);
   const job = withPairs(own, parse);
-  await runAll(job, compilePlan(job), options);
+  const params = await resolveParams(job, options.params);
+  await run(await planJob(compile(job, params), compilePlan(job), options), params, options);
 }
 
 /** Returns a variant of the job whose `map` parses each line as a pair and emits it unchanged. */
@@ -103,20 +108,17 @@ function withPairs(job: AnyJob, parse: Parameters<typeof runReduceStep>[2]): Any
   };
 }
 
-/** Runs a plan with all of the input as one split, and one partition. */
-async function runAll(job: AnyJob, plan: Plan, options: StepOptions): Promise<void> {
-  const { params, input, sinks } = options;
-  const reader = fileReaderOf(job.input.reader);
-  const path = typeof input === "string" ? input : await input();
-  const split = await wholeSplitOf({ inputs: [path], reader });
-  const ports = { source: createRecordSource(reader), sinks };
-  const attempt = attemptsOf(await resolveParams(job, params), options);
-  const partitions = plan.stages.some(({ kind }) => kind === "reduce") ? 1 : 0;
-  const run = new PlanRun(
-    { code: compile(job, params), plan, splits: [split], partitions },
-    { attempt, ports: () => ports },
-  );
-  await run.all();
+/** Plans a job with all of the input as one split, and one partition. */
+async function planJob(code: Compiled, plan: Plan, { input }: StepOptions): Promise<PlannedJob> {
+  const reader = fileReaderOf(code.job!.input.reader);
+  const split = await wholeSplitOf({ inputs: [typeof input === "string" ? input : await input()], reader });
+  return { code, plan, splits: [split], partitions: plan.stages.some(({ kind }) => kind === "reduce") ? 1 : 0 };
+}
+
+function run(planned: PlannedJob, params: unknown, options: StepOptions): Promise<void> {
+  const { sinks } = options;
+  const attempt = attemptsOf(params, options);
+  return new PlanRun(planned, { attempt, ports: (task) => ({ ...taskPorts(task), sinks }) }).all();
 }
 
 /** Returns the attempt settings for each stage, which runs a single task. */

@@ -1,28 +1,20 @@
-/** Computes the rows of one pipeline step in this process, for `fanfold map`. */
-import { type AttemptSettings, type Compiled, PlanRun } from "@fanfold/dataflow";
+/** Plans the computation of one pipeline step, for `fanfold map`. */
+import type { Compiled, PlannedJob } from "@fanfold/dataflow";
 import { FanfoldError, fileReaderOf, type Plan, type Split } from "@fanfold/job";
 import { nameOf, type PipelineSteps } from "@fanfold/planner";
-import { resolveLocation, taskPorts, wholeSplitOf } from "@fanfold/storage";
+import { resolveLocation, wholeSplitOf } from "@fanfold/storage";
 import type { StepOptions } from "./one-step.js";
 
 /** The maximum number of step names in a message. */
 const stepsShown = 20;
 
-export interface PipelineStepOptions extends Pick<StepOptions, "input" | "inputs" | "step" | "sinks"> {
-  attempt(stage: { readonly id: number; readonly kind: AttemptSettings["stage"] }): AttemptSettings;
-}
-
-/** Runs what the step needs, and nothing else: the pipeline as it would be if the step were its only output. */
-export async function runPipelineStep(whole: Compiled, options: PipelineStepOptions): Promise<void> {
-  const { sinks, step, attempt } = options;
+/** Plans only the work that the step needs, as if it were the pipeline's only output. */
+export async function planPipelineStep(whole: Compiled, options: StepOptions): Promise<PlannedJob> {
+  const { step } = options;
   const steps = whole.pipeline!;
   const code = whole.upTo!(step === undefined ? firstRows(steps) : stepNamed(steps, step), "part");
   const plan = code.plan();
-  const splits = await splitsOf(plan, steps, options);
-  await new PlanRun(
-    { code, plan, splits, partitions: 1 },
-    { attempt, ports: (task) => ({ ...taskPorts(task), sinks }) },
-  ).all();
+  return { code, plan, splits: await splitsOf(plan, steps, options), partitions: 1 };
 }
 
 /** Returns the last step of the chain from an input to the first named step, or to an output. */
@@ -57,7 +49,7 @@ function stepNamed({ steps, sources, name }: PipelineSteps, wanted: string): num
 async function splitsOf(
   { stages }: Plan,
   { sources, name }: PipelineSteps,
-  { input, inputs = {} }: PipelineStepOptions,
+  { input, inputs = {} }: StepOptions,
 ): Promise<readonly Split[]> {
   const unknown = Object.keys(inputs).find((each) => !sources.some((source) => source.name === each));
   if (unknown !== undefined)
