@@ -119,8 +119,8 @@ function hasRecords({ files }: JobResult): boolean {
 }
 
 /**
- * Checks before the run that the job writes only to sinks. @throws `USAGE` if it writes files, which need a
- * folder
+ * Checks before the run that the job writes only to sinks.
+ * @throws `USAGE` if it writes files, which need a folder
  */
 async function checkWritesToSinks(jobFile: string, options: SubmitOptions): Promise<void> {
   const dir = makeTemporaryFolder("fanfold-job-");

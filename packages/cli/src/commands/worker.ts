@@ -65,7 +65,8 @@ export async function worker(given: WorkerCommandOptions): Promise<void> {
 
 /**
  * Returns the options of a worker that has joined by invitation. Its address is determined at each start,
- * because a laptop's address changes. @throws `UNAUTHORIZED`
+ * because a laptop's address changes.
+ * @throws `UNAUTHORIZED`
  */
 async function optionsOfJoined(
   given: WorkerCommandOptions,

@@ -9,8 +9,8 @@ import { createToken } from "@fanfold/transport";
 import { userFolder } from "./user-folders.js";
 
 /**
- * Returns the token from `--token-file`, else from `FANFOLD_TOKEN`, else the user's default token. @throws
- * `USAGE` if it cannot be read or created
+ * Returns the token from `--token-file`, else from `FANFOLD_TOKEN`, else the user's default token.
+ * @throws `USAGE` if it cannot be read or created
  */
 export function readToken(file: string | undefined): string {
   const given = process.env["FANFOLD_TOKEN"];

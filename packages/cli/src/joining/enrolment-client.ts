@@ -46,8 +46,8 @@ export interface EnrolmentRequest {
 }
 
 /**
- * Asks each coordinator in turn, including those that the replies name. @throws the coordinator's refusal,
- * `NO_COORDINATOR`, `NO_LEADER`
+ * Asks each coordinator in turn, including those that the replies name.
+ * @throws the coordinator's refusal, `NO_COORDINATOR`, `NO_LEADER`
  */
 export async function askCoordinators<T>(enrolment: EnrolmentRequest): Promise<T> {
   const urls = new Set(enrolment.urls);

@@ -3,8 +3,8 @@ import { createReadStream } from "node:fs";
 import { FanfoldError } from "@fanfold/job";
 
 /**
- * Yields the content of all files in order, with the CSV header only once. @throws `USAGE` before any content
- * if the headers differ
+ * Yields the content of all files in order, with the CSV header only once.
+ * @throws `USAGE` before any content if the headers differ
  */
 export async function* joinedParts(paths: readonly string[]): AsyncGenerator<Buffer> {
   const [first, ...others] = paths;

@@ -109,10 +109,7 @@ export function strayError(
   });
 }
 
-/**
- * Error codes that mean the input itself is bad. Reading it again gives the same error, unless the disk was
- * at fault.
- */
+/** Errors in the input itself. Reading it again gives the same error, unless the disk was at fault. */
 const badInput: ReadonlySet<string> = new Set([
   "RECORD_MALFORMED",
   "RECORD_TOO_LARGE",
@@ -133,10 +130,7 @@ function judged(report: ErrorReport, isLocal = false): ErrorReport {
 /** An attempt that fails sooner than this is cheap to repeat. */
 const cheapAttemptMsMax = 5_000;
 
-/**
- * Allows all retries after an error in user code if the attempt was cheap, because the code may be waiting
- * for something external.
- */
+/** Allows a cheap attempt all its retries after an error in user code, which may be waiting for something. */
 function afterTime(report: ErrorReport, tookMs: number): ErrorReport {
   const isCheap =
     report.code === "USER_CODE_FAILED" && report.details?.["retry"] === "once" && tookMs < cheapAttemptMsMax;
@@ -334,10 +328,7 @@ export class Executor {
     return (await this.#means.loadIncremental?.())?.incrementalJobOf(assignment, { bundlePath, cacheDir });
   }
 
-  /**
-   * Fetches the attempt's input from each earlier stage in turn. The result is empty for a task that only
-   * reads files.
-   */
+  /** Fetches the input from each earlier stage in turn. The result is empty if the task only reads files. */
   async #fetchAll(
     run: Run,
     known: readonly KnownSegments[],

@@ -51,8 +51,8 @@ export function messageOf(...metadata: readonly Buffer[]): Buffer {
 }
 
 /**
- * Parses a message's header. The body need not be included. @throws if the message is damaged or not part of
- * a table
+ * Parses a message's header. The body need not be included.
+ * @throws if the message is damaged or not part of a table
  */
 export function headerOf(message: Buffer): MessageHeader {
   const { prefix, metadata } = prefixOf(message);

@@ -81,8 +81,8 @@ export function simpleTextOf(value: object): string | undefined {
 }
 
 /**
- * Whether a value is an object with named fields, as opposed to a date, an array or a collection. @throws
- * `VALUE_UNSUPPORTED` for a promise
+ * Whether a value is an object with named fields, as opposed to a date, an array or a collection.
+ * @throws `VALUE_UNSUPPORTED` for a promise
  */
 export function isFields(value: unknown): value is Readonly<Record<string, unknown>> {
   if (typeof value !== "object" || value === null || Array.isArray(value) || ArrayBuffer.isView(value))

@@ -75,7 +75,8 @@ export class OutputColumn {
 
   /**
    * Validates a value and returns it in the form to be stored. Mutable values are copied, because the caller
-   * may change them later. @throws `UnfitValue`
+   * may change them later.
+   * @throws `UnfitValue`
    */
   checked(value: unknown): unknown {
     if (this.takes(value)) return value;
@@ -99,8 +100,8 @@ export class OutputColumn {
   }
 
   /**
-   * Fixes the column's type from the values so far. Calls `onMix` if numbers have to become bigints. @throws
-   * `UnfitValue`
+   * Fixes the column's type from the values so far. Calls `onMix` if numbers have to become bigints.
+   * @throws `UnfitValue`
    */
   settle(onMix: () => void): void {
     const inferred = inferredKinds.find((kind) => kind === this.testName);

@@ -26,8 +26,8 @@ export function timeText(nanos: bigint): string {
 }
 
 /**
- * Returns the Date at `ms`. @throws if it is out of range, like the largest number, which DuckDB stores for
- * `infinity`
+ * Returns the Date at `ms`.
+ * @throws if it is out of range, like the largest number, which DuckDB stores for `infinity`
  */
 export function dateAt(ms: number): Date {
   const date = new Date(ms);

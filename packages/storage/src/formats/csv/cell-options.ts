@@ -18,8 +18,8 @@ export interface TableReports {
 }
 
 /**
- * Returns the options for parsing cells. `data` is the text from the first data row on. @throws the error of
- * `problem` for an ambiguous number
+ * Returns the options for parsing cells. `data` is the text from the first data row on.
+ * @throws the error of `problem` for an ambiguous number
  */
 export function cellOptionsOf(
   spec: CsvReaderSpec,

@@ -54,8 +54,8 @@ export class FileList {
 }
 
 /**
- * Yields the files of a list on disk with their full paths, a few hundred at a time. @throws
- * `OUTPUT_UNWRITABLE`
+ * Yields the files of a list on disk with their full paths, a few hundred at a time.
+ * @throws `OUTPUT_UNWRITABLE`
  */
 export async function* listedFiles<F extends SinkSummary>(list: F): AsyncGenerator<F[]> {
   const folder = dirname(list.path);

@@ -182,8 +182,8 @@ async function compressors({ decompressPage }: ParquetLibrary, metadata: FileMet
 }
 
 /**
- * Returns the row groups. @throws `Error` if the footer describes an impossible one, whose rows would be lost
- * or never end
+ * Returns the row groups.
+ * @throws `Error` if the footer describes an impossible one, whose rows would be lost or never end
  */
 export function rowGroupsOf({ metadata, buffer }: ParquetFile): RowGroup[] {
   let rows = 0;

@@ -33,8 +33,8 @@ export interface TextInput {
 }
 
 /**
- * Opens a file as text with its own lines. @throws `INPUT_ENCODING` for text that cannot be read without an
- * option
+ * Opens a file as text with its own lines.
+ * @throws `INPUT_ENCODING` for text that cannot be read without an option
  */
 export async function plainInputOf(
   { file, bytes, packing, head }: OpenInput,
