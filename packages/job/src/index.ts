@@ -37,9 +37,7 @@ export { corr, stddev, variance } from "./aggregators/moments.js";
 export { pivot } from "./aggregators/pivot.js";
 export { quantiles } from "./aggregators/quantiles.js";
 export { max, maxBy, min, minBy, type Ordered, topK } from "./aggregators/ranking.js";
-export { type Moment, type OnCut, secondsOfZone, timeOf } from "./formats/moment.js";
 export { type Backoff, backoffMs } from "./backoff.js";
-export { type JsonDialect, writeJson } from "./json-writer.js";
 export {
   type CallCounts,
   type CallLease,
@@ -158,6 +156,7 @@ export {
 export { isJoinable, readerFacts, writerFacts } from "./formats/format-facts.js";
 export { type FolderSpec, type FolderValue, type InFoldersOptions, inFolders } from "./formats/in-folders.js";
 export { jsonLines } from "./formats/json-lines.js";
+export { type Moment, type OnCut, secondsOfZone, timeOf } from "./formats/moment.js";
 export {
   type ParquetOptions,
   type ParquetSpec,
@@ -196,6 +195,7 @@ export {
   memoryBytesMin,
   settingName,
 } from "./job-options.js";
+export { type JsonDialect, writeJson } from "./json-writer.js";
 export {
   type AnyBuiltInMapper,
   type BuiltIn,

@@ -67,7 +67,11 @@ async function tokenOfLogin({ role, ttl, name }: TokenCreateOptions, login: Iden
       `You are logged in as ${login.identity?.name}, and can create tokens only for that name.`,
     );
   const tls = tlsIdentityOf(await loginOptions({})) ?? {};
-  const enrolment = { urls: knownCoordinators(login), path: enrolmentPaths.token, body: { role, ttlMs: ttl } };
+  const enrolment = {
+    urls: knownCoordinators(login),
+    path: enrolmentPaths.token,
+    body: { role, ttlMs: ttl },
+  };
   return (await askCoordinators<{ readonly token: string }>({ ...enrolment, tls, patienceMs: 0 })).token;
 }
 

@@ -5,9 +5,9 @@ import {
   clusterOptions,
   external,
   flag,
-  resumeFlags,
   json,
   option,
+  resumeFlags,
   runOptions,
   submitArguments,
 } from "./options.js";

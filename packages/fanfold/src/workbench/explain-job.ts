@@ -230,7 +230,17 @@ function partsOfJob(job: AnyJob, { options }: Prepared["spec"], input: JobExplan
 function partsOfPipeline(
   steps: PipelineSteps,
   { plan, options }: Prepared["spec"],
-  { code, looked, splits, bundle }: { readonly code: Compiled; readonly looked: readonly JobExplanation["input"][]; readonly splits: readonly Split[]; readonly bundle: Uint8Array },
+  {
+    code,
+    looked,
+    splits,
+    bundle,
+  }: {
+    readonly code: Compiled;
+    readonly looked: readonly JobExplanation["input"][];
+    readonly splits: readonly Split[];
+    readonly bundle: Uint8Array;
+  },
 ): OwnParts {
   const planHints = {
     sourceBytes: plan.sourceBytes,
@@ -245,7 +255,9 @@ function partsOfPipeline(
     },
     stepsOf: (stage) => stepsOfStage(code, stage, options),
     partitioner: "stable hash of the key",
-    writer: steps.outputs.map(({ writer, sink }) => (sink === undefined ? formatName(writer) : "sink")).join(", "),
+    writer: steps.outputs
+      .map(({ writer, sink }) => (sink === undefined ? formatName(writer) : "sink"))
+      .join(", "),
     hints: [...hintsOfPipeline(code, plan.stages, options), ...adviceOn(steps, plan, planHints)],
   };
 }

@@ -112,7 +112,12 @@ function withPairs(job: AnyJob, parse: Parameters<typeof runReduceStep>[2]): Any
 async function planJob(code: Compiled, plan: Plan, { input }: StepOptions): Promise<PlannedJob> {
   const reader = fileReaderOf(code.job!.input.reader);
   const split = await wholeSplitOf({ inputs: [typeof input === "string" ? input : await input()], reader });
-  return { code, plan, splits: [split], partitions: plan.stages.some(({ kind }) => kind === "reduce") ? 1 : 0 };
+  return {
+    code,
+    plan,
+    splits: [split],
+    partitions: plan.stages.some(({ kind }) => kind === "reduce") ? 1 : 0,
+  };
 }
 
 function run(planned: PlannedJob, params: unknown, options: StepOptions): Promise<void> {

@@ -2,7 +2,8 @@
  * Parses columns into JavaScript values without rounding. Large integers become bigints, as in `parquet()`
  * for columns and as in `jsonLines()` within JSON. `numeric` stays text.
  */
-import { type ColumnSpec,
+import {
+  type ColumnSpec,
   type ColumnValueType,
   columnTypeText,
   type DecimalType,
@@ -10,7 +11,9 @@ import { type ColumnSpec,
   type ExactTimeType,
   exactTimeOf,
   isDecimalType,
-  isExactTime, timeOf } from "@fanfold/job";
+  isExactTime,
+  timeOf,
+} from "@fanfold/job";
 import { PostgresError } from "../server/server-options.js";
 import type { ResolvedType } from "../server/type-catalog.js";
 import type { Warn } from "./column-warnings.js";

@@ -5,9 +5,9 @@
 import { FanfoldError } from "@fanfold/job";
 import { commandFor, toPlain } from "../shell-words.js";
 import { bzip2Decompressor } from "./bzip2-decompressor.js";
+import { CompressedDataError, type Decompressor } from "./decompressor.js";
 import type { ByteReader, InputFile } from "./input-file.js";
 import { inputName, isStandardInput } from "./standard-input.js";
-import { CompressedDataError, type Decompressor } from "./decompressor.js";
 import { zstdDecompressor } from "./zstd-decompressor.js";
 
 /** The formats, by the names of their programs. */

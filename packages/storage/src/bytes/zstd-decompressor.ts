@@ -2,7 +2,7 @@
  * Decompresses Zstandard data (RFC 8878), including concatenated frames, in bounded memory. Checksums are
  * verified.
  */
-import { type DamageKind, CompressedDataError, type Decompressor } from "./decompressor.js";
+import { CompressedDataError, type DamageKind, type Decompressor } from "./decompressor.js";
 import { type ZstdLibrary, zstdErrorOf, zstdLibrary } from "./zstd-library.js";
 
 /** The most input and output per call, which is one block of the format. */

@@ -1,10 +1,10 @@
 /** Opens a range of an input file, which may be compressed. */
 import type { InputRange } from "@fanfold/job";
+import { DecompressingReader } from "../bytes/decompressing-reader.js";
 import { GzipReader } from "../bytes/gzip-reader.js";
 import { edgeBytes } from "../bytes/input-change.js";
 import { type ByteReader, bytesAt, type InputFile } from "../bytes/input-file.js";
 import { PeekedBytes } from "../bytes/peeked-bytes.js";
-import { DecompressingReader } from "../bytes/decompressing-reader.js";
 import { openFile } from "../stores/open-file.js";
 import { type Packing, packingOf } from "./input-content.js";
 
@@ -39,7 +39,10 @@ export async function openRange(range: InputRange, isRaw = false): Promise<OpenI
 }
 
 /** Opens a decompressing reader. The compression library is loaded on first use. */
-async function decompressedBytes(file: InputFile, packing: Packing): Promise<GzipReader | DecompressingReader> {
+async function decompressedBytes(
+  file: InputFile,
+  packing: Packing,
+): Promise<GzipReader | DecompressingReader> {
   return packing === "gzip" ? new GzipReader(file) : DecompressingReader.open(file, packing);
 }
 

@@ -122,7 +122,9 @@ function valueChoice(
 export function folderDate(text: string): Date {
   const found = folderTime.exec(text.replace(/^(\d{4})(\d\d)(\d\d)$/, "$1-$2-$3"));
   if (found === null) return new Date(Number.NaN);
-  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = found.slice(1, 7).map((part) => Number(part ?? 0));
+  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = found
+    .slice(1, 7)
+    .map((part) => Number(part ?? 0));
   const [fraction, zone = "Z"] = found.slice(7);
   const moment = { year, month, day, hour, minute, second, fraction, zoneSeconds: secondsOfZone(zone) };
   // ISO 8601 allows 24:00 for the end of a day.

@@ -134,13 +134,7 @@ class NestedPages implements PageDecoder<Page> {
   }
 
   dictionary(bytes: Uint8Array, header: PageHeader): void {
-    const { data = [] } = this.#library.readPage(
-      readerOf(bytes),
-      header,
-      this.#decoder,
-      undefined,
-      0,
-    );
+    const { data = [] } = this.#library.readPage(readerOf(bytes), header, this.#decoder, undefined, 0);
     this.#dictionary = this.#library.convert(data, this.#decoder);
   }
 
