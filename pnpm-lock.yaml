@@ -7,6 +7,7 @@ settings:
 overrides:
   strip-json-comments@>=5.1: 5.0.3
   '@aws-sdk/credential-providers': '-'
+  hyparquet-writer>hyparquet: 1.35.0
 
 patchedDependencies:
   hyparquet@1.35.0:
@@ -1757,9 +1758,6 @@ packages:
   hyparquet-writer@0.17.0:
     resolution: {integrity: sha512-GZ4QeopztjSli/Sz1dSOP/TrSKtwG2ydP2yuPMxeiZnho+PCXF7x+wx8OIVtpQn8rcv559IH1EJMHnTbv0sn+Q==}
 
-  hyparquet@1.31.5:
-    resolution: {integrity: sha512-KPVfaxW8xOiO2/4fjeiBfFNEXhGVw9tfcb9ha2iNZdJ3J/yBjEwIeAnTyyuhllFFTb9YO9wg0DfRAOnm6KCvBg==}
-
   hyparquet@1.35.0:
     resolution: {integrity: sha512-q3OnNzTk/o4zMeMA4O0UE0+nTOwRBV+o82tV5e+/R75SSQH5+Ty4JsXktygoiC9xiUqd1FPY6qItNABb5oA0Lg==}
 
@@ -3222,9 +3220,7 @@ snapshots:
 
   hyparquet-writer@0.17.0:
     dependencies:
-      hyparquet: 1.31.5
-
-  hyparquet@1.31.5: {}
+      hyparquet: 1.35.0(patch_hash=209c1148710852e431291889ce6130f2c4e9f3e63f63b3811632d66a962a33fa)
 
   hyparquet@1.35.0(patch_hash=209c1148710852e431291889ce6130f2c4e9f3e63f63b3811632d66a962a33fa): {}
 

@@ -8,5 +8,6 @@ managePackageManagerVersions: false
 overrides: # newer ones of these transitive packages demand Node 22
   strip-json-comments@>=5.1: 5.0.3
   "@aws-sdk/credential-providers": "-" # an optional peer, which development has no use for
+  hyparquet-writer>hyparquet: 1.35.0 # it pins an older one; one copy keeps their types compatible
 patchedDependencies: # counts in damaged files that would exhaust time or memory
   hyparquet@1.35.0: patches/hyparquet@1.35.0.patch
