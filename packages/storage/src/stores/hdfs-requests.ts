@@ -1,6 +1,7 @@
 /** Requests to WebHDFS, the HTTP interface of HDFS. They go to the active NameNode, and are repeated after failures that may pass. */
 import { type IncomingMessage, request as requestHttp } from "node:http";
 import { setTimeout } from "node:timers/promises";
+import { type Backoff, backoffMs } from "@fanfold/job";
 import { hdfsUser } from "./hdfs-location.js";
 
 export interface HdfsRequest {
@@ -26,8 +27,7 @@ export class HdfsError extends Error {
 const roundsMax = 10;
 /** An address that has never answered is mostly misspelt. */
 const unknownRoundsMax = 3;
-const waitLeastMs = 100;
-const waitMostMs = 10_000;
+const backoff: Backoff = { firstMs: 100, maxMs: 10_000 };
 /** The same as in Hadoop's own client. */
 const silenceMaxMs = 60_000;
 /** DataNodes report a broken write pipeline as a plain `IOException`. */
@@ -57,7 +57,7 @@ export async function askHdfs(nameNodes: string, request: HdfsRequest): Promise<
       }
     }
     if (round >= (answering.has(nameNodes) ? roundsMax : unknownRoundsMax)) throw failure;
-    await setTimeout(Math.min(waitMostMs, waitLeastMs * 2 ** round) * (0.5 + Math.random()));
+    await setTimeout(backoffMs(backoff, round) * (0.5 + Math.random()));
   }
 }
 

@@ -5,7 +5,7 @@
 import { createHash, getFips } from "node:crypto";
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { setTimeout } from "node:timers/promises";
-import { FanfoldError } from "@fanfold/job";
+import { type Backoff, backoffMs, FanfoldError } from "@fanfold/job";
 import aws4 from "aws4";
 import { osCodeOf } from "../os-error.js";
 import { openRequest } from "./http-connections.js";
@@ -37,8 +37,7 @@ const triesMax = 10;
 const unreachableTriesMax = 4;
 const expiredTriesMax = 3;
 const expiredWaitMs = 1_000;
-const waitLeastMs = 50;
-const waitMostMs = 10_000;
+const backoff: Backoff = { firstMs: 50, maxMs: 10_000 };
 
 /** Buckets whose region turned out to be another one than the settings say. */
 const regions = new Map<string, string>();
@@ -70,7 +69,7 @@ export async function askS3(bucket: string, request: S3Request): Promise<S3Answe
     }
     const most = isUnreachable(failure) ? unreachableTriesMax : triesMax;
     if (tries >= most || !isPassing(failure)) throw failure;
-    await setTimeout(Math.random() * Math.min(waitMostMs, waitLeastMs * 2 ** tries));
+    await setTimeout(Math.random() * backoffMs(backoff, tries));
   }
 }
 

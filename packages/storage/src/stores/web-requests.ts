@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { type IncomingMessage, type OutgoingHttpHeaders, validateHeaderValue } from "node:http";
 import { env } from "node:process";
 import { setTimeout } from "node:timers/promises";
-import { FanfoldError } from "@fanfold/job";
+import { backoffMs, FanfoldError } from "@fanfold/job";
 import { osCodeOf } from "../os-error.js";
 import { openRequest } from "./http-connections.js";
 import { headersVariable } from "./object-place.js";
@@ -15,7 +15,7 @@ const redirectsMax = 10;
 const redirects: readonly number[] = [301, 302, 303, 307, 308];
 const transientStatuses: readonly number[] = [408, 425, 429, 500, 502, 503, 504];
 /** About ten seconds in all, unless the server asks for longer pauses. */
-const retries = { count: 6, firstMs: 200, longestMs: 30_000 } as const;
+const retries = { count: 6, firstMs: 200, maxMs: 30_000 } as const;
 
 class TransientStatus extends Error {
   readonly waitMs: number;
@@ -55,10 +55,7 @@ export async function get<T>(
       if (tries === retries.count || code === "ENOTFOUND") throw new Error(message || code, { cause: error });
       const askedMs = error instanceof TransientStatus ? error.waitMs : 0;
       await setTimeout(
-        Math.min(
-          retries.longestMs,
-          Math.max(askedMs, retries.firstMs * 2 ** tries * (0.5 + Math.random() / 2)),
-        ),
+        Math.min(retries.maxMs, Math.max(askedMs, backoffMs(retries, tries) * (0.5 + Math.random() / 2))),
       );
     } finally {
       if (answer?.readableEnded === false) answer.destroy();
