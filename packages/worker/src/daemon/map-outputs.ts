@@ -1,6 +1,6 @@
 /**
- * Where the map outputs of running jobs are, as far as the coordinator has told. Told once a stage and then by
- * increments, so that assigning a reduce task costs nothing that grows with the number of maps.
+ * Tracks the locations of map outputs that the coordinator has sent. It sends each stage's list once and then
+ * only changes, so the cost of assigning a reduce task does not grow with the number of maps.
  */
 import type { SegmentSources } from "@fanfold/protocol";
 import type { MapOutputEntry, MapOutputHolder, SendMapOutputs } from "@fanfold/scheduler";
@@ -50,8 +50,9 @@ export class MapOutputs {
   }
 
   /**
-   * A stage's outputs, for one reduce attempt: all that are known, or those of some tasks. `isLocal` says whether a
-   * holder's files can be read here. The list of all entries is the same object as long as none of them changes.
+   * Returns the locations of a stage's outputs for one reduce attempt: all known ones, or those of `tasks`.
+   * `isLocal` says whether a holder's files can be read here. The full list is the same object until an entry
+   * changes.
    */
   sourcesOf(
     {
@@ -76,7 +77,7 @@ export class MapOutputs {
     return { holders, entries: listing.entries };
   }
 
-  /** All of a job, or of one stage of it. */
+  /** Forgets the outputs of a job, or of one of its stages. */
   forget(jobId: string, stage?: number): void {
     for (const key of this.#stages.keys()) {
       if (stage === undefined ? key.startsWith(`${jobId}/`) : key === `${jobId}/${stage}`)

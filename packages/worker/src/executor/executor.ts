@@ -221,7 +221,7 @@ export class Executor {
       const fail = (error: FanfoldError): void => {
         isStray = true;
         reject(error);
-        // An incremental task must not store its result.
+        // Abort after a stray error, so that an incremental task does not store its incomplete result.
         if (run.assignment.options.incremental) abort.abort(error);
       };
       const sources = this.#sources.restore(run.sources ?? []);
