@@ -1,8 +1,7 @@
 /** Finds the comparisons of fields with constants that every row which passes a filter must meet. */
 import { type ColumnSpec, type Comparison, type FieldCondition, isDateType, isExactTime } from "@fanfold/job";
-import { sourceOf } from "./function-fields.js";
 import { type ResolvedFunction, timeReceiver } from "./plan-constants.js";
-import type { AnyNode, FunctionNode } from "./syntax-tree.js";
+import { type AnyNode, type FunctionNode, sourceOf } from "./syntax-tree.js";
 
 export interface FilterConditions {
   readonly where: readonly FieldCondition[];

@@ -4,7 +4,14 @@
  */
 import { type Aggregator, isSwitchedOff, partsWithin } from "@fanfold/job";
 import type { UserFunction } from "./step-kind.js";
-import { type AnyNode, type FunctionNode, forEachChild, perFunction } from "./syntax-tree.js";
+import {
+  type AnyNode,
+  type FunctionNode,
+  forEachChild,
+  nameOf,
+  perFunction,
+  sourceOf,
+} from "./syntax-tree.js";
 
 /** Names of fields; `undefined` stands for the whole row. */
 export type Fields = ReadonlySet<string> | undefined;
@@ -63,17 +70,6 @@ export function copiesIn(f: UserFunction): ReadonlyMap<string, string> {
 export function fieldReturnedBy(f: UserFunction): string | undefined {
   const { tree } = factsOfSource(f);
   return tree && sourceOf(tree.body, tree.params[0]);
-}
-
-/** Returns the field of the parameter `row` that an expression is. */
-export function sourceOf(value: AnyNode, row: AnyNode | undefined): string | undefined {
-  const isSame = (a: AnyNode, b: AnyNode | undefined): boolean =>
-    a.type === "Identifier" && b?.type === "Identifier" && a.name === b.name;
-  if (value.type === "MemberExpression")
-    return isSame(value.object, row) ? nameOf(value.property, value.computed) : undefined;
-  for (const each of row?.type === "ObjectPattern" ? row.properties : [])
-    if (each.type === "Property" && isSame(value, each.value)) return nameOf(each.key, each.computed);
-  return undefined;
 }
 
 function assigns(node: AnyNode): boolean {
@@ -211,11 +207,6 @@ function namesIn(pattern: AnyNode): (string | undefined)[] {
   return pattern.properties.map((each) =>
     each.type === "Property" ? nameOf(each.key, each.computed) : undefined,
   );
-}
-
-export function nameOf(key: AnyNode, isComputed: boolean): string | undefined {
-  if (key.type === "Literal") return typeof key.value === "string" ? key.value : undefined;
-  return key.type === "Identifier" && !isComputed ? key.name : undefined;
 }
 
 function literalOf({ body, generator }: FunctionNode): readonly string[] | undefined {

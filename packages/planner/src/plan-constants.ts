@@ -2,7 +2,7 @@
  * Finds the value of an expression in a function that is written inside `plan`, without calling anything. A closure cannot be looked into,
  * but the source of `plan` shows which of its variables are parameters of the run, or constants made of them.
  */
-import { type BundledFunctions, nameOf } from "./function-fields.js";
+import type { BundledFunctions } from "./function-fields.js";
 import type { PipelineSteps } from "./pipeline-steps.js";
 import type { UserFunction } from "./step-kind.js";
 import {
@@ -10,6 +10,7 @@ import {
   declarationsOf,
   type FunctionNode,
   forEachChild,
+  nameOf,
   nodesOf,
   treeOf,
 } from "./syntax-tree.js";

@@ -190,3 +190,20 @@ export class TopFunctions {
     return new Map([...functions].filter(([name]) => bindings.get(name) === 1));
   }
 }
+
+/** Returns the field of the parameter `row` that an expression is. */
+export function sourceOf(value: AnyNode, row: AnyNode | undefined): string | undefined {
+  const isSame = (a: AnyNode, b: AnyNode | undefined): boolean =>
+    a.type === "Identifier" && b?.type === "Identifier" && a.name === b.name;
+  if (value.type === "MemberExpression")
+    return isSame(value.object, row) ? nameOf(value.property, value.computed) : undefined;
+  for (const each of row?.type === "ObjectPattern" ? row.properties : [])
+    if (each.type === "Property" && isSame(value, each.value)) return nameOf(each.key, each.computed);
+  return undefined;
+}
+
+/** Returns the name that a property key spells; undefined if it is only known at run time. */
+export function nameOf(key: AnyNode, isComputed: boolean): string | undefined {
+  if (key.type === "Literal") return typeof key.value === "string" ? key.value : undefined;
+  return key.type === "Identifier" && !isComputed ? key.name : undefined;
+}
