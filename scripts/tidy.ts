@@ -184,6 +184,11 @@ for (const file of trackedFiles()) {
   checkArrows(file, text, packageName);
   checkFloors(file, text, packageName);
   breaches.push(...formatBreaches(file, withoutComments(text)));
+  if (
+    (packageName !== "storage" || file.endsWith("/src/index.ts")) &&
+    /\bisInStore\b/.test(withoutComments(text))
+  )
+    breaches.push(`${file}: only storage may know whether a path is on a disk or in a store`);
   if (pure.has(packageName)) checkPurity(file, text);
   if (simulated.has(packageName) && !outsideSimulation.has(file)) checkSurroundings(file, text);
   if (/\bprocess\.exit\(/.test(withoutComments(text)) && !/(^|-)main\.ts$/.test(basename(file))) {

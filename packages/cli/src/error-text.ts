@@ -1,7 +1,7 @@
 /** Formats an error for the user: a stable code, the message, and the user's own stack frames. */
 import { bytesText, replayCommand } from "@fanfold/history";
 import { type ErrorCode, FanfoldError, isTransientError, userStack } from "@fanfold/job";
-import { isInStore } from "@fanfold/storage";
+import { isRefusedByStore } from "@fanfold/storage";
 import { CommanderError } from "commander";
 import type { JobRun } from "fanfold";
 import { terminalSafe } from "./display/terminal-safe.js";
@@ -44,9 +44,7 @@ function withNextStep(error: FanfoldError, frames: readonly string[] = []): stri
   const { code, message, details } = error;
   if (details["resumable"] === true) return resumableText(error, frames);
   const isSaid = /\b(See|Make|Name|Start|Write) ?\S*: fanfold\b/i.test(message);
-  // A store has given its own reason, such as expired credentials.
-  const isOfStore = code === "OUTPUT_UNWRITABLE" && isInStore(String(details["path"]));
-  const hasNone = isSaid || isOfStore || isOfService(error);
+  const hasNone = isSaid || isRefusedByStore(error) || isOfService(error);
   const next = hasNone ? undefined : (replayStep(error) ?? folderStep(error) ?? nextSteps[code]);
   const head = next === undefined ? `error ${code}: ${message}` : `error ${code}: ${ended(message)} ${next}`;
   const text = [head, ...frames].join("\n");

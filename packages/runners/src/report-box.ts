@@ -1,14 +1,8 @@
-/**
- * Stores the reports of attempts, for the client and for later tasks. They are kept with the job's output,
- * the only place that all tasks can write to: in the staging folder, or under a hidden prefix in an object
- * store.
- */
+/** Stores the reports of attempts, for the client and for later tasks. */
 import { randomUUID } from "node:crypto";
-import { mkdir, readdir, readFile, rename, writeFile } from "node:fs/promises";
-import { join } from "node:path";
 import { decodeValue, encodeValue, type TaskOutcome } from "@fanfold/dataflow";
 import type { ErrorReport } from "@fanfold/job";
-import { inParallel, isInStore, objectOutputError, outputStoreOf, stagingDirOf } from "@fanfold/storage";
+import { inParallel, objectOutputError, type ReportFiles, reportFilesOf } from "@fanfold/storage";
 
 /** How an attempt ended. */
 export interface AttemptReport {
@@ -21,19 +15,6 @@ export interface AttemptReport {
   readonly warnings?: readonly string[];
 }
 
-interface ReportFile {
-  readonly name: string;
-  read(): Promise<Uint8Array>;
-}
-
-/** The storage of reports. Each file must appear atomically. */
-interface ReportFiles {
-  write(name: string, bytes: Uint8Array): Promise<void>;
-  list(prefix: string): Promise<readonly ReportFile[]>;
-  /** Not needed for files that are removed with the staging folder. */
-  removeAll?(): Promise<void>;
-}
-
 const filesAtATime = 16;
 const probeSuffix = ".probe";
 
@@ -43,11 +24,7 @@ export class ReportBox {
   readonly #seen = new Set<string>();
 
   static async open({ out, jobId }: { readonly out: string; readonly jobId: string }): Promise<ReportBox> {
-    // Publication ignores names that begin with `.fanfold-`.
-    const files = isInStore(out)
-      ? await inStore(`${out.replace(/\/$/, "")}/.fanfold-${jobId}-reports`)
-      : await inFolder(join(stagingDirOf(out, jobId), "reports"));
-    return new ReportBox(out, files);
+    return new ReportBox(out, await reportFilesOf(out, jobId));
   }
 
   private constructor(out: string, files: ReportFiles) {
@@ -74,6 +51,10 @@ export class ReportBox {
     return contents.map((bytes) => decodeValue(bytes) as AttemptReport);
   }
 
+  get pollMs(): number {
+    return this.#files.pollMs;
+  }
+
   get hasReadAny(): boolean {
     return this.#seen.size > 0;
   }
@@ -85,40 +66,5 @@ export class ReportBox {
 
   readonly #fail = (error: unknown): never => {
     throw objectOutputError(this.#out, error);
-  };
-}
-
-async function inFolder(folder: string): Promise<ReportFiles> {
-  // Not recursive: a task that cannot see the staging folder must fail before it does any work.
-  await mkdir(folder).catch((error: NodeJS.ErrnoException) => {
-    if (error.code !== "EEXIST") throw error;
-  });
-  return {
-    write: async (name, bytes) => {
-      await writeFile(join(folder, `${name}.part`), bytes);
-      await rename(join(folder, `${name}.part`), join(folder, name));
-    },
-    list: async (prefix) =>
-      (await readdir(folder))
-        .filter((name) => name.startsWith(prefix) && !name.endsWith(".part"))
-        .map((name) => ({ name, read: () => readFile(join(folder, name)) })),
-  };
-}
-
-async function inStore(location: string): Promise<ReportFiles> {
-  const { store, key: folder } = await outputStoreOf(location);
-  const list = async (prefix: string): Promise<readonly ReportFile[]> => {
-    const files: ReportFile[] = [];
-    for await (const page of store.list(`${folder}/${prefix}`))
-      for (const { key, bytes: end, version } of page)
-        files.push({ name: key, read: () => store.read(key, { start: 0, end, version }) });
-    return files;
-  };
-  return {
-    write: (name, bytes) => store.write(`${folder}/${name}`, bytes),
-    list,
-    removeAll: async () => {
-      await inParallel(await list(""), filesAtATime, ({ name }) => store.remove(name));
-    },
   };
 }

@@ -10,7 +10,6 @@ import {
   checkDestination,
   discardDestination,
   hdfsUser,
-  isInStore,
   isOnHdfs,
   isOnS3,
   listSplits,
@@ -43,9 +42,6 @@ export interface EngineOptions extends SubmitOptions {
 const partitionsDefault = 16;
 /** The maximum number of warnings shown, because each task may have different ones. */
 const warningsMax = 100;
-/** Intervals between two listings of the reports. An object store charges for each. */
-const folderPollMs = 250;
-const storePollMs = 1_000;
 /** How long a report that was written on another machine may take to become visible. */
 const lateReportsMs = 10_000;
 /** The file name of the task program in the job's folder. */
@@ -206,7 +202,7 @@ async function follow(
   const { job } = folder;
   const told = new Set<string>();
   const box = await ReportBox.open(job);
-  const pollMs = isInStore(job.out) ? storePollMs : folderPollMs;
+  const { pollMs } = box;
   const poll = async (): Promise<void> => {
     const found = await box.unread();
     for (const report of found) reports.add(report, Date.now());

@@ -25,9 +25,10 @@ export {
   prepareStaging,
   stagingDirOf,
 } from "./output/disk/staging.js";
-export { hasStagingMark, markStaging, ProbeMarks } from "./output/disk/staging-mark.js";
+export { hasStagingMark, markStaging, probeMarksAt } from "./output/disk/staging-mark.js";
 export { syncFolder } from "./output/disk/sync-folder.js";
 export { makeTemporaryFolder } from "./output/disk/temporary-folder.js";
+export { accessProblem, checkDeliverable, checkReadable } from "./output/host-access.js";
 export { jobNameAt } from "./output/job-name.js";
 export {
   type CachedStep,
@@ -40,6 +41,7 @@ export { localValues } from "./output/objects/object-staging.js";
 export { uploadOutputs } from "./output/objects/uploaded-attempt.js";
 export type { AfterStep, PublishRequest, WinningFile, WinningTask } from "./output/publish-request.js";
 export { recordsFileOf } from "./output/published-names.js";
+export { type ReportFiles, reportFilesOf } from "./output/report-files.js";
 export { removeTree } from "./removed-tree.js";
 export { shellWord } from "./shell-words.js";
 export {
@@ -54,7 +56,14 @@ export { defineStore, type StoreDefinition } from "./stores/define-store.js";
 export { hdfsUser, isOnHdfs } from "./stores/hdfs-location.js";
 export { inParallel } from "./stores/in-parallel.js";
 export { outputStoreOf, storeOf } from "./stores/known-stores.js";
-export { isInStore, isOnS3, isWithin, resolveLocation } from "./stores/object-place.js";
+export {
+  isOnS3,
+  isRelativeLocation,
+  isWithin,
+  locationFrom,
+  mountedLocations,
+  resolveLocation,
+} from "./stores/object-place.js";
 export {
   type InputStore,
   ObjectMissing,
@@ -65,13 +74,19 @@ export {
   type UploadedPart,
 } from "./stores/object-store.js";
 export { acceptS3Access, lentS3Access, type S3Access, s3Access, useS3Access } from "./stores/s3-access.js";
-export { objectOutputError } from "./stores/store-errors.js";
+export { isRefusedByStore, objectOutputError } from "./stores/store-errors.js";
 export { firstRows } from "./survey/first-rows.js";
 export { type FieldGuess, optionsOf, type Survey } from "./survey/survey.js";
 export { surveyInput } from "./survey/survey-input.js";
 export { type KnownSplits, listSplits, splitsByInput, wholeSplitOf } from "./tables/job-splits.js";
 export { createRecordSource, tableOf } from "./tables/known-tables.js";
-export { checkDestination, commitPublication, preparePublication, publish } from "./tables/publish.js";
+export {
+  abortPublication,
+  checkDestination,
+  commitPublication,
+  preparePublication,
+  publish,
+} from "./tables/publish.js";
 export { splitsOfSource } from "./tables/source-table.js";
 export { type SourceFiles, withStagedSources, writeSourceFile } from "./tables/staged-source.js";
 export { taskPorts } from "./tables/task-ports.js";

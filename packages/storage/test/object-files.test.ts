@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { inputFilesMax } from "../src/input/input-files.js";
-import { listObjects } from "../src/input/object-files.js";
+import { inputFilesMax } from "../src/input/file-finder.js";
+import { listInputFiles } from "../src/input/input-files.js";
 import { pendingName } from "../src/manifest.js";
 import { storesVariable } from "../src/stores/object-place.js";
 
@@ -33,23 +33,23 @@ afterAll(() => {
 });
 
 test("unchosen objects do not count against the limit of files", async () => {
-  const files = await listObjects("listed://many/t", { isChosen: (path) => path.includes("d=2") });
+  const files = await listInputFiles(["listed://many/t"], { isChosen: (path) => path.includes("d=2") });
   expect(files.map(({ path }) => path)).toEqual(["listed://many/t/d=2/a"]);
 }, 60_000);
 
 test("choosing nothing differs from matching nothing", async () => {
-  for (const key of ["t", "t/d=*"]) expect(await listObjects(`listed://few/${key}`, none)).toEqual([]);
-  await expect(listObjects("listed://few/other", none)).rejects.toThrow("listed://few/other");
+  for (const key of ["t", "t/d=*"]) expect(await listInputFiles([`listed://few/${key}`], none)).toEqual([]);
+  await expect(listInputFiles(["listed://few/other"], none)).rejects.toThrow("listed://few/other");
 });
 
 test("a folder that is being published is refused before a chosen object appears", async () => {
   const isChosen = (path: string): boolean => !/d=[12]/.test(path);
-  await expect(listObjects("listed://pending/t", { isChosen })).rejects.toThrow("is being published");
+  await expect(listInputFiles(["listed://pending/t"], { isChosen })).rejects.toThrow("is being published");
 });
 
 test("a day that is being published does not keep another from being read", async () => {
-  expect(await listObjects("listed://daily/t", { isChosen: (path) => !path.includes("d=2") })).toHaveLength(
-    1,
-  );
-  await expect(listObjects("listed://daily/t", {})).rejects.toThrow("is being published");
+  expect(
+    await listInputFiles(["listed://daily/t"], { isChosen: (path) => !path.includes("d=2") }),
+  ).toHaveLength(1);
+  await expect(listInputFiles(["listed://daily/t"], {})).rejects.toThrow("is being published");
 });

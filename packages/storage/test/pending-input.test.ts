@@ -1,9 +1,10 @@
 import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import type { ListOptions } from "../src/input/file-finder.js";
 import { globReach } from "../src/input/glob-reach.js";
-import { type ListOptions, listInputFiles } from "../src/input/input-files.js";
-import { watchOutputs } from "../src/input/pending-objects.js";
+import { listInputFiles } from "../src/input/input-files.js";
+import { watchOutputs } from "../src/input/object-files.js";
 import { openGate } from "../src/output/disk/replaced-output.js";
 import { prepareStaging } from "../src/output/disk/staging.js";
 import type { InputStore } from "../src/stores/object-store.js";
@@ -131,7 +132,7 @@ describe("an output on disk", () => {
 });
 
 describe("an output in a store", () => {
-  function watch(objects: Record<string, string | Error>): ReturnType<typeof watchOutputs> {
+  async function watch(objects: Record<string, string | Error>): Promise<() => Promise<string[]>> {
     const store: InputStore = {
       async find(key) {
         const text = objects[key];
@@ -141,7 +142,8 @@ describe("an output in a store", () => {
       read: async (_key, { version }) => Buffer.from(version),
       async *list() {},
     };
-    return watchOutputs(store, "lake/out/table/", (key) => `s3://b/${key}`);
+    const outputs = await watchOutputs(store, "lake/out/table/", (key) => `s3://b/${key}`);
+    return async () => [...(await outputs.check())];
   }
 
   test.each([

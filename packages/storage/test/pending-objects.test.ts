@@ -1,6 +1,6 @@
 import { textLines } from "@fanfold/job";
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
-import { listObjects } from "../src/input/object-files.js";
+import { listInputFiles } from "../src/input/input-files.js";
 import { planSplits } from "../src/input/plan-splits.js";
 import { storesVariable } from "../src/stores/object-place.js";
 import { type InputStore, ObjectMissing, type StoredObject } from "../src/stores/object-store.js";
@@ -65,24 +65,24 @@ test.each(["lake", "lake/*/table"])(
   async (input) => {
     objects = output(manifestOf("j1"), ["table/b", "table/c"]);
     later = output(manifestOf("j2"), ["table/a", "table/b", "table/c"]);
-    await expect(listObjects(`paged://bkt/${input}`, {})).rejects.toMatchObject(changed);
+    await expect(listInputFiles([`paged://bkt/${input}`], {})).rejects.toMatchObject(changed);
   },
 );
 
 test("an output that is replaced before the page with its manifest is read whole", async () => {
   objects = output(manifestOf("j1"), ["B", "C"]);
   later = output(manifestOf("j2"), ["A", "B", "C"]);
-  expect(await listObjects("paged://bkt/lake", {})).toHaveLength(3);
+  expect(await listInputFiles(["paged://bkt/lake"], {})).toHaveLength(3);
 });
 
 test("another program may rewrite its _SUCCESS", async () => {
   [objects, later] = [output("one", ["a", "b"]), output("two", ["a", "b"])];
-  expect(await listObjects("paged://bkt/lake", {})).toHaveLength(2);
+  expect(await listInputFiles(["paged://bkt/lake"], {})).toHaveLength(2);
 });
 
 test("an object that is removed during or after the listing has changed", async () => {
   [objects, later] = [output("", ["a", "b"]), output("", ["b"])];
-  await expect(listObjects("paged://bkt/lake", {})).rejects.toMatchObject(changed);
+  await expect(listInputFiles(["paged://bkt/lake"], {})).rejects.toMatchObject(changed);
   const { reader } = textLines();
   const [split] = await planSplits({ inputs: ["paged://bkt/lake"], reader, splitBytes: undefined });
   objects = {};
@@ -92,11 +92,15 @@ test("an object that is removed during or after the listing has changed", async 
 test.each(["lake", "lake/*/table", "l*", "**/a", "lake/{d1/table,d2/other}"])(
   "%s is refused while a chosen output is pending without files",
   async (input) => {
-    await expect(listObjects(`paged://bkt/${input}`, {})).rejects.toThrow("d2/ is being published by job j2");
+    await expect(listInputFiles([`paged://bkt/${input}`], {})).rejects.toThrow(
+      "d2/ is being published by job j2",
+    );
     expect(
-      await listObjects(`paged://bkt/${input}`, { isChosen: (path) => !path.includes("d2") }),
+      await listInputFiles([`paged://bkt/${input}`], { isChosen: (path) => !path.includes("d2") }),
     ).toHaveLength(1);
-    expect(await listObjects(`paged://bkt/${input}`, { excludes: ["paged://bkt/lake/d2"] })).toHaveLength(1);
+    expect(
+      await listInputFiles([`paged://bkt/${input}`], { excludes: ["paged://bkt/lake/d2"] }),
+    ).toHaveLength(1);
   },
 );
 
@@ -104,6 +108,6 @@ test.each(["lake/*1/table", "lake/{d1/table,d3/table}"])(
   "%s ignores outputs that it cannot reach",
   async (input) => {
     objects["lake/_1/_PENDING"] = manifestOf("j3");
-    expect(await listObjects(`paged://bkt/${input}`, {})).toHaveLength(1);
+    expect(await listInputFiles([`paged://bkt/${input}`], {})).toHaveLength(1);
   },
 );

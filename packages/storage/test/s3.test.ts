@@ -8,7 +8,6 @@ import {
   commitPublication,
   deliverOutputs,
   discardDestination,
-  isInStore,
   localValues,
   type PublishRequest,
   planSplits,
@@ -21,6 +20,7 @@ import {
 } from "../src/index.js";
 import { ObjectPublication } from "../src/output/objects/object-publication.js";
 import { inParallel } from "../src/stores/in-parallel.js";
+import { isInStore } from "../src/stores/object-place.js";
 import { askS3 } from "../src/stores/s3-requests.js";
 import { S3Store } from "../src/stores/s3-store.js";
 import { elementsOf } from "../src/stores/s3-xml.js";

@@ -9,7 +9,6 @@ import {
   createSinkFactory,
   deliverOutputs,
   discardDestination,
-  isInStore,
   type PublishRequest,
   planSplits,
   prepareAttemptOutputDir,
@@ -18,6 +17,7 @@ import {
   stagingDirOf,
 } from "../src/index.js";
 import { siteOf } from "../src/output/output-site.js";
+import { isInStore } from "../src/stores/object-place.js";
 import { recordsOf, temporaryFolder } from "./files.js";
 
 const scratch = temporaryFolder();

@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { isInStore, resolveLocation, shellWord, surveyInput } from "@fanfold/storage";
+import { locationFrom, resolveLocation, shellWord, surveyInput } from "@fanfold/storage";
 import { FanfoldError } from "fanfold";
 import { printJson } from "../display/json-answer.js";
 import { firstPipeline } from "../scaffold/first-pipeline.js";
@@ -85,8 +85,7 @@ function testByHand(fanfold: string, { job }: ProjectTemplate): string {
 function nextSteps(target: string, written: readonly string[], template: ProjectTemplate): string {
   const at = relative(process.cwd(), target);
   const command = process.env["npm_lifecycle_event"] === "npx" ? "npx fanfold" : "fanfold";
-  const inDir = (file: string): string =>
-    isInStore(file) ? file : relative(process.cwd(), resolve(target, file)) || ".";
+  const inDir = (file: string): string => locationFrom(process.cwd(), file, target);
   const test = written.includes("package.json")
     ? "npm install && npm test"
     : testByHand(ownDependency(ownRoot, target), template);
@@ -111,7 +110,7 @@ function projectOf(name: TemplateName): Project {
 async function projectFor(location: string, target: string): Promise<Project> {
   const files = await firstPipeline(await surveyInput([location]));
   // A path that begins with a dash would be read as an option.
-  const input = isInStore(location) ? location : (relative(target, location) || ".").replace(/^-/, "./-");
+  const input = locationFrom(target, location).replace(/^-/, "./-");
   return { template: { job: "summary", input, out: "report", results: "report/summary" }, files };
 }
 

@@ -1,7 +1,6 @@
 /** Formats the result of a finished job as JSON or as a short summary. */
-import { isAbsolute } from "node:path";
 import { bytesText, inputTotals } from "@fanfold/history";
-import { isInStore } from "@fanfold/storage";
+import { isRelativeLocation } from "@fanfold/storage";
 import type { JobResult } from "fanfold";
 import { counted, countText, durationText } from "./figures.js";
 import { reuseLines } from "./reuse-text.js";
@@ -68,7 +67,7 @@ export function resultText(result: JobResult): string {
   if (result.skippedRecords > 0) lines.push(skippedText(result));
   // Files in other output folders have absolute paths, and are not counted here.
   const files = result.files
-    .filter(({ name }) => !isAbsolute(name) && !isInStore(name))
+    .filter(({ name }) => isRelativeLocation(name))
     .reduce((sum, { count = 1 }) => sum + count, 0);
   if (result.out !== null) lines.push(`output: ${result.out} (${counted(files, "file")})`);
   return terminalSafe(lines.join("\n"));

@@ -4,7 +4,7 @@ import { basename, join } from "node:path";
 import { type AnyJob, type AnyPipeline, FanfoldError, type OutputOf, type OutputPair } from "@fanfold/job";
 import { type JobLogEntry, JobLogRing } from "@fanfold/protocol";
 import { isFinalState, type JobSpec, type JobSummary, type PublishedFile } from "@fanfold/scheduler";
-import { heldPrefix, isInStore, makeTemporaryFolder, readRecords } from "@fanfold/storage";
+import { heldPrefix, makeTemporaryFolder, mountedLocations, readRecords } from "@fanfold/storage";
 import { systemSurroundings } from "@fanfold/transport";
 import { warnOnce, wasWarned } from "../call-options.js";
 import { type ClientOptions, isPassing, whileLeadersChange } from "./coordinator-client.js";
@@ -301,8 +301,7 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
       this.#options.checksOutput &&
       state === "succeeded" &&
       out !== null &&
-      !isInStore(out) &&
-      !existsSync(out)
+      !mountedLocations([out]).every(existsSync)
     )
       this.#warned(
         `The output is at ${out} on the workers, but this machine cannot access it. To get it here, use a shared folder, an s3:// path, --out - or run.output().`,

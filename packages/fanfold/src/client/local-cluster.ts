@@ -4,7 +4,7 @@
  */
 import { rmSync } from "node:fs";
 import { Coordinator, type NodeLog } from "@fanfold/coordinator";
-import { discardStaging, isInStore, makeTemporaryFolder } from "@fanfold/storage";
+import { discardStaging, makeTemporaryFolder } from "@fanfold/storage";
 import { createToken, nearNetwork, type Surroundings, systemSurroundings } from "@fanfold/transport";
 import { availableCores, ExecutorsAhead, loadInlineExecutor, WorkerDaemon } from "@fanfold/worker";
 import { checkCall } from "../call-options.js";
@@ -148,9 +148,7 @@ export class LocalCluster {
   abandon(): void {
     this.#worker.killExecutors();
     this.removeFiles();
-    // There is no time for requests to an object store. Unfinished uploads are invisible, and docs/s3.md says
-    // how to expire them.
-    for (const [jobId, out] of this.#outOfJobs) if (!isInStore(out)) discardStaging(out, jobId);
+    for (const [jobId, out] of this.#outOfJobs) discardStaging(out, jobId);
   }
 
   /** Stops all of the cluster's processes. Typed results remain readable until `removeFiles` is called. */

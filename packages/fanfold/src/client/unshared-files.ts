@@ -1,10 +1,16 @@
 /** Prepares a job for a cluster that does not see this machine's files: small inputs are attached, and local outputs are refused. */
 import { createHash, randomUUID } from "node:crypto";
 import { existsSync, opendirSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, isAbsolute, join } from "node:path";
+import { dirname, join } from "node:path";
 import { FanfoldError, inputBytesOf, type Split } from "@fanfold/job";
 import type { JobSource } from "@fanfold/scheduler";
-import { attachedReader, isInStore, tableOf, withAttachedFiles } from "@fanfold/storage";
+import {
+  attachedReader,
+  isRelativeLocation,
+  mountedLocations,
+  tableOf,
+  withAttachedFiles,
+} from "@fanfold/storage";
 import type { Prepared, SubmitOptions } from "../submission/submission.js";
 import { WorkerAsker } from "./ask-workers.js";
 import type { ClientOptions } from "./coordinator-client.js";
@@ -35,7 +41,7 @@ export async function forCluster(
       planned.push(isHere ? await tableOf(source).splits({ splitBytes, isStable }) : null);
     }
     // An absolute path may be meant for the cluster's machines. A relative path is meant for this one.
-    if (spec.out !== null && isRelative(given.out) && (await isUnshared(spec.out, isUnseen)))
+    if (spec.out !== null && isRelativeLocation(given.out ?? "/") && (await isUnshared(spec.out, isUnseen)))
       throw mismatch(
         spec.out,
         "Use a shared folder or an s3:// path, or retrieve the result with --out - or run.output()",
@@ -43,7 +49,7 @@ export async function forCluster(
     const { cacheDir } = spec.options;
     if (
       cacheDir !== undefined &&
-      isRelative(given.cacheDir ?? given.out ?? ".") &&
+      isRelativeLocation(given.cacheDir ?? given.out ?? ".") &&
       (await isUnshared(cacheDir, isUnseen))
     )
       throw mismatch(cacheDir, "Give --cache-dir a shared folder or an s3:// path");
@@ -51,10 +57,6 @@ export async function forCluster(
   } finally {
     asker.close();
   }
-}
-
-function isRelative(location = "/"): boolean {
-  return !isInStore(location) && !isAbsolute(location);
 }
 
 function mismatch(path: string, advice: string): FanfoldError {
@@ -67,7 +69,12 @@ function mismatch(path: string, advice: string): FanfoldError {
 /** Returns a path that exists here, and that a worker would have if it saw the input. Listing a whole input may take minutes. */
 function sampleOf({ inputs, reader }: JobSource): string | undefined {
   const [first] = inputs;
-  if (reader.kind === "source" || reader.table !== undefined || first === undefined || inputs.some(isInStore))
+  if (
+    reader.kind === "source" ||
+    reader.table !== undefined ||
+    first === undefined ||
+    mountedLocations(inputs).length < inputs.length
+  )
     return undefined;
   const root = existsSync(first) ? first : /^(.*?)\/[^/]*[*?[{(]/.exec(first)?.[1];
   if (root === undefined || !existsSync(root)) return undefined;

@@ -3,7 +3,8 @@ import { dirname } from "node:path";
 import type { ReaderSpec, ScanRequest } from "@fanfold/job";
 import { folderMayMatch, folderNulls } from "../formats/folders/folder-columns.js";
 import { folderChoice } from "../formats/folders/folder-names.js";
-import { type ListOptions, listInputFiles, type PlannedFile } from "./input-files.js";
+import type { ListOptions, PlannedFile } from "./file-finder.js";
+import { listInputFiles } from "./input-files.js";
 
 export async function chosenFiles(
   {

@@ -10,9 +10,9 @@ const readsAtATime = 64;
 /** Sees what a glob comes across, whether it matches or not. An error ends the search. */
 export interface GlobVisitor {
   /** Returns true to have the folder read once more. The target of a link comes by its real path. */
-  folder(path: string, entries: readonly Dirent[]): boolean;
+  folder(path: string, entries: readonly Dirent[]): Promise<boolean>;
   /** Is called before the link is followed. */
-  link(path: string): void;
+  link(path: string): Promise<void>;
 }
 
 /** Returns paths relative to `root`, in no order. */
@@ -24,9 +24,9 @@ export async function globFiles(
   const waiting: (readonly [folder: string, listed: Listed])[] = [];
   let reading = 0;
   let failure: unknown;
-  const visit = <T>(act: () => T): T | undefined => {
+  const visit = async <T>(act: () => Promise<T>): Promise<T | undefined> => {
     try {
-      return failure === undefined ? act() : undefined;
+      return failure === undefined ? await act() : undefined;
     } catch (error) {
       failure = error;
       return undefined;
@@ -41,8 +41,8 @@ export async function globFiles(
       listed(error, failure === undefined ? entries : []);
       readNext();
     };
-    readdir(folder, { withFileTypes: true }, (error, entries) => {
-      if (error === null && visit(() => visitor.folder(folder, entries)))
+    readdir(folder, { withFileTypes: true }, async (error, entries) => {
+      if (error === null && (await visit(() => visitor.folder(folder, entries))))
         readdir(folder, { withFileTypes: true }, finish);
       else finish(error, entries);
     });
@@ -52,8 +52,8 @@ export async function globFiles(
     readNext();
   };
   const follow = (link: string, resolved: (error: Error | null, path: string) => void): void =>
-    realpath(link, (error, path) => {
-      visit(() => visitor.link(link));
+    realpath(link, async (error, path) => {
+      await visit(() => visitor.link(link));
       resolved(error, path);
     });
   const fs = { readdir: enqueue as typeof readdir, realpath: follow as typeof realpath };

@@ -5,7 +5,7 @@ import { inTurns, type Steps } from "../steps.js";
 import { inParallel } from "../stores/in-parallel.js";
 import { isInStore } from "../stores/object-place.js";
 import { filesIn } from "../stores/whole-files.js";
-import type { PlannedFile } from "./input-files.js";
+import type { PlannedFile } from "./file-finder.js";
 import { type FoundTable, type TableFormat, tableFormats } from "./table-logs.js";
 
 /** Folders that are looked at, the outermost first. In a store, each takes three requests. */

@@ -2,65 +2,63 @@
  * Which objects of a store an input means. Keys are read like paths: one object, all that lies below a name as in a
  * folder, or what a pattern matches. Names that begin with `.` or `_` are left out, as in folders on disk.
  */
-import { FanfoldError } from "@fanfold/job";
 import picomatch from "picomatch";
 import { edgeBytes } from "../bytes/input-change.js";
-import { checkIsText, packingOf } from "../formats/input-content.js";
 import { manifestName } from "../manifest.js";
-import { inParallel } from "../stores/in-parallel.js";
 import { storeOf } from "../stores/known-stores.js";
-import { manifestHeadAt } from "../stores/manifest-head.js";
+import { manifestHeadAt, manifestPartsAt } from "../stores/manifest-head.js";
 import { isWithin, objectLocation, objectPlaceOf } from "../stores/object-place.js";
-import { bufferOf, type InputStore, type StoredObject } from "../stores/object-store.js";
+import {
+  bufferOf,
+  type InputStore,
+  isMissing,
+  isReplaced,
+  type StoredObject,
+} from "../stores/object-store.js";
 import { listedObjectError, objectInputError } from "../stores/store-errors.js";
-import { sortByBytes } from "./byte-order.js";
-import { globReach } from "./glob-reach.js";
 import {
   checkFileCount,
+  type FoundFiles,
   type ListOptions,
   nothingMatches,
-  type PlannedFile,
   possibleRoots,
+  refuseExcluded,
   specialCharacters,
-} from "./input-files.js";
-import { mixedOutputWarning } from "./mixed-outputs.js";
-import { beingPublished } from "./pending-input.js";
-import { ignoreRefusal, ListedOutputs, watchOutputs } from "./pending-objects.js";
-
-/** Files whose beginnings are asked for at a time. */
-const looksAtATime = 32;
+} from "./file-finder.js";
+import { globReach } from "./glob-reach.js";
+import { beingPublished, ignoreRefusal, isManifestName, OutputWatch } from "./pending-input.js";
 
 /** @throws as `listInputFiles` */
-export async function listObjects(input: string, options: ListOptions): Promise<PlannedFile[]> {
-  const { excludes = [], isText = false, isChosen = () => true } = options;
-  const around = excludes.find((excluded) => isWithin(input, excluded));
-  if (around !== undefined) {
-    const message = `the input ${input} is in the output folder ${around}, and would be replaced by the output`;
-    throw new FanfoldError("USAGE", message, { details: { path: input } });
-  }
-  const place = objectPlaceOf(input);
+export async function findObjects(input: string, options: ListOptions): Promise<FoundFiles> {
+  const { excludes = [], isChosen = () => true } = options;
+  refuseExcluded(input, input, excludes);
   const { store, key } = await storeOf(input);
-  const pathOf = (object: StoredObject): string => objectLocation({ ...place, key: object.key });
-  try {
-    const outputs = new Set<string>();
-    const objects = await objectsOf(store, key, {
-      outputs,
-      locationOf: (key) => objectLocation({ ...place, key }),
-      isChosen: (path) => isChosen(path) && !excludes.some((excluded) => isWithin(path, excluded)),
-    });
-    if (objects === undefined) throw nothingMatches(input);
-    const mixed = outputs.size === 0 ? undefined : mixedOutputWarning(input, objects.map(pathOf), outputs);
-    if (mixed !== undefined) options.warn?.(mixed);
-    // Services list in orders of their own.
-    sortByBytes(objects, (object) => object.key);
-    return await inParallel(objects, looksAtATime, (object) =>
-      lookInto(store, object, pathOf(object), isText).catch((error: unknown) => {
-        throw listedObjectError(pathOf(object), error);
-      }),
-    );
-  } catch (error) {
-    throw objectInputError(input, error);
-  }
+  const bucket = objectLocation({ ...objectPlaceOf(input), key: "" });
+  const outputs = new Set<string>();
+  const objects = await objectsOf(store, key, {
+    outputs,
+    locationOf: (key) => bucket + key,
+    isChosen: (path) => isChosen(path) && !excludes.some((excluded) => isWithin(path, excluded)),
+  }).catch((error: unknown) => Promise.reject(objectInputError(input, error)));
+  if (objects === undefined) throw nothingMatches(input);
+  const byPath = new Map(objects.map((object) => [bucket + object.key, object]));
+  return {
+    paths: [...byPath.keys()],
+    outputs,
+    opensAtATime: 32,
+    realPathOf: (path) => path,
+    async open(path) {
+      const { key, bytes, version, modifiedMs } = byPath.get(path)!;
+      const end = Math.min(bytes, edgeBytes);
+      try {
+        const head =
+          end === 0 ? Buffer.alloc(0) : bufferOf(await store.read(key, { start: 0, end, version }));
+        return { path, bytes, modifiedMs, version, head };
+      } catch (error) {
+        throw listedObjectError(path, error);
+      }
+    },
+  };
 }
 
 interface Choice {
@@ -161,43 +159,59 @@ async function shownBelow(
     const name = folder.slice(wanted.folder.length, -1);
     return isVisible(name) && wanted.reaches(name);
   };
-  const outputs = new ListedOutputs((folder) => mayMatch(folder) && isChosen(locationOf(folder)));
-  const checkUnchanged = await watchOutputs(store, wanted.folder, locationOf);
+  const watch = await watchOutputs(store, wanted.folder, locationOf);
+  /** By folder: whether its first listed manifest is only `_PENDING`. */
+  const arePending = new Map<string, boolean>();
   for (let mustList = true; mustList; ) {
     mustList = false;
     chosen.length = 0;
     let previousKey: string | undefined;
     for await (const page of store.list(wanted.prefix, mayMatch)) {
-      mustList = outputs.add(page, previousKey) || mustList;
+      for (const { key, bytes, version } of page) {
+        const name = key.slice(key.lastIndexOf("/") + 1);
+        if (!isManifestName(name)) continue;
+        const [folder, isOwn] = [key.slice(0, -name.length), name === manifestName && bytes > 0];
+        if (isOwn && folder !== "") published.add(locationOf(folder.slice(0, -1)));
+        if (arePending.get(folder) === false || !mayMatch(folder) || !isChosen(locationOf(folder))) continue;
+        arePending.set(folder, name !== manifestName);
+        const isUnchanged = async (): Promise<boolean> =>
+          name === manifestName && (await store.find(key).catch(ignoreRefusal))?.version === version;
+        watch.addListed(locationOf(folder), { isOwn, isUnchanged });
+        // The output began on an earlier page than its manifest, and may have been replaced between the two.
+        mustList ||= isOwn && previousKey?.startsWith(folder) === true;
+      }
       previousKey = page.at(-1)?.key ?? previousKey;
-      // The `_SUCCESS` of other programs is empty.
-      for (const { key, bytes } of page)
-        if (bytes > 0 && key.endsWith(`/${manifestName}`))
-          published.add(locationOf(key.slice(0, -manifestName.length - 1)));
       const shown = page.filter(isShown);
       hasShown ||= shown.length > 0;
       for (const object of shown) if (isChosen(locationOf(object.key))) chosen.push(object);
       checkFileCount(chosen.length);
     }
   }
-  const uncounted = new Set([...(await checkUnchanged()), ...(await outputs.check(store, locationOf))]);
+  const uncounted = await watch.check();
   // A `_PENDING` that cannot be read as a manifest counts only beside files. Unchosen ones were not kept, so list again.
-  for (const folder of outputs.pending) {
+  for (const [folder, isPending] of arePending) {
+    if (!isPending) continue;
     for await (const page of store.list(folder, mayMatch)) {
       if (page.some(isShown)) throw beingPublished(locationOf(folder), "a job");
     }
   }
-  return hasShown ? chosen.filter(({ key }) => !uncounted.has(key)) : undefined;
+  return hasShown ? chosen.filter(({ key }) => !uncounted.has(locationOf(key))) : undefined;
 }
 
-async function lookInto(
+/** Watches a folder, whose key is empty or ends in a slash, and the folders above it. @throws `INPUT_UNREADABLE` */
+export async function watchOutputs(
   store: InputStore,
-  { key, bytes, version, modifiedMs }: StoredObject,
-  path: string,
-  isText: boolean,
-): Promise<PlannedFile> {
-  const end = Math.min(bytes, edgeBytes);
-  const head = end === 0 ? Buffer.alloc(0) : bufferOf(await store.read(key, { start: 0, end, version }));
-  if (isText) checkIsText(path, head);
-  return { path, bytes, modifiedMs, version, packing: packingOf(path, head) };
+  folder: string,
+  locationOf: (key: string) => string,
+): Promise<OutputWatch> {
+  const keyOf = (location: string, name: string): string => location.slice(locationOf("").length) + name;
+  const watch = new OutputWatch({
+    pathOf: (location, name) => location + name,
+    head: (location, name) => manifestHeadAt(store, keyOf(location, name)),
+    parts: (location, name) => manifestPartsAt(store, keyOf(location, name)),
+    isChange: (error) => isMissing(error) || isReplaced(error),
+  });
+  const folders = ["", ...Array.from(folder.matchAll(/\//g), ({ index }) => folder.slice(0, index + 1))];
+  await Promise.all(folders.map((each) => watch.add(locationOf(each))));
+  return watch;
 }

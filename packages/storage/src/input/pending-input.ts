@@ -1,97 +1,101 @@
 /**
- * Keeps a job from reading half of another job's output.
+ * Keeps a job from reading half of another job's output, on a disk or in a store.
  *
- * A listing takes time. Files of an output change only while it has no `_SUCCESS`, so a listing is whole if the same job's
+ * A listing takes time. The files of an output change only while it has no `_SUCCESS`, so a listing is complete if the same job's
  * manifest is there before and after it. An update of a table is the exception: its `_PENDING` names the files to leave out.
  */
-import { existsSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
-import {
-  includesJob,
-  manifestHead,
-  manifestIfAny,
-  manifestName,
-  manifestParts,
-  pendingName,
-  readManifest,
-  uncountedNames,
-} from "../manifest.js";
-import type { Steps } from "../steps.js";
-import { checkNotMoved, isStagingName, namesIfAny, outputNameOf } from "./moved-output.js";
+import { includesJob, type ManifestHead, manifestName, pendingName, uncountedNames } from "../manifest.js";
+import type { ManifestPart } from "../manifest-text.js";
+import { paced } from "../steps.js";
+import { eachInParallel } from "../stores/in-parallel.js";
+import { S3Error } from "../stores/s3-error.js";
 
-/** The folders on disk that a listing depends on. */
-export class OutputWatch {
-  /** Folder → the job whose output it is. */
-  readonly #jobs = new Map<string, string | undefined>();
-  readonly #published = new Set<string>();
-  /** Folder → the staging folders in it. Many missing paths may share a large parent. */
-  readonly #stagings = new Map<string, string[]>();
+const checksAtATime = 32;
 
-  /** Adds a folder that has a manifest, before it is listed. @throws `INPUT_UNREADABLE` */
-  add(folder: string): void {
-    checkNotPending(folder);
-    this.addWithParents(folder);
-  }
-
-  /** Adds the folders above as well: an input may be one table of an output. @throws `INPUT_UNREADABLE` */
-  addWithParents(folder: string): void {
-    for (let at = folder; !this.#jobs.has(at); at = dirname(at)) {
-      const jobId = publisherOf(at);
-      this.#jobs.set(at, jobId);
-      if (jobId !== undefined) this.#published.add(at);
-    }
-  }
-
-  /** Adds the wanted outputs that have a staging folder among the `names` in `folder`. @throws `INPUT_UNREADABLE` */
-  addStaged(folder: string, names: readonly string[], isWanted: (name: string) => boolean): void {
-    for (const staging of names.filter(isStagingName)) {
-      const name = outputNameOf(staging, names);
-      if (!isWanted(name)) continue;
-      if (existsSync(join(folder, name, manifestName))) this.addWithParents(join(folder, name));
-      checkNotMoved(join(folder, name), staging);
-    }
-  }
-
-  /** Adds a folder that has vanished, or the missing target of a link. @throws `INPUT_UNREADABLE` */
-  addMissing(path: string): void {
-    this.addWithParents(path);
-    let top = path;
-    while (!existsSync(dirname(top)) && dirname(top) !== top) top = dirname(top);
-    const [folder, name] = [dirname(top), basename(top)];
-    const stagings = this.#stagings.get(folder) ?? namesIfAny(folder).filter(isStagingName);
-    this.#stagings.set(folder, stagings);
-    this.addStaged(folder, [name, ...stagings], (each) => each === name);
-  }
-
-  /** The folders met so far that a job has published. */
-  get published(): ReadonlySet<string> {
-    return this.#published;
-  }
-
-  /** Call it after the listing. Returns the real paths of files that do not count. @throws `INPUT_CHANGED`, `INPUT_UNREADABLE` */
-  *check(): Steps<ReadonlySet<string>> {
-    const uncounted = new Set<string>();
-    for (const [folder, jobId] of this.#jobs) {
-      if (jobId !== undefined) for (const name of uncountedIn(folder)) uncounted.add(join(folder, name));
-      if (publisherOf(folder) !== jobId) throw changedWhileListed(folder);
-      yield;
-    }
-    return uncounted;
-  }
+/** Reads the manifests of one disk or bucket. */
+export interface Manifests {
+  pathOf(folder: string, name: string): string;
+  head(folder: string, name: string): Promise<ManifestHead | undefined>;
+  parts(folder: string, name: string): AsyncIterable<ManifestPart>;
+  /** Whether an error of `parts` means that the manifest was removed or replaced. */
+  isChange(error: unknown): boolean;
+  /** Whether a folder may be read although its only manifest is `pending`. */
+  isCommitted?(folder: string, pending: ManifestHead): boolean;
 }
 
-function* uncountedIn(folder: string): Generator<string> {
-  const pending = manifestHead(folder, pendingName);
-  if (pending?.mode === undefined) return;
-  const isCommitted = includesJob(manifestHead(folder, manifestName), pending.jobId);
-  try {
-    for (const part of manifestParts(join(folder, pendingName))) {
-      if ((part.jobId ?? pending.jobId) !== pending.jobId) throw new Error("another update has begun");
-      yield* uncountedNames(part, isCommitted);
+/** A folder that was first seen in the listing itself, which shows the version of its manifest but not the job. */
+export interface ListedOutput {
+  /** False if `_SUCCESS` is missing, or is empty like those of other programs. */
+  readonly isOwn: boolean;
+  isUnchanged(): Promise<boolean>;
+}
+
+/** The folders that a listing depends on. */
+export class OutputWatch {
+  /** The watched folders that a job has published. */
+  readonly published: Set<string> = new Set();
+  /** By folder: the id of the job that had published it, if any. */
+  readonly #watched = new Map<string, string | ListedOutput | undefined>();
+  readonly #manifests: Manifests;
+
+  constructor(manifests: Manifests) {
+    this.#manifests = manifests;
+  }
+
+  has(folder: string): boolean {
+    return this.#watched.has(folder);
+  }
+
+  /** Call it before the folder is listed. @throws `INPUT_UNREADABLE` if a job is publishing the folder */
+  async add(folder: string): Promise<void> {
+    const jobId = await this.#publisherOf(folder);
+    this.#watched.set(folder, jobId);
+    if (jobId !== undefined) this.published.add(folder);
+  }
+
+  addListed(folder: string, listed: ListedOutput): void {
+    // A folder that was watched before the listing keeps its stricter check.
+    if (!this.has(folder) || typeof this.#watched.get(folder) === "object") this.#watched.set(folder, listed);
+  }
+
+  /** Call it after the listing. Returns the paths of the files to leave out. @throws `INPUT_CHANGED`, `INPUT_UNREADABLE` */
+  async check(): Promise<ReadonlySet<string>> {
+    const uncounted = new Set<string>();
+    await eachInParallel(paced(this.#watched), checksAtATime, async ([folder, seen]) => {
+      const [jobId, listed] = typeof seen === "string" ? [seen] : [undefined, seen];
+      if (jobId !== undefined || listed?.isOwn) await this.#addUncounted(folder, uncounted);
+      if (await listed?.isUnchanged()) return;
+      if ((await this.#publisherOf(folder)) !== jobId) throw changedWhileListed(folder);
+    });
+    return uncounted;
+  }
+
+  /** Adds the files that an unfinished update has added to a table, or has replaced. */
+  async #addUncounted(folder: string, uncounted: Set<string>): Promise<void> {
+    const { head, parts, pathOf, isChange } = this.#manifests;
+    const pending = await head(folder, pendingName).catch(ignoreRefusal);
+    if (pending?.mode === undefined) return;
+    const isCommitted = includesJob(await head(folder, manifestName), pending.jobId);
+    try {
+      for await (const part of parts(folder, pendingName)) {
+        if ((part.jobId ?? pending.jobId) !== pending.jobId) throw changedWhileListed(folder);
+        for (const name of uncountedNames(part, isCommitted)) uncounted.add(pathOf(folder, name));
+      }
+    } catch (error) {
+      throw isChange(error) ? changedWhileListed(folder) : error;
     }
-  } catch {
-    throw changedWhileListed(folder);
+  }
+
+  /** Other programs write files of these names too, so only a manifest counts. */
+  async #publisherOf(folder: string): Promise<string | undefined> {
+    // In this order, because `_PENDING` does not disappear before `_SUCCESS` exists.
+    const pending = await this.#manifests.head(folder, pendingName).catch(ignoreRefusal);
+    const complete = await this.#manifests.head(folder, manifestName).catch(ignoreRefusal);
+    if (pending === undefined || complete !== undefined) return complete?.jobId;
+    const { jobId, main } = pending;
+    if (this.#manifests.isCommitted?.(folder, pending)) return jobId;
+    throw beingPublished(folder, main === undefined ? `job ${jobId}` : `job ${jobId}, together with ${main}`);
   }
 }
 
@@ -99,27 +103,10 @@ export function isManifestName(name: string): boolean {
   return name === manifestName || name === pendingName;
 }
 
-export function isSignOfOutput(name: string): boolean {
-  return isManifestName(name) || isStagingName(name);
-}
-
-/** Other programs write files of these names too; only a manifest counts. */
-function publisherOf(folder: string): string | undefined {
-  if (!existsSync(join(folder, pendingName)) && !existsSync(join(folder, manifestName))) return undefined;
-  // In this order, because the first is renamed to the second.
-  const pending = manifestHead(folder, pendingName);
-  const manifest =
-    pending !== undefined && pending.mode === undefined ? pending : manifestHead(folder, manifestName);
-  if ((pending ?? manifest) !== undefined) checkNotPending(folder);
-  return manifest?.jobId;
-}
-
-/** A folder is pending while it is filled file by file, or waits for its job's main folder. */
-function checkNotPending(folder: string): void {
-  if (!existsSync(join(folder, pendingName)) || existsSync(join(folder, manifestName))) return;
-  const { main, jobId } = manifestHead(folder, pendingName) ?? readManifest(folder, pendingName);
-  if (main !== undefined && manifestIfAny(main)?.jobId === jobId) return;
-  throw beingPublished(folder, main === undefined ? `job ${jobId}` : `job ${jobId}, together with ${main}`);
+/** The credentials may cover nothing but the input. Only S3 distinguishes such a refusal from a failure. */
+export function ignoreRefusal(error: unknown): undefined {
+  if (error instanceof S3Error && error.status !== 403) throw error;
+  return undefined;
 }
 
 export function beingPublished(path: string, publisher: string): FanfoldError {
@@ -127,7 +114,7 @@ export function beingPublished(path: string, publisher: string): FanfoldError {
   return new FanfoldError("INPUT_UNREADABLE", message, { details: { path } });
 }
 
-export function changedWhileListed(path: string): FanfoldError {
+function changedWhileListed(path: string): FanfoldError {
   const message = `${path} was published or removed while this job listed its files; run the job again`;
   return new FanfoldError("INPUT_CHANGED", message, { details: { path } });
 }

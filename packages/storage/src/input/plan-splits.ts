@@ -21,7 +21,7 @@ import { formatReader } from "../formats/known-formats.js";
 import { lookIntoFile } from "../formats/record-source.js";
 import { inTurns, type Steps } from "../steps.js";
 import { chosenFiles } from "./chosen-files.js";
-import type { PlannedFile } from "./input-files.js";
+import type { PlannedFile } from "./file-finder.js";
 import { checkManagedTables } from "./managed-tables.js";
 import { stableSplits } from "./stable-splits.js";
 import { unreadFoldersWarning } from "./unread-folders.js";

@@ -5,10 +5,7 @@ import type { ShortManifest } from "./short-manifest.js";
 /** An output folder, and how the job treats it. */
 export interface Destination extends Pick<PublishRequest, "out" | "force" | "mode" | "tables" | "warn"> {}
 
-/**
- * Publishes to one destination. It takes files, not rows. Each method is idempotent, and two workers may run it at once. There is no
- * `abort`: whoever ends a job may not know its options, so `discardDestination` cleans up after all protocols.
- */
+/** Publishes to one destination. It takes files, not rows. Each method is idempotent, and two workers may run it at once. */
 export interface Committer {
   /** Refuses a destination that could not be published to, before the first task. */
   check(): Promise<void>;
@@ -16,4 +13,6 @@ export interface Committer {
   prepare(request: PublishRequest, afterStep: AfterStep): Promise<ShortManifest>;
   /** Makes the prepared files visible. */
   commit(request: PublishRequest, afterStep: AfterStep): Promise<ShortManifest>;
+  /** Removes what the job has prepared. Afterwards no worker can commit the job. */
+  abort(jobId: string): Promise<void>;
 }

@@ -1,37 +1,42 @@
-/** Publishes plain files: by a rename or by filling a folder on a disk, by completing uploads in a store, or by updating either in place. */
+/** The three protocols for plain files. `tables/known-tables.ts` chooses among them. */
 import { manifestName, pendingName } from "../manifest.js";
-import { inTurns } from "../steps.js";
-import { isInStore } from "../stores/object-place.js";
 import type { Committer, Destination } from "./committer.js";
-import { checkTarget } from "./disk/output-target.js";
+import { discardDestination } from "./destination.js";
 import { Publication } from "./disk/publication.js";
 import { type OutputSite, siteOf } from "./output-site.js";
 import type { AfterStep, PublishRequest } from "./publish-request.js";
 import { removeAbandoned } from "./updates/abandoned-jobs.js";
 
-export function fileCommitter(destination: Destination): Committer {
-  return {
-    check: () => check(destination),
-    prepare: async (request, afterStep) => (await publicationOf(request, afterStep)).prepare(),
-    commit: async (request, afterStep) => (await publicationOf(request, afterStep)).commit(),
-  };
-}
-
-async function publicationOf(
+type Protocol = (
   request: PublishRequest,
   afterStep: AfterStep,
-): Promise<Pick<Publication, "prepare" | "commit">> {
-  if (request.mode !== undefined)
-    return new (await import("./updates/table-update.js")).TableUpdate(
-      await siteOf(request.out),
-      request,
-      afterStep,
-    );
-  if (!isInStore(request.out)) return new Publication(request, afterStep);
-  const { ObjectPublication } = await import("./objects/object-publication.js");
-  const { outputStoreOf } = await import("../stores/known-stores.js");
-  const { store, key } = await outputStoreOf(request.out);
-  return new ObjectPublication(store, key, request, afterStep);
+) => Promise<Pick<Publication, "prepare" | "commit">>;
+
+/** Publishes a new output on a disk, by a rename or by filling the folder. */
+export const byRename: Protocol = async (request, afterStep) => new Publication(request, afterStep);
+
+/** Publishes a new output in a store, by completing its uploads. */
+export const byUploads: Protocol = async (request, afterStep) => {
+  const { store, key } = await (await import("../stores/known-stores.js")).outputStoreOf(request.out);
+  return new (await import("./objects/object-publication.js")).ObjectPublication(
+    store,
+    key,
+    request,
+    afterStep,
+  );
+};
+
+/** Updates an output in place, on a disk or in a store. */
+export const byUpdate: Protocol = async (request, afterStep) =>
+  new (await import("./updates/table-update.js")).TableUpdate(await siteOf(request.out), request, afterStep);
+
+export function fileCommitter(destination: Destination, protocol: Protocol): Committer {
+  return {
+    check: () => check(destination),
+    prepare: async (request, afterStep) => (await protocol(request, afterStep)).prepare(),
+    commit: async (request, afterStep) => (await protocol(request, afterStep)).commit(),
+    abort: async (jobId) => discardDestination(destination.out, jobId),
+  };
 }
 
 async function check(destination: Destination): Promise<void> {
@@ -43,8 +48,7 @@ async function check(destination: Destination): Promise<void> {
   const failure = await removeAbandoned(site, warn).catch((error: unknown) => error);
   if (failure === undefined && (await isUpdated())) return;
   try {
-    if (isInStore(out)) await (await import("./objects/earlier-objects.js")).checkObjects(out, destination);
-    else await inTurns(checkTarget(out, destination));
+    await site.checkTarget(destination);
   } catch (error) {
     // Another job may have begun the table meanwhile.
     if (!(await isUpdated())) throw error;

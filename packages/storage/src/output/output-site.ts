@@ -2,6 +2,7 @@
 import type { ManifestFile, ManifestHead } from "../manifest.js";
 import type { ManifestPart } from "../manifest-text.js";
 import { isInStore } from "../stores/object-place.js";
+import type { TargetOptions } from "./disk/output-target.js";
 import type { AfterStep, PublishRequest } from "./publish-request.js";
 import type { ShortManifest } from "./short-manifest.js";
 
@@ -55,6 +56,8 @@ export interface OutputSite {
   readonly files: SiteFiles;
   readonly staging: SiteStaging;
   readonly lock: SiteLock;
+  /** Refuses a place that a new output may not take. @throws `OUTPUT_EXISTS`, `OUTPUT_UNWRITABLE` */
+  checkTarget(options: TargetOptions): Promise<void>;
   newFiles(request: PublishRequest, afterStep: AfterStep): NewFiles;
 }
 

@@ -1,5 +1,5 @@
 /** Places in object stores, as users write them: `s3://bucket/key`. */
-import { posix, resolve } from "node:path";
+import { isAbsolute, posix, relative, resolve } from "node:path";
 import { env } from "node:process";
 import { FanfoldError } from "@fanfold/job";
 import { nameNodesOf } from "./hdfs-location.js";
@@ -88,6 +88,21 @@ export function resolveLocation(location: string): string {
     return objectLocation(objectPlaceOf(location));
   const message = `Fanfold reads and writes files and s3://, hdfs:// and webhdfs:// paths, and reads https:// URLs, but not ${scheme}://. To add other stores, list their modules in ${storesVariable}.`;
   throw new FanfoldError("USAGE", message);
+}
+
+/** Whether the meaning of a location depends on the working directory. */
+export function isRelativeLocation(location: string): boolean {
+  return !isInStore(location) && !isAbsolute(location);
+}
+
+/** Returns the location as it is written in the folder `from`. A relative `location` is first resolved against `base`. */
+export function locationFrom(from: string, location: string, base = "."): string {
+  return isInStore(location) ? location : relative(from, resolve(base, location)) || ".";
+}
+
+/** Returns the locations at which two machines may see different files, because that depends on their mounts. */
+export function mountedLocations(locations: readonly string[]): string[] {
+  return locations.filter((location) => !isInStore(location));
 }
 
 /** Whether `inner` is `outer`, or lies in it. */

@@ -1,6 +1,7 @@
 /** What an object store has refused, as people are told. Nothing that was signed, nor the key it was signed with, is in it. */
 import { type ErrorCode, FanfoldError } from "@fanfold/job";
 import { inputChanged } from "../bytes/input-change.js";
+import { isInStore } from "./object-place.js";
 import { isMissing, isReplaced } from "./object-store.js";
 import { isUntrusted, S3Error } from "./s3-error.js";
 
@@ -19,6 +20,11 @@ export function listedObjectError(location: string, error: unknown): FanfoldErro
 export function objectOutputError(location: string, error: unknown): FanfoldError {
   if (error instanceof FanfoldError) return error;
   return failure("OUTPUT_UNWRITABLE", `cannot write ${location}`, location, error);
+}
+
+/** Whether a store has refused the output. The message then has the store's own reason, such as expired credentials. */
+export function isRefusedByStore({ code, details }: FanfoldError): boolean {
+  return code === "OUTPUT_UNWRITABLE" && isInStore(String(details["path"]));
 }
 
 function failure(code: ErrorCode, what: string, path: string, error: unknown): FanfoldError {

@@ -3,7 +3,8 @@ import type { RecordSource } from "@fanfold/dataflow";
 import type { InputSpec } from "@fanfold/job";
 import type { RecordSourceLimits } from "../formats/record-source.js";
 import type { Committer, Destination } from "../output/committer.js";
-import { fileCommitter } from "../output/file-committer.js";
+import { byRename, byUpdate, byUploads, fileCommitter } from "../output/file-committer.js";
+import { isInStore } from "../stores/object-place.js";
 import { deltaTable } from "./delta/delta-table.js";
 import { fileTable } from "./file-table.js";
 import { sourceTable } from "./source-table.js";
@@ -20,7 +21,8 @@ export function tableOf(input: TableInput): Table {
 export async function committerOf(destination: Destination): Promise<Committer> {
   const kind = destination.tables?.[0]?.writer.table?.kind;
   if (kind === "delta") return (await import("./delta/delta-committer.js")).deltaCommitter(destination);
-  return fileCommitter(destination);
+  if (destination.mode !== undefined) return fileCommitter(destination, byUpdate);
+  return fileCommitter(destination, isInStore(destination.out) ? byUploads : byRename);
 }
 
 /**

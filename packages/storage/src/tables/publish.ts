@@ -62,3 +62,8 @@ export async function commitPublication(
     throw publicationError(request.out, error);
   }
 }
+
+/** Removes what a job has prepared. Idempotent. @throws `OUTPUT_UNWRITABLE` */
+export async function abortPublication(destination: Destination, jobId: string): Promise<void> {
+  await (await committerOf(destination)).abort(jobId);
+}

@@ -4,10 +4,10 @@ import { FanfoldError, outputOptionsOf, type Split } from "@fanfold/job";
 import { encodePlain, type WorkerOrder, type WorkerToCoordinator } from "@fanfold/protocol";
 import {
   checkDestination,
-  isInStore,
   jobNameAt,
   type KnownSplits,
   markStaging,
+  mountedLocations,
   prepareDestination,
   type SourceFiles,
   splitsByInput,
@@ -62,7 +62,7 @@ export async function listInputs(
       ...(partitions && { partitions }),
     } as const;
     if (mark === undefined || view === undefined) return answer;
-    for (const each of outs) if (!isInStore(each)) await markStaging(each, jobId, mark);
+    for (const each of mountedLocations(outs)) await markStaging(each, jobId, mark);
     return { ...answer, view: view.end(), mark };
   } catch (cause) {
     const error = FanfoldError.from(cause, "INPUT_UNREADABLE");

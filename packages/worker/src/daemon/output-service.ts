@@ -8,6 +8,7 @@ import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import type { ManifestSummary, PublicationWinner } from "@fanfold/scheduler";
 import {
   type AfterStep,
+  abortPublication,
   commitPublication,
   discardDestination,
   heldFilesOf,
@@ -69,7 +70,7 @@ async function publishFiles(
     outputs: each.outputs.filter((file) => !isHeld(file)),
   }));
   if (step === "abort") {
-    await discardDestination(out, jobId);
+    await abortPublication({ out, ...outputOptionsOf(order) }, jobId);
     return { out, files: [] };
   }
   const act = step === "prepare" ? preparePublication : commitPublication;

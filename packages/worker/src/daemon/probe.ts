@@ -2,7 +2,7 @@
 import { FanfoldError } from "@fanfold/job";
 import { fetcherCodec, frameBytesMax, type Probe, type Probed } from "@fanfold/protocol";
 import type { StorageView } from "@fanfold/scheduler";
-import { isInStore, listInputFiles, ProbeMarks } from "@fanfold/storage";
+import { listInputFiles, probeMarksAt } from "@fanfold/storage";
 import { dialReason, type Surroundings } from "@fanfold/transport";
 import { shufflePath } from "../shuffle/shuffle-holder.js";
 import { ViewOfFiles, viewOfError } from "./storage-view.js";
@@ -26,7 +26,7 @@ export async function answerProbe(order: Probe, prober: Prober): Promise<Probed>
 }
 
 async function findings({ probe, step, path, peers }: Probe, prober: Prober): Promise<Partial<Probed>> {
-  const marks = isInStore(path) ? undefined : new ProbeMarks(path, probe);
+  const marks = probeMarksAt(path, probe);
   switch (step) {
     case "write":
       return await Promise.resolve(marks?.write(prober.workerId)).then(

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { FanfoldError, type InputRange, type Split } from "@fanfold/job";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import type { StorageView } from "@fanfold/scheduler";
-import { hasStagingMark, isInStore, tableOf } from "@fanfold/storage";
+import { hasStagingMark, mountedLocations, tableOf } from "@fanfold/storage";
 
 type CheckOrder = Extract<WorkerOrder, { type: "checkStorage" }>;
 type Places = Pick<CheckOrder, "sources" | "out" | "folders">;
@@ -34,8 +34,7 @@ export class ViewOfFiles {
 
   /** Adds the files that begin in this split, except objects of a store, and files of a table that may have a newer version by now. */
   addSplit({ ranges }: Split): void {
-    for (const range of ranges)
-      if (range.start === 0 && !isInStore(range.path) && range.details === undefined) this.add(range);
+    for (const range of ranges) if (range.start === 0 && range.inode !== undefined) this.add(range);
   }
 
   end(): StorageView {
@@ -60,11 +59,11 @@ export function outsOf({ out, folders }: Places): readonly string[] {
 
 /** Returns whether a job has files on the workers' own file systems, where they may differ. */
 export function hasLocalFiles(places: Places): boolean {
-  return places.sources.some(isLocalSource) || outsOf(places).some((out) => !isInStore(out));
+  return places.sources.some(isLocalSource) || mountedLocations(outsOf(places)).length > 0;
 }
 
 function isLocalSource({ inputs, reader }: Places["sources"][number]): boolean {
-  return reader.kind !== "source" && inputs.some((input) => !isInStore(input));
+  return reader.kind !== "source" && mountedLocations(inputs).length > 0;
 }
 
 export async function checkStorage(order: CheckOrder): Promise<WorkerToCoordinator> {
@@ -72,8 +71,8 @@ export async function checkStorage(order: CheckOrder): Promise<WorkerToCoordinat
   const view = await inputView(order).catch((error: unknown) =>
     viewOfError(FanfoldError.from(error, "INPUT_UNREADABLE")),
   );
-  for (const out of outsOf(order)) {
-    if (!isInStore(out) && !(await hasStagingMark(out, jobId, mark)))
+  for (const out of mountedLocations(outsOf(order))) {
+    if (!(await hasStagingMark(out, jobId, mark)))
       return { type: "storageChecked", jobId, check, view: { ...view, unshared: out } };
   }
   return { type: "storageChecked", jobId, check, view };
@@ -83,7 +82,7 @@ async function inputView(order: CheckOrder): Promise<StorageView> {
   const { sources, splitBytes, keepsNumbers } = order;
   const view = new ViewOfFiles();
   for (const source of sources.filter(isLocalSource)) {
-    const inputs = source.inputs.filter((input) => !isInStore(input));
+    const inputs = mountedLocations(source.inputs);
     const options = { splitBytes, keepsNumbers, excludes: outsOf(order), warn: () => undefined };
     for (const split of await tableOf({ ...source, inputs }).splits(options)) view.addSplit(split);
   }

@@ -4,7 +4,7 @@ import { closeSync, openSync, readSync, statSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { decodeValue, type SegmentSlice } from "@fanfold/dataflow";
 import type { InputRange, SourceContext, SourceSpec, Split } from "@fanfold/job";
-import { attachedBytes, isAttached, isInStore } from "@fanfold/storage";
+import { attachedBytes, isAttached, mountedLocations } from "@fanfold/storage";
 import { digestOf } from "./value-graph.js";
 
 export interface InputState {
@@ -29,7 +29,8 @@ export async function stateOfFiles(split: Split): Promise<InputState> {
 
 function stateOfRange(range: InputRange): InputState & { readonly unsettledMs?: number } {
   if (isAttached(range)) return { hash: digestOf(attachedBytes(range.path) ?? "") };
-  if (isInStore(range.path)) return { hash: "", doubt: range.version ? undefined : "input has no version" };
+  if (mountedLocations([range.path]).length === 0)
+    return { hash: "", doubt: range.version ? undefined : "input has no version" };
   try {
     // Programs such as `cp -p` and `rsync` set the modification time, but none can set the time of the last change.
     const { size, mtimeMs, ctimeMs } = statSync(range.path);

@@ -17,6 +17,7 @@ import type { AfterStep, PublishRequest } from "../publish-request.js";
 import { confined } from "./confined-path.js";
 import { lockName } from "./earlier-output.js";
 import { moveFile } from "./moved-file.js";
+import { checkTarget } from "./output-target.js";
 import { PreparedFolder, writeDurably } from "./prepared-folder.js";
 import { makeIfParent, removeIfEmpty, unlessGone } from "./raced-files.js";
 import { stagedJobsOf, stagingDirOf, stagingRemoval } from "./staging.js";
@@ -36,6 +37,7 @@ export function folderSite(out: string): OutputSite {
       remove: (jobId) => inTurns(stagingRemoval(out, jobId)),
     },
     lock: lockIn(out),
+    checkTarget: (options) => inTurns(checkTarget(out, options)),
     newFiles,
   };
 }

@@ -2,6 +2,7 @@
 import { access, readdir, rm, stat, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { outputError } from "../../os-error.js";
+import { isInStore } from "../../stores/object-place.js";
 import { stagingDirOf } from "./staging.js";
 
 /** Puts a mark into a job's staging folder, with which it is removed. @throws `OUTPUT_UNWRITABLE`, `DISK_FULL` */
@@ -26,6 +27,11 @@ export async function hasStagingMark(out: string, jobId: string, mark: string): 
 
 /** Inputs ignore these files, because their names begin with a dot. */
 const probePrefix = ".storage-check-";
+
+/** Returns undefined for a location in a store, which is the same for all workers. */
+export function probeMarksAt(location: string, probe: string): ProbeMarks | undefined {
+  return isInStore(location) ? undefined : new ProbeMarks(location, probe);
+}
 
 /** The marks of one run of `fanfold cluster check`, in the folder at a path, or else in the nearest one above it. */
 export class ProbeMarks {

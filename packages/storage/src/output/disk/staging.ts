@@ -14,6 +14,7 @@ import { entriesIn } from "../../folder-entries.js";
 import { outputError } from "../../os-error.js";
 import { treeRemoval } from "../../removed-tree.js";
 import { atOnce, type Steps } from "../../steps.js";
+import { isInStore } from "../../stores/object-place.js";
 import { discardedSuffix, insidePrefix } from "./earlier-output.js";
 import { undoFilling } from "./filled-folder.js";
 import { returnKeptFiles } from "./kept-files.js";
@@ -110,7 +111,8 @@ export function prepareAttemptOutputDir(
  * @throws `OUTPUT_UNWRITABLE`
  */
 export function discardStaging(out: string, jobId: string): void {
-  atOnce(stagingRemoval(out, jobId));
+  // An exiting process has no time for requests to a store. Unfinished uploads are invisible, and docs/s3.md says how to expire them.
+  if (!isInStore(out)) atOnce(stagingRemoval(out, jobId));
 }
 
 /** The steps of `discardStaging`. */

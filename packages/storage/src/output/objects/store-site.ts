@@ -7,6 +7,7 @@ import { bufferOf, isMissing, isReplaced, type ObjectStore } from "../../stores/
 import { insidePrefix, lockName } from "../disk/earlier-output.js";
 import type { Note, OutputSite, SiteStaging } from "../output-site.js";
 import { writeConditionally } from "./conditional-write.js";
+import { checkObjects } from "./earlier-objects.js";
 import { writeText } from "./object-manifest.js";
 import { discardObjects, ObjectPublication } from "./object-publication.js";
 import {
@@ -37,6 +38,7 @@ export function storeSite(out: string, store: ObjectStore, key: string): OutputS
       },
     },
     staging,
+    checkTarget: (options) => checkObjects(out, options),
     lock: {
       read: () => noteAt(store, lock),
       swap: (jobId, text, present) =>

@@ -11,7 +11,7 @@ import { FanfoldError } from "@fanfold/job";
 import { type ManifestFile, manifestName } from "../../manifest.js";
 import type { ManifestPart } from "../../manifest-text.js";
 import type { Committer, Destination } from "../../output/committer.js";
-import { publicationError } from "../../output/destination.js";
+import { discardDestination, publicationError } from "../../output/destination.js";
 import { type NewFiles, type OutputSite, siteOf } from "../../output/output-site.js";
 import { type AfterStep, manifestOf, type PublishRequest } from "../../output/publish-request.js";
 import { type ShortManifest, shortManifest } from "../../output/short-manifest.js";
@@ -109,6 +109,11 @@ class DeltaCommitter implements Committer {
     await this.#site.staging.remove(jobId);
     afterStep("remove staging");
     return summaryOf(request, listed);
+  }
+
+  /** Files that were already moved into the table stay there, unlisted, until a vacuum. */
+  async abort(jobId: string): Promise<void> {
+    await discardDestination(this.#destination.out, jobId);
   }
 
   async #commitTo(

@@ -3,7 +3,7 @@ import { FanfoldError, type ParquetSpec, type ReaderSpec, type Split } from "@fa
 import { ColumnNames } from "../../formats/columns/column-names.js";
 import { unsupported } from "../../formats/file-errors.js";
 import { sortByBytes } from "../../input/byte-order.js";
-import { checkFileCount, type PlannedFile } from "../../input/input-files.js";
+import { checkFileCount, type PlannedFile } from "../../input/file-finder.js";
 import { splitsOfFiles } from "../../input/plan-splits.js";
 import { inTurns, type Steps } from "../../steps.js";
 import { isWithin } from "../../stores/object-place.js";

@@ -1,0 +1,444 @@
+/**
+ * Finds the files of an input on a disk. Links are followed. Entries that vanish during the listing are left out, and so are broken
+ * links, with a warning, because folders of logs often have both. A broken link that is itself named as an input is an error.
+ */
+import { isUtf8 } from "node:buffer";
+import {
+  closeSync,
+  existsSync,
+  lstatSync,
+  readdirSync,
+  readlinkSync,
+  realpathSync,
+  type Stats,
+  statSync,
+} from "node:fs";
+import { readdir } from "node:fs/promises";
+import { basename, dirname, join, relative, resolve, sep } from "node:path";
+import { setImmediate } from "node:timers/promises";
+import { FanfoldError } from "@fanfold/job";
+import picomatch from "picomatch";
+import { edgesCrcOf, headOf } from "../bytes/input-change.js";
+import { openInput, statOf, unsupportedInput } from "../bytes/local-file.js";
+import {
+  manifestHead,
+  manifestIfAny,
+  manifestName,
+  manifestParts,
+  pendingName,
+  readManifest,
+} from "../manifest.js";
+import { inputError, osCodeOf } from "../os-error.js";
+import { paced } from "../steps.js";
+import { isWithin } from "../stores/object-place.js";
+import { sortByBytes } from "./byte-order.js";
+import {
+  checkFileCount,
+  type FoundFiles,
+  type ListOptions,
+  nothingMatches,
+  type PlannedFile,
+  possibleRoots,
+  refuseExcluded,
+  specialCharacters,
+} from "./file-finder.js";
+import { type GlobVisitor, globFiles } from "./glob-files.js";
+import { globReach } from "./glob-reach.js";
+import { checkNotMoved, isStagingName, namesIfAny, outputNameOf } from "./moved-output.js";
+import { isManifestName, type Manifests, OutputWatch } from "./pending-input.js";
+
+/** Files looked at between two turns of the event loop. */
+const filesPerTurn = 200;
+/** Reading the names of a larger folder synchronously would delay heartbeats. */
+const largeFolderBytes = 100_000;
+
+const manifests: Manifests = {
+  pathOf: join,
+  head: async (folder, name) => (existsSync(join(folder, name)) ? manifestHead(folder, name) : undefined),
+  parts: (folder, name) => paced(manifestParts(join(folder, name))),
+  isChange: () => true,
+  // An extra folder of a job counts as soon as the job's main folder is published.
+  isCommitted: (folder, { main, jobId }) =>
+    existsSync(join(folder, manifestName)) || (main !== undefined && manifestIfAny(main)?.jobId === jobId),
+};
+
+/** Serves all inputs of one listing, because several of them may lie in the same output. */
+export class DiskFiles {
+  readonly #options: ListOptions;
+  readonly #isChosen: ListOptions["isChosen"];
+  readonly #excluded: ReadonlySet<string>;
+  readonly #outputs = new OutputWatch(manifests);
+  /** By folder: the staging folders in it. This is cached because many missing paths may share a large parent. */
+  readonly #stagings = new Map<string, string[]>();
+  /** The first broken link that the current input's glob matches. */
+  #brokenMatch: string | undefined;
+  #looked = 0;
+
+  constructor(options: ListOptions) {
+    this.#options = options;
+    this.#isChosen = options.isChosen;
+    this.#excluded = new Set(options.excludes?.map((path) => realPathIfAny(path)));
+  }
+
+  async find(input: string): Promise<FoundFiles> {
+    const stats = statIfAny(input);
+    if (stats === undefined) await this.#watch(realPathIfAny(globRoot(input)));
+    this.#brokenMatch = undefined;
+    const matches =
+      stats === undefined ? await matchesOf(input, (tests) => this.#globVisitor(tests)) : [input];
+    for (const match of matches) {
+      await this.#takeTurn();
+      const real = realPathIfAny(match);
+      refuseExcluded(match, real, this.#excluded);
+      if (this.#isChosen?.(match) === false) continue;
+      await this.#watch(stats?.isDirectory() === true ? real : dirname(real));
+    }
+    const found = new Search();
+    for (const match of matches) {
+      await this.#takeTurn();
+      if (this.#isChosen?.(match) === false) continue;
+      const matched = stats ?? statInFolder(match, found);
+      if (stats === undefined && this.#isSkipped(matched)) continue;
+      if (this.#note(match, matched, found)) await this.#walk(match, found);
+    }
+    found.folders.clear();
+    const brokenLink = found.brokenLink ?? this.#brokenMatch;
+    if (brokenLink !== undefined && found.paths.length === 0) throw leadsNowhere(brokenLink);
+    if (brokenLink !== undefined) this.#options.warn?.(leftOut(brokenLink));
+    const hasNone = found.paths.length === 0 && stats === undefined;
+    if (hasNone && (matches.length === 0 || this.#isChosen === undefined)) throw nothingMatches(input);
+    const unlessGone = <T>(path: string, look: () => T): T | undefined => {
+      try {
+        return look();
+      } catch (error) {
+        if (path === input || !isVanished(error)) throw error;
+        return undefined;
+      }
+    };
+    return {
+      paths: found.paths,
+      outputs: this.#outputs.published,
+      opensAtATime: 1,
+      realPathOf: (path) => {
+        const real = unlessGone(path, () => realPathOf(path));
+        if (real === undefined || this.#excluded.has(real)) return undefined;
+        refuseExcluded(path, real, this.#excluded);
+        return real;
+      },
+      open: (path) => this.#takeTurn().then(() => unlessGone(path, () => opened(path, this.#options))),
+    };
+  }
+
+  /** Call it after all inputs are listed. @throws as `OutputWatch.check` */
+  async withoutUncounted(files: PlannedFile[]): Promise<PlannedFile[]> {
+    const uncounted = await this.#outputs.check();
+    return uncounted.size === 0 ? files : files.filter(({ path }) => !uncounted.has(realPathIfAny(path)));
+  }
+
+  /** Watches a folder and those above it, because an input may be one table of an output. */
+  async #watch(folder: string): Promise<void> {
+    for (let at = folder; !this.#outputs.has(at); at = dirname(at)) await this.#outputs.add(at);
+  }
+
+  /** Watches the wanted outputs that have a staging folder among the `names` in `folder`. */
+  async #watchStaged(
+    folder: string,
+    names: readonly string[],
+    isWanted: (name: string) => boolean,
+  ): Promise<void> {
+    for (const staging of names.filter(isStagingName)) {
+      const name = outputNameOf(staging, names);
+      if (!isWanted(name)) continue;
+      if (existsSync(join(folder, name, manifestName))) await this.#watch(join(folder, name));
+      checkNotMoved(join(folder, name), staging);
+    }
+  }
+
+  /** Watches a folder that has vanished, or the missing target of a link. */
+  async #watchMissing(path: string): Promise<void> {
+    await this.#watch(path);
+    let top = path;
+    while (!existsSync(dirname(top)) && dirname(top) !== top) top = dirname(top);
+    const [folder, name] = [dirname(top), basename(top)];
+    const stagings = this.#stagings.get(folder) ?? namesIfAny(folder).filter(isStagingName);
+    this.#stagings.set(folder, stagings);
+    await this.#watchStaged(folder, [name, ...stagings], (each) => each === name);
+  }
+
+  /** Watches the outputs that a glob reaches, because their matches may be yet to appear. */
+  #globVisitor({ reaches, matches }: GlobTests): GlobVisitor {
+    const isWanted = (path: string): boolean => reaches(path) && this.#isChosen?.(path) !== false;
+    const watch = async (path: string, names: readonly string[]): Promise<boolean> => {
+      if (!names.some(isSignOfOutput) || !isWanted(path)) return false;
+      const real = realPathIfAny(path);
+      if (this.#isExcluded(real)) return false;
+      await this.#watch(real);
+      await this.#watchStaged(
+        real,
+        names,
+        (name) => isWanted(join(path, name)) && !this.#isExcluded(join(real, name)),
+      );
+      return true;
+    };
+    return {
+      folder: (path, entries) =>
+        watch(
+          path,
+          entries.map(({ name }) => name),
+        ),
+      link: async (path) => {
+        if (!isWanted(path)) return;
+        const stats = quietly(() => statSync(path));
+        // A file is watched if it matches.
+        if (stats?.isFile() === true) return;
+        if (stats === undefined && matches(path)) this.#brokenMatch ??= path;
+        await this.#watchLink(path, stats);
+        await watch(path, namesIfAny(path));
+      },
+    };
+  }
+
+  /** A link may lead into an output past its manifest. `stats` are those of its target. */
+  async #watchLink(path: string, stats: Stats | undefined): Promise<void> {
+    const target = quietly(() =>
+      stats === undefined ? resolve(realPathOf(dirname(path)), readlinkSync(path)) : realPathOf(path),
+    );
+    if (target === undefined || this.#isExcluded(target)) return;
+    if (stats === undefined) await this.#watchMissing(target);
+    else await this.#watch(stats.isDirectory() ? target : dirname(target));
+  }
+
+  async #statEntry(path: string, found: Search): Promise<Stats | undefined> {
+    const own = quietly(() => lstatSync(path));
+    if (own?.isSymbolicLink() === false) return own;
+    const stats = statInFolder(path, found);
+    await this.#watchLink(path, stats);
+    return stats;
+  }
+
+  #isSkipped(stats: Stats | undefined): boolean {
+    return this.#options.skipsSpecialFiles === true && stats?.isFile() === false && !stats.isDirectory();
+  }
+
+  /** Notes a file, or returns true for a folder. */
+  #note(path: string, stats: Stats | undefined, found: Search): boolean {
+    if (stats === undefined) return false;
+    if (stats.isDirectory() && stats.size > largeFolderBytes) found.large.add(path);
+    if (stats.isDirectory()) return true;
+    if (!stats.isFile()) throw unsupportedInput(path, stats);
+    checkFileCount(found.paths.push(path));
+    return false;
+  }
+
+  /** Goes through a folder, once however many links lead there. */
+  async #walk(path: string, found: Search): Promise<void> {
+    const real = realPathOf(path);
+    if (this.#excluded.has(real) || found.folders.has(real)) return;
+    found.folders.add(real);
+    let names = await namesIn(path, found.large.has(path));
+    const isWanted = (name: string): boolean =>
+      !name.startsWith(".") && !name.startsWith("_") && this.#isChosen?.(join(path, name)) !== false;
+    if (names.some(isSignOfOutput)) {
+      if (names.some(isManifestName)) {
+        // A damaged `_PENDING` is an error inside the input. Above the input, it may be another program's file.
+        const isPending = existsSync(join(real, pendingName)) && !existsSync(join(real, manifestName));
+        if (isPending && manifestHead(real, pendingName) === undefined) readManifest(real, pendingName);
+        await this.#watch(real);
+      }
+      await this.#watchStaged(real, names, (name) => isWanted(name) && !this.#isExcluded(join(real, name)));
+      names = await namesIn(path, found.large.has(path));
+    }
+    const folders: string[] = [];
+    for (const name of names) {
+      await this.#takeTurn();
+      if (!isWanted(name)) continue;
+      const entry = join(path, name);
+      const stats = await this.#statEntry(entry, found);
+      if (!this.#isSkipped(stats) && this.#note(entry, stats, found)) folders.push(`${name}${sep}`);
+    }
+    // In this order, a folder that several links lead to is entered by the path that comes first.
+    for (const name of sortByBytes(folders, String)) {
+      await this.#takeTurn();
+      await this.#walk(join(path, name.slice(0, -1)), found).catch((error: unknown) =>
+        isVanished(error) ? this.#watchMissing(resolve(real, name)) : Promise.reject(error),
+      );
+    }
+  }
+
+  #isExcluded(real: string): boolean {
+    return [...this.#excluded].some((excluded) => isWithin(real, excluded));
+  }
+
+  async #takeTurn(): Promise<void> {
+    this.#looked += 1;
+    if (this.#looked % filesPerTurn === 0) await setImmediate();
+  }
+}
+
+/** The state of the search for one input. */
+class Search {
+  readonly paths: string[] = [];
+  /** The real paths of the visited folders. */
+  readonly folders: Set<string> = new Set();
+  readonly large: Set<string> = new Set();
+  brokenLink: string | undefined;
+}
+
+function opened(path: string, { isText }: ListOptions): Awaited<ReturnType<FoundFiles["open"]>> {
+  const descriptor = openInput(path);
+  try {
+    const { size: bytes, mtimeMs: modifiedMs, ino: inode } = statOf(descriptor, path);
+    const found = headOf(descriptor);
+    if (isText && bytes === 0 && found.length > 0 && statOf(descriptor, path).size === 0)
+      throw withoutSize(path);
+    const head = found.subarray(0, bytes);
+    return { path, bytes, modifiedMs, inode, edgesCrc: edgesCrcOf(descriptor, bytes, head), head };
+  } catch (error) {
+    throw inputError(path, error);
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+function isSignOfOutput(name: string): boolean {
+  return isManifestName(name) || isStagingName(name);
+}
+
+interface GlobTests {
+  /** Whether a folder may hold a match. */
+  reaches(path: string): boolean;
+  matches(path: string): boolean;
+}
+
+/**
+ * The files that a glob matches, and those in folders that it matches. Its leading folders are taken literally as far as
+ * they exist. Hidden entries are left out as in folders, unless the pattern itself names one. Links are followed;
+ * a loop of them is gone through once, and gives no file twice.
+ */
+async function matchesOf(pattern: string, visitorOf: (tests: GlobTests) => GlobVisitor): Promise<string[]> {
+  if (!specialCharacters.test(pattern)) throw nothingMatches(pattern);
+  const root = globRoot(pattern);
+  const rest = pattern.slice(root.length).replace(/\/+$/, "");
+  if (rest === "" || statIfAny(root) === undefined) throw nothingMatches(pattern);
+  const namesHidden = /(^|[/{,(])_/.test(rest);
+  const isShown = (name: string): boolean => namesHidden || !/(^|\/)_/.test(name);
+  try {
+    const reaches = globReach(rest, false);
+    const matches = picomatch([rest, `${rest}/**`]);
+    const visitor = visitorOf({
+      reaches: (path) => isShown(relative(root, path)) && reaches(relative(root, path)),
+      matches: (path) => matches(relative(root, path)),
+    });
+    // What a folder holds is asked for by a pattern too, since links to folders do not match by themselves.
+    const shown: string[] = [];
+    for await (const match of paced(await globFiles(root, [rest, `${rest}/**`], visitor)))
+      if (isShown(match)) shown.push(join(root, match));
+    return shown;
+  } catch (error) {
+    throw inputError(pattern, error);
+  }
+}
+
+/** The folder before the first name with a special character that is not a folder as it stands; without one, the path's parent. */
+function globRoot(pattern: string): string {
+  const isFolder = (path: string): boolean => quietly(() => statSync(path))?.isDirectory() === true;
+  const roots = possibleRoots(pattern);
+  return roots.find((_, index) => index === roots.length - 1 || !isFolder(roots[index + 1]!))!;
+}
+
+/** The system makes up such files as they are read, as in /proc: they cannot be cut, and would pass for empty ones. */
+function withoutSize(path: string): FanfoldError {
+  const message = `${path} has content but no size, like files in /proc; copy it first, with cp, or pipe it to standard input`;
+  return new FanfoldError("INPUT_UNSUPPORTED", message, { details: { path } });
+}
+
+function leftOut(link: string): string {
+  const target = quietly(() => readlinkSync(link)) ?? "a file";
+  return `${link} is a link to ${target}, which does not exist, so it is skipped; restore that file, or delete the link`;
+}
+
+function leadsNowhere(path: string): FanfoldError {
+  const target = readlinkSync(path);
+  const message = `There is nothing to read at ${path}: it is a link to ${target}, which does not exist.`;
+  return new FanfoldError("INPUT_NOT_FOUND", message, { details: { path } });
+}
+
+function isVanished(error: unknown): boolean {
+  return error instanceof FanfoldError && error.code === "INPUT_NOT_FOUND";
+}
+
+function statIfAny(path: string): Stats | undefined {
+  try {
+    return statSync(path);
+  } catch (error) {
+    const osCode = osCodeOf(error);
+    const isAbsent = osCode === "ENOENT" || osCode === "ENOTDIR";
+    if (isAbsent && isLink(path)) throw leadsNowhere(path);
+    if (isAbsent) return undefined;
+    throw inputError(path, error);
+  }
+}
+
+function isLink(path: string): boolean {
+  return quietly(() => lstatSync(path))?.isSymbolicLink() === true;
+}
+
+function quietly<T>(look: () => T): T | undefined {
+  try {
+    return look();
+  } catch {
+    return undefined;
+  }
+}
+
+/** `undefined` for a link that leads nowhere, or in circles, and for what has vanished since the folder was read. */
+function statInFolder(path: string, found: Search): Stats | undefined {
+  try {
+    return statSync(path);
+  } catch (error) {
+    const osCode = osCodeOf(error);
+    if (osCode !== "ENOENT" && osCode !== "ELOOP") throw inputError(path, error);
+    if (isLink(path)) found.brokenLink ??= path;
+    return undefined;
+  }
+}
+
+/** @throws `INPUT_UNSUPPORTED` for a name that is not UTF-8: paths are text, and no text would lead to that file. */
+async function namesIn(path: string, isLarge: boolean): Promise<string[]> {
+  try {
+    const names = isLarge ? await readdir(path) : readdirSync(path);
+    // Node puts U+FFFD for bytes that are not UTF-8.
+    if (names.some((name) => name.includes("\uFFFD"))) checkNames(path);
+    return names;
+  } catch (error) {
+    throw inputError(path, error);
+  }
+}
+
+function checkNames(folder: string): void {
+  const names = readdirSync(folder, { encoding: "buffer" });
+  const odd = names.find((name) => !isUtf8(name) && !/^[._]/.test(name.toString("latin1", 0, 1)));
+  if (odd === undefined) return;
+  const escaped = odd
+    .toString("latin1")
+    .replaceAll(/[^ -~]/g, (each) => `\\x${each.charCodeAt(0).toString(16)}`);
+  const path = join(folder, escaped);
+  const message = `the name of a file is not UTF-8: ${path}; rename it, or list the other files as inputs`;
+  throw new FanfoldError("INPUT_UNSUPPORTED", message, { details: { path } });
+}
+
+function realPathOf(path: string): string {
+  try {
+    return realpathSync.native(path);
+  } catch (error) {
+    throw inputError(path, error);
+  }
+}
+
+function realPathIfAny(path: string): string {
+  try {
+    return realpathSync.native(path);
+  } catch {
+    return path;
+  }
+}
