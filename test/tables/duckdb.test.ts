@@ -31,6 +31,7 @@ import {
   startWorker,
   tempFolder,
 } from "../cluster/fanfold-process.js";
+import { sweep } from "../sweeps.js";
 
 async function rowsOf(options: DuckdbOptions<ColumnDeclaration>, params: object = {}): Promise<unknown[]> {
   const rows: unknown[] = [];
@@ -155,10 +156,18 @@ describe("a job with a query", () => {
     return { dir, runs: () => readFileSync(join(dir, "runs"), "utf8").split("\n").filter(Boolean) };
   };
 
+  /** Each worker has one slot and 512 MiB. */
+  async function startCluster(dir: string): Promise<string> {
+    const { url } = await startCoordinator(join(dir, "c"));
+    const limits = ["--slots", "1", "--executor-memory", "512MiB"];
+    const names = sweep({ sample: ["w1"], full: ["w1", "w2"] });
+    await Promise.all(names.map((name) => startWorker(name, url, join(dir, name), limits)));
+    return url;
+  }
+
   it("runs it once on a cluster, though tasks fail and the job is resumed", async () => {
     const { dir, runs } = place();
-    const { url } = await startCoordinator(join(dir, "c"));
-    await Promise.all(["w1", "w2"].map((name) => startWorker(name, url, join(dir, name), ["--slots", "1"])));
+    const url = await startCluster(dir);
     const line = ["job.ts", "--set", "n=50000", "--set", `dir=${dir}`, "--split-size", "500KiB"];
     expect((await fanfold(["explain", ...line], { cwd: dir })).stdout).toContain("the source duckdb");
     writeFileSync(join(dir, "broken"), "");
@@ -173,19 +182,41 @@ describe("a job with a query", () => {
     expect(readdirSync(dir).filter((name) => name.startsWith(".out"))).toEqual([]);
   });
 
-  it("stops it when the job is cancelled, and leaves nothing", async () => {
+  it("gives it the worker's limits, shows its progress, and stops it when the job is cancelled", async () => {
     const { dir, runs } = place();
-    writeFileSync(
-      join(dir, "job.ts"),
-      job.replace("range($n::BIGINT)", "range(1e15::BIGINT) r(n) WHERE hash(n) = 1"),
-    );
-    const run = new FanfoldProcess(["run", "job.ts", "--set", `dir=${dir}`, "--out", "out"], { cwd: dir });
-    await expect.poll(() => runs().length, { timeout: 120_000 }).toBe(1);
-    run.child.kill("SIGINT");
-    await run.finished;
+    const url = await startCluster(dir);
+    const settings = "concat(current_setting('threads'), ' ', current_setting('memory_limit'))";
+    // With other settings the query fails at once.
+    const endless = `range(1e15::BIGINT) r(n) WHERE hash(n) = if(${settings} = '1 512.0 MiB', 1, error(${settings}))`;
+    writeFileSync(join(dir, "job.ts"), job.replace("range($n::BIGINT)", endless));
+    const line = ["submit", "job.ts", "--set", `dir=${dir}`, "--out", "out", "--coordinators", url];
+    const run = new FanfoldProcess(line, { cwd: dir });
+    await run.printed(/\[planning info\] duckdb: the query has run for \d+ s, about 0 % done/);
+    const staging = readdirSync(dir).find((name) => name.startsWith(".out.fanfold-"))!;
+    await fanfold(["cancel", staging.slice(".out.fanfold-".length), "--coordinators", url]);
+    expect((await run.finished).stderr).toContain("cancelled");
     await expect.poll(() => existsSync(`/proc/${runs()[0]}`), { timeout: 30_000 }).toBe(false);
-    expect(readdirSync(dir).filter((name) => name.includes("out"))).toEqual([]);
+    await expect
+      .poll(() => readdirSync(dir).filter((name) => name.includes("out")), { timeout: 30_000 })
+      .toEqual([]);
   });
+
+  it.runIf(sweep({ sample: false, full: true }))(
+    "stops it when the command is interrupted, and leaves nothing",
+    async () => {
+      const { dir, runs } = place();
+      writeFileSync(
+        join(dir, "job.ts"),
+        job.replace("range($n::BIGINT)", "range(1e15::BIGINT) r(n) WHERE hash(n) = 1"),
+      );
+      const run = new FanfoldProcess(["run", "job.ts", "--set", `dir=${dir}`, "--out", "out"], { cwd: dir });
+      await expect.poll(() => runs().length, { timeout: 120_000 }).toBe(1);
+      run.child.kill("SIGINT");
+      await run.finished;
+      await expect.poll(() => existsSync(`/proc/${runs()[0]}`), { timeout: 30_000 }).toBe(false);
+      expect(readdirSync(dir).filter((name) => name.includes("out"))).toEqual([]);
+    },
+  );
 
   it("says what to install where DuckDB is missing", async () => {
     const dir = tempFolder();

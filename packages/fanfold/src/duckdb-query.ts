@@ -2,26 +2,35 @@
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import type * as Api from "@duckdb/node-api";
-import { type ColumnSpec, columnTypeText, FanfoldError, isDecimalType } from "@fanfold/job";
+import {
+  type ColumnSpec,
+  columnTypeText,
+  FanfoldError,
+  isDecimalType,
+  type SourceFileContext,
+} from "@fanfold/job";
 import type { DuckdbConnection, DuckdbOptions } from "./duckdb.js";
 
-interface Query extends Required<Pick<DuckdbOptions<never>, "query" | "extensions">> {
+interface Query extends Required<Pick<DuckdbOptions<never>, "query" | "extensions">>, SourceFileContext {
   readonly fields: readonly ColumnSpec[];
   readonly setup: DuckdbOptions<never>["setup"];
-  readonly params: unknown;
 }
 
 /** A task reads whole row groups, and the default of 122,880 rows would leave few tasks for a slow function. */
 const groupRows = 16_384;
+/** The pause between two lines of progress doubles, so that a long query does not fill the job's log. */
+const progressMs = { first: 2_000, most: 60_000 } as const;
 
 export async function copyQuery(
-  { query, fields, extensions, setup, params }: Query,
+  { query, fields, extensions, setup, params, threads, memoryBytes, onProgress }: Query,
   path: string,
 ): Promise<void> {
   const api = await loadDuckdb();
   const instance = await api.DuckDBInstance.create(":memory:", {
     autoinstall_known_extensions: "false",
     temp_directory: `${path}.tmp`,
+    ...(threads !== undefined && { threads: String(threads) }),
+    ...(memoryBytes !== undefined && { memory_limit: `${Math.floor(memoryBytes)}B` }),
   });
   const connection = await instance.connect();
   const run = async (sql: string): Promise<Api.DuckDBResultReader> => {
@@ -34,8 +43,11 @@ export async function copyQuery(
     );
     return statement.runAndReadAll();
   };
+  const stopProgress = onProgress && reportProgress(connection, onProgress);
   try {
-    await connection.run("SET TimeZone = 'UTC'");
+    await connection.run(
+      "SET TimeZone = 'UTC'; SET enable_progress_bar = true; SET enable_progress_bar_print = false",
+    );
     for (const name of extensions) await connection.run(`LOAD ${name}`);
     await setup?.(connection as DuckdbConnection, { params });
     if ((await connection.extractStatements(query)).count !== 1)
@@ -49,9 +61,24 @@ export async function copyQuery(
       `COPY (SELECT ${columns} FROM ${source}) TO '${path.replaceAll("'", "''")}' (FORMAT parquet, ROW_GROUP_SIZE ${groupRows})`,
     );
   } finally {
+    stopProgress?.();
     connection.closeSync();
     instance.closeSync();
   }
+}
+
+/** Returns a function that stops the reports. */
+function reportProgress(connection: Api.DuckDBConnection, onProgress: (message: string) => void): () => void {
+  const startMs = performance.now();
+  const report = (pauseMs: number): void => {
+    // It is negative if DuckDB has no estimate.
+    const { percentage } = connection.progress;
+    const done = percentage < 0 ? "" : `, about ${Math.floor(percentage)} % done`;
+    onProgress(`duckdb: the query has run for ${Math.round((performance.now() - startMs) / 1000)} s${done}`);
+    timer = setTimeout(report, pauseMs, Math.min(2 * pauseMs, progressMs.most));
+  };
+  let timer = setTimeout(report, progressMs.first, progressMs.first);
+  return () => clearTimeout(timer);
 }
 
 async function loadDuckdb(): Promise<typeof Api> {

@@ -6,6 +6,7 @@ import {
   FanfoldError,
   type OptionNames,
   type Source,
+  type SourceFileContext,
   warned,
 } from "@fanfold/job";
 import { copyQuery } from "./duckdb-query.js";
@@ -53,8 +54,8 @@ export function duckdb<const F extends ColumnDeclaration>(
     throw invalid("extensions must be an array of names");
   if (setup !== undefined && typeof setup !== "function") throw invalid("setup must be a function");
   const fields = columnSpecs("duckdb", options.fields ?? {});
-  const write = (path: string, { params }: { readonly params: unknown }): Promise<void> =>
-    copyQuery({ query, fields, extensions, setup, params }, path);
+  const write = (path: string, context: SourceFileContext): Promise<void> =>
+    copyQuery({ query, fields, extensions, setup, ...context }, path);
   return {
     reader: { kind: "source", name: "duckdb", file: { reader: { kind: "parquet", fields }, write } },
     ...warnings,

@@ -146,6 +146,7 @@ export {
   type Reader,
   type ReaderSpec,
   type Source,
+  type SourceFileContext,
   type SourceSpec,
   type TextDecoding,
   type TextEncoding,

@@ -122,7 +122,8 @@ export class JobRun<J extends AnyJob | AnyPipeline = AnyJob> {
         // A new leader repeats the lines that the previous one sent.
         const news = this.#lines.add(entries).get(this.id) ?? [];
         for (const entry of news) {
-          if (entry.source === "planning" || entry.source === "publishing") this.#warnings.add(entry.message);
+          const isOfJob = entry.source === "planning" || entry.source === "publishing";
+          if (isOfJob && entry.level !== "info") this.#warnings.add(entry.message);
           this.#push({ type: "logged", entry });
         }
       },

@@ -93,11 +93,20 @@ export interface SourceSpec {
   /** Set in place of `splits` and `read` if the source writes all its records to one file, which is then read like any other. */
   readonly file?: {
     readonly reader: ParquetSpec;
-    readonly write?: (path: string, context: SourceContext) => Promise<void>;
+    readonly write?: (path: string, context: SourceFileContext) => Promise<void>;
   };
   readonly splits?: (context: SourceContext) => Iterable<unknown> | Promise<Iterable<unknown>>;
   readonly read?: (split: unknown, context: SourceContext) => Iterable<unknown> | AsyncIterable<unknown>;
   readonly version?: (split: unknown, context: SourceContext) => string | Promise<string>;
+}
+
+/** The context of a source that writes all its records to one file. */
+export interface SourceFileContext extends SourceContext {
+  /** The limits of the worker, if it has any. */
+  readonly threads?: number | undefined;
+  readonly memoryBytes?: number | undefined;
+  /** Adds a line to the job's log. */
+  readonly onProgress?: ((message: string) => void) | undefined;
 }
 
 export interface OwnWriterSpec {

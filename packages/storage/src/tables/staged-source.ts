@@ -5,7 +5,7 @@
 import { randomUUID } from "node:crypto";
 import { rm, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
-import type { SourceContext, SourceSpec } from "@fanfold/job";
+import type { SourceFileContext, SourceSpec } from "@fanfold/job";
 import { sourceFailed, withoutFunctions } from "../formats/own/source-records.js";
 import { fileRecords } from "../formats/record-source.js";
 import { splitsOfFiles } from "../input/plan-splits.js";
@@ -19,7 +19,7 @@ import type { SplitOptions, Table, TableInput } from "./table.js";
 export async function writeSourceFile(
   { name, file }: SourceSpec,
   path: string,
-  context: SourceContext,
+  context: SourceFileContext,
 ): Promise<void> {
   if (file?.write === undefined) throw withoutFunctions(name);
   await file

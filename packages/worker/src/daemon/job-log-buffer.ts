@@ -76,6 +76,11 @@ export class JobLogBuffer {
     this.flush();
   }
 
+  addPlanningProgress(jobId: string, message: string): void {
+    const attempt = { jobId, stage: 0, task: 0, attempt: 0, epoch: 0 };
+    this.add({ attempt, atMs: this.#with.clock.nowMs(), level: "info", source: "planning", message });
+  }
+
   flush(): void {
     this.#stopTimer?.();
     this.#stopTimer = undefined;

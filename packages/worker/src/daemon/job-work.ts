@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { WorkerOrder, WorkerToCoordinator } from "@fanfold/protocol";
 import { type SourceFiles, TaskCache } from "@fanfold/storage";
-import { JobOpenings } from "../executor/job-opening.js";
+import { JobOpenings, type OpeningOptions } from "../executor/job-opening.js";
 import { SinkSteps, type SinkStepsOptions } from "../executor/sink-step.js";
 import type { JobFolders } from "../job-folders.js";
 import type { BusyExecutor } from "../pool/executor-pool.js";
@@ -51,7 +51,7 @@ export class JobWork {
     { readonly order: ListOrder; readonly answer: Promise<WorkerToCoordinator> }
   >();
 
-  constructor(options: SinkStepsOptions & { readonly isAlone?: boolean }, dependencies: JobWorkDependencies) {
+  constructor(options: SinkStepsOptions & OpeningOptions, dependencies: JobWorkDependencies) {
     this.#isAlone = options.isAlone ?? false;
     this.#dependencies = dependencies;
     this.#sinkSteps = new SinkSteps(options, dependencies.folders, (jobId, message) =>
@@ -113,10 +113,12 @@ export class JobWork {
   #list(order: ListOrder): Promise<WorkerToCoordinator> {
     const { outputs, bundles, lines } = this.#dependencies;
     const { code, jobId } = order;
+    const onProgress = (message: string): void => lines.addPlanningProgress(jobId, message);
     const open =
       code === undefined
         ? undefined
-        : (files: SourceFiles) => this.#openings.run(order, bundles.pathOf(code.bundle), files);
+        : (files: SourceFiles) =>
+            this.#openings.run(order, bundles.pathOf(code.bundle), { files, onProgress });
     return outputs.listInputs({ ...order, isAlone: this.#isAlone }, open, (message) =>
       lines.addJobWarning(jobId, "planning", message),
     );

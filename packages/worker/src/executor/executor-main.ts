@@ -63,7 +63,7 @@ input.once("line", (line) => {
     return;
   }
   if ("opensJob" in handshake) {
-    void answer(performOpening(handshake));
+    void answer(performOpening(handshake, (progress) => process.send?.({ progress })));
     return;
   }
   if ("inspects" in handshake) {

@@ -4,7 +4,14 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { compile, decodeValue } from "@fanfold/dataflow";
-import { describeThrown, type ErrorReport, FanfoldError, type InputSpec, type Split } from "@fanfold/job";
+import {
+  describeThrown,
+  type ErrorReport,
+  FanfoldError,
+  type InputSpec,
+  type SourceFileContext,
+  type Split,
+} from "@fanfold/job";
 import type { WorkerOrder } from "@fanfold/protocol";
 import {
   attachedReader,
@@ -28,6 +35,12 @@ export interface OpeningOrder {
   readonly params: string;
   readonly splitBytes?: number | undefined;
   readonly files?: SourceFiles;
+  readonly limits?: Pick<SourceFileContext, "threads" | "memoryBytes">;
+}
+
+export interface OpeningOptions extends UserProcessOptions {
+  readonly slots?: number;
+  readonly executorBytesMax?: number;
 }
 
 export interface OpeningAnswer {
@@ -38,10 +51,10 @@ export interface OpeningAnswer {
 
 /** Tracks the processes on this worker that are opening a job. */
 export class JobOpenings {
-  readonly #options: UserProcessOptions;
+  readonly #options: OpeningOptions;
   readonly #running = new Map<string, AbortController>();
 
-  constructor(options: UserProcessOptions) {
+  constructor(options: OpeningOptions) {
     this.#options = options;
   }
 
@@ -49,10 +62,11 @@ export class JobOpenings {
   async run(
     order: ListOrder,
     bundlePath: Promise<string>,
-    files: SourceFiles = [],
+    { files, onProgress }: { readonly files: SourceFiles; onProgress(message: string): void },
   ): Promise<readonly (readonly Split[] | null)[]> {
     const { jobId, splitBytes, code } = order;
     if (code === undefined) return [];
+    const { slots = 1, executorBytesMax } = this.#options;
     const stopped = new AbortController();
     this.#running.get(jobId)?.abort();
     this.#running.set(jobId, stopped);
@@ -65,9 +79,16 @@ export class JobOpenings {
         params: Buffer.from(code.params as Uint8Array).toString("base64"),
         splitBytes,
         files,
+        limits: { threads: slots, memoryBytes: executorBytesMax && slots * executorBytesMax },
       };
       const what = `the start of ${code.jobName}`;
-      const options = { ...this.#options, what, stopped: stopped.signal, hasNoTimeLimit: files.length > 0 };
+      const options = {
+        ...this.#options,
+        what,
+        stopped: stopped.signal,
+        hasNoTimeLimit: files.length > 0,
+        onProgress,
+      };
       const answer = await inUserProcess<OpeningAnswer>(opening, options);
       if (answer.error !== undefined) throw FanfoldError.fromReport(answer.error);
       const isAttached = order.sources.some(({ reader }) => isDeepStrictEqual(reader, attachedReader));
@@ -100,7 +121,10 @@ function splitsIn({ splits = [] }: OpeningAnswer): readonly (readonly Split[] | 
 /**
  * Runs the setup code, in the child process. @throws `USER_CODE_FAILED` with the error of a sink or source
  */
-export async function performOpening(order: OpeningOrder): Promise<OpeningAnswer> {
+export async function performOpening(
+  order: OpeningOrder,
+  onProgress?: (message: string) => void,
+): Promise<OpeningAnswer> {
   const { bundlePath, jobId, jobName, splitBytes } = order;
   const definition = await loadDefinition(bundlePath, jobName);
   const params = await resolveParams(definition, decodeValue(Buffer.from(order.params, "base64")));
@@ -116,7 +140,8 @@ export async function performOpening(order: OpeningOrder): Promise<OpeningAnswer
   const splits: (readonly string[] | null)[] = [];
   for (const [index, { reader }] of sources.entries()) {
     const path = order.files?.[index];
-    if (reader.kind === "source" && path) await writeSourceFile(reader, path, { params });
+    if (reader.kind === "source" && path)
+      await writeSourceFile(reader, path, { params, ...order.limits, onProgress });
     splits.push(await ownSplits(reader, { params, splitBytes }));
   }
   return { splits };

@@ -34,6 +34,8 @@ interface Work extends UserProcessOptions {
   readonly stopped: AbortSignal;
   /** Gets the first lines on its standard error. */
   readonly onPrinted?: (line: string) => void;
+  /** Receives each `{ progress }` message that the process sends before its answer. */
+  readonly onProgress?: ((message: string) => void) | undefined;
 }
 
 export interface UserAnswer {
@@ -55,6 +57,7 @@ export function inUserProcess<A extends UserAnswer>(
     what,
     stopped,
     onPrinted,
+    onProgress,
     hasNoTimeLimit,
   }: Work,
 ): Promise<A | UserAnswer> {
@@ -82,7 +85,9 @@ export function inUserProcess<A extends UserAnswer>(
       return { error: { code: "EXECUTOR_EXITED", message: `${what}: its process ${how}.${last}` } };
     };
     child.on("message", (message) => {
-      answer = message as A;
+      const { progress } = (message ?? {}) as { readonly progress?: unknown };
+      if (typeof progress === "string") onProgress?.(progress);
+      else answer = message as A;
     });
     let passed = 0;
     const lines = new PrintedLines((_, line) => {
