@@ -8,6 +8,7 @@ import { type ContestResult, runContest } from "./contest.js";
 import { shareNames } from "./cpu-shares.js";
 import { type DataFile, type DataRequest, dataFile } from "./data/data-file.js";
 import { sortRecordBytes } from "./data/sort-records.js";
+import { measureDelta } from "./delta.js";
 import { measureIncremental } from "./incremental.js";
 import { kernelTable, measureKernels } from "./kernels/measure-kernels.js";
 import { measureManyKeys } from "./many-keys.js";
@@ -64,6 +65,9 @@ async function bench(options: BenchOptions): Promise<number> {
       return report(await measureMemory(options, progress), options, memoryTable);
     case "incremental":
       console.log(await measureIncremental(options, progress));
+      return 0;
+    case "delta":
+      console.log(await measureDelta(options, progress));
       return 0;
     case "keys":
       console.log(await measureManyKeys(options.dir));

@@ -50,6 +50,7 @@ export type Verb =
   | "h2o"
   | "windows"
   | "incremental"
+  | "delta"
   | "keys"
   | "kernels"
   | "scale"
@@ -80,6 +81,7 @@ export const verbs: readonly Verb[] = [
   "h2o",
   "windows",
   "incremental",
+  "delta",
   "keys",
   "kernels",
   "scale",
@@ -104,6 +106,7 @@ export const usage: string = `pnpm bench [${verbs.join("|")}] [options]
   h2o               the 15 questions of db-benchmark, Parquet to Parquet, with DuckDB, Polars and Spark; needs duckdb
   windows           a running total with lag, and an as-of join, in the same way
   incremental       runs with --incremental after changes to 100 log files of 1 GB in all, against a plain run
+  delta             lists a Delta log of 100,000 files, and reads a table against its Parquet files; needs deltalake
   keys              more than 2^24 different keys in one partition: spilled, and right
   kernels           each kernel's work, with it and without, by CPU time
   scale             fanfold with 1 and 2 workers, job by job

@@ -1,19 +1,11 @@
 /** Jobs on a real Spark: a standalone cluster on loopback, with two executors. Needs Java, and the commands of the package `pyspark`. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { s3Problem } from "../../packages/storage/test/s3-server.js";
-import {
-  fanfold,
-  jobs,
-  outputLines,
-  parentOf,
-  processesWith,
-  tempFolder,
-} from "../cluster/fanfold-process.js";
-import { hasNginx, startNginx } from "../formats/nginx.js";
+import { parentOf, processesWith } from "../cluster/fanfold-process.js";
 import { expectDeltaUpdate } from "../tables/delta-runs.js";
 import { shares } from "./engine-jobs.js";
 import {
@@ -89,19 +81,7 @@ describe.skipIf(!hasSpark)("a job on Spark", { timeout: 600_000 }, () => {
 
   it("runs a pipeline", () => expectSamePipeline(spark()));
 
-  it("updates a Delta table from another", () => expectDeltaUpdate(spark()));
-
-  it.runIf(hasNginx)("reads a URL", async () => {
-    const nginx = await startNginx(tempFolder());
-    onTestFinished(() => nginx.stop());
-    writeFileSync(join(nginx.files, "words.txt"), "one two two\n");
-    const [{ args }, out] = [spark(), join(tempFolder(), "out")];
-    const { stderr } = await fanfold(
-      ["run", join(jobs, "word-count.ts"), `${nginx.url}/words.txt`, "--out", out, ...args],
-      { env },
-    );
-    expect(outputLines(out).sort(), stderr).toEqual(["one\t1", "two\t2"]);
-  });
+  it("updates a Delta table from another and a URL", () => expectDeltaUpdate(spark()));
 
   it("runs loops, one of which ends early", () => expectSameLoops(spark()));
 
