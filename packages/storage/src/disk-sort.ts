@@ -12,7 +12,7 @@ import { decodeValue, encodeValue } from "@fanfold/dataflow";
 import { outputError } from "./os-error.js";
 
 const bufferedBytesMax = 16 * 1024 * 1024;
-/** The memory that a value or a name takes besides its bytes. */
+/** The memory that a value or a name takes in addition to its bytes. */
 const overheadBytes = 200;
 const lengthBytes = 4;
 /** Shared by all runs of a merge. */
@@ -36,7 +36,9 @@ export class DiskSort<T> {
   readonly #runs: (readonly [start: number, end: number])[] = [];
   #spill: { readonly path: string; readonly descriptor: number; bytes: number } | undefined;
 
-  /** `folder` gives the place of the temporary file. It is called only if the values do not fit in memory. */
+  /**
+   * `folder` returns the folder for the temporary file. It is called only if the values do not fit in memory.
+   */
   constructor(folder: () => string = systemFolder) {
     this.#folder = folder;
   }
@@ -53,7 +55,7 @@ export class DiskSort<T> {
     if (this.#bufferedBytes >= bufferedBytesMax) this.#spillRun();
   }
 
-  /** Yields each name once, in the order of JavaScript's strings, with the groups of its values. */
+  /** Yields each name once, in JavaScript's string order, with the groups of its values. */
   *groups(): Generator<readonly [name: string, groups: readonly Group<T>[]]> {
     const runs = [...this.#runs.map((run) => this.#spilledRun(...run)), this.#bufferedRun()];
     const heads: Head<T>[] = [];
@@ -74,7 +76,7 @@ export class DiskSort<T> {
     }
   }
 
-  /** Like `groups`, where the values of one name fit in memory. */
+  /** Like `groups`, but the values of one name must fit in memory. */
   *entries(): Generator<readonly [name: string, values: T[]]> {
     for (const [name, groups] of this.groups()) yield [name, groups.flatMap((group) => [...group.values()])];
   }
@@ -162,7 +164,7 @@ function insert<T>(heads: Head<T>[], head: Head<T>): void {
   heads.splice(low, 0, head);
 }
 
-/** Joins the parts, each behind its length. */
+/** Concatenates the parts, each preceded by its length. */
 function framed(parts: readonly Uint8Array[]): Buffer {
   const bytes = Buffer.allocUnsafe(parts.reduce((sum, part) => sum + lengthBytes + part.length, 0));
   let at = 0;

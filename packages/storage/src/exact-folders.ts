@@ -1,4 +1,4 @@
-/** Makes folders that are named by values, and notices when a disk takes two of the names for one. */
+/** Creates partition folders, and detects a disk that treats two different names as the same. */
 import { existsSync, mkdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { FanfoldError } from "@fanfold/job";
@@ -6,13 +6,15 @@ import { entriesIn } from "./folder-entries.js";
 import { osCodeOf } from "./os-error.js";
 
 export class ExactFolders {
-  /** Parent → its names, for the parents that had to be listed. On a disk that tells case apart, there are hardly any. */
+  /**
+   * By parent folder: its entries, if it had to be listed. On a case-sensitive disk, that is rarely needed.
+   */
   readonly #listings = new Map<string, ReadonlySet<string>>();
 
   /**
-   * Makes a folder unless it exists under exactly this name. It makes no parents.
+   * Creates a folder unless it exists under exactly this name. Parents are not created.
    *
-   * @throws `OUTPUT_UNWRITABLE` if it exists under another name; what the system says
+   * @throws `OUTPUT_UNWRITABLE` if it exists under a different spelling; the system's error
    */
   make(path: string): void {
     try {
@@ -48,7 +50,7 @@ export class ExactFolders {
   }
 }
 
-/** Folders are made in sorted order, so only those along one path are needed again. */
+/** Folders are created in sorted order, so only the listings along the current path are needed again. */
 const listingsMax = 64;
 
 function folded(name: string): string {

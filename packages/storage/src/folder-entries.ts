@@ -1,11 +1,11 @@
-/** Reads a folder of any size: `readdir` would hold all of its names at once. */
+/** Reads a folder of any size in bounded memory, whereas `readdir` holds all names at once. */
 import { type Dir, type Dirent, opendirSync, readdirSync, statSync } from "node:fs";
 import { osCodeOf } from "./os-error.js";
 
 /** A folder with fewer entries is read whole, and closed, before the first is yielded. */
 const batchSize = 1024;
 
-/** Yields the entries in batches, each sorted by name; none where there is no folder. */
+/** Yields the entries in batches, each sorted by name; no entries if the folder does not exist. */
 export function* entryBatches(folder: string): Generator<Dirent[]> {
   let batch: Dirent[] = [];
   let dir: Dir | undefined;
@@ -31,8 +31,9 @@ export function* entriesIn(folder: string): Generator<Dirent> {
 }
 
 /**
- * Yields the entries to a caller that takes them away. Some file systems skip entries of a folder that changes while it is read,
- * so a large one is read again until it stops shrinking. Entries that stay may come more than once.
+ * Yields the entries to a caller that moves or removes them. Some file systems skip entries if a folder
+ * changes while it is read, so a large folder is read again until it stops shrinking. Entries that remain may
+ * be yielded more than once.
  */
 export function* entriesToTake(folder: string): Generator<Dirent> {
   for (let before = Number.POSITIVE_INFINITY; ; ) {
@@ -46,7 +47,10 @@ export function* entriesToTake(folder: string): Generator<Dirent> {
   }
 }
 
-/** A folder has two links, and one more for each folder in it. Systems that do not count them mostly report one. */
+/**
+ * A folder's link count is two plus its number of subfolders. File systems that do not count links usually
+ * report one.
+ */
 function isSmallLeaf(folder: string): boolean {
   const { nlink, size } = statSync(folder);
   return nlink === 2 && size > 0 && size <= 4096;
@@ -56,7 +60,10 @@ function byName(a: Dirent, b: Dirent): number {
   return a.name < b.name ? -1 : 1;
 }
 
-/** Whether a name in an output is, or lies in, a folder such as `date=2026-12-21`. Only those can outnumber the tasks. */
+/**
+ * Whether a name in an output is a partition folder such as `date=2026-12-21`, or is inside one. Only those
+ * can outnumber the tasks.
+ */
 export function isValueFolder(name: string): boolean {
   return name.includes("=");
 }

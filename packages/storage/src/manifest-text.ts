@@ -1,17 +1,20 @@
 /**
- * Writes and parses the text of a manifest in parts, because its lists can outgrow memory.
+ * Writes and parses a manifest in parts, because its lists may not fit in memory.
  *
- * The text is JSON, indented by two spaces. A JSON string holds no line break, so the indentation tells where an entry ends.
- * Text in another layout is parsed whole.
+ * The text is JSON, indented by two spaces. A JSON string contains no line break, so the indentation shows
+ * where an entry ends. Text with any other layout is parsed as a whole.
  */
 
 import { StringDecoder } from "node:string_decoder";
 import type { Manifest, ManifestFile, ManifestHead } from "./manifest.js";
 
-/** Bytes that are read at a time. Most manifests are shorter. */
+/** The number of bytes that are read at a time. Most manifests are shorter. */
 export const manifestChunkBytes: number = 1024 * 1024;
 const writtenCharsMin = 64 * 1024;
-/** With more unparsed text than this, the layout is another one, and searching it again would take quadratic time. */
+/**
+ * More unparsed text than this means a different layout, and searching it repeatedly would take quadratic
+ * time.
+ */
 const searchedCharsMax = 8 * manifestChunkBytes;
 const lists = [
   ["files", ",\n    {"],
@@ -48,7 +51,7 @@ export class ManifestParser {
   readonly #decoder = new StringDecoder();
   #text = "";
 
-  /** Returns the complete entries of the list that the text so far ends in. */
+  /** Adds a chunk, and returns the complete entries of the list that is currently being parsed. */
   add(bytes: Uint8Array): ManifestPart {
     const text = this.#text + this.#decoder.write(bytes);
     this.#text = text;
@@ -73,21 +76,21 @@ export class ManifestParser {
   }
 }
 
-/** The index behind the list's opening bracket, or -1. */
+/** Returns the index after the list's opening bracket, or -1. */
 function startOf(list: string, text: string): number {
   const opening = `\n  "${list}": [`;
   const at = text.indexOf(opening);
   return at < 0 ? at : at + opening.length;
 }
 
-/** Tells from the first chunk of a manifest whose it is. */
+/** Parses the head of a manifest from its first chunk. */
 export function manifestHeadIn(chunk: Buffer): ManifestHead | undefined {
   const text = chunk.toString();
   if (chunk.length < manifestChunkBytes) return manifestIn(text);
   return manifestIn(`${text.slice(0, text.search(/"files"\s*:/))}"files":[]}`);
 }
 
-/** The manifest that a text is, if it is one. */
+/** Parses a manifest; undefined if the text is not one. */
 export function manifestIn(text: string): Manifest | undefined {
   try {
     const value: unknown = JSON.parse(text);

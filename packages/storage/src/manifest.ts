@@ -1,4 +1,7 @@
-/** The manifest of a published output: `_SUCCESS`, a JSON file that says what belongs to it and where it came from. */
+/**
+ * The manifest of a published output: `_SUCCESS`, a JSON file that lists the output's files and names the job
+ * that wrote them.
+ */
 import { closeSync, fstatSync, openSync, readFileSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { FanfoldError, type OutputMode } from "@fanfold/job";
@@ -12,11 +15,14 @@ import {
 import { inputError } from "./os-error.js";
 
 export const manifestName = "_SUCCESS";
-/** The manifest of a further folder of a job whose own output folder may not be there yet. */
+/**
+ * The name of a manifest while its publication is unfinished, such as in an additional folder before the
+ * job's main folder is published.
+ */
 export const pendingName = "_PENDING";
 
 export interface ManifestFile {
-  /** Name in the output folder. */
+  /** The path relative to the output folder. */
   readonly name: string;
   readonly bytes: number;
   readonly records: number;
@@ -25,7 +31,7 @@ export interface ManifestFile {
   readonly stage: "map" | "reduce";
   readonly task: number;
   readonly attempt: number;
-  /** The job that added it, if that job updated a table. */
+  /** Set if a job added the file by updating a table: that job's id. */
   readonly jobId?: string;
 }
 
@@ -36,24 +42,27 @@ export interface Manifest {
   readonly jobName: string;
   /** ISO 8601. */
   readonly createdAt: string;
-  /** The job has updated a table: `files` and `totals` include what it kept. */
+  /** Set if the job has updated a table. `files` and `totals` then include the files that it kept. */
   readonly mode?: OutputMode;
-  /** The latest jobs that wrote the table before. */
+  /** The most recent earlier jobs that wrote the table. */
   readonly earlierJobs?: readonly string[];
-  /** The outputs of a pipeline in an object store, where an empty one has no folder. */
+  /** The outputs of a pipeline in an object store, where an empty output has no folder. */
   readonly outputs?: readonly string[];
   readonly files: readonly ManifestFile[];
   readonly counters: Readonly<Record<string, number>>;
   readonly totals: Readonly<Record<string, number>>;
-  /** Of a further folder of a job: the job's own. The two appear together, the job's own last. */
+  /**
+   * Set only in an additional folder: the job's main folder. Both are committed together, and the main folder
+   * is published last.
+   */
   readonly main?: string;
-  /** Of a job's own folder: its further ones. */
+  /** Set only in a job's main folder: its additional folders. */
   readonly folders?: readonly string[];
-  /** While the output is being published: files of the earlier output, which go. */
+  /** Set while the output is being published: the files of the earlier output that will be removed. */
   readonly replaces?: readonly string[];
 }
 
-/** The fields that tell whose a manifest is. They stand before its files. */
+/** The fields that identify a manifest's job. They precede the list of files. */
 export type ManifestHead = Pick<Manifest, "jobId" | "main" | "outputs" | "mode" | "earlierJobs" | "folders">;
 
 /** Whether the job has committed to the output with this manifest. */
@@ -61,7 +70,10 @@ export function includesJob(manifest: ManifestHead | undefined, jobId: string): 
   return manifest?.jobId === jobId || manifest?.earlierJobs?.includes(jobId) === true;
 }
 
-/** Returns the files that the pending manifest of an update names, and that are not part of the table. */
+/**
+ * Returns the files in an update's pending manifest that are not part of the table: the replaced ones after
+ * the commit, the new ones before it.
+ */
 export function uncountedNames(pending: ManifestPart, isCommitted: boolean): readonly string[] {
   return isCommitted ? (pending.replaces ?? []) : [...namesOf([pending])];
 }
@@ -69,7 +81,8 @@ export function uncountedNames(pending: ManifestPart, isCommitted: boolean): rea
 /**
  * Reads the whole manifest of the output in `out`.
  *
- * @throws `INPUT_NOT_FOUND` when there is none, `INPUT_UNREADABLE`, `INPUT_CORRUPT` when it is no manifest.
+ * @throws `INPUT_NOT_FOUND` if there is none, `INPUT_UNREADABLE`, `INPUT_CORRUPT` if the file is not a
+ *   manifest
  */
 export function readManifest(out: string, name: string = manifestName): Manifest {
   const path = join(out, name);
@@ -84,12 +97,12 @@ export function readManifest(out: string, name: string = manifestName): Manifest
   throw new FanfoldError("INPUT_CORRUPT", `${path} is not the manifest of an output`, { details: { path } });
 }
 
-/** The manifest in a folder, pending or not; nothing where there is none that can be read. */
+/** Returns the head of a folder's `_SUCCESS` or else of its `_PENDING`; undefined if neither can be read. */
 export function manifestIfAny(out: string): ManifestHead | undefined {
   return manifestHead(out, manifestName) ?? manifestHead(out, pendingName);
 }
 
-/** Returns undefined where there is no manifest that can be read. */
+/** Returns undefined if there is no readable manifest. */
 export function manifestHead(out: string, name: string): ManifestHead | undefined {
   try {
     const [first] = chunksOf(join(out, name));
@@ -99,7 +112,7 @@ export function manifestHead(out: string, name: string): ManifestHead | undefine
   }
 }
 
-/** @throws what the system says; `SyntaxError` if the file is not a manifest */
+/** @throws the system's error; `SyntaxError` if the file is not a manifest */
 export function* manifestParts(path: string): Generator<ManifestPart> {
   const parser = new ManifestParser();
   for (const chunk of chunksOf(path)) yield parser.add(chunk);

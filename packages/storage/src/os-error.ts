@@ -1,4 +1,6 @@
-/** Operating-system errors as `FanfoldError`s: which code they get, and the reason in the system's own words. */
+/**
+ * Converts operating-system errors into `FanfoldError`s, with a suitable code and the system's own reason.
+ */
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { type DiskUse, diskFullError, isDiskFull } from "@fanfold/dataflow";
@@ -10,13 +12,16 @@ export function osCodeOf(error: unknown): string | undefined {
   return typeof code === "string" ? code : undefined;
 }
 
-/** The system's reason without the call and path that Node puts behind it: `ENOENT: no such file or directory`. */
+/**
+ * Returns the system's reason without the call and path that Node appends, as in
+ * `ENOENT: no such file or directory`.
+ */
 export function osReasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   return error.message.replace(/, [a-z]+( '.*)?$/s, "");
 }
 
-/** Why an input cannot be read. */
+/** Converts an error that occurred while reading an input. */
 export function inputError(path: string, error: unknown): FanfoldError {
   if (error instanceof FanfoldError) return error;
   const osCode = osCodeOf(error);
@@ -29,7 +34,7 @@ export function inputError(path: string, error: unknown): FanfoldError {
   });
 }
 
-/** Why an output, or a temporary file, cannot be written. */
+/** Converts an error that occurred while writing an output or a temporary file. */
 export function outputError(path: string, error: unknown, use: DiskUse = "output"): FanfoldError {
   if (error instanceof FanfoldError) return error;
   if (isDiskFull(error)) return diskFullError(path, error, use);
@@ -42,7 +47,10 @@ export function outputError(path: string, error: unknown, use: DiskUse = "output
   });
 }
 
-/** The topmost folder of a path that is missing: folders are made before anything is written to them. */
+/**
+ * Returns the topmost missing folder of a path. That explains `ENOENT`, because folders are created before
+ * anything is written to them.
+ */
 function missingFolder(folder: string): string | undefined {
   if (existsSync(folder)) return undefined;
   return missingFolder(dirname(folder)) ?? folder;

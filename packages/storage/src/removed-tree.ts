@@ -1,6 +1,7 @@
 /**
- * Removes a folder of any size. Node's `rm` holds all entries at once, and `rmSync` blocks heartbeats, so they get only what is left
- * when the folders named by values are gone. All of this is idempotent, and links are removed, not followed.
+ * Removes a folder of any size. Node's `rm` holds all entries in memory, and `rmSync` blocks heartbeats, so
+ * partition folders are first removed step by step, and Node removes only the rest. Everything here is
+ * idempotent. Links are removed, not followed.
  */
 import { lstatSync, rmdirSync, rmSync, unlinkSync } from "node:fs";
 import { join } from "node:path";
@@ -10,7 +11,7 @@ import { atOnceIfFew, type Steps } from "./steps.js";
 
 export const wholeTree = { recursive: true, force: true, maxRetries: 3 } as const;
 
-/** Returns a promise only where it takes long. */
+/** Returns a promise only if the removal takes long. */
 export function removeTree(path: string): Promise<void> | undefined {
   return atOnceIfFew(treeRemoval(path));
 }
@@ -20,7 +21,7 @@ export function* treeRemoval(path: string): Steps {
   rmSync(path, wholeTree);
 }
 
-/** Removes the folders named by values, at any depth below `path`. */
+/** Removes the partition folders at any depth below `path`. */
 export function* valueFolderRemoval(path: string): Steps {
   if (lstatSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return;
   for (const entry of entriesToTake(path)) {

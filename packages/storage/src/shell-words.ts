@@ -1,7 +1,7 @@
-/** Shell commands in messages, for people to paste. */
+/** Builds shell commands for messages, which users can paste. */
 import { basename, dirname, extname, join } from "node:path";
 
-/** The text as one word of a POSIX shell. */
+/** Quotes text as one word of a POSIX shell. */
 export function shellWord(text: string): string {
   return /^[\w@%+=:,./][\w@%+=:,./-]*$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
@@ -19,7 +19,7 @@ export function toPlain(filter: string): Command {
   return (path) => `${filter} ${shellWord(path)} > ${shellWord(plainPathOf(path))}`;
 }
 
-/** Where the content of a compressed file could go: its path without the last ending. */
+/** Suggests a path for the decompressed file: the same path without its last extension. */
 function plainPathOf(path: string): string {
   const ending = extname(path);
   return ending === "" ? `${path}.unpacked` : join(dirname(path), basename(path, ending));

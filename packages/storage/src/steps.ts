@@ -1,8 +1,8 @@
 /**
- * Long work on files, written as a generator that yields wherever it may pause.
+ * Long-running file work, written as a generator that yields wherever it may pause.
  *
- * Synchronous calls are several times as fast as their promises, and an exiting process has no others. But a daemon must
- * send heartbeats meanwhile. So the caller chooses how the steps run.
+ * Synchronous calls are several times faster than asynchronous ones, and an exiting process can use no
+ * others. But a daemon must keep sending heartbeats. So the caller chooses how the steps run.
  */
 import { setImmediate } from "node:timers/promises";
 

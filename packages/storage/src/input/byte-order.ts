@@ -1,4 +1,4 @@
-/** The order in which files are read. */
+/** Defines the order in which files are read. */
 
 const surrogate = /[\uD800-\uDFFF]/;
 

@@ -47,7 +47,7 @@ import { globReach } from "./glob-reach.js";
 import { checkNotMoved, isStagingName, namesIfAny, outputNameOf } from "./moved-output.js";
 import { isManifestName, type Manifests, OutputWatch } from "./pending-input.js";
 
-/** Files looked at between two turns of the event loop. */
+/** The number of files that are examined between two turns of the event loop. */
 const filesPerTurn = 200;
 /** Reading the names of a larger folder synchronously would delay heartbeats. */
 const largeFolderBytes = 100_000;
@@ -57,7 +57,7 @@ const manifests: Manifests = {
   head: async (folder, name) => (existsSync(join(folder, name)) ? manifestHead(folder, name) : undefined),
   parts: (folder, name) => paced(manifestParts(join(folder, name))),
   isChange: () => true,
-  // An extra folder of a job counts as soon as the job's main folder is published.
+  // An additional folder of a job is committed as soon as the job's main folder is published.
   isCommitted: (folder, { main, jobId }) =>
     existsSync(join(folder, manifestName)) || (main !== undefined && manifestIfAny(main)?.jobId === jobId),
 };
@@ -165,7 +165,7 @@ export class DiskFiles {
     await this.#watchStaged(folder, [name, ...stagings], (each) => each === name);
   }
 
-  /** Watches the outputs that a glob reaches, because their matches may be yet to appear. */
+  /** Watches the outputs that a glob reaches, because a job may be about to publish matching files there. */
   #globVisitor({ reaches, matches }: GlobTests): GlobVisitor {
     const isWanted = (path: string): boolean => reaches(path) && this.#isChosen?.(path) !== false;
     const watch = async (path: string, names: readonly string[]): Promise<boolean> => {
@@ -189,7 +189,7 @@ export class DiskFiles {
       link: async (path) => {
         if (!isWanted(path)) return;
         const stats = quietly(() => statSync(path));
-        // A file is watched if it matches.
+        // A link to a file is watched later, if it matches.
         if (stats?.isFile() === true) return;
         if (stats === undefined && matches(path)) this.#brokenMatch ??= path;
         await this.#watchLink(path, stats);
@@ -198,7 +198,10 @@ export class DiskFiles {
     };
   }
 
-  /** A link may lead into an output past its manifest. `stats` are those of its target. */
+  /**
+   * Watches the target of a link, which may point into an output and bypass its manifest. `stats` are those
+   * of the target.
+   */
   async #watchLink(path: string, stats: Stats | undefined): Promise<void> {
     const target = quietly(() =>
       stats === undefined ? resolve(realPathOf(dirname(path)), readlinkSync(path)) : realPathOf(path),
@@ -220,7 +223,7 @@ export class DiskFiles {
     return this.#options.skipsSpecialFiles === true && stats?.isFile() === false && !stats.isDirectory();
   }
 
-  /** Notes a file, or returns true for a folder. */
+  /** Adds a file to the search result. Returns true for a folder, which the caller must walk. */
   #note(path: string, stats: Stats | undefined, found: Search): boolean {
     if (stats === undefined) return false;
     if (stats.isDirectory() && stats.size > largeFolderBytes) found.large.add(path);
@@ -230,7 +233,7 @@ export class DiskFiles {
     return false;
   }
 
-  /** Goes through a folder, once however many links lead there. */
+  /** Walks a folder once, even if several links point to it. */
   async #walk(path: string, found: Search): Promise<void> {
     const real = realPathOf(path);
     if (this.#excluded.has(real) || found.folders.has(real)) return;
@@ -256,7 +259,7 @@ export class DiskFiles {
       const stats = await this.#statEntry(entry, found);
       if (!this.#isSkipped(stats) && this.#note(entry, stats, found)) folders.push(`${name}${sep}`);
     }
-    // In this order, a folder that several links lead to is entered by the path that comes first.
+    // Sorted, so that a folder with several links is always entered by the first of their paths.
     for (const name of sortByBytes(folders, String)) {
       await this.#takeTurn();
       await this.#walk(join(path, name.slice(0, -1)), found).catch((error: unknown) =>
@@ -311,9 +314,9 @@ interface GlobTests {
 }
 
 /**
- * The files that a glob matches, and those in folders that it matches. Its leading folders are taken literally as far as
- * they exist. Hidden entries are left out as in folders, unless the pattern itself names one. Links are followed;
- * a loop of them is gone through once, and gives no file twice.
+ * Returns the files that a glob matches, and the files in folders that it matches. Leading folders are taken
+ * literally as far as they exist. Hidden entries are left out unless the pattern names one. Links are
+ * followed, and a cycle of links yields no file twice.
  */
 async function matchesOf(pattern: string, visitorOf: (tests: GlobTests) => GlobVisitor): Promise<string[]> {
   if (!specialCharacters.test(pattern)) throw nothingMatches(pattern);
@@ -329,7 +332,7 @@ async function matchesOf(pattern: string, visitorOf: (tests: GlobTests) => GlobV
       reaches: (path) => isShown(relative(root, path)) && reaches(relative(root, path)),
       matches: (path) => matches(relative(root, path)),
     });
-    // What a folder holds is asked for by a pattern too, since links to folders do not match by themselves.
+    // The contents of folders need their own pattern, because a link to a folder does not match by itself.
     const shown: string[] = [];
     for await (const match of paced(await globFiles(root, [rest, `${rest}/**`], visitor)))
       if (isShown(match)) shown.push(join(root, match));
@@ -339,14 +342,20 @@ async function matchesOf(pattern: string, visitorOf: (tests: GlobTests) => GlobV
   }
 }
 
-/** The folder before the first name with a special character that is not a folder as it stands; without one, the path's parent. */
+/**
+ * Returns the folder in which a glob's search starts: the part before the first name that has a special
+ * character and is not an existing folder. Without such a name, it is the path's parent.
+ */
 function globRoot(pattern: string): string {
   const isFolder = (path: string): boolean => quietly(() => statSync(path))?.isDirectory() === true;
   const roots = possibleRoots(pattern);
   return roots.find((_, index) => index === roots.length - 1 || !isFolder(roots[index + 1]!))!;
 }
 
-/** The system makes up such files as they are read, as in /proc: they cannot be cut, and would pass for empty ones. */
+/**
+ * Files such as those in /proc are generated as they are read. They cannot be split, and would be mistaken
+ * for empty files.
+ */
 function withoutSize(path: string): FanfoldError {
   const message = `${path} has content but no size, like files in /proc; copy it first, with cp, or pipe it to standard input`;
   return new FanfoldError("INPUT_UNSUPPORTED", message, { details: { path } });
@@ -391,7 +400,10 @@ function quietly<T>(look: () => T): T | undefined {
   }
 }
 
-/** `undefined` for a link that leads nowhere, or in circles, and for what has vanished since the folder was read. */
+/**
+ * Returns `undefined` for a broken or cyclic link, and for an entry that has vanished since the folder was
+ * read.
+ */
 function statInFolder(path: string, found: Search): Stats | undefined {
   try {
     return statSync(path);
@@ -403,11 +415,13 @@ function statInFolder(path: string, found: Search): Stats | undefined {
   }
 }
 
-/** @throws `INPUT_UNSUPPORTED` for a name that is not UTF-8: paths are text, and no text would lead to that file. */
+/**
+ * @throws `INPUT_UNSUPPORTED` for a name that is not UTF-8, because no JavaScript string can name that file
+ */
 async function namesIn(path: string, isLarge: boolean): Promise<string[]> {
   try {
     const names = isLarge ? await readdir(path) : readdirSync(path);
-    // Node puts U+FFFD for bytes that are not UTF-8.
+    // Node replaces invalid UTF-8 with U+FFFD.
     if (names.some((name) => name.includes("\uFFFD"))) checkNames(path);
     return names;
   } catch (error) {

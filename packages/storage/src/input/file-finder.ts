@@ -12,26 +12,26 @@ export interface PlannedFile {
   readonly path: string;
   readonly bytes: number;
   readonly modifiedMs: number;
-  /** Of a file on disk. */
+  /** Set only for a file on a disk. */
   readonly inode?: number;
   readonly edgesCrc?: number;
-  /** Of an object. */
+  /** Set only for an object in a store. */
   readonly version?: string;
   readonly details?: string;
-  /** How it is compressed, and hence not to be split. */
+  /** The file's compression, if any. A compressed file cannot be split. */
   readonly packing: Packing | undefined;
 }
 
 export interface ListOptions {
-  /** Absolute paths of folders, such as the job's own output, to leave out where an input is around them. */
+  /** Absolute paths of folders, such as the job's own output, that are left out if an input contains them. */
   readonly excludes?: readonly string[];
-  /** Refuse files that are known to be something else than text. */
+  /** Refuse files that are known not to be text. */
   readonly isText?: boolean;
   /** Leave out sockets, pipes and devices below an input, instead of refusing them. */
   readonly skipsSpecialFiles?: boolean;
-  /** Whether a file or folder below an input may be read; others are not looked into. */
+  /** Whether a file or folder below an input may be read. A rejected folder is not listed. */
   readonly isChosen?: ((path: string) => boolean) | undefined;
-  /** Takes warnings about files that are left out, or read though they may not be meant. */
+  /** Receives warnings about files that are left out, or that are read but may not be intended. */
   readonly warn?: ((message: string) => void) | undefined;
 }
 
@@ -41,9 +41,12 @@ export interface FoundFiles {
   /** The folders in which a job's manifest was seen. */
   readonly outputs: ReadonlySet<string>;
   readonly opensAtATime: number;
-  /** Returns the path that identifies a file whichever links lead to it; undefined if the file is to be left out. */
+  /**
+   * Returns the file's path with links resolved, which identifies it; undefined if the file is to be left
+   * out.
+   */
   realPathOf(path: string): string | undefined;
-  /** Returns a file's state and first bytes; undefined if it has vanished, and that is no error. */
+  /** Returns a file's state and first bytes; undefined if the file has vanished and may be skipped. */
   open(path: string): Promise<(Omit<PlannedFile, "packing"> & { readonly head: Buffer }) | undefined>;
 }
 
@@ -56,7 +59,9 @@ export function refuseExcluded(path: string, real: string, excludes: Iterable<st
   }
 }
 
-/** Returns the beginnings of a pattern that end before a name with a special character, or before its last name. */
+/**
+ * Returns the prefixes of a pattern that end before a name with a special character, or before the last name.
+ */
 export function possibleRoots(pattern: string): string[] {
   const names = pattern.split("/");
   const isRoot = (name: string, index: number): boolean =>

@@ -4,12 +4,21 @@ import { glob } from "tinyglobby";
 
 type Listed = (error: Error | null, entries: Dirent[]) => void;
 
-/** The library starts to read all subfolders at once. With a million, heartbeats would wait for many seconds. */
+/**
+ * The glob library starts reading all subfolders at once. With a million folders, that would delay heartbeats
+ * for many seconds.
+ */
 const readsAtATime = 64;
 
-/** Sees what a glob comes across, whether it matches or not. An error ends the search. */
+/**
+ * Is told about every folder and link that a glob search visits, whether it matches or not. An error ends the
+ * search.
+ */
 export interface GlobVisitor {
-  /** Returns true to have the folder read once more. The target of a link comes by its real path. */
+  /**
+   * Returns true to have the folder read again. A folder that was reached through a link is given by its real
+   * path.
+   */
   folder(path: string, entries: readonly Dirent[]): Promise<boolean>;
   /** Is called before the link is followed. */
   link(path: string): Promise<void>;

@@ -1,4 +1,4 @@
-/** Tells where a glob may find files that do not exist yet. */
+/** Determines in which folders a glob could match files, including files that do not exist yet. */
 import picomatch from "picomatch";
 
 /** Returns a test for whether a folder may hold a match. Folders are relative to the glob's root, without a final slash. */
@@ -10,7 +10,10 @@ export function globReach(pattern: string, dot: boolean): (folder: string) => bo
   return (folder) => folder === "" || matches(folder);
 }
 
-/** Expands the braces that hold a slash. Others stay, because their alternatives multiply. */
+/**
+ * Expands the braces that contain a slash. Other braces are kept, because expanding all of them could give
+ * very many patterns.
+ */
 function alternativesOf(pattern: string): string[] {
   // The positions of the brace and the commas of each open group.
   const groups: number[][] = [];

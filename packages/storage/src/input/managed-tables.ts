@@ -1,4 +1,7 @@
-/** Notices Parquet files that belong to a Delta Lake, Iceberg or Hudi table. Only its metadata says which of them count. */
+/**
+ * Detects Parquet files that belong to a Delta Lake, Iceberg or Hudi table. Only the table's metadata says
+ * which of them are current.
+ */
 import { sep } from "node:path";
 import { FanfoldError } from "@fanfold/job";
 import { inTurns, type Steps } from "../steps.js";
@@ -8,17 +11,17 @@ import { filesIn } from "../stores/whole-files.js";
 import type { PlannedFile } from "./file-finder.js";
 import { type FoundTable, type TableFormat, tableFormats } from "./table-logs.js";
 
-/** Folders that are looked at, the outermost first. In a store, each takes three requests. */
+/** The maximum number of folders to check, outermost first. In a store, each check takes three requests. */
 const foldersMax = { onDisk: 2_000, inStore: 32 } as const;
 const looksAtATime = 32;
 /** A folder that only happens to be called `metadata` may be of any size. */
 const metadataFilesMax = 100_000;
 
 /**
- * Warns of each such table. Files that are named as inputs one by one are left alone, so that a list of a table's current files can be
- * read.
+ * Warns about each such table. Files that are named individually as inputs are not checked, so that users can
+ * pass a list of a table's current files.
  *
- * @throws `INPUT_UNSUPPORTED` if the metadata shows that the files have rows which the table does not
+ * @throws `INPUT_UNSUPPORTED` if the metadata shows that the files contain rows that are not in the table
  */
 export async function checkManagedTables(
   files: readonly PlannedFile[],
@@ -30,7 +33,7 @@ export async function checkManagedTables(
   const folders = await inTurns(possibleRoots(paths));
   const places = folders.flatMap((folder) => tableFormats.map((format) => ({ folder, format })));
   await inParallel(places, looksAtATime, async ({ folder, format }) => {
-    // The job may lack the right to list a folder above its input.
+    // The job may lack permission to list a folder above its input.
     const metadata = await filesIn(`${folder}/${format.metadataFolder}`, metadataFilesMax).catch(
       () => undefined,
     );
@@ -52,7 +55,7 @@ async function checkTable(
   try {
     reason = await mismatch({ metadata, files: data });
   } catch {
-    // Metadata that cannot be understood leaves the warning.
+    // If the metadata cannot be parsed, there is only the warning.
   }
   if (data.length < files.length) reason ??= `the files in ${metadataFolder}/ are not part of its data`;
   const table = `${folder} is ${name === "Iceberg" ? "an" : "a"} ${name} table, and parquet() reads its files without regard to ${metadataFolder}/`;
@@ -66,7 +69,7 @@ async function checkTable(
   });
 }
 
-/** Returns the folders above the files, other than partitions. */
+/** Returns the folders above the files, except partition folders. */
 function* possibleRoots(paths: readonly string[]): Steps<string[]> {
   const folders = new Set<string>();
   for (const path of paths) {

@@ -1,6 +1,6 @@
-/** Notices an earlier output that lies among an input's own files: its rows would come twice. */
+/** Detects an earlier output among an input's own files, whose rows might then be read twice. */
 
-/** Returns a warning if some of the `paths` lie in one of the `outputs`, which are folders, and others in none. */
+/** Returns a warning if some of the `paths` are inside one of the `outputs` folders and others are not. */
 export function mixedOutputWarning(
   input: string,
   paths: Iterable<string>,

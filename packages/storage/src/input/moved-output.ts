@@ -1,6 +1,6 @@
 /**
- * Recognizes an output that a job has moved into its staging folder to replace it. The names are those of `output/staging.ts` and
- * `output/replaced-output.ts`.
+ * Recognizes an output that a job has moved into its staging folder in order to replace it. The names are
+ * defined in `output/disk/staging.ts` and `output/disk/replaced-output.ts`.
  */
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync } from "node:fs";
@@ -11,7 +11,10 @@ export function isStagingName(name: string): boolean {
   return name.startsWith(".") && name.includes(".fanfold-", 1) && !name.endsWith(".discarded");
 }
 
-/** Returns the name of a staging folder's output. A long one is hashed there, and is looked up in `names`. */
+/**
+ * Returns the name of the output that a staging folder belongs to. A long name is hashed there, so it is
+ * looked up in `names`.
+ */
 export function outputNameOf(staging: string, names: readonly string[]): string {
   const short = staging.slice(1, staging.lastIndexOf(".fanfold-"));
   if (!/^[\da-f]{32}$/.test(short)) return short;

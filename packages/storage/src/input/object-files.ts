@@ -1,6 +1,6 @@
 /**
- * Which objects of a store an input means. Keys are read like paths: one object, all that lies below a name as in a
- * folder, or what a pattern matches. Names that begin with `.` or `_` are left out, as in folders on disk.
+ * Finds the objects of an input in a store. A key is read like a path: it names one object, everything below
+ * it as in a folder, or the matches of a glob. Names that begin with `.` or `_` are left out, as on a disk.
  */
 import picomatch from "picomatch";
 import { edgeBytes } from "../bytes/input-change.js";
@@ -62,7 +62,7 @@ export async function findObjects(input: string, options: ListOptions): Promise<
 }
 
 interface Choice {
-  /** Takes the locations of the outputs that the listing comes across. */
+  /** Collects the locations of the outputs that the listing finds. */
   readonly outputs: Set<string>;
   locationOf(key: string): string;
   isChosen(location: string): boolean;
@@ -74,11 +74,11 @@ async function objectsOf(
   key: string,
   choice: Choice,
 ): Promise<StoredObject[] | undefined> {
-  // A web server has no folders to list, and `?` in a key is no pattern there.
+  // A web server cannot list folders, and `?` in its keys is not a wildcard.
   const hasFolders = !("hasNoFolders" in store);
   const single = key === "" && hasFolders ? undefined : await store.find(key);
   const alone = single && [single].filter(() => choice.isChosen(choice.locationOf(key)));
-  // Some programs mark a folder by an empty object of its name.
+  // Some programs mark a folder with an empty object of the same name.
   if (!hasFolders || (single !== undefined && single.bytes > 0)) return alone;
   const folder = key === "" ? "" : `${key}/`;
   const below = await shownBelow(
@@ -108,7 +108,7 @@ async function objectsOf(
   );
 }
 
-/** An output without files has only its manifest. That of a pipeline lies one folder above. */
+/** An output without files consists only of its manifest. A pipeline's manifest is one folder higher. */
 async function isEmptyOutput(store: InputStore, key: string): Promise<boolean> {
   if ((await store.find(key === "" ? manifestName : `${key}/${manifestName}`)) !== undefined) return true;
   const nameAt = key.lastIndexOf("/") + 1;
@@ -116,7 +116,10 @@ async function isEmptyOutput(store: InputStore, key: string): Promise<boolean> {
   return above?.outputs?.includes(key.slice(nameAt)) === true;
 }
 
-/** Leading folders are taken literally as far as they exist. Names with `*` or `?` are not asked for: they are patterns nearly always. */
+/**
+ * Returns the prefix at which a glob's search starts. Leading folders are taken literally as far as they
+ * exist. Names with `*` or `?` are not looked up, because they are almost always patterns.
+ */
 async function globRoot(store: InputStore, key: string): Promise<string> {
   const [first = "", ...others] = possibleRoots(key);
   let root = first;
@@ -133,7 +136,7 @@ async function hasObjects(store: InputStore, prefix: string): Promise<boolean> {
   return false;
 }
 
-/** Like `objectsOf`, for one folder. @throws `INPUT_UNREADABLE` for what a job is about to publish */
+/** Like `objectsOf`, for one folder. @throws `INPUT_UNREADABLE` if a job is about to publish files there */
 async function shownBelow(
   store: InputStore,
   wanted: {
@@ -154,7 +157,7 @@ async function shownBelow(
   };
   const chosen: StoredObject[] = [];
   let hasShown = false;
-  // Hidden folders may belong to other users, who do not let this one list them.
+  // Hidden folders may belong to other users, and listing them may be forbidden.
   const mayMatch = (folder: string): boolean => {
     const name = folder.slice(wanted.folder.length, -1);
     return isVisible(name) && wanted.reaches(name);
@@ -188,7 +191,8 @@ async function shownBelow(
     }
   }
   const uncounted = await watch.check();
-  // A `_PENDING` that cannot be read as a manifest counts only beside files. Unchosen ones were not kept, so list again.
+  // A `_PENDING` that is not a valid manifest matters only if there are files next to it. Files that were not
+  // chosen were not kept, so the folder is listed again.
   for (const [folder, isPending] of arePending) {
     if (!isPending) continue;
     for await (const page of store.list(folder, mayMatch)) {

@@ -1,10 +1,11 @@
 /**
- * Cuts a job's input into splits, one map task each.
+ * Divides a job's input into splits, one for each map task.
  *
- * The cuts depend on the input and the job, never on the number of workers: what a job adds up in floating point depends
- * on the splits, and its answer must not change because a machine joined. So the default size aims at a number of tasks
- * that keeps a few dozen slots busy to the end, within bounds: a task under 4 MiB costs more to start, and to merge,
- * than to run; one over some 32 MiB would need buffers that grow with the input, unless its maps keep mere numbers.
+ * The splits depend on the input and the job, never on the number of workers. Floating-point sums depend on
+ * the splits, and a result must not change because a machine joined. So the default size aims for enough
+ * tasks to keep a few dozen slots busy until the end, within two bounds. A task under 4 MiB costs more to
+ * start and merge than to run. A task over about 32 MiB needs buffers that grow with its input, unless it
+ * keeps only numbers per key.
  */
 
 import {
@@ -30,52 +31,70 @@ export interface SplitRequest {
   /** Absolute paths of files or folders, or absolute globs. */
   readonly inputs: readonly string[];
   readonly reader: ReaderSpec;
-  /** Partition folders in which no row meets these are left out. */
+  /** Partition folders in which no row can meet these conditions are left out. */
   readonly where?: ScanRequest["where"];
-  /** Most bytes of a split; by default from 4 MiB to 33 MiB, or 84 MiB, from the size of the input. */
+  /**
+   * The maximum size of a split. The default depends on the input's size: from 4 MiB to 33 MiB, or to 84 MiB
+   * with `keepsNumbers`.
+   */
   readonly splitBytes: number | undefined;
-  /** Whether maps keep a number or two of each key, and so need no more memory for a larger split. */
+  /** Whether map tasks keep only a number or two per key, and so need no more memory for a larger split. */
   readonly keepsNumbers?: boolean | undefined;
-  /** Whether a change to one file must leave the splits of the others as they are. */
+  /** Whether a change to one file must leave the splits of the other files unchanged. */
   readonly isStable?: boolean | undefined;
   /** Absolute paths of files and folders that are not read, such as the job's own output. */
   readonly excludes?: readonly string[];
-  /** Takes doubts about the input as a whole; by default they go to standard error. */
+  /** Receives warnings about the input as a whole. By default they go to standard error. */
   readonly warn?: ((message: string) => void) | undefined;
 }
 
 const mebibyte = 1024 * 1024;
 const splitBytesLeast = 4 * mebibyte;
-/** Half a gibibyte and a little more is still sixteen splits, which two slots share evenly. */
+/**
+ * Slightly over 32 MiB, so that an input a little over 512 MiB still has sixteen splits, which two slots
+ * share evenly.
+ */
 const splitBytesMost = 33 * mebibyte;
-/** Splits aimed at between those bounds: a few a slot on a machine, one or two on a small fleet. */
+/**
+ * The target number of splits within those bounds: a few per slot on one machine, one or two on a small
+ * cluster.
+ */
 const splitsAimedAt = 16;
 /**
- * Where maps keep numbers, each has a table to fill, to sort and to be merged: as much work for 33 MiB as for all of this.
- * More would have maps spill whose keys hardly repeat.
+ * The maximum with `keepsNumbers`. Each map task fills and sorts a table that is merged later, and that costs
+ * as much for 33 MiB as for this size. Larger splits would spill if keys rarely repeat.
  */
 const numbersSplitBytesMost = 84 * mebibyte;
-/** Of those, as many at least as would be busy on a large machine to the end, before they are larger than others. */
+/**
+ * With `keepsNumbers`, splits grow beyond the usual size only if this many remain, enough to keep a large
+ * machine busy.
+ */
 const numbersSplitsAimedAt = 64;
-/** Files are not put together into one split as long as that would leave fewer splits than this. */
+/** Small files are combined only as far as this many splits remain. */
 const splitsBeforePacking = 256;
 /**
- * Files that are looked into, so that a job whose options do not fit them ends with one message before any task. Files of one
- * input are mostly written alike; what is wrong with others, their tasks will tell.
+ * The number of files that are checked against the reader's options, so that a mismatch gives one error
+ * before any task. The files of one input are usually written alike, and tasks report problems in the others.
  */
 const lookedAtMax = 100;
-/** Of files packed by bzip2, which has nothing to show before it has decompressed a block: a quarter of a second each. */
+/**
+ * The same limit for bzip2 files. Checking one means decompressing a whole block, which takes a quarter of a
+ * second.
+ */
 const slowlyLookedAtMax = 4;
-/** Task state is columnar and this many fit (a few hundred bytes each); beyond, splits are too small. */
+/**
+ * The scheduler's columnar task state takes a few hundred bytes per task. A job with more splits needs a
+ * larger split size.
+ */
 export const splitsMax = 1_000_000;
 
 /**
- * The splits of a job's input, in the order of the input. Compressed and whole files are one range each; up to 256 ranges are one
- * split each, and beyond that small neighbours share one. Empty files have no records and give no split, except for `wholeFiles`,
- * where each is a record.
+ * Returns the splits of a job's input, in input order. A compressed file, or a file that is read whole, is
+ * one range. Up to 256 ranges get a split each; beyond that, small neighbours share one. Empty files give no
+ * split, except with `wholeFiles`, where each is a record.
  *
- * @throws `INPUT_NOT_FOUND`, `INPUT_UNREADABLE`, `INPUT_UNSUPPORTED`, `INPUT_CORRUPT`, `LIMIT_EXCEEDED`; `RECORD_MALFORMED` for CSV
- * that is not as the job says.
+ * @throws `INPUT_NOT_FOUND`, `INPUT_UNREADABLE`, `INPUT_UNSUPPORTED`, `INPUT_CORRUPT`, `LIMIT_EXCEEDED`;
+ *   `RECORD_MALFORMED` for CSV that does not match the reader's options
  */
 export async function planSplits(request: SplitRequest): Promise<Split[]> {
   const { unit, isText } = readerFacts[request.reader.kind];
@@ -97,7 +116,7 @@ export async function planSplits(request: SplitRequest): Promise<Split[]> {
   return splits;
 }
 
-/** Cuts and packs files that are already listed. @throws `LIMIT_EXCEEDED` */
+/** Splits large files and combines small ones. The files are already listed. @throws `LIMIT_EXCEEDED` */
 export async function splitsOfFiles(
   files: readonly PlannedFile[],
   request: Omit<SplitRequest, "inputs">,
@@ -134,7 +153,7 @@ function lookedAt(files: readonly PlannedFile[]): readonly PlannedFile[] {
   return files.slice(0, lookedAtMax).filter((file) => !slow.has(file));
 }
 
-/** Where to cut a file evenly, so that no tail of a few bytes gets a task of its own. */
+/** Returns the offsets that divide a file evenly, so that no tail of a few bytes gets its own task. */
 async function cutsOf(file: PlannedFile, parts: number, reader: ReaderSpec): Promise<readonly number[]> {
   const even = Array.from({ length: parts - 1 }, (_, index) =>
     Math.floor((file.bytes / parts) * (index + 1)),

@@ -1,19 +1,23 @@
 /**
  * Splits for incremental runs, in which adding, changing or deleting a file leaves the splits of the other files as they are.
  *
- * A large file is cut by its own size. A pack of small files ends where the hash of a path says so, as in content-defined chunking,
- * so one file affects only its own pack and the next.
+ * A large file is split according to its own size only. A pack of small files ends at a file chosen by the
+ * hash of its path, as in content-defined chunking, so a change to one file affects only its own pack and the
+ * next.
  */
 import { createHash } from "node:crypto";
 import type { InputRange, Split } from "@fanfold/job";
 import type { Steps } from "../steps.js";
 
 const mebibyte = 1024 * 1024;
-/** Larger than the least split of a plain run, because many files of a few megabytes must not be cut. */
+/**
+ * Larger than the minimum of a plain run, so that an input of many files of a few megabytes is not split
+ * further.
+ */
 const splitBytesLeast = 16 * mebibyte;
 const splitBytesMost = 33 * mebibyte;
 const splitsPerFile = 16;
-/** A pack is cut at this size whatever the hashes say. The mean is so much smaller that this is rare. */
+/** A pack ends at this size regardless of the hashes. The average pack is much smaller, so this is rare. */
 const packBytesMost = 64 * mebibyte;
 const meanPackShare = 1 / 8;
 
@@ -58,13 +62,13 @@ export function stableSplits(fileCount: number, askedBytes: number | undefined):
   };
 }
 
-/** All packs change when an input grows past one of these counts, so there are few of them. */
+/** All packs change when an input grows past one of these thresholds, so there are only a few. */
 function meanFilesPerPack(fileCount: number): number {
   if (fileCount <= 1_024) return 1;
   return fileCount <= 65_536 ? 32 : 512;
 }
 
-/** Returns a number from 0 to 1. */
+/** Hashes a path to a number from 0 to 1. */
 function drawOf(path: string): number {
   return createHash("sha1").update(path).digest().readUInt32LE() / 2 ** 32;
 }

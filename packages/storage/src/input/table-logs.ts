@@ -1,6 +1,6 @@
 /**
- * Reads the metadata of Delta Lake, Iceberg and Hudi tables, as far as needed to tell whether their Parquet files are exactly their rows.
- * Such a table keeps the files that it has replaced or deleted until it is vacuumed.
+ * Reads enough of the metadata of Delta Lake, Iceberg and Hudi tables to tell whether their Parquet files
+ * hold exactly the table's rows. Such a table keeps replaced and deleted files until it is vacuumed.
  */
 
 import type { InputRange } from "@fanfold/job";
@@ -18,11 +18,11 @@ export interface FoundTable {
 export interface TableFormat {
   readonly name: string;
   readonly metadataFolder: string;
-  /** Matches a name in that folder which proves the format. */
+  /** Matches a file name in that folder that identifies the format. */
   readonly sign: RegExp;
-  /** Says how to read such a table. */
+  /** Tells the user how to read such a table. */
   readonly advice: string;
-  /** Says why the files are not the table's rows; undefined if nothing shows that. */
+  /** Returns the reason why the files differ from the table's rows; undefined if no difference is found. */
   mismatch(table: FoundTable): Promise<string | undefined> | string | undefined;
 }
 

@@ -1,4 +1,6 @@
-/** Notices a partitioned table that is read without `inFolders`, so that its rows lack the columns in the names of its folders. */
+/**
+ * Detects a partitioned table that is read without `inFolders`, so that its rows lack the partition columns.
+ */
 
 import type { InputRange, ReaderSpec } from "@fanfold/job";
 import { readerFacts } from "@fanfold/job";
@@ -9,7 +11,10 @@ import { lookIntoFile } from "../formats/record-source.js";
 
 const headBytes = 64 * 1024;
 
-/** Returns a warning if the folders of `file` name columns that the job would get from `inFolders`, and the file lacks. */
+/**
+ * Returns a warning if the folders above `file` name columns that the file lacks, and that the job would get
+ * with `inFolders`.
+ */
 export async function unreadFoldersWarning(
   reader: ReaderSpec,
   inputs: readonly string[],
@@ -18,7 +23,7 @@ export async function unreadFoldersWarning(
   const { kind, folders } = reader;
   if (!readerFacts[kind].hasColumns) return undefined;
   const declared = declaredFields(reader)?.map(({ name }) => name);
-  // Whoever names one partition as the input knows its value.
+  // A user who gives one partition as the input already knows its value.
   const isNamed = (name: string): boolean =>
     inputs.some((input) => file.path.startsWith(input) && folderValues(`${input}/`).has(name));
   const wanted = [...folderValues(file.path).keys()].filter(
@@ -32,7 +37,10 @@ export async function unreadFoldersWarning(
   return `the rows of ${file.path} lack ${lacking.map((name) => `"${name}"`).join(" and ")}, which is in the names of its folders; read the table with inFolders(${names}, ${kind}(…))`;
 }
 
-/** @throws what is wrong with the file, which its reader will report */
+/**
+ * Returns a test for whether the file has a column. @throws if the file is malformed, which its reader
+ * reports later
+ */
 async function columnTest(reader: ReaderSpec, file: InputRange): Promise<(name: string) => boolean> {
   const { columns } = await lookIntoFile({ ...reader, fields: undefined } as unknown as ReaderSpec, file);
   if (columns !== undefined) return (name) => columns.indexOf(name) >= 0;

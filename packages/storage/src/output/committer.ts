@@ -2,14 +2,17 @@
 import type { AfterStep, PublishRequest } from "./publish-request.js";
 import type { ShortManifest } from "./short-manifest.js";
 
-/** An output folder, and how the job treats it. */
+/** An output folder and the options for writing it. */
 export interface Destination extends Pick<PublishRequest, "out" | "force" | "mode" | "tables" | "warn"> {}
 
 /** Publishes to one destination. It takes files, not rows. Each method is idempotent, and two workers may run it at once. */
 export interface Committer {
-  /** Refuses a destination that could not be published to, before the first task. */
+  /** Runs before the first task, and fails if the job could not publish to the destination. */
   check(): Promise<void>;
-  /** The participant's vote: does all that may fail, durably and invisibly. May be repeated after the commit. */
+  /**
+   * The first phase of the commit: does all work that may fail, durably but invisibly to readers. May be
+   * repeated after the commit.
+   */
   prepare(request: PublishRequest, afterStep: AfterStep): Promise<ShortManifest>;
   /** Makes the prepared files visible. */
   commit(request: PublishRequest, afterStep: AfterStep): Promise<ShortManifest>;

@@ -1,6 +1,7 @@
 /**
- * Brings an attempt's files to where any worker can publish them. An attempt writes all of them to the staging of the job's own folder or,
- * if that is in an object store, to its worker's disk.
+ * Moves an attempt's files to a place from which any worker can publish them. An attempt first writes all
+ * files to the staging folder of the job's main output or, if that output is in an object store, to its
+ * worker's disk.
  */
 import { mkdir } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
@@ -15,7 +16,7 @@ import { uploadOutputs } from "./objects/uploaded-attempt.js";
 import type { WinningFile } from "./publish-request.js";
 
 /**
- * Returns the files with their new paths. `folders` are those of named outputs that have their own.
+ * Returns the files with their new paths. `folders` lists the named outputs that have their own folder.
  *
  * @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`
  */
@@ -29,7 +30,7 @@ export async function deliverOutputs<F extends WinningFile>(
   for (const out of new Set(outputs.map(outOf))) {
     const files = outputs.filter((file) => outOf(file) === out);
     if (isInStore(out)) delivered.push(...(await uploadOutputs({ ...finished, out }, files)));
-    // A further folder has one output, and so one file or list.
+    // An additional folder has one output, and so one file or file list.
     else if (isInStore(finished.out)) delivered.push(await stage({ ...finished, out }, files[0]!));
     else delivered.push(...files);
   }
@@ -49,7 +50,7 @@ async function stage<F extends WinningFile>(
     return to;
   };
   try {
-    // Not with its parents: where staging is gone, the job is over.
+    // Not recursive: if the staging folder is gone, the job has ended.
     await mkdir(dir);
     const noteBytes = sizeIfAny(schemaNotePath(output.path));
     if (noteBytes !== undefined) await move(schemaNotePath(output.path), noteBytes);

@@ -1,4 +1,4 @@
-/** Where a job's output goes, as long as the job is not published: a folder, or a place in an object store. */
+/** Prepares and removes a job's staging at its output, which is a folder or a location in an object store. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { isDiskFull } from "@fanfold/dataflow";
@@ -14,7 +14,10 @@ import { ownJob } from "./updates/job-owner.js";
 import { OutputLock } from "./updates/output-lock.js";
 import { discardAt } from "./updates/pending-update.js";
 
-/** Publishing to a store also writes to this machine's disk. */
+/**
+ * Converts an error of a publication. A full disk is reported as such even for a store, because publishing
+ * also writes local files.
+ */
 export function publicationError(out: string, error: unknown): FanfoldError {
   return isInStore(out) && !isDiskFull(error) ? objectOutputError(out, error) : outputError(out, error);
 }
@@ -25,7 +28,8 @@ export function sharedStagingOf(out: string | null, jobId: string): string | und
 }
 
 /**
- * Makes room for what the attempts of a job write. If the job `endsWithProcess`, later jobs remove all that once this process is gone.
+ * Creates the staging for a job's attempts. If the job `endsWithProcess`, later jobs remove that staging once
+ * this process is gone.
  *
  * @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`
  */
@@ -38,7 +42,10 @@ export async function prepareDestination(out: string, jobId: string, endsWithPro
   );
 }
 
-/** Removes all that a job which is over has prepared. May be repeated. A promise only where it takes long. @throws `OUTPUT_UNWRITABLE` */
+/**
+ * Removes everything that an ended job has prepared. Idempotent. Returns a promise only if the work takes
+ * long. @throws `OUTPUT_UNWRITABLE`
+ */
 export function discardDestination(out: string, jobId: string): Promise<void> | undefined {
   const mayHoldLock = isInStore(out) || existsSync(join(out, lockName));
   return mayHoldLock ? discardAndUnlock(out, jobId) : atOnceIfFew(stagingRemoval(out, jobId));

@@ -44,13 +44,13 @@ async function check(destination: Destination): Promise<void> {
   const site = await siteOf(out);
   const isUpdated = async (): Promise<boolean> =>
     mode !== undefined && (await isTable(site).catch(() => false));
-  // If the place cannot be reached, the check says why.
+  // If the output cannot be reached, `checkTarget` reports why.
   const failure = await removeAbandoned(site, warn).catch((error: unknown) => error);
   if (failure === undefined && (await isUpdated())) return;
   try {
     await site.checkTarget(destination);
   } catch (error) {
-    // Another job may have begun the table meanwhile.
+    // Another job may have created the table meanwhile.
     if (!(await isUpdated())) throw error;
   }
 }

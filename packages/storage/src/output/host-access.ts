@@ -6,7 +6,7 @@ import { isInStore } from "../stores/object-place.js";
 import { prepareDestination } from "./destination.js";
 import { stagingDirOf } from "./disk/staging.js";
 
-/** Checks that `deliverOutputs` can bring files to an extra output folder of a job. */
+/** Checks that `deliverOutputs` can move files to an additional output folder of a job. */
 export async function checkDeliverable(
   { out, jobId }: { readonly out: string; readonly jobId: string },
   folder: string,

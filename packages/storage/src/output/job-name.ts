@@ -5,7 +5,7 @@ import { siteOf } from "./output-site.js";
 export async function jobNameAt(out: string): Promise<string | undefined> {
   try {
     const { files } = await siteOf(out);
-    // The name stands before the files, so it is part of the head.
+    // The name precedes the files in the manifest, so it is part of the head.
     return ((await files.head(manifestName)) as Partial<Manifest> | undefined)?.jobName;
   } catch {
     return undefined;

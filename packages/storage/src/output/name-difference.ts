@@ -1,12 +1,12 @@
-/** Finds the names that were found and are not known, in bounded memory. */
+/** Computes the found names minus the known names, in bounded memory. */
 import { DiskSort } from "../disk-sort.js";
 
 export class NameDifference {
-  /** At least this many of the names that were found, each once, are unknown. */
+  /** A lower bound on the number of unknown names, provided that no found name was added twice. */
   surplus = 0;
   readonly #sort: DiskSort<boolean>;
 
-  /** `folder` takes a temporary file if there are many names; by default the system's folder does. */
+  /** @param folder holds a temporary file if there are many names. Default: the system's temporary folder. */
   constructor(folder?: string) {
     this.#sort = new DiskSort(folder === undefined ? undefined : () => folder);
   }
@@ -21,7 +21,10 @@ export class NameDifference {
     this.surplus += 1;
   }
 
-  /** Yields the unknown names in their order, and `undefined` for each other one, so that the caller can pause. */
+  /**
+   * Yields the unknown names in sorted order, and `undefined` for each known one, so that the caller can
+   * pause.
+   */
   *unknown(): Generator<string | undefined> {
     for (const [name, areKnown] of this.#sort.entries()) yield areKnown.includes(true) ? undefined : name;
   }

@@ -1,4 +1,4 @@
-/** The place of an output, on a disk or in an object store, for the code that treats both alike. */
+/** A common interface to an output on a disk or in an object store. */
 import type { ManifestFile, ManifestHead } from "../manifest.js";
 import type { ManifestPart } from "../manifest-text.js";
 import { isInStore } from "../stores/object-place.js";
@@ -6,15 +6,15 @@ import type { TargetOptions } from "./disk/output-target.js";
 import type { AfterStep, PublishRequest } from "./publish-request.js";
 import type { ShortManifest } from "./short-manifest.js";
 
-/** A small text that a job keeps at the output. */
+/** A small text file that a job keeps at the output, such as its lock. */
 export interface Note {
   readonly text: string;
-  /** Changes whenever it is written. */
+  /** Changes with every write. */
   readonly version: string;
   readonly modifiedMs: number;
 }
 
-/** Asked before a change: a worker that was frozen must not go on as if nothing had happened. */
+/** Checked before each change, so that a worker that was frozen notices that its job has ended meanwhile. */
 export type Condition = () => Promise<boolean>;
 
 /** The files of the output itself. Names are relative to it. */
@@ -33,18 +33,26 @@ export interface SiteStaging {
   exists(jobId: string): Promise<boolean>;
   owner(jobId: string): Promise<Note | undefined>;
   setOwner(jobId: string, text: string): Promise<void>;
-  /** Afterwards no worker can publish the job. Undoes an unfinished replacement of the whole output. */
+  /**
+   * Removes a job's staging, after which no worker can publish the job. Undoes an unfinished replacement of
+   * the whole output.
+   */
   remove(jobId: string): Promise<void>;
 }
 
 export interface SiteLock {
   read(): Promise<Note | undefined>;
-  /** Writes the lock if it is still `present`, as far as the storage can ensure that. Only reading it again tells who has it. */
+  /**
+   * Writes the lock if it still equals `present`, as far as the storage can ensure that. The caller must read
+   * it again to learn who holds it.
+   */
   swap(jobId: string, text: string, present: Note | undefined): Promise<void>;
   remove(jobId: string, holds: Condition): Promise<void>;
 }
 
-/** The files of a job's winning attempts, on their way into an existing table. Each method is idempotent. */
+/**
+ * The files of a job's winning attempts that are to be added to an existing table. Each method is idempotent.
+ */
 export interface NewFiles {
   prepare(): Promise<ShortManifest>;
   list(): AsyncIterable<ManifestFile>;
@@ -56,7 +64,7 @@ export interface OutputSite {
   readonly files: SiteFiles;
   readonly staging: SiteStaging;
   readonly lock: SiteLock;
-  /** Refuses a place that a new output may not take. @throws `OUTPUT_EXISTS`, `OUTPUT_UNWRITABLE` */
+  /** Fails if a new output may not be published here. @throws `OUTPUT_EXISTS`, `OUTPUT_UNWRITABLE` */
   checkTarget(options: TargetOptions): Promise<void>;
   newFiles(request: PublishRequest, afterStep: AfterStep): NewFiles;
 }

@@ -3,7 +3,10 @@ import { FanfoldError } from "@fanfold/job";
 
 export class OwnNames {
   readonly #plain: ReadonlySet<string>;
-  /** Earlier names that the current one begins with. Only these can be a folder of a later one. */
+  /**
+   * The earlier names that are prefixes of the current one. Only these can be a parent folder of a later
+   * name.
+   */
   readonly #beginnings: string[] = [];
 
   /** @param plain the names of the output's other files */
@@ -11,7 +14,10 @@ export class OwnNames {
     this.#plain = new Set(plain);
   }
 
-  /** Takes the names in ascending order. @param writers how many rows have this name @throws `OUTPUT_NAME_INVALID` */
+  /**
+   * Must be called with the names in ascending order. `writers` is the number of rows with this name. @throws
+   * `OUTPUT_NAME_INVALID`
+   */
   check(name: string, writers: number): void {
     const beginnings = this.#beginnings;
     while (beginnings.length > 0 && !name.startsWith(beginnings.at(-1)!)) beginnings.pop();

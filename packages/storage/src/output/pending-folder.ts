@@ -1,7 +1,8 @@
 /**
- * Several folders of one job appear together although no rename can move two: the further ones are renamed first, with
- * a manifest called `_PENDING` that names the job's own folder; the rename of that one is what makes all of them count;
- * then each `_PENDING` becomes `_SUCCESS`. A reader that meets `_PENDING` can tell from the job's own folder which it is.
+ * Makes several folders of one job appear together, although a rename moves only one. The additional folders
+ * are renamed first, each with a manifest called `_PENDING` that names the main folder. Renaming the main
+ * folder commits all of them. Each `_PENDING` then becomes `_SUCCESS`. A reader that finds `_PENDING` checks
+ * the main folder to learn whether the job has committed.
  */
 import { renameSync } from "node:fs";
 import { join } from "node:path";
@@ -17,7 +18,9 @@ import { filesOf, removeManifest, writeText } from "./objects/object-manifest.js
 import { below, removeStaging, stagingPrefix } from "./objects/object-staging.js";
 import { shortManifest } from "./short-manifest.js";
 
-/** The job's own folder is there: its further folder counts from now on. May be repeated. */
+/**
+ * Turns an additional folder's `_PENDING` into `_SUCCESS`, after the main folder is published. Idempotent.
+ */
 export async function settlePending(folder: string, jobId: string): Promise<void> {
   if (isInStore(folder)) return settleObjects(folder, jobId);
   if (manifestIfAny(folder)?.jobId !== jobId) return;

@@ -2,9 +2,9 @@ import type { OutputMode, OutputTable } from "@fanfold/job";
 import type { Manifest } from "../manifest.js";
 import { isInStore } from "../stores/object-place.js";
 
-/** An output file of a winning attempt, in the staging folder; dataflow's `OutputFile`. */
+/** An output file of a winning attempt, in the staging folder. It matches `OutputFile` of `dataflow`. */
 export interface WinningFile {
-  /** `part`, `_skipped`, the name of a typed twin, or that of a named output. */
+  /** `part`, `_skipped`, the name of a twin (a typed copy for `collect`), or the name of a named output. */
   readonly name: string;
   readonly path: string;
   readonly bytes: number;
@@ -16,17 +16,20 @@ export interface WinningFile {
 
 export interface WinningTask {
   readonly stage: "map" | "reduce";
-  /** Of a pipeline, which may have several stages of a kind. */
+  /** Set only for a pipeline, which may have several stages of the same kind. */
   readonly stageId?: number;
   readonly index: number;
-  /** What its files are numbered by, where it is not the index: several tasks have then made one file, in the order of their indexes. */
+  /**
+   * The number in its file names, if that is not `index`. Tasks with the same partition share one file, in
+   * the order of their indexes.
+   */
   readonly partition?: number;
   readonly attempt: number;
   readonly outputs: readonly WinningFile[];
 }
 
 export interface PublishRequest {
-  /** Absolute path of the folder to be. */
+  /** The absolute path or location of the output folder. */
   readonly out: string;
   readonly jobId: string;
   readonly jobName: string;
@@ -38,24 +41,30 @@ export interface PublishRequest {
   readonly tasks: readonly WinningTask[];
   readonly counters: Readonly<Record<string, number>>;
   readonly totals: Readonly<Record<string, number>>;
-  /** Each output gets a folder of its own, and there is no main one: of a pipeline. */
+  /** Set for a pipeline: each output gets its own subfolder, and there is no main output. */
   readonly inFolders?: boolean;
   /** The outputs of a pipeline, which get a folder even if they have no file. */
   readonly outputNames?: readonly string[] | undefined;
-  /** Takes warnings about what is replaced. */
+  /** Receives warnings about the files that are replaced. */
   readonly warn?: ((message: string) => void) | undefined;
   readonly fanfoldVersion: string;
-  /** ISO 8601; the same in every repetition, since the manifest must be. */
+  /** In ISO 8601. It must be the same in every retry, so that the manifest is too. */
   readonly createdAt: string;
-  /** Of a further folder of a job: the job's own output folder, beside which the files lie, and with which it appears. */
+  /**
+   * Set only for an additional folder: the job's main folder. The files are staged there, and both folders
+   * appear together.
+   */
   readonly main?: string;
-  /** Of a job's own folder: its further folders, which appear with it. */
+  /** Set only for the main folder: the job's additional folders, which appear together with it. */
   readonly others?: readonly string[];
-  /** Where typed twins are kept, under the names of `recordsFileOf`; without it they go with the staging folder. */
+  /**
+   * The folder in which twins are kept, named by `recordsFileOf`. Without it, they are removed with the
+   * staging folder.
+   */
   readonly recordsDir?: string;
 }
 
-/** Told after every step; a test that throws from it has crashed the publication there. */
+/** Called after every step. A test throws from it to simulate a crash at that step. */
 export type AfterStep = (step: string) => void;
 
 /** Returns the manifest without its files. */

@@ -1,4 +1,4 @@
-/** What the files of a published output are called. */
+/** Names the files of a published output. */
 import { extname } from "node:path";
 import { placeholderOf, twinOf } from "@fanfold/dataflow";
 import { FanfoldError, isOutputName } from "@fanfold/job";
@@ -10,25 +10,28 @@ import { paced } from "../steps.js";
 import { OwnNames } from "./own-names.js";
 import type { PublishRequest, WinningFile, WinningTask } from "./publish-request.js";
 
-/** Beside the manifest, and as it hidden from readers of the folder by its sign. */
+/** It is next to the manifest, and its underscore likewise hides it from readers of the folder. */
 const skippedFolder = "_skipped";
 
-/** What the file of a typed twin is called; `undefined` for any other. */
+/** Returns the file name of a twin (a typed copy for `collect`); `undefined` for any other file. */
 export function recordsFileOf(winner: Pick<WinningFile, "name" | "path">, task: number): string | undefined {
   const output = twinOf(winner);
   return output === undefined ? undefined : `${output}-${paddedNumber(task)}.records`;
 }
 
-/** A file of the output, and what it is made of: several files, one behind the other, where tasks have shared a partition. */
+/**
+ * A file of the output and its sources. If several tasks have shared a partition, their files are
+ * concatenated.
+ */
 export interface NamedFile {
   readonly winners: readonly [WinningFile, ...WinningFile[]];
-  /** Where there are several, their SHA-256 is not known yet: that of the first one stands for it. */
+  /** With several sources, the SHA-256 is not known yet, and that of the first source is a placeholder. */
   readonly file: ManifestFile;
 }
 
 /**
- * Yields the files of the output: those that the tasks name, in their order, then those of lists, by name. Typed twins are
- * not among them. `folder` takes a temporary file if the lists are long.
+ * Yields the files of the output: first those that the tasks report directly, in task order, and then those
+ * in file lists, by name. Twins are left out. `folder` holds a temporary file if the lists are long.
  */
 export async function* namedFiles(
   request: Pick<PublishRequest, "tasks" | "inFolders" | "mode" | "jobId">,
@@ -71,7 +74,7 @@ export interface Winner {
   readonly isListed: boolean;
 }
 
-/** Yields the files to publish, with the files of each list in its place. */
+/** Yields the files to publish, with each file list replaced by its files. */
 export async function* winnersOf(
   { tasks, mode }: Pick<PublishRequest, "tasks" | "mode">,
   read: (list: WinningFile) => AsyncIterable<readonly WinningFile[]>,
@@ -82,7 +85,7 @@ export async function* winnersOf(
       if (twinOf(output) !== undefined) continue;
       const empty = placeholderOf(output);
       if (empty !== undefined) {
-        // The table that is updated may have files.
+        // An update gets no placeholder for an empty output, because the table may already have files.
         if (!written.has(empty) && mode === undefined)
           yield { task, winner: { ...output, name: empty }, isListed: false };
         written.add(empty);
@@ -108,7 +111,10 @@ function joined(before: NamedFile, { winners, file }: NamedFile): NamedFile {
   return { winners: [...before.winners, ...winners], file: { ...before.file, bytes, records } };
 }
 
-/** `isShared`: reduce tasks write an output of this name as well. `tag` sets the name apart from those of other jobs. */
+/**
+ * Returns a file's path in the output. `isShared` means that reduce tasks also write an output of this name.
+ * `tag` distinguishes the name from those of other jobs.
+ */
 export function publishedName(
   task: Pick<WinningTask, "stage" | "stageId" | "index" | "partition">,
   file: Pick<WinningFile, "name" | "path" | "ownName">,
@@ -133,7 +139,7 @@ export function publishedName(
   return `${name}${inFolders ? "/part" : infix}${end}`;
 }
 
-/** The folders named by values, `date=2026-12-21/`, that an attempt's file is in. */
+/** Returns the partition folders, such as `date=2026-12-21/`, that contain an attempt's file. */
 function valueFolderOf(path: string): string {
   const folders = foldersOf(path);
   const named = folders.slice(folders.findLastIndex((name) => !name.includes("=")) + 1);

@@ -1,9 +1,11 @@
 /**
- * Gives all Parquet or Arrow files of an output one schema. Without declared columns, a task that never saw a column, or only nulls in it,
- * writes another schema than the rest, and other programs take that of the first file.
+ * Gives all Parquet or Arrow files of an output the same schema. Without declared columns, a task that never
+ * saw a column, or saw only nulls in it, writes a different schema than the other tasks. Other programs use
+ * the schema of the first file for all.
  *
- * Such files, and those whose types differ from the table that they update, are written again before they are published. `rewritten-uploads.ts` reaches them in an object store. CSV files with different
- * headers only get a warning.
+ * Such files, and files whose types differ from the table that they update, are rewritten before they are
+ * published. `rewritten-uploads.ts` does that in an object store. CSV files with different headers only cause
+ * a warning.
  */
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
@@ -31,11 +33,11 @@ import { schemasToTry } from "./updates/earlier-types.js";
 
 type Warn = PublishRequest["warn"];
 
-/** The winning files of a job, where they wait to be published. */
+/** Access to a job's winning files while they are staged. */
 export interface StagedTables {
   /** Returns the text of a file's schema note, if it has one. */
   noteOf(file: WinningFile): Promise<string | undefined>;
-  /** Returns a new file, or list of files, with the same rows. The old one stays as it is. */
+  /** Returns a new file, or file list, with the same rows. The old one is not changed. */
   rewrite(file: WinningFile, schema: SchemaNote): Promise<WinningFile>;
 }
 
@@ -51,7 +53,7 @@ export async function withSharedSchemas(
     file,
     text: await staged.noteOf(file),
   }));
-  /** Output → the text of a note → the files that have it. */
+  /** By output, and then by the text of a schema note: the files with that note. */
   const outputs = new Map<string, Map<string, WinningFile[]>>();
   for await (const { file, text } of noted) {
     // A note is not synced, so a crash of the machine may have left it empty.
@@ -84,7 +86,7 @@ export async function withSharedSchemas(
   };
 }
 
-/** Returns new files for those that have another schema. It stops at the first that cannot have this one. */
+/** Rewrites the files that have a different schema. Stops at the first file that cannot be converted. */
 async function rewrittenTo(
   schema: SchemaNote,
   notes: ReadonlyMap<string, readonly WinningFile[]>,
@@ -98,7 +100,7 @@ async function rewrittenTo(
   try {
     for (const file of others.flatMap(([, own]) => own)) files.set(file, await staged.rewrite(file, schema));
   } catch (error) {
-    // An earlier try got no further than this file, and has moved it as it is.
+    // An earlier attempt to publish also stopped at this file, and has moved it unchanged.
     if (osCodeOf(error) === "ENOENT") return { files, isWhole: false };
     if (!(error instanceof FanfoldError) || error.code !== "VALUE_UNSUPPORTED") throw error;
     warn(error.message);
@@ -107,7 +109,7 @@ async function rewrittenTo(
   return { files, isWhole: true };
 }
 
-/** Returns undefined if the types cannot be united, and for CSV. */
+/** Returns undefined if the types have no common schema, and for CSV. */
 function sharedSchema(output: string, texts: readonly string[], warn: Warn): SchemaNote | undefined {
   const notes = texts.map(schemaNoteIn);
   const { writer } = notes[0]!;
@@ -135,7 +137,9 @@ function differing(output: string, reason: string): string {
   return `the files of the output "${output}" have different schemas, and other programs may refuse or misread them: ${reason}`;
 }
 
-/** New files go to a folder in `staging`. `check` refuses a foreign path. */
+/**
+ * Rewritten files go to a new folder in `staging`. `check` throws for a path that does not belong to the job.
+ */
 export function tablesOnDisk(staging: string, check: Place["check"]): StagedTables {
   return {
     async noteOf(file) {
@@ -157,7 +161,7 @@ async function rewrite(
   schema: SchemaNote,
   { staging, check }: Place,
 ): Promise<WinningFile> {
-  // Its own, because another worker may do the same.
+  // Unique, because another worker may be rewriting the same file.
   const folder = join(staging, `rewritten-${randomUUID()}`);
   mkdirSync(folder);
   if (!isFileList(file)) return rewriteFile(file, schema, join(folder, "part"));
@@ -182,7 +186,7 @@ async function rewrite(
   }
 }
 
-/** Writes the rows of a file on disk to `stem` and the format's extension. */
+/** Rewrites a local file with the given schema, to the path `stem` plus the format's extension. */
 export async function rewriteFile(
   file: WinningFile,
   { writer, columns }: SchemaNote,
@@ -207,7 +211,7 @@ export async function rewriteFile(
   }
 }
 
-/** Without a declaration, a reader would cut times to milliseconds. */
+/** Declares the exact types, because a reader would otherwise truncate times to milliseconds. */
 async function exactReader(
   kind: string,
   columns: SchemaNote["columns"],

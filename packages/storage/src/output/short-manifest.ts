@@ -5,16 +5,19 @@ import { isValueFolder } from "../folder-entries.js";
 import type { Manifest, ManifestFile } from "../manifest.js";
 import type { ManifestPart } from "../manifest-text.js";
 
-/** Files in folders named by values that are reported one by one: about 1.5 MB. */
+/**
+ * The maximum number of files in partition folders that are reported individually. Their entries take about
+ * 1.5 MB.
+ */
 const namedFilesMax = 10_000;
 
-/** Stands for all files of a table. `name` is a glob, and `sha256` the hash of their hashes. */
+/** Summarizes all files of a table. `name` is a glob, and `sha256` is the hash of their hashes. */
 interface TableEntry extends Pick<ManifestFile, "name" | "bytes" | "records" | "sha256"> {
   readonly count: number;
 }
 
 export interface ShortManifest extends Omit<Manifest, "files" | "replaces"> {
-  /** An entry per file or, for a table in very many folders, one for the table. */
+  /** One entry per file, or one for a whole table if it has very many files. */
   readonly files: readonly (ManifestFile | TableEntry)[];
 }
 
@@ -33,7 +36,10 @@ export async function shortManifest(parts: AsyncIterable<ManifestPart>): Promise
   return { ...manifest, files: [...named.filter(({ name }) => !isOfMany(name)), ...tables.entries()] };
 }
 
-/** Whether the number of such files depends on the rows: they are in folders named by values, or have names of their own. */
+/**
+ * Whether the number of such files depends on the data: they are in partition folders, or their names come
+ * from rows.
+ */
 function isOfMany(name: string): boolean {
   return isValueFolder(name) || !/(?:^|\/)part-[^/]+$|^[^/]+-\d{5,}\.[^/]+$/.test(name);
 }

@@ -1,6 +1,7 @@
 /**
- * Input files that travel with a job's code, for a cluster that cannot see them. They are the last line of the bundle, a comment, so they
- * are replicated and delivered with it. Their ranges keep the paths of the client.
+ * Input files that are sent with a job's code to a cluster that cannot see them. They are a comment on the
+ * last line of the bundle, so they are replicated and delivered with it. Their ranges keep the client's
+ * paths.
  */
 import { readFileSync } from "node:fs";
 import { decodeValue, encodeValue } from "@fanfold/dataflow";
@@ -8,7 +9,7 @@ import type { InputRange, SourceSpec, Split } from "@fanfold/job";
 import { inputError } from "../os-error.js";
 import { type InputStore, ObjectMissing } from "./object-store.js";
 
-/** Stands in the log for the reader of such an input, so that no worker looks for its files. */
+/** Replaces the reader of such an input in the log, so that no worker tries to list its files. */
 export const attachedReader: SourceSpec = { kind: "source", name: "attached-files" };
 
 const version = "attached";
@@ -24,7 +25,7 @@ export function isAttached(range: InputRange | undefined): boolean {
   return range?.version === version;
 }
 
-/** Returns the code with the files of these splits. @throws `INPUT_NOT_FOUND`, `INPUT_UNREADABLE` */
+/** Returns the code with the files of these splits appended. @throws `INPUT_NOT_FOUND`, `INPUT_UNREADABLE` */
 export function withAttachedFiles(code: Uint8Array, planned: Attachment["splits"]): Buffer {
   const files = new Map<string, Uint8Array>();
   const attach = ({ path, start, end, fileBytes }: InputRange): InputRange => {
@@ -50,7 +51,10 @@ export function attachmentOf(bundlePath: string): Attachment | undefined {
 
 let current: { readonly bundlePath: string; readonly files: Attachment["files"] | undefined } | undefined;
 
-/** Makes the files of this bundle those that the process reads. An executor runs one task at a time. */
+/**
+ * Selects the bundle whose attached files this process reads. A global is enough, because an executor runs
+ * one task at a time.
+ */
 export function useAttachedFiles(bundlePath: string): void {
   if (current?.bundlePath !== bundlePath) current = { bundlePath, files: attachmentOf(bundlePath)?.files };
 }
@@ -59,7 +63,7 @@ export function attachedBytes(path: string): Uint8Array | undefined {
   return current?.files?.get(path);
 }
 
-/** Its keys are the client's paths. */
+/** Reads the attached files. Its keys are the client's paths. */
 export const attachedStore: Pick<InputStore, "read"> = {
   async read(path, { start, end }) {
     const bytes = attachedBytes(path);

@@ -1,4 +1,6 @@
-/** What is used here of AWS's library, which is installed by those who need it. */
+/**
+ * The part of AWS's library that Fanfold uses. The library is optional, and users install it if they need it.
+ */
 declare module "@aws-sdk/credential-providers" {
   export function fromNodeProviderChain(options: {
     readonly clientConfig: { readonly region: string };

@@ -1,4 +1,4 @@
-/** Object stores, built in or a user's own. */
+/** The definition of an object store, either built in or supplied by the user. */
 import { FanfoldError } from "@fanfold/job";
 import type { InputStore, ObjectStore } from "./object-store.js";
 

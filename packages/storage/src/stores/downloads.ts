@@ -1,4 +1,7 @@
-/** Keeps the files of web servers that cannot send a range, so that this process need not download them for every read. */
+/**
+ * Caches the files of web servers without range requests, so that this process does not download them again
+ * for every read.
+ */
 import { createHash, randomUUID } from "node:crypto";
 import { type FileHandle, open, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -7,19 +10,22 @@ import { outputError } from "../os-error.js";
 
 export interface Download {
   readonly bytes: number;
-  /** The SHA-256 of the content, which such a server may have no other way to identify. */
+  /** The SHA-256 of the content, because such a server may provide no other version. */
   readonly version: string;
   readonly handle: FileHandle;
 }
 
-/** A task reads one file after the other, and a listing looks at each twice. */
+/** A small cache is enough: a task reads one file at a time, and a listing opens each file twice. */
 const downloadsMax = 16;
 const idleMs = 60_000;
 
 /** By URL, the least recently used first. */
 const kept = new Map<string, Download & { readonly timer: NodeJS.Timeout }>();
 
-/** Saves a body in a file without a name, which goes with this process however that ends. @throws `DISK_FULL`, `OUTPUT_UNWRITABLE` */
+/**
+ * Saves a body in an unlinked file, which disappears however this process ends. @throws `DISK_FULL`,
+ * `OUTPUT_UNWRITABLE`
+ */
 export async function download(url: string, body: AsyncIterable<Buffer>): Promise<Download> {
   const path = join(tmpdir(), `fanfold-download-${randomUUID()}`);
   const failed = (error: unknown): Promise<never> =>
@@ -50,7 +56,7 @@ export async function download(url: string, body: AsyncIterable<Buffer>): Promis
   return saved;
 }
 
-/** Read from it at once: closing waits only for reads that have begun. */
+/** The caller must start reading immediately, because an eviction waits only for reads in progress. */
 export function downloadOf(url: string): Download | undefined {
   const found = kept.get(url);
   if (found === undefined) return undefined;

@@ -8,14 +8,14 @@ import { elementsOf, textOf } from "./s3-xml.js";
 
 type Settings = ReadonlyMap<string, string>;
 
-/** Hadoop's default: every address of the NameNode's machine. */
+/** Hadoop's default, which means all addresses of the NameNode's machine. */
 const httpAddressDefault = "0.0.0.0:9870";
 
 export function isOnHdfs(location: string): boolean {
   return location.startsWith("webhdfs://");
 }
 
-/** The same user as for Hadoop's own commands. */
+/** Returns the user name that Hadoop's own commands would use. */
 export function hdfsUser(): string {
   return env["HADOOP_USER_NAME"] || userInfo().username;
 }

@@ -1,4 +1,7 @@
-/** Requests to WebHDFS, the HTTP interface of HDFS. They go to the active NameNode, and are repeated after failures that may pass. */
+/**
+ * Requests to WebHDFS, the HTTP interface of HDFS. They go to the active NameNode, and are retried after
+ * transient errors.
+ */
 import { type IncomingMessage, request as requestHttp } from "node:http";
 import { setTimeout } from "node:timers/promises";
 import { type Backoff, backoffMs } from "@fanfold/job";
@@ -25,7 +28,7 @@ export class HdfsError extends Error {
 
 /** Each round asks every NameNode. The waits add up to about 40 seconds, enough for a failover. */
 const roundsMax = 10;
-/** An address that has never answered is mostly misspelt. */
+/** Fewer rounds for an address that has never answered, because it is probably misspelt. */
 const unknownRoundsMax = 3;
 const backoff: Backoff = { firstMs: 100, maxMs: 10_000 };
 /** The same as in Hadoop's own client. */
@@ -33,11 +36,11 @@ const silenceMaxMs = 60_000;
 /** DataNodes report a broken write pipeline as a plain `IOException`. */
 const passing = /^(?:unreachable|HTTP 5\d\d|(?:Standby|Retriable|ObserverRetryOnActive|IO)Exception)$/;
 
-/** The address that has answered last, by the list that it is in. */
+/** By list of NameNodes: the address that answered last. */
 const answering = new Map<string, string>();
 
 /**
- * Returns the answer's body, or undefined if a file that the request names is missing.
+ * Returns the response body, or undefined if a file that the request names is missing.
  *
  * @param nameNodes `host:port`, or several with commas between them
  * @throws `HdfsError`
@@ -70,21 +73,21 @@ async function askOnce(
   const { method, key, query, body } = request;
   const path = key.split("/").map(encodeURIComponent).join("/");
   const search = new URLSearchParams({ ...query, "user.name": hdfsUser() });
-  // The NameNode takes minutes to give a DataNode up, and would name it again.
+  // The NameNode takes minutes to declare a DataNode dead, and would redirect to it again.
   const excluded = [...failedNodes].join();
   if (excluded !== "") search.set("excludedatanodes", excluded);
   let answer = await send(`http://${address}/webhdfs/v1/${path}?${search}`, method);
   onAnswer();
-  // The NameNode names the DataNode that takes or has the bytes.
+  // The NameNode redirects to the DataNode that stores the bytes.
   if (answer.status === 307) {
     const { location } = answer;
     answer = await send(location, method, body).catch((error: unknown) => {
-      // Not with its port, which is not the one that the NameNode knows it by.
+      // Without the port, because the NameNode knows the DataNode by a different one.
       failedNodes.add(new URL(location).hostname);
       throw error;
     });
   } else if (answer.status >= 400 && excluded !== "") {
-    // No other DataNode may have the block, and the failure may have been transient.
+    // The excluded DataNode may be the only one with the block, and its failure may have been transient.
     failedNodes.clear();
     return askOnce(address, request, failedNodes, onAnswer);
   }
@@ -100,7 +103,7 @@ interface Answer {
   readonly body: Buffer;
 }
 
-/** Not by `fetch`, which fails on the `100 Continue` that DataNodes send unasked. */
+/** `fetch` cannot be used, because it fails on the unrequested `100 Continue` that DataNodes send. */
 async function send(url: string, method: string, body?: Uint8Array): Promise<Answer> {
   try {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {

@@ -21,13 +21,13 @@ export const webhdfs: StoreDefinition = defineStore({
 });
 
 interface FileStatus {
-  /** Its name in a listing of its folder; otherwise empty. */
+  /** The entry's name in a listing of its folder. It is empty in other responses. */
   readonly pathSuffix: string;
   readonly type: "FILE" | "DIRECTORY" | "SYMLINK";
   readonly length: number;
   readonly modificationTime: number;
   readonly fileId: number;
-  /** It is in an encryption zone. */
+  /** Whether the entry is in an encryption zone. */
   readonly encBit?: boolean;
 }
 
@@ -39,7 +39,7 @@ interface Answers {
 
 const unfinishedPrefix = ".fanfold-upload-";
 const ownerAttribute = "user.fanfold.owner";
-/** Their paths must fit into one URL. */
+/** The paths of the parts must fit into one URL. */
 const partsPerJoin = 32;
 
 class HdfsStore implements ObjectStore {
@@ -77,7 +77,8 @@ class HdfsStore implements ObjectStore {
 
   async read(key: string, { start, end, version }: Parameters<ObjectStore["read"]>[1]): Promise<Uint8Array> {
     const query = { op: "OPEN", offset: String(start), length: String(end - start) };
-    // A read cannot name a version. If the file has it afterwards, it had it during the read.
+    // A read cannot request a version. But if the file has the version afterwards, it also had it during the
+    // read.
     const bytes = await this.#ask("GET", key, query).finally(async () => {
       const file = await this.#fileAt(key);
       if (file === undefined) throw new ObjectMissing(key);
@@ -97,13 +98,16 @@ class HdfsStore implements ObjectStore {
       await this.remove(hidden);
       throw error;
     });
-    // The hidden file is also missing when a rename is repeated after a lost answer.
+    // The hidden file is also missing if the rename was retried after a lost response.
     if (!(await this.#rename(hidden, key, beforeRetry)) && (await this.#fileAt(key))?.bytes !== bytes.length)
       throw new Error(`/${key} was removed while it was written`);
     if (isManifest) await this.#removeUnfinished(folderOf(key), name);
   }
 
-  /** Removes what killed jobs had written of a manifest. One job at a time writes it, and its workers write the same. */
+  /**
+   * Removes the partial manifests of killed jobs. This is safe because one job at a time writes a manifest,
+   * and its workers write the same text.
+   */
   async #removeUnfinished(folder: string, name: string): Promise<void> {
     for (const { pathSuffix } of await this.#entriesOf(folder))
       if (pathSuffix.startsWith(`${unfinishedPrefix}${name}-`)) await this.remove(folder + pathSuffix);
@@ -117,7 +121,7 @@ class HdfsStore implements ObjectStore {
     }
     const hidden = hiddenPathOf({ key, id: randomUUID() });
     await this.#create(hidden, bytes, { createparent: "true" });
-    // Without options, it leaves an existing file alone.
+    // Without options, a rename does not replace an existing file.
     await this.#ask("PUT", hidden, { op: "RENAME", destination: `/${key}` });
     await this.remove(hidden);
   }
@@ -141,7 +145,7 @@ class HdfsStore implements ObjectStore {
 
   async uploadPart(upload: Upload, number: number, bytes: Uint8Array): Promise<UploadedPart> {
     const folder = hiddenPathOf(upload);
-    // Refused now, since a commit that fails has already removed the earlier output.
+    // Fail now rather than in the commit, which would already have removed the earlier output.
     if (
       number === 2 &&
       (folder.includes(",") || (await this.#get("GETFILESTATUS", folder))?.FileStatus.encBit)
@@ -159,7 +163,10 @@ class HdfsStore implements ObjectStore {
       .sort((a, b) => a.number - b.number);
   }
 
-  /** Each step is atomic and follows from what is in the folder, so another worker may repeat or continue this. */
+  /**
+   * Each step is atomic and depends only on the folder's contents, so another worker can repeat or continue
+   * the work.
+   */
   async completeUpload(upload: Upload, parts: readonly UploadedPart[]): Promise<boolean> {
     const folder = hiddenPathOf(upload);
     const first = `${folder}/1`;
@@ -229,7 +236,7 @@ function objectOf(key: string, { length, modificationTime, fileId }: FileStatus)
   };
 }
 
-/** With its last slash; empty for the root. */
+/** Returns the key's folder with a trailing slash; empty for the root. */
 function folderOf(key: string): string {
   return key.slice(0, key.lastIndexOf("/") + 1);
 }

@@ -13,7 +13,7 @@ import { FanfoldError } from "@fanfold/job";
 import { osCodeOf } from "../os-error.js";
 import type { Proxies, S3Settings } from "./s3-settings.js";
 
-/** Without a byte for so long, a connection is taken for dead. */
+/** A connection that receives nothing for this long is presumed dead. */
 const silenceMaxMs = 30_000;
 
 const agents = new Map<string, HttpAgent>();
@@ -24,7 +24,7 @@ interface Request {
   readonly headers: OutgoingHttpHeaders;
 }
 
-/** @throws `USAGE` for a proxy or a bundle that cannot be used */
+/** @throws `USAGE` for a proxy or a CA bundle that cannot be used */
 export function openRequest(
   service: URL,
   request: Request,
@@ -49,7 +49,10 @@ function open({ protocol, hostname, port }: URL, request: Request, agent: HttpAg
   );
 }
 
-/** Reads `NO_PROXY` as curl does: `*`, or names that also stand for the hosts below them. A name may have a port. */
+/**
+ * Returns the proxy for a URL. `NO_PROXY` is read as curl reads it: `*`, or names that also match their
+ * subdomains. A name may have a port.
+ */
 export function proxyFor({ protocol, hostname, port }: URL, proxies: Proxies = {}): URL | undefined {
   const given = proxies[protocol as "http:" | "https:"];
   const hosts = [
@@ -68,7 +71,7 @@ export function proxyFor({ protocol, hostname, port }: URL, proxies: Proxies = {
   if (given === undefined || isDirect) return undefined;
   const url = given.includes("://") ? given : `http://${given}`;
   if (URL.canParse(url) && /^https?:\/\//i.test(url)) return new URL(url);
-  // Not repeated, since it may hold a password.
+  // The message leaves out the URL, because it may contain a password.
   throw new FanfoldError(
     "USAGE",
     `${protocol.slice(0, -1).toUpperCase()}_PROXY must be a URL such as http://proxy:3128, or NO_PROXY must name ${hostname}.`,
@@ -109,7 +112,7 @@ function authoritiesIn(path: string): Buffer {
 
 type Connect = (options: RequestOptions, done: (error: Error | null, socket?: Duplex) => void) => void;
 
-/** TLS runs from end to end, inside a connection that the proxy opens on request. */
+/** Connects through a CONNECT tunnel of the proxy, so that TLS runs from end to end. */
 function tunnelsThrough(proxy: URL, agent: HttpAgent): Connect {
   return ({ host = "", port, servername, ca }, done) => {
     const path = `${host?.includes(":") ? `[${host}]` : host}:${port}`;

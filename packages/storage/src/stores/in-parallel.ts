@@ -1,6 +1,6 @@
-/** Acts on many things, some at a time: a request to a service takes long, and costs this machine little. */
+/** Runs async work with limited concurrency. Requests to a service have high latency, but cost little CPU. */
 
-/** The results are in the order of `items`. After a failure nothing new is begun. */
+/** Returns the results in the order of `items`. After a failure, no further item is started. */
 export async function inParallel<T, R>(
   items: readonly T[],
   atATime: number,
@@ -24,7 +24,10 @@ export async function inParallel<T, R>(
   return results;
 }
 
-/** Bounds the items in memory, and is large enough that few acts wait for the slowest of a batch. */
+/**
+ * Limits the items in memory. It is large enough that little time is lost waiting for the slowest item of a
+ * batch.
+ */
 const batchSize = 1024;
 
 /** Like `inParallel`, for any number of items. */

@@ -12,24 +12,24 @@ const builtIn: ReadonlyMap<string, () => Promise<StoreDefinition>> = new Map([
   ["webhdfs", async () => (await import("./hdfs-store.js")).webhdfs],
 ]);
 
-/** By the value of the variable. */
+/** The user's stores, by the value of `FANFOLD_STORES`. */
 const own = new Map<string, Promise<readonly StoreDefinition[]>>();
 
-/** The store of a location, and the key there. @throws `USAGE` for a scheme that no store has */
+/** Returns the store of a location, and the key within it. @throws `USAGE` for an unknown scheme */
 export async function storeOf(
   location: string,
 ): Promise<{ readonly store: InputStore; readonly key: string }> {
   const { scheme, bucket, key } = objectPlaceOf(location);
   const definition = (await builtIn.get(scheme)?.()) ?? (await ownStore(scheme));
   if (definition !== undefined) return { store: definition.open(bucket), key: key.replace(/\/+$/, "") };
-  // A store of the user's own comes first, because it may be older than this one.
+  // The user's own store for http or https takes precedence, because it may predate the built-in one.
   if (isWebScheme(scheme))
     return { store: new (await import("./web-store.js")).WebStore(`${scheme}://${bucket}`), key };
   const message = `No store is registered for ${scheme}:// paths: set ${storesVariable} to its module on every machine that reads or writes the data.`;
   throw new FanfoldError("USAGE", message);
 }
 
-/** The same for an output. @throws `USAGE` also for a store that can only be read */
+/** Like `storeOf`, for an output. @throws `USAGE` also for a read-only store */
 export async function outputStoreOf(
   location: string,
 ): Promise<{ readonly store: ObjectStore; readonly key: string }> {

@@ -1,19 +1,26 @@
 /**
- * Keeps a worker that was frozen or cut off from changing objects that are another job's by now.
+ * Keeps a worker that was frozen or disconnected from changing objects that now belong to another job.
  *
- * Stores cannot make a change of one object depend on another, and equal files of two jobs have equal versions. So each change
- * needs a lease: a recent answer that its condition holds. A request that is under way cannot be called back.
+ * Stores cannot make a change to one object conditional on another, and equal files of two jobs have equal
+ * versions. So each change needs a lease: a recent confirmation that its condition holds. A request that is
+ * already in flight cannot be stopped.
  */
 import type { ObjectStore } from "./object-store.js";
 
-/** Less than another worker and then another job need to publish. */
+/** Shorter than the time that another worker and then another job need to publish. */
 const leaseMs = 500;
-/** On a slow store they need longer too, so a lease also lasts as long as this many answers take. */
+/**
+ * On a slow store publishing also takes longer, so a lease is extended by the duration of this many
+ * confirmations.
+ */
 const leaseAnswers = 4;
 
 class LeaseLost extends Error {}
 
-/** Calls `act` with a store that changes objects only while `holds` says true. Returns false if `act` was stopped. */
+/**
+ * Calls `act` with a store that changes objects only while `holds` returns true. Returns false if `act` was
+ * stopped.
+ */
 export async function whileTrue(
   store: ObjectStore,
   holds: () => Promise<boolean>,
@@ -30,11 +37,14 @@ export async function whileTrue(
 
 function leaseCheck(holds: () => Promise<boolean>): () => Promise<void> {
   let last: { readonly askedMs: number; readonly answer: Promise<boolean> } | undefined;
-  /** How long the latest two answers took. The shorter counts, because the worker may have been frozen during the other. */
+  /**
+   * The durations of the last two confirmations. The shorter one is used, because the worker may have been
+   * frozen during the other.
+   */
   let tookMs: readonly [number, number] = [0, 0];
-  /** One question at a time, so that a freeze delays only one answer. */
+  /** Only one confirmation runs at a time, so that a freeze inflates only one duration. */
   let isAsking = false;
-  // By the wall clock, because the monotonic one stops while a machine is suspended.
+  // Uses the wall clock, because the monotonic clock stops while a machine is suspended.
   const ageOf = (askedMs: number): number => Math.abs(Date.now() - askedMs);
   const isRecent = (askedMs: number): boolean =>
     ageOf(askedMs) <= leaseMs + leaseAnswers * Math.min(...tookMs);
@@ -67,7 +77,7 @@ function checkedStore(store: ObjectStore, check: () => Promise<void>): ObjectSto
     dropUpload: (upload) => store.dropUpload(upload),
     write: (key, bytes) => check().then(() => store.write(key, bytes, check)),
     remove: (key) => check().then(() => store.remove(key, check)),
-    // A late retry does no harm: whoever ends a job drops its uploads.
+    // A late retry is harmless, because a job's uploads are dropped when it ends.
     completeUpload: (upload, parts) => check().then(() => store.completeUpload(upload, parts)),
   };
 }

@@ -1,11 +1,11 @@
-/** Reads manifests in a store: their head, which tells whose output it is, or all of one in parts. */
+/** Reads manifests in a store: either the head, which identifies the job, or the whole manifest in parts. */
 import type { ManifestHead } from "../manifest.js";
 import { ManifestParser, type ManifestPart, manifestChunkBytes, manifestHeadIn } from "../manifest-text.js";
 import { bufferOf, chunksOf, type InputStore, isMissing, isReplaced, ObjectMissing } from "./object-store.js";
 
 const triesMax = 3;
 
-/** Returns undefined where there is no manifest. */
+/** Returns undefined if there is no manifest. */
 export async function manifestHeadAt(store: InputStore, key: string): Promise<ManifestHead | undefined> {
   for (let tries = 1; ; tries += 1) {
     try {

@@ -1,28 +1,34 @@
 /**
  * An input file in an object store, open for reading.
  *
- * A request takes as long as some megabytes take to be read, so several are under way before their bytes are wanted. That
- * is for those who read on: whoever reads here and there, such as a file's beginning or an index at its end, gets that
- * alone.
+ * The latency of a request equals the transfer time of several megabytes, so sequential reads prefetch
+ * several pieces. Random reads, such as of a file's header or of an index at its end, fetch only what they
+ * need.
  */
 import type { InputRange } from "@fanfold/job";
 import type { ByteSpan, InputFile } from "../bytes/input-file.js";
 import { bufferOf, type InputStore } from "./object-store.js";
 import { listedObjectError } from "./store-errors.js";
 
-/** Asked for at a time, from a multiple of it on: services keep large objects in parts, and many read a part as a whole. */
+/**
+ * The size and alignment of a prefetch. Services store large objects in parts, and many of them read a whole
+ * part for any request.
+ */
 const pieceBytes = 8 * 1024 * 1024;
-/** Under way or waiting to be read: as many as keep a fast network busy at its usual delays. */
+/**
+ * The number of prefetched pieces, in flight or unread. It is enough to keep a fast network busy at typical
+ * latency.
+ */
 const piecesAhead = 3;
-/** The least that is worth a request: the beginning of a file, with the first records. */
+/** The minimum size of a request. It covers the beginning of a file with its first records. */
 const requestBytesLeast = 256 * 1024;
-/** Beyond the range, to finish its last record. */
+/** Prefetched beyond the end of the range, to finish its last record. */
 const overreadBytes = 64 * 1024;
 
 interface Piece {
   readonly start: number;
   readonly end: number;
-  /** Once they are there. */
+  /** Undefined until the response has arrived. */
   bytes: Buffer | undefined;
   readonly arrives: Promise<unknown>;
 }
@@ -36,9 +42,9 @@ export class ObjectFile implements InputFile {
   #position: number;
   /** Where the last `read` ended. */
   #reached = -1;
-  /** One behind the other. */
+  /** The prefetched pieces, in ascending order. */
   #ahead: Piece[] = [];
-  /** Read apart from those. */
+  /** The piece of the latest random read. */
   #aside: Piece | undefined;
   #bytesRead = 0;
   #countedTo: number;
@@ -78,12 +84,12 @@ export class ObjectFile implements InputFile {
     return bytes;
   }
 
-  /** Objects do not grow: a longer one is another. */
+  /** An object cannot grow: a longer object is a new version. */
   hasGrown(): boolean {
     return false;
   }
 
-  /** Every request has asked for the version that was planned. */
+  /** There is nothing to check, because every request has asked for the planned version. */
   checkUnchanged(): Promise<void> {
     return Promise.resolve();
   }
@@ -113,7 +119,8 @@ export class ObjectFile implements InputFile {
   }
 
   /**
-   * Whoever begins where the range does reads it whole, from the character before it on. Others, as of Parquet, choose what they read.
+   * Whether a read starts at the beginning of the range, or one character before it. Such a reader reads the
+   * whole range. Others, such as the Parquet reader, choose what they read.
    */
   get #isAtStartOfPart(): boolean {
     const { start } = this.range;
@@ -143,7 +150,7 @@ export class ObjectFile implements InputFile {
         throw listedObjectError(path, error);
       },
     );
-    // It may be that nobody comes to read it.
+    // A prefetched piece may never be read, and its failure must not be an unhandled rejection.
     arrives.catch(() => undefined);
     const piece: Piece = { start, end, bytes: undefined, arrives };
     return piece;

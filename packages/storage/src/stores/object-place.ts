@@ -1,4 +1,4 @@
-/** Places in object stores, as users write them: `s3://bucket/key`. */
+/** Parses and compares locations: paths on a disk, and places in stores such as `s3://bucket/key`. */
 import { isAbsolute, posix, relative, resolve } from "node:path";
 import { env } from "node:process";
 import { FanfoldError } from "@fanfold/job";
@@ -8,15 +8,18 @@ export interface ObjectPlace {
   /** Names the store, as in `s3://`. */
   readonly scheme: string;
   readonly bucket: string;
-  /** A key or the beginning of keys, without a slash at either end; empty for the whole bucket. */
+  /** A key or key prefix, without a slash at either end; empty for the whole bucket. */
   readonly key: string;
 }
 
 const form = /^([a-z][a-z0-9+.-]+):\/\/([^/]*)\/?(.*)$/is;
-/** Names the modules of stores that are not built in. */
+/** The variable that lists the modules of the user's own stores. */
 export const storesVariable = "FANFOLD_STORES";
 
-/** Lists the headers that are sent to web servers. It lacks the usual prefix, so that it can be passed to executors. */
+/**
+ * The variable that lists the headers for web servers. It lacks the prefix `FANFOLD_`, so that it can be
+ * passed to executors.
+ */
 export const headersVariable = "HTTP_INPUT_HEADERS";
 
 /** Whether a job's input or output is in an object store, and not on a disk. */
@@ -38,7 +41,7 @@ export function objectPlaceOf(location: string): ObjectPlace {
   if (isWebScheme(scheme)) return webPlace(location);
   if (scheme === "hdfs") return hdfsPlace(nameNodesOf(bucket), key);
   if (scheme === "webhdfs") return hdfsPlace(bucket, key);
-  // What stands there may be a secret, so the message does not repeat it.
+  // The text may contain a secret, so the message leaves it out.
   if (/[@:]/.test(bucket))
     throw new FanfoldError(
       "USAGE",
@@ -53,7 +56,10 @@ export function isWebScheme(scheme: string): boolean {
   return scheme === "https" || scheme === "http";
 }
 
-/** The host and its port stand for the bucket. The key is all the rest, with its query and a final slash. */
+/**
+ * For a URL, the bucket is the host and port. The key is the rest, including the query and any trailing
+ * slash.
+ */
 function webPlace(location: string): ObjectPlace {
   const [, scheme = "", bucket = "", rest = ""] = /^(\w+):\/\/([^/?#]*)\/?([^#]*)/s.exec(location) ?? [];
   if (bucket.includes("@"))
@@ -66,7 +72,7 @@ function webPlace(location: string): ObjectPlace {
   return { scheme, bucket, key: rest };
 }
 
-/** The addresses of the NameNodes stand for the bucket. */
+/** For HDFS, the bucket is the list of NameNode addresses. */
 function hdfsPlace(nameNodes: string, path: string): ObjectPlace {
   if (nameNodes.split(",").every((address) => /^[\w.-]+:\d+$/.test(address)))
     return { scheme: "webhdfs", bucket: nameNodes, key: posix.resolve("/", path).slice(1) };
@@ -77,9 +83,10 @@ function hdfsPlace(nameNodes: string, path: string): ObjectPlace {
 }
 
 /**
- * The location of an input or output as jobs carry it: a path in an object store, or an absolute path of this machine.
+ * Returns an input or output in the form that jobs store: a location in a store, or an absolute path on this
+ * machine.
  *
- * @throws `USAGE` for schemes that no store here has.
+ * @throws `USAGE` for an unsupported scheme
  */
 export function resolveLocation(location: string): string {
   if (!isInStore(location)) return resolve(location);
@@ -105,7 +112,7 @@ export function mountedLocations(locations: readonly string[]): string[] {
   return locations.filter((location) => !isInStore(location));
 }
 
-/** Whether `inner` is `outer`, or lies in it. */
+/** Whether `inner` equals `outer`, or is inside it. */
 export function isWithin(inner: string, outer: string): boolean {
   return inner === outer || inner.startsWith(outer.endsWith("/") ? outer : `${outer}/`);
 }

@@ -74,12 +74,13 @@ export interface ObjectStore extends InputStore {
   dropUpload(upload: Upload): Promise<void>;
 }
 
-/** Bytes as this package uses them, without a copy. */
+/** Wraps bytes in a `Buffer` without copying them. */
 export function bufferOf(bytes: Uint8Array): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
 
-// By name: a store of the user's own may have them from another copy of this package.
+// These errors are recognized by name, because a user's store may import them from another copy of this
+// package.
 
 /** A store's `read` throws this if the object does not exist. */
 export class ObjectMissing extends Error {

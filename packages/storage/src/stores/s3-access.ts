@@ -1,9 +1,10 @@
 /// <reference path="./aws-credentials.d.ts" />
 /**
- * Who asks S3: credentials from variables, from the files of `~/.aws`, or of a role.
+ * Finds the credentials for S3: in environment variables, in the files of `~/.aws`, or from a role.
  *
- * None of it is ever part of a job, a path or a message. A worker looks it up once, and afterwards only renews the credentials, from the same
- * source. Its executors look nothing up: they lack its variables, and would find another identity or service.
+ * Credentials are never part of a job, a path or a message. A worker finds their source once, and afterwards
+ * only renews them from that source. Its executors get them from the worker, because they lack its variables
+ * and would find a different identity or service.
  */
 import { FanfoldError } from "@fanfold/job";
 import { type Profile, profileOf, type S3Settings, s3Settings, type Variables } from "./s3-settings.js";
@@ -12,7 +13,7 @@ interface Credentials {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
   readonly sessionToken?: string;
-  /** Credentials of a role end; milliseconds since 1970. */
+  /** When the credentials of a role expire, in milliseconds since 1970. */
   readonly expiresMs?: number;
 }
 
@@ -20,10 +21,13 @@ export interface S3Access extends S3Settings, Credentials {}
 
 type AskForRole = (region: string) => Promise<Credentials | undefined>;
 
-/** Roles are asked for anew so long before they end. */
+/** The credentials of a role are renewed this long before they expire. */
 const renewedBeforeMs = 5 * 60_000;
 const rolePauseMs = 5_000;
-/** Files do not say when their session token ends, and other programs rewrite them. */
+/**
+ * Files are read again after this time, because they do not say when their session token expires, and other
+ * programs rewrite them.
+ */
 const filePauseMs = 1_000;
 
 let given: S3Access | undefined;
@@ -35,18 +39,21 @@ export function useS3Access(access: S3Access): void {
   given = access;
 }
 
-/** Returns the present access as a text for a worker's executors. @throws as `s3Access` */
+/** Returns the current settings and credentials as text, for a worker's executors. @throws as `s3Access` */
 export async function lentS3Access(): Promise<string> {
   isLender = true;
   return JSON.stringify(await s3Access());
 }
 
-/** Takes the access that a worker has sent to its executor. One that runs in the worker's process shares the worker's own. */
+/**
+ * Uses the access that a worker has sent to this executor. An executor inside the worker's process keeps
+ * using the worker's own.
+ */
 export function acceptS3Access(text: string): void {
   if (!isLender) given = JSON.parse(text) as S3Access;
 }
 
-/** @throws `USAGE` where there are no credentials, or a setting is wrong */
+/** @throws `USAGE` if there are no credentials, or a setting is invalid */
 export async function s3Access(): Promise<S3Access> {
   if (given !== undefined) return given;
   own ??= new S3AccessSource(process.env);
@@ -79,7 +86,7 @@ export class S3AccessSource {
 
   async #ask(): Promise<S3Access> {
     const [found, last] = [this.#found ?? (await this.#find()), this.#access];
-    // The source may be away for a moment, or a file half written.
+    // The source may be briefly unavailable, or a file may be half written.
     const renewed = await found.renew().catch((error: unknown) => {
       if (last === undefined || Date.now() >= (last.expiresMs ?? Number.POSITIVE_INFINITY)) throw error;
     });
@@ -103,7 +110,7 @@ export class S3AccessSource {
     const settings = s3Settings(variables, profile);
     const fixed = keysIn(variables, (name) => name.toUpperCase());
     if (fixed !== undefined) return { settings, renew: async () => fixed };
-    // Keys beside a role only serve to assume it.
+    // If the profile has a role, its keys are only used to assume that role.
     if (!profile["role_arn"] && keysIn(profile) !== undefined)
       return { settings, renew: async () => keysIn(await profileOf(variables)) };
     let lasting: Credentials | undefined;

@@ -1,6 +1,6 @@
-/** What the service says, or why it was not reached. Has no word of what was signed. */
+/** An error response of S3, or a failure to reach it. It contains no signed data. */
 export class S3Error extends Error {
-  /** 0 where there was no answer. */
+  /** 0 if there was no response. */
   readonly status: number;
   /** Such as `NoSuchBucket`, or `ECONNREFUSED`. */
   readonly code: string;

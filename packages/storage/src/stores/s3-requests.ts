@@ -1,6 +1,6 @@
 /**
- * Signed requests to S3 over HTTP, repeated as the service asks for: errors of its own (5xx), `SlowDown`, connections that
- * break or fall silent. Waits grow and are random, so that many workers do not come back at once.
+ * Sends signed requests to S3. They are retried after server errors (5xx), `SlowDown`, and broken or silent
+ * connections. The backoff is exponential with jitter, so that many workers do not retry at once.
  */
 import { createHash, getFips } from "node:crypto";
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
@@ -19,7 +19,10 @@ export interface S3Request {
   readonly query?: Readonly<Record<string, string>>;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Buffer;
-  /** Whether the answer is an XML document. A success without a complete one was cut off, and the request is repeated. */
+  /**
+   * Whether the response is an XML document. A successful response with an incomplete document was truncated,
+   * and the request is retried.
+   */
   readonly hasResult?: true;
   readonly acceptsGzip?: boolean;
   readonly beforeRetry?: (() => Promise<void>) | undefined;
@@ -31,18 +34,21 @@ export interface S3Answer {
   readonly body: Buffer;
 }
 
-/** As AWS advises for its 5xx answers. */
+/** The number of tries that AWS recommends for 5xx responses. */
 const triesMax = 10;
-/** A service that refuses connections, or has no address, is mostly misspelt: somebody is waiting to be told. */
+/**
+ * Fewer tries if connections are refused or the name does not resolve. The endpoint is probably misspelt, and
+ * the user is waiting for the error.
+ */
 const unreachableTriesMax = 4;
 const expiredTriesMax = 3;
 const expiredWaitMs = 1_000;
 const backoff: Backoff = { firstMs: 50, maxMs: 10_000 };
 
-/** Buckets whose region turned out to be another one than the settings say. */
+/** The actual regions of buckets that are not in the configured region. */
 const regions = new Map<string, string>();
 
-/** @throws `S3Error` for an answer that is not 2xx and stays so; what `s3Access` throws */
+/** @throws `S3Error` if the request still fails after all retries; the errors of `s3Access` */
 export async function askS3(bucket: string, request: S3Request): Promise<S3Answer> {
   for (let tries = 1; ; tries += 1) {
     const access = await s3Access();
@@ -62,7 +68,7 @@ export async function askS3(bucket: string, request: S3Request): Promise<S3Answe
       if (error instanceof FanfoldError) throw error;
       failure = unreached(error, placeOf(bucket, access).origin);
     }
-    // New credentials may be on their way.
+    // The credentials may be about to be renewed.
     if (tries <= expiredTriesMax && mayHaveExpired(failure, access)) {
       await setTimeout(expiredWaitMs);
       continue;
@@ -73,10 +79,10 @@ export async function askS3(bucket: string, request: S3Request): Promise<S3Answe
   }
 }
 
-/** The service begins to answer before an upload is put together, and may fail after that. */
+/** S3 sends status 200 before it has assembled an upload, and may report an error in the body afterwards. */
 function hasFailedLate({ hasResult }: S3Request, { body }: S3Answer): boolean {
   if (hasResult === undefined) return false;
-  // Services differ in the rest of the name.
+  // Services agree only on the suffix of the root element's name.
   const root = /<(\w+)[\s>]/.exec(body.toString("latin1"))?.[1] ?? "";
   return !/(?:Result|Output|Response)$/.test(root) || !body.includes(`</${root}>`);
 }
@@ -92,7 +98,7 @@ function isUnreachable({ code }: S3Error): boolean {
   return ["ECONNREFUSED", "ENOTFOUND", "EHOSTUNREACH", "ENETUNREACH"].includes(code) || isUntrusted(code);
 }
 
-/** An answer to `HEAD` has only its status. */
+/** A response to `HEAD` has no error code, only a status. */
 function mayHaveExpired({ code }: S3Error, { sessionToken }: S3Access): boolean {
   return sessionToken !== undefined && ["ExpiredToken", "HTTP 400"].includes(code);
 }
@@ -105,7 +111,7 @@ function refusalOf({ status, body }: S3Answer, endpoint: string): S3Error {
   return new S3Error(textOf(text, "Message") ?? code, { status, code, endpoint });
 }
 
-/** Answers to `HEAD` have no body that could tell. */
+/** Error codes for responses to `HEAD`, which have no body. */
 const codesByStatus: Readonly<Record<number, string>> = {
   403: "Forbidden",
   404: "NoSuchKey",
@@ -149,11 +155,11 @@ function headersOf(
     ...(body === undefined
       ? {}
       : { "Content-Type": "application/octet-stream", "Content-Length": body.length }),
-    // Buckets with Object Lock demand it.
+    // Buckets with Object Lock require this header.
     ...(body !== undefined && method === "PUT" && !getFips()
       ? { "Content-MD5": createHash("md5").update(body).digest("base64") }
       : {}),
-    // The service refuses a body that was damaged on its way.
+    // With this hash, the service refuses a body that was damaged in transit.
     "X-Amz-Content-Sha256": createHash("sha256")
       .update(body ?? "")
       .digest("hex"),
@@ -192,14 +198,17 @@ function askOnce(bucket: string, request: S3Request, access: S3Access): Promise<
   });
 }
 
-/** Each byte but `/` and what never needs it, so that no part of a key is taken for something else. */
+/**
+ * Percent-encodes everything but `/` and unreserved characters, so that no part of a key is interpreted as
+ * URL syntax.
+ */
 function encoded(key: string): string {
   return encodeURIComponent(key)
     .replaceAll("%2F", "/")
     .replaceAll(/[!'()*]/g, (each) => `%${each.charCodeAt(0).toString(16).toUpperCase()}`);
 }
 
-/** In one piece, copied once where its length is known. */
+/** Returns the body as one buffer. If its length is known, it is copied only once. */
 function bodyOf(response: IncomingMessage, isHead: boolean): Promise<Buffer> {
   const length = isHead ? 0 : Number(response.headers["content-length"]);
   return new Promise((resolve, reject) => {

@@ -1,4 +1,7 @@
-/** Where S3 is and how to reach it, from the places where AWS's own tools look: variables, then the files of `~/.aws`. */
+/**
+ * The endpoint and connection settings of S3. They are read where AWS's own tools read them: first
+ * environment variables, then the files of `~/.aws`.
+ */
 import { readFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
@@ -6,17 +9,20 @@ import { FanfoldError } from "@fanfold/job";
 import { osCodeOf } from "../os-error.js";
 
 export interface S3Settings {
-  /** URL of another service than AWS's own. */
+  /** The URL of a service other than AWS. */
   readonly endpoint?: string;
   readonly region: string;
-  /** Whether the bucket is in the host's name or in the path. Default: in the name for AWS, otherwise in the path. */
+  /**
+   * Whether the bucket is in the host name or in the path. Default: in the host name for AWS, otherwise in
+   * the path.
+   */
   readonly addressing?: "virtual" | "path";
   /** The part of AWS's host names before the region, if it is not `s3`. */
   readonly awsService?: string;
   /** A file with the certificate authorities to trust, in place of the usual ones. */
   readonly caBundle?: string;
   readonly proxies?: Proxies;
-  /** Further headers, with names in lower case. */
+  /** Additional headers, with names in lower case. */
   readonly headers?: Readonly<Record<string, string>>;
 }
 
@@ -63,7 +69,7 @@ function checkedEndpoint(endpoint: string): string {
   const url = URL.canParse(endpoint) ? new URL(endpoint) : undefined;
   if (url !== undefined && /^https?:$/.test(url.protocol) && url.username === "" && url.password === "")
     return url.href;
-  // Not repeated, since it may hold a password.
+  // The message leaves out the URL, because it may contain a password.
   const message =
     "The endpoint of S3 must be a URL without credentials, such as http://127.0.0.1:9000: see --s3-endpoint and AWS_ENDPOINT_URL_S3.";
   throw new FanfoldError("USAGE", message);
@@ -89,7 +95,7 @@ function headersIn(text: string): Readonly<Record<string, string>> {
   );
 }
 
-/** Returns what both files say of the profile; the credentials file counts more. @throws `USAGE` */
+/** Returns the profile's settings from both files. The credentials file takes precedence. @throws `USAGE` */
 export async function profileOf(variables: Variables): Promise<Profile> {
   const name = variables["AWS_PROFILE"] || "default";
   const folder = join(variables["HOME"] || homedir(), ".aws");
@@ -102,7 +108,7 @@ export async function profileOf(variables: Variables): Promise<Profile> {
     throw new FanfoldError("USAGE", `AWS_PROFILE names the profile ${name}, which ${folder} does not have.`);
   const profile = Object.assign({}, ...known) as Profile;
   if (!profile["services"]) return profile;
-  // Otherwise the requests would go to AWS.
+  // A missing section is an error, because the requests would otherwise go to AWS.
   const services = config.get(`services ${profile["services"]}`);
   if (services === undefined)
     throw new FanfoldError(

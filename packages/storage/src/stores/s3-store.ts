@@ -15,7 +15,7 @@ import { elementsOf, escaped, textOf } from "./s3-xml.js";
 
 export const s3: StoreDefinition = defineStore({ scheme: "s3", open: (bucket) => new S3Store(bucket) });
 
-/** Of an object that Fanfold has made: the task's attempt that it is of. */
+/** The metadata header that holds the `owner` given to `beginUpload`. */
 const ownerHeader = "x-amz-meta-fanfold";
 
 export class S3Store implements ObjectStore {
@@ -70,7 +70,7 @@ export class S3Store implements ObjectStore {
     try {
       const headers = { Range: `bytes=${start}-${end - 1}`, "If-Match": version };
       const { body, headers: answered } = await this.#asStored({ method: "GET", key, headers });
-      // Not every service looks at `If-Match`.
+      // Some services ignore `If-Match`.
       if (answered.etag !== version) throw new ObjectReplaced(`${key} was replaced`);
       if (body.length === end - start) return body;
       throw new ObjectReplaced(`${key} was replaced`);
@@ -123,7 +123,7 @@ export class S3Store implements ObjectStore {
         (await isObeyed({ "If-None-Match": "*" })) && (await isObeyed({ "If-Match": `"${"0".repeat(32)}"` }));
       return this.#obeysConditions;
     } finally {
-      // Otherwise it goes with the job's staging.
+      // If this fails, the object is removed with the job's staging.
       await this.remove(key).catch(() => undefined);
     }
   }
@@ -153,7 +153,7 @@ export class S3Store implements ObjectStore {
   }
 
   async partsOf({ key, id }: Upload): Promise<readonly UploadedPart[] | undefined> {
-    // Some services list a part twice that was sent twice.
+    // Some services list a part twice if it was sent twice.
     const parts = new Map<number, UploadedPart>();
     for (let marker: string | undefined = "0"; marker !== undefined; ) {
       const query = { uploadId: id, "part-number-marker": marker };
@@ -189,9 +189,10 @@ export class S3Store implements ObjectStore {
     try {
       return (await this.#unlessMissing(request)) !== undefined;
     } catch (error) {
-      // Ceph has an internal error for an upload that was dropped.
+      // Ceph reports an internal error for an upload that was dropped.
       const left = await this.partsOf(upload).catch(async (refusal: unknown) => {
-        // It answers 403 for a missing upload as for a missing key. The listing shows that the credentials are valid.
+        // The service answers 403 for a missing upload, as for a missing key. A successful listing shows that
+        // the credentials are valid.
         if (isForbidden(refusal) && (await this.#isListed(upload.key)) !== undefined) return undefined;
         throw refusal;
       });
@@ -227,7 +228,10 @@ export class S3Store implements ObjectStore {
     }
   }
 
-  /** Returns undefined if the credentials may not list the key. The folder that they are limited to is not an object. */
+  /**
+   * Whether a listing shows the key; undefined if the credentials may not list it. If they are limited to the
+   * folder of that name, the key is not an object.
+   */
   async #isListed(key: string): Promise<boolean | undefined> {
     for (const prefix of [key, `${key}/`]) {
       try {
@@ -246,7 +250,7 @@ export class S3Store implements ObjectStore {
   async #asStored(request: S3Request): Promise<S3Answer> {
     const answer = await askS3(this.#bucket, { ...request, acceptsGzip: true });
     const { etag = "", "content-encoding": encoding, "content-length": length } = answer.headers;
-    // Then a server on the way has compressed an object that is stored as it is.
+    // In that case a proxy has compressed an object that is stored uncompressed.
     const isRecoded = encoding === "gzip" && (etag.startsWith("W/") || length === undefined);
     return isRecoded ? askS3(this.#bucket, request) : answer;
   }

@@ -1,6 +1,8 @@
-/** The few elements that are read of S3's answers, which are flat and made by programs. */
+/**
+ * Extracts the few elements that Fanfold needs from S3's XML responses, which are flat and machine-generated.
+ */
 
-/** The contents of all elements of this name, none of which lies in another. */
+/** Yields the contents of all elements with this name. They must not be nested in each other. */
 export function* elementsOf(xml: string, name: string): Generator<string, undefined> {
   const [open, close] = [new RegExp(`<${name}(?:\\s[^>]*)?>`, "g"), `</${name}>`];
   for (let found = open.exec(xml); found !== null; found = open.exec(xml)) {
@@ -14,7 +16,7 @@ export function* elementsOf(xml: string, name: string): Generator<string, undefi
 
 const entities: Readonly<Record<string, string>> = { lt: "<", gt: ">", amp: "&", quot: '"', apos: "'" };
 
-/** The text of the first element of this name. */
+/** Returns the text of the first element with this name. */
 export function textOf(xml: string, name: string): string | undefined {
   return elementsOf(xml, name)
     .next()

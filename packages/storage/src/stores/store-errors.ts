@@ -1,4 +1,6 @@
-/** What an object store has refused, as people are told. Nothing that was signed, nor the key it was signed with, is in it. */
+/**
+ * Converts the errors of object stores into messages for users. They contain neither signed data nor keys.
+ */
 import { type ErrorCode, FanfoldError } from "@fanfold/job";
 import { inputChanged } from "../bytes/input-change.js";
 import { isInStore } from "./object-place.js";
@@ -37,7 +39,7 @@ function failure(code: ErrorCode, what: string, path: string, error: unknown): F
   return new FanfoldError(code, `${what}: ${reasonOf(error)}`, { details, cause: error });
 }
 
-/** Another attempt would be refused as well. */
+/** Whether a retry would be refused too. */
 function isLasting(error: unknown): boolean {
   return error instanceof S3Error && [401, 403, 404].includes(error.status);
 }
@@ -50,7 +52,7 @@ function reasonOf(error: unknown): string {
     return `the certificate of ${endpoint} is not trusted (${message}); set AWS_CA_BUNDLE to the certificate authorities to trust`;
   if (status === 0) return `S3 cannot be reached at ${endpoint} (${message}); is --s3-endpoint right?`;
   const known = reasons[code];
-  // The service names the missing right, such as one for a KMS key.
+  // The service's message names the missing permission, such as one for a KMS key.
   if (code === "AccessDenied" && !/^Access ?Denied\.?$|^$/.test(message))
     return `${known} (${code} from ${endpoint}: ${message})`;
   return known === undefined

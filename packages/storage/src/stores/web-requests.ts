@@ -28,7 +28,8 @@ class TransientStatus extends Error {
 }
 
 /**
- * Calls `take` with an answer of the status 200, 206 or 416. It is called again if the connection breaks while it reads the body.
+ * Calls `take` with a response of status 200, 206 or 416, and calls it again if the connection breaks while
+ * it reads the body.
  *
  * @throws `ObjectMissing`, `INPUT_UNREADABLE`
  */
@@ -67,7 +68,7 @@ async function followed(first: string, given: OutgoingHttpHeaders): Promise<Inco
   let url = new URL(first);
   const proxies = proxiesOf(env);
   for (let count = 0; count <= redirectsMax; count += 1) {
-    // The headers of each host are looked up anew, so a redirect takes none along.
+    // Headers are looked up for each origin, so a redirect never forwards them to another one.
     const headers = {
       "user-agent": "fanfold",
       ...headersFor(url),
@@ -80,7 +81,7 @@ async function followed(first: string, given: OutgoingHttpHeaders): Promise<Inco
       { method: "GET", path: url.pathname + url.search, headers },
       proxies ? { proxies } : {},
     );
-    // A later failure also ends the answer's body, and is reported there.
+    // A later failure also ends the response body, and is reported there.
     sent.on("error", () => undefined).end();
     const [answer] = (await once(sent, "response")) as [IncomingMessage];
     const {
@@ -124,7 +125,7 @@ function headersFor({ origin }: URL): OutgoingHttpHeaders {
       validateHeaderValue(name, value);
       if (new URL(own).origin === origin) headers[name.toLowerCase()] = value;
     } catch {
-      // The line is not repeated, because it holds a secret.
+      // The message leaves out the line, because it contains a secret.
       throw new FanfoldError(
         "USAGE",
         `Line ${index + 1} of ${headersVariable} must look like this: https://data.example.com Authorization: Bearer TOKEN`,

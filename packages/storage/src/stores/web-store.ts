@@ -1,6 +1,6 @@
 /**
- * A web server as a read-only store. A file is read by ranges if the server sends them and says when the file changes. Otherwise each
- * process that reads it downloads it whole.
+ * A web server as a read-only store. A file is read by ranges if the server supports them and sends an ETag
+ * or a modification time. Otherwise each process that reads the file downloads all of it.
  */
 import type { IncomingMessage } from "node:http";
 import { buffer } from "node:stream/consumers";
@@ -8,7 +8,9 @@ import { type Download, download, downloadOf } from "./downloads.js";
 import { type InputStore, isMissing, ObjectReplaced, type StoredObject } from "./object-store.js";
 import { get } from "./web-requests.js";
 
-/** By URL. Several ranges of a file are asked for at once. */
+/**
+ * The downloads in progress, by URL. They are shared, because several ranges of a file are requested at once.
+ */
 const downloading = new Map<string, Promise<Download>>();
 
 export class WebStore implements InputStore {
@@ -23,7 +25,7 @@ export class WebStore implements InputStore {
     yield [];
   }
 
-  /** It asks with GET, because a signed URL is valid for only one method. */
+  /** Uses GET rather than HEAD, because a signed URL is valid for only one method. */
   async find(key: string): Promise<StoredObject | undefined> {
     const url = `${this.#origin}/${key}`;
     try {
@@ -78,7 +80,7 @@ function downloadOnce(url: string): Promise<Download> {
   return running;
 }
 
-/** The version is compared here, because not every server looks at `If-Match`, and none does for a weak ETag. */
+/** The version is compared here, because some servers ignore `If-Match`, and it never matches a weak ETag. */
 async function bytesFrom(
   answer: IncomingMessage,
   { start, end, version }: Parameters<InputStore["read"]>[1],

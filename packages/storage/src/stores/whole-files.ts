@@ -18,7 +18,10 @@ async function storeAt(location: string): Promise<{ readonly store: InputStore; 
   return (await import("./known-stores.js")).storeOf(location);
 }
 
-/** Returns a file as it is now. @throws `INPUT_NOT_FOUND`, `INPUT_UNREADABLE` */
+/**
+ * Returns the range of a whole file, with its current size and version. @throws `INPUT_NOT_FOUND`,
+ * `INPUT_UNREADABLE`
+ */
 export async function wholeFile(path: string): Promise<InputRange> {
   if (!isInStore(path)) {
     const { size, mtimeMs } = await stat(path).catch((error: unknown) =>
@@ -36,7 +39,7 @@ export async function wholeFile(path: string): Promise<InputRange> {
   }
 }
 
-/** Returns the bytes of a range as they are stored. */
+/** Returns the raw bytes of a range, without decompressing them. */
 export async function bytesOf(range: InputRange): Promise<Buffer> {
   const file = await openFile(range);
   try {
@@ -46,7 +49,10 @@ export async function bytesOf(range: InputRange): Promise<Buffer> {
   }
 }
 
-/** Returns the entries of a folder; none if it does not exist. A store gives those of subfolders too. Above `filesMax` objects, none can be opened. */
+/**
+ * Returns the entries of a folder; none if it does not exist. A store also returns the files of subfolders.
+ * If a store has more than `filesMax` objects there, only names are returned, and opening one fails.
+ */
 export async function filesIn(
   folder: string,
   filesMax: number = Number.POSITIVE_INFINITY,
@@ -63,7 +69,7 @@ export async function filesIn(
       const name = own.slice(key.length + 1);
       found.set(name, () => Promise.resolve({ ...whole(`${folder}/${name}`, bytes, modifiedMs), version }));
     }
-    // Part of a log would pass for an earlier version of the table, so only the names are kept.
+    // An incomplete log would be mistaken for an earlier version of the table, so only the names are kept.
     if (found.size > filesMax)
       return new Map(
         [...found.keys()].map((name) => [name, () => Promise.reject(new Error("too many files"))]),

@@ -1,4 +1,4 @@
-/** Plain files, also in partition folders: every file that the inputs name counts. */
+/** A table of plain files, possibly in partition folders. It consists of all files that the inputs name. */
 import type { ReaderSpec } from "@fanfold/job";
 import { fileRecords, lookIntoFile } from "../formats/record-source.js";
 import { listInputFiles } from "../input/input-files.js";
@@ -6,9 +6,12 @@ import { planSplits } from "../input/plan-splits.js";
 import { isInStore } from "../stores/object-place.js";
 import type { Table, TableInput } from "./table.js";
 
-/** A worker lists the inputs again, so an estimate must not take long. */
+/** The estimate stops after this many entries. It must be quick, because a worker lists the inputs again. */
 const entriesMax = 2_000;
-/** Stands for an input with more files, or in a store that the client need not be able to reach. */
+/**
+ * The assumed size of an input that has more entries, or that is in a store, which the client may be unable
+ * to reach.
+ */
 const largeBytes = 2 ** 32;
 
 export function fileTable({ inputs, reader, where }: TableInput<ReaderSpec>): Table {

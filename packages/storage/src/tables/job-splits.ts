@@ -7,7 +7,8 @@ import type { SplitOptions, TableInput } from "./table.js";
 export type KnownSplits = readonly (readonly Split[] | null)[];
 
 /**
- * Yields the splits of each input in turn. If there are several inputs, each split names its own.
+ * Yields the splits of each input in turn. If there are several inputs, each split carries the index of its
+ * input.
  *
  * @throws as `planSplits` and `splitsOfSource`
  */

@@ -1,4 +1,6 @@
-/** The kinds of tables: the only place that picks one, for reading and for writing. */
+/**
+ * Chooses the implementation of a table for reading, and its commit protocol for writing. No other file does.
+ */
 import type { RecordSource } from "@fanfold/dataflow";
 import type { InputSpec } from "@fanfold/job";
 import type { RecordSourceLimits } from "../formats/record-source.js";

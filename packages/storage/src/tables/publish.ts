@@ -1,4 +1,4 @@
-/** Checks a destination and publishes to it, by the committer of its kind of table. */
+/** Checks a destination and publishes to it, through the committer for its kind of table. */
 import type { Destination } from "../output/committer.js";
 import { publicationError } from "../output/destination.js";
 import type { AfterStep, PublishRequest } from "../output/publish-request.js";
@@ -6,7 +6,7 @@ import type { ShortManifest } from "../output/short-manifest.js";
 import { committerOf } from "./known-tables.js";
 
 /**
- * Cleans up after killed jobs, and refuses a place that could not be published to, before any work.
+ * Runs before any task: cleans up after killed jobs, and fails if the job could not publish to `out`.
  *
  * @throws `OUTPUT_EXISTS`, `OUTPUT_UNWRITABLE`, `DISK_FULL`
  */
@@ -15,14 +15,14 @@ export async function checkDestination(out: string, options: Omit<Destination, "
 }
 
 /**
- * Publishes a job's output, or finishes a publication that was interrupted anywhere.
+ * Publishes a job's output, or finishes a publication that was interrupted at any step.
  *
- * Files are named `part-00000.tsv`, and `<output>-00003.jsonl` after the index of the task that wrote them; where map
- * and reduce tasks both wrote an output, those of the maps are `<output>-map-00003.jsonl`. Those of a pipeline are
- * `<output>/part-00003.jsonl`. Records that were skipped are in `_skipped/part-map-00003.jsonl` and
- * `_skipped/part-reduce-00000.jsonl`.
+ * Files are named `part-00000.tsv` or `<output>-00003.jsonl`, with the index of the task that wrote them. If
+ * both map and reduce tasks wrote an output, the map tasks' files are `<output>-map-00003.jsonl`. A
+ * pipeline's files are `<output>/part-00003.jsonl`. Skipped records are in `_skipped/part-map-00003.jsonl`
+ * and `_skipped/part-reduce-00000.jsonl`.
  *
- * @returns the manifest that is in the published folder, shortened.
+ * @returns the published manifest, shortened
  * @throws `OUTPUT_EXISTS` (the existing output is untouched), `OUTPUT_UNWRITABLE`, `DISK_FULL`, `MESSAGE_INVALID` for
  * files outside of the staging folder, `PATH_ESCAPES` for links out of it.
  */
@@ -35,8 +35,8 @@ export async function publish(
 }
 
 /**
- * The participant's vote: puts all together beside the target, durably, so that `commitPublication` has nothing left
- * to do but renames. May be repeated, also after the commit.
+ * The first phase of the commit: prepares all files durably but invisibly, so that `commitPublication` only
+ * has to make them visible. Idempotent, even after the commit.
  *
  * @throws as `publish`.
  */
@@ -51,7 +51,7 @@ export async function preparePublication(
   }
 }
 
-/** Makes visible what was prepared. May be repeated. @throws as `publish`. */
+/** Makes the prepared files visible. Idempotent. @throws as `publish` */
 export async function commitPublication(
   request: PublishRequest,
   afterStep: AfterStep = () => {},

@@ -1,11 +1,11 @@
-/** A source as a table: its own functions list and read it. */
+/** A user-defined source as a table. The source's own functions list and read it. */
 import { encodeValue } from "@fanfold/dataflow";
 import { FanfoldError, type SourceContext, type SourceSpec, type Split } from "@fanfold/job";
 import { SourceRecords, sourceFailed, withoutFunctions } from "../formats/own/source-records.js";
 import { splitsMax } from "../input/plan-splits.js";
 import type { Table } from "./table.js";
 
-/** Splits are kept in the log, so a split names records and does not hold them. */
+/** Splits are stored in the log, so a split must describe its records rather than contain them. */
 const splitDataBytesMax: number = 16 * 1024;
 
 export function sourceTable(source: SourceSpec): Table {
@@ -17,7 +17,7 @@ export function sourceTable(source: SourceSpec): Table {
   };
 }
 
-/** @throws `USER_CODE_FAILED` for what the source throws, `LIMIT_EXCEEDED`, `VALUE_UNSUPPORTED` */
+/** @throws `USER_CODE_FAILED` if the source throws, `LIMIT_EXCEEDED`, `VALUE_UNSUPPORTED` */
 export async function splitsOfSource({ name, splits }: SourceSpec, context: SourceContext): Promise<Split[]> {
   if (splits === undefined) throw withoutFunctions(name);
   const given = await Promise.resolve()

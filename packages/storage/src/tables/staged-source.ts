@@ -1,6 +1,7 @@
 /**
- * A source that writes one file, such as the result of a query. It runs once, before the first task, because another run could give other
- * rows. The file lies in the job's staging, where every worker can read it, and goes with it.
+ * A source that writes one file, such as the result of a query. It runs once, before the first task, because
+ * a second run could return different rows. The file is stored in the job's staging, where every worker can
+ * read it, and is removed with the staging.
  */
 import { randomUUID } from "node:crypto";
 import { rm, stat } from "node:fs/promises";
@@ -27,7 +28,10 @@ export async function writeSourceFile(
     .catch((thrown: unknown) => Promise.reject(sourceFailed(`the source ${name}`, thrown)));
 }
 
-/** Without a staging, as in `explain` or a job without an output folder, there is one split without ranges, and its task runs the source. */
+/**
+ * If there is no staging, as in `explain` or a job without an output folder, the table has one split without
+ * ranges, and its task runs the source.
+ */
 export function stagedTable(source: SourceSpec): Table {
   return {
     statistics: async () => ({}),
@@ -58,7 +62,7 @@ interface StagingJob extends Pick<SplitOptions, "splitBytes" | "keepsNumbers"> {
   readonly isAlone?: boolean | undefined;
 }
 
-/** By input: the path at which its source is to write its file, or `null`. */
+/** By input: the path to which its source must write its file, or `null`. */
 export type SourceFiles = readonly (string | null)[];
 
 /** Calls `open`, which runs the job's code, and adds the splits of the files that it has written. */
@@ -73,7 +77,7 @@ export async function withStagedSources(
   const staging = sharedStagingOf(out, jobId);
   const folder = staging ?? makeTemporaryFolder("fanfold-source-");
   try {
-    // After a change of leader, another worker may do the same.
+    // The names are unique, because another worker may run the source again after a change of leader.
     const paths = readers.map((reader) =>
       reader?.file ? join(folder, `${reader.name}-${randomUUID()}.parquet`) : null,
     );
@@ -98,7 +102,7 @@ export async function withStagedSources(
   }
 }
 
-/** Returns the file's location in the job's staging in a store. */
+/** Uploads the file to the job's staging in a store, and returns its location. */
 async function uploaded(path: string, out: string, jobId: string): Promise<string> {
   const { stagingPrefix, uploadFiles, valuesFolder } = await import("../output/objects/object-staging.js");
   const { store, key } = await (await import("../stores/known-stores.js")).outputStoreOf(out);

@@ -1,4 +1,4 @@
-/** What a kind of table implements. `known-tables.ts` lists the implementations. */
+/** The interface that each kind of table implements. `known-tables.ts` lists the implementations. */
 import type { RecordSource } from "@fanfold/dataflow";
 import type { InputSpec, ScanRequest, Split } from "@fanfold/job";
 import type { RecordSourceLimits } from "../formats/record-source.js";
@@ -9,7 +9,7 @@ export interface TableInput<Spec = InputSpec> {
   /** Absolute paths, globs or locations in a store. Only listing needs them. */
   readonly inputs: readonly string[];
   readonly reader: Spec;
-  /** The listing may leave out files in which no row meets these. */
+  /** The listing may leave out files in which no row meets these conditions. */
   readonly where?: ScanRequest["where"];
 }
 
@@ -21,9 +21,11 @@ export interface SplitOptions extends Partial<Omit<SplitRequest, "inputs" | "rea
 export interface Table {
   /** Estimates the size on the client, quickly. It never fails: a bad input is reported by the worker, which may see other files. */
   statistics(): Promise<{ readonly bytes?: number }>;
-  /** Lists the table once per job. The splits alone determine the rows, so that every attempt reads the same ones. */
+  /**
+   * Lists the table, once per job. The splits alone determine the rows, so every attempt reads the same ones.
+   */
   splits(options: SplitOptions): Promise<Split[]>;
   read(request: RecordSourceLimits): RecordSource;
-  /** Says how the beginning of a split is stored, for `explain`. */
+  /** Describes the format of a split's first file, for `explain`. */
   describe(split: Split, request: ScanRequest): Promise<string | undefined>;
 }

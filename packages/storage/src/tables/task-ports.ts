@@ -1,4 +1,4 @@
-/** The reader and the writers of a task that works on real files. */
+/** Creates the reader and the writers of a task that works on real files. */
 import type { AttemptOptions, AttemptPorts } from "@fanfold/dataflow";
 import { textLines } from "@fanfold/job";
 import { infersHeader, infersTypes } from "../formats/columns/table-schema.js";
@@ -11,7 +11,7 @@ export function taskPorts({ program, params, skipBadRecords = 0 }: AttemptOption
   const { reader, scan } = program.kind === "map" ? program : { ...textLines(), scan: {} };
   const sinks = createSinkFactory();
   const keepsGoing = skipBadRecords > 0;
-  // Bad records are counted and saved, so all of them must be seen.
+  // With `--skip-bad-records`, no data is skipped, because all bad records must be counted and saved.
   const request = { ...scan, ...(keepsGoing && { where: undefined }), keepsGoing, params };
   return {
     source: createRecordSource(reader, request),

@@ -1,10 +1,10 @@
 /**
- * Decides whether a path stays inside a folder, links followed. Names that come in messages have no separators, so the
- * text of a path cannot leave; but job code runs as the worker's user and may have put a link where a folder is to be,
- * and what then is read, replaced or removed by the daemon would be somebody else's.
+ * Checks that a path stays inside a folder when links are followed. Names in messages contain no separators,
+ * so the text of a path cannot escape. But job code runs as the worker's user and can put a link in place of
+ * a folder, which would make the daemon read, replace or remove unrelated files.
  *
- * It is a check of what is there now: code that replaces a folder between the check and the use is not held by it, nor by
- * anything else that runs as the same user (docs/security.md).
+ * The check sees only the current state. It does not stop code that replaces a folder between the check and
+ * the use, and no check can stop code that runs as the same user (docs/security.md).
  */
 import { lstatSync, realpathSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, sep } from "node:path";
@@ -12,7 +12,7 @@ import { FanfoldError } from "@fanfold/job";
 import { osCodeOf } from "../../os-error.js";
 
 /**
- * The path, if it and every folder on the way lie in `root`; what is not there yet cannot lead elsewhere.
+ * Returns `path` if it resolves to a place inside `root`. Parts that do not exist yet cannot lead elsewhere.
  *
  * @throws `PATH_ESCAPES`
  */
@@ -31,13 +31,16 @@ export function isConfined(root: string, path: string): boolean {
   return way !== ".." && !way.startsWith(`..${sep}`) && !isAbsolute(way);
 }
 
-/** With links followed as far as there is something, and the rest behind it; undefined for a link to nowhere. */
+/**
+ * Resolves the links in the existing part of a path, and appends the rest. Returns undefined for a broken
+ * link.
+ */
 function real(path: string): string | undefined {
   try {
-    // One call of the system library, where `realpathSync` itself looks at each folder on the way.
+    // This is one call to the system library, whereas plain `realpathSync` examines each folder of the path.
     return realpathSync.native(path);
   } catch (error) {
-    // What is written to a link to nowhere comes to be where it points.
+    // Writing to a broken link would create the file at the link's target.
     if (osCodeOf(error) !== "ENOENT" || isLink(path)) return undefined;
     const parent = real(dirname(path));
     return parent === undefined ? undefined : join(parent, basename(path));

@@ -1,8 +1,9 @@
 /**
- * Decides what in an output folder Fanfold wrote: what the manifests there name. Only that may be replaced, since the
- * rest is somebody's own (see `kept-files.ts`).
+ * Determines which files in an output folder Fanfold wrote: those that its manifests list. Only these may be
+ * replaced, because the rest belongs to the user (see `kept-files.ts`).
  *
- * Manifests are read before the folder is listed: publishing moves files only after the manifest that names them.
+ * Manifests are read before the folder is listed, because a publication moves files only after the manifest
+ * that lists them.
  */
 import { type Dirent, lstatSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -11,27 +12,27 @@ import { manifestIfAny, manifestName, manifestParts, namesOf, pendingName } from
 import type { Steps } from "../../steps.js";
 import { unlistedEntries } from "./unlisted-entries.js";
 
-/** Files that a refusal names. */
+/** The maximum number of files that an error message names. */
 export const namedMax = 3;
-/** Begins the names of folders that jobs keep inside an output folder while they fill it. */
+/** The prefix of the folders that jobs keep inside an output folder while they fill it. */
 export const insidePrefix = ".fanfold-";
 /** Held by the job that changes the output in place; see `output-lock.ts`. */
 export const lockName: string = `${insidePrefix}lock`;
-/** Ends the name of a staging folder that is being removed. */
+/** The suffix of a staging folder that is being removed. */
 export const discardedSuffix = ".discarded";
-/** What the folder `publish` within those becomes, phase by phase; see `filled-folder.ts`. */
+/** The names that the prepared folder has in each phase of filling an output; see `filled-folder.ts`. */
 export const fillingPhases = ["publish", "clearing", "moving", "stopped", "undone", "restoring"] as const;
-/** Within that: the old output. */
+/** The subfolder of the prepared folder that receives the old output. */
 export const asideName = ".replaced";
-/** Where that goes before the new files come. */
+/** The subfolder to which the old output moves before the new files are moved in. */
 export const retiredName = ".retired";
-/** What file managers and network file systems leave in folders. No loss when it goes. */
+/** Files that file managers and network file systems leave in folders. They may be deleted. */
 const litter = /^(\.DS_Store|Thumbs\.db|desktop\.ini|\.nfs[0-9a-f]+)$/;
 
-/** Whether people would see this entry of the folder. */
+/** Whether an entry counts as content of the folder, unlike Fanfold's staging and the system's files. */
 export function isShown(out: string, name: string): boolean {
   if (name.startsWith(insidePrefix) || litter.test(name)) return false;
-  // The file system's own, in the root of many.
+  // Many file systems create this folder in their root.
   return name !== "lost+found" || !isFileSystemRoot(out);
 }
 
@@ -57,13 +58,16 @@ function* phasesInside(out: string): Steps<string[]> {
   return (yield* stagingInside(out)).flatMap((name) => fillingPhases.map((phase) => join(out, name, phase)));
 }
 
-/** Returns a few of the files in the folder that Fanfold did not write, by their path in it. */
+/** Returns the relative paths of a few files in the folder that Fanfold did not write. */
 export function* foreignFiles(out: string): Steps<string[]> {
   const entries = yield* foreignEntries(out, namedMax);
   return entries.map((name) => (name.endsWith("/") ? exampleIn(out, name.slice(0, -1)) : name));
 }
 
-/** Returns at most `enough` entries that Fanfold did not write. A folder ends in a slash, and stands for all that is in it. */
+/**
+ * Returns at most `enough` entries that Fanfold did not write. A folder ends in a slash, and represents all
+ * its contents.
+ */
 export function* foreignEntries(out: string, enough: number): Steps<string[]> {
   const phases = yield* phasesInside(out);
   const listed = writtenNames([
@@ -89,7 +93,10 @@ export function* stagingInside(out: string): Steps<string[]> {
   return names;
 }
 
-/** Yields what the manifests in these folders name. All are opened first, because another worker may move them. */
+/**
+ * Yields the files that the manifests in these folders list. All manifests are opened first, because another
+ * worker may move them.
+ */
 function* writtenNames(folders: readonly string[]): Generator<string> {
   const manifests = folders.flatMap((folder) =>
     [manifestName, pendingName].map((name) => namesIfAny(join(folder, name))),
@@ -107,11 +114,11 @@ function* namesIfAny(manifest: string): Generator<string, undefined> {
     for (const part of manifestParts(manifest)) yield* [...namesOf([part]), ...(part.replaces ?? [])];
     yield* [manifestName, pendingName];
   } catch {
-    // It is missing or damaged, so it does not count as Fanfold's itself.
+    // The manifest is missing or damaged, so it is not counted as Fanfold's file either.
   }
 }
 
-/** The first file that is met in a folder, or the last folder where there is none. */
+/** Returns the first file found below a folder, or the empty subfolder at which the search ends. */
 function exampleIn(out: string, folder: string): string {
   const [first] = entriesIn(join(out, folder));
   if (first === undefined) return `${folder}/`;

@@ -1,13 +1,16 @@
 /**
- * Publishes into a folder that no rename can replace: a mount point, a link, or one whose parent is not writable.
+ * Publishes into a folder that a rename cannot replace: a mount point, a link, or a folder whose parent is
+ * not writable.
  *
- * The promise that is left: `_SUCCESS` is there if and only if the output is complete, and every file appears whole.
- * Until then the folder holds `_PENDING`. What was there before is moved aside first, and put back if the job fails.
+ * The guarantee is weaker than that of a rename: `_SUCCESS` exists if and only if the output is complete, and
+ * each file appears atomically. Until then the folder holds `_PENDING`. The old contents are moved aside
+ * first, and restored if the job fails.
  *
- * Two processes may do this at once, when the first is thought dead, and an old file may have the name of a new one. So
- * the prepared folder has another name in each phase, and every move goes into it or out of it: whoever is a phase behind
- * finds no folder of that name. A rename that has begun has found its folders already, and fails only if one is removed. So the
- * folder that takes files from the output is removed before others get their names.
+ * Two processes may do this at once if the first is presumed dead, and an old file may have the same name as
+ * a new one. So the prepared folder is renamed for each phase, and every move goes into it or out of it. A
+ * process that is a phase behind then finds no folder with the expected name. A rename in progress has
+ * already resolved its folders, and fails only if one is removed. So the folder that receives the old files
+ * is removed before new files take their names.
  *
  * | name | phase |
  * |---|---|
@@ -48,15 +51,20 @@ const manifestNames = [manifestName, pendingName];
 
 interface Filling extends TargetOptions {
   readonly out: string;
-  /** Lies in `out`. */
+  /** A folder inside `out`. */
   readonly staging: string;
   readonly jobId: string;
-  /** A further folder of a job counts, and gets its `_SUCCESS`, only with the job's own. */
+  /**
+   * Whether this is an additional folder of the job, which gets its `_SUCCESS` only after the main folder.
+   */
   readonly isFurther: boolean;
   readonly afterStep: (step: string) => void;
 }
 
-/** Moves in what was prepared in `publish`. Idempotent. @throws `OUTPUT_EXISTS` for files that are not Fanfold's */
+/**
+ * Moves the files that were prepared in `publish` into the output. Idempotent. @throws `OUTPUT_EXISTS` for
+ * files that Fanfold did not write
+ */
 export async function fillFolder(filling: Filling): Promise<void> {
   const { out, staging, jobId, isFurther, afterStep } = filling;
   const [publish, clearing, moving] = [
@@ -76,19 +84,22 @@ export async function fillFolder(filling: Filling): Promise<void> {
   await inTurns(retireOldFiles(moving));
   for await (const { name } of paced(entriesToTake(moving))) {
     if (ownNames.includes(name)) continue;
-    // Both can only be there when somebody else has written the one in the output folder.
+    // Both can exist only if another program has written the one in the output folder.
     if (existsSync(join(out, name)) && existsSync(join(moving, name))) throw holdsForeignFiles(out, [name]);
     renameIfAny(join(moving, name), join(out, name));
     afterStep(`move in ${name}`);
   }
-  // Another worker has either finished, or taken the files that seemed to be moved already.
+  // Another worker has either finished, or undone the job and taken the files that seemed to be moved
+  // already.
   if (!existsSync(moving)) return checkNotUndone(filling);
   await syncFolderIfAny(out);
   if (!isFurther) await settlePending(out, jobId);
   afterStep("fill");
 }
 
-/** The folder alone says nothing: a worker that is late to prepare makes it again. */
+/**
+ * The folder's existence proves nothing, because a delayed worker that is still preparing creates it again.
+ */
 function isPrepared(publish: string): boolean {
   return existsSync(join(publish, pendingName));
 }
@@ -103,12 +114,12 @@ function* moveManifestAside({ out, jobId, force, afterStep }: Filling, publish: 
   try {
     yield* checkReplaceable(out, { force });
   } catch (error) {
-    // Otherwise another worker is ahead, and the check has met its files.
+    // Otherwise another worker is ahead, and the check has found its files.
     if (isPrepared(publish)) throw error;
   }
   if (!isPrepared(publish)) return;
   yield* undoOthers(out, jobId);
-  // Made now, so that a disk that fills up does not keep the old output from coming back.
+  // Created now, so that the old output can be restored even if the disk fills up.
   for (const name of ownNames) makeIfParent(join(publish, name));
   afterStep("check the folder");
   if (!isPrepared(publish)) return;
@@ -128,12 +139,12 @@ function* moveFilesAside({ out, afterStep }: Filling, clearing: string): Steps {
     afterStep(`move ${name} aside`);
     yield;
   }
-  // If there are any, the job fails, and all is put back.
+  // If there are obstacles, the job fails and everything is restored.
   const foreign = yield* obstaclesIn(aside, clearing);
   if (foreign.length > 0) throw holdsForeignFiles(out, foreign.slice(0, namedMax));
 }
 
-/** Returns where the old output lies once the folder has been filled. */
+/** Returns the location of the old output after the folder has been filled. */
 export function retiredFolderOf(staging: string): string {
   return join(staging, "moving", retiredName);
 }
@@ -150,7 +161,9 @@ function* retireOldFiles(moving: string): Steps {
   }
 }
 
-/** Puts back what jobs that died have moved aside: until then nobody can tell what is whose. */
+/**
+ * Restores the files that dead jobs have moved aside. Until then, the owner of a file cannot be determined.
+ */
 function* undoOthers(out: string, jobId: string): Steps {
   for (const name of yield* stagingInside(out)) {
     const staging = join(out, name);
@@ -169,24 +182,27 @@ function hasBegun(staging: string): boolean {
 }
 
 /**
- * Takes out again what a job that came to nothing has moved in, and puts the old output back. Once the
- * output is complete, it only returns the files that were added to the old one. Idempotent, and all workers may do it at once.
+ * Removes the files that a failed job has moved in, and restores the old output. If the new output is already
+ * complete, it only moves back the files that users had added to the old one. Idempotent, and all workers may
+ * run it at once.
  */
 export function* undoFilling(out: string, staging: string, jobId: string): Steps {
   const [undone, restoring] = [join(staging, "undone"), join(staging, "restoring")];
   if (isComplete(out, jobId)) return yield* returnKeptFiles(retiredFolderOf(staging), out);
   if (!hasBegun(staging)) return;
-  // Not under the name of the later phases: a worker that is late to prepare makes `publish` again beside them.
+  // This has its own name, because a delayed worker that is still preparing may create `publish` again next
+  // to a later phase.
   const stopped = join(staging, "stopped");
   if (!existsSync(stopped)) renameIfAny(join(staging, "publish"), stopped);
   yield* restoreOldFiles(out, stopped);
   if (!existsSync(restoring)) {
-    // The latest phase first, and then forwards, because a worker that fills the folder may advance meanwhile.
+    // Try the latest phase first and then go forward, because a worker that fills the folder may advance
+    // meanwhile.
     for (const phase of ["moving", "clearing", "moving"])
       if (existsSync(undone) || renameIfAny(join(staging, phase), undone)) break;
     if (manifestHead(out, pendingName)?.jobId === jobId)
       renameIfAny(join(out, pendingName), join(undone, pendingName));
-    // Whoever fills the folder was faster.
+    // The worker that fills the folder has finished first.
     if (isComplete(out, jobId)) return;
     yield* takeBack(out, undone);
     renameIfAny(undone, restoring);
@@ -206,7 +222,7 @@ function* restoreOldFiles(out: string, restoring: string): Steps {
       yield;
     }
   }
-  // The manifest last: it says that all the rest is there.
+  // The manifest is restored last, because it signals that the output is complete.
   for (const aside of asides) for (const name of manifestNames) restore(aside, name);
 }
 

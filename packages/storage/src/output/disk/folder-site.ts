@@ -1,6 +1,6 @@
 /**
- * An output on a disk. Whatever enters it is renamed there from the job's staging folder, so taking that folder away stops every worker of
- * the job.
+ * An output on a disk. Every file enters it by a rename from the job's staging folder, so removing that
+ * folder stops all workers of the job.
  */
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -74,7 +74,10 @@ function filesIn(out: string): SiteFiles {
   };
 }
 
-/** The lock is a folder with one file, named after its holder. No rename replaces a folder that has a file, so only one job can get it. */
+/**
+ * The lock is a folder with one file, named after the holder. A rename cannot replace a folder that is not
+ * empty, so only one job can acquire it.
+ */
 function lockIn(out: string): SiteLock {
   const lock = join(out, lockName);
   const holder = (): string | undefined => [...entriesIn(lock)][0]?.name;
@@ -110,7 +113,7 @@ function renameUnlessTaken(from: string, to: string): void {
   try {
     renameSync(from, to);
   } catch (error) {
-    // Windows says EPERM.
+    // Windows reports EPERM.
     if (!["ENOTEMPTY", "EEXIST"].includes(osCodeOf(error) ?? "") && !existsSync(to)) throw error;
   }
 }

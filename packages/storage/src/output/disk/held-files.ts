@@ -1,6 +1,6 @@
 /**
- * Output files that stay on the worker that wrote them, until the client has read them through the leader. They are named by their SHA-256,
- * so the client needs no more than the job's list of files.
+ * Output files that stay on the worker that wrote them until the client has read them through the leader.
+ * They are named by their SHA-256, so the client needs only the job's list of files.
  */
 import { mkdirSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -12,14 +12,17 @@ import type { PublishRequest, WinningFile } from "../publish-request.js";
 import { publishedName, recordsFileOf, winnersOf } from "../published-names.js";
 import { moveFile } from "./moved-file.js";
 
-/** Begins the path of such a file in a task's result, and its name in the job's list. */
+/** The prefix of such a file's path in a task's result, and of its name in the job's list. */
 export const heldPrefix = "held:";
 
 export function isHeld({ path }: Pick<WinningFile, "path">): boolean {
   return path.startsWith(heldPrefix);
 }
 
-/** Moves an attempt's typed twins, or all its files, to `dir`. @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`, `USAGE` */
+/**
+ * Moves an attempt's files to `dir`: all of them, or only the twins (the typed copies for `collect`). @throws
+ * `OUTPUT_UNWRITABLE`, `DISK_FULL`, `USAGE`
+ */
 export async function holdFiles<F extends WinningFile>(
   outputs: readonly F[],
   dir: string,
@@ -44,7 +47,9 @@ export async function holdFiles<F extends WinningFile>(
   return all;
 }
 
-/** Lists the held files of the winners, in the order of their rows. The pieces of one partition have the same name. */
+/**
+ * Lists the held files of the winning attempts, in row order. The pieces of one partition have the same name.
+ */
 export async function heldFilesOf({
   tasks: given,
   inFolders = false,

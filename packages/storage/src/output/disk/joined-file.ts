@@ -1,4 +1,4 @@
-/** Makes one file of those that several tasks have written of one partition. */
+/** Concatenates the files that several tasks have written for one partition. */
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { open, rename, rm } from "node:fs/promises";
@@ -7,9 +7,10 @@ import type { WinningFile } from "../publish-request.js";
 import { missingFile, sizeIfAny } from "./moved-file.js";
 
 /**
- * Puts files together at `to`, one behind the other, and removes them. Idempotent: where some of them are gone, what is at `to` is complete.
+ * Concatenates the parts into `to`, and removes them. Idempotent: if some parts are gone, `to` is already
+ * complete.
  *
- * @returns the SHA-256 of the whole, in hex
+ * @returns the SHA-256 of the result, in hex
  * @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`
  */
 export async function joinFiles(parts: readonly WinningFile[], to: string, partial: string): Promise<string> {
@@ -37,7 +38,7 @@ async function hashOf(path: string): Promise<string> {
   return hash.digest("hex");
 }
 
-/** At `partial` first, so that a part is never taken for the whole. */
+/** Writes to `partial` first, so that an incomplete file is never mistaken for the result. */
 async function writeJoined(parts: readonly WinningFile[], to: string, partial: string): Promise<string> {
   const hash = createHash("sha256");
   const output = await open(partial, "w");

@@ -1,8 +1,9 @@
 /**
- * Keeps the files that somebody has added to an output when that output is replaced.
+ * Preserves the files that users have added to an output when that output is replaced.
  *
- * They go aside with the old output, and move into the new one when that is published. Until then the old output stays whole, so
- * it can be put back. Whoever removes a staging folder calls `returnKeptFiles` first.
+ * They are moved aside with the old output, and into the new one after it is published. Until then the old
+ * output stays intact, so it can be restored. Code that removes a staging folder must call `returnKeptFiles`
+ * first.
  */
 import { lstatSync, mkdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -12,7 +13,10 @@ import type { Steps } from "../../steps.js";
 import { foreignEntries, hasEarlierOutput } from "./earlier-output.js";
 import { renameIfAny } from "./raced-files.js";
 
-/** Returns the added entries of an output. Empty folders are left out: a pipeline's empty output is one. */
+/**
+ * Returns the entries that users have added to an output. Empty folders are left out, because a pipeline
+ * writes one for an empty output.
+ */
 export function* addedEntries(folder: string): Steps<string[]> {
   const isEmptyFolder = (name: string): boolean => {
     const [first] = entriesIn(join(folder, name));
@@ -21,14 +25,14 @@ export function* addedEntries(folder: string): Steps<string[]> {
   return (yield* foreignEntries(folder, Number.POSITIVE_INFINITY)).filter((name) => !isEmptyFolder(name));
 }
 
-/** Readers would take a file with the name of a part for one of the new output. */
+/** Whether readers would mistake a file with this name for part of the new output. */
 export function isLikeOutput(name: string): boolean {
   return [manifestName, pendingName].includes(name) || /-\d{5,}\.\w+$/.test(basename(name));
 }
 
 /**
- * Returns the entries of `folder` that forbid replacing it by the `prepared` one: those that the new output needs the name of, and
- * all foreign ones if the folder is not an output.
+ * Returns the entries that prevent replacing `folder` by `prepared`: those whose names conflict with the new
+ * output or, if the folder is not an output, all that Fanfold did not write.
  */
 export function* obstaclesIn(folder: string, prepared: string): Steps<string[]> {
   const added = yield* addedEntries(folder);
@@ -40,7 +44,8 @@ export function* obstaclesIn(folder: string, prepared: string): Steps<string[]> 
 export function* returnKeptFiles(aside: string, out: string): Steps {
   if (manifestIfAny(aside) === undefined) return;
   const added = yield* addedEntries(aside);
-  // Another worker has done this and is removing the old output. Without its manifest, all of that would seem added.
+  // Another worker has done this and is removing the old output. Without the manifest, all its files would
+  // look like added ones.
   if (manifestIfAny(aside) === undefined) return;
   for (const name of added.map(withoutSlash)) {
     if (isLikeOutput(name) || exists(join(out, name))) continue;
@@ -58,7 +63,7 @@ function exists(path: string): boolean {
   try {
     return lstatSync(path, { throwIfNoEntry: false }) !== undefined;
   } catch {
-    // A file is in the place of one of its folders.
+    // One of the path's parent folders is a file.
     return true;
   }
 }

@@ -1,4 +1,7 @@
-/** Missing parents of a folder are made for people, as `mkdir -p` does. Says what is in the way where they cannot be. */
+/**
+ * Creates folders with their missing parents, like `mkdir -p`, and reports which path is in the way if that
+ * fails.
+ */
 import { lstatSync, mkdirSync, type Stats, statSync } from "node:fs";
 import { dirname } from "node:path";
 import type { DiskUse } from "@fanfold/dataflow";
@@ -14,25 +17,31 @@ export function makeFolders(folder: string, use: DiskUse = "output"): void {
   }
 }
 
-/** Node's own `recursive` never returns where the system refuses a folder with `ENOENT`, as it does in `/proc`. */
+/**
+ * Node's `recursive` option loops forever if the system refuses a folder with `ENOENT`, as it does in
+ * `/proc`.
+ */
 function makeOneByOne(folder: string): void {
   if (statIfAny(folder)?.isDirectory() === true) return;
   if (dirname(folder) !== folder) makeOneByOne(dirname(folder));
   try {
     mkdirSync(folder);
   } catch (error) {
-    // Somebody else has made it just now.
+    // Another process may have just created it.
     if (statIfAny(folder)?.isDirectory() !== true) throw error;
   }
 }
 
-/** The folder itself if it is there, else the nearest one around it that is. */
+/** Returns the folder if it exists, or else its nearest existing ancestor. */
 export function existingFolder(folder: string): string {
   const isThere = statIfAny(folder) !== undefined || dirname(folder) === folder;
   return isThere ? folder : existingFolder(dirname(folder));
 }
 
-/** Why there can be no folder at a path: it, or one around it, is a file or a broken link. */
+/**
+ * Returns an error if the path or one of its ancestors is a file or a broken link, so that the folder cannot
+ * be created.
+ */
 export function blockedError(folder: string, use: DiskUse = "output"): FanfoldError | undefined {
   for (let at = folder; ; at = dirname(at)) {
     const what = obstacleAt(at);

@@ -1,4 +1,4 @@
-/** Moves an output file to where it is to be, also to another filesystem. */
+/** Moves an output file to its destination, which may be on another file system. */
 import { constants, lstatSync, renameSync } from "node:fs";
 import { copyFile, open, rename } from "node:fs/promises";
 import { FanfoldError } from "@fanfold/job";
@@ -10,7 +10,10 @@ interface Placement {
   readonly bytes: number;
 }
 
-/** Moves a file, unless that has been done (which is when it is gone), and checks its size. An unfinished copy lies at `partial`. */
+/**
+ * Moves a file and checks its size. If the source is gone, the move is assumed to be done. An unfinished copy
+ * is kept at `partial`.
+ */
 export async function moveFile(
   placement: Placement,
   partial: string = `${placement.to}.partial`,
@@ -26,14 +29,14 @@ export async function moveFile(
   if (bytes !== placement.bytes) throw missingFile(placement, bytes);
 }
 
-/** `found`: its size, if it is there at all. */
+/** @param found the file's actual size; undefined if it does not exist */
 export function missingFile({ from, bytes }: Omit<Placement, "to">, found: number | undefined): FanfoldError {
   const how = found === undefined ? "is gone" : `has ${found} bytes instead of ${bytes}`;
   const message = `the output file ${from} of a finished attempt ${how}`;
   return new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: from } });
 }
 
-/** The size of a file; `undefined` where there is none. */
+/** Returns the size of a file; `undefined` if the path is not a file. */
 export function sizeIfAny(path: string): number | undefined {
   try {
     const stats = lstatSync(path);
@@ -44,7 +47,10 @@ export function sizeIfAny(path: string): number | undefined {
   }
 }
 
-/** To another filesystem; under another name first, so that half a copy is never taken for the file. */
+/**
+ * Copies to another file system. A temporary name is used first, so that a partial copy is never mistaken for
+ * the file.
+ */
 async function copyDurably({ from, to }: Placement, partial: string): Promise<void> {
   await copyFile(from, partial, constants.COPYFILE_FICLONE);
   const handle = await open(partial, "r+");

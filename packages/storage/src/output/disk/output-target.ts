@@ -1,4 +1,4 @@
-/** Whether a job may, and can, publish to a folder: found out before any work is done. */
+/** Checks, before any work is done, whether a job can publish to a folder. */
 import {
   lstatSync,
   mkdirSync,
@@ -28,9 +28,9 @@ export interface TargetOptions {
 }
 
 /**
- * Refuses a folder that could not be published to. Leaves nothing behind.
+ * Fails if the job could not publish to the folder. Leaves no files behind.
  *
- * @param out absolute path of the folder to be.
+ * @param out the absolute path of the output folder
  * @throws `OUTPUT_EXISTS`, `OUTPUT_UNWRITABLE`, `DISK_FULL`.
  */
 export function* checkTarget(out: string, options: TargetOptions): Steps {
@@ -43,7 +43,7 @@ export function* checkTarget(out: string, options: TargetOptions): Steps {
   }
 }
 
-/** Permissions alone do not tell, and full disks take folders, but no files. */
+/** Writes a real file, because permissions alone prove nothing, and a full disk still accepts new folders. */
 function tryToWrite(folder: string): void {
   const probe = mkdtempSync(join(folder, `${insidePrefix}check-`));
   const file = join(probe, "file");
@@ -56,10 +56,10 @@ function tryToWrite(folder: string): void {
 }
 
 /**
- * Refuses a folder that holds something: an earlier output unless `force`, and in any case files that Fanfold did not write,
- * unless they were added to an earlier output.
+ * Fails if the folder holds an earlier output and `force` is not set. Files that Fanfold did not write are
+ * always refused, unless they were added to an earlier output.
  *
- * @throws `OUTPUT_EXISTS`; `OUTPUT_UNWRITABLE` for what is not a folder.
+ * @throws `OUTPUT_EXISTS`; `OUTPUT_UNWRITABLE` if the path is not a folder
  */
 export function* checkReplaceable(out: string, { force }: TargetOptions): Steps {
   if (targetStats(out) === undefined) return;
@@ -75,9 +75,9 @@ export function* checkReplaceable(out: string, { force }: TargetOptions): Steps 
 }
 
 /**
- * Whether the folder is there and cannot give way to another by a rename: a mount point, a link, the current folder, or
- * one whose parent is not writable. The system itself is asked, by a rename that cannot succeed, since the place that it
- * would go to is not empty: all other reasons to refuse come before that one.
+ * Whether the folder exists and a rename cannot replace it: a mount point, a link, the current folder, or a
+ * folder whose parent is not writable. The test is a rename onto a folder that is not empty. That always
+ * fails, but the system reports every other reason first.
  */
 export function isFixedInPlace(out: string): boolean {
   const stats = lstatSync(out, { throwIfNoEntry: false });
@@ -94,18 +94,21 @@ export function isFixedInPlace(out: string): boolean {
     mkdirSync(entry);
     renameSync(out, probe);
   } catch (error) {
-    // One by one, and only if empty: nothing else may ever go.
+    // Not recursive, so that no user file can ever be deleted here.
     rmdirSync(entry);
     rmdirSync(probe);
     const osCode = osCodeOf(error);
     return osCode !== "ENOTEMPTY" && osCode !== "EEXIST";
   }
-  // Against all standards. It can be renamed, but not relied upon.
+  // The rename succeeded, which violates POSIX. Undo it, and do not rely on renames on this file system.
   renameSync(probe, out);
   return true;
 }
 
-/** The folder at the target, links followed; undefined where there is nothing. @throws `OUTPUT_UNWRITABLE` */
+/**
+ * Returns the stats of the output folder, following links; undefined if it does not exist. @throws
+ * `OUTPUT_UNWRITABLE`
+ */
 export function targetStats(out: string): Stats | undefined {
   try {
     const stats = statSync(out);

@@ -1,8 +1,9 @@
 /**
- * Puts the winners' files and their manifest together in the folder that is to become the output.
+ * Collects the files of the winning attempts and their manifest in the folder that will become the output.
  *
- * With many files this takes minutes, and after a change of leader two workers may do it at once. So each writes its unfinished
- * files under a name of its own, outside of that folder, and neither undoes a step of the other.
+ * With many files this takes minutes, and after a change of leader two workers may do it at once. So each
+ * worker writes its unfinished files under a unique name outside that folder, and never undoes a step of the
+ * other.
  */
 import { randomUUID } from "node:crypto";
 import { mkdir, open, rename, writeFile } from "node:fs/promises";
@@ -41,10 +42,10 @@ export class PreparedFolder {
   readonly #source: string;
   readonly #partial: string;
   readonly #manifestName: string;
-  /** It makes no parents: where staging is gone the job is over, and must not come back to life. */
+  /** It creates no parents: if the staging folder is gone, the job has ended and must not recreate it. */
   readonly #folders = new ExactFolders();
 
-  /** `folder` lies in the job's staging folder. */
+  /** `folder` is inside the job's staging folder. */
   constructor(request: PublishRequest, folder: string, afterStep: AfterStep) {
     const { out, main, jobId } = request;
     this.#request = request;
@@ -53,8 +54,8 @@ export class PreparedFolder {
     this.#staging = dirname(folder);
     this.#source = main === undefined || isInStore(main) ? this.#staging : stagingDirOf(main, jobId);
     this.#partial = join(this.#staging, `partial-${randomUUID()}`);
-    // Until the output counts, its manifest has another name: a further folder's until the job's own is there, and that of
-    // a folder that is filled until all is in it.
+    // The manifest is named `_PENDING` until the output is committed: in an additional folder until the main
+    // one is published, and in a folder that is filled in place until all files are there.
     this.#manifestName = main === undefined && !isInside(out, this.#staging) ? manifestName : pendingName;
   }
 
@@ -124,7 +125,7 @@ export class PreparedFolder {
     return winner;
   }
 
-  /** Nothing but the winners is published, whatever somebody has put there. Returns whether there was anything. */
+  /** Removes everything but the listed files, whoever put it there. Returns whether anything was removed. */
   async #removeStrays(listed: Iterable<string>): Promise<boolean> {
     const comparison = {
       folder: this.#folder,
@@ -143,7 +144,10 @@ export class PreparedFolder {
     return hasRemoved;
   }
 
-  /** A disk that changes names, or takes two for one, makes a listed file look like a stray. */
+  /**
+   * On a disk that changes names or treats two names as one, a listed file looks like a stray and gets
+   * removed.
+   */
   async #checkAllThere(manifest: string): Promise<void> {
     for await (const name of paced(namesOf(manifestParts(manifest)))) {
       const from = join(this.#folder, name);

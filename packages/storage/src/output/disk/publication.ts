@@ -1,15 +1,16 @@
 /**
- * Publishing: the files of the winning attempts become the job's output, all at once.
+ * Publishes the files of the winning attempts as the job's output on a disk, atomically.
  *
- * Intuition: everything is put together in a folder `publish` inside the staging folder, with the manifest as the
- * last file; then one rename gives it the target's name. A reader of the target sees no output or all of it. Nothing
- * but the rename decides: every step before can be repeated, and so can those after, by whoever finds the job half
- * published, because each step first looks whether it has been done. A target that holds a manifest with this job's id
- * is done. This is the participant's side of a two-phase commit (Gray and Lamport, "Consensus on Transaction
- * Commit"); that the job is decided is in the coordinators' log before this runs.
+ * The files are collected in the folder `publish` inside the staging folder, with the manifest last. One
+ * rename then gives that folder the output's name, so a reader sees either no output or all of it. Only the
+ * rename commits. Every step first checks whether it is already done, so any worker that finds the job half
+ * published can repeat all steps. The output is published once it has a manifest with this job's id. This is
+ * the participant's side of a two-phase commit (Gray and Lamport, "Consensus on Transaction Commit"). The
+ * decision to commit is in the coordinators' log before `commit` runs.
  *
- * With `force`, an earlier output is moved aside first: while it is searched for other people's files there is no output,
- * but never a mixture. With a `mode`, it is changed in place: see `table-update.ts`. A target that no rename can replace is filled instead: see `filled-folder.ts`.
+ * With `force`, an earlier output is moved aside first. While it is searched for users' files there is no
+ * output, but there is never a mixture. With a `mode`, the output is updated in place: see `table-update.ts`.
+ * A folder that a rename cannot replace is filled instead: see `filled-folder.ts`.
  */
 import { chmodSync, existsSync, renameSync } from "node:fs";
 import { rm } from "node:fs/promises";
@@ -64,7 +65,7 @@ export class Publication {
   async #warnOfReplacement(): Promise<void> {
     const { out, warn } = this.#request;
     if (warn === undefined) return;
-    // Another worker may move either folder meanwhile. It has given the warnings then.
+    // Another worker may move either folder meanwhile. In that case it has already given the warnings.
     const warnings = await inTurns(replacementWarnings(out, this.#folder)).catch(() => []);
     if (this.#isPrepared() && !this.#isPublished()) for (const message of warnings) warn(message);
   }
@@ -83,12 +84,12 @@ export class Publication {
     const published = await this.#publishedManifest();
     for (const other of others) await settlePending(other, this.#request.jobId);
     if (others.length > 0) this.#afterStep("settle further folders");
-    // Staging stays, so that an earlier output in it comes back.
+    // On failure the staging folder is kept, so that an earlier output in it can be restored.
     const isSettled = this.#request.main !== undefined || manifestHead(out, manifestName) !== undefined;
     if (published === undefined || !isSettled) fail(out, force);
     for (const aside of this.#isInPlace ? [retiredFolderOf(this.#staging)] : closeGates(this.#staging))
       await inTurns(returnKeptFiles(aside, out));
-    // Under this name, a later job removes the rest if this one is killed.
+    // The new name tells a later job to remove the rest if this one is killed.
     takeAway(this.#staging, this.#staging + discardedSuffix);
     for (const folder of [this.#staging, this.#staging + discardedSuffix]) {
       await inTurns(valueFolderRemoval(folder));
@@ -110,12 +111,14 @@ export class Publication {
     return manifestIfAny(this.#request.out)?.jobId === this.#request.jobId;
   }
 
-  /** The folder alone says nothing: a worker that is late to prepare makes it again. */
+  /**
+   * The folder's existence proves nothing, because a delayed worker that is still preparing creates it again.
+   */
   #isPrepared(): boolean {
     return manifestIfAny(this.#folder) !== undefined;
   }
 
-  /** The target must be this job's, be free, or be replaceable. */
+  /** The output folder must be published by this job, unused, or replaceable. */
   async #checkTarget(): Promise<void> {
     if (this.#isPublished()) return;
     try {
@@ -126,7 +129,7 @@ export class Publication {
     }
   }
 
-  /** The manifest in the target, if it is this job's. */
+  /** Returns the output's manifest if this job has published it. */
   async #publishedManifest(): Promise<ShortManifest | undefined> {
     const { out } = this.#request;
     if (!this.#isPublished()) return undefined;
@@ -147,9 +150,10 @@ export class Publication {
     if (stats === undefined || gate === undefined) return;
     const [first] = entriesIn(out);
     const isTaken = !force && holdsOutput(out);
-    // What was prepared has been published already: what was seen came later, and is not this job's to replace.
+    // The prepared folder has already been published. So the folder seen above is newer, and this job must
+    // not replace it.
     if (!this.#isPrepared() || this.#isPublished()) return;
-    // Whoever made the folder has said who may read it.
+    // Keep the permissions that the user has given the existing folder.
     unlessGone(() => chmodSync(this.#folder, stats.mode & 0o7777));
     // The rename replaces an empty folder, and fails if it is not empty any more.
     if (first === undefined) return;
@@ -158,7 +162,10 @@ export class Publication {
     this.#afterStep("move the old output aside");
   }
 
-  /** Only now can nobody add to the old output under its name. Each worker looks, because the one that moved it may have died. */
+  /**
+   * Only after the move can no more files be added to the old output by its name. Every worker checks,
+   * because the one that moved it may have died.
+   */
   async #checkAside(): Promise<void> {
     const { out } = this.#request;
     for (const aside of closeGates(this.#staging)) {
@@ -176,7 +183,7 @@ export class Publication {
     } catch (error) {
       const osCode = osCodeOf(error);
       if (osCode === "ENOTEMPTY" || osCode === "EEXIST") throw outputExists(out);
-      // Gone, since somebody else who repeats this publication was faster: the target tells.
+      // ENOENT means that another worker has renamed the folder first. The caller checks the output.
       if (osCode !== "ENOENT") throw error;
     }
     this.#afterStep("rename");

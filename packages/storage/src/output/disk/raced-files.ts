@@ -1,4 +1,4 @@
-/** Changes to files that another worker, which does the same, may have made first. */
+/** File operations that tolerate another worker having done the same thing first. */
 import { mkdirSync, renameSync, rmdirSync } from "node:fs";
 import { osCodeOf } from "../../os-error.js";
 
@@ -31,7 +31,7 @@ export function makeIfParent(folder: string): void {
   }
 }
 
-/** False when it is gone: somebody else who does the same was faster. */
+/** Returns false if `from` is gone, because another worker has renamed it first. */
 export function renameIfAny(from: string, to: string): boolean {
   try {
     renameSync(from, to);

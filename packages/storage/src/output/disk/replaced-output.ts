@@ -1,9 +1,10 @@
 /**
- * Moves an earlier output into the staging folder, so that a new one can have its name.
+ * Moves an earlier output into the staging folder, so that a new one can take its name.
  *
- * A worker that is thought dead may do this at any later time, and must not take the new output. No check before a rename can
- * ensure that, but no rename succeeds into a folder that has been removed. So each worker moves the output through a folder of
- * its own, a gate, which it makes before it checks. Whoever publishes removes all gates first.
+ * A worker that is presumed dead may do this at any later time, and must not move the new output. No check
+ * before the rename can ensure that, but a rename into a removed folder always fails. So each worker moves
+ * the output through its own folder, called a gate, which it creates before it checks. The worker that
+ * publishes removes all gates first.
  */
 import { mkdtempSync, readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -19,12 +20,12 @@ export function openGate(staging: string): string | undefined {
   return unlessGone(() => join(mkdtempSync(join(staging, gatePrefix)), nameInGate));
 }
 
-/** Closes all gates, and returns the outputs that were moved aside, the first of them first. */
+/** Closes all gates, and returns the outputs that were moved aside, oldest first. */
 export function closeGates(staging: string): string[] {
   for (const name of namesIn(staging).filter((each) => each.startsWith(gatePrefix))) {
     const gate = join(staging, name);
     if (removeIfEmpty(gate)) continue;
-    // A gate is used once, so nothing follows what is in it.
+    // A gate is used only once, so nothing can arrive after its current content.
     const next = `${replacedPrefix}${String(replacedIn(staging).length).padStart(5, "0")}`;
     renameIfAny(join(gate, nameInGate), join(staging, next));
     removeIfEmpty(gate);

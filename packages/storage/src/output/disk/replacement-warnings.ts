@@ -1,4 +1,4 @@
-/** Says what `force` does beyond replacing files by newer ones. */
+/** Warns about the effects of `force` other than replacing files with newer ones. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { isValueFolder } from "../../folder-entries.js";
@@ -21,13 +21,13 @@ export function* replacementWarnings(out: string, prepared: string): Steps<strin
   return [...dropped.warnings(out), ...(added.length === 0 ? [] : [kept])];
 }
 
-/** The partitions of an earlier table that the new one lacks. Only a few names are held. */
+/** The partitions of an earlier table that the new one lacks. Only a few names are kept in memory. */
 class DroppedFolders {
   readonly #names: string[] = [];
   #count = 0;
   #latest: string | undefined;
 
-  /** Whether a name is that of a partition, and does not lie in the one that was added last. */
+  /** Whether a name is a partition folder, and is not inside the one that was added last. */
   isNew(name: string): boolean {
     return (
       name.endsWith("/") &&

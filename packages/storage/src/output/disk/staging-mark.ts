@@ -1,11 +1,17 @@
-/** Marks that one worker leaves in a folder, so that others can tell whether they see the same storage at that path. */
+/**
+ * Marker files that one worker writes, so that other workers can test whether they see the same storage at
+ * that path.
+ */
 import { access, readdir, rm, stat, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { outputError } from "../../os-error.js";
 import { isInStore } from "../../stores/object-place.js";
 import { stagingDirOf } from "./staging.js";
 
-/** Puts a mark into a job's staging folder, with which it is removed. @throws `OUTPUT_UNWRITABLE`, `DISK_FULL` */
+/**
+ * Writes a marker into a job's staging folder. It is removed with that folder. @throws `OUTPUT_UNWRITABLE`,
+ * `DISK_FULL`
+ */
 export async function markStaging(out: string, jobId: string, mark: string): Promise<void> {
   const staging = stagingDirOf(out, jobId);
   await writeFile(join(staging, `mark-${mark}`), "").catch((error: unknown) => {
@@ -20,7 +26,7 @@ export async function hasStagingMark(out: string, jobId: string, mark: string): 
       () => false,
     );
   if (await look()) return true;
-  // A network file system remembers that a name was missing until its folder is opened again.
+  // A network file system caches that a name was missing until its folder is read again.
   for (const folder of [...parentsOf(out).reverse(), out]) await readdir(folder).catch(() => undefined);
   return await look();
 }
@@ -33,7 +39,10 @@ export function probeMarksAt(location: string, probe: string): ProbeMarks | unde
   return isInStore(location) ? undefined : new ProbeMarks(location, probe);
 }
 
-/** The marks of one run of `fanfold cluster check`, in the folder at a path, or else in the nearest one above it. */
+/**
+ * The markers of one run of `fanfold cluster check`. They are in the given folder or, if it does not exist,
+ * in its nearest ancestor.
+ */
 export class ProbeMarks {
   readonly #path: string;
   readonly #prefix: string;
@@ -48,7 +57,7 @@ export class ProbeMarks {
     await writeFile(join(await this.#folder(), this.#prefix + workerId), workerId, { flush: true });
   }
 
-  /** Returns the worker of the first mark that is there. */
+  /** Returns the id of the worker whose marker sorts first. */
   async first(): Promise<string | undefined> {
     const names = await readdir(await this.#folder()).catch(() => []);
     return names
@@ -68,7 +77,7 @@ export class ProbeMarks {
   }
 }
 
-/** Nearest first. */
+/** Returns the ancestors of a path, nearest first. */
 function parentsOf(path: string): string[] {
   const parent = dirname(path);
   return parent === path ? [] : [parent, ...parentsOf(parent)];

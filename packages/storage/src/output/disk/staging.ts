@@ -1,10 +1,10 @@
 /**
- * The folder in which a job's output is prepared.
+ * The staging folder, in which a job's output is prepared.
  *
- * Until the job is decided, everything it writes lies there. It is a sibling of the output folder, and so on the same
- * file system: one rename publishes it. Where the output folder cannot be replaced by a rename, staging lies inside of it.
- * Attempts write to folders of their own there; a zombie that goes on after the staging folder is gone finds no folder
- * to write to.
+ * Everything that the job writes stays there until it commits. The folder is a sibling of the output folder,
+ * and so on the same file system, where one rename can publish it. If a rename cannot replace the output
+ * folder, the staging folder is inside it. Each attempt writes to its own subfolder, so an attempt that keeps
+ * running after the staging folder is removed has nowhere to write.
  */
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
@@ -23,10 +23,16 @@ import { isFixedInPlace, targetStats } from "./output-target.js";
 import { renameIfAny } from "./raced-files.js";
 import { closeGates } from "./replaced-output.js";
 
-/** Longest name of a target that is spelled out in the name of its staging folder; names end at 255 bytes. */
+/**
+ * Longer output names are hashed in the name of the staging folder, because file names are limited to 255
+ * bytes.
+ */
 const spelledNameMax = 100;
 
-/** The staging folder of a job: `.<name>.fanfold-<job id>` beside its target, or `.fanfold-<job id>` inside. */
+/**
+ * Returns a job's staging folder: `.<name>.fanfold-<job id>` next to the output, or `.fanfold-<job id>`
+ * inside it.
+ */
 export function stagingDirOf(out: string, jobId: string): string {
   if (!isPortableName(jobId))
     throw new FanfoldError("MESSAGE_INVALID", `not a job id: ${JSON.stringify(jobId)}`);
@@ -58,13 +64,14 @@ export function* stagedJobsOf(out: string): Steps<string[]> {
   return jobs.filter(isPortableName);
 }
 
-/** Whether the staging folder lies in the output folder, which is then filled file by file. */
+/** Whether the staging folder is inside the output folder, which is then filled file by file. */
 export function isInside(out: string, staging: string): boolean {
   return dirname(staging) === out;
 }
 
 /**
- * Makes the staging folder if it is not there, with the missing parents of the output folder, and returns it.
+ * Creates the staging folder and the missing parents of the output folder, and returns the staging folder.
+ * Idempotent.
  *
  * @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`.
  */
@@ -73,20 +80,19 @@ export function prepareStaging(out: string, jobId: string): string {
   const isInPlace = !existsSync(known) && isFixedInPlace(out);
   const staging = isInPlace ? join(out, `${insidePrefix}${jobId}`) : known;
   makeFolders(join(staging, "attempts"));
-  // The name itself may be too long, or have letters that the file system does not take: found out now, not at the end.
+  // Fail now rather than at the end if the name is too long, or has characters that the file system refuses.
   targetStats(out);
   return staging;
 }
 
-/** The folder of one attempt's output files. */
 export function attemptOutputDir(staging: string, stage: number, task: number, attempt: number): string {
   return join(staging, "attempts", `${stage}-${task}-${attempt}`);
 }
 
 /**
- * Makes the folder of one attempt's output files, empty, and returns it.
+ * Creates an empty folder for one attempt's output files, and returns it.
  *
- * @throws `OUTPUT_UNWRITABLE`, also when the staging folder is gone since the job has ended; `DISK_FULL`.
+ * @throws `OUTPUT_UNWRITABLE`, also if the staging folder is gone because the job has ended; `DISK_FULL`
  */
 export function prepareAttemptOutputDir(
   staging: string,
@@ -105,8 +111,8 @@ export function prepareAttemptOutputDir(
 }
 
 /**
- * Removes all that a failed or cancelled job has prepared; idempotent. An output that was moved aside to be replaced is
- * put back.
+ * Synchronously removes everything that a failed or cancelled job has prepared on a disk, and restores an
+ * output that was moved aside. Idempotent.
  *
  * @throws `OUTPUT_UNWRITABLE`
  */
@@ -121,7 +127,7 @@ export function* stagingRemoval(out: string, jobId: string): Steps {
   try {
     yield* restoreOutput(out, staging, jobId);
     takeAway(staging, staging + discardedSuffix);
-    // Once it is renamed, a folder inside the output is not the one that `stagingDirOf` returns.
+    // `stagingDirOf` no longer finds a staging folder inside the output after it has been renamed.
     const inside = join(out, `${insidePrefix}${jobId}`);
     for (const folder of [staging, staging + discardedSuffix, inside + discardedSuffix])
       if (existsSync(folder)) yield* treeRemoval(folder);
@@ -130,17 +136,18 @@ export function* stagingRemoval(out: string, jobId: string): Steps {
   }
 }
 
-/** Stops those who use a folder by its name. */
+/** Renames a folder, so that workers that use it by name can no longer write to it. */
 export function takeAway(folder: string, to: string): void {
   try {
     renameSync(folder, to);
   } catch {
-    // It is gone already, or the disk is too full for a new name. Then it is removed where it is.
+    // The folder is already gone, or the disk is too full for a new name. In that case it is removed in
+    // place.
   }
 }
 
 function* restoreOutput(out: string, staging: string, jobId: string): Steps {
-  // First, so that no worker begins to commit behind this one.
+  // This comes first, so that no worker can start a commit during the removal.
   takeAway(join(staging, "publish"), join(staging, "stopped"));
   if (isInside(out, staging)) yield* undoFilling(out, staging, jobId);
   else {

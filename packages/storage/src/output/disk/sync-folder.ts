@@ -1,8 +1,9 @@
 /**
- * Makes the names in a folder durable: files that were created, renamed or removed there.
+ * Makes the entries of a folder durable, after files were created, renamed or removed in it.
  *
- * Not every file system can. Where it has no such call it answers `EINVAL` or `ENOTSUP` (CIFS, some FUSE systems, WSL),
- * Windows answers `EPERM`, and some systems do not open folders at all. Nothing more can be done there, so this is not an error.
+ * Some file systems cannot do that. They report `EINVAL` or `ENOTSUP` (CIFS, some FUSE systems, WSL), Windows
+ * reports `EPERM`, and some systems cannot open folders at all. Nothing more can be done there, so these
+ * errors are ignored.
  */
 import { type FileHandle, open } from "node:fs/promises";
 import { osCodeOf } from "../../os-error.js";
@@ -16,7 +17,7 @@ const unsyncable: ReadonlySet<string | undefined> = new Set([
   "EPERM",
 ]);
 
-/** @throws what the system says: `ENOENT`, or `EIO`, after which nobody knows what is on the disk. */
+/** @throws the system's error, such as `ENOENT`, or `EIO`, after which the state of the disk is unknown */
 export async function syncFolder(path: string): Promise<void> {
   let handle: FileHandle;
   try {
@@ -34,7 +35,7 @@ export async function syncFolder(path: string): Promise<void> {
   }
 }
 
-/** The same where somebody else may have moved the folder on. */
+/** Like `syncFolder`, but ignores a folder that another worker has moved. */
 export async function syncFolderIfAny(path: string): Promise<void> {
   try {
     await syncFolder(path);

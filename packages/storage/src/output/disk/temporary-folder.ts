@@ -1,4 +1,4 @@
-/** Folders for temporary files: a new one each, in the system's place for them or where the user says. */
+/** Creates folders for temporary files, in the system's temporary folder or in one that the user chooses. */
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -6,8 +6,8 @@ import { outputError } from "../../os-error.js";
 import { makeFolders } from "./made-folders.js";
 
 /**
- * Makes a new folder whose name begins with `prefix`, and returns its absolute path. Missing parents are made: `TMPDIR` of a
- * batch system or a fresh container often names a folder that is not there yet.
+ * Creates a new folder whose name begins with `prefix`, and returns its absolute path. Missing parents are
+ * created too, because `TMPDIR` often names a missing folder on batch systems and in new containers.
  *
  * @throws `OUTPUT_UNWRITABLE`, `DISK_FULL`
  */

@@ -7,18 +7,18 @@ import { NameDifference } from "../name-difference.js";
 
 interface Comparison {
   readonly folder: string;
-  /** Takes a temporary file if there are many names; by default `folder` does. */
+  /** The folder for a temporary file, which is needed if there are many names. Default: `folder`. */
   readonly scratch?: string;
   /** Paths of files in the folder. */
   readonly listed: Iterable<string>;
   readonly entriesOf: (folder: string) => Iterable<Dirent>;
-  /** The search may end when it is sure of this many. */
+  /** The search may stop once it is certain to find this many entries. */
   readonly enough: number;
 }
 
 /**
- * Yields the paths in the folder that are not listed, and `undefined` wherever the caller may pause. A folder without a listed
- * file ends in a slash, and stands for all that is in it.
+ * Yields the paths in the folder that are not listed, and `undefined` wherever the caller may pause. A folder
+ * without any listed file ends in a slash, and represents all its contents.
  */
 export function* unlistedEntries({
   folder,
@@ -56,7 +56,10 @@ export function* unlistedEntries({
   }
 }
 
-/** Yields each file after its folders, which end in a slash. If the files are sorted, each folder comes once. */
+/**
+ * Yields each file after its parent folders, which end in a slash. If the files are sorted, each folder
+ * appears once.
+ */
 export function* withFolders(files: Iterable<string>): Generator<string> {
   let before = "";
   for (const name of files) {
@@ -66,7 +69,7 @@ export function* withFolders(files: Iterable<string>): Generator<string> {
   }
 }
 
-/** Yields the folders of a file that the file `before` is not in, the outermost first. */
+/** Yields the parent folders of `name` that do not contain the file `before`, outermost first. */
 export function* newFolders(name: string, before: string): Generator<string> {
   for (let end = name.indexOf("/") + 1; end > 0; end = name.indexOf("/", end) + 1)
     if (!before.startsWith(name.slice(0, end))) yield name.slice(0, end);

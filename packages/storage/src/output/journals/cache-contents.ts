@@ -14,16 +14,18 @@ export interface CachedStep {
   readonly folder: string;
   readonly step: string;
   readonly version: string;
-  /** A row that was called twice has two. */
+  /** A row for which the step was called twice counts twice. */
   readonly results: number;
   readonly bytes: number;
-  /** When its newest journal was begun, in milliseconds since 1970. */
+  /** The creation time of its newest journal, in milliseconds since 1970. */
   readonly writtenMs: number;
 }
 
 const folderName = /^[A-Za-z0-9-]+-[\da-f]{16}$/;
 
-/** Returns the steps in a cache, by name and age. It reads all journals. @throws `OUTPUT_UNWRITABLE` */
+/**
+ * Returns the steps in a cache, sorted by name and age. It reads all journals. @throws `OUTPUT_UNWRITABLE`
+ */
 export async function cachedSteps(cacheDir: string): Promise<readonly CachedStep[]> {
   const steps: CachedStep[] = [];
   for (const folder of await foldersIn(cacheDir)) steps.push(await contentOf(cacheDir, folder));

@@ -8,10 +8,16 @@ import { FanfoldError } from "@fanfold/job";
 import { syncFolder } from "../disk/sync-folder.js";
 
 const chunkBytes: number = 256 * 1024;
-/** Written bytes outlive the process at once. After this time they also outlive the machine, and other machines see them. */
+/**
+ * The interval between syncs. Written bytes survive a crash of the process immediately. After a sync they
+ * also survive a crash of the machine, and other machines can see them.
+ */
 const syncMs = 500;
 
-/** @param makesParents false for a folder in a job's staging folder, which must not come back after the job has ended */
+/**
+ * @param makesParents false for a folder inside a job's staging folder, which must not be recreated after the
+ *   job has ended
+ */
 export function journalsOnDisk(dir: string, makesParents: boolean): JournalFolder {
   return {
     async list() {
@@ -107,7 +113,7 @@ class JournalFile implements JournalWriter {
   }
 }
 
-/** A cache may be pruned at any time. */
+/** Returns undefined if the file is missing, because a cache may be pruned at any time. */
 async function unlessGone<T>(dir: string, reading: Promise<T>): Promise<T | undefined> {
   try {
     return await reading;

@@ -1,6 +1,7 @@
 /**
- * Journals of async steps in an object store. Objects cannot be appended to, so a journal is a row of pieces, `<name>/<offset>`. The last
- * piece is replaced by a longer one until it is full, which keeps the number of objects small.
+ * Journals of async steps in an object store. Objects cannot be appended to, so a journal is a sequence of
+ * pieces named `<name>/<offset>`. The last piece is replaced by a longer one until it is full, which keeps
+ * the number of objects small.
  */
 import type { JournalFolder, JournalWriter } from "@fanfold/dataflow";
 import type { FanfoldError } from "@fanfold/job";
@@ -10,7 +11,7 @@ import { journalError } from "./journal-files.js";
 
 const pieceBytes: number = 1024 * 1024;
 const uploadMs = 500;
-/** Calls wait while results are unsaved for longer than this, or take more memory. */
+/** New calls wait while unsaved results are older or larger than this. */
 const backlog = { ms: 1_000, bytes: 8 * pieceBytes } as const;
 
 export function journalsInStore(location: string): JournalFolder {
@@ -57,7 +58,9 @@ function offsetOf({ key }: StoredObject): number {
   return Number(key.slice(key.lastIndexOf("/") + 1));
 }
 
-/** Its writer may have replaced the piece since it was listed, by one with the same beginning. */
+/**
+ * The writer may have replaced the piece since it was listed, with a longer one that has the same beginning.
+ */
 async function readPiece(store: ObjectStore, listed: StoredObject, bytesMax: number): Promise<Uint8Array> {
   for (
     let piece: StoredObject | undefined = listed;
@@ -84,7 +87,10 @@ class JournalObjects implements JournalWriter {
   #saved: Uint8Array = new Uint8Array(0);
   #unsaved: Uint8Array[] = [];
   #unsavedBytes = 0;
-  /** When the oldest bytes came that no upload has taken, and those of the upload in progress. */
+  /**
+   * The arrival time of the oldest bytes that wait for an upload, and of the oldest bytes in the current
+   * upload.
+   */
   #waitingSinceMs = Number.POSITIVE_INFINITY;
   #uploadingSinceMs = Number.POSITIVE_INFINITY;
   #timer: NodeJS.Timeout | undefined;
@@ -113,7 +119,7 @@ class JournalObjects implements JournalWriter {
     if (this.#failure !== undefined) throw this.#failure;
   }
 
-  /** Resolves when all bytes so far are saved, or that has failed. */
+  /** Resolves when all bytes appended so far are saved, or the upload has failed. */
   #save(): Promise<void> {
     clearTimeout(this.#timer);
     this.#timer = undefined;

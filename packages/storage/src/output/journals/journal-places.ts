@@ -1,4 +1,4 @@
-/** Where the journals of a job's async steps are. */
+/** Decides where the journals of a job's async steps are stored. */
 import { dirname, join } from "node:path";
 import type { JournalFolder, Journals } from "@fanfold/dataflow";
 import { isInStore, objectLocation, objectPlaceOf, resolveLocation } from "../../stores/object-place.js";
@@ -9,7 +9,10 @@ import { journalsInStore } from "./journal-objects.js";
 
 export const cacheDirName = ".fanfold-cache";
 
-/** Returns the cache of a job: the one that it names, else one beside its output, else one in the working directory. */
+/**
+ * Returns a job's cache folder: the named one, or else one next to the output, or else one in the working
+ * directory.
+ */
 export function cacheDirOf(named: string | undefined, output: string | undefined): string {
   if (named !== undefined || output === undefined) return resolveLocation(named ?? cacheDirName);
   const out = resolveLocation(output);
@@ -18,7 +21,6 @@ export function cacheDirOf(named: string | undefined, output: string | undefined
   return objectLocation({ ...place, key: place.key.replace(/[^/]*$/, cacheDirName) });
 }
 
-/** Returns a folder of a cache. */
 export function cacheFolder(cacheDir: string, name: string): JournalFolder {
   if (!isInStore(cacheDir)) return journalsOnDisk(join(cacheDir, name), true);
   return journalsInStore(`${cacheDir.replace(/\/$/, "")}/${name}`);
@@ -27,7 +29,7 @@ export function cacheFolder(cacheDir: string, name: string): JournalFolder {
 export interface JournalPlaces extends Pick<Journals, "jobId" | "attempt" | "winner"> {
   /** Temporary journals are staged with this output, and removed with its staging. */
   readonly out: string | null;
-  /** Takes them if there is no output. */
+  /** The folder for temporary journals if the job has no output. */
   readonly localDir: string;
   readonly cacheDir: string | undefined;
 }

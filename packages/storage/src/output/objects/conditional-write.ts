@@ -1,16 +1,17 @@
 /**
  * Replaces an object only if it has a given version, also in a store without conditional writes.
  *
- * There, a writer first stores a claim under a name of its own, and then lists all claims. Of two writers, the one that lists last sees
- * both. So a writer that sees only its own claim is alone, and can compare and write. One that sees another withdraws, and tries again
- * after a random delay. This needs listings that show every finished write.
+ * In such a store, a writer first stores a claim under a unique name, and then lists all claims. Of two
+ * writers, the one that lists last sees both claims. So a writer that sees only its own claim is alone, and
+ * can compare and write. A writer that sees another claim withdraws its own, and retries after a random
+ * delay. This requires listings that show every finished write.
  */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { whileTrue } from "../../stores/leased-store.js";
 import type { ObjectStore, StoredObject } from "../../stores/object-store.js";
 
-/** A claim normally lasts for three requests. One that stays for this long belongs to a process that has died. */
+/** A claim normally lasts for three requests. A claim of this age belongs to a process that has died. */
 const claimMsMax = 60_000;
 const claimInfix = "-claim-";
 const delayMs = { first: 100, most: 2_000 } as const;
@@ -20,15 +21,18 @@ export interface ConditionalWrite {
   readonly bytes: Buffer;
   /** Undefined if the object must not exist. */
   readonly version: string | undefined;
-  /** Where a temporary object may be written. */
+  /** The key prefix under which a temporary object may be written. */
   readonly scratchPrefix: string;
-  /** The workers of one job do not wait for each other, so that one can replace another that is frozen. */
+  /**
+   * Workers of the same job do not wait for each other, so that one can take over from another that is
+   * frozen.
+   */
   readonly jobId: string;
-  /** The claims of a job that has ended are abandoned. */
+  /** The claims of a job that is no longer running are removed. */
   isRunning(jobId: string): Promise<boolean>;
 }
 
-/** A store whose services differ in what they support. */
+/** A store that must be probed, because only some services with its protocol support conditional writes. */
 interface ProbedStore extends ObjectStore {
   obeysConditions?(key: string): Promise<boolean>;
 }
@@ -44,7 +48,10 @@ export async function writeConditionally(store: ProbedStore, write: ConditionalW
   if (await obeysConditions(store, scratchPrefix + randomUUID()))
     return await store.writeIf!(key, bytes, version);
   const isExpected = async (): Promise<boolean> => (await store.find(key))?.version === version;
-  /** By claim: how long this writer has waited for it. Unlike the time, that does not grow while this process is frozen. */
+  /**
+   * By claim: how long this writer has waited for it. Unlike the clock, this does not advance while the
+   * process is frozen.
+   */
   let waitedMs = new Map<string, number>();
   for (let tries = 0; await isExpected(); tries += 1) {
     const own = `${key}${claimInfix}${randomUUID()}-${write.jobId}`;

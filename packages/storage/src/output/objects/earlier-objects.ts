@@ -1,4 +1,7 @@
-/** Decides which objects at an output's place Fanfold wrote. As in a folder, only what a manifest names may be replaced. */
+/**
+ * Determines which objects at an output location Fanfold wrote. As on a disk, only files that a manifest
+ * lists may be replaced.
+ */
 import { FanfoldError } from "@fanfold/job";
 import { manifestName, pendingName } from "../../manifest.js";
 import { manifestChunkBytes } from "../../manifest-text.js";
@@ -12,11 +15,15 @@ import { holdsForeignFiles, outputExists, type TargetOptions } from "../disk/out
 import { NameDifference } from "../name-difference.js";
 import { below } from "./object-staging.js";
 
-/** Refuses a place that holds something. @throws `OUTPUT_EXISTS`, `OUTPUT_UNWRITABLE` */
+/**
+ * Fails if the location holds objects that the job may not replace. @throws `OUTPUT_EXISTS`,
+ * `OUTPUT_UNWRITABLE`
+ */
 export async function checkObjects(out: string, options: TargetOptions): Promise<void> {
   const { store, key } = await outputStoreOf(out);
   try {
-    // As an input, the name would mean that object. An empty one is how some programs mark a folder.
+    // A later job that reads this name would get that object instead of the output. An empty object is only a
+    // folder marker.
     if (key !== "" && ((await store.find(key))?.bytes ?? 0) > 0) {
       const message = `${out} is an object, but the output must be a folder; remove it, or choose another name`;
       throw new FanfoldError("OUTPUT_UNWRITABLE", message, { details: { path: out } });
@@ -83,7 +90,7 @@ async function* namesAt(store: ObjectStore, key: string): AsyncGenerator<string>
   }
 }
 
-/** Yields what the manifests name, and each manifest that is whole. */
+/** Yields the files that the manifests list, and the name of each valid manifest. */
 async function* earlierNames(store: ObjectStore, key: string): AsyncGenerator<string> {
   for (const manifest of [manifestName, pendingName]) {
     try {

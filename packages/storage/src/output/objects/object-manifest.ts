@@ -11,7 +11,7 @@ export async function* filesOf(parts: AsyncIterable<ManifestPart>): AsyncGenerat
   for await (const { files = [] } of parts) yield* files;
 }
 
-/** Leaves the manifest of another job alone. */
+/** Removes a manifest, unless it belongs to another job. */
 export async function removeManifest(store: ObjectStore, key: string, jobId: string): Promise<void> {
   await whileTrue(
     store,
@@ -20,7 +20,10 @@ export async function removeManifest(store: ObjectStore, key: string, jobId: str
   );
 }
 
-/** Writes an object. A long text becomes an upload, which is noted in `staging` and so dropped with the job. */
+/**
+ * Writes an object. A long text becomes a multipart upload, which is recorded in `staging` and so dropped
+ * when the job ends.
+ */
 export async function writeText(
   store: ObjectStore,
   { key, staging, jobId }: { readonly key: string; readonly staging: string; readonly jobId: string },
@@ -36,7 +39,7 @@ export async function writeText(
     }
     parts.push(await store.uploadPart(upload, parts.length + 1, bytes));
   }
-  // False may mean that an answer was lost.
+  // False may mean that the upload was completed, but the response was lost.
   if (await store.completeUpload(upload!, parts)) return;
   if ((await store.find(key))?.owner !== jobId) throw new Error(`the upload of ${key} was aborted`);
 }
@@ -50,7 +53,7 @@ async function noteOrDrop(store: ObjectStore, note: string, upload: Upload): Pro
   }
 }
 
-/** Yields at least one part. All but the last have the same size, as some services demand. */
+/** Yields at least one part. All but the last have the same size, as some services require. */
 async function* partsOf(text: AsyncIterable<string | Uint8Array>): AsyncGenerator<Buffer> {
   let [held, bytes] = [[] as Buffer[], 0];
   for await (const chunk of text) {

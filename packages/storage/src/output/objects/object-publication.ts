@@ -1,12 +1,14 @@
 /**
- * Publishes to an object store, where nothing can be renamed: the uploads of the winners are completed one by one, and
- * `_SUCCESS` comes last. Readers that look for it see an output whole or not at all.
+ * Publishes to an object store, where nothing can be renamed. The uploads of the winning attempts are
+ * completed one by one, and `_SUCCESS` is written last. Readers that check for it see either the whole output
+ * or none.
  *
- * What is to be done stands in the store before the first step that shows: the plan in the job's staging, and `_PENDING` in
- * the output, which also names the files of an earlier output. So whoever finds the job half published can go on, and
- * each step may be repeated. A further folder of a job keeps `_PENDING` until the job's own is there (`pending-folder.ts`).
- * One job at a time publishes to a path (`output-lock.ts`).
- * A worker may wake when a later job has published here, so it changes the output only under a lease (`leased-store.ts`).
+ * Before the first visible step, the remaining work is recorded in the store: the plan in the job's staging,
+ * and `_PENDING` in the output, which also lists the files of an earlier output. So any worker that finds the
+ * job half published can continue, and every step is idempotent. An additional folder of a job keeps
+ * `_PENDING` until the main folder is published (`pending-folder.ts`). Only one job at a time publishes to a
+ * path (`output-lock.ts`). A frozen worker may wake up after a later job has published here, so it changes
+ * the output only under a lease (`leased-store.ts`).
  */
 import { mkdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -50,7 +52,7 @@ export class ObjectPublication {
   readonly #plan: string;
   readonly #afterStep: AfterStep;
 
-  /** `key` is that of `request.out`. */
+  /** `key` is the key of `request.out`. */
   constructor(store: ObjectStore, key: string, request: PublishRequest, afterStep: AfterStep) {
     this.#store = store;
     this.#key = key;
@@ -61,14 +63,14 @@ export class ObjectPublication {
   }
 
   async prepare(): Promise<ShortManifest> {
-    // Once the commit has begun, uploads are gone: what was prepared then holds.
+    // Once the commit has begun, the uploads no longer exist, so the earlier preparation stays valid.
     const begun = (await this.#ownManifest(manifestName)) ?? (await this.#ownManifest(pendingName));
     if (begun !== undefined) return begun;
     await checkReplaceableObjects(this.#store, this.#key, this.#request);
     return this.#writePlan();
   }
 
-  /** For a job that updates a table. */
+  /** Returns the job's files for an update of an existing table. */
   newFiles(): NewFiles {
     const planned = (): AsyncIterable<PlannedFile> =>
       filesOf(manifestPartsAt(this.#store, this.#plan)) as AsyncIterable<PlannedFile>;
@@ -119,7 +121,7 @@ export class ObjectPublication {
   async #commit(plan: PublicationPlan | undefined): Promise<ShortManifest> {
     const { out, jobId, main, others = [] } = this.#request;
     const lock = new OutputLock(storeSite(out, this.#store, this.#key), jobId, this.#request.warn);
-    // The plan goes only when all files are there.
+    // The plan is removed only after all files are published.
     if (plan !== undefined && !(await this.#isOwn(manifestName))) await lock.during(() => this.#fill(plan));
     let published = await this.#ownManifest(manifestName);
     if (main !== undefined) published ??= await this.#ownManifest(pendingName);
@@ -145,11 +147,11 @@ export class ObjectPublication {
       this.#write(store, below(this.#key, manifestName), { files: plan.files(), totals: plan.totals });
     if (isFilled && (this.#request.main !== undefined || (await this.#step("write manifest", writeManifest))))
       return;
-    // What was withdrawn may have been the new manifest, if another worker finished just then.
+    // If another worker finished at that moment, the withdrawn manifest may have been the new one.
     if (hasWithdrawn) await whileTrue(this.#store, () => this.#lacksOnlyManifest(plan), writeManifest);
   }
 
-  /** Returns false if the job was finished or discarded by another worker. */
+  /** Runs a step under a lease. Returns false if another worker has finished or discarded the job. */
   async #step(name: string, act: (store: ObjectStore) => Promise<void>): Promise<boolean> {
     const isPending = async (): Promise<boolean> =>
       (await Promise.all([this.#isOpen(), this.#isOwn(pendingName)])).every(Boolean);
@@ -174,7 +176,10 @@ export class ObjectPublication {
     return true;
   }
 
-  /** From here on the earlier output does not count. Returns as `#step`. */
+  /**
+   * Writes `_PENDING`, which starts the replacement of the earlier output. Returns false in the same cases as
+   * `#step`.
+   */
   async #announce(plan: PublicationPlan): Promise<boolean> {
     try {
       const hasEarlier = await checkReplaceableObjects(this.#store, this.#key, this.#request);
@@ -194,7 +199,7 @@ export class ObjectPublication {
     return true;
   }
 
-  /** Returns whether it has tried to remove a manifest. */
+  /** Removes the earlier `_SUCCESS`. Returns whether there was one to remove. */
   async #withdraw(): Promise<boolean> {
     const key = below(this.#key, manifestName);
     if ((await manifestHeadAt(this.#store, key)) === undefined) return false;
@@ -215,7 +220,7 @@ export class ObjectPublication {
   #completeUploads(store: ObjectStore, uploads: AsyncIterable<PlannedFile["upload"]>): Promise<void> {
     return eachInParallel(uploads, requestsAtATime, async (upload) => {
       if (await store.completeUpload(upload, upload.parts)) return;
-      // Done by whoever was here before, or dropped.
+      // Another worker has already completed the upload, or it was dropped.
       const found = await store.find(upload.key);
       if (found?.owner !== this.#request.jobId) throw this.#lost(upload.key, "is gone");
     });
@@ -238,7 +243,7 @@ export class ObjectPublication {
   async #keepRecords(): Promise<void> {
     const { recordsDir, tasks } = this.#request;
     if (recordsDir === undefined) return;
-    // Both are in the worker's own folder.
+    // `recordsDir` and the files to move are both inside the worker's data folder.
     const dataDir = dirname(dirname(recordsDir));
     await mkdir(recordsDir, { recursive: true });
     for (const { outputs, index } of tasks) {
@@ -267,16 +272,19 @@ export class ObjectPublication {
   }
 }
 
-/** The output counts already, so the job must not fail. `discardObjects` tries again when the job has ended. */
+/**
+ * Ignores an error: the output is already committed, so the job must not fail. `discardObjects` retries after
+ * the job has ended.
+ */
 function leaveToDiscard(): void {}
 
 /**
- * Removes all that a job has prepared which came to nothing, and what it has published already of its files. What it has
- * replaced does not come back. May be repeated, and after the job's success as well.
+ * Removes everything that a failed job has prepared, and those of its files that it has already published.
+ * Files that it has replaced are not restored. Idempotent, and safe to call after the job has succeeded.
  */
 export async function discardObjects(store: ObjectStore, key: string, jobId: string): Promise<void> {
   const pending = below(key, pendingName);
-  // First, so that a worker that still publishes stops.
+  // This comes first, so that a worker that is still publishing stops.
   await store.remove(stagingPrefix(key, jobId) + markName);
   const announced = await manifestHeadAt(store, pending);
   if (announced?.jobId === jobId && announced.mode === undefined) {
@@ -291,7 +299,8 @@ export async function discardObjects(store: ObjectStore, key: string, jobId: str
         await whileTrue(store, isOwn, (leased) => leased.remove(below(key, name)));
       });
     }
-    // Otherwise it alone names the rest of the earlier output, so that jobs may replace that and do not read it.
+    // Otherwise `_PENDING` is the only list of the earlier output's remaining files. It lets later jobs
+    // replace them, and keeps jobs from reading them.
     if (complete !== undefined || !hasEarlier) await removeManifest(store, pending, jobId);
   }
   await removeStaging(store, stagingPrefix(key, jobId));

@@ -1,11 +1,13 @@
 /**
- * What a job prepares in an object store: uploads under the names that the files are to have, which nobody sees before
- * they are completed.
+ * A job's staging in an object store. Output files are multipart uploads under their final names, and stay
+ * invisible until they are completed.
  *
- * The service does not say which job an upload is of. So each attempt notes its uploads in `<output>/.fanfold-<job>/` before
- * it sends the first byte, and whoever ends the job finds them there, whatever has become of the worker.
+ * The service does not record which job an upload belongs to. So each attempt lists its uploads in a note in
+ * `<output>/.fanfold-<job>/` before it sends the first byte. The worker that ends the job finds them there,
+ * even if the attempt's worker has died.
  *
- * Values for a sink and lists of files are never published, but any worker must be able to read them: they are complete objects in the same place.
+ * Values for a sink and file lists are never published, but any worker must be able to read them. They are
+ * complete objects under the same prefix.
  */
 import { mkdir, open, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -30,37 +32,42 @@ import { insidePrefix } from "../disk/earlier-output.js";
 import { NameDifference } from "../name-difference.js";
 import type { WinningFile, WinningTask } from "../publish-request.js";
 
-/** Requests under way for one purpose. */
+/** The maximum number of concurrent requests of one operation. */
 export const requestsAtATime = 16;
 const partsAtATime = 4;
-/** Few, because nobody can drop the uploads that a killed attempt has begun and not yet noted. */
+/**
+ * This is small, because uploads that a killed attempt has started but not yet recorded cannot be dropped.
+ */
 export const uploadsPerNote: number = 2 * requestsAtATime;
 const mebibyte = 1024 * 1024;
-/** Of a part, unless that would make more parts than an upload may have. */
+/** The size of a part, unless the upload would then have too many parts. */
 export const partBytesLeast: number = 8 * mebibyte;
 const partsMax = 10_000;
-/** There while the job goes on. */
+/** The object that exists while the job is running. */
 export const markName = "job";
-/** Names the process that the job ends with, if there is one. */
+/** The object that names the process with which the job ends, if there is one. */
 export const ownerName = "owner";
-/** What is to be published. */
+/** The object that lists the uploads to publish. */
 export const planName = "plan";
 /** Holds complete objects: values for sinks, lists of files, copies of tables and their schemas, and the journals of async steps. */
 export const valuesFolder = "values/";
 
-/** Keys that begin so belong to the staging of a job. */
+/** Returns the prefix of all keys in a job's staging. */
 export function stagingPrefix(key: string, jobId: string): string {
   if (!isPortableName(jobId))
     throw new FanfoldError("MESSAGE_INVALID", `not a job id: ${JSON.stringify(jobId)}`);
   return `${below(key, `${insidePrefix}${jobId}`)}/`;
 }
 
-/** The key of a name in the output at `key`, which may be a whole bucket. */
+/** Returns the key of `name` inside the output at `key`, which is empty for a whole bucket. */
 export function below(key: string, name: string): string {
   return key === "" ? name : `${key}/${name}`;
 }
 
-/** Shows early that the workers may write and remove objects there. @throws `OUTPUT_UNWRITABLE` */
+/**
+ * Creates the staging, and checks early that the workers may write and remove objects there. @throws
+ * `OUTPUT_UNWRITABLE`
+ */
 export async function prepareObjects(out: string, jobId: string): Promise<void> {
   const { store, key } = await outputStoreOf(out);
   try {
@@ -72,7 +79,7 @@ export async function prepareObjects(out: string, jobId: string): Promise<void> 
 }
 
 export interface FinishedAttempt {
-  /** Names it among all attempts of the job. */
+  /** Unique among all attempts of the job. */
   readonly attempt: string;
   readonly jobId: string;
   readonly out: string;
@@ -91,20 +98,22 @@ export interface FinishedAttempt {
 
 export interface UploadTarget extends Pick<FinishedAttempt, "out" | "jobId" | "onProgress" | "signal"> {
   readonly store: ObjectStore;
-  /** That of `out`. */
+  /** The key of `out`. */
   readonly key: string;
-  /** Returns where a file goes. An upload into the job's staging is completed at once. */
+  /**
+   * Returns the key to which a file is uploaded. An upload into the job's staging is completed immediately.
+   */
   keyOf(file: WinningFile): string;
 }
 
-/** @throws `OUTPUT_UNWRITABLE` if the job has ended, since nobody would remove what is written now */
+/** @throws `OUTPUT_UNWRITABLE` if the job has ended, because anything written now would never be removed */
 export async function checkJobOpen({ store, key, out, jobId, signal }: UploadTarget): Promise<void> {
   if ((await store.find(`${stagingPrefix(key, jobId)}${markName}`)) === undefined)
     throw new FanfoldError("OUTPUT_UNWRITABLE", `the job that writes ${out} has ended`);
   signal?.throwIfAborted();
 }
 
-/** `note` names the object in which these uploads are noted. */
+/** Uploads files and removes the local copies. `note` names the object in which the uploads are recorded. */
 export async function uploadFiles<F extends WinningFile>(
   target: UploadTarget,
   note: string,
@@ -122,19 +131,22 @@ export async function uploadFiles<F extends WinningFile>(
     const upload = uploads[index]!;
     const bytes = isFileList(file) ? (await stat(file.path)).size : file.bytes;
     const parts = await uploadFile(store, upload, { ...file, bytes }, onProgress);
-    // False may mean that an answer was lost. If the upload was dropped instead, the job is over.
+    // False may mean that a response was lost. If the upload was dropped instead, the job has ended.
     if (upload.key.startsWith(staging)) await store.completeUpload(upload, parts);
     await rm(file.path, { force: true });
     return { ...file, path: uploadPath(upload) + (isFileList(file) ? fileListExtension : "") };
   });
 }
 
-/** `key` lies in the job's staging, where `removeStaging` finds it. */
+/** Records uploads at `key`, which is in the job's staging, so that `removeStaging` can drop them. */
 export function noteUploads(store: ObjectStore, key: string, uploads: readonly Upload[]): Promise<void> {
   return store.write(key, Buffer.from(JSON.stringify(uploads)));
 }
 
-/** Folders by date make many small files. Together, those under way take no more memory than the parts of a large one. */
+/**
+ * Partitioned tables have many small files. The files in flight together take no more memory than the parts
+ * of one large file.
+ */
 function filesAtATime(files: readonly WinningFile[]): number {
   const largest = files.reduce((most, { bytes }) => Math.max(most, bytes), 1);
   return Math.max(1, Math.min(requestsAtATime, Math.floor((partsAtATime * partBytesLeast) / largest)));
@@ -168,7 +180,10 @@ function uploadPath({ key, id }: Upload): string {
   return `${key}#${id}`;
 }
 
-/** The upload that a winner's path names. @throws `MESSAGE_INVALID` for one outside of the output at `key` */
+/**
+ * Returns the upload that a winning file's path names. @throws `MESSAGE_INVALID` if it is outside the output
+ * at `key`
+ */
 export function uploadOf(key: string, { path }: WinningFile): Upload {
   const at = path.lastIndexOf("#");
   const upload = { key: path.slice(0, at), id: path.slice(at + 1) };
@@ -232,7 +247,10 @@ export async function localValues({ out, jobId, files, dir, signal }: ValuesDown
   }
 }
 
-/** Removes all that the job has prepared. `completed` saves a request for each of its uploads. Idempotent. */
+/**
+ * Removes everything that the job has prepared. The uploads in `completed` need not be dropped, which saves a
+ * request each. Idempotent.
+ */
 export async function removeStaging(
   store: ObjectStore,
   staging: string,
@@ -260,12 +278,13 @@ export async function removeStaging(
     uploads.close();
     objects.close();
   }
-  // Without the plan nobody could go on, and without the owner nobody would clean up.
+  // These are removed last: another worker needs the plan to continue, and a later job needs the owner to
+  // clean up.
   for (const name of [planName, markName, ownerName])
     if (last.includes(staging + name)) await store.remove(staging + name);
 }
 
-/** Returns none if another worker has removed the note. */
+/** Returns an empty list if another worker has removed the note. */
 async function notedUploads(
   store: ObjectStore,
   { key, bytes, version }: StoredObject,

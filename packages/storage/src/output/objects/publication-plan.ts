@@ -1,8 +1,8 @@
 /**
- * A worker's own copy of what is to be published to an object store.
+ * A worker's local copy of the plan for publishing to an object store.
  *
- * The first worker to finish removes the stored plan. A slower one may then remove the new `_SUCCESS` in place of the old one,
- * and needs the plan to write it again.
+ * The first worker to finish removes the stored plan. A slower worker may then remove the new `_SUCCESS`
+ * instead of the old one, and needs the plan to write it again.
  */
 import { DiskSort } from "../../disk-sort.js";
 import type { Manifest, ManifestFile } from "../../manifest.js";
@@ -20,9 +20,9 @@ export function withoutUpload({ upload: _, ...file }: PlannedFile): ManifestFile
 }
 
 export class PublicationPlan {
-  /** All under one name, so they keep their order. */
+  /** All entries use the same sort key, so they keep their order. */
   readonly #files = new DiskSort<PlannedFile>();
-  /** They differ from the job's if files were written again. */
+  /** These differ from the job's totals if files were rewritten with another schema. */
   totals: Manifest["totals"] = {};
 
   /** Returns undefined if the plan is gone. */

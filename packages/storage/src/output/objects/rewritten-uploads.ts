@@ -1,9 +1,10 @@
 /**
- * Lets publication give uploaded tables another schema (`shared-schema.ts`).
+ * Rewrites uploaded files with another schema during publication (`shared-schema.ts`).
  *
- * An upload cannot be read before it is published. So an attempt that has inferred a schema also stores a copy of that output in the job's
- * staging: one object, which holds the files one after the other. A file that needs another schema is read from there, and uploaded again
- * under its key. The upload that it replaces is dropped with the staging, like those of attempts that lost.
+ * An upload cannot be read before it is published. So an attempt that has inferred a schema also stores a
+ * copy of that output in the job's staging, as one object with the files concatenated. A file that needs
+ * another schema is read from the copy, and uploaded again under its key. The replaced upload is dropped with
+ * the staging, like those of losing attempts.
  */
 import { createHash, randomUUID } from "node:crypto";
 import { createReadStream, readFileSync } from "node:fs";
@@ -37,13 +38,16 @@ import {
 type Place = Pick<UploadTarget, "store" | "key" | "out" | "jobId">;
 
 export interface TableCopy {
-  /** Names the copy among those of the job. */
+  /** Unique among the copies of the job. */
   readonly name: string;
   /** The text of its schema note. */
   readonly note: string;
 }
 
-/** Stores a copy of a file on disk, or of a list's files. Returns undefined, and stores nothing, if their schema was not inferred. */
+/**
+ * Stores a copy of a local file, or of the files in a list. Stores nothing and returns undefined if their
+ * schema was not inferred.
+ */
 export async function copyTable(
   target: UploadTarget,
   name: string,
@@ -51,7 +55,7 @@ export async function copyTable(
 ): Promise<TableCopy | undefined> {
   const note = unlessGone(() => readFileSync(schemaNotePath(file.path), "utf8"));
   if (note === undefined) return undefined;
-  // CSV is never written again, so its note is enough.
+  // CSV files are never rewritten, so the note is enough.
   if (infersHeader(schemaNoteIn(note).writer)) return { name, note };
   async function* bytes(): AsyncGenerator<Uint8Array> {
     for await (const files of isFileList(file) ? listedFiles(file) : [[file]]) {
@@ -102,15 +106,15 @@ export async function uploadedTables(place: Place): Promise<StagedTables> {
   };
 }
 
-/** Writes one attempt's output again. `folder` holds its copy. */
+/** Rewrites one attempt's output. `folder` holds the downloaded copy. */
 class Rewrite {
   readonly #place: Place;
   readonly #schema: SchemaNote;
   readonly #folder: string;
-  /** Its own, because another worker may do the same. */
+  /** Unique, because another worker may be rewriting the same output. */
   readonly #name = `rewritten-${randomUUID()}`;
   #batches = 0;
-  /** Where the next file begins in the copy. */
+  /** The offset of the next file in the copy. */
   #start = 0;
 
   constructor(place: Place, schema: SchemaNote, folder: string) {
@@ -135,7 +139,7 @@ class Rewrite {
     }
   }
 
-  /** Takes the next uploads, in the order of the copy. */
+  /** Rewrites and uploads the next files. Calls must follow the order of the copy. */
   async #replace(files: readonly WinningFile[]): Promise<WinningFile[]> {
     const keys = new Map<WinningFile, string>();
     for (const [index, file] of files.entries()) {

@@ -81,7 +81,7 @@ async function noteAt(store: ObjectStore, key: string): Promise<Note | undefined
       const text = end === 0 ? "" : bufferOf(await store.read(key, { start: 0, end, version })).toString();
       return { text, version, modifiedMs };
     } catch (error) {
-      // Its writer may have changed it between the two requests.
+      // Another process may have changed the object between the two requests.
       if (tries === triesMax || !(isMissing(error) || isReplaced(error))) throw error;
     }
   }

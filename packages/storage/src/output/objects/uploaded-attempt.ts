@@ -1,4 +1,4 @@
-/** Brings the files of a finished attempt into the job's staging in an object store. */
+/** Uploads the files of a finished attempt to the job's staging in an object store. */
 import { twinOf } from "@fanfold/dataflow";
 import { FileList, isFileList, listedFiles } from "../../formats/folders/file-list.js";
 import { outputStoreOf } from "../../stores/known-stores.js";
@@ -17,8 +17,8 @@ import {
 import { copyTable, noteCopy, type TableCopy } from "./rewritten-uploads.js";
 
 /**
- * Uploads an attempt's files, and removes them here. Returns them with the uploads in place of their paths; typed twins stay
- * on this machine.
+ * Uploads an attempt's files, and removes the local copies. Returns the files with their uploads in place of
+ * their paths. Twins (the typed copies for `collect`) stay on this machine.
  *
  * @throws `OUTPUT_UNWRITABLE`
  */

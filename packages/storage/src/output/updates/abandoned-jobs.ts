@@ -1,4 +1,4 @@
-/** Finishes or removes what killed jobs have left at an output. */
+/** Completes or removes the unfinished work of killed jobs at an output. */
 import { manifestName } from "../../manifest.js";
 import type { OutputSite } from "../output-site.js";
 import { settlePending } from "../pending-folder.js";
@@ -6,7 +6,7 @@ import { isOwnerGone } from "./job-owner.js";
 import { hasDeadOwner, lockHolder, OutputLock } from "./output-lock.js";
 import { discardAt } from "./pending-update.js";
 
-/** Warns of each job that it cannot clean up after. The caller's own work does not depend on it. */
+/** A failed cleanup only causes a warning, because the caller's own work does not depend on it. */
 export async function removeAbandoned(site: OutputSite, warn?: (message: string) => void): Promise<void> {
   const holder = await lockHolder(site);
   const dead = new Set(holder !== undefined && hasDeadOwner(holder) ? [holder.jobId] : []);
@@ -26,6 +26,6 @@ async function cleanUp(site: OutputSite, jobId: string): Promise<void> {
   const isPublished = published?.jobId === jobId;
   for (const folder of isPublished ? (published.folders ?? []) : []) await settlePending(folder, jobId);
   await discardAt(site, jobId);
-  // The lock tells the next append that it may be a repetition of this one.
+  // After a committed append the lock is kept. It tells the next append that it may be a retry of this job.
   if (!isPublished || published.mode !== "append") await new OutputLock(site, jobId).release();
 }

@@ -1,6 +1,7 @@
 /**
- * Finds the column types of a table that a job updates. Other programs take the schema of one file for all, so new files keep these types.
- * They differ from the job's own if the table was written by a release that stored all numbers as doubles and all dates as timestamps.
+ * Finds the column types of a table that a job updates. New files keep these types, because other programs
+ * use the schema of one file for all. They differ from the job's own types if the table was written by a
+ * release that stored all numbers as doubles and all dates as timestamps.
  */
 import { extname } from "node:path";
 import { isDeepStrictEqual } from "node:util";
@@ -37,7 +38,8 @@ export async function schemasToTry(
       return { name, type: isDeclared ? type : choose(type, stored.get(name)) };
     }),
   });
-  // A column that had no value has no type, and pyarrow can read no other type as that.
+  // A column that had no values was stored with the null type, and pyarrow cannot convert any other type to
+  // that.
   const untyped = schemaBy((type, earlier) =>
     earlier?.kind === "nothing" && !("item" in type || "fields" in type)
       ? earlier
@@ -92,7 +94,10 @@ async function typesIn(path: string, kind: string): Promise<ReadonlyMap<string, 
   return types && new Map(types.map(({ declared }, index) => [columns!.names[index]!, typeOf(declared)]));
 }
 
-/** A column without a type is declared as `any`. So are objects, which keep the job's type in any case. */
+/**
+ * A column without a type is reported as `any`. So is a column of objects, which keeps the job's type in any
+ * case.
+ */
 function typeOf(declared: string): ColumnType {
   const item = /^(.*?)\??\[\]$/.exec(declared)?.[1];
   if (item !== undefined) return { kind: "list", item: typeOf(item) };

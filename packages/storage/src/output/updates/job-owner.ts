@@ -1,6 +1,6 @@
 /**
- * Names the process that a job ends with, as under `fanfold run`, so that a later job can tell whether it was killed. A cluster's job has no
- * owner: it outlives its workers, and the cluster cleans up after it.
+ * Records the process with which a job ends, as under `fanfold run`, so that a later job can tell whether the
+ * job was killed. A cluster's job has no owner: it outlives its workers, and the cluster cleans up after it.
  */
 import { createHash } from "node:crypto";
 import { readFileSync, readlinkSync } from "node:fs";
@@ -9,10 +9,13 @@ import { osCodeOf } from "../../os-error.js";
 import type { Note, OutputSite } from "../output-site.js";
 
 const renewalMs = 5 * 60_000;
-/** A process on another machine cannot be looked at, and counts as dead when it has not renewed its note for this long. */
+/**
+ * A process on another machine cannot be inspected. It is presumed dead if it has not renewed its note for
+ * this long.
+ */
 const silenceMaxMs = 60 * 60_000;
 
-/** Notes this process as the job's owner, and renews the note as long as the job has its staging. */
+/** Records this process as the job's owner, and renews that note as long as the job's staging exists. */
 export async function ownJob({ staging }: OutputSite, jobId: string): Promise<void> {
   const owner = `${process.pid} ${machineId()}`;
   await staging.setOwner(jobId, owner);
@@ -34,7 +37,7 @@ export function isOwnerGone({ text, modifiedMs }: Pick<Note, "text" | "modifiedM
   }
 }
 
-/** Names the processes that share process ids with this one. Containers may share a host name without that. */
+/** Identifies the namespace of process ids. The host name is not enough, because containers may share it. */
 function machineId(): string {
   try {
     const scope = readFileSync("/proc/sys/kernel/random/boot_id", "utf8") + readlinkSync("/proc/self/ns/pid");

@@ -1,8 +1,9 @@
 /**
  * Lets one job at a time change an output in place. The lock belongs to the job, so any of its workers may continue under it.
  *
- * The worker that publishes keeps rewriting the lock. A job that finds it unchanged for a minute, or its owner dead, discards the holder and
- * takes over. Being wrong about that makes the holder fail, and harms no data, because a discarded job can publish nothing.
+ * The publishing worker renews the lock regularly. If another job finds it unchanged for a minute, or its
+ * owner dead, it discards the holder and takes over. A wrong takeover makes the holder fail but harms no
+ * data, because a discarded job cannot publish anything.
  */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -13,14 +14,17 @@ import { discardAt } from "./pending-update.js";
 
 const renewalMs = 10_000;
 const silenceMaxMs = 60_000;
-/** By the storage's clock, which may differ from this machine's; S3 allows 15 minutes. */
+/**
+ * The maximum age of a lock. Its time comes from the storage's clock, which may differ from this machine's;
+ * S3 allows 15 minutes.
+ */
 const ageMaxMs = 20 * 60_000;
 const pollMs = 250;
 
 export interface Holder {
   readonly jobId: string;
   readonly owner?: string | undefined;
-  /** The latest jobs that died with the lock, one after the other. */
+  /** The most recent jobs that died in succession while they held the lock. */
   readonly after: readonly string[];
 }
 
@@ -53,7 +57,10 @@ export class OutputLock {
     this.#warn = warn;
   }
 
-  /** Runs `act` once the job has the lock, and not at all if the job ends before. The job keeps the lock until `release`. */
+  /**
+   * Runs `act` once the job has the lock, or not at all if the job ends first. The job keeps the lock until
+   * `release`.
+   */
   async during(act: (holder: Holder) => Promise<void>): Promise<void> {
     const holder = await this.#take();
     if (holder === undefined) return;
@@ -66,7 +73,7 @@ export class OutputLock {
     } finally {
       clearInterval(timer);
       await renewal;
-      // A late worker has taken it for a job that is over.
+      // A delayed worker may have acquired the lock for a job that has already ended.
       if (!(await this.#site.staging.exists(this.#jobId))) await this.release();
     }
   }
@@ -79,7 +86,10 @@ export class OutputLock {
     await this.#site.lock.remove(this.#jobId, () => this.isHeld());
   }
 
-  /** Waits until no other job that lives has the lock. Returns the holder that is left: this job, or one that has been discarded. */
+  /**
+   * Waits until no other live job holds the lock. Returns the remaining holder, if any: this job, or a job
+   * that has been discarded.
+   */
   async waitForTurn(): Promise<Held | undefined> {
     let seen: { readonly version: string; readonly polls: number } | undefined;
     for (;;) {
@@ -87,7 +97,8 @@ export class OutputLock {
       if (held === undefined || held.jobId === this.#jobId) return held;
       if (!(await this.#site.staging.exists(this.#jobId))) return undefined;
       const { version, modifiedMs } = held.note;
-      // Polls are counted instead of the time, so that a freeze of this process is not taken for the other's silence.
+      // Count polls instead of time, so that a freeze of this process is not mistaken for the holder's
+      // silence.
       seen = { version, polls: seen?.version === version ? seen.polls + 1 : 0 };
       const isOld = modifiedMs > 0 && Date.now() - modifiedMs > ageMaxMs;
       if (hasDeadOwner(held) || isOld || seen.polls * pollMs >= silenceMaxMs) {
@@ -126,7 +137,7 @@ export class OutputLock {
   }
 
   #write({ jobId, owner, after }: Holder, present: Note | undefined): Promise<void> {
-    // Equal objects have equal versions.
+    // The nonce gives each write a new version, because equal objects have equal versions.
     return this.#site.lock.swap(jobId, JSON.stringify({ jobId, owner, after, nonce: randomUUID() }), present);
   }
 }

@@ -1,10 +1,10 @@
-/** Ends an update of a table (`table-update.ts`) wherever it was interrupted. */
+/** Cleans up after an update of a table (`table-update.ts`), at whichever step it was interrupted. */
 import { includesJob, manifestName, pendingName, uncountedNames } from "../../manifest.js";
 import type { OutputSite } from "../output-site.js";
 
-/** Stops a job for good, and removes what it has left, except its lock. Idempotent. */
+/** Stops a job permanently, and removes all its leftovers except its lock. Idempotent. */
 export async function discardAt(site: OutputSite, jobId: string): Promise<void> {
-  // First, so that the job cannot commit after the look at the manifest.
+  // This comes first, so that the job cannot commit after the manifest has been read.
   await site.staging.remove(jobId);
   if (!(await removeUncounted(site, jobId))) return;
   await site.files.remove([pendingName], () => isPending(site, jobId));
@@ -31,7 +31,7 @@ export async function isPending({ files }: OutputSite, jobId: string): Promise<b
   return pending?.jobId === jobId && pending.mode !== undefined;
 }
 
-/** A manifest may have been edited. */
+/** Rejects names that leave the output, because a manifest may have been edited. */
 function isBelow(name: string): boolean {
   return !/(^|[/\\])\.\.([/\\]|$)/.test(name);
 }

@@ -17,7 +17,7 @@ import { filesOf } from "../objects/object-manifest.js";
 import type { NewFiles, OutputSite } from "../output-site.js";
 import { manifestOf, type PublishRequest } from "../publish-request.js";
 
-/** A commit that is repeated must find its job in the manifest, even if others have committed since. */
+/** A repeated commit must find its job in the manifest, even if other jobs have committed since. */
 const earlierJobsMax = 100;
 
 export class TableChange {
@@ -28,13 +28,16 @@ export class TableChange {
   readonly #base: ManifestHead | undefined;
   /** The folders whose files are replaced, as `partitionOf` names them. */
   readonly #partitions = new Set<string>();
-  /** Table → the layouts of the job's files in it. */
+  /** By table: the layouts of the job's files in it. */
   readonly #layouts = new Map<string, Set<string>>();
-  /** An interrupted job whose files this one has made again. */
+  /** An interrupted job that has already appended the same files as this one. */
   #repeated: string | undefined;
   readonly #totals = { records: 0, bytes: 0 };
 
-  /** `interrupted`: jobs that died while they published. @throws `OUTPUT_EXISTS` if the new files do not fit the table */
+  /**
+   * `interrupted` lists the jobs that died while they were publishing. @throws `OUTPUT_EXISTS` if the new
+   * files do not fit the table
+   */
   static async of(
     site: OutputSite,
     request: PublishRequest,
@@ -65,10 +68,10 @@ export class TableChange {
     this.#base = base;
   }
 
-  /** Its totals are those of the whole table. */
+  /** The manifest after the update. Its totals cover the whole table. */
   get manifest(): Manifest {
     const [base, own] = [this.#base, manifestOf(this.#request)];
-    // Files that were given another schema have another size than their tasks reported.
+    // Files that were rewritten with another schema differ in size from what their tasks reported.
     if (base === undefined) return { ...own, totals: { ...own.totals, ...this.#totals } };
     const { files, counters, totals: _, ...head } = own;
     const outputs = [...new Set([...(base.outputs ?? []), ...(own.outputs ?? [])])];
@@ -82,7 +85,7 @@ export class TableChange {
     };
   }
 
-  /** Whether the table is still the one that this change was made for. */
+  /** Whether the table is unchanged since this change was computed. */
   async isCurrent(): Promise<boolean> {
     return (await this.#site.files.head(manifestName))?.jobId === this.#base?.jobId;
   }
@@ -103,7 +106,7 @@ export class TableChange {
   async *#oldFiles(): AsyncGenerator<ManifestFile> {
     if (this.#base === undefined) return;
     for await (const file of filesOf(this.#site.files.parts(manifestName))) {
-      // Another worker has committed. Going on would replace the job's own files.
+      // Another worker has committed. Continuing would replace the job's own files.
       if (file.jobId === this.#request.jobId) throw new Error("the table has already been updated");
       yield file;
     }
@@ -111,7 +114,7 @@ export class TableChange {
 
   #isReplaced({ name, jobId, records }: ManifestFile): boolean {
     if (jobId !== undefined && jobId === this.#repeated) return true;
-    // Such a file only stands for a table that is empty.
+    // Such a file is only a placeholder for an empty table.
     if (records === 0 && !isValueFolder(name) && this.#layouts.has(tableOf(name))) return true;
     return this.#partitions.size > 0 && this.#partitions.has(partitionOf(name));
   }
@@ -121,7 +124,7 @@ export class TableChange {
     for await (const file of this.#new.list()) {
       const table = tableOf(file.name);
       this.#layouts.set(table, (this.#layouts.get(table) ?? new Set<string>()).add(layoutOf(file.name)));
-      // The skipped records of earlier runs are those of other partitions.
+      // The skipped records of earlier runs are kept, because they belong to other partitions.
       if (replaces && table !== skippedOutputName && file.records !== 0)
         this.#partitions.add(partitionOf(file.name));
       this.#count(file);
@@ -167,7 +170,10 @@ export class TableChange {
     this.#totals.bytes += bytes;
   }
 
-  /** Whoever ran that job cannot know that it committed. If this one has the same files, it is the repetition. */
+  /**
+   * The user cannot know whether the interrupted job committed. If this job has the same files, it is a retry
+   * of that one.
+   */
   async #compareWith(jobId: string): Promise<void> {
     if ((await contentOf(this.#oldFiles(), jobId)) !== (await contentOf(this.added(), this.#request.jobId))) {
       this.warnings.push(
@@ -182,7 +188,7 @@ export class TableChange {
   }
 }
 
-/** A digest of a job's files, whatever their order and numbers. */
+/** Returns a digest of a job's files that ignores their order and their task numbers. */
 async function contentOf(files: AsyncIterable<ManifestFile>, jobId: string): Promise<bigint> {
   let sum = 0n;
   for await (const { name, sha256, jobId: writer } of files)
@@ -195,7 +201,7 @@ async function contentOf(files: AsyncIterable<ManifestFile>, jobId: string): Pro
   return sum;
 }
 
-/** The folder of a named output, or else the first word of a file's name. */
+/** Returns the output that a file belongs to: its top folder, or else the first word of its name. */
 export function tableOf(name: string): string {
   const [first = "", ...others] = name.split("/");
   if (others.length > 0) return isValueFolder(first) ? "part" : first;
@@ -207,7 +213,10 @@ function layoutOf(name: string): string {
   return `${posix.extname(name)} files ${columns.length === 0 ? "without folders" : `partitioned by ${columns.join(", ")}`}`;
 }
 
-/** Names the folder of a file by its values, because earlier releases spelled times and some characters differently. */
+/**
+ * Identifies a file's partition by its values, because earlier releases spelled times and some characters
+ * differently.
+ */
 function partitionOf(name: string): string {
   const folder = name.slice(0, name.lastIndexOf("/") + 1);
   const values = [...folderValues(name)].map(([column, text]) => {

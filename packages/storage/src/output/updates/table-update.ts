@@ -1,9 +1,10 @@
 /**
  * Adds a job's files to an existing output, in the modes `append` and `replace-partitions`.
  *
- * The new files have the job's id in their names, so they can lie beside the old ones, and replacing `_SUCCESS` is the commit. Before the
- * first change, `_PENDING` lists the files that come and those that go. Until it is removed, readers leave out the ones that do not count, and
- * whoever finds the update interrupted knows what to remove (`pending-update.ts`). Every step is idempotent.
+ * The new files have the job's id in their names, so they can coexist with the old ones, and replacing
+ * `_SUCCESS` is the commit. Before the first change, `_PENDING` lists the files to add and to remove. While
+ * it exists, readers use it to leave out the files that are not part of the table, and a worker that finds
+ * the update interrupted knows what to remove (`pending-update.ts`). Every step is idempotent.
  */
 import { FanfoldError } from "@fanfold/job";
 import { includesJob, manifestName, pendingName } from "../../manifest.js";
@@ -35,9 +36,9 @@ export class TableUpdate {
       const begun = await this.#begunManifest();
       if (begun !== undefined) return begun;
       const manifest = await this.#new.prepare();
-      // A table that the files do not fit is refused now, before a sink commits.
+      // If the files do not fit the table, fail now, before a sink commits.
       await TableChange.of(this.#site, this.#request, this.#new, []).catch((error: unknown) => {
-        // Another job may replace the manifest while it is read. The commit looks again.
+        // Another job may replace the manifest while it is read. The commit checks again.
         if (error instanceof FanfoldError) throw error;
       });
       return manifest;
@@ -113,7 +114,7 @@ export class TableUpdate {
     return (await this.#isCommitted()) ? this.#ownManifest(manifestName) : undefined;
   }
 
-  /** The job's result names only its own files. */
+  /** Returns the manifest for the job's result, which lists only the job's own files. */
   #ownManifest(name: string): Promise<ShortManifest> {
     const [request, parts] = [this.#request, this.#site.files.parts(name)];
     async function* own(): AsyncGenerator<ManifestPart> {

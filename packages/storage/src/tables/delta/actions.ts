@@ -1,4 +1,7 @@
-/** The entries of a Delta log, as far as Fanfold uses them ("Delta Transaction Log Protocol", "Actions"). A checkpoint has null for absent. */
+/**
+ * The entries of a Delta log that Fanfold uses ("Delta Transaction Log Protocol", "Actions"). In a
+ * checkpoint, absent fields are null.
+ */
 
 export const logFolder = "_delta_log";
 
@@ -67,12 +70,12 @@ export interface Action {
   readonly commitInfo?: object;
 }
 
-/** Returns the beginning of the names of a version's files in the log. */
+/** Returns the prefix of the names of a version's files in the log. */
 export function versionName(version: number): string {
   return String(version).padStart(20, "0");
 }
 
-/** Some writers leave a `%` in a path as it is. */
+/** Decodes a path from the log. Invalid escapes are tolerated, because some writers do not escape `%`. */
 export function decodedPath(uri: string): string {
   try {
     return decodeURIComponent(uri);
@@ -81,7 +84,10 @@ export function decodedPath(uri: string): string {
   }
 }
 
-/** delta-rs compares paths as text. It removes a file by the spelling below, so with any other, deleted rows would come back. */
+/**
+ * Encodes a path exactly as delta-rs does. It compares paths as text when it removes a file, so with any
+ * other encoding, deleted rows would reappear.
+ */
 export function encodedPath(name: string): string {
   return name.replaceAll(/[^\w.~/!$&'()+,;=@-]/gu, (text) =>
     [...Buffer.from(text)].map((byte) => `%${byte.toString(16).toUpperCase().padStart(2, "0")}`).join(""),

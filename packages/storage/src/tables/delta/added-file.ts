@@ -23,7 +23,7 @@ export async function addedFile(
   const texts = folderValues(name);
   const textOf = ({ name, type }: ColumnSpec): string | null => {
     const text = texts.get(name) ?? null;
-    // Without a zone, Spark would take it for local time.
+    // Without a zone, Spark would read it as local time.
     return text !== null && type === "timestamp_us" ? `${text.replace(" ", "T")}Z` : text;
   };
   const input = await openRange(range);
@@ -41,7 +41,7 @@ export async function addedFile(
   }
 }
 
-/** The text is put together by hand, because `JSON.stringify` cannot write a 64-bit integer. */
+/** The JSON is built by hand, because `JSON.stringify` cannot write a 64-bit integer. */
 function statisticsOf(file: ParquetFile): string {
   const columns = file.columns.slice(0, indexedColumnsMax).filter(isFlat);
   const all = columns.map(
@@ -77,7 +77,7 @@ function columnStatistics(file: ParquetFile, tree: SchemaTree): Texts {
     const time = new Date((value as number) + (kind === "time" ? marginMs : 0)).toJSON() ?? "";
     return /^\d{4}-/.test(time) ? JSON.stringify(kind === "day" ? time.slice(0, 10) : time) : undefined;
   };
-  // The bounds of times have lost their microseconds, toward 1970.
+  // The bounds of timestamps were truncated to milliseconds, toward 1970, so they are widened here.
   const [min, max] = [textOf(values[0], (values[0] as number) <= 0 ? -1 : 0), textOf(values.at(-1), 1)];
   return min === undefined || max === undefined ? [undefined, undefined, nulls] : [min, max, nulls];
 }

@@ -6,7 +6,7 @@ import type { LogWriter } from "./log-writer.js";
 import type { Snapshot } from "./snapshot.js";
 
 const commitsPerCheckpoint = 100;
-/** A row group is encoded without a pause, and a worker must send heartbeats. */
+/** Row groups are small, because encoding one blocks the event loop, and a worker must send heartbeats. */
 const groupRows = 2_000;
 
 type Shape = "string" | "int" | "long" | "boolean" | "list" | "map" | { readonly [name: string]: Shape };
@@ -86,7 +86,10 @@ export async function writeCheckpoint(snapshot: Snapshot, log: LogWriter): Promi
   );
 }
 
-/** A removed file is remembered for as long as a vacuum must leave it: a week, unless the table says otherwise. */
+/**
+ * A removed file stays in checkpoints for as long as a vacuum must keep it: a week by default. If the table
+ * sets its own duration, all are kept.
+ */
 function isKept({ remove, domainMetadata }: Action, { metadata }: Snapshot): boolean {
   if (domainMetadata) return !domainMetadata.removed;
   if (!remove || metadata?.configuration?.["delta.deletedFileRetentionDuration"] !== undefined) return true;

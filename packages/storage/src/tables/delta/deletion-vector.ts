@@ -48,7 +48,7 @@ export async function deletedRows(vector: LocatedVector, path: string): Promise<
   }
 }
 
-/** In its file, a vector stands between its size and its checksum. */
+/** In its file, a vector is preceded by its size and followed by its checksum. */
 async function storedBytes({
   path,
   offset,
@@ -113,7 +113,7 @@ class RowSet {
     if (count > containerRows) throw new Error("it has too many containers");
     const runFlags = Array.from({ length: hasRuns ? Math.ceil(count / 8) : 0 }, () => this.#read(1));
     const heads = Array.from({ length: count }, () => [this.#read(2), this.#read(2) + 1] as const);
-    // The offsets of the containers, which follow each other anyway.
+    // Skip the offsets of the containers, which are contiguous anyway.
     if (!hasRuns || count >= 4) this.#at += 4 * count;
     for (const [index, [key, rows]] of heads.entries()) {
       const isRuns = ((runFlags[index >> 3] ?? 0) & (1 << (index & 7))) !== 0;

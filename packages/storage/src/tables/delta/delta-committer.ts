@@ -1,10 +1,11 @@
 /**
  * Publishes a job's files as the next version of each of its Delta tables.
  *
- * The files move into the table under names with the job's id, where no reader looks at them yet. The commit then creates the next file of
- * the log, which only one writer can. A writer that loses reads the new commits and tries again. A `txn` action with the job's id shows
- * that the job has committed, so a repeated commit does nothing. Nothing is ever deleted from a table, so a worker that was presumed dead
- * cannot commit files that are gone.
+ * The files move into the table under names with the job's id. Readers ignore them, because the log does not
+ * list them yet. The commit then creates the next log file, which only one writer can do. A writer that loses
+ * reads the new commits and retries. A `txn` action with the job's id records the commit, so repeating it
+ * does nothing. Nothing is ever deleted from a table, so a worker that was presumed dead cannot commit files
+ * that are gone.
  */
 import { skippedOutputName, twinOf } from "@fanfold/dataflow";
 import { FanfoldError } from "@fanfold/job";
@@ -25,7 +26,10 @@ import { Snapshot } from "./snapshot.js";
 import { TableTarget, transactionOf } from "./table-target.js";
 
 const footersAtATime = 16;
-/** Each lost race is another writer's commit, so only a table that is written without a pause comes near this. */
+/**
+ * Each lost race means that another writer has committed, so only a continuously written table approaches
+ * this limit.
+ */
 const triesMax = 200;
 
 interface OpenTable {
@@ -78,7 +82,8 @@ class DeltaCommitter implements Committer {
     const files = this.#newFiles(request, afterStep);
     if ((await this.#openTables(request.jobId)).length === 0)
       return summaryOf(request, await listOf(files).catch(() => []));
-    // If the list is there, an earlier try has finished, and another worker may have begun to move the files.
+    // If the list exists, an earlier try has succeeded, and another worker may have started to move the
+    // files.
     await files.prepare().catch((error: unknown) => listOf(files).catch(() => Promise.reject(error)));
     const listed = await listOf(files);
     const stray = listed.find(
@@ -139,7 +144,8 @@ class DeltaCommitter implements Committer {
       const version = snapshot.version + 1;
       await log.create(`${versionName(version)}.json`, Buffer.concat(lines));
       afterStep(`write version ${version} of ${root}`);
-      // Up to that version first, so that a checkpoint is written even if others have committed since.
+      // Read only up to that version first, so that its checkpoint is written even if other writers have
+      // committed since.
       await snapshot.update(version).catch(unlessAbsent);
       if (!snapshot.hasTransaction(transactionOf(request.jobId))) await snapshot.update();
     }
@@ -152,7 +158,9 @@ class DeltaCommitter implements Committer {
     afterStep(`write a checkpoint of ${root}`);
   }
 
-  /** Returns the tables to which the job has not committed. @throws if it may not */
+  /**
+   * Returns the tables to which the job has not committed yet. @throws if the job may not write one of them
+   */
   async #openTables(jobId?: string): Promise<readonly OpenTable[]> {
     const open: OpenTable[] = [];
     for (const target of this.#targets) {
@@ -164,7 +172,10 @@ class DeltaCommitter implements Committer {
     return open;
   }
 
-  /** The files are named and moved as those of an append. A table has its columns in the log, so it needs no file without rows. */
+  /**
+   * The files are named and moved as in an append. Empty files are left out, because the log already records
+   * the table's columns.
+   */
   #newFiles(request: PublishRequest, afterStep: AfterStep): NewFiles {
     const tasks = request.tasks.map((task) => ({
       ...task,
@@ -174,7 +185,7 @@ class DeltaCommitter implements Committer {
   }
 }
 
-/** A store may turn down both of two writers that ask at the same moment. */
+/** The version may still be missing, because a store may reject both of two simultaneous writers. */
 function unlessAbsent(error: unknown): void {
   if (!(error instanceof FanfoldError) || error.code !== "INPUT_NOT_FOUND") throw error;
 }

@@ -1,4 +1,7 @@
-/** Turns one version of a Delta table into splits: ordinary ranges of Parquet files, with all that the log says about their rows. */
+/**
+ * Turns one version of a Delta table into splits: ordinary ranges of Parquet files, with their partition
+ * values and deletion vectors.
+ */
 import { FanfoldError, type ParquetSpec, type ReaderSpec, type Split } from "@fanfold/job";
 import { ColumnNames } from "../../formats/columns/column-names.js";
 import { unsupported } from "../../formats/file-errors.js";
@@ -98,7 +101,7 @@ function* plannedFiles(
     partitionValues,
     deletionVector,
   }: AddAction): PlannedFile => {
-    // A bad value is found now, and not by a task.
+    // Report an invalid value now, rather than in a task.
     for (const column of partitions) partitionValue(column, partitionValues[column.stored]);
     const details: FileDetails = {
       ...(partitions.length > 0 && {
@@ -124,7 +127,7 @@ function* plannedFiles(
       if (isWanted(file)) checkFileCount(chosen.push(planned(file)));
       yield;
     }
-    // Without a task, the outputs would not get their empty files.
+    // At least one file is read, because without a task the outputs would not get their empty files.
     return chosen.length === 0 ? all.slice(0, 1).map(planned) : chosen;
   } catch (error) {
     throw error instanceof FanfoldError ? error : damaged(`${root}/${logFolder}`, (error as Error).message);

@@ -93,7 +93,10 @@ function viewOf(
 type Reshape = (value: unknown) => unknown;
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Gives the structs in a value the fields that the table has now; undefined if there are none. */
+/**
+ * Returns a function that converts the structs in a value to the table's current fields; undefined if the
+ * type has no structs.
+ */
 function reshapeOf(
   type: DeltaType,
   storedName: (column: DeltaColumn) => string | undefined,

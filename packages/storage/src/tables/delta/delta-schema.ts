@@ -23,7 +23,7 @@ export interface DeltaColumn {
   readonly name: string;
   /** Its name in files, partition values and statistics. */
   readonly stored: string;
-  /** Set if files are to be searched for this field id, and not for the name. */
+  /** Set if the column is found in files by this field id, rather than by name. */
   readonly id?: number;
   readonly type: DeltaType;
   readonly nullable: boolean;
@@ -58,7 +58,7 @@ export function columnsOf(snapshot: Snapshot): readonly DeltaColumn[] {
   }
 }
 
-/** By Delta's name: the declared type that is written as it. */
+/** By Delta type: the declared type that is written as that type. */
 const writtenTypes: ReadonlyMap<string, ColumnSpec["type"]> = new Map([
   ["string", "string"],
   ["integer", "int32"],
@@ -82,7 +82,7 @@ export function scalarTypeOf(type: DeltaType): ColumnSpec["type"] {
   return writtenTypes.get(readAlike.get(type) ?? type) ?? exactTypeOf(type) ?? "any";
 }
 
-/** Returns the declaration that reads a column. */
+/** Returns the field declaration that reads a column, such as `string?`. */
 export function declarationOf({ type, nullable }: DeltaColumn): string {
   const isList =
     typeof type !== "string" && type.type === "array" && scalarTypeOf(type.elementType) !== "any";

@@ -8,7 +8,10 @@ const readerFeatures: readonly string[] = [
   "v2Checkpoint",
   "vacuumProtocolCheck",
 ];
-/** These ask nothing of a writer that only adds and removes whole files, or are checked elsewhere. */
+/**
+ * Writer features that do not affect a writer that only adds and removes whole files, or that are checked
+ * elsewhere.
+ */
 const writerFeatures: readonly string[] = [
   "appendOnly",
   "changeDataFeed",
@@ -19,7 +22,7 @@ const writerFeatures: readonly string[] = [
   "vacuumProtocolCheck",
 ];
 
-/** The features that ask something of a writer only if the table uses them, and how that shows. */
+/** Writer features that matter only if the table uses them, each with a test for that use. */
 const usedFeatures: Readonly<Record<string, (snapshot: Snapshot) => boolean>> = {
   invariants: inSchema('"delta.invariants"'),
   generatedColumns: inSchema('"delta.generationExpression"'),
@@ -39,7 +42,7 @@ export function mappingOf({ protocol, metadata }: Snapshot): string {
   return (isOn && metadata!.configuration?.["delta.columnMapping.mode"]?.toLowerCase()) || "none";
 }
 
-/** Names what Fanfold lacks to read the table; undefined if nothing. */
+/** Names the version or features that Fanfold would need to read the table; undefined if it can read it. */
 export function lacksToRead({ protocol }: Snapshot): string | undefined {
   if (!(protocol!.minReaderVersion <= 3)) return `reader version ${protocol!.minReaderVersion}`;
   return named(protocol!.readerFeatures?.filter((name) => !readerFeatures.includes(name)) ?? []);

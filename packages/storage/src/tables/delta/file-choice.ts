@@ -37,7 +37,8 @@ export function fileMayMatch(
   const statistics = statisticsOf(file);
   const hasNulls = ({ isPartition, stored }: DeltaColumn): boolean =>
     isPartition ? !file.partitionValues[stored] : Number(statistics.nullCount?.[stored]) > 0;
-  // A null in a required field is a bad record, which the job must report. The count of a list includes more than null lists.
+  // A null in a required field is a bad record, which the job must report. Lists are exempt, because their
+  // null count includes more than null lists.
   if (
     declared.some(
       ({ field, column }) => !field.isOptional && typeof column.type === "string" && hasNulls(column),
@@ -58,7 +59,7 @@ export function fileMayMatch(
       const [min, max] = [statistics.minValues, statistics.maxValues].map((values) =>
         boundOf(column, values?.[column.stored]),
       );
-      // Writers cut long texts.
+      // Writers truncate long strings, so the maximum is only a prefix.
       return declaredBounds(field, {
         kind,
         min,
@@ -77,7 +78,7 @@ function statisticsOf({ stats }: AddAction): FileStatistics {
   try {
     return JSON.parse(stats ?? "{}") ?? {};
   } catch {
-    // Some writers put a bare NaN there.
+    // Some writers emit a bare NaN, which is not valid JSON.
     return {};
   }
 }
@@ -88,7 +89,7 @@ function boundOf({ type }: DeltaColumn, value: unknown): unknown {
     case "timestamp_us":
       return typeof value === "string" ? folderDate(value).getTime() : undefined;
     case "bigint":
-      // JSON.parse has rounded the others.
+      // JSON.parse has rounded larger integers.
       return Number.isSafeInteger(value) ? value : undefined;
     case "float32":
       return typeof value === "number" ? Math.fround(value) : undefined;

@@ -11,7 +11,7 @@ import { isInStore } from "../../stores/object-place.js";
 import { logFolder } from "./actions.js";
 
 export interface LogWriter {
-  /** Does nothing if the file exists. Only reading it tells whose it is. */
+  /** Does nothing if the file exists. The caller must read the file to learn who wrote it. */
   create(name: string, bytes: Buffer): Promise<void>;
   replace(name: string, bytes: Buffer): Promise<void>;
 }

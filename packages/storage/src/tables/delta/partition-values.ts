@@ -5,7 +5,7 @@ import { folderDate } from "../../formats/folders/folder-names.js";
 import type { Constant } from "../../formats/parquet/file-view.js";
 import { type DeltaColumn, scalarTypeOf, typeText } from "./delta-schema.js";
 
-/** An empty text is null too. @throws `Error` for a text that is not of the column's type */
+/** An empty string also means null. @throws `Error` if the text is not a value of the column's type */
 export function partitionValue(column: DeltaColumn, text: string | null | undefined): Constant {
   const kind = scalarTypeOf(column.type);
   if (text === null || text === undefined || text === "") return { type: { kind: "nothing" }, values: [] };

@@ -201,7 +201,7 @@ function checkpointsIn(log: FolderFiles): ReadonlyMap<number, readonly string[]>
   return complete;
 }
 
-/** A file with another deletion vector is another entry. */
+/** The same file with a different deletion vector is a separate entry. */
 function keyOf({ path, deletionVector: vector }: FileAction): string {
   if (typeof path !== "string") throw new Error("a file has no path");
   const name = decodedPath(withoutFileScheme(path));

@@ -1,4 +1,6 @@
-/** A Delta table that a job writes: whether the job's rows fit it, and the actions that add them. */
+/**
+ * A Delta table that a job writes: checks that the job's rows fit it, and builds the actions that add them.
+ */
 import { randomUUID } from "node:crypto";
 import { type ColumnSpec, columnTypeText, FanfoldError, type OutputTable } from "@fanfold/job";
 import type { Destination } from "../../output/committer.js";
@@ -10,7 +12,7 @@ import { lacksToWrite } from "./features.js";
 import { partitionValue } from "./partition-values.js";
 import type { Snapshot } from "./snapshot.js";
 
-/** A job that is killed in the middle of a table's first commit leaves such files, which no log names. */
+/** Matches the files that a job leaves if it is killed during a table's first commit. No log lists them. */
 const leftFile = /(^|\/)part-[\w-]+-\d{5,}\.parquet$/;
 
 export function transactionOf(jobId: string): string {
@@ -18,7 +20,7 @@ export function transactionOf(jobId: string): string {
 }
 
 export class TableTarget {
-  /** Its files begin with this, in the output folder. */
+  /** The prefix of the table's files, relative to the output folder. */
   readonly prefix: string;
   readonly root: string;
   readonly partitions: readonly ColumnSpec[];
@@ -62,7 +64,10 @@ export class TableTarget {
       throw this.#refusal("OUTPUT_EXISTS", `${difference}. Declare the same columns, or write another table`);
   }
 
-  /** A vacuum would delete the files that are in a new table's folder. @throws `OUTPUT_EXISTS` */
+  /**
+   * Fails if a new table's folder holds other files, because a vacuum would delete them. @throws
+   * `OUTPUT_EXISTS`
+   */
   async checkIsEmpty(): Promise<void> {
     for await (const name of visibleFilesBelow(this.root))
       if (!leftFile.test(name))
@@ -126,7 +131,7 @@ export class TableTarget {
     if (mode === "append") return [];
     if (force) return [...snapshot.files.values()];
     const columns = columnsOf(snapshot).filter(({ isPartition }) => isPartition);
-    // By value, because programs spell times and numbers differently.
+    // Compare values rather than text, because programs format times and numbers differently.
     const partitionOf = ({ partitionValues }: FileAction): string =>
       JSON.stringify(
         columns.map((column) =>
