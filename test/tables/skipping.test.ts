@@ -10,7 +10,7 @@ import { knownRules, planOf } from "../../packages/planner/dist/index.js";
 import { temporaryFolder } from "../../packages/storage/test/files.js";
 import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
 import { sweep } from "../sweeps.js";
-import { runOnFiles } from "./run-on-files.js";
+import { type FileRunOptions, runOnFiles } from "./run-on-files.js";
 
 /** In memory, because each run syncs its files. */
 const dir = temporaryFolder(existsSync("/dev/shm") ? "/dev/shm" : undefined);
@@ -111,6 +111,7 @@ def answer(dir):
     pq.write_table(year, dir + "/year.parquet", row_group_size=2000)
     pq.write_to_dataset(year, dir + "/year", partition_cols=["day"], use_threads=False)
     pq.write_table(pa.table({"day": pa.array([0, None, 5, 5], pa.date32())}), dir + "/null.parquet", row_group_size=2)
+    pq.write_table(pa.table({"n": [1, 2], "id": [1, 2**40]}), dir + "/bad.parquet", row_group_size=1)
 `);
 
 const numbers = ["-2", "-0", "0", "0.1", "1", "1.5", "3", "3n", "9007199254740992", "9007199254740993n"];
@@ -194,6 +195,16 @@ describe.skipIf(!hasPython(["pyarrow"], "skipping data"))("a filtered input", ()
     const before = bytesRead();
     expect((await runOnFiles(pipeline, [path], dir)).outputs["out"]).toHaveLength(2000);
     expect((bytesRead() - before) / all).toBeLessThan(0.02);
+  });
+
+  it("does not fail on a bad record in a skipped row group, but finds it if bad records are skipped", async () => {
+    const input = parquet({ fields: { n: "int32", id: "int32" } });
+    const { pipeline } = pipelineOf("return { out: rows.filter((r) => r.n < 2) };", input);
+    const run = (options: FileRunOptions) => runOnFiles(pipeline, [join(dir, "bad.parquet")], dir, options);
+    await expect(run({ rules: withoutSkipping })).rejects.toMatchObject({ code: "RECORD_MALFORMED" });
+    expect((await run({})).outputs["out"]).toEqual([{ n: 1, id: 1 }]);
+    const { outcomes } = await run({ skipBadRecords: 1 });
+    expect(outcomes.flatMap(({ outputs }) => outputs.map(({ name }) => name))).toContain("_skipped");
   });
 
   it("still reports a null in a required field of a row group that cannot match", async () => {

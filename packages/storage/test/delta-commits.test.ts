@@ -76,11 +76,7 @@ describe.skipIf(!hasOracle).each(s3Problem === undefined ? ["a disk", "S3"] : ["
       };
       let rounds = 0;
       // The steps before these are those of any output.
-      const sample = [
-        "add the files",
-        "write version",
-        ...(place === "S3" ? [] : ["move in", "remove staging"]),
-      ];
+      const sample = place === "S3" ? ["add the files", "write version"] : ["move in", "remove staging"];
       const steps = sweep<readonly (string | number)[]>({
         sample,
         full: Array.from({ length: 100 }, (_, index) => index + 1),

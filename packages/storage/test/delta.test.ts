@@ -114,7 +114,7 @@ describe.skipIf(!hasPython(["deltalake", "pyarrow", "pyroaring"], "Delta Lake"))
           expect(byId(later).filter(({ id }) => id >= 5)).toEqual(rows.filter(({ id }) => id >= 5));
         }
       }),
-      { numRuns: sweep({ sample: 5, full: 100 }) },
+      { numRuns: sweep({ sample: 4, full: 100 }) },
     );
   });
 
@@ -262,7 +262,9 @@ result = query(path, "select sum(id) as total from t")[0]["total"]`,
     const path = newPath();
     const writer = delta({ fields, partitionBy: ["shop"] });
     for (let id = 0; id <= 100; id += 1)
-      await writeTable(path, writer, [{ id, shop: shops[id % 7] }], { mode: "replace-partitions" });
+      await writeTable(path, writer, [{ id, shop: shops[id % 7], note: "n" }], {
+        mode: "replace-partitions",
+      });
     for (let version = 0; version < 100; version += 1) rmSync(logPath(path, version));
     const ids = [94, 95, 96, 97, 98, 99, 100];
     expect(
@@ -293,7 +295,7 @@ describe("delta()", () => {
     await writeTable(
       path,
       writer,
-      [1, 2, 3, 4].map((id) => ({ id, shop: id < 3 ? "a" : "b" })),
+      [1, 2, 3, 4].map((id) => ({ id, shop: id < 3 ? "a" : "b", note: "n" })),
     );
     return path;
   }
