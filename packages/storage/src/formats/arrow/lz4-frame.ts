@@ -1,6 +1,7 @@
 /**
  * The LZ4 frame format, in which Arrow compresses its buffers ("LZ4 Frame Format Description" and "LZ4 Block Format Description").
  *
+ * `lz4-napi` is a native addon, which tasks on Spark and Hadoop do not have: they run from one JavaScript file.
  * The block decoder of `hyparquet-compressors` cannot follow matches into the previous block, which pyarrow writes. `lz4js` checks no
  * bounds, and breaks the rules for the end of a block.
  */
