@@ -13,8 +13,9 @@ const encoder: KeyEncoder = new KeyEncoder();
  */
 export function descendingKey(key: Key): Uint8Array {
   encoder.encode([key]);
-  const bytes = encoder.copy();
-  for (let i = 0; i < bytes.length; i++) bytes[i] = ~bytes[i]!;
+  // From the pool, because memory of its own costs more than the encoding.
+  const [source, bytes] = [encoder.bytes, Buffer.allocUnsafe(encoder.length)];
+  for (let i = 0; i < bytes.length; i++) bytes[i] = ~source[i]!;
   return bytes;
 }
 
