@@ -5,10 +5,11 @@ import { KeyCheck } from "../checks/key-check.js";
 import { withNumericOrder } from "../checks/numeric-order.js";
 import { descendingKey } from "../codec/descending-key.js";
 import { areKernelsOn } from "../kernel/kernel.js";
+import type { ReduceChain } from "../program.js";
 import { keyedRows } from "./keyed-rows.js";
 import { checkOfFields } from "./named-fields.js";
 import { ObjectColumns } from "./object-columns.js";
-import { type OperatorKind, withoutKey } from "./operator.js";
+import { type Operator, type OperatorKind, withoutKey } from "./operator.js";
 import { orderAppender } from "./order-key.js";
 import type { FieldValues } from "./row-literal.js";
 
@@ -42,12 +43,14 @@ export const orderBy: OperatorKind<StepOf<"orderBy">> = {
     };
     return keyedRows({ step, check, fields, keyOf }, emit, at, exchange);
   },
-  read: (_step, next) => ({
-    push: next.push,
-    hidesKeys: true,
-    pendingObjects: next.generate !== undefined && areKernelsOn() ? new ObjectColumns(next) : undefined,
-  }),
+  read: (_step, next) => wholeRows(next),
 };
+
+/** Reads a shuffle whose values are the rows, and whose keys mean nothing to the user. */
+export function wholeRows(next: Operator): ReduceChain {
+  const pendingObjects = next.generate !== undefined && areKernelsOn() ? new ObjectColumns(next) : undefined;
+  return { push: next.push, hidesKeys: true, pendingObjects };
+}
 
 export const limit: OperatorKind<StepOf<"limit">> = {
   shuffle: ({ of, rows }, { id, stage }) => ({

@@ -20,6 +20,7 @@ import {
 import { columnLoops, compiled } from "./row-code.js";
 import { selectionOf } from "./selection.js";
 import { sharedAmong } from "./shared-rows.js";
+import { wholeRows } from "./sort.js";
 import { StageValues } from "./stage-values.js";
 
 /** The results of earlier stages that a task reads whole, by step. */
@@ -110,7 +111,7 @@ export class StageChain {
     const { id, pipeline, stage } = this.#place;
     const [head, next] = [pipeline.steps[id]!, this.#nextOf(id)];
     const chain: ReduceChain = stage.isStored
-      ? { push: next.push }
+      ? wholeRows(next)
       : operatorOf(head).read!(head, next, this.#at(id));
     const end = (): boolean => {
       const endsLoop = chain.end?.() ?? false;
