@@ -1,5 +1,5 @@
 export { boundariesOf } from "@fanfold/placement";
-export { type OuterNames, outerNamesOf } from "@fanfold/planner";
+export { bundleParts, type OuterNames, outerNamesOf } from "@fanfold/planner";
 export type {
   AttemptOptions,
   AttemptPorts,

@@ -25,3 +25,4 @@ export { renamedFields } from "./steps/rename.js";
 export { pathToSameGroups } from "./steps/same-groups.js";
 export { isInInputOrder, type SortedGroups } from "./steps/sorted-groups.js";
 export { fieldsOfWindow, type WindowField } from "./steps/window.js";
+export { bundleParts } from "./syntax-tree.js";

@@ -134,13 +134,27 @@ const plainUses: ReadonlySet<string> = new Set([
   "ExportSpecifier.exported",
 ]);
 
+/** Separates Fanfold's own modules in a bundle from the others. The bundler puts a comment with its path before each module. */
+export function bundleParts(source: string): { readonly engine: string; readonly users: string } {
+  const modules = source.split(/(?=\n\/\/ )/);
+  const isEngine = (text: string): boolean =>
+    /^\n\/\/ .*(?:dist\/job-entry|packages\/job\/dist\/.*)\.js\n/.test(text);
+  return {
+    engine: modules.filter(isEngine).join(""),
+    users: modules.filter((text) => !isEngine(text)).join(""),
+  };
+}
+
 /** The functions at the top level of a job's bundle. */
 export class TopFunctions {
   readonly #source: string;
-  #values: ReadonlyMap<string, AnyNode> | undefined;
+  /** Fanfold's own modules are most of a small bundle, and parsing them takes a tenth of a second. */
+  readonly #parts: { readonly engine: string; readonly users: string };
+  readonly #values = new Map<string, ReadonlyMap<string, AnyNode>>();
 
   constructor(source: string) {
     this.#source = source.length <= sourceCharsMax ? source : "";
+    this.#parts = bundleParts(this.#source);
   }
 
   /** Whether a function with this text is from the bundle. */
@@ -156,8 +170,11 @@ export class TopFunctions {
 
   /** The same for a function or a literal. */
   valueNamed(name: string): AnyNode | undefined {
-    this.#values ??= this.#found();
-    return this.#values.get(name);
+    const { engine, users } = this.#parts;
+    const value = this.#valuesIn(users).get(name);
+    const word = `${name.replaceAll("$", "\\$")}(?![\\w$])`;
+    const inEngine = value === undefined ? `^(?:var|(?:async )?function\\*?) ${word}` : `(?<![\\w$])${word}`;
+    return new RegExp(inEngine, "m").test(engine) ? this.#valuesIn(this.#source).get(name) : value;
   }
 
   /** Returns how often a text occurs in the bundle. */
@@ -165,7 +182,12 @@ export class TopFunctions {
     return this.#source.split(text).length - 1;
   }
 
-  #found(): ReadonlyMap<string, AnyNode> {
+  #valuesIn(source: string): ReadonlyMap<string, AnyNode> {
+    if (!this.#values.has(source)) this.#values.set(source, this.#found(source));
+    return this.#values.get(source)!;
+  }
+
+  #found(source: string): ReadonlyMap<string, AnyNode> {
     const functions = new Map<string, AnyNode>();
     /** By name: how often it may be declared or assigned. */
     const bindings = new Map<string, number>();
@@ -176,7 +198,7 @@ export class TopFunctions {
           bindings.set(child.name, (bindings.get(child.name) ?? 0) + 1);
       });
     try {
-      const tree = parse(this.#source, { ecmaVersion: "latest", sourceType: "module" });
+      const tree = parse(source, { ecmaVersion: "latest", sourceType: "module" });
       for (const node of tree.body) {
         if (node.type === "FunctionDeclaration") functions.set(node.id.name, node);
         for (const { id, init } of node.type === "VariableDeclaration" ? node.declarations : [])

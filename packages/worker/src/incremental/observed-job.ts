@@ -7,7 +7,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { basename } from "node:path";
-import { type Compiled, type StageCode, StageCodes, type StageOfTask } from "@fanfold/dataflow";
+import { bundleParts, type Compiled, type StageCode, StageCodes, type StageOfTask } from "@fanfold/dataflow";
 import { type AnyJob, type AnyPipeline, isSwitchedOff } from "@fanfold/job";
 import { observeWith, valueOfVariable, watchAccess } from "./access-watch.js";
 import { isWrapper, noteGlobals, type Patch, patches } from "./built-ins.js";
@@ -119,12 +119,8 @@ function importsPackages(text: string): boolean {
   return text.includes("\n//# fanfoldPackages=") || [...imports].some(([, a, b]) => !isBuiltin(a ?? b ?? ""));
 }
 
-/** The bundler puts a comment with its path before each module. */
 function engineNamesIn(text: string): ReadonlySet<string> {
-  const own = text
-    .split("\n// ")
-    .filter((part) => /^.*(?:dist\/job-entry|packages\/job\/dist\/.*)\.js\n/.test(part));
-  return new Set(own.flatMap((part) => Array.from(part.matchAll(/^var ([\w$]+)/gm), ([, name]) => name!)));
+  return new Set(Array.from(bundleParts(text).engine.matchAll(/^var ([\w$]+)/gm), ([, name]) => name!));
 }
 
 function runtimeOf(packages: readonly string[]): string {
