@@ -3,7 +3,8 @@
  * a second run could return different rows. The file is stored in the job's staging, where every worker can
  * read it, and is removed with the staging.
  */
-import { randomUUID } from "node:crypto";
+import { createHash, randomUUID } from "node:crypto";
+import { createReadStream } from "node:fs";
 import { rm, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import type { SourceFileContext, SourceSpec } from "@fanfold/job";
@@ -60,6 +61,8 @@ interface StagingJob extends Pick<SplitOptions, "splitBytes" | "keepsNumbers"> {
   readonly out: string | null;
   /** The job ends with this process. */
   readonly isAlone?: boolean | undefined;
+  /** Set for an incremental job. The file has a new name in every run, so its splits get the hash of its bytes. */
+  readonly cache?: unknown;
 }
 
 /** By input: the path to which its source must write its file, or `null`. */
@@ -90,7 +93,8 @@ export async function withStagedSources(
         fileBytes: bytes,
         ...file
       } = await wholeFile(staging === undefined ? await uploaded(local, out, jobId) : local);
-      known[index] = await splitsOfFiles([{ ...file, bytes, packing: undefined }], {
+      const hashed = job.cache !== undefined && { details: await sha256Of(local) };
+      known[index] = await splitsOfFiles([{ ...file, ...hashed, bytes, packing: undefined }], {
         reader: readers[index]!.file!.reader,
         splitBytes,
         keepsNumbers,
@@ -100,6 +104,12 @@ export async function withStagedSources(
   } finally {
     if (staging === undefined) await rm(folder, { recursive: true, force: true });
   }
+}
+
+async function sha256Of(path: string): Promise<string> {
+  const hash = createHash("sha256");
+  for await (const chunk of createReadStream(path)) hash.update(chunk);
+  return hash.digest("hex");
 }
 
 /** Uploads the file to the job's staging in a store, and returns its location. */
