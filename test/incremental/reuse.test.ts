@@ -36,12 +36,23 @@ it("names what has changed, and explain says so beforehand", async () => {
   project.edit("job.ts", "[row.word, 1]", "[row.word, 2]");
   expect(await step()).toEqual({
     words: { reused: 3 },
-    "by word": { reused: 4 },
+    "by word": { reused: 2 },
+    "stored rows": { reused: 4 },
     sorted: { "code changed": 2 },
   });
   project.write({ "in/a": "q\n", "in/0": "x\n" });
   expect(await step()).toMatchObject({ words: { "file changed": 1, "new file": 1, reused: 2 } });
   expect(await step({ params: { a: "1" } })).toMatchObject({ words: { "parameters changed": 4 } });
+});
+
+it("does not merge the groups again when only their sort is edited", async () => {
+  const project = projectOf(`${counted}.orderBy(["n", "word"])`);
+  await project.run();
+  project.edit("job.ts", '"n", "word"', '"-n", "word"');
+  const { tasks, bytes } = await project.run();
+  expect(tasks).toMatchObject({ words: { reused: 3 }, "by word": { reused: 2 } });
+  const plain = await project.run({ incremental: false, force: true });
+  expect(Object.values(bytes).join("")).toBe(Object.values(plain.bytes).join(""));
 });
 
 it("reuses the later stages if a task has run again with the same result", async () => {

@@ -15,6 +15,8 @@ export interface PlanHints {
   readonly shufflesAll?: boolean | undefined;
   /** The rows of a random function are not stored, because they are not plain data. */
   readonly recomputesAll?: boolean | undefined;
+  /** Later runs may reuse the results of its stages. */
+  readonly isIncremental?: boolean | undefined;
 }
 
 export class StepGraph {
@@ -23,6 +25,7 @@ export class StepGraph {
   readonly sourceBytes: SourceBytes;
   readonly shufflesAll: boolean;
   readonly recomputesAll: boolean;
+  readonly isIncremental: boolean;
   readonly top: BundledFunctions;
   readonly helpers: Pick<HelperLookups, "mayLookUp">;
   /** The steps that the outputs depend on, in ascending order. */
@@ -32,10 +35,17 @@ export class StepGraph {
 
   constructor(
     pipeline: PipelineSteps,
-    { sourceBytes = [], bundle = "", shufflesAll = false, recomputesAll = false }: PlanHints = {},
+    {
+      sourceBytes = [],
+      bundle = "",
+      shufflesAll = false,
+      recomputesAll = false,
+      isIncremental = false,
+    }: PlanHints = {},
   ) {
     this.shufflesAll = shufflesAll;
     this.recomputesAll = recomputesAll;
+    this.isIncremental = isIncremental;
     this.top = new TopFunctions(bundle);
     this.helpers = new HelperLookups(bundle);
     this.sourceBytes = sourceBytes;

@@ -26,18 +26,19 @@ interface PipelineGiven {
    * skip all its matches.
    */
   readonly skipsRecords: boolean;
+  readonly isIncremental: boolean;
 }
 
 /** @throws `JOB_INVALID` for a plan that makes no sense, `PLAN_DIFFERS` for one that is not deterministic, `USAGE` */
 export async function pipelinePart(
   pipeline: AnyPipeline,
   code: Compiled,
-  { inputs = [], params, bundle, earlier, skipsRecords }: PipelineGiven,
+  { inputs = [], params, bundle, earlier, skipsRecords, isIncremental }: PipelineGiven,
 ): Promise<Pick<JobSpec, "name" | "plan" | "inputs" | "reader" | "sources">> {
   const sources = sourcesOf(pipeline, inputs);
   const hasJoin = code.pipeline!.steps.some(({ type }) => type === "join" || type === "joinOn");
   const sourceBytes = hasJoin && earlier === undefined ? await sourceBytesOf(sources) : earlier?.sourceBytes;
-  const hints = { sourceBytes, bundle: new TextDecoder().decode(bundle) };
+  const hints = { sourceBytes, isIncremental, bundle: new TextDecoder().decode(bundle) };
   const hasFallenBack = earlier === undefined ? skipsRecords && hasJoin : earlier.hasFallenBack;
   const recomputesAll = earlier !== undefined && !storesTentatively(earlier, code);
   const plan: Plan = hasFallenBack

@@ -143,6 +143,7 @@ export async function prepareRun(bundle: Bundle, options: SubmitOptions, place: 
       bundle: bundle.code,
       earlier: place.earlier,
       skipsRecords: (common.options.skipBadRecords ?? 0) > 0,
+      isIncremental: options.incremental === true,
     }),
   );
   const sinks = sinkPart(code.sinks);

@@ -244,7 +244,7 @@ function partsOfPipeline(
 ): OwnParts {
   const planHints = {
     sourceBytes: plan.sourceBytes,
-    shufflesAll: plan.hasFallenBack,
+    shufflesAll: plan.hasFallenBack, isIncremental: spec.options.incremental,
     bundle: new TextDecoder().decode(bundle),
   };
   return {

@@ -1,3 +1,4 @@
+import { type AggregatorKind, partsWithin } from "@fanfold/job";
 import { isRandom } from "../function-source.js";
 import { Layout } from "../stages/layout.js";
 import type { StepGraph } from "../step-graph.js";
@@ -24,7 +25,12 @@ export const storeRows: Rule = {
     for (let size = -1; size < stored.size; ) {
       size = stored.size;
       const layout = new Layout(graph, { ...decided, stored: new Set(stored) });
-      for (const id of [...longChains(graph, layout), ...volatile(graph, layout)]) stored.add(id);
+      for (const id of [
+        ...longChains(graph, layout),
+        ...volatile(graph, layout),
+        ...sortedGroups(graph, layout),
+      ])
+        stored.add(id);
     }
     return { stored };
   },
@@ -36,6 +42,24 @@ function longChains({ needed }: StepGraph, layout: Layout): readonly number[] {
     const depth = (depths.get(layout.parentOf(id) ?? -1) ?? 0) + 1;
     depths.set(id, depth % chainStepsMax);
     return depth === chainStepsMax && layout.stagesOf(id).length > 0;
+  });
+}
+
+/** Their results have no bound on their size, so a row may be too large to store. */
+const growing: readonly AggregatorKind[] = ["collect", "distinct", "pivot", "own"];
+
+/**
+ * Returns the aggregations that an incremental run sorts. Merging the partial groups is most of its work. With the groups stored, the
+ * sample of the sort does not merge them a second time, and an edit of the sort does not merge them at all.
+ */
+function sortedGroups({ steps, isIncremental, recomputesAll }: StepGraph, layout: Layout): readonly number[] {
+  if (!isIncremental || recomputesAll) return [];
+  return layout.drafts.flatMap(({ head, isSampled }) => {
+    const step = steps[head]!;
+    if (!isSampled || !step.isPlain || step.round !== undefined) return [];
+    if (step.type !== "reduce" && (step.type !== "groupBy" || step.fields.length === 0)) return [];
+    const parts = (step.type === "reduce" ? [step.by] : step.aggregators).flatMap(partsWithin);
+    return parts.some(({ by }) => growing.includes(by.kind)) ? [] : [head];
   });
 }
 
