@@ -102,9 +102,9 @@ export class LocalCluster {
     removeAtExit(this);
   }
 
-  /** Lets the executors load a job's code while the job is still being submitted. */
-  preload(bundle: Bundle, jobName: string): void {
-    this.#worker.preload(bundle.digest, bundle.code, jobName);
+  /** Lets the executors load a job's code while the job is still being submitted. An incremental job gives its encoded `params`. */
+  preload(bundle: Bundle, jobName: string, params?: Uint8Array): void {
+    this.#worker.preload(bundle.digest, bundle.code, jobName, params);
   }
 
   /** The options for connecting to this cluster. */

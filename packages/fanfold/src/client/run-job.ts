@@ -1,9 +1,11 @@
 /** `runJob` runs a job on an embedded cluster, and `submitJob` submits it to a running one. */
+
 import { randomUUID } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { encodeValue } from "@fanfold/dataflow";
 import { type AnyJob, type AnyPipeline, FanfoldError } from "@fanfold/job";
 import { makeTemporaryFolder, resolveLocation } from "@fanfold/storage";
 import { checkCall, warnOnce } from "../call-options.js";
@@ -85,8 +87,8 @@ async function startPlace(jobFile: string, options: RunOptions): Promise<[JobPla
   // The bundler runs in its own process. Start it first, so that it works while the cluster starts.
   const bundling = bundleJob(jobFile, options);
   const [own, bundle] = await settleBoth(LocalCluster.start(clusterOptions(options)), bundling);
-  // An incremental job is loaded while its reads are observed.
   if (options.incremental !== true) own.preload(bundle, "job");
+  else preloadIncremental(own, bundle, options);
   const dir = join(own.dataDir, "client");
   const end = async (keepsRecords: boolean): Promise<void> => {
     await own.close();
@@ -94,6 +96,14 @@ async function startPlace(jobFile: string, options: RunOptions): Promise<[JobPla
     if (!keepsRecords) await rm(own.dataDir, { recursive: true, force: true }).catch(() => undefined);
   };
   return [{ cluster: own, dir, end, remove: () => own.removeFiles() }, bundle];
+}
+
+function preloadIncremental(cluster: LocalCluster, bundle: Bundle, { params = {} }: RunOptions): void {
+  try {
+    cluster.preload(bundle, "job", encodeValue(params));
+  } catch {
+    // The submission reports parameters that cannot be encoded.
+  }
 }
 
 function refuseClusterOptions(options: RunOptions): void {

@@ -52,7 +52,13 @@ export type DaemonToExecutor =
   /** A fetching reduce attempt is a separate node in cluster snapshots. */
   | { readonly type: "snapshotSignal"; readonly attempt: AttemptId; readonly signal: SnapshotSignal }
   /** Load a job's code before its first task arrives. */
-  | { readonly type: "preload"; readonly bundlePath: string; readonly jobName: string }
+  | {
+      readonly type: "preload";
+      readonly bundlePath: string;
+      readonly jobName: string;
+      /** Set for an incremental job, whose code is hashed with its encoded parameters. */
+      readonly params?: Uint8Array | undefined;
+    }
   | {
       readonly type: "run";
       readonly assignment: TaskAssignment;
@@ -161,7 +167,12 @@ const daemonToExecutor = s.variant<DaemonToExecutor>("type", [
     attempt: s.attemptId,
     signal: snapshotSignal,
   }),
-  s.record<ToExecutor<"preload">>({ type: s.literal("preload"), bundlePath: s.path, jobName: s.name }),
+  s.record<ToExecutor<"preload">>({
+    type: s.literal("preload"),
+    bundlePath: s.path,
+    jobName: s.name,
+    params: s.optional(s.bytes),
+  }),
   s.record<ToExecutor<"run">>({
     type: s.literal("run"),
     assignment: s.taskAssignment,

@@ -156,9 +156,9 @@ export class WorkerDaemon {
   }
 
   /** Lets executors load code that is already on this disk. */
-  preload(digest: string, code: Uint8Array, jobName: string): void {
+  preload(digest: string, code: Uint8Array, jobName: string, params?: Uint8Array): void {
     this.#bundles.store(digest, code);
-    void this.#bundles.pathOf(digest).then((path) => this.#attempts.pool.preload(path, jobName));
+    void this.#bundles.pathOf(digest).then((path) => this.#attempts.pool.preload(path, jobName, params));
   }
 
   /**

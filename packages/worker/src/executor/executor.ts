@@ -176,7 +176,7 @@ export class Executor {
     switch (message.type) {
       case "preload":
         // A load error is reported by the task that needs the code.
-        this.#means.loadJob(message.bundlePath, message.jobName).catch(() => undefined);
+        this.#preload(message).catch(() => undefined);
         return;
       case "run":
         void this.#run(message);
@@ -204,6 +204,15 @@ export class Executor {
         }
         return;
     }
+  }
+
+  async #preload({
+    bundlePath,
+    jobName,
+    params,
+  }: Extract<DaemonToExecutor, { type: "preload" }>): Promise<void> {
+    if (params === undefined) await this.#means.loadJob(bundlePath, jobName);
+    else (await this.#means.loadIncremental?.())?.preloadObserved(bundlePath, jobName, params);
   }
 
   async #run(run: Run): Promise<void> {
@@ -351,7 +360,9 @@ export class Executor {
   ): TaskResult {
     // Where several exchanges share a segment, its partitions are not those of the job.
     const isShared = segment !== undefined && segment.partitions !== assignment.partitions;
-    const skew = segment === undefined || isShared ? {} : this.#means.skewMetrics?.(segment.path);
+    // Stored rows have no keys, and each task puts them in one partition.
+    const isStored = assignment.pipeline?.stage.steps?.exchanges[0]?.isStored === true;
+    const skew = segment === undefined || isShared || isStored ? {} : this.#means.skewMetrics?.(segment.path);
     const result = {
       outputs: outputFiles(outputs),
       counters,

@@ -10,6 +10,26 @@ import { loadDefinition, packagesOf, resolveParams } from "./load-job.js";
 const jobsMax = 8;
 const jobs = new Map<string, IncrementalJob>();
 let loads = 0;
+let preloaded:
+  | {
+      readonly bundlePath: string;
+      readonly params: Uint8Array;
+      readonly job: Promise<ObservedJob | undefined>;
+    }
+  | undefined;
+
+/** Loads the code for the next job, which must be the one that is being submitted. A task reports any error. */
+export function preloadObserved(bundlePath: string, jobName: string, params: Uint8Array): void {
+  if (loads > 0) return;
+  preloaded = { bundlePath, params, job: observedJobOf(bundlePath, jobName, params).catch(() => undefined) };
+}
+
+async function takePreloaded(bundlePath: string, params: Uint8Array): Promise<ObservedJob | undefined> {
+  const taken = preloaded;
+  preloaded = undefined;
+  const job = await taken?.job;
+  return taken?.bundlePath === bundlePath && Buffer.compare(taken.params, params) === 0 ? job : undefined;
+}
 
 /** Returns the job of an assignment, ready for an attempt. @throws as `loadDefinition` and `compile` */
 export async function incrementalJobOf(
@@ -17,13 +37,10 @@ export async function incrementalJobOf(
   { bundlePath, cacheDir }: { readonly bundlePath: string; readonly cacheDir: string },
 ): Promise<IncrementalJob> {
   const name = `${jobId} ${bundle} ${cacheDir}`;
-  const job =
-    jobs.get(name) ??
-    new IncrementalJob(await observedJobOf(bundlePath, jobName, params as Uint8Array), {
-      jobId,
-      bundle,
-      cacheDir,
-    });
+  const encoded = params as Uint8Array;
+  const load = async (): Promise<ObservedJob> =>
+    (await takePreloaded(bundlePath, encoded)) ?? (await observedJobOf(bundlePath, jobName, encoded));
+  const job = jobs.get(name) ?? new IncrementalJob(await load(), { jobId, bundle, cacheDir });
   jobs.delete(name);
   jobs.set(name, job);
   if (jobs.size > jobsMax) jobs.delete(jobs.keys().next().value!);
@@ -37,9 +54,10 @@ export function observedJobOf(
   jobName: string,
   encoded: Uint8Array,
 ): Promise<ObservedJob> {
+  loads += 1;
+  const query = `?load=${loads}`;
   return ObservedJob.load(bundlePath, async () => {
-    loads += 1;
-    const definition = await loadDefinition(bundlePath, jobName, `?load=${loads}`);
+    const definition = await loadDefinition(bundlePath, jobName, query);
     const params = await resolveParams(definition, decodeValue(encoded));
     const compiled = compiledHere(definition, { resolved: params, encoded });
     return { definition, params, compiled, packages: packagesOf(bundlePath) };

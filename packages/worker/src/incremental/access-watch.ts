@@ -249,7 +249,9 @@ const framesMax = 20;
 
 /** @param entry the function that the caller has called; its frame and those above it are left out */
 function isCalledByUser({ hasPackages }: AccessObserver, entry: Entry): boolean {
-  const file = callersOf(entry).find((each) => each !== "" && !each.startsWith("node:"));
+  const isOutsideNode = (each: string): boolean => each !== "" && !each.startsWith("node:");
+  // Each frame takes time, and the first one mostly decides.
+  const file = callersOf(entry, 1).find(isOutsideNode) ?? callersOf(entry, framesMax).find(isOutsideNode);
   if (file === undefined) return false;
   if (bundleFile.test(file)) return true;
   if (!hasPackages || file.includes("lz4-napi")) return false;
@@ -257,12 +259,12 @@ function isCalledByUser({ hasPackages }: AccessObserver, entry: Entry): boolean 
   return !["fanfold/", `${engineRoot}packages/`, `${engineRoot}dist/`].some((root) => path.startsWith(root));
 }
 
-function callersOf(entry: Entry): readonly string[] {
+function callersOf(entry: Entry, frames: number): readonly string[] {
   const { prepareStackTrace, stackTraceLimit } = Error;
   const holder: { stack?: readonly string[] } = {};
   try {
-    Error.stackTraceLimit = framesMax;
-    Error.prepareStackTrace = (_, frames) => frames.map((frame) => frame.getFileName() ?? "");
+    Error.stackTraceLimit = frames;
+    Error.prepareStackTrace = (_, sites) => sites.map((site) => site.getFileName() ?? "");
     Error.captureStackTrace(holder, entry);
     // While an error's stack is being formatted, V8 returns text.
     return Array.isArray(holder.stack) ? holder.stack : [];

@@ -126,7 +126,7 @@ export class ExecutorPool {
   readonly #queue: RunOrder[] = [];
   /** Messages for attempts in the queue. */
   #untold: Told[] = [];
-  readonly #preloads = new Map<string, string>();
+  readonly #preloads = new Map<string, Extract<DaemonToExecutor, { type: "preload" }>>();
   #url = "";
   #tlsCa: string | undefined;
   #isClosed = false;
@@ -211,10 +211,11 @@ export class ExecutorPool {
   }
 
   /** Lets idle and starting executors load a job's code before its first task. */
-  preload(bundlePath: string, jobName: string): void {
-    this.#preloads.set(bundlePath, jobName);
+  preload(bundlePath: string, jobName: string, params?: Uint8Array): void {
+    const message = { type: "preload", bundlePath, jobName, ...(params && { params }) } as const;
+    this.#preloads.set(bundlePath, message);
     for (const slot of this.#slots) {
-      if (slot.running === undefined) slot.link?.send({ type: "preload", bundlePath, jobName });
+      if (slot.running === undefined) slot.link?.send(message);
     }
   }
 
@@ -346,7 +347,7 @@ export class ExecutorPool {
     slot.sources = new RepeatedSources();
     slot.stopTimer?.();
     slot.startFailures = 0;
-    for (const [bundlePath, jobName] of this.#preloads) link.send({ type: "preload", bundlePath, jobName });
+    for (const message of this.#preloads.values()) link.send(message);
     this.#dispatch();
   }
 
