@@ -25,7 +25,7 @@ export interface ResumeOptions
     Omit<JobOptions, "reducers" | "splitBytes" | "incremental"> {
   /** The job's module, when its code was changed. */
   readonly module?: URL | string;
-  /** The name of the first step to run again. Default: the step that failed, and those whose code has changed. Steps that depend on it also run again. */
+  /** The name of the first step to run again. Default: the step that failed, and those whose code is known to have changed. Steps that depend on it also run again. */
   readonly from?: string;
 }
 
@@ -34,7 +34,7 @@ export interface ResumeOptions
  * failed tasks starts over. The job keeps its id, input, parameters and output.
  *
  * @throws `USAGE` for a job that has kept nothing, has succeeded, or was cancelled; `PLAN_DIFFERS` if steps
- *   before `from` have changed; `JOB_UNKNOWN`; the errors of `submitJob`.
+ *   before `from` have changed, or other steps would repeat the calls of an async step; `JOB_UNKNOWN`; the errors of `submitJob`.
  */
 export async function resumeJob<J extends AnyJob | AnyPipeline = AnyJob>(
   jobId: string,
@@ -135,7 +135,12 @@ async function changeFor(
     const again = submittedAgain(job.spec, await loadBundle(code, dir));
     const next = await prepareRun(code, again, { dir, collectRecords: false, earlier: plan });
     const change = await changeOf(
-      { spec: job.spec, load: () => loadBundle(old, dir), pathOf: (digest) => bundlePathIn(dir, digest) },
+      {
+        spec: job.spec,
+        summary: job.summary,
+        load: () => loadBundle(old, dir),
+        pathOf: (digest) => bundlePathIn(dir, digest),
+      },
       next,
       from,
     );

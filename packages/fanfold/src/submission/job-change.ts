@@ -12,13 +12,15 @@ import {
   type Stage,
 } from "@fanfold/job";
 import { type PipelineSteps, plainText, sameStages, stagesWithOtherFields } from "@fanfold/planner";
-import { type JobChange, type JobSpec, stageLabel } from "@fanfold/scheduler";
+import { type JobChange, type JobSpec, type JobSummary, stageLabel } from "@fanfold/scheduler";
 import { resolveParams, stageHashesOf } from "@fanfold/worker";
+import { warnOnce } from "../call-options.js";
 import { scanOfInput } from "./pipeline-spec.js";
 import type { SubmitOptions } from "./submission.js";
 
 /** The job as it failed. */
 export interface FailedJob {
+  readonly summary: JobSummary;
   readonly spec: JobSpec;
   readonly load: () => Promise<AnyJob | AnyPipeline>;
   /** Returns the file of the bundle with this digest, once it is loaded. */
@@ -37,7 +39,7 @@ const stepsShown = 20;
 
 /** Returns the options that submit changed code with the job's original inputs, parameters and output. */
 export function submittedAgain(
-  { inputs, sources, out, params }: JobSpec,
+  { inputs, sources, out, params, options }: JobSpec,
   definition: AnyJob | AnyPipeline,
 ): SubmitOptions {
   const names = isPipeline(definition) ? Object.keys(definition.inputs) : [];
@@ -45,6 +47,7 @@ export function submittedAgain(
   return {
     inputs: isPipeline(definition) ? Object.fromEntries(byName) : inputs,
     ...(out === null ? {} : { out }),
+    ...(options.incremental === true && { incremental: true }),
     params: decodeValue(params as Uint8Array) as Readonly<Record<string, unknown>>,
   };
 }
@@ -53,7 +56,7 @@ export function submittedAgain(
  * Returns what must be run again. `next` is the job with the changed code, and `from` names the first step to
  * rerun. Without it, the hashes of the stages' code decide.
  *
- * @throws `PLAN_DIFFERS` if a step before `from` has changed; `USAGE`
+ * @throws `PLAN_DIFFERS` if a step before `from` has changed or, without `from`, other steps would repeat calls; `USAGE`
  */
 export async function changeOf(
   failed: FailedJob,
@@ -74,16 +77,19 @@ export async function changeOf(
     );
   checkSkipped(spec, next.spec);
   const same = await stagesThatStay(failed, next);
+  const refitted = stagesWithOtherFields(spec.plan, plan);
+  const others = plan.stages.filter(({ id }) => !same.has(id) || refitted.includes(id));
+  if (from === undefined) checkNoCallsRepeat(failed, same);
   const first =
-    from === undefined ? await stagesWithOtherCode(failed, next) : stagesNamed(from, plan, next.steps);
+    from === undefined
+      ? await stagesWithOtherCode(failed, next, others)
+      : stagesNamed(from, plan, next.steps);
   const changed = from === undefined ? undefined : before(first, plan).find(({ id }) => !same.has(id));
   if (changed !== undefined)
     throw new FanfoldError(
       "PLAN_DIFFERS",
       `An earlier step than "${from}" has also changed: ${stageLabel(changed)}. Resume from there, with --from ${quoted(changed)}.`,
     );
-  const refitted = stagesWithOtherFields(spec.plan, plan);
-  const others = plan.stages.filter(({ id }) => !same.has(id) || refitted.includes(id));
   return {
     bundle,
     plan,
@@ -101,13 +107,65 @@ function checkSkipped({ name, sources = [] }: JobSpec, next: JobSpec): void {
   }
 }
 
-/** A stage without a hash counts as changed. */
-async function stagesWithOtherCode({ spec, pathOf }: FailedJob, next: Changed): Promise<readonly Stage[]> {
-  if (next.spec.bundle === spec.bundle) return [];
-  const [old, now] = await Promise.all(
-    [spec, next.spec].map((each) => stageHashesOf(pathOf(each.bundle), each)),
+/** Returns the stages that the results of async steps come from, as far as those steps have begun. Their calls may cost money. */
+function stagesOfCalls({ spec: { plan }, summary }: FailedJob): readonly Stage[] {
+  const calling = plan.stages.filter(
+    ({ id, makesCalls }) => makesCalls && summary.stages[id]?.startedMs != null,
   );
-  return next.spec.plan.stages.filter(({ id }) => now![id] === null || now![id] !== old![id]);
+  return [...before(calling, plan), ...calling];
+}
+
+/** @throws `PLAN_DIFFERS` */
+function checkNoCallsRepeat(failed: FailedJob, same: ReadonlySet<number>): void {
+  const changed = stagesOfCalls(failed).find(({ id }) => !same.has(id));
+  if (changed === undefined) return;
+  const message = `The steps of ${failed.spec.name} have changed at ${stageLabel(changed)}, so an async step may repeat its calls. To allow that, specify the first step to run again, as in --from ${quoted(changed)}.`;
+  throw new FanfoldError("PLAN_DIFFERS", message);
+}
+
+/**
+ * Returns the finished stages whose code is known to have changed. It warns of those that it keeps though they have or may have.
+ *
+ * @param anew the stages that run again anyway
+ */
+async function stagesWithOtherCode(
+  failed: FailedJob,
+  next: Changed,
+  anew: readonly Stage[],
+): Promise<readonly Stage[]> {
+  const { spec, summary, pathOf } = failed;
+  const { plan, bundle } = next.spec;
+  const finished = plan.stages.filter(({ id }) => summary.stages[id]?.finishedMs != null);
+  if (bundle === spec.bundle || finished.length === 0) return [];
+  const [old, now] = await Promise.all(
+    [spec, next.spec].map((each) => stageHashesOf(pathOf(each.bundle), each).catch(() => [])),
+  );
+  const differing = finished.filter(({ id }) => !now![id]?.hash || now![id].hash !== old![id]?.hash);
+  const known = differing.filter(({ id }) => now![id]?.isExact && old![id]?.isExact);
+  const paid = new Set(stagesOfCalls(failed).map(({ id }) => id));
+  const rerun = known.filter(({ id }) => !paid.has(id));
+  const reset = new Set([...anew, ...rerun].map(({ id }) => id));
+  for (const { id, after } of plan.stages) if (after.some((source) => reset.has(source))) reset.add(id);
+  const kept = differing.filter(({ id }) => !reset.has(id));
+  warnOfKept(
+    summary.id,
+    kept.filter((stage) => known.includes(stage)),
+    "has changed, because async calls would be repeated",
+  );
+  warnOfKept(
+    summary.id,
+    kept.filter((stage) => !known.includes(stage)),
+    "may have changed",
+  );
+  return rerun;
+}
+
+function warnOfKept(jobId: string, stages: readonly Stage[], though: string): void {
+  if (stages.length === 0) return;
+  const names = [...new Set(stages.map(quoted))].slice(0, stepsShown).join(", ");
+  warnOnce(
+    `Job ${jobId} keeps the results of ${names} although the code ${though}. Only --from ${quoted(stages[0]!)} runs the new code there.`,
+  );
 }
 
 function readersOf({ reader, sources }: JobSpec): readonly unknown[] {

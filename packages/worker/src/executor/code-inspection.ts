@@ -23,14 +23,21 @@ interface Question {
   readonly s3Access?: string | undefined;
 }
 
+export interface StageHash {
+  /** If two are equal, so is the code. It is `null` if the code has no such hash. */
+  readonly hash: string | null;
+  /** Whether a different hash shows that the stage's own code is different. */
+  readonly isExact: boolean;
+}
+
 interface Answer {
-  readonly hashes?: readonly (string | null)[];
+  readonly hashes?: readonly StageHash[];
   readonly stages?: readonly TaskReuse[];
   readonly error?: ErrorReport;
 }
 
-/** Returns the hash of each stage's code; `null` where there is none. @throws as `loadDefinition` */
-export async function stageHashesOf(bundlePath: string, spec: JobSpec): Promise<readonly (string | null)[]> {
+/** Returns the hash of each stage's code. @throws as `loadDefinition` */
+export async function stageHashesOf(bundlePath: string, spec: JobSpec): Promise<readonly StageHash[]> {
   return (await ask({ bundlePath, spec })).hashes!;
 }
 
@@ -66,8 +73,13 @@ export async function performInspection({ inspects }: InspectionOrder): Promise<
     const stages = spec.plan.stages.map((stage) =>
       observed.stage(isPipelinePlan(spec.plan) ? stage : { kind: stage.kind }),
     );
+    // A value that was read from the clock while loading differs even if the code is the same.
+    const isRepeatable = observed.seen.unrepeatable === undefined;
     return {
-      hashes: stages.map(({ hash, versions, doubt }) => (doubt ? null : JSON.stringify([hash, versions]))),
+      hashes: stages.map(({ hash, versions, doubt, isNarrow }) => ({
+        hash: doubt ? null : JSON.stringify([hash, versions]),
+        isExact: !doubt && isNarrow && isRepeatable,
+      })),
     };
   }
   const [{ forecast }, { IncrementalJob }] = await Promise.all([
