@@ -23,8 +23,11 @@ import { markdownTable } from "./table.js";
 
 const fileCount = 100;
 
+/** The partial groups of all files are merged after any change to one, so their number decides the gain. */
+const groupings: readonly (readonly string[])[] = [["route", "status", "browser"], ["route"]];
+
 /** It is written out, because the benchmark edits it. */
-const jobWith = (order: string): string => `
+const jobWith = (fields: readonly string[], order: string): string => `
 import { count, definePipeline, sum, textLines, tsv } from "fanfold";
 import { parseRequest } from ${JSON.stringify(join(repositoryRoot, "bench/speed/plain/parse-request.ts"))};
 export default definePipeline({
@@ -34,9 +37,9 @@ export default definePipeline({
     totals: lines
       .map((line) => parseRequest(line))
       .filter((request) => request !== undefined)
-      .groupBy(["route", "status", "browser"], { requests: count(), bytes: sum("bytes") })
+      .groupBy(${JSON.stringify(fields)}, { requests: count(), bytes: sum("bytes") })
       .orderBy("${order}")
-      .map(({ route, status, browser, requests, bytes }) => [route, status, browser, requests, bytes])
+      .map(({ ${fields}, requests, bytes }) => [${fields}, requests, bytes])
       .write(tsv()),
   }),
 });`;
@@ -120,12 +123,26 @@ class Bench {
   }
 }
 
-/** Returns a table. @throws Error if an output differs from that of a plain run, or a finished task is repeated */
+/** Returns a table for each grouping. @throws Error if an output differs from that of a plain run, or a finished task is repeated */
 export async function measureIncremental(
   options: BenchOptions,
   progress: (text: string) => void,
 ): Promise<string> {
   const bench = new Bench(options);
+  const tables: string[] = [];
+  for (const fields of groupings)
+    tables.push(
+      `Grouped by ${fields.join(", ")}:\n\n${await measureGrouping(bench, fields, { ...options, progress })}`,
+    );
+  bench.remove("");
+  return tables.join("\n\n");
+}
+
+async function measureGrouping(
+  bench: Bench,
+  fields: readonly string[],
+  { repeats, progress }: { readonly repeats: number; readonly progress: (text: string) => void },
+): Promise<string> {
   const runs = new Map<string, Measured[]>();
   const measure = async (name: string, expected?: Measured): Promise<Measured> => {
     const run = await bench.run(name === "plain run" ? "--force" : "--incremental");
@@ -137,9 +154,9 @@ export async function measureIncremental(
   };
   const [added, other] = [bench.at("in/150-new.log"), readFileSync(bench.at("in/100.log"))];
   let plain: Measured | undefined;
-  for (let repeat = 0; repeat < options.repeats; repeat += 1) {
+  for (let repeat = 0; repeat < repeats; repeat += 1) {
     bench.remove(".fanfold-cache");
-    writeFileSync(bench.at("job.ts"), jobWith("-requests"));
+    writeFileSync(bench.at("job.ts"), jobWith(fields, "-requests"));
     plain = await measure("plain run");
     await measure("empty cache", plain);
     await measure("nothing changed", plain);
@@ -151,18 +168,17 @@ export async function measureIncremental(
     // Deleting only the added file would restore an input whose results are all cached.
     bench.remove("in/100.log");
     await measure("one file deleted");
-    writeFileSync(bench.at("job.ts"), jobWith("-bytes"));
+    writeFileSync(bench.at("job.ts"), jobWith(fields, "-bytes"));
     const edited = await measure("the last step edited");
     if (repeat === 0 && (await bench.run("--force")).digest !== edited.digest)
       throw new Error("the output after all changes is wrong");
     writeFileSync(bench.at("in/100.log"), other);
   }
   bench.remove(".fanfold-cache");
-  writeFileSync(bench.at("job.ts"), jobWith("-requests"));
+  writeFileSync(bench.at("job.ts"), jobWith(fields, "-requests"));
   const finished = await bench.killHalfway();
   const { stages } = await measure(`killed after ${finished} tasks, then run again`, plain);
   if (stages[0]!.incremental!.reused < finished) throw new Error("a finished task was repeated");
-  bench.remove("");
   return tableOf(runs);
 }
 
