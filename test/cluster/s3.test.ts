@@ -134,6 +134,40 @@ describe.skipIf(s3Problem !== undefined)("a job with its data on S3", () => {
     expect(await namesBelow("again/.fanfold-cache/tasks/long/entries/")).toHaveLength(4);
   });
 
+  it("replaces its own Delta table there, and reads only the new files of one", async () => {
+    const dir = tempFolder();
+    const table = 'delta({ fields: { text: "string" } })';
+    const run = async (input: string, steps: string, ...args: readonly string[]): Promise<unknown> => {
+      const job = `
+        import { definePipeline, delta, textLines } from "fanfold";
+        export default definePipeline({ name: "table", inputs: { rows: ${input} }, plan: ({ rows }) => ({ rows: ${steps} }) });`;
+      writeFileSync(join(dir, "job.ts"), job);
+      const { stdout } = await fanfold(
+        ["run", "job.ts", ...args, "--s3-endpoint", server.url, "--workers", "1", "--json"],
+        { cwd: dir, env },
+      );
+      const { stages, recordsOut } = JSON.parse(stdout);
+      return [recordsOut, stages?.[0].incremental ?? stdout];
+    };
+    writeFileSync(join(dir, "in"), "one\n");
+    const write = (...flags: readonly string[]): Promise<unknown> =>
+      run(
+        "textLines()",
+        `rows.map((text) => ({ text })).write(${table})`,
+        "in",
+        "--out",
+        `s3://${bucket}/lake/out`,
+        ...flags,
+      );
+    const read = (): Promise<unknown> =>
+      run(table, "rows", `s3://${bucket}/lake/out/rows`, "--out", "out", "--incremental");
+    await write("--incremental");
+    expect(await write("--incremental")).toEqual([1, { reused: 1, ran: {} }]);
+    await read();
+    await write("--mode", "append");
+    expect(await read()).toEqual([2, { reused: 1, ran: { "new file": 1 } }]);
+  });
+
   it("runs on another engine, whose tasks need credentials of their own", async () => {
     const runs = new S3Runs(server.url);
     await runs.expectSame(sorted, standIn("-D", "stand-in.loses=r1", "-cmdenv", runs.taskVariable));

@@ -3,7 +3,7 @@
  * counts, unless it is listed here as unused, so a new field of a step needs no change to this file.
  */
 import { createHash } from "node:crypto";
-import type { AnyJob, StageSteps, StepExchange } from "@fanfold/job";
+import type { AnyJob, InputSpec, StageSteps, StepExchange } from "@fanfold/job";
 import {
   columnsOfStep,
   functionsOf,
@@ -42,7 +42,7 @@ export class StageCodes {
     if (job !== undefined) return (["map", "reduce"] as const).map((kind) => codeOfJob(job, kind).parts);
     const { sources, steps, outputs } = pipeline!;
     return [
-      ...sources,
+      ...sources.map(withoutQuery),
       ...steps.filter(({ round }) => (round?.number ?? 1) === 1).map(whole),
       ...outputs.map(({ writer }) => writer),
     ];
@@ -58,13 +58,24 @@ export class StageCodes {
 
 function codeOfJob(job: AnyJob, kind: StageOfTask["kind"]): StageCode {
   const { input, map, reduce, output, params: _, reducers: __, sinks = {}, ...shared } = job;
-  const ofMap = { input, map, ...(reduce === undefined ? { output } : { reduce: aggregatorOf(reduce) }) };
+  const ofMap = {
+    input: withoutQuery(input),
+    map,
+    ...(reduce === undefined ? { output } : { reduce: aggregatorOf(reduce) }),
+  };
   const own = { ...shared, sinks: Object.keys(sinks), ...(kind === "reduce" ? { reduce, output } : ofMap) };
   const functions = Object.values(own).filter((value) => typeof value === "function");
   const mayUseAll =
     Object.getPrototypeOf(job) !== Object.prototype ||
     functions.some((each) => /\bthis\b/.test(Function.prototype.toString.call(each)));
   return { parts: mayUseAll ? [own, job] : own, functions, versions: [], position: () => undefined };
+}
+
+/** A query runs before the first task, and its result is hashed in place of its code. */
+function withoutQuery(input: { readonly reader: InputSpec }): object {
+  const { reader } = input;
+  const isQuery = reader.kind === "source" && reader.file !== undefined;
+  return isQuery ? { ...input, reader: reader.file.reader } : input;
 }
 
 /** Map tasks begin the work of an aggregator, but never call a `reduce` function. */
@@ -115,7 +126,8 @@ function codeOfSteps(pipeline: PipelineSteps, stage: StageSteps, facts: StepFact
   const known = [...new Set([...heads, ...inputs, ...stage.values, ...outputs.map(({ of }) => of)])];
   const head = steps[stage.head]!;
   const parts = {
-    reader: head.type === "input" && stage.isStored !== true ? sources[head.source] : undefined,
+    reader:
+      head.type === "input" && stage.isStored !== true ? withoutQuery(sources[head.source]!) : undefined,
     run: run.map((id) => whole(steps[id]!)),
     served: served.map((id) => beforeShuffle(steps[id]!)),
     known: known.map((id) => [facts.shapes[id], columnsOfStep(pipeline, id)]),

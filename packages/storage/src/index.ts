@@ -1,4 +1,5 @@
 export { spoolStandardInput } from "./bytes/standard-input.js";
+export { isOutputOf } from "./cache/own-output.js";
 export { type CachedJob, cachedJobs, type RunRecord, TaskCache } from "./cache/task-cache.js";
 export type { EntryFile, OpenEntry } from "./cache/task-entry.js";
 export { readRecords } from "./formats/binary/record-file.js";
@@ -9,10 +10,8 @@ export {
   wholeRecordsIn,
 } from "./formats/record-source.js";
 export { createSinkFactory } from "./formats/sink-factory.js";
-
 export { listInputFiles } from "./input/input-files.js";
 export { planSplits } from "./input/plan-splits.js";
-
 export { type Manifest, manifestName, readManifest } from "./manifest.js";
 export { outputError } from "./os-error.js";
 export { deliverOutputs } from "./output/delivered-outputs.js";
@@ -29,7 +28,6 @@ export { hasStagingMark, markStaging, probeMarksAt } from "./output/disk/staging
 export { syncFolder } from "./output/disk/sync-folder.js";
 export { makeTemporaryFolder } from "./output/disk/temporary-folder.js";
 export { accessProblem, checkDeliverable, checkReadable } from "./output/host-access.js";
-export { jobNameAt } from "./output/job-name.js";
 export {
   type CachedStep,
   cachedResults,

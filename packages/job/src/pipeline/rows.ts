@@ -389,7 +389,8 @@ export interface Rows<T> extends Planned {
    * their stages until `version` changes.
    *
    * @example
-   * sales.versioned("2026-12")
+   * sales.map((sale) => sale.price).versioned("2026-12")
+   * // 2, 5, 8
    */
   versioned(version: string): Rows<T>;
   /**

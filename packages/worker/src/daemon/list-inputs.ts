@@ -4,7 +4,7 @@ import { FanfoldError, outputOptionsOf, type Split } from "@fanfold/job";
 import { encodePlain, type WorkerOrder, type WorkerToCoordinator } from "@fanfold/protocol";
 import {
   checkDestination,
-  jobNameAt,
+  isOutputOf,
   type KnownSplits,
   markStaging,
   mountedLocations,
@@ -37,8 +37,10 @@ export async function listInputs(
   const view = mark !== undefined && hasLocalFiles(order) ? new ViewOfFiles() : undefined;
   try {
     for (const each of outs) {
-      const isOwn = cache !== undefined && mode === undefined && (await jobNameAt(each)) === cache.jobName;
-      await checkDestination(each, { ...outputOptionsOf(order), force: force || isOwn, warn });
+      const destination = { ...outputOptionsOf(order), out: each, warn };
+      const isOwn =
+        cache !== undefined && mode === undefined && (await isOutputOf(cache.jobName, destination));
+      await checkDestination(each, { ...destination, force: force || isOwn });
     }
     const known = open && (await withStagedSources(order, open));
     const list = new SplitList();

@@ -17,7 +17,7 @@ import {
 } from "@fanfold/job";
 import type { JobSpec, TaskReuse } from "@fanfold/scheduler";
 import type { IncrementalJob, IncrementalTask } from "./incremental-job.js";
-import { keyOf, slotOf, stageOf } from "./task-key.js";
+import { keyOf, slotOf, sourceOf, stageOf } from "./task-key.js";
 import { lookUp } from "./task-results.js";
 
 export interface PlannedRun {
@@ -85,6 +85,11 @@ class Forecast {
       tasks.push(this.#taskOf(stage, { index, tasks: places.length, at, piece }, isDecided));
     const results: (TaskOutcome | string)[] = [];
     for (const task of tasks) {
+      // The query has not run, so its result is unknown.
+      if (sourceOf(this.#job.observed, task)?.file !== undefined) {
+        results.push(undecided);
+        continue;
+      }
       const key = await keyOf(this.#job.observed, task);
       const found = isDecided && key.doubt === undefined ? await lookUp(this.#job.placeOf(task, key)) : {};
       const reason = (): string => earlier.reasonFor(key, "fault" in found ? found.fault : undefined);

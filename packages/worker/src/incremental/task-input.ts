@@ -27,30 +27,50 @@ export async function stateOfFiles(split: Split): Promise<InputState> {
   };
 }
 
-function stateOfRange(range: InputRange): InputState & { readonly unsettledMs?: number } {
+interface RangeState extends InputState {
+  readonly unsettledMs?: number;
+}
+
+function stateOfRange(range: InputRange): RangeState {
   if (isAttached(range)) return { hash: digestOf(attachedBytes(range.path) ?? "") };
-  if (mountedLocations([range.path]).length === 0)
-    return { hash: "", doubt: range.version ? undefined : "input has no version" };
+  if (mountedLocations([range.path]).length === 0) return stateInStore(range);
   try {
     // Programs such as `cp -p` and `rsync` set the modification time, but none can set the time of the last change.
     const { size, mtimeMs, ctimeMs } = statSync(range.path);
-    const [hash, ageMs] = [[size, mtimeMs, ctimeMs].join(), Date.now() - ctimeMs];
-    const tick = ctimeMs % 1_000 === 0 ? tickMs.coarse : tickMs.fine;
-    return Math.abs(ageMs) < tick
-      ? { hash, doubt: "file is being written", unsettledMs: tick - ageMs }
-      : { hash };
+    return { hash: [size, mtimeMs, ctimeMs].join(), ...unsettled(ctimeMs) };
   } catch {
     // The task reports it.
     return { hash: "", doubt: "file changed" };
   }
 }
 
+/** The range itself holds the version. */
+function stateInStore({ path, version, details, modifiedMs }: InputRange): RangeState {
+  // A table with a log never changes a file that it has named.
+  if (!version && details === undefined) return { hash: "", doubt: "input has no version" };
+  // Web servers give times in whole seconds, and many make the ETag from that time and the size.
+  return { hash: "", ...(/^https?:/.test(path) && unsettled(modifiedMs)) };
+}
+
+function unsettled(changedMs: number): Omit<RangeState, "hash"> {
+  const [tick, ageMs] = [changedMs % 1_000 === 0 ? tickMs.coarse : tickMs.fine, Date.now() - changedMs];
+  return Math.abs(ageMs) < tick ? { doubt: "file is being written", unsettledMs: tick - ageMs } : {};
+}
+
+/** Whether a split is part of the file that a query has written for this run. Its `details` are the hash of that file. */
+export function isQueryResult(source: SourceSpec | undefined, split: Split | undefined): boolean {
+  return source?.file !== undefined && split?.ranges[0]?.details !== undefined;
+}
+
 /** The caller decides whether a source without versions may be cached. */
 export async function stateOfSource(
-  { version }: SourceSpec,
+  source: SourceSpec,
   split: Split,
   context: SourceContext,
 ): Promise<InputState> {
+  const { version } = source;
+  if (isQueryResult(source, split))
+    return { hash: digestOf(textOf(split.ranges.map(({ details, start, end }) => [details, start, end]))) };
   if (version === undefined) return { hash: digestOf(textOf(split)) };
   try {
     const given: unknown = await version(decodeValue(split.data!), context);

@@ -4,7 +4,14 @@ import type { SourceSpec, Split } from "@fanfold/job";
 import type { SpecOptions } from "@fanfold/scheduler";
 import type { KeyParts, TaskKey } from "./miss-reasons.js";
 import type { ObservedJob } from "./observed-job.js";
-import { type InputState, stateOfFiles, stateOfShuffles, stateOfSource, textOf } from "./task-input.js";
+import {
+  type InputState,
+  isQueryResult,
+  stateOfFiles,
+  stateOfShuffles,
+  stateOfSource,
+  textOf,
+} from "./task-input.js";
 import { digestOf } from "./value-graph.js";
 
 export interface KeyedTask {
@@ -23,29 +30,39 @@ export async function keyOf(job: ObservedJob, task: KeyedTask): Promise<TaskKey>
   const { memoryBytes, collectRecords, skipBadRecords = 0, splitBytes } = task.options;
   const code = job.stage(stage);
   const [own, shuffled] = [await stateOfSplit(job, task), await stateOfShuffles(segments, task.onChunk)];
-  const paths = split?.ranges.map(({ path }) => path) ?? [];
+  const source = sourceOf(job, task);
+  const isOfQuery = isQueryResult(source, split);
+  const paths = isOfQuery ? [] : (split?.ranges.map(({ path }) => path) ?? []);
+  // Only tables of joins and stored rows can cause a fallback, so a later step that adds one leaves other stages as they are.
+  const mayFallBack = stage.steps?.values.length || stage.steps?.exchanges.some(({ isStored }) => isStored);
   const exchanges = stage.output?.type === "shuffle" && stage.output.exchanges;
   const parts: KeyParts = {
     runtime: job.runtime,
     params: digestOf(task.params),
     versions: hashOf(code.versions),
     code: code.hash,
-    plan: hashOf(job.code.compiled.name, stage.kind, stage.steps, exchanges, canFallBack === true),
+    plan: hashOf(
+      job.code.compiled.name,
+      stage.kind,
+      stage.steps,
+      exchanges,
+      Boolean(mayFallBack && canFallBack),
+    ),
     options: hashOf(partitions, memoryBytes, collectRecords, skipBadRecords, splitBytes, compression),
     paths: hashOf(paths),
     input: hashOf(own.hash, shuffled.hash, partition, piece, sampleRecordsMax),
     boundaries: digestOf(...boundaries),
     position: hashOf(code.position(task.index, tasks, partitions)),
   };
-  const source = sourceOf(job, task);
-  const isUnversioned = source !== undefined && source.version === undefined && code.versions.length === 0;
+  // A task that runs a query itself is never cached, because the query is not in the hash of its code.
+  const isVersioned = source?.file ? isOfQuery : source?.version !== undefined || code.versions.length > 0;
   const reads = source !== undefined ? "source" : paths.length > 1 ? "files" : "file";
   return {
     key: digestOf(...Object.values(parts)),
     parts,
     split: own.hash,
     stage: stageOf(stage),
-    slot: slotOf(split, partition),
+    slot: isOfQuery ? slotOf(undefined, task.index) : slotOf(split, partition),
     pieces: piece?.of ?? 1,
     // A sample takes other splits when their number changes.
     reads: split === undefined || stage.kind === "sample" ? "other" : reads,
@@ -53,7 +70,7 @@ export async function keyOf(job: ObservedJob, task: KeyedTask): Promise<TaskKey>
     doubt:
       (stage.makesCalls && "async step") ??
       code.doubt ??
-      (isUnversioned ? "source has no version" : (own.doubt ?? shuffled.doubt)),
+      (source !== undefined && !isVersioned ? "source has no version" : (own.doubt ?? shuffled.doubt)),
   };
 }
 
