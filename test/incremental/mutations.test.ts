@@ -71,7 +71,7 @@ it.each(
   expect((await project.run(options)).reasons).toEqual([]);
   let changing = 0;
   const mutants = mutantsOf(example(path));
-  for (const mutant of sweep({ sample: mutants.filter((_, n) => n % 3 === 0), full: mutants })) {
+  for (const mutant of sweep({ sample: mutants.filter((_, n) => n % 6 === 0), full: mutants })) {
     // A mutant that never converges would run all rounds.
     project.write({ "job.ts": mutant.replace(/start, 5(\d)/, "start, 1$1") });
     rmSync(project.at("copy"), { recursive: true, force: true });
@@ -135,7 +135,7 @@ const hidden: Readonly<Record<string, string>> = {
 
 describe("an edit that the function's text does not show", () => {
   const all = Object.entries(hidden);
-  it.each(sweep({ sample: all.slice(0, 6), full: all }))("misses the cache: %s", async (_, code) => {
+  it.each(sweep({ sample: all.slice(0, 4), full: all }))("misses the cache: %s", async (_, code) => {
     const filesWith = (value: number): Record<string, string> => ({
       "job.ts": `
         import { readFileSync } from "node:fs";

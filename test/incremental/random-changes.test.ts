@@ -165,16 +165,22 @@ const everyKind: readonly Change[] = [
 
 it("gives the output of an empty cache after any changes, and runs only the reading tasks that they affect", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(change, { minLength: 4, maxLength: 8 }), async (changes) => {
-      const model = new Model();
-      await model.runAndCheck(false);
-      for (const each of changes) {
-        // A kill needs work that is left to do.
-        model.apply(each.type === "kill" ? { ...each, type: "scale" } : each);
-        if (each.type === "kill") await model.kill(each.n);
-        await model.runAndCheck(each.type === "nothing");
-      }
-    }),
+    fc.asyncProperty(
+      fc.array(
+        change,
+        sweep({ sample: { minLength: 2, maxLength: 2 }, full: { minLength: 4, maxLength: 8 } }),
+      ),
+      async (changes) => {
+        const model = new Model();
+        await model.runAndCheck(false);
+        for (const each of changes) {
+          // A kill needs work that is left to do.
+          model.apply(each.type === "kill" ? { ...each, type: "scale" } : each);
+          if (each.type === "kill") await model.kill(each.n);
+          await model.runAndCheck(each.type === "nothing");
+        }
+      },
+    ),
     { numRuns: sweep({ sample: 2, full: 25 }), examples: [[[...everyKind]]], endOnFailure: true },
   );
 });

@@ -79,7 +79,7 @@ const plans: Readonly<Record<string, string>> = {
   "the position of its task": "words.map((word, _, context) => [word, context.task.index])",
 };
 
-it.each(sweep({ sample: Object.entries(plans).slice(0, 4), full: Object.entries(plans) }))(
+it.each(sweep({ sample: Object.entries(plans).slice(0, 2), full: Object.entries(plans) }))(
   "reuses all of a pipeline with %s, and is right after a new file moves the others",
   async (_, plan) => {
     const project = projectOf(plan);
@@ -252,7 +252,7 @@ describe("the cache", () => {
   });
 
   it("runs at most two reading tasks for a new file among thousands", async () => {
-    const length = sweep({ sample: 1_500, full: 10_000 });
+    const length = sweep({ sample: 1_100, full: 10_000 });
     const files = Array.from({ length }, (_, n) => [`in/${n}`, `word${n % 7}\n`]);
     const project = new Project({ "job.ts": pipeline(counted), ...Object.fromEntries(files) }, cluster());
     await project.run();

@@ -7,6 +7,7 @@ import { explainJob, type RunOptions } from "fanfold";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { hasPython, pythonAnswers } from "../../packages/storage/test/python.js";
 import { fanfold } from "../cluster/fanfold-process.js";
+import { sweep } from "../sweeps.js";
 import { Project, sharedCluster, tasksOf } from "./project.js";
 
 const cluster = sharedCluster();
@@ -106,7 +107,8 @@ commit(1, {"metaData": {**meta, "schemaString": json.dumps(schema)}})`,
       const project = projectOf("textLines()", plan, { "in/a": "1\n", "in/b": "2\n" });
       const onOutput = (code: string): Promise<unknown> => change(project, code, "out/rows");
       const written = (): Promise<unknown> =>
-        onOutput('result = sorted(DeltaTable(path).to_pyarrow_table()["id"].to_pylist())');
+        onOutput(`rows = QueryBuilder().register("t", DeltaTable(path)).execute("select id from t").read_all()
+result = sorted(pa.table(rows)["id"].to_pylist())`);
       const expectRefusal = (): Promise<void> =>
         expect(project.run()).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
       await project.run();
@@ -172,7 +174,10 @@ it("runs a query every time, and reuses its tasks if it gives the same rows", as
   expect(await outcomeOf(project, options)).toEqual(["1,3", { "input changed": 1 }]);
 });
 
-it("keeps input, output and cache in a custom store", async () => {
+// The tests of S3 cover stores by default.
+const triesAllStores = sweep({ sample: false, full: true });
+
+it.runIf(triesAllStores)("keeps input, output and cache in a custom store", async () => {
   const project = projectOf("textLines()", "rows.map((line) => Number(line))");
   const store = fileURLToPath(new URL("../../examples/own-store/folder-store.mjs", import.meta.url));
   const env = { SHELF: project.at("shelf"), FANFOLD_STORES: store };
