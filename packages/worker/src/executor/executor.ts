@@ -18,7 +18,6 @@ import {
   type ErrorReport,
   FanfoldError,
   isTransientError,
-  type JobLog,
   userStack,
 } from "@fanfold/job";
 import type { DaemonToExecutor, ExecutorToDaemon } from "@fanfold/protocol";
@@ -40,6 +39,7 @@ import { traced } from "../record-trace.js";
 import { RepeatedSources } from "../repeated-sources.js";
 import { SegmentCache, segmentCacheBytesMax } from "../shuffle/segment-cache.js";
 import { asFetchFailure, FetchFailure, fetchSegments } from "../shuffle/shuffle-fetch.js";
+import { attemptLog } from "./attempt-log.js";
 import { awaitWatchOf } from "./await-watch.js";
 import { compiledHere } from "./compiled-here.js";
 import { ExecutorCalls } from "./executor-calls.js";
@@ -136,9 +136,6 @@ function afterTime(report: ErrorReport, tookMs: number): ErrorReport {
     report.code === "USER_CODE_FAILED" && report.details?.["retry"] === "once" && tookMs < cheapAttemptMsMax;
   return isCheap ? { ...report, details: { ...report.details, retry: "atOnce" } } : report;
 }
-
-/** Longer log lines are truncated. */
-const logCharsMax = 16 * 1024;
 
 export class Executor {
   readonly #link: Link<ExecutorToDaemon>;
@@ -445,22 +442,11 @@ export class Executor {
       ...assignment.options,
       workDir: run.workDir,
       outputDir: run.outputDir,
-      log: this.#logOf(attempt),
+      log: attemptLog(this.#link, attempt),
       signal,
       onProgress: (metrics) =>
         this.#link.send({ type: "progress", attempt, metrics: { ...metrics, ...waited() } }),
     };
-  }
-
-  #logOf(attempt: AttemptId): JobLog {
-    const write =
-      (level: "debug" | "info" | "warn" | "error") =>
-      (message: string, fields?: Readonly<Record<string, unknown>>): void => {
-        const line = { type: "log" as const, attempt, level, message: String(message).slice(0, logCharsMax) };
-        const text = fields === undefined ? undefined : fieldsText(fields);
-        this.#link.send(text === undefined ? line : { ...line, fields: text });
-      };
-    return { debug: write("debug"), info: write("info"), warn: write("warn"), error: write("error") };
   }
 }
 
@@ -483,16 +469,6 @@ function fetchFailureOf(
 /** Keeps only the fields of each file that the replicated log stores. */
 function outputFiles(files: readonly OutputFile[]): OutputFile[] {
   return files.map(({ name, path, bytes, records, sha256 }) => ({ name, path, bytes, records, sha256 }));
-}
-
-function fieldsText(fields: Readonly<Record<string, unknown>>): string {
-  try {
-    return JSON.stringify(fields, (_key, value: unknown) =>
-      typeof value === "bigint" ? value.toString() : value,
-    ).slice(0, logCharsMax);
-  } catch {
-    return '"fields that JSON cannot carry"';
-  }
 }
 
 /** Error texts are truncated, because a string in a message may have at most 64 K characters. */
