@@ -1,6 +1,7 @@
 export { adviceOn } from "./advice.js";
 export { stepsOfPipeline } from "./builder/builder.js";
 export { mapperBehind, promiseRefused } from "./builder/job-pairs.js";
+export { bundleParts } from "./bundle-parts.js";
 export { checkRounds } from "./check-rounds.js";
 export { columnsOfStep } from "./column-types.js";
 export { builtInEqualTo } from "./emitted-fields.js";
@@ -25,4 +26,3 @@ export { renamedFields } from "./steps/rename.js";
 export { pathToSameGroups } from "./steps/same-groups.js";
 export { isInInputOrder, type SortedGroups } from "./steps/sorted-groups.js";
 export { fieldsOfWindow, type WindowField } from "./steps/window.js";
-export { bundleParts } from "./syntax-tree.js";

@@ -1,5 +1,6 @@
 /** Reads the source of users' functions. */
 import { type AnyNode, type Function as FunctionNode, parse, parseExpressionAt } from "acorn";
+import { bundleParts } from "./bundle-parts.js";
 import type { UserFunction } from "./step-kind.js";
 
 export type { AnyNode, FunctionNode };
@@ -133,17 +134,6 @@ const plainUses: ReadonlySet<string> = new Set([
   "ExportSpecifier.local",
   "ExportSpecifier.exported",
 ]);
-
-/** Separates Fanfold's own modules in a bundle from the others. The bundler puts a comment with its path before each module. */
-export function bundleParts(source: string): { readonly engine: string; readonly users: string } {
-  const modules = source.split(/(?=\n\/\/ )/);
-  const isEngine = (text: string): boolean =>
-    /^\n\/\/ .*(?:dist\/job-entry|packages\/job\/dist\/.*)\.js\n/.test(text);
-  return {
-    engine: modules.filter(isEngine).join(""),
-    users: modules.filter((text) => !isEngine(text)).join(""),
-  };
-}
 
 /** The functions at the top level of a job's bundle. */
 export class TopFunctions {

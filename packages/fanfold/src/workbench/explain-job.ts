@@ -244,7 +244,8 @@ function partsOfPipeline(
 ): OwnParts {
   const planHints = {
     sourceBytes: plan.sourceBytes,
-    shufflesAll: plan.hasFallenBack, isIncremental: spec.options.incremental,
+    shufflesAll: plan.hasFallenBack,
+    isIncremental: options.incremental,
     bundle: new TextDecoder().decode(bundle),
   };
   return {

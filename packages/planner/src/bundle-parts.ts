@@ -1,0 +1,10 @@
+/** Separates Fanfold's own modules in a bundle from the others. The bundler puts a comment with its path before each module. */
+export function bundleParts(source: string): { readonly engine: string; readonly users: string } {
+  const modules = source.split(/(?=\n\/\/ )/);
+  const isEngine = (text: string): boolean =>
+    /^\n\/\/ .*(?:dist\/job-entry|packages\/job\/dist\/.*)\.js\n/.test(text);
+  return {
+    engine: modules.filter(isEngine).join(""),
+    users: modules.filter((text) => !isEngine(text)).join(""),
+  };
+}
