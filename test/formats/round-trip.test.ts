@@ -130,13 +130,13 @@ type Row = Record<string, unknown>;
 const readers = { csv, json: jsonLines, parquet, arrow };
 type Format = keyof typeof readers;
 
-async function read(format: Format, path: string, options = {}, keepsGoing = false): Promise<Row[]> {
+async function read(format: Format, path: string, options = {}, skipsMalformed = false): Promise<Row[]> {
   const { reader } = (readers[format] as typeof parquet)(options as never);
   const splits = await planSplits({ inputs: [path], reader, splitBytes: undefined });
   const records = await recordsOf(
     reader,
     splits.flatMap(({ ranges }) => ranges),
-    { keepsGoing },
+    { skipsMalformed },
   );
   return records.map(({ record }) => record as Row);
 }
@@ -195,8 +195,8 @@ describe.runIf(hasPython(["duckdb", "pyarrow"], "round trips"))("a table of pyar
         for (const format of Object.keys(readers) as Format[]) {
           const [name, path] = [`${program}.${format}`, join(folder, `${program}.${format}`)];
           // A job that skips bad records reads without kernels.
-          for (const keepsGoing of [false, true])
-            expect(await read(format, path, { fields }, keepsGoing), name).toEqual(expected);
+          for (const skipsMalformed of [false, true])
+            expect(await read(format, path, { fields }, skipsMalformed), name).toEqual(expected);
           if (format === "csv") continue;
           const rows = await read(format, path);
           if (format !== "json") expect(rows, name).toEqual(undeclared);

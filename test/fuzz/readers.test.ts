@@ -84,7 +84,7 @@ describe(`damaged files (seed ${seed})`, () => {
             reader: spec(chance),
             splitBytes: chance.whole(4) === 0 ? 1 + (bytes.length >> 2) : undefined,
             limits: {
-              keepsGoing: chance.whole(4) === 0,
+              skipsMalformed: chance.whole(4) === 0,
               blockBytes: chance.pick([undefined, undefined, 64]),
             },
           };

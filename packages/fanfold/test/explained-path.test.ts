@@ -176,7 +176,7 @@ async function watch(
   writeFileSync(path, content);
   const reader = fileReaderOf(job.input.reader);
   const splits = await planSplits({ inputs: [path], reader, splitBytes: undefined });
-  const ports = { source: createRecordSource(reader, { keepsGoing: skipBadRecords > 0 }), sinks };
+  const ports = { source: createRecordSource(reader, { skipsMalformed: skipBadRecords > 0 }), sinks };
   const attempt = ({ kind }: { readonly kind: AttemptSettings["stage"] }): AttemptSettings =>
     attemptOf(join(dir, kind), kind, skipBadRecords);
   const plan = compilePlan(watched);

@@ -175,7 +175,7 @@ table = pa.table({name: pa.array([value, None], kind) for name, (kind, value) in
     );
     const { reader } = arrow({ fields: { n: "int32" } });
     await expect(read(reader, path, 2000)).rejects.toThrow(`row 901 of ${path}: the column "n" is null`);
-    expect(await recordsOf(reader, [rangeOf(path)], { keepsGoing: true })).toHaveLength(999);
+    expect(await recordsOf(reader, [rangeOf(path)], { skipsMalformed: true })).toHaveLength(999);
     await expect(read(arrow({ fields: { m: "int32" } }).reader, path)).rejects.toThrow('no column "m"');
   });
 

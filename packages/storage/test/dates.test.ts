@@ -9,12 +9,12 @@ import { hasPython, pythonAnswers } from "./python.js";
 const folder = temporaryFolder();
 let files = 0;
 
-async function rowsOf(reader: ReaderSpec, path: string, keepsGoing = false) {
-  return (await recordsOf(reader, [rangeOf(path)], { keepsGoing })).map(({ record }) => record);
+async function rowsOf(reader: ReaderSpec, path: string, skipsMalformed = false) {
+  return (await recordsOf(reader, [rangeOf(path)], { skipsMalformed })).map(({ record }) => record);
 }
 
-const read = (reader: ReaderSpec, text: string, keepsGoing = false) =>
-  rowsOf(reader, fileOf(folder, `in-${files++}`, text), keepsGoing);
+const read = (reader: ReaderSpec, text: string, skipsMalformed = false) =>
+  rowsOf(reader, fileOf(folder, `in-${files++}`, text), skipsMalformed);
 
 async function write(writer: WriterSpec, rows: readonly unknown[]) {
   const factory = createSinkFactory();
@@ -29,7 +29,7 @@ const written = async (writer: WriterSpec, rows: readonly unknown[]) =>
 
 describe("reading dates", () => {
   // A job that skips bad records reads without kernels.
-  it.each([false, true])("needs no option for ISO 8601 (without kernels: %s)", async (keepsGoing) => {
+  it.each([false, true])("needs no option for ISO 8601 (without kernels: %s)", async (skipsMalformed) => {
     const cells = {
       "2024-02-29": "2024-02-29T00:00:00.000Z",
       "2024-03-05 10:30": "2024-03-05T10:30:00.000Z",
@@ -41,9 +41,9 @@ describe("reading dates", () => {
     const fields = { at: "timestamp" } as const;
     const rows = Object.values(cells).map((text) => ({ at: new Date(text) }));
     const texts = Object.keys(cells);
-    expect(await read(csv({ fields }).reader, `at\n${texts.join("\n")}\n`, keepsGoing)).toEqual(rows);
+    expect(await read(csv({ fields }).reader, `at\n${texts.join("\n")}\n`, skipsMalformed)).toEqual(rows);
     const lines = texts.map((at) => JSON.stringify({ at })).join("\n");
-    expect(await read(jsonLines({ fields }).reader, lines, keepsGoing)).toEqual(rows);
+    expect(await read(jsonLines({ fields }).reader, lines, skipsMalformed)).toEqual(rows);
   });
 
   it("reads missing values, padded cells, a repeated header and decimal commas beside dates", async () => {

@@ -56,7 +56,7 @@ test("a short row gets empty cells and a warning, but is a bad record where thos
   ]);
   expect(warnings).toContain('the row "Hven,2" is read with empty cells');
   expect(
-    await recordsOf(csv().reader, [rangeOf(fileOf(folder, "short", text))], { keepsGoing: true }),
+    await recordsOf(csv().reader, [rangeOf(fileOf(folder, "short", text))], { skipsMalformed: true }),
   ).toHaveLength(1);
 });
 

@@ -159,7 +159,7 @@ describe("values that are not one a line", () => {
   test("leave a cut-off first line to be skipped", async () => {
     const path = fileOf(folder, "cut.jsonl", '{"a":\n{"a":2}\n{"a":3}\n');
     const records: unknown[] = [];
-    const batches = createRecordSource(jsonLines().reader, { keepsGoing: true }).batches({
+    const batches = createRecordSource(jsonLines().reader, { skipsMalformed: true }).batches({
       ranges: [rangeOf(path)],
     });
     for await (const batch of batches) records.push(...batch.records);

@@ -14,12 +14,12 @@ const file = (text: string) => fileOf(folder, `file-${files++}`, text);
 const read = (reader: ReaderSpec, path: string, limits?: RecordSourceLimits) =>
   withWarnings(() => rowsIn(reader, path, limits));
 
-describe.each([false, true])("a long integer (skipping bad records: %s)", (keepsGoing) => {
+describe.each([false, true])("a long integer (skipping bad records: %s)", (skipsMalformed) => {
   it("is a number in JSON only if that has its value and its digits", async () => {
     const path = file(
       "7000000000000000100\n-7000000000000000100\n7000000000000001024\n7000000000000000000\n",
     );
-    expect((await read(jsonLines().reader, path, { keepsGoing })).result).toEqual([
+    expect((await read(jsonLines().reader, path, { skipsMalformed })).result).toEqual([
       7000000000000000100n,
       -7000000000000000100n,
       7000000000000001024n,
@@ -31,9 +31,9 @@ describe.each([false, true])("a long integer (skipping bad records: %s)", (keeps
     const path = file(
       '{"t":1790000000123000000,"x":NaN}\n{"t":1790000000000000000} {"t":-9007199254740992}\n',
     );
-    expect((await read(jsonLines({ fields: { t: "bigint" } }).reader, path, { keepsGoing })).result).toEqual(
-      [1790000000123000000n, 1790000000000000000n, -9007199254740992n].map((t) => ({ t })),
-    );
+    expect(
+      (await read(jsonLines({ fields: { t: "bigint" } }).reader, path, { skipsMalformed })).result,
+    ).toEqual([1790000000123000000n, 1790000000000000000n, -9007199254740992n].map((t) => ({ t })));
   });
 
   it.each([
@@ -42,7 +42,7 @@ describe.each([false, true])("a long integer (skipping bad records: %s)", (keeps
   ])("is reported if a number field changes its value: %#", async (format, textOf) => {
     const idOf = (digits: string, options = {}) =>
       read((format as typeof csv)({ fields: { id: "number" }, ...options }).reader, file(textOf(digits)), {
-        keepsGoing,
+        skipsMalformed,
       });
     expect(await idOf("7000000000000001000")).toEqual({
       result: [{ id: 7000000000000001000 }],
@@ -78,13 +78,13 @@ describe("digits below a millisecond", () => {
       result: [0, 1].map(() => ({ at: new Date("2031-01-02T03:04:05.678Z") })),
       warnings: expect.stringMatching(warning),
     };
-    for (const keepsGoing of [false, true]) {
+    for (const skipsMalformed of [false, true]) {
       expect(
-        await read(csv({ fields, ...options }).reader, file(`at\n${at}\n${at}\n`), { keepsGoing }),
+        await read(csv({ fields, ...options }).reader, file(`at\n${at}\n${at}\n`), { skipsMalformed }),
       ).toEqual(expected);
       expect(
         await read(jsonLines({ fields, ...options }).reader, file(`{"at":"${at}"}\n`.repeat(2)), {
-          keepsGoing,
+          skipsMalformed,
         }),
       ).toEqual(expected);
     }

@@ -15,7 +15,7 @@ interface Found {
 async function read(reader: ReaderSpec, content: string | Uint8Array, blockBytes = 64): Promise<Found> {
   const path = fileOf(folder, "input", content);
   const found: Found = { records: [], offsets: [], malformed: [] };
-  const source = createRecordSource(reader, { keepsGoing: true, blockBytes });
+  const source = createRecordSource(reader, { skipsMalformed: true, blockBytes });
   for await (const batch of source.batches({ ranges: [rangeOf(path)] })) {
     found.records.push(...batch.records);
     found.offsets.push(...batch.records.map((_, index) => batch.offsetOf(index)));

@@ -63,7 +63,7 @@ describe("a Parquet file of our own", () => {
     const file = new ObjectFile({ read } as InputStore, "wide", rangeOf(path));
     const spec = parquet({ fields: { f: "bytes", b: "bytes", c: "bytes" } }).reader as ParquetSpec;
     const records: unknown[] = [];
-    for await (const batch of parquetBatches(spec, { file, head: object, keepsGoing: false }))
+    for await (const batch of parquetBatches(spec, { file, head: object, skipsMalformed: false }))
       records.push(...batch.records);
     const { b, c, f } = wide[499]!;
     expect(records.slice(499)).toEqual([{ b, c, f }]);
@@ -198,7 +198,7 @@ describe("a file that is not as declared", () => {
     await expect(recordsOf(reader, [rangeOf(path)])).rejects.toThrow(
       `row 2 of ${path}: the column "a" has 1.5, not of type "int32"`,
     );
-    const source = createRecordSource(reader, { keepsGoing: true });
+    const source = createRecordSource(reader, { skipsMalformed: true });
     for await (const { records, malformed = [], offsetOf } of source.batches({ ranges: [rangeOf(path)] })) {
       if (records.length === 0) continue;
       expect(records).toEqual([

@@ -10,7 +10,7 @@ const folder = temporaryFolder();
 /** All rows, and the offsets of what is malformed. */
 async function rowsOf(options: CsvOptions, ranges: readonly InputRange[]): Promise<unknown[]> {
   const found: unknown[] = [];
-  const source = createRecordSource(csv(options).reader, { keepsGoing: true, blockBytes: 16 });
+  const source = createRecordSource(csv(options).reader, { skipsMalformed: true, blockBytes: 16 });
   for (const range of ranges) {
     for await (const { records, offsetOf, malformed = [] } of source.batches({ ranges: [range] })) {
       const rows = records.map((record, index) => ({ offset: offsetOf(index), record }));

@@ -74,8 +74,8 @@ it.each([jsonLines, parquet, arrow, csv])("gives each row its own partition Date
     table.writer,
     [1, 2, 3].map((n) => ({ day, n })),
   );
-  for (const keepsGoing of [false, true]) {
-    const rows = (await rowsIn(table.reader, path, { keepsGoing })) as { day: Date }[];
+  for (const skipsMalformed of [false, true]) {
+    const rows = (await rowsIn(table.reader, path, { skipsMalformed })) as { day: Date }[];
     for (const row of rows) row.day.setUTCDate(row.day.getUTCDate() + 1);
     expect(rows.map((row) => row.day.getUTCDate())).toEqual([5, 5, 5]);
   }

@@ -86,7 +86,7 @@ describe("an encoding given by name", () => {
       ),
     });
     const [records, skipped]: [unknown[], unknown[]] = [[], []];
-    for await (const batch of createRecordSource(reader, { keepsGoing: true }).batches({ ranges })) {
+    for await (const batch of createRecordSource(reader, { skipsMalformed: true }).batches({ ranges })) {
       records.push(...batch.records);
       skipped.push(...(batch.malformed ?? []).map(({ details }) => details["offset"]));
     }

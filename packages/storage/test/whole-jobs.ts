@@ -71,7 +71,7 @@ export async function run(job: AnyJob, content: string | Uint8Array, how: How = 
   env["FANFOLD_KERNELS"] = how.kernels ?? "on";
   const { name = "job" } = how;
   const { blockBytes = 4096, skipBadRecords = 0 } = how;
-  const source = createRecordSource(job.input.reader, { blockBytes, keepsGoing: skipBadRecords > 0 });
+  const source = createRecordSource(job.input.reader, { blockBytes, skipsMalformed: skipBadRecords > 0 });
   const ports = { source, sinks: how.sinks ?? createSinkFactory() };
   const partitions = how.partitions ?? (how.boundaries === undefined ? 2 : how.boundaries.length + 1);
   const ran = { files: [] as Buffer[], named: [] as Buffer[], pairs: 0, spills: 0, reduceSpills: 0 };

@@ -20,7 +20,7 @@ export interface Signature {
   /** The Fanfold reader for such files. */
   readonly reader?: string;
   /** Set for compression formats that are decompressed transparently. */
-  readonly packing?: "zstd" | "bzip2";
+  readonly compression?: "zstd" | "bzip2";
 }
 
 const on =
@@ -33,8 +33,8 @@ const compressedBy = (program: string, filter = `${program} -dc`): Signature => 
   is: `compressed with ${program}`,
   filter,
 });
-const bzip2: Signature = { ...compressedBy("bzip2"), packing: "bzip2" };
-const zstd: Signature = { ...compressedBy("zstd"), packing: "zstd" };
+const bzip2: Signature = { ...compressedBy("bzip2"), compression: "bzip2" };
+const zstd: Signature = { ...compressedBy("zstd"), compression: "zstd" };
 const lz4 = compressedBy("lz4");
 const office: Signature = { is: "an Office document, such as .xlsx", extract: toCsv };
 const openDocument: Signature = { is: "an OpenDocument file, such as .ods", extract: toCsv };

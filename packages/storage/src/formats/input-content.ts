@@ -12,16 +12,16 @@ const gzipMagic: readonly number[] = [0x1f, 0x8b, 0x08];
 const glimpseBytes = 1024;
 
 /** The compression formats that are decompressed transparently, named after their programs. */
-export type Packing = "gzip" | "zstd" | "bzip2";
+export type Compression = "gzip" | "zstd" | "bzip2";
 
 /**
  * Returns the compression of a file that starts with `head`; undefined if it has none.
  *
  * @throws `INPUT_CORRUPT` if the file is named `.gz` but has no gzip header
  */
-export function packingOf(path: string, head: Buffer): Packing | undefined {
-  const packing = isGzip(head) ? "gzip" : signatureOf(head)?.packing;
-  if (packing !== undefined || head.length === 0 || !/\.gz$/i.test(path)) return packing;
+export function compressionOf(path: string, head: Buffer): Compression | undefined {
+  const compression = isGzip(head) ? "gzip" : signatureOf(head)?.compression;
+  if (compression !== undefined || head.length === 0 || !/\.gz$/i.test(path)) return compression;
   const message = `${path} is named .gz, but has no gzip header; rename it if it is not compressed`;
   throw new FanfoldError("INPUT_CORRUPT", message, { details: { path, offset: 0 } });
 }
@@ -37,15 +37,15 @@ function isGzip(head: Buffer): boolean {
 export function checkIsText(path: string, head: Buffer): void {
   if (isGzip(head)) checkDecompressed(path, decompressedStart(head), "gzip");
   const signature = signatureOf(head);
-  if (signature !== undefined && signature.packing === undefined) throw notText(path, signature);
+  if (signature !== undefined && signature.compression === undefined) throw notText(path, signature);
 }
 
 /**
  * @throws `INPUT_UNSUPPORTED` if `start`, the beginning of the decompressed data, has a known binary format
  */
-export function checkDecompressed(path: string, start: Buffer, packing: Packing): void {
+export function checkDecompressed(path: string, start: Buffer, compression: Compression): void {
   const signature = signatureOf(start);
-  if (signature !== undefined) throw notText(path, insideCompressed(signature, packing));
+  if (signature !== undefined) throw notText(path, insideCompressed(signature, compression));
 }
 
 /**

@@ -6,14 +6,14 @@ import { edgeBytes } from "../bytes/input-change.js";
 import { type ByteReader, bytesAt, type InputFile } from "../bytes/input-file.js";
 import { PeekedBytes } from "../bytes/peeked-bytes.js";
 import { openFile } from "../stores/open-file.js";
-import { type Packing, packingOf } from "./input-content.js";
+import { type Compression, compressionOf } from "./input-content.js";
 
 /** An open input file and the reader of its decompressed bytes. */
 export interface OpenInput {
   readonly file: InputFile;
   readonly bytes: ByteReader;
   readonly isCompressed: boolean;
-  readonly packing: Packing | undefined;
+  readonly compression: Compression | undefined;
   /** The file's first bytes, before any decompression. */
   readonly head: Buffer;
   close(): void;
@@ -25,13 +25,20 @@ export async function openRange(range: InputRange, isRaw = false): Promise<OpenI
   try {
     const head = await bytesAt(file, 0, Math.min(edgeBytes, range.fileBytes));
     file.seek(range.start);
-    const packing = range.start === 0 && !isRaw ? packingOf(range.path, head) : undefined;
-    const decompressed = packing === undefined ? undefined : await decompressedBytes(file, packing);
+    const compression = range.start === 0 && !isRaw ? compressionOf(range.path, head) : undefined;
+    const decompressed = compression === undefined ? undefined : await decompressedBytes(file, compression);
     const close = (): void => {
       decompressed?.close();
       file.close();
     };
-    return { file, bytes: decompressed ?? file, isCompressed: packing !== undefined, packing, head, close };
+    return {
+      file,
+      bytes: decompressed ?? file,
+      isCompressed: compression !== undefined,
+      compression,
+      head,
+      close,
+    };
   } catch (error) {
     file.close();
     throw error;
@@ -41,9 +48,9 @@ export async function openRange(range: InputRange, isRaw = false): Promise<OpenI
 /** Opens a decompressing reader. The compression library is loaded on first use. */
 async function decompressedBytes(
   file: InputFile,
-  packing: Packing,
+  compression: Compression,
 ): Promise<GzipReader | DecompressingReader> {
-  return packing === "gzip" ? new GzipReader(file) : DecompressingReader.open(file, packing);
+  return compression === "gzip" ? new GzipReader(file) : DecompressingReader.open(file, compression);
 }
 
 /** Returns the first bytes of a file, decompressed; fewer than `bytesMax` only if the file is shorter. */

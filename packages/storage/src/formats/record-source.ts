@@ -35,7 +35,7 @@ export interface RecordSourceLimits extends ScanRequest {
    * Whether to continue after a malformed record and list it in the batch's `malformed`. By default it is
    * thrown.
    */
-  readonly keepsGoing?: boolean;
+  readonly skipsMalformed?: boolean;
 
   /** Parameters of the run, for sources. */
   readonly params?: unknown;
@@ -92,7 +92,7 @@ class FileRecordSource implements RecordSource {
   readonly #folders: FolderColumns | undefined;
   readonly #blockBytes: number | undefined;
   readonly #recordBytesMax: number;
-  readonly #keepsGoing: boolean;
+  readonly #skipsMalformed: boolean;
   readonly #reads: readonly string[] | undefined;
   readonly #where: ScanRequest["where"];
   #latest: RecordBatch | undefined;
@@ -103,13 +103,13 @@ class FileRecordSource implements RecordSource {
     this.#folders = reader.folders === undefined ? undefined : new FolderColumns(reader);
     this.#blockBytes = limits.blockBytes;
     this.#recordBytesMax = limits.recordBytesMax ?? recordBytesMax;
-    this.#keepsGoing = limits.keepsGoing ?? false;
+    this.#skipsMalformed = limits.skipsMalformed ?? false;
     this.#where = limits.where;
     this.#reads = limits.columns?.filter((name) => !reader.folders?.names.includes(name));
   }
 
   async *batches(split: Split): AsyncGenerator<RecordBatch, void, undefined> {
-    const session = new ReadSession(this.#keepsGoing, this.#reads);
+    const session = new ReadSession(this.#skipsMalformed, this.#reads);
     try {
       for (const range of split.ranges) {
         for await (const batch of this.#readRange(range, session)) {

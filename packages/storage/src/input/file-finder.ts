@@ -1,7 +1,7 @@
 /** The part of listing that depends on where the files are stored. `input-files.ts` does the rest. */
 import { sep } from "node:path";
 import { FanfoldError } from "@fanfold/job";
-import type { Packing } from "../formats/input-content.js";
+import type { Compression } from "../formats/input-content.js";
 import { isWithin } from "../stores/object-place.js";
 
 /** The list of files is held in memory and in the job's log. A larger input should be compacted first. */
@@ -19,7 +19,7 @@ export interface PlannedFile {
   readonly version?: string;
   readonly details?: string;
   /** The file's compression, if any. A compressed file cannot be split. */
-  readonly packing: Packing | undefined;
+  readonly compression: Compression | undefined;
 }
 
 export interface ListOptions {
@@ -47,7 +47,7 @@ export interface FoundFiles {
    */
   realPathOf(path: string): string | undefined;
   /** Returns a file's state and first bytes; undefined if the file has vanished and may be skipped. */
-  open(path: string): Promise<(Omit<PlannedFile, "packing"> & { readonly head: Buffer }) | undefined>;
+  open(path: string): Promise<(Omit<PlannedFile, "compression"> & { readonly head: Buffer }) | undefined>;
 }
 
 /** @throws `USAGE` if `real`, the real path of the input at `path`, is at or below one of the `excludes` */

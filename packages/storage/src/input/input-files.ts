@@ -5,7 +5,7 @@
  * inputs or links lead to is read once, at its first position. Inside folders, entries that begin with `.` or `_` are left out, as in
  * Hadoop, so that a job's output with its `_SUCCESS` can be the input of the next job.
  */
-import { checkIsText, packingOf } from "../formats/input-content.js";
+import { checkIsText, compressionOf } from "../formats/input-content.js";
 import { paced } from "../steps.js";
 import { mapInParallel } from "../stores/in-parallel.js";
 import { isInStore } from "../stores/object-place.js";
@@ -43,7 +43,7 @@ export async function listInputFiles(
       if (opened === undefined) return undefined;
       const { head, ...state } = opened;
       if (options.isText) checkIsText(path, head);
-      return { ...state, packing: packingOf(path, head) };
+      return { ...state, compression: compressionOf(path, head) };
     };
     for await (const file of mapInParallel(paced(sortByBytes(found.paths, String)), found.opensAtATime, plan))
       if (file !== undefined) checkFileCount(files.push(file));

@@ -71,7 +71,7 @@ const numbersSplitBytesMost = 84 * mebibyte;
  */
 const numbersSplitsAimedAt = 64;
 /** Small files are combined only as far as this many splits remain. */
-const splitsBeforePacking = 256;
+const splitsBeforeGrouping = 256;
 /**
  * The number of files that are checked against the reader's options, so that a mismatch gives one error
  * before any task. The files of one input are usually written alike, and tasks report problems in the others.
@@ -128,13 +128,13 @@ export async function splitsOfFiles(
   const canCut = !isUnsplit && (unit === "record" || unit === "group");
   const stable = request.isStable === true ? stableSplits(files.length, request.splitBytes) : undefined;
   const partsOf = (file: PlannedFile): number =>
-    canCut && file.packing === undefined
+    canCut && file.compression === undefined
       ? Math.max(1, Math.ceil(file.bytes / (stable?.splitBytesOf(file.bytes) ?? splitBytes)))
       : 1;
   const uncut = files.filter((file) => partsOf(file) === 1).length;
   const count = files.reduce((total, file) => total + partsOf(file), 0);
   if (count - uncut > splitsMax) throw tooManySplits(count, splitBytes);
-  const rangesEach = Math.max(1, Math.floor(uncut / splitsBeforePacking));
+  const rangesEach = Math.max(1, Math.floor(uncut / splitsBeforeGrouping));
   const cuts = new Map<PlannedFile, readonly number[]>();
   for (const file of files) {
     const parts = partsOf(file);
@@ -149,7 +149,7 @@ export async function splitsOfFiles(
 }
 
 function lookedAt(files: readonly PlannedFile[]): readonly PlannedFile[] {
-  const slow = new Set(files.filter(({ packing }) => packing === "bzip2").slice(slowlyLookedAtMax));
+  const slow = new Set(files.filter(({ compression }) => compression === "bzip2").slice(slowlyLookedAtMax));
   return files.slice(0, lookedAtMax).filter((file) => !slow.has(file));
 }
 
@@ -211,7 +211,7 @@ function* rangesOf(file: PlannedFile, cuts: readonly number[]): Generator<InputR
   }
 }
 
-export function wholeOf({ path, bytes, packing: _, ...state }: PlannedFile): InputRange {
+export function wholeOf({ path, bytes, compression: _, ...state }: PlannedFile): InputRange {
   return { path, start: 0, end: bytes, fileBytes: bytes, ...state };
 }
 

@@ -34,7 +34,7 @@ const backoff: Backoff = { firstMs: 100, maxMs: 10_000 };
 /** The same as in Hadoop's own client. */
 const silenceMaxMs = 60_000;
 /** DataNodes report a broken write pipeline as a plain `IOException`. */
-const passing = /^(?:unreachable|HTTP 5\d\d|(?:Standby|Retriable|ObserverRetryOnActive|IO)Exception)$/;
+const transientKinds = /^(?:unreachable|HTTP 5\d\d|(?:Standby|Retriable|ObserverRetryOnActive|IO)Exception)$/;
 
 /** By list of NameNodes: the address that answered last. */
 const answering = new Map<string, string>();
@@ -55,7 +55,7 @@ export async function askHdfs(nameNodes: string, request: HdfsRequest): Promise<
       try {
         return await askOnce(address, request, failedNodes, () => answering.set(nameNodes, address));
       } catch (error) {
-        if (!(error instanceof HdfsError && passing.test(error.kind))) throw error;
+        if (!(error instanceof HdfsError && transientKinds.test(error.kind))) throw error;
         failure ??= error;
       }
     }

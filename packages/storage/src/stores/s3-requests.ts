@@ -74,7 +74,7 @@ export async function askS3(bucket: string, request: S3Request): Promise<S3Answe
       continue;
     }
     const most = isUnreachable(failure) ? unreachableTriesMax : triesMax;
-    if (tries >= most || !isPassing(failure)) throw failure;
+    if (tries >= most || !isTransient(failure)) throw failure;
     await setTimeout(Math.random() * backoffMs(backoff, tries));
   }
 }
@@ -87,7 +87,7 @@ function hasFailedLate({ hasResult }: S3Request, { body }: S3Answer): boolean {
   return !/(?:Result|Output|Response)$/.test(root) || !body.includes(`</${root}>`);
 }
 
-function isPassing({ status, code }: S3Error): boolean {
+function isTransient({ status, code }: S3Error): boolean {
   if (status === 0 || status >= 500 || status === 429 || status === 408) return status !== 501;
   return ["RequestTimeout", "SlowDown", "InternalError", cutAnswer].includes(code);
 }

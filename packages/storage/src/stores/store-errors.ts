@@ -34,13 +34,13 @@ function failure(code: ErrorCode, what: string, path: string, error: unknown): F
   const details = {
     path,
     ...(osCode === undefined ? {} : { osCode }),
-    ...(isLasting(error) ? { retry: "never" } : {}),
+    ...(isPermanent(error) ? { retry: "never" } : {}),
   };
   return new FanfoldError(code, `${what}: ${reasonOf(error)}`, { details, cause: error });
 }
 
 /** Whether a retry would be refused too. */
-function isLasting(error: unknown): boolean {
+function isPermanent(error: unknown): boolean {
   return error instanceof S3Error && [401, 403, 404].includes(error.status);
 }
 

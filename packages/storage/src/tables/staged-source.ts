@@ -94,7 +94,7 @@ export async function withStagedSources(
         ...file
       } = await wholeFile(staging === undefined ? await uploaded(local, out, jobId) : local);
       const hashed = job.cache !== undefined && { details: await sha256Of(local) };
-      known[index] = await splitsOfFiles([{ ...file, ...hashed, bytes, packing: undefined }], {
+      known[index] = await splitsOfFiles([{ ...file, ...hashed, bytes, compression: undefined }], {
         reader: readers[index]!.file!.reader,
         splitBytes,
         keepsNumbers,

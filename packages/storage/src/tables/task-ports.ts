@@ -10,9 +10,9 @@ export function taskPorts({ program, params, skipBadRecords = 0 }: AttemptOption
   beginWarnings();
   const { reader, scan } = program.kind === "map" ? program : { ...textLines(), scan: {} };
   const sinks = createSinkFactory();
-  const keepsGoing = skipBadRecords > 0;
+  const skipsMalformed = skipBadRecords > 0;
   // With `--skip-bad-records`, no data is skipped, because all bad records must be counted and saved.
-  const request = { ...scan, ...(keepsGoing && { where: undefined }), keepsGoing, params };
+  const request = { ...scan, ...(skipsMalformed && { where: undefined }), skipsMalformed, params };
   return {
     source: createRecordSource(reader, request),
     sinks: {

@@ -44,7 +44,7 @@ export async function* arrowBatches(
           const cellsOf = (column: number): StoredCells => ({
             values: table.columns[column]?.data[batch]?.slice(at, to) ?? rowNumbers(place.from, place.to),
           });
-          yield rows.rows(cellsOf, place, context.session.keepsGoing);
+          yield rows.rows(cellsOf, place, context.session.skipsMalformed);
         }
         row += count;
       }

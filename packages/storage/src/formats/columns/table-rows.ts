@@ -101,12 +101,12 @@ export class TableRows {
   /**
    * Makes the batch of the rows that have the numbers from `from` to `to` in the file. `cellsOf` returns their values in a wanted column.
    *
-   * @throws `RECORD_MALFORMED`, unless `keepsGoing` is set, in which case the batch lists the malformed rows
+   * @throws `RECORD_MALFORMED`, unless `skipsMalformed` is set, in which case the batch lists the malformed rows
    */
   rows(
     cellsOf: (index: number) => StoredCells,
     { from, to, numbers, inputBytes }: BatchPlace,
-    keepsGoing: boolean,
+    skipsMalformed: boolean,
   ): RecordBatch {
     const [path, count] = [this.#path, numbers?.length ?? to - from];
     const numberOf = (row: number): number => numbers?.[row] ?? from + row;
@@ -114,7 +114,7 @@ export class TableRows {
     const all = this.#columns.map((column) =>
       column.of(column.index < 0 ? { values: [] } : cellsOf(column.index), count, (row, error) => {
         const problem = this.#malformed(column, numberOf(row), error);
-        if (!keepsGoing) throw problem;
+        if (!skipsMalformed) throw problem;
         malformed.set(row, problem);
       }),
     );

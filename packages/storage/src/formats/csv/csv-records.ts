@@ -50,7 +50,7 @@ interface Table {
 /** Reads the rows of one file. */
 export class CsvRecords {
   readonly spansLines: boolean;
-  readonly #keepsGoing: boolean;
+  readonly #skipsMalformed: boolean;
   readonly #spec: CsvReaderSpec;
   readonly #session: ReadSession;
   readonly #make: RecordMaker | undefined;
@@ -63,7 +63,7 @@ export class CsvRecords {
    */
   constructor(spec: CsvReaderSpec, session: ReadSession) {
     checkSpec(spec);
-    this.#keepsGoing = session.keepsGoing;
+    this.#skipsMalformed = session.skipsMalformed;
     this.spansLines = spec.isMultiline;
     this.#spec = spec;
     this.#session = session;
@@ -199,12 +199,12 @@ export class CsvRecords {
     const text = new TextBlock(
       path,
       block,
-      this.#keepsGoing ? { ...decoding, invalid: "replace" } : decoding,
+      this.#skipsMalformed ? { ...decoding, invalid: "replace" } : decoding,
     );
     const checksBytes = text.hasReplacements && decoding.invalid === "error";
     const problem: Problem = (at, reason) => malformedRow(path, text.offsetOfCharacter(at), reason);
     const malformed: FanfoldError[] = [];
-    const skip = this.#keepsGoing ? (error: FanfoldError) => void malformed.push(error) : undefined;
+    const skip = this.#skipsMalformed ? (error: FanfoldError) => void malformed.push(error) : undefined;
     const isLast = block.isLast || !this.#spec.isMultiline;
     const { scanner, header, warn } = this.#table!;
     const { rows, starts, used } = scanner.scan(text.text, isLast, problem, skip);
@@ -291,7 +291,7 @@ export class CsvRecords {
     const { fill, strict } = this.#spec;
     const reason = wrongWidth(row, dialect, this.#spec, isLast);
     const lacking = dialect.columns.names.length - row.length;
-    const isRead = lacking > 0 && fill === undefined && strict !== true && !this.#keepsGoing;
+    const isRead = lacking > 0 && fill === undefined && strict !== true && !this.#skipsMalformed;
     const made = isRead
       ? this.#made(row.concat(new Array(lacking).fill("")), at, isLast, problem)
       : undefined;

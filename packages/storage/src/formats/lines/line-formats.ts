@@ -28,7 +28,7 @@ export const wholeFilesReader: FormatReader<ReaderOf<"wholeFiles">> = {
     const context = { path, decoding: rulesOf(spec), recordBytesMax, warn, as: spec.as };
     yield await wholeFileBatch(bytes, isCompressed ? 0 : fileBytes, context, file).catch(
       (error: unknown): RecordBatch => {
-        if (!session.keepsGoing || !isMalformed(error)) throw error;
+        if (!session.skipsMalformed || !isMalformed(error)) throw error;
         return { path, records: [], offsetOf: () => 0, malformed: [error], inputBytes: file.takeBytesRead() };
       },
     );

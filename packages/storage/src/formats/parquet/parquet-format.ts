@@ -10,7 +10,13 @@ import { describeParquet, parquetBatches } from "./parquet-records.js";
 
 export const parquetReader: FormatReader<ParquetSpec> = {
   read: (spec, input, { session, where, warn }) =>
-    parquetBatches(spec, { ...input, keepsGoing: session.keepsGoing, reads: session.reads, where, warn }),
+    parquetBatches(spec, {
+      ...input,
+      skipsMalformed: session.skipsMalformed,
+      reads: session.reads,
+      where,
+      warn,
+    }),
   look: (spec, input, { where }) => describeParquet(spec, { ...input, where }),
   bigintAdvice: tableBigintAdvice,
 };

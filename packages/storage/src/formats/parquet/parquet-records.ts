@@ -39,7 +39,7 @@ export interface ParquetInput {
   readonly file: InputFile;
   readonly head: Buffer;
   /** Whether to list malformed rows in the batch and continue. */
-  readonly keepsGoing: boolean;
+  readonly skipsMalformed: boolean;
   /** The fields that records need. Default: all. */
   readonly reads?: readonly string[] | undefined;
   /** Row groups in which no row meets these are skipped. */
@@ -76,7 +76,7 @@ export async function* parquetBatches(
       };
       const inputBytes = Math.min(bytesLeft, file.takeBytesRead());
       bytesLeft -= inputBytes;
-      yield table.rows(cellsOf, { from, to, numbers, inputBytes }, input.keepsGoing);
+      yield table.rows(cellsOf, { from, to, numbers, inputBytes }, input.skipsMalformed);
     }
   }
   // Yield even if no row group begins in this range, so that the bytes of all ranges add up to the file's

@@ -40,16 +40,16 @@ export interface BlockFormat {
 /** State that lasts while one split is read. It borrows a `TextNumberer` on first use. */
 export class ReadSession {
   /** Whether malformed records are listed and skipped, which only the fallback can do. */
-  readonly keepsGoing: boolean;
+  readonly skipsMalformed: boolean;
   /** The fields that records need. Default: all. */
   readonly reads: readonly string[] | undefined;
   /** Cached, because reading the environment takes longer than a kernel needs for a thousand records. */
   readonly areKernelsOn: boolean = areKernelsOn();
   #numberer: TextNumberer | undefined;
 
-  constructor(keepsGoing: boolean, reads?: readonly string[]) {
+  constructor(skipsMalformed: boolean, reads?: readonly string[]) {
     this.reads = reads;
-    this.keepsGoing = keepsGoing;
+    this.skipsMalformed = skipsMalformed;
   }
 
   get(): TextNumberer {
@@ -73,7 +73,7 @@ export function blockBatch(
   context: BlockContext,
   session: ReadSession,
 ): RecordBatch {
-  return !session.keepsGoing &&
+  return !session.skipsMalformed &&
     session.areKernelsOn &&
     fitsKernels(format.layout) &&
     canBeRead(block, context)

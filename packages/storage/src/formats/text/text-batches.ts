@@ -39,8 +39,8 @@ export interface BlockRecords {
  * Returns the `BlockRecords` of a format whose records never span lines, so that a malformed line can be
  * skipped.
  */
-export function lineRecords(parse: BatchParser, { keepsGoing }: ReadSession): BlockRecords {
-  return { batch: keepsGoing ? skippingMalformed(parse) : parse };
+export function lineRecords(parse: BatchParser, { skipsMalformed }: ReadSession): BlockRecords {
+  return { batch: skipsMalformed ? skippingMalformed(parse) : parse };
 }
 
 /** The parts of reading that differ between text formats. */

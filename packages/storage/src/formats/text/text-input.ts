@@ -37,15 +37,15 @@ export interface TextInput {
  * @throws `INPUT_ENCODING` for text that cannot be read without an option
  */
 export async function plainInputOf(
-  { file, bytes, packing, head }: OpenInput,
+  { file, bytes, compression, head }: OpenInput,
   reader: ReaderSpec,
 ): Promise<TextInput> {
   const { path } = file.range;
   const decoding = decodingOf(reader);
-  if (packing !== undefined) {
+  if (compression !== undefined) {
     const peeked = new PeekedBytes(bytes);
     const start = await peeked.peek(textHeadBytes);
-    if (readerFacts[reader.kind].isText) checkDecompressed(path, start, packing);
+    if (readerFacts[reader.kind].isText) checkDecompressed(path, start, compression);
     const form = textFormOf(path, start, decoding);
     return {
       form,

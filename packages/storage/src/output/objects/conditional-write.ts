@@ -8,13 +8,14 @@
  */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { type Backoff, backoffMs } from "@fanfold/job";
 import { whileTrue } from "../../stores/leased-store.js";
 import type { ObjectStore, StoredObject } from "../../stores/object-store.js";
 
 /** A claim normally lasts for three requests. A claim of this age belongs to a process that has died. */
 const claimMsMax = 60_000;
 const claimInfix = "-claim-";
-const delayMs = { first: 100, most: 2_000 } as const;
+const backoff: Backoff = { firstMs: 100, maxMs: 2_000 };
 
 export interface ConditionalWrite {
   readonly key: string;
@@ -66,7 +67,7 @@ export async function writeConditionally(store: ProbedStore, write: ConditionalW
     } finally {
       await store.remove(own);
     }
-    const pauseMs = Math.random() * Math.min(delayMs.most, delayMs.first * 2 ** tries);
+    const pauseMs = Math.random() * backoffMs(backoff, tries);
     await sleep(pauseMs);
     waitedMs = new Map(rivals.map((claim) => [claim, (waitedMs.get(claim) ?? 0) + pauseMs]));
   }

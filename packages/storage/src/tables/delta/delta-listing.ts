@@ -116,7 +116,7 @@ function* plannedFiles(
       path: locationOf(root, path),
       bytes: size,
       modifiedMs,
-      packing: undefined,
+      compression: undefined,
       details: JSON.stringify(details),
     };
   };

@@ -23,14 +23,14 @@ export interface FileDetails {
 export async function* deltaBatches(
   reader: ParquetSpec,
   split: Split,
-  { columns: reads, where, keepsGoing = false }: RecordSourceLimits,
+  { columns: reads, where, skipsMalformed = false }: RecordSourceLimits,
 ): AsyncGenerator<RecordBatch> {
   const [spec, columns] = [{ ...reader, kind: "delta" }, columnsIn(split)];
   const warn = (kind: string, message: string): void => warnOnce(spec, kind, message);
   for (const range of split.ranges) {
     const input = await opened(range, columns);
     try {
-      yield* parquetBatches(spec, { ...input, keepsGoing, reads, where, warn });
+      yield* parquetBatches(spec, { ...input, skipsMalformed, reads, where, warn });
       await input.file.checkUnchanged();
     } finally {
       input.close();

@@ -113,7 +113,7 @@ export class Snapshot {
       const input = await openRange(range);
       try {
         const spec = { kind: "delta", fields: checkpointFields };
-        for await (const { records } of parquetBatches(spec, { ...input, keepsGoing: false }))
+        for await (const { records } of parquetBatches(spec, { ...input, skipsMalformed: false }))
           await inTurns(this.#apply(range.path, records as Action[], sidecars));
       } finally {
         input.close();
