@@ -4,7 +4,7 @@ export function countText(count: number): string {
   return Math.round(count).toLocaleString("en-US");
 }
 
-/** `1.2 M` for axes and tiles. */
+/** Abbreviates a count for axes and tiles, such as `1.2 M`. */
 export function shortCount(count: number): string {
   if (count < 10_000) return countText(count);
   if (count < 1e6) return `${trimmed(count / 1e3)} k`;
@@ -17,7 +17,7 @@ function trimmed(value: number): string {
   return value.toFixed(value >= 10 ? 1 : 2).replace(/\.?0+$/, "");
 }
 
-/** `340 ms`, `4.2 s`, `3 min 20 s`, `2 h 5 min`. */
+/** Formats a duration, such as `340 ms`, `4.2 s`, `3 min 20 s` or `2 h 5 min`. */
 export function durationText(ms: number): string {
   if (ms < 1) return ms > 0 ? `${ms.toFixed(2)} ms` : "0 ms";
   if (ms < 1_000) return `${ms < 10 ? ms.toFixed(1) : Math.round(ms)} ms`;

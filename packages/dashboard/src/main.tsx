@@ -1,4 +1,4 @@
-/** The page's entry, in a browser. */
+/** The page's entry point in the browser. */
 import { render } from "preact";
 import { Page } from "./page.js";
 

@@ -34,7 +34,7 @@ export function hrefOf(path: readonly (string | number)[], query: Record<string,
   return `#/${path.map((segment) => encodeURIComponent(segment)).join("/")}${search === "" ? "" : `?${search}`}`;
 }
 
-/** Changes what is searched for, without a new entry in the browser's history. */
+/** Changes the route's query parameters, without adding an entry to the browser's history. */
 export function replaceQuery(query: Record<string, string>): void {
   const kept = Object.fromEntries(current.peek().query);
   const href = hrefOf(current.peek().path, { ...kept, ...query });

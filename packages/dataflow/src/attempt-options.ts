@@ -52,7 +52,7 @@ export interface AttemptOptions<P extends Program = Program> extends AttemptSett
 /** Limits that tests lower, so that small inputs take the code paths of large ones. */
 export interface AttemptLimits {
   readonly memoryBytesMin?: number | undefined;
-  /** The number of records that show whether keys repeat often enough to group them. */
+  /** The number of records that are sampled to decide whether keys repeat often enough to group them. */
   readonly trialRecords?: number | undefined;
 }
 
@@ -82,7 +82,7 @@ export interface SampleAttemptOptions extends MapAttemptOptions {
 
 export interface ReduceAttemptOptions extends AttemptOptions<ReduceProgram>, Partial<Partitioning> {
   readonly partition: number;
-  /** One per map task, in any order. */
+  /** The input segments: one per map task, in any order. */
   readonly segments: readonly SegmentSlice[];
   /** The segments of the other side of a join. */
   readonly others?: readonly SegmentSlice[] | undefined;

@@ -31,7 +31,7 @@ export interface Compiled {
   readonly name: string;
   /** The readers of the inputs. Only those of a pipeline have names. */
   readonly sources: readonly { readonly name?: string; readonly reader: InputSpec }[];
-  /** By the name of their output. */
+  /** The sinks, by the name of their output. */
   readonly sinks: Readonly<Record<string, TransactionalSink>>;
   /** The definition of a job, or the steps of a pipeline, for tools that describe them. */
   readonly job?: AnyJob;
@@ -105,7 +105,10 @@ function digestOf(pipeline: PipelineSteps): string {
   return hash.digest("hex");
 }
 
-/** Functions, and values that hold them, cannot be compared. */
+/**
+ * Returns the bytes to hash for a value. Functions, and values that hold them, cannot be compared and give no
+ * bytes.
+ */
 function bytesOf(value: unknown): Uint8Array {
   try {
     return encodeForHash(value);

@@ -1,12 +1,15 @@
 /** Every bound of the record path, with its reason. Sizes are in bytes. */
 
-/** A key is compared, copied and sent whole. A larger one is probably a value, used as a key by mistake. */
+/**
+ * The maximum size of a key, which is compared, copied and sent whole. A larger one is probably a value, used
+ * as a key by mistake.
+ */
 export const keyBytesMax: number = 1024 * 1024;
 /** Nested tuples deeper than this are a mistake, and recursion must end. */
 export const keyDepthMax: number = 32;
-/** A value is always held in memory whole. */
+/** The maximum size of a value, which is always held in memory whole. */
 export const valueBytesMax: number = 256 * 1024 * 1024;
-/** Also detects a value that contains itself. */
+/** The maximum nesting depth of a value. It also detects a value that contains itself. */
 export const valueDepthMax: number = 256;
 
 export const memoryBytesDefault: number = 256 * 1024 * 1024;
@@ -32,8 +35,8 @@ export const mergeFilesMax: number = 100;
 /** Reading more at once gains nothing. */
 export const mergeWindowBytesMax: number = 1024 * 1024;
 /**
- * For all sources of a merge together. If there are too many to read ahead within this limit, they read block
- * by block.
+ * The maximum read-ahead of all sources of a merge together. If there are too many to read ahead within this
+ * limit, they read block by block.
  */
 export const mergeWindowsBytesMax: number = 16 * 1024 * 1024;
 /** Compression must save at least this much, or blocks are stored as they are. */
@@ -43,7 +46,7 @@ export const compressionRetryBlocks: number = 32;
 
 /** Named outputs open at once in one attempt: each is a file and a buffer. */
 export const namedOutputsMax: number = 256;
-/** Counters travel with every report of an attempt. */
+/** The maximum number of counters, because they are sent with every report of an attempt. */
 export const countersMax: number = 1000;
 export const counterNameMax: number = 200;
 

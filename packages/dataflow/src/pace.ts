@@ -5,7 +5,7 @@
 import type { AttemptProgress } from "./attempt-options.js";
 import { progressIntervalMs, yieldIntervalMs } from "./limits.js";
 
-/** A multiple of `yieldIntervalMs`. */
+/** A check counts as overdue after this many times `yieldIntervalMs`. */
 const overdueFactor = 2;
 const rowsAtOnceMax = 1024;
 

@@ -13,7 +13,7 @@
  */
 import { type Backoff, backoffMs } from "@fanfold/job";
 
-/** Few services take longer. A program that waits in vain does so only once. */
+/** The maximum wait. Few services take longer, and a process waits in vain at most once. */
 const waitMsMax = 10_000;
 const polling: Backoff = { firstMs: 5, maxMs: 250 };
 /**
@@ -50,7 +50,10 @@ export class PendingWork {
   #own: Counts | undefined;
   /** After one timeout, the process does not wait again. */
   #isInVain = false;
-  /** Connections that stayed open after a task had become unreachable. */
+  /**
+   * The counts of open connections that are known to be harmless, because they stayed open after a task's
+   * `emit` and context had been garbage collected.
+   */
   #harmless: Counts = new Map();
   #restsUntilMs = 0;
 

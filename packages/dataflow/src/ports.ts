@@ -141,7 +141,9 @@ export interface RecordSink {
 export type GatheredLayout =
   | { readonly kind: "fixedRecords"; readonly bytes: number }
   | { readonly kind: "textLines" };
-/** Key, tab, number; or an object of `key` and `value`. */
+/**
+ * The line formats that a kernel can write: a key, a tab and a number, or a JSON object of `key` and `value`.
+ */
 export type KernelLines = "tsv" | "jsonLines";
 
 /** The content of a raw key or value: UTF-8 text, bytes, or nothing (`null` and `undefined`). */

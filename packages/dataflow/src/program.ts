@@ -40,7 +40,7 @@ export type Shuffle = {
   readonly limit?: { readonly rows: number; readonly isTop: boolean };
   /** A writer sends one `KeyHashes` in place of its pairs, without hashes if it has more keys than this. */
   readonly hashesMax?: number;
-  /** How the fields that `reduce` takes are checked. Absent: they are not. */
+  /** How to check the fields that `reduce` takes. If absent, they are not checked. */
   readonly checks?: {
     readonly step: string;
     readonly isSparse?: boolean | undefined;
@@ -83,7 +83,7 @@ export interface RowOutput {
 export interface RunningTask {
   /** One per exchange; without exchanges, that of the main output. */
   readonly emits: readonly EmitFunction[];
-  /** By exchange: the buffer behind its `emit`, if generated code may add to it directly. */
+  /** For each exchange, the buffer behind its `emit`, if generated code may add to it directly. */
   readonly direct: readonly (PartialGroups | RecordBuffer | undefined)[];
   readonly context: MapContext<unknown>;
   readonly observer: Observer;
@@ -205,7 +205,10 @@ export interface MapProgram extends ProgramParts<MapChain> {
   readonly kind: "map";
   readonly reader: InputSpec;
   readonly scan?: ScanRequest;
-  /** Set if one mapper does all the work, but for a `selection`. Kernels can take the place of a built-in one. */
+  /**
+   * Set if one mapper does all the work, apart from a `selection`. Kernels can take the place of a built-in
+   * one.
+   */
   readonly map: AnyJob["map"] | undefined;
 }
 
@@ -214,7 +217,7 @@ export interface ReduceProgram extends ProgramParts<ReduceChain> {
   readonly kind: "reduce";
   readonly shuffle: Shuffle;
   readonly join?: JoinSpec | undefined;
-  /** Its chain has `calls`. */
+  /** Set if the stage calls the function of an async step. */
   readonly makesCalls?: true | undefined;
 }
 
@@ -227,7 +230,7 @@ export interface JoinFold {
   readonly finish: (value: unknown) => unknown;
 }
 
-/** How two shuffles meet. */
+/** Describes the join of two shuffles. */
 export interface JoinSpec {
   readonly kind: JoinOnKind;
   /** Names the join in warnings. */

@@ -83,7 +83,7 @@ function aggregatorOf(reduce: AnyJob["reduce"]): unknown {
   return typeof reduce === "function" ? "function" : reduce;
 }
 
-/** By step. */
+/** Facts about the steps. Each list is indexed by step. */
 interface StepFacts {
   /** A hash of the plain fields of the step and all its ancestors, which operators consult, as for the order of rows. */
   readonly shapes: readonly string[];

@@ -56,7 +56,7 @@ export class AttemptColumns {
   slot: Uint16Array<ArrayBuffer> = new Uint16Array(firstCapacity);
   /** Milliseconds since 1970; NaN where it is not known. */
   startMs: Float64Array<ArrayBuffer> = new Float64Array(firstCapacity);
-  /** NaN while it runs. */
+  /** The end time; NaN while the attempt runs. */
   endMs: Float64Array<ArrayBuffer> = new Float64Array(firstCapacity);
   state: Uint8Array<ArrayBuffer> = new Uint8Array(firstCapacity);
   changed: Float64Array<ArrayBuffer> = new Float64Array(firstCapacity);
@@ -68,7 +68,7 @@ export class AttemptColumns {
     spilledBytes: new Float64Array(firstCapacity),
   };
 
-  /** Appends a running attempt; gives its row. */
+  /** Appends a running attempt, and returns its row number. */
   add(id: AttemptId, worker: number, slot: number, startMs: number): number {
     if (this.length === this.stage.length) this.#grow();
     const row = this.length++;

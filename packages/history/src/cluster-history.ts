@@ -2,9 +2,9 @@
  * Records what has happened, for the page and for `fanfold report`. It observes the scheduler's inputs and effects
  * and the log's decisions, and decides nothing itself.
  *
- * Every replica sees the log, so every replica can show how each attempt ended. Only the leader sees attempts start,
- * and workers. So a new leader has the job's whole past except the starts of running attempts. It computes those when
- * they end, because an attempt reports how long it took.
+ * Every replica sees the log, so every replica can show how each attempt ended. Only the leader sees workers
+ * and the starts of attempts. So a new leader has the job's whole past except the starts of running attempts.
+ * It computes those when they end, because an attempt reports how long it took.
  */
 import type {
   AttemptId,
@@ -62,7 +62,7 @@ const stateTexts: Readonly<Record<JobState, string>> = {
   cancelled: "was cancelled",
 };
 
-/** How many results may arrive before the rows of all jobs are counted again. */
+/** The number of task results after which the limit on the attempts of all jobs is checked again. */
 const resultsPerLook = 1_000;
 
 type Input<T extends SchedulerInput["type"]> = Extract<SchedulerInput, { type: T }>;
@@ -73,7 +73,7 @@ export class ClusterHistory {
   readonly #terms: Term[] = [];
   readonly #lanes = new SlotLanes();
   readonly #gone = new GoneWorkers();
-  /** Finished jobs in the order of their ends; the rows of the first go first. */
+  /** The ids of finished jobs, oldest first. The attempts of the oldest are evicted first. */
   readonly #ended: string[] = [];
   readonly #listener: HistoryListener;
   #index = 0;
@@ -81,7 +81,7 @@ export class ClusterHistory {
   #atMs = 0;
   /** The last command in the history that was restored. */
   #restored: Pick<StoredHistory, "index" | "atMs"> = { index: 0, atMs: 0 };
-  /** Results since the rows were last counted. */
+  /** The number of task results since the limit on attempts was last checked. */
   #sinceRoom = 0;
 
   constructor(listener: HistoryListener) {
@@ -148,7 +148,7 @@ export class ClusterHistory {
     return `${this.#index}.${this.#number}`;
   }
 
-  /** An order to start a task is being sent. */
+  /** Records that the leader has assigned an attempt to a worker. */
   assigned(workerId: string, { attempt, pipeline }: TaskAssignment, atMs: number): void {
     // A preview of a stage is not part of the job.
     if (pipeline?.stage.steps?.shows !== undefined) return;
@@ -156,7 +156,7 @@ export class ClusterHistory {
     this.#listener.attemptsChanged(attempt.jobId);
   }
 
-  /** An order to stop an attempt is being sent. The leader may use its slot again at once. */
+  /** Records that the leader has told a worker to stop an attempt. The leader may reuse its slot at once. */
   stopOrdered(workerId: string, attempt: AttemptId, atMs: number): void {
     this.#jobs.get(attempt.jobId)?.reported(attempt, workerId, atMs);
   }
@@ -228,7 +228,8 @@ export class ClusterHistory {
   }
 
   #decided({ index, command, events }: Input<"decided">): void {
-    // After a start, the last commands may be decided again. A later time means another log.
+    // Skip commands that the restored history already includes; a restart may replay them. A command with a
+    // later time is from a different log.
     if (index <= this.#restored.index && command.atMs <= this.#restored.atMs) return;
     this.#atMs = Math.max(this.#atMs, command.atMs);
     if (index > this.#index) {

@@ -10,7 +10,7 @@ export interface GoneWorker {
   readonly goneMs: number;
   /** Whether it drained and left; otherwise it was lost. */
   readonly isDrained: boolean;
-  /** The jobs that it had tasks of, in the order of their first loss. */
+  /** The tasks that were lost with it, per job, in the order of each job's first loss. */
   readonly losses: readonly LostTasks[];
 }
 
@@ -43,10 +43,10 @@ interface Worker {
 }
 
 export class GoneWorkers {
-  /** In the order of their first loss. Those without `goneMs` are still connected. */
+  /** The workers, in the order of their first loss. Those without `goneMs` are still connected. */
   readonly #workers = new Map<string, Worker>();
 
-  /** Returns those that are gone, the latest first. */
+  /** Returns the workers that are gone, newest first. */
   all(): GoneWorker[] {
     const gone = [...this.#workers].flatMap(([workerId, { goneMs, isDrained, losses }]) => {
       if (goneMs === undefined) return [];

@@ -160,7 +160,7 @@ function waitingReason(
   const slots = taking.reduce((sum, worker) => sum + worker.slots, 0);
   const reported = workers.reduce((sum, worker) => sum + worker.running, 0);
   const own = job.stages.reduce((sum, stage) => sum + stage.running, 0);
-  // The workers' figures may be from another moment than the job's.
+  // The workers' slot counts and the job's summary may have been taken at different times, so reconcile them.
   const busy = Math.max(reported, Math.min(own, slots));
   const { slowWorkers } = stage;
   const tasks = `${figures.count(waiting)} ${stageLabel(stage)} ${waiting === 1 ? "task waits" : "tasks wait"}`;
@@ -206,7 +206,7 @@ function quarantines(job: JobSummary, { cluster, figures, nowMs }: ReasonSources
     .map((text) => ({ code: "quarantined", text }));
 }
 
-/** One line, or none for a worker that is not quarantined. */
+/** Describes a worker's quarantine in one line. Returns no line if the worker is not quarantined. */
 export function quarantineText(
   { workerId, quarantine }: Pick<ReasonWorker, "workerId" | "quarantine">,
   nowMs: number,

@@ -13,7 +13,10 @@ export function stepName({ name, kind }: NamedStage): string {
   return kind === "sample" ? `${name} (sample)` : name;
 }
 
-/** Returns a task's name as `fanfold replay` takes it. A name that several stages share means the last; the others go by number. */
+/**
+ * Returns a task's name in the form that `fanfold replay` accepts. If several stages share a name, the last
+ * is identified by it, and the others by their numbers.
+ */
 export function taskName(stages: readonly NamedStage[], stage: number, task: number): string {
   const own = stages[stage];
   if (own?.name === undefined) return `${own?.kind ?? stage}.${task}`;

@@ -1,6 +1,6 @@
 /**
- * Says what one coordinator can tell of the quorum. It sees only the coordinators that it can reach. The others may
- * have a quorum among themselves, so this never says that the quorum is lost.
+ * Describes the quorum as one coordinator sees it. It sees only the coordinators that it can reach. The
+ * others may have a quorum among themselves, so this never says that the quorum is lost.
  */
 
 export interface QuorumView {
@@ -19,7 +19,7 @@ export interface QuorumReplica {
 }
 
 export type QuorumState =
-  /** A leader is known, and a majority with it. */
+  /** A leader is known, and a majority can be reached. */
   | "led"
   /** A majority can be reached, and elects a leader. */
   | "electing"
@@ -60,8 +60,8 @@ function quorumOf(replicas: readonly QuorumReplica[]): number {
 }
 
 /**
- * Whether a replica is down. One that is heard but does not hear this one yet is not, because each direction
- * connects separately after a start.
+ * Whether a replica is down. A replica that is connected in only one direction does not count as down,
+ * because the two directions connect separately after a start.
  */
 function isAway({ reachable, role, problem }: QuorumReplica): boolean {
   if (role === "halted") return true;

@@ -3,7 +3,10 @@
  * the lowest free lane. A worker thus never shows more lanes than it ran attempts at once.
  */
 export class SlotLanes {
-  /** By worker: until when each lane is taken; Infinity while an attempt runs in it. */
+  /**
+   * For each worker, the time until which each of its lanes is occupied; Infinity while an attempt runs in
+   * it.
+   */
   readonly #lanes = new Map<string, number[]>();
 
   /** Takes a lane for an attempt that starts now. */

@@ -18,7 +18,7 @@ export interface StoredHistory {
   readonly format: typeof storedHistoryFormat;
   /** The log index of the last command that it includes. */
   readonly index: number;
-  /** The latest time of these commands. */
+  /** The latest timestamp of the commands that the history includes. */
   readonly atMs: number;
   readonly events: readonly HistoryEvent[];
   readonly terms: readonly Term[];

@@ -199,7 +199,7 @@ const fields: OptionNames<AnyJob> = {
   setup: [],
   teardown: [],
 };
-/** File names have five digits for the partition number. */
+/** The maximum number of partitions, because file names have five digits for the partition number. */
 export const reducersMax = 99_999;
 
 /** Throws unless the definition is well formed. Called by `defineJob`, and again when a bundle is loaded. */

@@ -67,7 +67,7 @@ export interface StepExchange {
   readonly by?: number;
   /** Which input of `by` it is, if that step treats its inputs differently. */
   readonly side?: number;
-  /** It carries the hashes of the keys of that side, by which the other side of a join is filtered. */
+  /** Set if the exchange carries only the key hashes of one side of a join, which filter the other side. */
   readonly isKeys?: true;
   /** It stores the rows in their order, for stages with `isStored`. */
   readonly isStored?: true;
@@ -115,7 +115,7 @@ export interface StageSteps {
   readonly repeats?: readonly number[];
   /** Set to preview a stage: it then writes only this many rows of `head`. */
   readonly shows?: number;
-  /** The step whose rows are shown in place of those of `head`. */
+  /** For a preview: the step whose rows are written, if it is not the stage's first step (`head`). */
   readonly shown?: number;
 }
 

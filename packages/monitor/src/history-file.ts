@@ -10,7 +10,10 @@ import type { CoordinatorInside, NodeLog } from "@fanfold/coordinator";
 import { type ClusterHistory, type StoredHistory, storedHistoryFormat } from "@fanfold/history";
 import type { ClusterEvent } from "@fanfold/protocol";
 
-/** A write is followed by a pause this many times as long, so that the disk is left to the log. */
+/**
+ * The pause after a write, as a multiple of the write's duration. It leaves the disk to the Paxos log most of
+ * the time.
+ */
 const pausePerWrite = 100;
 const checksumBytes = 4;
 

@@ -36,7 +36,7 @@ export interface MonitorOptions {
   /** The file in which the job history survives restarts. Without it, the history starts empty. */
   readonly historyPath?: string;
   readonly expiries?: () => readonly Expiry[];
-  /** For requests to other replicas by https://. */
+  /** The TLS settings for HTTPS requests to other replicas. */
   readonly tls?: () => TlsIdentity | undefined;
   /** The rate of HTTP requests per address. */
   readonly requestRate?: RateLimit;
@@ -237,7 +237,7 @@ export class Monitor implements CoordinatorWatcher {
 
   #beat(nowMs: number): void {
     const elapsedMs = performance.now() - this.#beatMs;
-    // The shortest interval so far is that of the timer without any lag.
+    // Take the shortest interval so far as the timer's period. Any time beyond it is event loop lag.
     this.#intervalMs = this.#intervalMs === 0 ? elapsedMs : Math.min(this.#intervalMs, elapsedMs);
     this.#loopLagMs = this.#beatMs === 0 ? 0 : Math.max(0, elapsedMs - this.#intervalMs);
     this.#beatMs = performance.now();

@@ -5,7 +5,7 @@ import { text } from "node:stream/consumers";
 import type { ReplicaView } from "@fanfold/protocol";
 
 const answerTimeoutMs = 1_000;
-/** Ten minutes of samples are some 50 KB. */
+/** The maximum size of a replica's response. Ten minutes of samples are about 50 KB. */
 const answerBytesMax: number = 4 * 1024 * 1024;
 
 export interface AskOptions {

@@ -2,7 +2,7 @@
 import type { HostLoad, WorkerView } from "@fanfold/protocol";
 import { PhiAccrual, type SchedulerInput, type WorkerInfo, type WorkerSummary } from "@fanfold/scheduler";
 
-/** JSON has no infinity. */
+/** The cap on the failure detector's suspicion level (phi), because JSON has no infinity. */
 const phiMax = 99;
 
 interface Watched {

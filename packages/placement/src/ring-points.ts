@@ -41,7 +41,7 @@ export interface PointTable {
   readonly ranks: Int32Array;
 }
 
-/** All points of members, `counts[rank]` for each id in `ids`. */
+/** Builds the sorted table of all members' points on the ring. Member `ids[i]` gets `counts[i]` points. */
 export function buildPoints(ids: readonly string[], counts: readonly number[]): PointTable {
   let total = 0;
   for (const count of counts) total += count;

@@ -8,8 +8,8 @@ import { usedBy } from "./steps/known-steps.js";
 export function checkRounds(pipeline: PipelineSteps): void {
   const { steps } = pipeline;
   /**
-   * For each step, the `kept` step that can cause it to be skipped. A value that is computed in place depends
-   * only on its inputs.
+   * For each step, the step that can end its loop early and so cause it to be skipped (a step of type
+   * `kept`). A value that each task computes itself is skipped only if its inputs are.
    */
   const guards: (number | undefined)[] = [];
   const check = (used: number, unless: number | undefined, user: string): void => {

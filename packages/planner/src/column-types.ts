@@ -47,7 +47,10 @@ function typesOfAll(pipeline: PipelineSteps): readonly Types[] {
   return all;
 }
 
-/** A function may assign to a field, and one that only reads a `Date` or an array may still modify it. */
+/**
+ * Returns the types that the step's functions cannot have changed. A function may assign to a field, and one
+ * that only reads a `Date` or an array may still modify it.
+ */
 function unchangedBy(step: Step, types: Types): Types {
   const functions = types.size === 0 ? [] : functionsOf(step);
   if (functions.some(mayAddFields)) return new Map();
@@ -125,7 +128,10 @@ function joined([left, right]: readonly Types[], keys: readonly string[]): Itera
   return [...left!, ...[...right!].filter(([name]) => !keys.includes(name))];
 }
 
-/** Returns the types on which all sides agree that may have the field. */
+/**
+ * Returns the type of each field on which the sides agree. Sides that are known to lack the field are
+ * ignored.
+ */
 function commonTo(inputs: readonly Types[], sides: readonly Step[]): Iterable<Entry> {
   const lacks = ({ schema, mayHaveMoreFields }: Step, name: string): boolean =>
     schema?.has(name) === false && mayHaveMoreFields !== true;

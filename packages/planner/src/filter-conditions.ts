@@ -5,7 +5,10 @@ import { type AnyNode, type FunctionNode, sourceOf } from "./syntax-tree.js";
 
 export interface FilterConditions {
   readonly where: readonly FieldCondition[];
-  /** The whole filter can neither throw nor have an effect, so it need not see the rows that a later filter drops. */
+  /**
+   * Whether the whole filter can neither throw nor have an effect. If so, it need not see the rows that a
+   * later filter drops.
+   */
   readonly isInert: boolean;
 }
 
@@ -19,11 +22,12 @@ const meanings: Readonly<Record<string, readonly [Comparison, Comparison]>> = {
   ">=": [">=", "<="],
 };
 
-/** Conditions are stored in the log. */
+/** The maximum length of a condition's value, because conditions are stored in the log. */
 const valueCharsMax = 200;
 
 /**
- * `a && b && c` does not run `c` for a row that fails `b`. So `b` counts if `a` and `b` are inert, whatever `c` does.
+ * Returns the conditions of a filter. `a && b && c` does not run `c` for a row that fails `b`. So `b` is a
+ * condition if `a` and `b` can neither throw nor have an effect, whatever `c` does.
  *
  * @param fields the input's fields that have a known type
  */
@@ -39,7 +43,7 @@ export function conditionsOf(filter: ResolvedFunction, fields: readonly ColumnSp
   };
 }
 
-/** Returns the expression that is all that a function evaluates. */
+/** Returns the function's result expression, if the function evaluates nothing else. */
 function resultOf({ body, params, ...kind }: FunctionNode): AnyNode | undefined {
   const isPlain = (param: AnyNode): boolean =>
     param.type === "Identifier" ||
@@ -107,7 +111,10 @@ class Terms {
   }
 }
 
-/** Returns undefined where JavaScript would convert one of the two in some other way than to its number. */
+/**
+ * Returns the type in which a field and a constant are compared; undefined if JavaScript would convert one of
+ * them other than to its number.
+ */
 function typeOf({ type }: ColumnSpec, value: unknown): FieldCondition["type"] | undefined {
   if (isDateType(type)) return value instanceof Date || typeof value === "number" ? "time" : undefined;
   if (type === "boolean") return typeof value === "boolean" ? type : undefined;

@@ -36,7 +36,10 @@ export function isPure(f: UserFunction, isPlain: boolean): boolean {
   return isHarmless(f, isPlain) && !effectsOf(f).readsOutside;
 }
 
-/** Whether a function that gets plain data leaves and returns only plain data, without objects from outside the call. */
+/**
+ * Whether a function, given plain data, stores and returns only plain data, without objects from outside the
+ * call.
+ */
 export function isSelfContained(f: UserFunction): boolean {
   const { isUnknown, takesOutside } = effectsOf(f);
   return !isUnknown && !takesOutside;
@@ -80,7 +83,7 @@ const readers = words(
 
 /** Syntax whose operands are only compared, converted or discarded. */
 const consuming = words("BinaryExpression UnaryExpression TemplateLiteral ExpressionStatement test");
-/** Nodes whose value is that of a child. */
+/** Syntax nodes that evaluate to one of their operands. */
 const passing = words("ConditionalExpression LogicalExpression ChainExpression");
 const targets = words(
   "AssignmentExpression.left UpdateExpression.argument ForInStatement.left ForOfStatement.left",

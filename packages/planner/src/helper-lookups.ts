@@ -23,7 +23,7 @@ const blindPattern =
 interface Search {
   /** The parameters that were followed, so that recursion ends. */
   readonly seen: Set<AnyNode>;
-  /** The answer for a helper whose source is not known. */
+  /** The result to assume for a helper whose source is not known. */
   readonly ifUnknown: boolean;
 }
 
@@ -37,7 +37,8 @@ export class HelperLookups {
   }
 
   /**
-   * An unknown helper is assumed to look up the row, unless a function of the same branch keeps the row, and so is sure to need a copy.
+   * Whether `f` may look up its row by identity. A helper whose source is unknown is assumed to do so. The
+   * exception is a branch in which a function keeps the row, because that branch certainly needs a copy.
    * @param earlier the functions that get the row before `f` in its branch
    */
   mayLookUp(f: UserFunction, earlier: readonly UserFunction[] = []): boolean {
@@ -121,7 +122,7 @@ function valuesByName(source: string): ReadonlyMap<string, readonly AnyNode[]> {
       else if ("key" in node) note(node.key, node.value);
     }
   } catch {
-    // All helpers are then unknown.
+    // If the source cannot be analyzed, all helpers count as unknown.
     values.clear();
   }
   return values;

@@ -9,7 +9,10 @@ export interface OuterNames {
   readonly usesSuper: boolean;
 }
 
-/** A function's text is an expression, a method of an object, or a private method. */
+/**
+ * The wrappers in which a function's text is parsed, because it may be an expression, a method of an object,
+ * or a private method.
+ */
 const frames: readonly (readonly [string, string])[] = [
   ["", ""],
   ["{", "}"],
@@ -43,7 +46,7 @@ function parsed(text: string): AnyNode | undefined {
       if (tree.end === whole.length && (before !== "" || /(Function|Class)Expression$/.test(tree.type)))
         return tree;
     } catch {
-      // The next frame may fit.
+      // Try the next wrapper.
     }
   }
   return undefined;

@@ -16,7 +16,10 @@ export interface Round {
 
 export type Step = KindOfStep & {
   readonly round?: Round | undefined;
-  /** The step is skipped if this `kept` step has ended its loop, or was skipped itself. */
+  /**
+   * The number of a step of type `kept`. This step is skipped if that step has ended its loop, or was skipped
+   * itself.
+   */
   readonly unless?: number | undefined;
   readonly schema?: Schema | undefined;
   /** Its rows come from an outer join, so it is not an error if all of them lack a field. */

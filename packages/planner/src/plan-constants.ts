@@ -53,7 +53,10 @@ function placesOf(text: string, plan: UserFunction, tree: FunctionNode): readonl
   );
 }
 
-/** Constants that refer to each other in a circle would throw, but must not hang the planner. */
+/**
+ * The maximum depth of evaluation. Constants that refer to each other in a cycle would throw at run time, but
+ * must not hang the planner.
+ */
 const depthMax = 32;
 
 class Constants {
@@ -160,7 +163,7 @@ class Constants {
   }
 }
 
-/** Returns `date` of the expression `date.getTime()`. */
+/** Given the expression `date.getTime()`, returns the node of `date`. */
 export function timeReceiver(node: AnyNode): AnyNode | undefined {
   if (node.type !== "CallExpression" || node.arguments.length > 0 || node.callee.type !== "MemberExpression")
     return undefined;

@@ -38,7 +38,10 @@ export function stagesWithOtherFields(before: Plan, after: Plan): readonly numbe
   });
 }
 
-/** `round`, `within`, `reads`, `where`, `compares`, `lends` and `repeats` do not change what a stage writes, and plans of 0.2.0 lack them. */
+/**
+ * Returns a text by which two versions of a stage are compared. It omits `round`, `within`, `reads`, `where`,
+ * `compares`, `lends` and `repeats`, which do not change what a stage writes and which plans of 0.2.0 lack.
+ */
 function stageText(
   { steps, round: _round, within: _within, ...rest }: Stage,
   { outputs }: PipelineSteps,

@@ -7,7 +7,7 @@ import { kindOf } from "./steps/known-steps.js";
 export interface StageWork {
   /** The steps that get the rows first: the head, or the steps of an input with and without `withPath()`. */
   readonly heads: readonly number[];
-  /** The steps whose work the head does as it reads. */
+  /** The steps that the head runs itself while it reads its shuffle. */
   readonly absorbed: readonly number[];
   /** For each later step, in ascending order: the step that hands it its rows. */
   readonly parents: ReadonlyMap<number, number>;
@@ -44,7 +44,10 @@ export function workOf(pipeline: PipelineSteps, stage: StageSteps): StageWork {
   };
 }
 
-/** Returns the steps from a folded step up to `side`, an input of a head; none if that side has no folded step. */
+/**
+ * Returns the chain of steps that a stage's head runs while it reads its input `side` (see
+ * `Decisions.folded`); empty if there is none.
+ */
 export function foldedChain(
   { steps }: PipelineSteps,
   side: number,

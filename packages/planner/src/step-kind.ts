@@ -13,7 +13,10 @@ export type UserFunction = (...given: never) => unknown;
 
 export interface StepKind<S> {
   readonly gives: "rows" | "value";
-  /** The fields in a plan's digest, in order. Stored plans are checked by that digest, so a released list never changes. */
+  /**
+   * The names of the step's fields that go into the plan's digest, in order. Stored plans are checked by that
+   * digest, so a released list must never change.
+   */
   readonly hashed: readonly (keyof S & string)[];
   /** Returns the earlier steps whose rows or value it takes, without its side values. */
   inputs(step: S): readonly number[];
@@ -60,7 +63,10 @@ export type Needs =
       /** Its result depends on which rows are in one task, so partitions must not be split. */
       readonly keepsTasks?: true;
     }
-  /** It begins a stage that reads shuffles. Of the places that a side lists, the last one that was not skipped is read. */
+  /**
+   * It begins a stage that reads shuffles. Each side lists one or more exchanges, and the last one that was
+   * not skipped is read.
+   */
   | {
       readonly type: "shuffle";
       readonly sides: readonly (readonly Wanted[])[];
@@ -93,12 +99,12 @@ export interface Wanted extends StepExchange {
   readonly awaits?: number;
 }
 
-/** A side that is partitioned by key. With `by`, no other step shares its exchange. */
+/** Returns a shuffle input that is partitioned by key. With `by`, no other step shares its exchange. */
 export function byKey(of: number, by?: number): readonly Wanted[] {
   return [{ of, ...(by === undefined ? {} : { by }), partitions: "all" }];
 }
 
-/** A side that one task reads whole. */
+/** Returns a shuffle input that one task reads whole. */
 export function inOneTask(of: number, by: number): readonly Wanted[] {
   return [{ of, by, partitions: "one" }];
 }

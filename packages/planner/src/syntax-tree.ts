@@ -123,7 +123,7 @@ function namesIn(pattern: AnyNode): Extract<AnyNode, { type: "Identifier" }>[] {
   return names;
 }
 
-/** Parsing more would delay the start of a job. */
+/** The maximum length of a source that is parsed. Parsing more would delay the start of a job. */
 export const sourceCharsMax = 1_000_000;
 /** Places where a name is certainly neither declared nor assigned. */
 const plainUses: ReadonlySet<string> = new Set([
@@ -158,7 +158,7 @@ export class TopFunctions {
     return value !== undefined && "params" in value ? value : undefined;
   }
 
-  /** The same for a function or a literal. */
+  /** Like `named`, but it also finds literals. */
   valueNamed(name: string): AnyNode | undefined {
     const { engine, users } = this.#parts;
     const value = this.#valuesIn(users).get(name);
@@ -203,7 +203,7 @@ export class TopFunctions {
   }
 }
 
-/** Returns the field of the parameter `row` that an expression is. */
+/** If the expression `value` reads one field of the parameter `row`, returns the name of that field. */
 export function sourceOf(value: AnyNode, row: AnyNode | undefined): string | undefined {
   const isSame = (a: AnyNode, b: AnyNode | undefined): boolean =>
     a.type === "Identifier" && b?.type === "Identifier" && a.name === b.name;

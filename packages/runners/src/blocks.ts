@@ -1,7 +1,8 @@
 /**
- * The format of blocks between tasks, which is Hadoop's `rawbytes`: key length, key, value length, value. The
- * key begins with the route, and the value is a piece of a task's output for that route. The key may also
- * have the index of the read that the block is for, and then its target task.
+ * The format of the blocks that tasks exchange, which is Hadoop's `rawbytes`: key length, key, value length,
+ * value. The key begins with the *route*, a number that identifies the partition, and the value is a piece of
+ * a task's output for that route. The key may also have the index of the stage input (*read*) that the block
+ * is for, and then its target task.
  */
 
 /** A piece of what one task has written for one route. */
@@ -13,13 +14,16 @@ export interface Block {
   readonly offset: number;
   readonly total: number;
   readonly bytes: Buffer;
-  /** The index of the stage's read that it is for. The engine sets it. */
+  /** The block's index in `EngineStage.reads` of the receiving stage. The engine sets it. */
   readonly read: number;
 }
 
 export type WrittenBlock = Omit<Block, "read">;
 
-/** The route of an empty block by which a task tells the engine that its loop has ended. No task reads it. */
+/**
+ * A reserved route number. An empty block with it tells the engine that the task's loop has ended. No task
+ * reads that block.
+ */
 export const loopEndRoute = 0xffff_ffff;
 
 /** The destination of a block that Hadoop's partitioner routes. */

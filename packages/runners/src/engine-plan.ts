@@ -24,7 +24,7 @@ export interface EngineRoutes {
 export interface EngineRead extends EngineRoutes {
   /** The earlier rounds of a loop, in order. If `stage` is skipped, the blocks come from the last of these that is not. */
   readonly earlier: readonly EngineRoutes[];
-  /** Every task gets all of them; otherwise task n gets those with the route `first + n`. */
+  /** Whether every task gets all of these blocks. Otherwise task n gets those with the route `first + n`. */
   readonly isForAll: boolean;
 }
 
@@ -35,9 +35,14 @@ export interface EngineStage {
   readonly tasks: number;
   /** The stage's reads. Each block is marked with its index in this list. */
   readonly reads: readonly EngineRead[];
-  /** All its tasks must have ended before a task of the next stage begins, which needs what they report. */
+  /**
+   * Whether all of its tasks must end before the next stage begins, because that stage needs their reports.
+   */
   readonly isAwaited: boolean;
-  /** This stage is skipped if that one is, or if a task of that one writes a block with the route `loopEndRoute`. */
+  /**
+   * The id of a stage that can end this stage's loop. This stage is skipped if a task of that stage writes a
+   * block with the route `loopEndRoute`, or if that stage is skipped itself.
+   */
   readonly unless?: number;
 }
 

@@ -1,6 +1,6 @@
 /** An engine, such as Spark, that runs a job's tasks instead of Fanfold's own workers. */
 export interface Engine {
-  /** For messages. */
+  /** The engine's name, as shown in messages. */
   readonly name: string;
   /** Whether it can skip stages while the job runs, which a loop needs. */
   readonly runsLoops?: boolean;
@@ -15,13 +15,13 @@ export interface Engine {
 
 export interface EngineRun {
   readonly ended: Promise<EngineEnd>;
-  /** Gives up the job, if it still runs. Resolves when the engine has ended. */
+  /** Cancels the job, if it still runs. Resolves when the engine has ended. */
   stop(): Promise<void>;
 }
 
 export interface EngineEnd {
   readonly isDone: boolean;
-  /** A description of how it ended, with its last output. */
+  /** A description of how the engine ended, with its last output. */
   readonly how: string;
   /** Why a probe has refused the job. No task has run then. */
   readonly refusal?: string;

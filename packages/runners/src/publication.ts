@@ -35,7 +35,10 @@ export interface Publication {
 const commitTriesMax = 8;
 const commitPauseMs = 1_000;
 
-/** Returns the files, those of further folders with their full path. @throws why nothing was published */
+/**
+ * Publishes all outputs, and returns their files. Files in additional folders have their full path. @throws
+ * the error that prevented the publication
+ */
 export async function publishAll(publication: Publication): Promise<readonly PublishedFile[]> {
   const [main, ...others] = participantsOf(publication.spec) as [Participant, ...Participant[]];
   try {

@@ -1,6 +1,7 @@
 /**
- * The line by which a probe refuses a job. A machine that cannot see the output cannot leave a report there, so the line travels through
- * the engine, whose command prints it. `fanfold_spark.py` also writes this form.
+ * Returns the line that a probe prints if its machine cannot run the job. A machine that cannot see the
+ * output cannot leave a report there, so the line travels through the engine, whose command prints it.
+ * `fanfold_spark.py` also writes this form.
  */
 
 export function refusalLine(problem: string): string {

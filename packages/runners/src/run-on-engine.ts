@@ -55,7 +55,8 @@ export async function runOnEngine(
   engine: Engine,
   options: EngineOptions,
 ): Promise<JobResult> {
-  // The engines' commands are batch files there, and stopping a run needs process groups.
+  // On Windows, the engines' commands are batch files, and there are no process groups with which to stop a
+  // run.
   if (process.platform === "win32")
     throw new FanfoldError(
       "USAGE",
@@ -70,7 +71,7 @@ export async function runOnEngine(
   }
 }
 
-/** @param dir for the job's code, to plan it here */
+/** @param dir a local folder for the job's code, which is loaded here for planning */
 async function runFrom(
   dir: string,
   jobFile: string,
@@ -192,7 +193,7 @@ function plainHeaders({ headers }: S3Access): S3Access["headers"] {
   );
 }
 
-/** Resolves when all tasks have succeeded. @throws why they have not */
+/** Resolves when all tasks have succeeded. @throws the error that ended the job */
 async function follow(
   engine: Engine,
   folder: JobFolder,

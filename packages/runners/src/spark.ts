@@ -7,9 +7,9 @@ import { findProgram } from "./find-program.js";
 import { supervise } from "./supervisor/supervise.js";
 
 export interface SparkOptions {
-  /** For `spark-submit`, such as `--master spark://host:7077`. */
+  /** Additional arguments for `spark-submit`, such as `--master spark://host:7077`. */
   readonly args: readonly string[];
-  /** Default: that of this process. */
+  /** The environment of `spark-submit`. Default: `process.env`. */
   readonly env?: NodeJS.ProcessEnv;
 }
 
@@ -59,7 +59,7 @@ function defaultsOf(
       [...text.matchAll(/^[ \t]*(spark\.[\w.]+)[ \t=:]+(\S+)/gm)].map(([, name, value]) => [name!, value!]),
     );
   } catch {
-    // Spark reports a file that was named and is missing.
+    // If the user named a file that is missing, Spark itself reports that.
     return new Map();
   }
 }

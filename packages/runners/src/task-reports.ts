@@ -27,7 +27,7 @@ export class TaskReports {
   /** The stages that have ended their loop, and those that are skipped because of that. */
   readonly #loopEnds = new Set<number>();
   #skipped: ReadonlySet<number> = new Set();
-  /** Texts by topic. */
+  /** The text of each warning, by its topic. */
   readonly warnings: Map<string, string> = new Map();
   /** Why the job cannot succeed any more. */
   error: ErrorReport | undefined;
@@ -81,7 +81,7 @@ export class TaskReports {
     return [...this.#errors].find(([name]) => !this.#done.has(name))?.[1].at(-1);
   }
 
-  /** In the order of stages and tasks. */
+  /** The tasks that have succeeded, sorted by stage and task. */
   get done(): readonly DoneTask[] {
     return this.#stages.flatMap(({ id }) =>
       this.#doneOf(id).toSorted((a, b) => a.report.task - b.report.task),

@@ -5,7 +5,10 @@ import type { Chance } from "./world/chance.js";
 export interface Faults {
   /** Workers are killed, with their host or alone, or frozen, or drained; they come back. */
   readonly killWorkers: boolean;
-  /** The same for the leading coordinator. Data that its disk had not synced may be lost. */
+  /**
+   * The leading coordinator is killed or frozen, and comes back. Data that its disk had not synced may be
+   * lost.
+   */
   readonly killLeader: boolean;
   /** Coordinators are added, removed and replaced. */
   readonly changeMembers?: boolean;
@@ -69,7 +72,10 @@ export interface FaultPlan {
   readonly executorCrashes: number;
 }
 
-/** In many seeds the job is over before the worst faults; in some it has only started when everything is repaired. */
+/**
+ * The task lengths to draw from. So in many seeds the job is over before the worst faults, and in some it has
+ * only started when everything is repaired.
+ */
 const taskLengths = [1, 1, 3, 10] as const;
 const leasesMs = [800, 2_000, 5_000] as const;
 /** The fraction of seeds in which the coordinators have slow disks from the start. */

@@ -24,10 +24,13 @@ import { World } from "./world/world.js";
 
 /** If a job has not ended this long after the repair, it never will. The slowest seed took half of it. */
 const hangMs = 180_000;
-/** By then workers know that the job is over, and have removed its files. */
+/** How long after the end of a job the workers must have removed its files. */
 const cleanUpMs = 30_000;
 const stepMs = 100;
-/** Node's default. Error stacks are logged, so a test runner with longer ones must not change the course. */
+/**
+ * The stack trace limit, Node's default. Error stacks are logged, so a test runner with longer ones must not
+ * change the run.
+ */
 const stackFrames = 10;
 const pollMs = 100;
 /** Among the seeds with network cuts, the fraction in which some or all workers can only dial out. */
@@ -303,12 +306,12 @@ class Life {
     const busiest = Math.max(0, ...[...tasksOf.values()].map(({ size }) => size));
     const costOf = (hosts: readonly string[]): number =>
       hosts.reduce((sum, host) => sum + (tasksOf.get(host)?.size ?? 0), slots);
-    // These hit any worker. Backups of slow tasks need no fault, and count as one more.
+    // These faults may hit any worker. Backups of slow tasks need no fault, and count as one more.
     const unplaced = executorCrashes + publishCrashes + (lossRate > 0 ? 1 : 0) + 1;
     const allowed = this.#nemesis.blows.reduce((sum, hosts) => sum + costOf(hosts), unplaced * busiest);
     // The job's own code may fail, and is tried again.
     const failed = this.#summary?.stages.reduce((sum, stage) => sum + stage.failed, 0) ?? 0;
-    // Each number of a task may be used by both plans.
+    // After a fallback, the same task number may have run once in each plan.
     const stages = this.#job.expected.hasFallenBack ? (this.#summary?.stages ?? []) : [];
     const replanned = stages.reduce((sum, { tasks }) => sum + tasks, 0);
     const bound = (sparesWorkers ? 0 : allowed) + failed + replanned;

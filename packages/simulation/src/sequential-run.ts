@@ -55,14 +55,14 @@ export async function runSequentially(
     return await new Run(job, spec, dir, params).all(splits, calls);
   } catch (error) {
     if (fallback === undefined || FanfoldError.from(error).details["fallsBack"] !== true) throw error;
-    // A cluster does so too, and the other stages write rows in another order.
+    // Switch to the plan without broadcasts, as a cluster does. Its stages write rows in another order.
     const shuffling = { ...spec, plan: { ...plan, stages: fallback } };
     const run = await new Run(job, shuffling, join(dir, "fallback"), params).all(splits, calls);
     return { ...run, hasFallenBack: true };
   }
 }
 
-/** By input: the splits of `values()` or `range()`; `null` for others. */
+/** The splits of each input that is `values()` or `range()`; `null` for other inputs. */
 export type OwnSplits = readonly (readonly Split[] | null)[];
 
 /** Other sources are real services, which a simulation must not read a thousand times. */

@@ -6,7 +6,7 @@ export interface OpenChannel {
   peer: string | null;
   readonly sends: boolean;
   readonly receives: boolean;
-  /** Nothing but this node's greeting has passed over it. */
+  /** Whether the channel has carried nothing but this node's greeting, its first message. */
   isSilent: boolean;
 }
 

@@ -21,7 +21,10 @@ export type SnapshotSignal =
   /** The initiator has all parts, so nodes can forget the snapshot. Every node forwards this once. */
   | { readonly type: "completed"; readonly snapshot: string };
 
-/** Identifies a snapshot for which a node has recorded its state. Greetings list these. */
+/**
+ * Identifies a snapshot for which a node has recorded its state. A node sends a list of these as its first
+ * message (the *greeting*) on each channel that it accepts.
+ */
 export interface SnapshotName {
   readonly snapshot: string;
   readonly initiator: string;

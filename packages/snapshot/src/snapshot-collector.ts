@@ -7,7 +7,10 @@ import type { Snapshot, SnapshotPart } from "./snapshot-part.js";
 export type Collected<State, Message> =
   | { readonly type: "incomplete"; readonly missing: readonly string[] }
   | { readonly type: "complete"; readonly snapshot: Snapshot<State, Message> }
-  /** The parts do not fit together: a channel broke between the records of its ends. */
+  /**
+   * The parts are inconsistent: a channel broke after one of its ends had recorded its state and before the
+   * other did.
+   */
   | { readonly type: "unfit"; readonly reason: string };
 
 export class SnapshotCollector<State, Message> {
@@ -22,7 +25,7 @@ export class SnapshotCollector<State, Message> {
     this.#named = new Set([initiator]);
   }
 
-  /** Parts of other snapshots, and a second one of a node, change nothing. */
+  /** Adds a node's part. Duplicates and parts of other snapshots are ignored. */
   add(part: SnapshotPart<State, Message>): Collected<State, Message> {
     if (part.snapshot === this.#snapshot && !this.#parts.has(part.node)) {
       this.#parts.set(part.node, part);

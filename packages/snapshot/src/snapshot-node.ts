@@ -85,8 +85,8 @@ export interface SnapshotNodeOptions {
   readonly id: string;
   readonly limits?: Partial<SnapshotLimits>;
   /**
-   * The snapshots that were in progress when this node was created, from the greeting or order that created
-   * it.
+   * The snapshots that were already in progress when this node was created, so that it is not part of them.
+   * The message that creates the node lists them.
    */
   readonly bornAfter?: readonly SnapshotName[];
 }

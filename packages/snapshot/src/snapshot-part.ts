@@ -9,7 +9,7 @@ export interface SnapshotPart<State, Message> {
 }
 
 export interface ChannelPart<Message> {
-  /** This node's own name for it. */
+  /** This node's name for the channel. */
   readonly channel: string;
   /** The node at the other end; null if it never identified itself. */
   readonly peer: string | null;

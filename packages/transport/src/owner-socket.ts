@@ -64,7 +64,10 @@ export function leaveFolder(dir: string, name: string): void {
   }
 }
 
-/** Claims the next number, and returns it as a name; undefined if another process is the owner. */
+/**
+ * Links this process's socket under the next free number, which makes it the owner, and returns that file
+ * name; undefined if another process is the owner.
+ */
 async function takeNumber(dir: string, own: string): Promise<string | undefined> {
   for (;;) {
     const latest = numbersIn(dir).at(-1) ?? 0;

@@ -1,11 +1,12 @@
 /**
- * The reduce tasks of a stage all read the same list of map outputs, and sending it costs as much as reading tiny outputs does. So it
- * crosses an executor's link only when it changes. Each end of the link has one of these.
+ * Avoids resending a list of map outputs over an executor's link. The reduce tasks of a stage all read the
+ * same list, and sending it costs as much as reading tiny outputs does. So it is sent only when it changes.
+ * Each end of the link has one instance.
  */
 import type { FirstSources, SegmentSources } from "@fanfold/protocol";
 
 export class RepeatedSources {
-  /** By the index of the read. */
+  /** The list that was sent last for each shuffle that the task reads. */
   readonly #last: SegmentSources["entries"][] = [];
 
   /** Leaves out the lists that the other end has. The result must be sent. */

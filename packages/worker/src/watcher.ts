@@ -25,7 +25,7 @@ export interface WorkerStatus {
   readonly isDraining: boolean;
   /** Attempts that are assigned and have not ended, including those that wait for an executor. */
   readonly running: number;
-  /** Attempts that have ended and whose report is not settled. */
+  /** Attempts that have ended and whose report the leader has not acknowledged yet. */
   readonly unsettled: number;
   /** Jobs with files on this worker. */
   readonly heldJobs: number;

@@ -192,7 +192,10 @@ async function run(options: CoordinatorCommandOptions, joined: Joined | undefine
   await started.close();
 }
 
-/** Turns `--initial-peers` into `--peers`, `--join` or neither. @throws `USAGE` */
+/**
+ * Resolves `--initial-peers` into the way that this coordinator starts: as with `--peers`, as with `--join`,
+ * or from its data folder alone. @throws `USAGE`
+ */
 async function initialEntry(
   options: CoordinatorCommandOptions,
   token: string,

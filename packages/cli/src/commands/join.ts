@@ -43,7 +43,7 @@ interface JoinOptions extends DaemonOptions {
 const electionPatienceMs = 30_000;
 const certificateTtlMs = { least: 10_000, most: 366 * 24 * 3_600_000 } as const;
 
-/** Makes the authority and the secret, unless the folder has them, and runs the coordinator. */
+/** Creates the certificate authority and the secret, unless the folder has them, and runs the coordinator. */
 export async function initCluster({ certTtl, protectJobs, ...options }: InitOptions): Promise<void> {
   const dataDir = options.dataDir ?? defaultFolder("coordinator");
   const folder = IdentityFolder.of(dataDir);
@@ -153,7 +153,8 @@ export async function logIn(
       "USAGE",
       `This invitation is for a ${invitation.role}. Use: fanfold join ${address} --token-file -`,
     );
-  // A folder for each invitation: a repeated login uses the same key, and a failed one leaves the current login alone.
+  // Use a separate folder for each invitation, so that a repeated login uses the same key, and a failed one
+  // leaves the current login alone.
   const folder = new IdentityFolder(join(userFolder(), "logins", invitation.id));
   const wish = { name: options.name ?? asName(userName(), "user"), isNameChosen: options.name !== undefined };
   const { name, role, members } = await enrol(folder, { url: coordinatorUrl(address), invitation }, wish);

@@ -9,12 +9,12 @@ export function countText(value: number): string {
     .replace(/\B(?=(\d{3})+$)/g, ",");
 }
 
-/** `1 file`, `3 files`, `2 processes`. */
+/** Formats a count with its noun, such as `1 file`, `3 files` or `2 processes`. */
 export function counted(count: number, noun: string): string {
   return `${countText(count)} ${noun}${count === 1 ? "" : noun.endsWith("s") ? "es" : "s"}`;
 }
 
-/** `0.42 s`, `12 s`, `3 min 5 s`. */
+/** Formats a duration, such as `0.42 s`, `12 s` or `3 min 5 s`. */
 export function durationText(ms: number): string {
   const seconds = ms / 1000;
   if (seconds < 10) return `${seconds.toFixed(seconds < 1 ? 2 : 1)} s`;

@@ -76,7 +76,7 @@ async function liveDisplay(): Promise<ProgressDisplay> {
   };
 }
 
-/** More lines than these would push the first ones off the screen. */
+/** The maximum number of stage lines. More would push the first ones off the screen. */
 const stagesShownMax = 8;
 
 interface ShownStage extends StageSummary {
@@ -97,7 +97,10 @@ function withLoopTime(stage: StageSummary, stages: readonly StageSummary[]): Sho
   };
 }
 
-/** Returns one stage per step: the current one of its rounds, samples and passes. */
+/**
+ * Returns the stage to display for each pipeline step. A step can have several stages, such as the rounds of
+ * a loop or the sample before a sort, and the current one is shown.
+ */
 export function stepsOf({ stages }: Pick<JobSummary, "stages">): readonly ShownStage[] {
   const steps = new Map<string, StageSummary[]>();
   for (const rounds of groupRounds(stages)) {

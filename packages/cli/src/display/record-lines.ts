@@ -72,6 +72,6 @@ export class LineSink {
   }
 
   abort(): void {
-    // Printed lines cannot be taken back.
+    // There is nothing to undo, because printed lines cannot be taken back.
   }
 }

@@ -10,7 +10,7 @@ export function remainingText({ untilMs }: { readonly untilMs: number }, nowMs: 
   return durationText(Math.max(0, untilMs - nowMs));
 }
 
-/** One line, or none for a worker that is not quarantined. */
+/** Describes a worker's quarantine in one line. Returns no line if the worker is not quarantined. */
 export function quarantineLine(worker: Worker): string[] {
   return quarantineText(worker, Date.now(), { duration: durationText });
 }

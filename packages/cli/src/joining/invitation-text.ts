@@ -4,7 +4,7 @@ import { FanfoldError } from "@fanfold/job";
 import { type InvitedRole, invitedRoles } from "@fanfold/scheduler";
 
 export interface InvitationText {
-  /** It only chooses the daemon to run. The cluster takes the role from its own record. */
+  /** The role only chooses which daemon to run. The cluster takes the role from its own record. */
   readonly role: InvitedRole;
   readonly id: string;
   readonly secret: string;

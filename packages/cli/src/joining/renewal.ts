@@ -18,7 +18,7 @@ export interface Renewer {
 /** A coordinator checks this often, so that it recovers soon after its clock is corrected. */
 const pauseMaxMs = { coordinator: 5_000, others: 600_000 } as const;
 
-/** Also true for a certificate that is missing or damaged. */
+/** Whether the certificate has expired, is missing or is damaged. */
 export function hasExpired(folder: IdentityFolder): boolean {
   return storedLife(folder).untilMs <= Date.now();
 }

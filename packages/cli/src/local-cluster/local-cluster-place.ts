@@ -12,13 +12,16 @@ export function localClusterDir(env: NodeJS.ProcessEnv = process.env): string {
   return join(stateFolder(env), "cluster");
 }
 
-/** Returns the addresses of the cluster that was started in the usual place; `undefined` if there is none. */
+/**
+ * Returns the coordinators' addresses of the cluster that `fanfold cluster up` started in `dir`; `undefined`
+ * if there is none.
+ */
 export function localCoordinators(dir: string = localClusterDir()): readonly string[] | undefined {
   const urls = plannedCoordinators(dir).flatMap(({ url }) => (typeof url === "string" ? [url] : []));
   return urls.length > 0 ? urls : undefined;
 }
 
-/** Returns whether that cluster was started, and not stopped since. */
+/** Returns whether a cluster was started in the default folder, and not stopped since. */
 export function isLocalClusterUp(): boolean {
   return plannedCoordinators(localClusterDir()).some(({ pid }) => pid !== undefined);
 }

@@ -1,4 +1,4 @@
-/** Verbs for the jobs of a cluster. */
+/** The subcommands for the jobs of a cluster. */
 import { Option } from "commander";
 import { parseDuration, parseTaskName, parseWhole } from "../option-values.js";
 import {

@@ -1,4 +1,4 @@
-/** Verbs that set up a cluster of several machines with invitations. */
+/** The subcommands that set up a cluster of several machines with invitations. */
 import { Option } from "commander";
 import { parseDuration, parseListen, parseWhole } from "../option-values.js";
 import { taskOptions } from "./cluster-verbs.js";

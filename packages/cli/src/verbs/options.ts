@@ -1,4 +1,4 @@
-/** Options that several verbs take. */
+/** Options that several subcommands take. */
 import { jobOptions, outputModes, type Resources, settingName } from "@fanfold/job";
 import { Option } from "commander";
 import {

@@ -1,4 +1,4 @@
-/** Verbs for writing a job and running it on this machine. */
+/** The subcommands for writing a job and running it on this machine. */
 import { Option } from "commander";
 import { parseBytes, parseDuration, parseShare, parseWhole } from "../option-values.js";
 import { runners } from "../running/engine-run.js";

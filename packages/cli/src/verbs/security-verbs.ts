@@ -1,4 +1,4 @@
-/** Verbs that create tokens and certificates. */
+/** The subcommands that create tokens and certificates. */
 import { Option } from "commander";
 import { collectWord, parseDuration } from "../option-values.js";
 import { flag, json, option, tokenFile } from "./options.js";

@@ -1,4 +1,4 @@
-/** Verbs about the command itself. */
+/** The subcommands for settings and shell completion. */
 import { flag, json } from "./options.js";
 import type { Verb } from "./verb.js";
 

@@ -24,7 +24,7 @@ export type AdminRequest = Extract<
 
 export interface Administered {
   readonly log: CommandLog;
-  /** `undefined` in an embedded cluster. */
+  /** Changes the cluster's members; `undefined` in an embedded cluster. */
   readonly changes: MemberChanges | undefined;
   /** Logs a change of access. `undefined` in a cluster that issues no certificates. */
   readonly changeAccess: ((change: AccessChange) => Promise<void>) | undefined;

@@ -44,8 +44,8 @@ const oldLogFolder = "replica.old";
 const indexGap = 10_000_000;
 
 /**
- * How long the old members are contacted. This is limited, because each call carries the secret and addresses
- * are eventually reassigned.
+ * How long the old members are told to stop. This is limited, because each call carries the secret and
+ * addresses are eventually reassigned.
  */
 const fencingMs: number = 30 * 24 * 3_600_000;
 
@@ -134,7 +134,8 @@ export async function writeSuccessor(
     join(dataDir, oldLogFolder),
   ];
   rmSync(fresh, { recursive: true, force: true });
-  // A backup may be restored for a trial, beside the running cluster. So only a recovery calls the old members.
+  // A backup may be restored as a test, beside the running cluster. So only a recovery tells the old members
+  // to stop.
   const others = "members" in before ? before.members.filter(({ id }) => id !== member.id) : [];
   const replaces = {
     clusterId: before.table.clusterId ?? "",

@@ -10,7 +10,10 @@ export function nameOf({ role, name }: Caller): string {
   return name ?? role;
 }
 
-/** Jobs of earlier builds have no owner, and are open to all. @throws `NOT_OWNER` */
+/**
+ * Checks that the caller owns the job. Jobs of earlier builds have no owner, and are open to all. @throws
+ * `NOT_OWNER`
+ */
 export function assertOwner(caller: Caller, jobId: string, spec: JobSpec | undefined): void {
   if (caller.role === "admin" || spec?.owner === undefined || spec.owner === nameOf(caller)) return;
   const message = `Job ${jobId} belongs to ${spec.owner}, and you are ${nameOf(caller)}. Ask its owner, or run this on a coordinator's machine.`;

@@ -67,8 +67,8 @@ const recordTypes: { readonly [K in RecordType]: true } = {
 /**
  * Validates the records of one frame, and upgrades them to the current format.
  *
- * @throws `FORMAT_UNSUPPORTED` for an unknown kind of record or invalid facts. Skipping one could lose a
- *   promise that the replica has made.
+ * @throws `FORMAT_UNSUPPORTED` for an unknown kind of record or invalid `ReplicaFacts`. Skipping one could
+ *   lose a promise that the replica has made.
  */
 export function knownRecords(file: string, format: number, group: unknown): StoredRecord[] {
   if (!Array.isArray(group)) throw unknownRecord(file, "a frame without records");
@@ -81,7 +81,10 @@ export function knownRecords(file: string, format: number, group: unknown): Stor
   });
 }
 
-/** Returns the stored facts, with defaults for those that an older format lacks. */
+/**
+ * Returns the replica's stored metadata (`ReplicaFacts`), with defaults for the fields that an older format
+ * lacks.
+ */
 function factsOf(file: string, format: number, stored: Partial<ReplicaFacts>): ReplicaFacts {
   const told: Partial<ReplicaFacts> = format < logFormat ? { tableFormat, writes: 0, ...stored } : stored;
   const missing = Object.entries(factChecks).find(([name, isSound]) => {

@@ -2,8 +2,9 @@
  * Encodes and reads the log's segment files, and distinguishes a torn last frame from corruption.
  *
  * A segment consists of a magic string (8 bytes, ending in the format's digit), a salt (u32) and frames. The
- * first frame is a checkpoint of the facts. The last frame may be followed by a *mark*: an empty frame with
- * the next number, which shows that all earlier frames were synced. The next frame overwrites it.
+ * first frame is a checkpoint of the replica's metadata (`ReplicaFacts`). The last frame may be followed by a
+ * *mark*: an empty frame with the next number, which shows that all earlier frames were synced. The next
+ * frame overwrites it.
  */
 import { FanfoldError } from "@fanfold/job";
 import { tableFormat } from "@fanfold/scheduler";

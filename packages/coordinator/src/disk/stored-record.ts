@@ -58,7 +58,7 @@ export type StoredRecord =
   /** The last record of a segment. The next segment is durable then, so if it is missing, it was lost. */
   | { readonly type: "sealed" };
 
-/** Returns the facts of an empty log. */
+/** Returns the metadata of an empty log. */
 export function noFacts(replica: ReplicaId): ReplicaFacts {
   return {
     tableFormat,
@@ -74,7 +74,7 @@ export function noFacts(replica: ReplicaId): ReplicaFacts {
   };
 }
 
-/** Updates the facts by one record. The result must agree with `applyRecord` of package `paxos`. */
+/** Applies one record to the metadata. The result must agree with `applyRecord` of package `paxos`. */
 export function noteRecord(facts: ReplicaFacts, record: StoredRecord): void {
   switch (record.type) {
     case "incarnation":

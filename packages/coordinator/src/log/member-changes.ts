@@ -1,7 +1,8 @@
 /**
- * Changes the coordinators of a running cluster, on the leader. A new one is logged with its address, catches up without
- * a vote, and gets the code of all jobs. Then Paxos changes the voters, and the roster follows. Any leader completes that
- * last step, so a change either happens or does not, whichever node fails.
+ * Changes the coordinators of a running cluster, on the leader. A new one is logged with its address, catches
+ * up without a vote, and gets the code of all jobs. Then Paxos changes the voters, and the logged list of
+ * members (the roster) is updated to match. Any leader completes that last step, so a change either happens
+ * or does not, whichever node fails.
  */
 import { isDeepStrictEqual } from "node:util";
 import { FanfoldError } from "@fanfold/job";

@@ -25,8 +25,8 @@ import type { CommandLog, CommandLogEvents, LogSummary, NodeLog } from "../ports
 /** A tick of the replica's clock. An election timeout has ten ticks, so a dead leader is replaced within a second. */
 const tickMs = 20;
 /**
- * The approximate number of splits that a new leader adopts in one tick. A checksum or a snapshot of the
- * table takes a similar time.
+ * The approximate number of splits for which a new leader can rebuild its scheduling state in one tick. A
+ * checksum or a snapshot of the table takes a similar time.
  */
 const splitsPerTick = 5_000;
 /**
@@ -34,7 +34,10 @@ const splitsPerTick = 5_000;
  * give up.
  */
 const busyTicksMax = 100;
-/** A leader is replaced after two silent rounds of the election, so each gets this fraction of the slack. */
+/**
+ * The fraction of the extra overload timeout that each election round gets, because a leader is replaced
+ * after two silent rounds.
+ */
 const slackShare = 0.5;
 /** How long a replica that has resigned stays out of elections: several times the length of one. */
 const abstentionMs = 3_000;

@@ -88,7 +88,8 @@ export class ReplicatedLog {
 
   #resignIfUnreached({ heard, searching: here }: WorkerContacts): void {
     const counts = [...this.peers.keys()].map((id) => this.network.statusOf(id)?.searchingWorkers ?? 0);
-    // A worker that is refused asks every coordinator, this one too. Under overload, late workers say nothing about the network.
+    // Subtract the workers that ask this coordinator too, as one that is refused does. Under overload, late
+    // workers say nothing about the network.
     const searching = this.log.isLeading && this.network.slackMs === 0 ? Math.max(0, ...counts) - here : 0;
     if (!this.#resignation.isDue({ heard, searching }, this.#with.clock.elapsedMs())) return;
     this.#with.nodeLog.warn(

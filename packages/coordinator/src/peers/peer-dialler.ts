@@ -134,7 +134,7 @@ export class PeerDialler {
     this.#isClosed = true;
     this.#stopTimer?.();
     for (const dial of this.#dials.splice(0)) dial.abort();
-    // At once, because another dialler may take this one's place before the link has closed.
+    // Report the loss at once, because another dialler may take this one's place before the link has closed.
     if (this.#isWelcome) this.#handlers.onLost("the connection was abandoned");
     this.#isWelcome = false;
     this.#dialled?.close("the coordinator is shutting down");

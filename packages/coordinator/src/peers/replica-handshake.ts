@@ -17,7 +17,7 @@ export interface OwnPlace {
   readonly clusterId: string | null;
   /** The address of each replica, including this one. */
   readonly peers: ReadonlyMap<string, string>;
-  /** The version of the roster that `peers` is from; 0 if the log has none yet. */
+  /** The version of the logged member list that `peers` is from; 0 if the log has none yet. */
   readonly version: number;
   readonly url: string;
   readonly formerClusters: readonly string[];

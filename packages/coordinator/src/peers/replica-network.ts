@@ -98,7 +98,7 @@ export interface PeerStatus {
   readonly hearsUs: boolean;
   readonly searchingWorkers: number;
   readonly slackMs: number;
-  /** As in `ClusterReplica`. */
+  /** How far the peer's clock is ahead of this one; absent while the clocks agree. */
   readonly clockSkewMs?: number;
 }
 
@@ -259,7 +259,7 @@ export class ReplicaNetwork {
       dialler.noteHearsUs(this.statusOf(id)?.hearsUs === true, this.#slackMs);
   }
 
-  /** The largest slack of this replica and its peers. */
+  /** The largest extra timeout that this replica or a peer applies because of overload. */
   get slackMs(): number {
     return this.#slackMs;
   }

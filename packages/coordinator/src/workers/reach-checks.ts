@@ -24,16 +24,16 @@ export interface ReachChecksDependencies {
 }
 
 interface Dial {
-  /** `undefined` until the first answer. */
+  /** Whether the dial succeeded; `undefined` until the first answer. */
   isReached: boolean | undefined;
-  /** When it is repeated, unless it has succeeded. */
+  /** When the dial is repeated, unless it has succeeded. */
   dueMs: number;
   answers: number;
 }
 
 interface Target {
   readonly info: WorkerInfo;
-  /** By the worker that dials. */
+  /** The dials to this worker, by the id of the worker that dials. */
   readonly dials: Map<string, Dial>;
   reach: Reach;
 }
@@ -79,7 +79,8 @@ export class ReachChecks {
     const target = this.#targets.get(probe);
     const dial = target?.dials.get(from);
     if (target === undefined || dial === undefined) return;
-    // Two private networks may use the same address, and then a worker reaches only itself.
+    // A worker with the target's own address does not count: two private networks may use the same address,
+    // and the worker has then reached only itself.
     dial.isReached =
       unreached.length === 0 && this.#targets.get(from)?.info.shuffleUrl !== target.info.shuffleUrl;
     dial.dueMs = this.#with.clock.elapsedMs() + backoffMs(retry, dial.answers);

@@ -4,7 +4,7 @@
  */
 
 export interface WorkerLateness {
-  /** The slack that the regularity of its past heartbeats calls for. */
+  /** The extra timeout that this worker needs, judged by how regular its past heartbeats were. */
   readonly slackMs: number;
   /** Whether its link is open, and silent for longer than it should be. */
   readonly isLate: boolean;

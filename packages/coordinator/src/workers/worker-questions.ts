@@ -10,7 +10,10 @@ import {
 import type { WorkerInfo } from "@fanfold/scheduler";
 import type { Surroundings } from "@fanfold/transport";
 
-/** A submission waits for `seesPath`, and a megabyte may have to cross a slow network for `readHeld`. */
+/**
+ * The timeout of each question. A submission waits for `seesPath`, and a megabyte may have to cross a slow
+ * network for `readHeld`.
+ */
 const timeoutsMs: Readonly<Record<WorkerQuestion["type"], number>> = {
   seesPath: 3_000,
   readHeld: 30_000,

@@ -60,7 +60,7 @@ export interface WorkerServiceDependencies {
   readonly snapshot: ClusterSnapshot;
   /** The epoch of the current term; `undefined` if this coordinator does not lead. */
   epoch(): number | undefined;
-  /** The cluster's name is known whenever there is an epoch. */
+  /** Returns the cluster's members. The cluster's name is known whenever there is an epoch. */
   members(): ClusterMembers;
   /** Resolves if a quorum follows this coordinator. */
   confirmLeading(): Promise<void>;

@@ -40,9 +40,11 @@ interface Cell extends Size {
   readonly column: number;
   readonly before: Cell[];
   readonly after: Cell[];
-  /** By cell in `before`: how far below this cell's middle its edge arrives. */
+  /** For each cell in `before`: how far below this cell's middle its edge arrives. */
   readonly entries: Map<Cell, number>;
-  /** First its rank in the column, then the height of its middle. */
+  /**
+   * The cell's rank in its column while the order is chosen, and afterwards the y coordinate of its middle.
+   */
   y: number;
 }
 
@@ -140,7 +142,10 @@ function acyclic<E extends Edge>(count: number, edges: readonly E[]): { order: n
   };
 }
 
-/** A node stands right of its sources. It moves up to its first reader if that does not add to the length of the edges. */
+/**
+ * Returns the column of each node, which is to the right of its sources. A node moves next to its first
+ * reader if that does not lengthen the edges in total.
+ */
 function columnsOf(order: readonly number[], edges: readonly Edge[]): number[] {
   const sources = order.map((): number[] => []);
   const readers = order.map((): number[] => []);
@@ -218,7 +223,10 @@ function settle(columns: readonly (readonly Cell[])[]): number {
   return Math.max(0, bottom - top);
 }
 
-/** Puts cells as near to their wishes as their order allows: neighbours that would overlap move as one block. */
+/**
+ * Places cells as near to their preferred heights as their order allows. Neighbours that would overlap move
+ * as one block.
+ */
 function stack(cells: readonly Cell[], wishOf: (cell: Cell) => number): void {
   const offsets: number[] = [];
   const blocks: { sum: number; count: number }[] = [];

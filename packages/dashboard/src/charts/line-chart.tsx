@@ -1,4 +1,4 @@
-/** Lines over time, by uPlot; the latest values stand below as text. */
+/** Draws a time series chart with uPlot, and shows the latest values as text below it. */
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
@@ -7,7 +7,7 @@ import { theme } from "../theme.js";
 
 export interface Line {
   readonly name: string;
-  /** A custom property of the style sheet. */
+  /** The name of a CSS custom property. */
   readonly color: string;
   readonly values: readonly (number | null)[];
 }

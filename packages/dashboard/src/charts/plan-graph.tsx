@@ -16,7 +16,7 @@ const scaleMin = 0.76;
 interface PlanGraphProps {
   readonly job: JobSummary;
   readonly folded: FoldedPlan;
-  /** By stage with skew: how many times the median its slowest task took. */
+  /** For each skewed stage: the ratio of its slowest task's duration to the median. */
   readonly skews: ReadonlyMap<number, number>;
 }
 

@@ -10,7 +10,7 @@ export const framePadding = { top: 36, side: 26, bottom: 36 } as const;
 
 export interface Arrow {
   readonly points: readonly Point[];
-  /** It carries only a side value or a broadcast table. */
+  /** Whether the arrow carries only a side value or a broadcast table. */
   readonly isSide: boolean;
 }
 

@@ -3,7 +3,7 @@ import { gutter, type StreamView } from "./stream-painter.js";
 
 /** The maximum zoom: one microsecond per pixel. */
 const msPerPixelMin = 0.001;
-/** Space left at the right of a stream that still grows. */
+/** The factor by which the time axis is extended, to leave room for a stream that still grows. */
 const slack = 1.02;
 
 /** Returns the view that shows the whole stream. */

@@ -9,20 +9,20 @@ export const stateTones = ["spare", "warn", "bad"] as const;
 export interface Lane {
   readonly worker: string;
   readonly slot: number;
-  /** The store's row numbers, sorted by start time. */
+  /** The lane's attempts as row numbers in the `AttemptStore`, sorted by start time. */
   readonly rows: Int32Array;
 }
 
 export interface StreamLayout {
   readonly lanes: readonly Lane[];
-  /** By row of the store: its step, or the number of steps plus an index in `stateTones`. */
+  /** The colour index of each attempt: its step, or the number of steps plus an index in `stateTones`. */
   readonly tone: Uint16Array;
-  /** By row: its step, whatever its state. */
+  /** The step of each attempt, whatever its state. */
   readonly step: Uint16Array;
   readonly stepNames: readonly string[];
-  /** By row; where a start is not known, a moment before the end. */
+  /** The start time of each attempt. An unknown start is set to just before the end. */
   readonly start: Float64Array;
-  /** By row; Infinity while it runs. */
+  /** The end time of each attempt; Infinity while it runs. */
   readonly end: Float64Array;
   readonly fromMs: number;
   readonly toMs: number;
@@ -122,7 +122,7 @@ export function markText(ms: number, stepMs: number): string {
   return hours === 0 ? `${minutes} min ${seconds}` : `${hours} h ${minutes % 60} min ${seconds}`;
 }
 
-/** A round number of milliseconds, so that there are at most `count` marks over the span. */
+/** Returns a round interval in milliseconds that gives at most `count` axis marks over the span. */
 export function niceStep(spanMs: number, count: number): number {
   const least = spanMs / Math.max(1, count);
   const steps = [

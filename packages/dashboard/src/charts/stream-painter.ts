@@ -35,7 +35,7 @@ export interface StreamView {
 }
 
 export interface StreamPalette {
-  /** By `StreamLayout.tone`. */
+  /** The colours, indexed by the values in `StreamLayout.tone`. */
   readonly tones: readonly StepColor[];
   readonly text: string;
   readonly muted: string;

@@ -3,7 +3,7 @@ import { type Signal, signal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { getJson, RequestError, token } from "./session.js";
 
-/** A saved report: answers by their path, and when it was made. */
+/** A saved report: the API's responses by path, and the time at which it was saved. */
 export interface SavedReport {
   readonly jobId: string;
   readonly savedMs: number;
@@ -43,7 +43,7 @@ export function useData<T>(path: string, version: unknown = 0): Answer<T> {
   box.current ??= signal({ data: undefined, error: undefined, path });
   const answer = box.current;
   const askedMs = useRef(0);
-  // Only what is given here decides when to ask again.
+  // Fetch again only when one of the listed dependencies changes.
   useEffect(() => {
     let isGone = false;
     const isSame = answer.peek().path === path;

@@ -1,4 +1,4 @@
-/** Server-sent events by fetch, since the browser's own EventSource cannot send a token. */
+/** Reads server-sent events with `fetch`, because the browser's `EventSource` cannot send a token. */
 
 export interface ServerEvent {
   readonly event: string;
@@ -32,7 +32,7 @@ function parseBlock(block: string): ServerEvent | undefined {
   return data.length === 0 ? undefined : { event, id, data: data.join("\n") };
 }
 
-/** Calls for each event until the stream ends. */
+/** Calls `onEvent` for each event until the stream ends. */
 export async function readEvents(response: Response, onEvent: (event: ServerEvent) => void): Promise<void> {
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
   const parser = new EventParser();

@@ -23,14 +23,14 @@ export const jobs: Signal<ReadonlyMap<string, JobSummary>> = signal<ReadonlyMap<
 );
 export const cluster: Signal<ClusterSummary | undefined> = signal<ClusterSummary | undefined>(undefined);
 export const workers: Signal<readonly WorkerView[]> = signal<readonly WorkerView[]>([]);
-/** The latest first. */
+/** The workers that have left or were lost, newest first. */
 export const goneWorkers: Signal<readonly GoneWorker[]> = signal<readonly GoneWorker[]>([]);
 /** Oldest first. */
 export const events: Signal<readonly HistoryEvent[]> = signal<readonly HistoryEvent[]>([]);
 /** The log lines of the watched job that have arrived since it was opened. */
 export const newLines: Signal<readonly JobLogEntry[]> = signal<readonly JobLogEntry[]>([]);
 export const attempts: AttemptStore = new AttemptStore();
-/** Changes with `attempts`. */
+/** Changes whenever `attempts` does, so that views redraw. */
 export const attemptsChanged: Signal<number> = signal(0);
 
 const eventsMax = 4_000;
@@ -39,14 +39,17 @@ const retry: Backoff = { firstMs: 150, maxMs: 3_000 };
 /** After this many retries in a row, the page shows the connection as lost. */
 const quietRetries = 3;
 const fetchAttemptsMs = 400;
-/** How often the other coordinators are asked for a leader while the one that answers knows none. */
+/** How often the other coordinators are asked for a leader while the current coordinator knows none. */
 const seekLeaderMs = 2_000;
 
 let watched: string | undefined;
 let lastEventId = "";
 let stream: AbortController | undefined;
 
-/** Follows the cluster, and this job in detail, until another is named. */
+/**
+ * Subscribes to the cluster's events and to the details of this job, in place of the job that was watched
+ * before.
+ */
 export function watch(jobId: string | undefined): void {
   if (report !== undefined) {
     void fetchSavedAttempts(report.jobId);
@@ -170,7 +173,7 @@ async function catchUpEvents(): Promise<void> {
 let isFetching = false;
 let isStale = false;
 
-/** Fetches the rows that are new, page by page; one round at a time. */
+/** Fetches the new attempts, page by page. Only one such fetch runs at a time. */
 async function fetchAttempts(jobId: string): Promise<void> {
   if (isFetching) {
     isStale = true;

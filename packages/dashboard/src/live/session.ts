@@ -40,7 +40,7 @@ export function signOut(why = ""): void {
 let origins: readonly string[] = [""];
 let answering = 0;
 
-/** `urls` are the coordinators' own, as the cluster knows them. */
+/** Records the origins to fall back to. `urls` are the WebSocket URLs of the cluster's coordinators. */
 export function learnOrigins(urls: readonly string[]): void {
   const others = urls
     .map((url) => url.replace(/^ws/, "http"))
@@ -84,7 +84,7 @@ export function origin(): string {
   return origins[answering] ?? "";
 }
 
-/** A request to whichever coordinator answers. @throws RequestError */
+/** Sends a request, trying each coordinator until one answers. @throws RequestError */
 export async function ask(path: string, init: RequestInit = {}): Promise<Response> {
   let lastError: unknown;
   for (const _ of origins) {

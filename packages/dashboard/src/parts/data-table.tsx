@@ -1,4 +1,7 @@
-/** A table that can be sorted by its columns' heads. On a narrow screen each row is a block, so that nothing is out of sight. */
+/**
+ * A table that is sorted by clicking a column header. On a narrow screen each row becomes a block, so that no
+ * column is hidden.
+ */
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren, JSX } from "preact";
 import { countText } from "../figures.js";
@@ -11,7 +14,7 @@ export interface Column<Row> {
   readonly isNumber?: boolean;
 }
 
-/** A column of one figure, by which rows are sorted. */
+/** Returns a sortable column that shows one number per row. */
 export function figureColumn<Row>(
   name: string,
   of: (row: Row) => number,

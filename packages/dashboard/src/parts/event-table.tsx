@@ -27,7 +27,7 @@ const jobColumn: Column<HistoryEvent> = {
   sort: ({ jobId }) => jobId ?? "",
 };
 
-/** `workerJoined` as `worker joined`. */
+/** Turns an event kind into words: `workerJoined` becomes `worker joined`. */
 function wordsOf(kind: string): string {
   if (kind === "reignBegan") return "new leader";
   return kind.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);

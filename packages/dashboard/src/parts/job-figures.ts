@@ -31,12 +31,12 @@ export function isOver(job: JobSummary): boolean {
   return job.times.finishedMs !== null;
 }
 
-/** `1 host`, `3 hosts`. */
+/** Formats a count with its noun, such as `1 host` or `3 hosts`. */
 export function counted(count: number, noun: string): string {
   return `${countText(count)} ${noun}${count === 1 ? "" : "s"}`;
 }
 
-/** The first line of a stack that is the user's own: `word-count.ts:12:5`. */
+/** Returns the first stack frame in the user's code, such as `word-count.ts:12:5`. */
 export function userLine(
   stack: string | undefined,
 ): { readonly file: string; readonly text: string } | undefined {

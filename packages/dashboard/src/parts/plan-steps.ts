@@ -86,7 +86,7 @@ export function foldPlan(plan: readonly Stage[]): FoldedPlan {
 
 function addSources(stage: Stage, { stepOf, roundOf }: FoldedPlan): void {
   const step = stepOf[stage.id]!;
-  // The frame's own arrow stands for whatever comes from an earlier round.
+  // Edges from an earlier round are not drawn, because the arrow around the loop's frame represents them.
   const isDrawn = (from: number): boolean =>
     stepOf[from] !== step && (stepOf[from]!.loop !== step.loop || roundOf[from] === roundOf[stage.id]);
   const rows = rowSourcesOf(stage);
@@ -176,7 +176,10 @@ export function loopProgress(
   return { round, text: `${hasEndedEarly ? "ended after " : ""}round ${round} of ${loop.rounds}` };
 }
 
-/** Returns the stage that stands for a step in a round: the one under way, else its last in that round or before. */
+/**
+ * Returns the stage to show for a step in a round: the running one, or else the step's last stage up to that
+ * round.
+ */
 export function stageInRound(
   step: Step,
   round: number,

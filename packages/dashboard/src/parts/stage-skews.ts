@@ -1,8 +1,8 @@
-/** Finds the stages whose tasks are not even, by the attempts that the page has. Pure. */
+/** Finds the stages with skewed task durations, from the attempts that the page has loaded. Pure. */
 import { quantilesOf, skewRatio } from "@fanfold/history";
 import type { AttemptStore } from "../live/attempt-store.js";
 
-/** By stage: how many times the median its slowest task took. Even stages are left out. */
+/** Maps each skewed stage to the ratio of its slowest task's duration to the median. */
 export function stageSkews(
   attempts: Pick<AttemptStore, "length" | "columns" | "stateOf">,
 ): Map<number, number> {

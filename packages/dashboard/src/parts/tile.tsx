@@ -1,4 +1,4 @@
-/** One figure with its name. */
+/** A tile that shows one statistic and its label. */
 import type { ComponentChildren, JSX } from "preact";
 
 interface TileProps {

@@ -1,4 +1,4 @@
-/** Adds up what each worker did of a stage. Pure. */
+/** Sums the attempts of a stage per worker. Pure. */
 import type { AttemptStore } from "../live/attempt-store.js";
 
 export interface WorkerShare {

@@ -75,7 +75,7 @@ export function Parameters({ job }: Pick<JobView, "job">): JSX.Element | null {
 }
 
 function ParameterList({ job }: Pick<JobView, "job">): JSX.Element {
-  // A resume may change them.
+  // Fetch again when the job's state changes, because a resume may change its parameters.
   const { data, error } = useData<ParamsView>(`/v1/jobs/${job.id}/params`, job.state);
   if (data === undefined) return <Waiting error={error} />;
   if (data.params.length === 0 && data.isComplete) return <Empty>The job has no parameters.</Empty>;

@@ -27,7 +27,10 @@ interface StepRow extends Row {
   readonly step: Step;
 }
 
-/** `children` stand between the graph and the tables, where their changing height does not move the graph. */
+/**
+ * Shows the plan. `children` go between the graph and the tables, where their changing height does not move
+ * the graph.
+ */
 export function Plan({
   job,
   folded,

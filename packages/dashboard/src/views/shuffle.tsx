@@ -8,7 +8,7 @@ import { Empty, Section, Waiting } from "../parts/section.js";
 import { place, replaceQuery } from "../place.js";
 import { JobFrame } from "./job-head.js";
 
-/** With more shuffles, as in a loop, one is chosen from a list. */
+/** If a job has more shuffles than this, as a loop does, the user chooses one from a list. */
 const listedMax = 3;
 
 export function Shuffle({ jobId }: { readonly jobId: string }): JSX.Element {

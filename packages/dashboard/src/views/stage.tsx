@@ -1,4 +1,4 @@
-/** One stage: how even its tasks are, and which were slow. */
+/** The view of one stage: the distribution of its task durations, and its slowest tasks. */
 import { bytesText, type FinishedTask, type StageView, stepName, taskName } from "@fanfold/history";
 import type { JobView } from "@fanfold/protocol";
 import type { JSX } from "preact";

@@ -16,7 +16,7 @@ import { Tile, Tiles } from "../parts/tile.js";
 import { hrefOf } from "../place.js";
 import { GoneTable } from "./gone-workers.js";
 
-/** From this phi on, a silent worker counts as dead. */
+/** A silent worker counts as dead once the failure detector's suspicion level (phi) reaches this value. */
 const phiSuspect = 8;
 
 const columns: readonly Column<WorkerView>[] = [
@@ -98,7 +98,7 @@ function TwoLines({ first, second }: { readonly first: string; readonly second: 
   );
 }
 
-/** With a smaller share free, the disk is shown as nearly full. */
+/** The disk is shown as nearly full if less than this fraction is free. */
 const freeShareLow = 0.05;
 
 function Disk({ bytes, freeBytes }: { readonly bytes: number; readonly freeBytes: number }): JSX.Element {

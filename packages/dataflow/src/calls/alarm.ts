@@ -1,4 +1,7 @@
-/** Lets a loop sleep until it is rung, or until a time. The timer is reused, because most sleeps end early. */
+/**
+ * Lets a loop sleep until it is woken, or until a deadline. The timer is reused, because most sleeps end
+ * early.
+ */
 export class Alarm {
   #wake: (() => void) | undefined;
   #wasRung = false;
@@ -11,7 +14,10 @@ export class Alarm {
     this.#wake = undefined;
   };
 
-  /** May end early. Does not wait if the alarm was rung since the last sleep. @param untilMs by `performance.now()` */
+  /**
+   * Sleeps, and may wake early. Does not wait if the alarm was rung since the last sleep. @param untilMs the
+   * deadline, on the clock of `performance.now()`
+   */
   sleep(untilMs: number): Promise<void> | undefined {
     if (this.#wasRung) {
       this.#wasRung = false;

@@ -16,7 +16,7 @@ export interface StepFacts {
   readonly scope: string;
 }
 
-/** The costly parts are made when they are first used. */
+/** The context that one try of a call gets. Its costly parts are created on first use. */
 export class TryContext implements CallContext<unknown, SideValues> {
   readonly log: JobLog;
   readonly resource: unknown;

@@ -14,7 +14,10 @@ import type { CallLink } from "./call-ports.js";
 
 /** Calls that become ready within this time share a request. */
 const requestGapMs = 4;
-/** A call that has missed its start time by more than this, and by more than its interval, needs a new one. It would cause a burst. */
+/**
+ * A call that has missed its scheduled start by more than this, and by more than its interval, must be
+ * scheduled again. Starting it late would cause a burst.
+ */
 const lateMsMax = 100;
 
 interface Clock {
@@ -176,7 +179,10 @@ export class CallGate<Call extends { readonly cost: number }> {
   }
 }
 
-/** Returns a link to a ledger in this process, for one of `tasks` tasks that cannot share one. Each gets an equal part of the limits. */
+/**
+ * Returns a link to a limiter in this process, for one of `tasks` tasks that cannot share a limiter. Each
+ * gets an equal part of the limits.
+ */
 export function ownLedger(tasks = 1): CallLink {
   const ledger = new CallLedger<0>(() => true);
   return (request, onLease) => {

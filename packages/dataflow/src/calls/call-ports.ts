@@ -14,7 +14,10 @@ export interface CallPorts {
   readonly ifMissing?: "fail" | "omit" | undefined;
 }
 
-/** Reaches the ledger of the step's limits. A request or its answer may be lost. */
+/**
+ * Requests a lease from the `CallLedger` that enforces the step's limits. A request or its answer may be
+ * lost.
+ */
 export type CallLink = (request: CallRequest, onLease: (lease: CallLease) => void) => void;
 
 export interface Journals {

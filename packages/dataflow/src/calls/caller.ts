@@ -12,7 +12,7 @@ import { backoffAfter, pauseAskedBy } from "./retry-delay.js";
 
 export interface CallRow {
   readonly key: string;
-  /** Each try decodes its own copy, because the function may modify it. */
+  /** The encoded row. Each try decodes its own copy, because the function may modify it. */
   readonly bytes: Uint8Array;
 }
 

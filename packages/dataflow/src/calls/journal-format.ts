@@ -20,7 +20,10 @@ export interface Entry {
 export interface Note {
   /** The counters that the call has added to. */
   readonly counters?: Readonly<Record<string, number>> | undefined;
-  /** The row was skipped. This holds only for attempts that must repeat the output of the one that wrote it. */
+  /**
+   * Set if the row was skipped because of this error. It applies only to attempts that must repeat the output
+   * of the attempt that wrote it.
+   */
   readonly error?: ErrorReport | undefined;
 }
 

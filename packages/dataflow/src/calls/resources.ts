@@ -3,7 +3,10 @@ import { describeThrown, type JobLog } from "@fanfold/job";
 import type { Step, StepOf } from "@fanfold/planner";
 
 interface Opened {
-  /** Differs in another round of a loop, and after a job was resumed with another `open`. */
+  /**
+   * Identifies the `open` call. It differs in another round of a loop, and after a job was resumed with
+   * another `open`.
+   */
   readonly identity: string;
   readonly resource: unknown;
 }
@@ -29,7 +32,7 @@ export class Resources {
     return resource;
   }
 
-  /** Never rejects: the results do not depend on it. */
+  /** Disposes of all resources. Never rejects, because the job's results do not depend on it. */
   async dispose(): Promise<void> {
     const opened = [...this.#opened.values()];
     this.#opened.clear();

@@ -27,7 +27,7 @@ export function pauseAskedBy(thrown: unknown): number | undefined {
   }
 }
 
-/** Returns NaN if there is none. */
+/** Returns the pause in milliseconds that this error asks for; NaN if there is none. */
 function pauseOf(error: Fields): number {
   const { retryAfterMs } = error;
   if (typeof retryAfterMs === "number") return retryAfterMs;

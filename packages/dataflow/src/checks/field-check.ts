@@ -87,7 +87,7 @@ function has(row: unknown, { field, of }: Probe): boolean {
   );
 }
 
-/** These keep missing values, so `undefined` shows in their results. */
+/** Aggregators that keep missing values, so that `undefined` shows in their results. */
 const keepsMissing: readonly AggregatorKind[] = [
   "count",
   "countWhere",
@@ -96,7 +96,7 @@ const keepsMissing: readonly AggregatorKind[] = [
   "distinct",
   "own",
 ];
-/** Released versions accepted a field that no row has for these, so it is only a warning. */
+/** Aggregators for which a field that no row has is only a warning, because earlier releases accepted it. */
 const lenient: readonly AggregatorKind[] = ["min", "max", "first", "collect", "distinct"];
 
 /** Returns the check of the values that the aggregator of a shuffle takes. */

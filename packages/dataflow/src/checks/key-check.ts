@@ -19,10 +19,10 @@ const decodedFirst = 256;
 const decodedInterval = 16;
 
 export class KeyCheck {
-  /** By position + 1: the types that were seen, and the last of them. */
+  /** The types seen at each tuple position, and the last of them, indexed by position + 1. */
   readonly #types: Set<KeyType | "long">[] = [];
   readonly #last: string[] = [];
-  /** By side of a join. */
+  /** The type tag of the last key on each side of a join. */
   readonly #lastTags = [-1, -1];
   #hasNullMatches = false;
 

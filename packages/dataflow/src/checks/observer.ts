@@ -1,7 +1,7 @@
 /** Collects the observations of one attempt. They are judged when the whole stage is done: see `findings.ts` in `job`. */
 import type { Observation, Observed } from "@fanfold/job";
 
-/** A message between processes limits the length of a name. */
+/** Longer observations are dropped, because messages between processes limit the length of a name. */
 const textCharsMax = 1_000;
 
 export class Observer {

@@ -15,7 +15,7 @@ export class AsciiTexts {
   /** Text `i` is `bytes[bounds[2 * i], bounds[2 * i + 1])`. */
   readonly bounds: Int32Array;
   readonly length: number;
-  /** Many rows have each text, so its string is kept in `strings`. */
+  /** Whether many rows share each text. If so, its string is cached in `strings`. */
   readonly isShared: boolean;
   strings: (string | undefined)[] | undefined;
 

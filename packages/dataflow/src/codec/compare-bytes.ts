@@ -44,7 +44,10 @@ export function equalBytes(
   return true;
 }
 
-/** Views for copying four bytes at a time. Making one costs as much as a copy, and copies mostly go between the same few buffers. */
+/**
+ * Cached `DataView`s for copying four bytes at a time. Creating a view costs as much as a copy, and copies
+ * mostly go between the same few buffers.
+ */
 const viewed: Buffer[] = Array.from({ length: 4 }, () => Buffer.alloc(0));
 const views: DataView[] = viewed.map(({ buffer }) => new DataView(buffer));
 let nextView = 0;

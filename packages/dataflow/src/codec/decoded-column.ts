@@ -24,7 +24,7 @@ export class DecodedColumn {
   #bytes: Buffer = Buffer.alloc(0);
   #view: DataView = new DataView(this.#bytes.buffer);
   #used = 0;
-  /** By row: 1 if it has no value. Made with the first such row. */
+  /** For each row, 1 if its value is missing. Allocated at the first such row. */
   #isMissing: Uint8Array | undefined;
   #indices: Int32Array | undefined;
 
@@ -40,7 +40,7 @@ export class DecodedColumn {
     return this.set(row, nextValue(bytes)) ? valuePosition() : -1;
   }
 
-  /** Returns -1 for a value that does not have the column's form. */
+  /** Reads a value of the column's current type, and returns its end; -1 for a value of another type. */
   #readUsual(row: number, bytes: Buffer, view: DataView, at: number): number {
     const head = bytes[at]!;
     const form = this.#form;
@@ -199,7 +199,7 @@ export class DecodedColumn {
     return true;
   }
 
-  /** Changes the form, with the rows before `count`. */
+  /** Changes the column's representation, and converts the first `count` rows to it. */
   #change(form: number, count: number): void {
     if (form === scalars)
       this.#scalars = Array.from({ length: this.#capacity }, (_, row) =>

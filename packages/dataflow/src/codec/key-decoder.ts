@@ -95,7 +95,7 @@ function readNumber(bytes: Buffer, end: number): number {
   return doubleView[0]!;
 }
 
-/** Signed, so that V8 never needs an object for it. */
+/** Reads a big-endian 32-bit word. It is signed, so that V8 never allocates a heap number for it. */
 function wordAt(bytes: Buffer, at: number): number {
   return (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
 }

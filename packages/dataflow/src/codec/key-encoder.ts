@@ -79,7 +79,10 @@ export class KeyEncoder {
     return this.length;
   }
 
-  /** A string too long for the loop, short enough for the scratch buffer. UTF-8 and WTF-8 agree on it if well-formed. */
+  /**
+   * Encodes a string that is too long for the character loop but fits the scratch buffer. If it is
+   * well-formed, UTF-8 and WTF-8 agree on it.
+   */
   #encodeLonger(key: string): number {
     if (!(key as string & { isWellFormed(): boolean }).isWellFormed()) return this.#encodeAny(key);
     this.bytes[0] = tagString;

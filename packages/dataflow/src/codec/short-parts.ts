@@ -32,7 +32,7 @@ export function putKeyPart(bytes: Buffer, at: number, part: unknown, isInTuple: 
   return at + length + (isInTuple ? 2 : 1);
 }
 
-/** A missing text is `null`. */
+/** Writes a text as a part of a key. A missing text is written as `null`. */
 export function putKeyText(
   view: DataView,
   at: number,

@@ -177,7 +177,10 @@ function readArray(bytes: Buffer, depth: number): unknown[] {
   return array;
 }
 
-/** Finds its shape by the bytes of the names, so that no string is made of them, and the object is a literal. */
+/**
+ * Reads an object. Its shape is looked up by the bytes of the names, so that no strings are made of them and
+ * the object is built as a literal.
+ */
 function readObject(bytes: Buffer, depth: number): unknown {
   const values: unknown[] = [];
   let shape = emptyShape;

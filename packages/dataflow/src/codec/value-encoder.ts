@@ -135,7 +135,7 @@ export class ValueEncoder {
     return copy;
   }
 
-  /** A `switch` would make V8 compute the name of the type. */
+  /** Writes any value. It avoids a `switch` on `typeof`, which would make V8 compute the name of the type. */
   #write(value: unknown, depth: number): void {
     if (typeof value === "number") this.#writeNumber(value);
     else if (typeof value === "string") this.#writeString(value);
@@ -195,7 +195,7 @@ export class ValueEncoder {
     this.length = start + length;
   }
 
-  /** The choice depends on the text alone, so that equal strings have equal bytes. */
+  /** Writes a long string. The encoding depends on the text alone, so that equal strings have equal bytes. */
   #writeLongString(text: string): void {
     if (!(text as string & { isWellFormed(): boolean }).isWellFormed()) {
       this.#writeUtf16(text);

@@ -33,7 +33,7 @@ export interface CollectorOptions {
   readonly memoryBytes: number;
   readonly workDir: string;
   readonly compression: Compression;
-  /** Tests lower both. */
+  /** Limits on the number of records, which tests lower. */
   readonly recordsMax?: number | undefined;
   readonly trialRecords?: number | undefined;
 }
@@ -82,7 +82,7 @@ export class Collector {
     });
   }
 
-  /** Counted only where values are aggregated. */
+  /** The number of `undefined` values emitted. They are counted only where values are aggregated. */
   get undefinedValues(): number {
     return this.#single.undefinedValues;
   }
@@ -115,7 +115,10 @@ export class Collector {
     options.chooser.choose(key, keys.bytes, length);
   }
 
-  /** Announces numbered records. A record that is emitted as its own key needs no look-up. */
+  /**
+   * Announces a batch of records whose texts the reader has numbered (see `TextNumberer`). A record that is
+   * emitted as its own key then needs no look-up.
+   */
   expectTexts(numbers: Numbers, position: RecordPosition): void {
     this.#strategy?.expectTexts(numbers, position);
   }
@@ -135,13 +138,16 @@ export class Collector {
     (this.#strategy as NumberPairs).makeRoom(keyBytes);
   }
 
-  /** Returns the kernel that may append pairs by itself, where they are kept one by one and only bytes decide their partition. */
+  /**
+   * The kernel that may append pairs directly. There is one only if pairs are buffered one by one, and the
+   * key's bytes alone decide the partition.
+   */
   get pairsKernel(): Kernel | undefined {
     const { combine, options } = this.#single;
     return combine === undefined && options.chooser.looksAtBytes ? this.#kernel : undefined;
   }
 
-  /** For generated code that encodes records itself. */
+  /** The buffer, for generated code that encodes records itself. */
   get buffer(): RecordBuffer {
     return this.#ungrouped().buffer;
   }
@@ -161,7 +167,10 @@ export class Collector {
     this.#ungrouped().appendFixed(block);
   }
 
-  /** Encoded records are never grouped, and must stay in order with the pairs before them. */
+  /**
+   * Switches to buffering pairs one by one. Encoded records are never grouped, and must stay in order with
+   * the pairs before them.
+   */
   #ungrouped(): SinglePairs {
     if (this.#strategy instanceof GroupedPairs) this.#strategy.leave();
     return this.#single;

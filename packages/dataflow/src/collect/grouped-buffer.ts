@@ -23,7 +23,9 @@ import { isWhole } from "../segment/grouped-block.js";
 import type { SegmentWriter } from "../segment/segment-writer.js";
 import { indexMask, rowWords, sortRecords } from "../segment/sort-records.js";
 
-/** A key's number, a value or its position, and the same again in the order of keys. */
+/**
+ * The memory per record: its key's number, its value or the value's position, and that again in key order.
+ */
 const recordBytes = 20;
 /** Further memory per group: the position of its values, and its share in the sort. */
 const groupBytes = 12;
@@ -53,7 +55,7 @@ export interface GroupedBufferOptions {
   readonly values: ValueEncoder;
   /** Whether only the first value of each key is needed. */
   readonly keepsFirst: boolean;
-  /** Tests lower both. */
+  /** Limits on the number of records, which tests lower. */
   readonly recordsMax?: number | undefined;
   readonly trialRecords?: number | undefined;
 }
@@ -63,10 +65,10 @@ export class GroupedBuffer {
   readonly #options: GroupedBufferOptions;
   readonly #table: GroupTable;
   readonly #trialRecords: number;
-  /** The limit of the trial, until `settle`. */
+  /** The maximum number of records. It is that of the trial until `settle` is called. */
   #recordsMax: number;
   #recordsFit = 0;
-  /** How many records were not needed. */
+  /** The number of records that were dropped because their key already has its first value. */
   #dropped = 0;
   #isSettled = false;
   /** The bytes for records, and for further values. */

@@ -53,7 +53,7 @@ export class GroupedPairs implements Strategy {
     }
   }
 
-  /** Moves the buffered pairs to the single pairs, which take all further ones. */
+  /** Gives up grouping: moves the buffered pairs to `SinglePairs`, which takes all further ones. */
   leave(): void {
     const [buffer, single] = [this.#buffer, this.#single];
     this.#buffer = undefined;

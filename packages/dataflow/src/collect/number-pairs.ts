@@ -183,7 +183,7 @@ export class NumberPairs implements Strategy {
     this.#table.add(key, keys, value);
   }
 
-  /** Moves the table to the single pairs, which have room for several tables before they are spilled. */
+  /** Moves the table's entries to `SinglePairs`, which has room for several tables before it spills. */
   #emptyTable(): void {
     const single = this.#single;
     if (single.count > 0) single.hasRepeats = true;

@@ -19,7 +19,7 @@ import { type Numbers, sumsAtOnce, type TextNumberer } from "./text-numberer.js"
 
 /** Sums stay exact up to this value times the largest number of additions in an attempt. */
 const valueMax = 2 ** 20;
-/** Stands for no text. */
+/** The number for a record that has no numbered text. */
 const none = -1;
 /** Records are counted in advance as long as at most one in this many needs a correction. */
 const recordsPerMiss = 4;
@@ -95,7 +95,10 @@ export class NumberedSums {
     return (value | 0) === value && value <= valueMax && value >= -valueMax;
   }
 
-  /** Adds to the sum of the current record. Returns false, and does nothing, if the table must do it. */
+  /**
+   * Adds a value to the sum of the current record's text. Returns false, and does nothing, if the value must
+   * go to the combiner's table instead.
+   */
   add(number: number, value: unknown): boolean {
     if (value === 1 && this.#owed !== none) {
       this.#owed = none;

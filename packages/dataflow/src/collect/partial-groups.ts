@@ -42,9 +42,9 @@ export class PartialGroups {
    */
   readonly fields: FieldCheck;
   readonly keys: KeyTable = new KeyTable();
-  /** By place in the batch: the group. */
+  /** The group number of each row in the batch. */
   readonly groups: Int32Array = new Int32Array(stagedKeysMax);
-  /** They hold group numbers, so they are cleared with the table. */
+  /** Caches of group numbers, which must be cleared with the table. */
   readonly memos: { clear(): void }[] = [];
   readonly emit: (key: unknown, value: unknown) => void;
   readonly #by: Aggregator<unknown, unknown>;
@@ -54,9 +54,12 @@ export class PartialGroups {
   readonly #states: Accumulators;
   readonly #lists: readonly ValueLists[];
   readonly #encoder = new ValueEncoder();
-  /** By part and place in the batch: the number to add, or `NaN` for none. Absent if the part takes its values at once. */
+  /**
+   * For each part of the aggregator, the number that each row of the batch adds, or `NaN` for none. Absent if
+   * the part takes its values at once.
+   */
   readonly #columns: readonly (Float64Array | undefined)[];
-  /** By part: whether missing values change nothing. */
+  /** For each part of the aggregator, whether it ignores missing values. */
   readonly #skipsMissing: readonly boolean[];
   /**
    * The rows in the batch. `#applied` counts those whose numbers have been added, and `#stagedMax` is the
@@ -71,7 +74,7 @@ export class PartialGroups {
   #nextLook = 0;
   /** The number of keys before this batch. */
   #sizeBefore = 0;
-  /** Values whose key a small table would have lost. */
+  /** The number of values whose key recurred after a small table would have evicted it. */
   #returns = 0;
   #smallLeft = 0;
 
@@ -124,7 +127,7 @@ export class PartialGroups {
     const column = this.#columns[part];
     const call = `${bind(this)}.put(${part}, ${place}, ${value});`;
     if (column === undefined) return call;
-    // Its column holds ones.
+    // A count needs no code, because its column is already filled with ones.
     if (this.#parts[part]!.by.kind === "count") return "";
     return `if (typeof ${value} === "number" && ${value} === ${value}) ${bind(column)}[${place}] = ${value}; else ${call}`;
   }

@@ -35,11 +35,14 @@ const inputBytesMax = 256 * 1024;
 export interface RecordBufferOptions {
   readonly partitions: number;
   readonly bytesMax: number;
-  /** At most 2^24; less only in tests. */
+  /** The maximum number of records: 2^24, or less in tests. */
   readonly recordsMax?: number | undefined;
   /** A kernel's memory, or plain memory. */
   readonly memory: GrowingMemory;
-  /** If it depends only on the keys' bytes, it is called for all records at once before they are sorted. */
+  /**
+   * Chooses partitions. If it depends only on the keys' bytes, it is called for all records at once before
+   * they are sorted.
+   */
   readonly chooser: PartitionChooser;
 }
 

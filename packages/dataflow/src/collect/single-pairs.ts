@@ -9,7 +9,7 @@ import { RecordBuffer, type RecordBufferOptions } from "./record-buffer.js";
 import type { SpilledRuns } from "./spilled-runs.js";
 
 export class SinglePairs {
-  /** Counted only where values are aggregated. */
+  /** The number of `undefined` values emitted. They are counted only where values are aggregated. */
   undefinedValues = 0;
   combine: Combine | undefined;
   /** Whether the buffer may have a key twice, so that combining can make it smaller. */

@@ -6,13 +6,22 @@ import type { Numbers } from "./text-numberer.js";
 export interface Strategy {
   /** Whether its runs and its segment store each key once. */
   readonly isGrouped: boolean;
-  /** Takes a pair, or passes it to the single pairs. If the data does not suit it, it moves all its pairs there and has itself replaced. */
+  /**
+   * Takes a pair, or passes it to `SinglePairs`. If the data does not suit the strategy, it moves all its
+   * pairs there and has itself replaced.
+   */
   emit(key: unknown, value: unknown): void;
-  /** Announces numbered records. A record that is emitted as its own key needs no look-up. */
+  /**
+   * Announces a batch of records whose texts the reader has numbered (see `TextNumberer`). A record that is
+   * emitted as its own key then needs no look-up.
+   */
   expectTexts(numbers: Numbers, position: RecordPosition): void;
   /** Sets the number of the current record; negative if it has none. */
   expectRecord(number: number): void;
-  /** Returns the whole segment, if it has all pairs. Otherwise it moves its pairs to the single pairs or to a run. */
+  /**
+   * Returns the whole segment, if the strategy holds all pairs. Otherwise it moves its pairs to `SinglePairs`
+   * or to a run.
+   */
   finish(): { writeTo(writer: SegmentWriter): void } | undefined;
   release(): void;
 }

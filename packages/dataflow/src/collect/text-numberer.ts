@@ -33,13 +33,19 @@ export const sumsAtOnce = 4096;
 
 /** Texts by number: the text of the i-th record is `texts[numbers[i]]`. */
 export interface Numbers {
-  /** Valid until the next records are numbered. */
+  /** The number of each record's text. Valid until the next records are numbered. */
   readonly numbers: Uint32Array;
-  /** It grows, and is the same object as long as the numbers keep their meaning. */
+  /**
+   * The texts, indexed by number. The array grows, and stays the same object as long as the numbers keep
+   * their meaning.
+   */
   readonly texts: readonly string[];
   /** The numberer, which can also keep sums of the texts. */
   readonly source?: TextNumberer;
-  /** Whether one was already added to the sum of each record's text, as if it had been emitted with the value 1. */
+  /**
+   * Whether each record was already counted, by adding 1 to the sum of its text as if it had been emitted
+   * with the value 1.
+   */
   readonly isCounted?: boolean;
 }
 
@@ -263,7 +269,7 @@ export function dropNumberers(): void {
   kept.length = 0;
 }
 
-/** Each reader has its own columns. */
+/** A numberer with more readers is not pooled, because each reader has its own columns in memory. */
 const readersMax = 4;
 const anyPartition: PartitionChooser = new PartitionChooser({}, 1, undefined);
 

@@ -28,7 +28,7 @@ export class Accumulators {
   readonly #takesRows: boolean;
   readonly #resultOf: ((results: readonly unknown[]) => unknown) | undefined;
 
-  /** @param room is given in a reduce task */
+  /** @param room storage for states that may spill; given only in a reduce task */
   constructor(by: Aggregator<unknown, unknown> & { readonly takesRows?: true }, room?: AggregatorRoom) {
     this.#takesRows = by.takesRows === true;
     this.parts = partsOf(by).map((part) => accumulatorOf(part, this.#cells, room));
@@ -89,7 +89,10 @@ export class Accumulators {
     for (let i = 0; i < parts.length; i++) parts[i]!.merge(group, bytes);
   }
 
-  /** A job that 0.3.0 began may still have its segments. They hold saved states, or what the parts take of one row. */
+  /**
+   * Merges a value in the format of release 0.3.0, whose segments an unfinished job may still have. They hold
+   * saved states, or the parts' inputs from one row.
+   */
   #mergeReleased(group: number, value: unknown): void {
     const values = this.#resultOf === undefined ? [value] : (value as readonly unknown[]);
     for (const [n, part] of this.parts.entries()) {

@@ -46,8 +46,8 @@ const longKey = 31;
 const lengthBits = 5;
 const slotsAtFirst = 1 << 13;
 /**
- * The size of a table with hardly any memory. It must have free slots after a kernel has added a whole batch of
- * entries.
+ * The minimum number of slots, for a table with a tiny memory budget. Some must still be free after a kernel
+ * has added a whole batch of entries.
  */
 const slotsLeast = 1 << 8;
 /** The memory per slot: its share of the index, of entries, of exact sums, and of sorting. */

@@ -33,7 +33,7 @@ export interface SlidingFrame {
 const rowBytes = 128;
 const encoder = new ValueEncoder();
 
-/** Their states have a fixed size, and a saved state is never modified. */
+/** Aggregators whose states have a fixed size, and whose saved states are never modified. */
 const smallKinds: readonly AggregatorKind[] = [
   "sum",
   "mean",

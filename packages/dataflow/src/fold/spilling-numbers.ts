@@ -6,7 +6,7 @@ import { appendFileSync, closeSync, mkdtempSync, openSync, readSync, rmSync } fr
 import { join } from "node:path";
 import { readError, writeError } from "../segment/disk-error.js";
 
-/** 2 MiB. Each aggregator of a key has a buffer of its own. */
+/** The number of doubles held in memory (2 MiB). Each aggregator of a key has a buffer of its own. */
 const heldMax = 2 ** 18;
 const digitValues = 2 ** 16;
 const digitsPerNumber = 4;
@@ -33,7 +33,7 @@ export class SpillingNumbers {
     this.#held[this.#count++] = value;
   }
 
-  /** Removes the file, so it may be called only once. */
+  /** Returns the numbers at these ranks. It removes the file, so it may be called only once. */
   atRanks(ranks: readonly number[]): readonly number[] {
     const dir = this.#dir;
     if (dir === undefined) {
@@ -61,7 +61,8 @@ export class SpillingNumbers {
   }
 
   #select(path: string, rank: number): number {
-    // The lowest digit comes first, as on every platform that Node runs on today.
+    // The 16-bit digits of the wanted number, lowest first, because every platform that Node runs on today is
+    // little-endian.
     const found = new Uint16Array(digitsPerNumber);
     let left = rank;
     for (let place = digitsPerNumber - 1; place >= 0; place--) {

@@ -18,7 +18,7 @@ const encoder = new ValueEncoder();
 export class SpillingSet {
   readonly #workDir: string;
   readonly #bytesMax: number;
-  /** Each level of files has another hash. */
+  /** The depth of recursion. Each level of files uses a different hash. */
   readonly #level: number;
   readonly #values = new Set<unknown>();
   #bytes = 0;
@@ -37,7 +37,7 @@ export class SpillingSet {
     if (this.#bytes > this.#bytesMax && size >= files) this.#spill();
   }
 
-  /** Removes the files, so it may be read only once. */
+  /** The number of distinct values. Reading it removes the files, so it may be read only once. */
   get size(): number {
     const dir = this.#dir;
     if (dir === undefined) return this.#values.size;

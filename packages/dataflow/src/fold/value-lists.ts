@@ -13,14 +13,14 @@ export class ValueLists implements Accumulator {
   readonly hasObjects = false;
   /** The values in input order. */
   readonly #log = new ValueEncoder();
-  /** For each of them: its end, and its group. */
+  /** The end position and the group of each value. */
   #ends: Int32Array = new Int32Array(256);
   #groups: Int32Array = new Int32Array(256);
   #count = 0;
   /** The values whose group is known. */
   #placed = 0;
   #size = 0;
-  /** The same values by group, and for each group their end and their number. */
+  /** The values sorted by group, with the end position and the count of each group's values. */
   #sorted: { readonly bytes: Buffer; readonly ends: Int32Array; readonly counts: Int32Array } | undefined;
   /** Set in a reduce task. */
   readonly #states: States | undefined;
@@ -54,7 +54,7 @@ export class ValueLists implements Accumulator {
     this.#placed = this.#count;
   }
 
-  /** Only in a reduce task. */
+  /** Adds a value to the aggregator's state. Only a reduce task may call it. */
   add(group: number, value: unknown): void {
     this.#states!.add(group, value);
   }

@@ -31,7 +31,7 @@ export class KeyTable {
   #words: Int32Array = new Int32Array(0);
   /** Position 0 stays unused, so that it can mark a free slot. */
   #used = 1;
-  /** By number: the position of the entry, in words. */
+  /** The position of each key's entry in words, indexed by the key's number. */
   #entries: Int32Array = new Int32Array(256);
   /** Pairs of a hash and the position of an entry. */
   readonly #hashes = new Slots();
@@ -72,7 +72,7 @@ export class KeyTable {
     this.stageWritten(place, start + length);
   }
 
-  /** The same for a key that is encoded. */
+  /** Like `stage`, for a key that is already encoded. */
   stageEncoded(place: number, bytes: Buffer, start: number, end: number): void {
     const key = bytes[start] === tagNumber ? (decodeKeyAt(bytes, start, end) as number) : Number.NaN;
     if ((key | 0) === key) this.stageInteger(place, key | 0);

@@ -164,7 +164,7 @@ export interface KernelCalls {
   mergeKeys(): number;
 }
 
-/** Enough for a task with the default `--memory`. */
+/** The initial size of a kernel's memory. It is enough for a task with the default `--memory`. */
 const bytesAtFirst = 384 * 1024 * 1024;
 /**
  * Memory grows by this many pages, of which the system provides only those that are used. V8 counts each growth as a
@@ -281,7 +281,10 @@ export class PlainMemory implements GrowingMemory {
 /** The pool of kernels. New memory would cost a page fault for every page. */
 const kept: Kernel[] = [];
 const keptMax = 2;
-/** More are pooled while those in the pool have used little. V8 counts a new kernel's reserve as memory, and collects all garbage. */
+/**
+ * The pool may hold more kernels while they have used little memory. Creating one is costly: V8 counts its
+ * reserved memory, and runs a full garbage collection.
+ */
 const smallPool = { kernelsMax: 8, usedBytesMax: 32 * 1024 * 1024 } as const;
 /** Memory never shrinks, so a kernel with more memory than this is not pooled. */
 const keptBytesMax = 1024 * 1024 * 1024;

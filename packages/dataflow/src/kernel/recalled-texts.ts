@@ -13,7 +13,7 @@ const restBytes = 192;
 /** Flags a text that is new in its slot. A text without a slot has all bits set. */
 const isNew = 0x8000;
 const noSlot = 0xffff;
-/** A lookup costs a tenth of creating a string. */
+/** The minimum hit rate at which the cache is used. A lookup costs a tenth of creating a string. */
 const recalledShareMin = 0.2;
 /** How many batches of a column bypass the cache after one with too few hits. */
 const pause = 15;
@@ -24,7 +24,7 @@ export class RecalledTexts {
   readonly #restsAt: number;
   readonly #foundAt: number;
   readonly #strings: string[] = new Array<string>(slotCount).fill("");
-  /** By column: how many more batches bypass the cache. */
+  /** For each column, how many more batches bypass the cache. */
   readonly #pauses: number[] = [];
 
   /** For columns of at most `recordsMax` texts. */

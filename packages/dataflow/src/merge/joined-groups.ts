@@ -25,7 +25,7 @@ export interface JoinSide {
 export interface JoinOptions {
   readonly kind: JoinOnKind;
   readonly keys: KeyCheck;
-  /** For values that do not fit in memory. */
+  /** The folder for values that do not fit in memory. */
   readonly workDir: string;
   /** The limit for buffered values, in encoded bytes. */
   readonly heldBytesMax: number;

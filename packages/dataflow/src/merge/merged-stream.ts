@@ -10,7 +10,7 @@
 import { compareBytes } from "../codec/compare-bytes.js";
 import { type RecordStream, RecordView } from "../segment/record-view.js";
 
-/** The tag and six bytes. */
+/** The length of a cached key prefix: the type tag and six bytes. */
 const prefixBytes = 7;
 
 export class MergedStream implements RecordStream {

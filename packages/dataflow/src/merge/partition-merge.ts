@@ -42,7 +42,7 @@ export interface MergeOptions {
   /** Combines the records of extra runs. The result of the merge itself is not combined. */
   readonly combine: Combine | undefined;
   readonly pace: Pick<Pace, "restWhenDue">;
-  /** Merges in its own memory; borrowed until the merge is closed. */
+  /** A kernel that does the merge in its own memory. It is borrowed until the merge is closed. */
   readonly kernel?: Kernel | undefined;
 }
 

@@ -37,7 +37,7 @@ export abstract class DecodedRows implements PendingRows {
   protected abstract columns(): readonly Column[];
   protected abstract clear(): void;
 
-  /** It leaves room for the rows of one more key. */
+  /** Whether the batch should be delivered. The limit leaves room for the rows of one more key. */
   get isFull(): boolean {
     return this.count >= decodedRowsMax - 256 || this.bytes > batchBytes;
   }

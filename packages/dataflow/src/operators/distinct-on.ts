@@ -58,7 +58,7 @@ function firstRows(
     return kept;
   };
   return {
-    // The engine would take the states of a built-in kind for its own.
+    // Use the kind `own`, because the engine would misread these states as those of a built-in aggregator.
     kind: "own",
     initial: () => [],
     add: add as Aggregator<unknown, unknown>["add"],

@@ -157,7 +157,10 @@ interface Aggregation {
   readonly project?: (row: unknown) => unknown;
 }
 
-/** Writers and readers of the shuffle call this, and must get the same. */
+/**
+ * Returns how the step aggregates. Writers and readers of the shuffle both call this, and must get the same
+ * result.
+ */
 function aggregationOf({ of, fields, aggregators }: Step, { id, pipeline, stage }: Place): Aggregation {
   const { schema } = pipeline.steps[of]!;
   const hasMissingKeys = fields.some((field) => schema?.get(field)?.isOptional !== false);

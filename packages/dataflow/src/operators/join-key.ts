@@ -92,7 +92,7 @@ function narrowed(value: bigint): unknown {
     : value;
 }
 
-/** These bytes are in no data. */
+/** A random prefix for keys that must match nothing. No real key has these bytes. */
 const unmatched = Buffer.from("9f3c5ae1740b48d2a6e8c01d57b2f964", "hex");
 
 /** Returns a key that only one side has. There are many of them, so that rows without a key do not all go to one partition. */

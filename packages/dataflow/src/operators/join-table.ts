@@ -89,10 +89,10 @@ class MemoryTable implements JoinTable {
   /** By entry: the number of its key until the table is linked, and then the next entry of that key. */
   #nexts: Int32Array = new Int32Array(stagedKeysMax);
   #starts: Int32Array = new Int32Array(stagedKeysMax + 1);
-  /** By key. */
+  /** The first entry of each key, indexed by the key's number. */
   #firsts: Int32Array = new Int32Array(0);
   #rows: unknown[] | undefined;
-  /** `null` until it is asked for. */
+  /** The rows as columns; `null` until they are first requested. */
   #columns: Columns | undefined | null = null;
   #bytes = Buffer.allocUnsafeSlow(4096);
   #used = 0;

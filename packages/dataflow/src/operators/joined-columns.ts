@@ -9,7 +9,10 @@ import { DecodedRows, decodedRowsMax, ViewCache } from "./decoded-rows.js";
 import { sourcesOf } from "./joined-rows.js";
 import type { Operator } from "./operator.js";
 
-/** Stands for the record of a side that was decoded last. */
+/**
+ * A placeholder that is passed in place of a side's most recently decoded record, which is already in the
+ * columns.
+ */
 const held = {};
 /** Rows of a key that repeats on both sides end a batch early. After so many short batches in a row, columns cost more than they save. */
 const shortBatchesMax = 16;

@@ -8,7 +8,7 @@ import { ByFields, copied, type FieldSource, type RowMaker, rowMaker } from "./r
 type Step = StepOf<"joinOn">;
 type Carried = readonly (readonly string[])[];
 
-/** Stands for a side without a match. */
+/** A placeholder for the missing side of a row without a match. */
 export const absent = {};
 
 /** Returns the fields of each side if its rows travel as arrays. */

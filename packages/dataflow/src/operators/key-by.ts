@@ -44,14 +44,18 @@ export const keyBy: OperatorKind<StepOf<"keyBy">> = {
       : (mapperOf(step) as AnyJob["map"]),
 };
 
-/** A misspelled key is refused as `undefined`. A misspelled value would pass. */
+/**
+ * Whether the value's field must be checked. A misspelled key is refused as `undefined`, but a misspelled
+ * value would pass.
+ */
 function needsCheck({ value }: StepOf<"keyBy">, schema: Schema | undefined): boolean {
   return typeof value === "string" && schema?.has(value) !== true;
 }
 
 /**
- * Whether the key has a field that is declared as optional, and the pairs are only grouped. A missing value may then become `null`, because
- * released versions fail on it. Elsewhere their programs can see the `undefined`, or skip its row as a bad record.
+ * Whether the key has a field that is declared as optional, and the pairs are only grouped. A missing value
+ * may then become `null`, because jobs of earlier releases failed on it. Elsewhere, those jobs can see the
+ * `undefined` or skip its row as a bad record, which must not change.
  */
 function groupsByOptional({ of, key }: StepOf<"keyBy">, { id, pipeline }: Place): boolean {
   if (typeof key === "function") return false;

@@ -59,7 +59,7 @@ export class KeyFilter {
   readonly #words: Int32Array;
   /** The join does not see the keys that are dropped, so their types are compared here. */
   readonly #keys: KeyCheck;
-  /** Negative during a pause. */
+  /** The number of rows tested in the current trial; negative while the filter is bypassed. */
   #tried = 0;
   #dropped = 0;
 

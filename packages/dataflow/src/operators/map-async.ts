@@ -5,7 +5,7 @@ import { decodeValue, encodeForHash, encodeValue } from "../codec/codec.js";
 import { bufferClass } from "../codec/value-tags.js";
 import type { OperatorKind } from "./operator.js";
 
-/** Keeps a task's place from being rounded into the partition before its own. */
+/** A small offset that keeps a task's position from being rounded down into the previous partition. */
 const nudge = 1 / 1024;
 
 /** A segment must not depend on whether these bytes happen to be a `Buffer`, as those from a journal are. */

@@ -27,7 +27,7 @@ export interface Given {
   readonly canFallBack?: boolean | undefined;
 }
 
-/** Where a step is. */
+/** The position of a step in its pipeline, stage and task. */
 export interface Place {
   readonly id: number;
   readonly pipeline: PipelineSteps;
@@ -39,10 +39,10 @@ export interface Place {
   readonly valueBytesMax: number;
 }
 
-/** Where a step runs. */
+/** The position of a step, with access to the running task. */
 export interface RunningPlace extends Place {
   readonly task: RunningTask;
-  /** For the step's functions. */
+  /** The context that is passed to the step's functions. */
   readonly context: RunningTask["context"];
   /** Returns the side values for the step's functions. */
   sides(side: SideSteps): SideValues;

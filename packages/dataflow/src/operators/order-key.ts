@@ -7,7 +7,7 @@ import { type FieldValues, getterOf } from "./row-literal.js";
 
 export interface RowOrder {
   readonly fields: readonly string[];
-  /** For each field. */
+  /** The direction of each field. */
   readonly descending: readonly boolean[];
 }
 

@@ -78,7 +78,7 @@ export class RowCode {
 export class Code {
   readonly #lines: string[] = [];
   readonly #values: Record<string, unknown> = {};
-  /** Set for a loop over columns: the lines that run after the last row of a batch. */
+  /** Set for a loop over columns: the lines of code that run after the last row of a batch. */
   batchEnd: string[] | undefined;
   #names = 0;
   #operators = 0;
@@ -159,7 +159,7 @@ export class Code {
     else this.line(`${this.bind(next.push)}(${row.code});`);
   }
 
-  /** `undefined` where generating code is forbidden. */
+  /** Compiles the code to a function; `undefined` if the runtime forbids code generation. */
   toFunction<T>(parameters: string): T | undefined {
     return generated<T>(`return (${parameters}) => {\n${this.#lines.join("\n")}\n};`, this.#values);
   }

@@ -146,7 +146,10 @@ export class SharedRows {
     }
   }
 
-  /** Returns the objects that occur twice, with those in them; `undefined` if comparing them after each row would take too long. */
+  /**
+   * Returns the objects that occur more than once in the rows, and the objects nested in them. Returns
+   * `undefined` if checking them for changes after each row would take too long.
+   */
   #repeatedIn(rows: readonly unknown[]): readonly Saved[] | undefined {
     if (rows.length < 2 || !rows.some(isObject)) return [];
     if (rows.length >= largeParts) return undefined;
@@ -227,7 +230,10 @@ export class SharedRows {
     return undefined;
   }
 
-  /** @param kept is reset in place instead of being copied */
+  /**
+   * Returns the row to pass to a consumer. @param kept an object that is reset in place instead of being
+   * copied
+   */
   #rowFor(isCopy: boolean, kept?: object): unknown {
     const root = this.#saved[0]!;
     const isFlat = this.#saved.length === 1 && !root.isRepeated && !root.isModified && isLiteral(root.target);
@@ -279,7 +285,10 @@ export class SharedRows {
     if (hasChanges) this.#markHolders();
   }
 
-  /** Objects come after their holders, so one pass is enough unless an object has several. */
+  /**
+   * Marks the objects that contain a modified one. Objects are listed after their containers, so one pass is
+   * enough unless an object has several containers.
+   */
   #markHolders(): void {
     for (let isDone = !this.#saved.some(({ isModified }) => isModified); !isDone; ) {
       isDone = true;
@@ -314,7 +323,7 @@ function copiesIn(nature: ReturnType<typeof natureOf>, copied: Copied): Saved["c
   return nature === "record" && copied === "outer" ? "containers" : copied;
 }
 
-/** The size is among them, so that an added element shows. */
+/** Returns the first parts of a large object. They include its size, so that an added element is detected. */
 function firstPartsOf(target: object): Parts {
   const { length, size } = target as { readonly length?: unknown; readonly size?: unknown };
   const isCounted = Array.isArray(target) || target instanceof Map || target instanceof Set;

@@ -2,7 +2,7 @@
 import { statSync } from "node:fs";
 import type { Given } from "./operator.js";
 
-/** Weak, so that a table takes no memory from later stages. */
+/** The built tables. The references are weak, so that a table takes no memory from later stages. */
 const built = new Map<string, WeakRef<object>>();
 
 /** Returns the result of `build`, or the one that it gave an earlier task. Tasks must not modify it. */

@@ -27,7 +27,7 @@ import { StageValues } from "./stage-values.js";
 export interface GivenValues {
   readonly pairs: ReadonlyMap<number, Pairs>;
   readonly tables: ReadonlyMap<number, Given>;
-  /** The job can change to a plan that stores no rows on its own initiative. */
+  /** Whether the job can change to a plan that stores rows only where the user has asked for it. */
   readonly canFallBack?: boolean | undefined;
 }
 
@@ -48,9 +48,9 @@ export class StageChain {
   readonly #tables: GivenValues["tables"];
   readonly #task: RunningTask;
   readonly #values: StageValues;
-  /** By step: the consumers of its rows, in the order of delivery. */
+  /** The consumers of each step's rows, in the order of delivery. */
   readonly #consumers = new Map<number, Consumer[]>();
-  /** In the order of the steps. */
+  /** The operators' `end` functions, in the order of the steps. */
   readonly #ends: (() => void)[] = [];
 
   constructor(place: Place, work: StageWork, { pairs, tables, canFallBack }: GivenValues, task: RunningTask) {

@@ -52,7 +52,7 @@ export function programOfStage(
       }),
       sinks: work.outputs.filter(({ sink }) => sink !== undefined).map(({ name }) => name),
     },
-    // The stack shows which one.
+    // The message names no particular function, because the stack shows which one failed.
     subject: "a function",
   };
   const values =
@@ -133,7 +133,7 @@ function valuesOf(
   return { pairs: new Map(pairs), tables: new Map(given), canFallBack };
 }
 
-/** Generated code does not nest deeper. */
+/** The maximum number of filters, because generated code does not nest deeper. */
 const filtersMax = 16;
 
 /** Returns the filters that a stage begins with, if they can run on the fields that a kernel finds. */

@@ -17,7 +17,7 @@ export class StageValues {
   readonly #pairs: ReadonlyMap<number, Pairs>;
   readonly #placeOf: (id: number) => RunningPlace;
   readonly #values = new Map<number, unknown>();
-  /** By value: how often the stage's steps use it. */
+  /** For each value, how often the stage's steps use it. */
   readonly #uses = new Map<number, number>();
 
   /** @param ids the steps of the stage */

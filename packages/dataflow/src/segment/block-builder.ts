@@ -106,7 +106,10 @@ function grow(buffer: Buffer, used: number, more: number): Buffer {
   return grown;
 }
 
-/** Returns the bytes per length in a column: 0 if all lengths equal `most`. */
+/**
+ * Returns the largest length (`most`), and the bytes needed to store each length (`width`), which is 0 if all
+ * lengths are equal.
+ */
 export function spread(lengths: Uint32Array, count: number): { width: number; most: number } {
   let least = lengths[0]!;
   let most = least;

@@ -285,5 +285,5 @@ function roundUp(length: number): number {
 }
 
 const ownBytesStep = 16 * 1024;
-/** A sixteenth. */
+/** A buffer gets a sixteenth more room than it needs. */
 const roomToSpareShift = 4;

@@ -5,7 +5,7 @@ import type { Block } from "./block-reader.js";
 import type { RecordView } from "./record-view.js";
 import { groupedHeadBytes, layoutNumbers, readLength, valueScratchBytes } from "./segment-format.js";
 
-/** All payloads can share it, because its result is copied at once. */
+/** All payloads can share this encoder, because its result is copied at once. */
 const encoder: ValueEncoder = new ValueEncoder();
 
 export class GroupedPayload {

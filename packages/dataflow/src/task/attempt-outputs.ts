@@ -91,7 +91,10 @@ export class AttemptOutputs {
     if (collectRecords) this.#records = this.#openSink(recordsName, "records", { kind: "records" });
   }
 
-  /** Opens an output of a pipeline. In a table, rows that are pairs look like those of a job. */
+  /**
+   * Opens an output of a pipeline. In a tabular format, rows that are key-value pairs are written like the
+   * pairs of a job.
+   */
   #openRows(name: string, writer: InternalWriterSpec, collectRecords: boolean): void {
     const sink = this.#openSink(name, "named", writer);
     const records = collectRecords

@@ -173,7 +173,7 @@ export class Attempt implements RunningTask {
     this.#takeWarnings = collectWarnings();
     await this.outputs.load();
     if (this.sample === undefined) this.outputs.openAll(collectRecords, this.exchanges === undefined);
-    // Opening a pipeline's code computes its side values.
+    // Creating the feed computes a pipeline's side values, which runs user code, so it goes through `#call`.
     const feed = this.#call(feedOf);
     this.#feed = feed;
     await this.#callHook("setup");
@@ -219,7 +219,8 @@ export class Attempt implements RunningTask {
     this.#end("failed");
     this.exchanges?.abort();
     this.outputs.abort();
-    // They must not reach the next job of this process. The log has them in case they explain the failure.
+    // Take the pending warnings, so that they do not reach the next job of this process. Log them, in case
+    // they explain the failure.
     for (const { text } of this.#takeWarnings()) this.#options.log.warn(text);
   }
 

@@ -39,7 +39,9 @@ const rowsPerTurn = 256;
 const [rowBytes, positionBytes] = [400, 16];
 /** Calls that are ready beyond those that can run, so that retries do not hold up the others. */
 const spareCalls = 16;
-/** When a row has failed, calls in progress get this long to end: they are paid for. */
+/**
+ * When a row has failed, calls in progress get this long to end, because the user has already paid for them.
+ */
 const drainMs = 10_000;
 /** A larger row is saved with a skipped record only in part. */
 const skippedRowBytesMax: number = 64 * 1024;
@@ -263,7 +265,10 @@ export class CallFeed extends PartitionFeed {
     for (const [name, n] of Object.entries(note.counters)) this.attempt.context.counters.add(name, n);
   }
 
-  /** Keeps what a failed or stopped attempt has paid for. The error that ended it comes first. */
+  /**
+   * Stores the results that a failed or stopped attempt has already received. The error that ended the
+   * attempt takes precedence over errors here.
+   */
   async #saveResults(reason: unknown): Promise<void> {
     for (const { entry } of this.#caller?.takeSettled() ?? [])
       if (entry.note?.error === undefined) this.#journal?.append(entry);

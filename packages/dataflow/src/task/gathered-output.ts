@@ -33,8 +33,8 @@ export class GatheredOutput {
   }
 
   /**
-   * Passes a batch on and returns its size; 0 at the end. It calls `passOne` for a record that the kernel cannot
-   * write, which the stream then shows.
+   * Writes the next batch of records, and returns their number; 0 at the end. For a record that the kernel
+   * cannot write, it points the stream's view at the record and calls `passOne`.
    *
    * @throws errors of the writer and of `passOne`
    */

@@ -1,4 +1,7 @@
-/** Passes on only the pairs that can be among the first of a shuffle. It comes after the trial, so a skipped record does not count. */
+/**
+ * Passes on only the pairs that can be among the first of a shuffle. It gets a record's pairs only after the
+ * record has succeeded, so a skipped record does not count.
+ */
 import { KeyEncoder } from "../codec/key-encoder.js";
 import { latin1Slice } from "../codec/native-text.js";
 import type { Shuffle } from "../program.js";
@@ -11,7 +14,7 @@ export class LimitedTarget implements EmitTarget {
   #passed = 0;
   /** The least keys so far, with a character per byte. They are sorted and cut when there are twice as many as needed. */
   #keys: string[] = [];
-  /** Enough keys are less than or equal to this one. */
+  /** An upper bound for keys: the limit is already reached by keys that are less than or equal to it. */
   #bound: string | undefined;
 
   constructor(target: EmitTarget, limit: NonNullable<Shuffle["limit"]>) {

@@ -38,7 +38,7 @@ export interface MapperParts {
 
 /** Calls the user's functions of a map task, and adds the record's position to their errors. */
 export class Mapper {
-  /** Counts finished batches only. */
+  /** The number of records in the finished batches. */
   #recordsDone = 0;
   #bytesDone = 0;
   readonly #parts: MapperParts;
@@ -51,7 +51,7 @@ export class Mapper {
   #count = 0;
   /** The number of records between two checks of the clock, minus one; 0 if records take long. */
   #clockMask = clockInterval - 1;
-  /** The same for columns. */
+  /** The number of rows between two checks of the clock, for records that arrive as columns. */
   #rowsAtOnce = 1;
 
   constructor(parts: MapperParts, emit: EmitFunction, pace: Pace) {

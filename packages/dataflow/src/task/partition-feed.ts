@@ -27,7 +27,7 @@ export abstract class PartitionFeed implements Feed {
   protected readonly attempt: Attempt;
   protected readonly options: ReduceAttemptOptions;
   protected readonly chain: ReduceChain;
-  /** One, or two that are joined. */
+  /** The merged inputs: one shuffle, or two that are joined. */
   protected readonly sides: ShuffledSide[] = [];
   protected groups: Groups | undefined;
   /** Set where bad records are skipped. */

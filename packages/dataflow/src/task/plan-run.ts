@@ -62,9 +62,9 @@ export class PlanRun {
   readonly #job: PlannedJob;
   readonly #host: PlanHost;
   readonly #planned: PlannedInput;
-  /** Paths by task, of the stages that are done. */
+  /** The segment paths of each finished stage, indexed by task. */
   readonly #segments = new Map<number, readonly string[]>();
-  /** By the stage that partitions its keys at them. */
+  /** The range boundaries of each stage that partitions by ranges. */
   readonly #boundaries = new Map<number, readonly Uint8Array[]>();
   /** The stages that have ended their loop, and the stages of the skipped rounds. */
   readonly #ended = new Set<number>();
@@ -72,7 +72,7 @@ export class PlanRun {
   readonly #observed: ObservedStage[] = [];
   readonly #topics = new Set<string>();
   readonly #resources = new Resources();
-  /** By the stage of an async step. */
+  /** The limiter of each async step, by stage. */
   readonly #ledgers = new Map<number, CallLink>();
   #hasSkips = false;
 

@@ -18,7 +18,7 @@ export interface TrialParts {
   readonly outputs: { named(name: string): { write(value: unknown): void } };
   readonly counters: Counters;
   readonly guard: Guard;
-  /** Tests lower it. */
+  /** The limit for buffered effects, which tests lower. */
   readonly bytesMax?: number;
 }
 
@@ -35,7 +35,9 @@ export class Trial {
   #isOpen = false;
   /** The number of all effects that were ever buffered. */
   #buffered = 0;
-  /** There were too many effects to buffer, so those before the limit have taken place. */
+  /**
+   * Whether there were too many effects to buffer, so that those before the limit have already taken place.
+   */
   #isSpent = false;
 
   constructor(parts: TrialParts) {

@@ -97,7 +97,8 @@ function totalling(
  * // 15
  */
 export function sum<V extends number | bigint | Missing = number>(): SumOf<V>;
-// A call through a table such as `{ sum, mean }[name]()` needs an overload that all of its functions have.
+// This overload lets callers choose an aggregator at run time, as in `{ sum, mean }[name]()`, which needs a
+// signature that all candidates share.
 export function sum(): Combiner<number>;
 export function sum<V>(
   of: NoInfer<FieldOf<V, number>> | ((value: V) => number | Missing),
@@ -163,7 +164,7 @@ export function count(where?: (value: never) => boolean): Aggregator<never, numb
   return {
     ...counting,
     kind: "count",
-    // Released versions ignore the argument, so it causes only a warning.
+    // Only warn about a string argument, because earlier releases ignored it.
     ...(typeof where === "string" && {
       warnings: [
         `count(${JSON.stringify(where)}) counts all values, including those where that field is missing. Pass a condition instead, as in count((row) => row.price != null).`,

@@ -106,7 +106,7 @@ function quantileOf(
 ): number {
   const total = buckets.reduce((sum, [, values]) => sum + values, 0);
   if (total === 0) return Number.NaN;
-  // 0.07 * 100 is slightly more than 7.
+  // Allow for rounding errors: 0.07 * 100 is slightly more than 7.
   let left = Math.ceil(rank * total * (1 - Number.EPSILON));
   if (left <= 1) return least;
   if (left >= total) return greatest;

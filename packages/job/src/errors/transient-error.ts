@@ -82,7 +82,7 @@ function serviceVerdict(thrown: unknown): boolean | undefined {
     const verdict = responseHeaderOf(thrown, "x-should-retry");
     return verdict === "true" || verdict === "false" ? verdict === "true" : undefined;
   } catch {
-    // A getter that throws.
+    // A getter of the error has thrown.
     return undefined;
   }
 }
@@ -107,7 +107,7 @@ function looksTransient(thrown: unknown): boolean {
     if (name === "TypeError") return fetchMessages.test(message) || codes.test(message);
     return names.has(name) || words.test(spaced(name)) || isTransientText(message);
   } catch {
-    // A getter that throws.
+    // A getter of the error has thrown.
     return false;
   }
 }

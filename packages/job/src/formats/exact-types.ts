@@ -5,7 +5,7 @@ export type ExactTimeType = "timestamp_us" | "timestamp_ns";
 export type DecimalType = `decimal(${number},${number})`;
 export type ExactType = ExactTimeType | DecimalType;
 
-/** The limit of Spark, DuckDB and Arrow's `decimal128`. */
+/** The maximum precision of a decimal, as in Spark, DuckDB and Arrow's `decimal128`. */
 export const decimalDigitsMax = 38;
 
 export function isExactTime(type: string): type is ExactTimeType {

@@ -83,7 +83,7 @@ export interface ColumnSpec {
   readonly elements?: { readonly areOptional: boolean };
 }
 
-/** As many columns as a spreadsheet can have. */
+/** The maximum number of declared fields: as many columns as a spreadsheet can have. */
 export const declaredFieldsMax: number = 16_384;
 
 /** @throws `JOB_INVALID` for an unknown type, or too few or too many columns */

@@ -7,7 +7,9 @@ import { hashOf } from "../values/value-hash.js";
 import { defineSource } from "./define-source.js";
 import { formatInvalid, type InputSpec, type Source } from "./format.js";
 
-/** Enough tasks to fill a large machine. More would only add output files. */
+/**
+ * The maximum number of splits. It is enough to fill a large machine, and more would only add output files.
+ */
 const splitsMax = 32;
 
 /** Whether an input is `values()` or `range()`. Reading it costs little and changes nothing, so tools may read it whole. */

@@ -1,6 +1,9 @@
 import { KeyMap } from "./key-map.js";
 
-/** A shuffle rejects deeper values, and the limit also ends the recursion for cyclic ones. */
+/**
+ * The maximum depth of a copy. A shuffle rejects deeper values, and the limit also ends the recursion for
+ * cyclic ones.
+ */
 const depthMax = 256;
 
 /** Returns a deep copy of plain data. Class instances and functions in it are shared with the original. */

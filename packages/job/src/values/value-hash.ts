@@ -38,5 +38,8 @@ export function hashOf(value: unknown, seed: number, depth = 6): number {
   return hash;
 }
 
-/** A row may refer to a large table, which must not be read for each row. */
+/**
+ * The maximum number of elements or fields that are hashed. A row may refer to a large table, which must not
+ * be read for each row.
+ */
 const partsMax = 256;

@@ -13,7 +13,10 @@ function stateType({ kind, text }: HistoryEvent): ClusterEventType | undefined {
   return kind === "job committing" && text.endsWith("published") ? "jobCommitDecided" : undefined;
 }
 
-/** Other kinds have that name already, or have it with a space: `attempt failed` is `attemptFailed`. */
+/**
+ * Adds the event's `type`. A kind without a special name is converted to camel case: `attempt failed` becomes
+ * `attemptFailed`.
+ */
 export function withType(event: HistoryEvent): HistoryEvent & { readonly type: string } {
   const type =
     typesByKind[event.kind] ??

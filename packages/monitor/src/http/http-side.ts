@@ -26,7 +26,7 @@ export interface HttpSideOptions extends AccessControlOptions {
   readonly pageDir: string | undefined;
   /** The rate per address; default `requestRate`. */
   readonly requestRate?: RateLimit | undefined;
-  /** For requests to other replicas by https://. */
+  /** The TLS settings for HTTPS requests to other replicas. */
   readonly tls?: (() => TlsIdentity | undefined) | undefined;
 }
 
@@ -51,7 +51,7 @@ export interface HttpSideDependencies extends ViewSources, ProfileSources {
   replicaUrl(id: string): string | undefined;
 }
 
-/** Long enough for one request. */
+/** The lifetime of a token for requests to workers. It is long enough for one request. */
 const workerTokenTtlMs = 10_000;
 /** A leader without a lease that reaches no quorum within this time cannot confirm that it leads. */
 const confirmTimeoutMs = 2_000;
@@ -163,7 +163,10 @@ export class HttpSide {
     return peer;
   }
 
-  /** A certificate cannot be passed on to another coordinator. */
+  /**
+   * Returns a token for a caller that authenticated with a certificate, which cannot be forwarded to another
+   * coordinator.
+   */
   #tokenInPlaceOfCertificate(request: IncomingMessage): string | undefined {
     if (request.headers.authorization !== undefined) return undefined;
     const { role, name, grant } = this.#callerOf(request);

@@ -3,7 +3,7 @@ import { inspect } from "node:util";
 import type { ParamsView } from "@fanfold/protocol";
 import { decodeParams } from "@fanfold/worker";
 
-/** Larger parameters are data, and decoding them would delay the coordinator. */
+/** The maximum size of parameters that are shown. Decoding larger ones would delay the coordinator. */
 const bytesMax: number = 1024 * 1024;
 const shownMax = 100;
 const charsMax = 500;

@@ -22,7 +22,10 @@ export interface ProfileSources {
   askWorker(question: WorkerQuestion, workerId: string): Promise<WorkersAnswer>;
 }
 
-/** Between two stages no task runs, and a short task may end before its worker is asked. So the choice is repeated. */
+/**
+ * How long to keep looking for a running task. No task runs between two stages, and a short task may end
+ * before its worker is asked.
+ */
 const patienceMs = 3_000;
 const retryMs = 50;
 /** The longest time until the answer to a profile request begins. */

@@ -28,7 +28,7 @@ export interface ReceptionHandlers {
     request: IncomingMessage,
     response: ServerResponse,
   ): Promise<void> | void;
-  /** Called after each answer. `route` is a name of the list, or "unknown". */
+  /** Called after each response. `route` is the route's name, or "unknown". */
   answered(route: string, status: number): void;
   /** Returns "ok", or why the process is not ready. */
   readiness(): string;

@@ -30,7 +30,10 @@ export interface ViewSources {
   readonly history: ClusterHistory;
   /** Sorted by time. */
   jobLog(jobId: string): readonly JobLogEntry[];
-  /** The id of this process' row numbers, which other processes cannot use. */
+  /**
+   * Identifies this process to readers, because its row numbers for attempts are not valid in other
+   * processes.
+   */
   readonly source: string;
   readonly version: string;
   readonly ownId: string;

@@ -35,7 +35,7 @@ function metric(
   return { source: sourceOf(group, name), group, type, name, unit, help, labels };
 }
 
-/** Metrics of the own process that only coordinators have. */
+/** Process metrics that only coordinators have. */
 const coordinatorsOwn: ReadonlySet<string> = new Set([
   "event_loop_lag_seconds",
   "event_streams",

@@ -15,7 +15,7 @@ export class Requests {
   readonly #commands = new Map<string | Entry, Request>();
   /** Reads that wait for the entry proposed in this slot of this term. */
   readonly #reads: WaitingRead[] = [];
-  /** Reads without a proposed entry. */
+  /** The ids of read requests for which no log entry has been proposed yet. */
   #newReads: string[] = [];
   #change: { readonly id: string; readonly entry: Entry } | undefined;
 

@@ -21,7 +21,7 @@ const rateOptions: OptionNames<Options["rateLimit"] & object> = { limit: [], per
 
 const retriesDefault = 3;
 const versionCharsMax = 1_000;
-/** Timers cannot wait much longer. */
+/** The maximum duration in days. Node's timers cannot wait much longer. */
 const durationDaysMax = 24;
 
 /** @throws {StepMistake} */

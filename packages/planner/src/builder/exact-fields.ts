@@ -24,7 +24,10 @@ import type { StepList } from "./step-list.js";
 type Use = readonly [of: number, field: string | UserFunction | undefined];
 type TypeOf = (of: number, field: string) => string;
 
-/** These only keep, count or compare values for equality. */
+/**
+ * Aggregators that work on decimals as text, because they only keep values, count them or compare them for
+ * equality.
+ */
 const takeText: readonly AggregatorKind[] = [
   "count",
   "countWhere",

@@ -31,7 +31,8 @@ export function rightSideOf(
     );
     if (clash === undefined) return { other, right };
     if ([of, other].every((id) => list.steps[id]!.schema !== undefined)) throw new StepMistake(clash);
-    // Released versions fail only at the first match, and there may be none.
+    // Only warn, because earlier releases accept this plan: they fail at the first match, and there may be
+    // none.
     list.warnings.add(
       `The join on ${left.concat(merged).join(", ")} will fail at its first match: ${clash}.`,
     );

@@ -214,7 +214,7 @@ export class PlannedRows extends Planned implements MethodsOf<Rows<unknown>> {
     return this.#same({ type: "hint", of: this.step, hint: "needs", resources });
   }
 
-  /** It marks the step and adds none, so the plan is the same with and without it. */
+  /** Attaches a version to the current step. It adds no step, so the plan is the same with and without it. */
   versioned(version: unknown): this {
     if (typeof version !== "string" || version === "")
       throw this.list.invalid(`versioned takes a text such as "2026-12", not ${shown(version)}`);

@@ -6,7 +6,7 @@ import { nameIn, type PipelineSteps, type Round, type Step } from "../pipeline-s
 import { shown } from "../schema.js";
 import { functionsOf, type KindOfStep, kindOf } from "../steps/known-steps.js";
 
-/** A loop takes a few steps per round. */
+/** The maximum number of steps. It is large because a loop adds a few steps per round. */
 const stepsMax = 20_000;
 const nameCharsMax = 100;
 

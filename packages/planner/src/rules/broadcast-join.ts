@@ -6,11 +6,17 @@ import type { Rule } from "./rule.js";
 import { bytesOf, type Size, sizesOf } from "./sizes.js";
 
 const mebibyte = 2 ** 20;
-/** Rows from larger files seldom fit in a task's memory for tables. */
+/**
+ * The maximum input size of a side that is broadcast automatically. Rows from larger files seldom fit in a
+ * task's memory for tables.
+ */
 const smallBytesMax = 16 * mebibyte;
 /** Below this size, shuffling the large side is as fast as waiting for the broadcast table. */
 const largeBytesMin = mebibyte;
-/** The input of one task, and the time that it takes to load a row compared with the time to shuffle one. */
+/**
+ * Estimates for the cost model: the input size of one task, and the time to load a row relative to the time
+ * to shuffle one.
+ */
 const taskBytes = 32 * mebibyte;
 const loadCost = 1 / 4;
 

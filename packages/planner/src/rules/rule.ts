@@ -9,7 +9,7 @@ import type { FieldCondition } from "@fanfold/job";
 import type { StepGraph } from "../step-graph.js";
 
 export interface Rule {
-  /** As `explain` shows it. */
+  /** The rule's name, as `explain` shows it. */
   readonly name: string;
   /** Returns the decisions that it changes. */
   apply(graph: StepGraph, decided: Decisions): Partial<Decisions>;
@@ -28,15 +28,15 @@ export interface Decisions {
    * it reads the shuffle.
    */
   readonly folded: ReadonlyMap<number, readonly number[]>;
-  /** By join: the side that is sent to every task. */
+  /** Maps each broadcast join to the side that is sent to every task. */
   readonly broadcasts: ReadonlyMap<number, number>;
-  /** By join: the side whose keys filter the other side before its shuffle. */
+  /** Maps a join to the side whose keys filter the other side before its shuffle. */
   readonly filters: ReadonlyMap<number, number>;
-  /** By input: the fields that later steps use. */
+  /** Maps each input to the fields that later steps use. */
   readonly reads: ReadonlyMap<number, readonly string[]>;
-  /** By input: the conditions by which it may skip data. */
+  /** Maps each input to the conditions by which it may skip data. */
   readonly where: ReadonlyMap<number, readonly FieldCondition[]>;
-  /** By join: the fields of its sides that later steps use. */
+  /** Maps each join to the fields of its sides that later steps use. */
   readonly joins: ReadonlyMap<number, JoinFields>;
   /** Steps whose rows are stored, and read from there by all later steps. */
   readonly stored: ReadonlySet<number>;

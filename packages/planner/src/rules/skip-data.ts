@@ -4,10 +4,13 @@ import { resolved } from "../plan-constants.js";
 import type { StepGraph } from "../step-graph.js";
 import type { Rule } from "./rule.js";
 
-/** Each stage lists its conditions in the log. */
+/** The maximum number of conditions, because each stage lists its conditions in the log. */
 const conditionsMax = 32;
 
-/** An input that only filters read is told their conditions, so that it can skip data. The filters still run. */
+/**
+ * If an input is read only by filters, passes their conditions to it, so that it can skip data. The filters
+ * still run.
+ */
 export const skipData: Rule = {
   name: "skip-data",
   apply(graph) {

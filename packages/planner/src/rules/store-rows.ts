@@ -4,7 +4,9 @@ import { Layout } from "../stages/layout.js";
 import type { StepGraph } from "../step-graph.js";
 import type { Rule } from "./rule.js";
 
-/** Each step of a chain is a nested call, and the stack has room for some thousands. */
+/**
+ * The maximum number of steps in a chain. Each is a nested call, and the stack has room for some thousands.
+ */
 const chainStepsMax = 2_500;
 
 /**

@@ -1,6 +1,6 @@
 import type { Rule } from "./rule.js";
 
-/** Each task holds the keys of this many rows in memory. */
+/** The largest limit that this rule handles, because each task holds the keys of that many rows in memory. */
 const rowsMax = 100_000;
 
 /**

@@ -109,7 +109,7 @@ export class Layout {
     return found;
   }
 
-  /** Returns the places that a value, or the table or keys of a join, is read from. */
+  /** Returns the exchanges from which a value, or the table or keys of a join, is read. */
   placesOfValue(id: number): readonly Wanted[] {
     const needs = this.needs[id]!;
     if ("table" in needs) return [needs.table!];

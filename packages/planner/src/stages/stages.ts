@@ -133,8 +133,8 @@ class StageList {
   }
 
   /**
-   * Whether a step's functions may look up rows by identity. No function has seen plain rows before, so it
-   * cannot look those up.
+   * Whether a step's functions may look up rows by identity. They cannot if they get plain rows, because no
+   * function has seen those before.
    */
   #mayLookUpRows(id: number, within: readonly number[]): boolean {
     const { steps, helpers } = this.#graph;

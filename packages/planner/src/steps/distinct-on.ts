@@ -1,7 +1,7 @@
 import { byKey, inOneTask, type StepKind } from "../step-kind.js";
 import type { SortedGroups } from "./sorted-groups.js";
 
-/** The rows that a group keeps are held in memory. */
+/** The maximum number of rows that a group may keep, because they are held in memory. */
 export const distinctRowsMax = 10_000;
 
 /** Keeps the first rows of each group. It is an aggregation, so each task sends only its own first rows. */

@@ -1,7 +1,7 @@
 import type { Key, StepContext } from "@fanfold/job";
 import { byKey, type SideSteps, type SideValues, type StepKind } from "../step-kind.js";
 
-/** A function of each key with all its values. */
+/** Calls a function with each key and all its values. */
 export interface GroupsStep {
   readonly type: "groups";
   readonly name: string;

@@ -1,7 +1,7 @@
 import type { Resources } from "@fanfold/job";
 import type { StepKind } from "../step-kind.js";
 
-/** Passes rows on unchanged. A rule acts on it. */
+/** Passes rows on unchanged, and marks them for a planner rule. */
 export interface HintStep {
   readonly type: "hint";
   readonly of: number;

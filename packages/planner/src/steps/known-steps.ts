@@ -116,7 +116,7 @@ export function functionsOf(step: KindOfStep): readonly UserFunction[] {
   return kindOf(step).functions?.(step) ?? [];
 }
 
-/** Whether a task of this step says if a loop has ended. It then has a stage even if nothing reads its value. */
+/** Whether this step decides if a loop has ended. It then gets a stage even if nothing reads its value. */
 export function endsLoop(step: KindOfStep): boolean {
   return step.type === "kept" && step.done !== undefined;
 }

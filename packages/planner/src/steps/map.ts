@@ -1,7 +1,7 @@
 import { fieldsReadBy, unionOf } from "../function-fields.js";
 import type { RowFunction, SideSteps, StepKind } from "../step-kind.js";
 
-/** A function of each row, or of the value of each pair. */
+/** Calls a function with each row, or with the value of each pair. */
 export interface FunctionStep<T extends string> {
   readonly type: T;
   readonly of: number;

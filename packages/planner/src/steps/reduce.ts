@@ -15,7 +15,10 @@ export type ReduceStep = Aggregation<"reduce">;
 /** One aggregate of all rows, as a value. */
 export type TotalStep = Aggregation<"total">;
 
-/** Returns the exchange of a `reduce`. If it is aggregated before the shuffle, no other step can share it. */
+/**
+ * Returns the shuffle that a `reduce` step reads. If its values are aggregated before the shuffle, no other
+ * step can share it.
+ */
 export function reducedSide({ of, by }: ReduceStep, { id, decided }: StepPlace): readonly Wanted[] {
   const isPartial = aggregatesNumbers(by) || by.kind === "first" || decided.merges.has(id);
   return byKey(of, isPartial ? id : undefined);

@@ -9,10 +9,12 @@ export interface ConstantStep {
   readonly value: unknown;
 }
 
-/** A function of a value, which runs in each task that needs the result. */
+/**
+ * A value that a function computes from another value. The function runs in each task that needs the result.
+ */
 export type MappedStep = FunctionStep<"mapped">;
 
-/** Pairs as a map. */
+/** Collects key-value pairs into a `Map`. */
 export interface ToMapStep {
   readonly type: "toMap";
   readonly name: string;

@@ -46,7 +46,7 @@ export async function close(client: Client): Promise<void> {
   await client.end().catch(() => undefined);
 }
 
-/** Returns undefined after adding to `errors`. */
+/** Connects to one server. On failure, it adds the reason to `errors` and returns undefined. */
 async function connectTo(
   settings: Settings,
   endpoint: Endpoint,

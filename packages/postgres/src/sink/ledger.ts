@@ -118,8 +118,9 @@ export class Ledger {
   }
 
   /**
-   * Notes a state in the current transaction, and returns false if the output has one already. It waits for any other transaction that
-   * has noted one, so it also serves as the output's lock.
+   * Inserts a ledger row (a *note*) with the output's state in the current transaction, and returns false if
+   * the output has one already. It waits for any other transaction that has inserted one, so it also serves
+   * as the output's lock.
    */
   async note({ job, output }: Pick<Entry, "job" | "output">, state: string): Promise<boolean> {
     const { rowCount } = await this.#client.query(

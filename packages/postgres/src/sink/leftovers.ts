@@ -26,7 +26,9 @@ interface Leftover {
   readonly staged?: StagedOutput;
 }
 
-/** The note has no output, since it is about the whole job. */
+/**
+ * Records the process that a job depends on. The ledger row has no output, since it is about the whole job.
+ */
 export async function noteOwner({ ledger }: SinkSession, { job }: Entry, pid: number): Promise<void> {
   await ledger.note({ job, output: "" }, `run by process ${pid} on ${machineId()}`);
 }
@@ -37,7 +39,8 @@ export async function settleLeftovers(session: SinkSession, own: Entry): Promise
     const { job, output } = leftover;
     const end = job === own.job ? undefined : await endOf(session, leftover, own.job);
     if (end === undefined) continue;
-    // Under our own name, so that two outputs that find the same leftover do not end each other's sessions.
+    // Use this output's own session name, so that two outputs that find the same leftover do not end each
+    // other's sessions.
     const entry = { ...entryOf({ jobId: job, output }), session: own.session };
     const what = `the output "${output}" that job ${job} left behind`;
     try {

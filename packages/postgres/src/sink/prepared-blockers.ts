@@ -62,11 +62,14 @@ export async function watchingBlockers(
 interface Watched {
   readonly pid: number;
   readonly signal: AbortSignal;
-  /** Called with the same job's output that the session waits for, before that wait is cancelled. */
+  /**
+   * Called if the session waits for another output of the same job, with that output's name, before the wait
+   * is cancelled.
+   */
   onOwn(output: string): void;
 }
 
-/** Never rejects. */
+/** Polls for prepared transactions that block the session. Never rejects. */
 async function watch(server: ServerOptions, { job }: Entry, { pid, signal, onOwn }: Watched): Promise<void> {
   const ownPrefix = entryOf({ jobId: job, output: "" }).transaction;
   const told = new Set<string>();

@@ -8,7 +8,7 @@ import { CopiedRows, type PostgresRow, type Table } from "../values/copied-rows.
 export interface RowStream {
   /** The names of the columns that are written; none if there are no rows. */
   readonly columns: readonly string[];
-  /** Can be called once, with the target or with a table that has the same columns. */
+  /** Sends the rows. It can be called once, with the target or with a table that has the same columns. */
   copyTo(client: Client, sqlName: string): Promise<void>;
 }
 

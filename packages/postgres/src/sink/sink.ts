@@ -182,7 +182,10 @@ class PostgresSink implements TransactionalSink<PostgresRow> {
     });
   }
 
-  /** Returns undefined if the schema has no ledger. */
+  /**
+   * Returns the connection with the ledger (the table that records which jobs have written) and the staging
+   * tables; undefined if the schema has no ledger.
+   */
   async #session(client: Client): Promise<SinkSession | undefined> {
     const ledger = this.#ledger(client);
     const schema = await ledger.schema();

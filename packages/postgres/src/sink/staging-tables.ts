@@ -14,7 +14,7 @@ import { checkHasKey, emptying, insertion, type TargetTable, updateThenInsertion
 export interface StagedOutput {
   readonly job: string;
   readonly output: string;
-  /** Quoted, with its schema. */
+  /** The target table's quoted name, with its schema. */
   readonly target: string;
   /** Whether it only adds rows, so that its order among other writes does not matter. */
   readonly isAppend: boolean;
@@ -29,13 +29,16 @@ export class StagingTables {
   readonly #client: Client;
   readonly #schema: string;
 
-  /** @param schema quoted */
+  /** @param schema the quoted name of the schema */
   constructor(client: Client, schema: string) {
     this.#client = client;
     this.#schema = schema;
   }
 
-  /** Returns only those of this role: the statements in another's comment would run with our rights. */
+  /**
+   * Returns the staged outputs of this role only, because the statements in another role's comment would run
+   * with our rights.
+   */
   async all(): Promise<readonly StagedOutput[]> {
     const { rows } = await this.#client.query<{ description: string }>(
       `SELECT description FROM pg_class c JOIN pg_description ON objoid = c.oid AND classoid = 'pg_class'::regclass AND objsubid = 0

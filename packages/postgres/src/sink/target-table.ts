@@ -18,7 +18,7 @@ export interface TargetColumn extends TableColumn {
 
 export interface TargetTable extends Table {
   readonly columns: readonly TargetColumn[];
-  /** Quoted, with its schema. */
+  /** The table's quoted name, with its schema. */
   readonly sqlName: string;
   /** The columns of an upsert's key. */
   readonly key: readonly string[] | undefined;
@@ -122,7 +122,7 @@ export function updateThenInsertion(
   if (updates === "") return [insertMissing(sqlName)];
   const stagedKeys = keys.map((name) => `staged.${name}`).join(", ");
   return [
-    // UPDATE locks rows in no particular order.
+    // Lock the rows in key order first, because UPDATE locks them in no particular order.
     `SELECT count(*) FROM (SELECT FROM ${sqlName} present JOIN ${from} staged ON ${matches} ORDER BY ${stagedKeys} FOR NO KEY UPDATE OF present) locked`,
     `WITH updated AS (UPDATE ${sqlName} present SET ${updates} FROM ${from} staged WHERE ${matches} RETURNING ${stagedKeys}) ${insertMissing("updated")}`,
   ];

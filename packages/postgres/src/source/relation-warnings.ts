@@ -26,7 +26,7 @@ export async function hiddenRowsWarning(client: Client, relation: Relation): Pro
  */
 export async function unstableRowsWarning(client: Client, relation: Relation): Promise<string | undefined> {
   const { splitBy } = relation;
-  // Without it, only stored tables are split.
+  // Without `splitBy`, only stored tables are split.
   if (splitBy === undefined) return undefined;
   const cause = await unstablePart(client, relation);
   if (cause === undefined) return undefined;

@@ -91,7 +91,8 @@ function checkFloat(
 
 function checkScale(value: Scalar, text: string, { type, modifier = -1, warn }: LimitedColumn): void {
   if (modifier < 0) return;
-  // For numeric, the low 11 bits, with a sign. For money, the table's description has put the scale itself here.
+  // The scale of a numeric is the signed low 11 bits of its modifier. For money, the modifier was set to the
+  // scale itself when the table was described.
   const scale = type === "money" ? modifier : (((modifier - headerBytes) & 0x7ff) ^ 0x400) - 0x400;
   const point = text.indexOf(".");
   if ((point < 0 ? 0 : text.length - point - 1) <= scale && !/e/i.test(text)) return;
@@ -168,7 +169,10 @@ function checkBytes(text: string, column: LimitedColumn, bytesMax: number): void
     refuse(column, `text of more than ${bytesMax} bytes; use the type text`);
 }
 
-/** Text that begins with `\x` is the server's hex format, which a column declared as "string" is read in. */
+/**
+ * Warns if a value for a `bytea` column is probably not stored as intended. Text that begins with `\x`
+ * passes: it is the server's hex format, which a column declared as "string" is read in.
+ */
 function checkBytea(value: Scalar, text: string, { warn }: LimitedColumn): void {
   if (value instanceof Uint8Array || text.startsWith("\\x")) return;
   if (typeof value !== "string")

@@ -9,7 +9,7 @@ const escapes: Readonly<Record<string, string>> = {
   v: "\v",
 };
 
-/** A column of a row; `undefined` for null. */
+/** Decodes the escapes in one column of a row; `undefined` for null. */
 export function decodedColumn(column: string): string | undefined {
   if (!column.includes("\\")) return column;
   if (column === "\\N") return undefined;

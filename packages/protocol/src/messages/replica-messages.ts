@@ -144,7 +144,10 @@ const replicaMessage = s.variant<ReplicaMessage>("type", [
   s.record<Kind<"wantBundle">>({ type: s.literal("wantBundle"), digest: s.digest }),
 ]);
 
-/** Paxos messages above this size use their own lane. */
+/**
+ * Paxos messages above this size are sent in a separate ordered stream (a *lane*), so that small ones can
+ * overtake them.
+ */
 export const smallPaxosBytesMax: number = 32 * 1024;
 /** The maximum size of a message in parts. A log snapshot may be larger than any frame. */
 export const replicaMessageBytesMax: number = 512 * 1024 * 1024;

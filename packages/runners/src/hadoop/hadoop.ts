@@ -10,9 +10,9 @@ import { supervise } from "../supervisor/supervise.js";
 import { probeCommand, streamingCommands } from "./streaming-commands.js";
 
 export interface HadoopOptions {
-  /** For `mapred streaming`, such as `-D mapreduce.job.queuename=etl`. */
+  /** Additional arguments for `mapred streaming`, such as `-D mapreduce.job.queuename=etl`. */
   readonly args: readonly string[];
-  /** Default: that of this process. */
+  /** The environment of Hadoop's commands. Default: `process.env`. */
   readonly env?: NodeJS.ProcessEnv;
 }
 
@@ -50,7 +50,7 @@ export function hadoop({ args, env = process.env }: HadoopOptions): Engine {
       return supervise({
         commands: [
           [...fs, "-mkdir", "-p", stored],
-          // The job's parameters may hold a password.
+          // Make the copy private, because the job's parameters may hold a password.
           [...fs, "-D", "fs.permissions.umask-mode=077", "-put", pathToFileURL(path).href, copy],
           ...probing,
           ...jobs.map((job) => [mapred, "streaming", ...job]),
@@ -66,7 +66,10 @@ export function hadoop({ args, env = process.env }: HadoopOptions): Engine {
   };
 }
 
-/** A probe costs a job of Hadoop. Its machines reach HDFS, where the client has checked the paths as the same user. */
+/**
+ * Whether the machines must be probed, which costs an extra Hadoop job. Paths on HDFS need no probe, because
+ * the client has checked them as the same user.
+ */
 function needsProbe({ out, folders = [], splits }: EngineJob): boolean {
   const inputs = splits.flatMap(({ ranges }) => ranges.map(({ path }) => path));
   return ![out, ...folders.map((folder) => folder.out), ...inputs].every(isOnHdfs);

@@ -8,7 +8,7 @@ const linesMax = 20;
 /** Matches log lines that report no error, and stack frames. */
 const isChatter =
   /\b(?:INFO|DEBUG|WARN)\b|^WARNING: |^Using Spark's default|^packageJobJar: |^\s+at |^\s+\.\.\. \d+ more$/;
-/** How long it may take to withdraw the job before it is killed. */
+/** How long the command may take to cancel its job before it is killed. */
 const stopGraceMs = 10_000;
 
 /** @param onPrinted gets the end of all output so far, since a chunk may stop in the middle of a word */
@@ -43,7 +43,7 @@ export function startProcess(
     try {
       if (!hasEnded && child.pid !== undefined) process.kill(-child.pid, signal);
     } catch {
-      // The group is gone, or the system has no groups.
+      // The process group is gone, or the system has no process groups, so signal the child alone.
       child.kill(signal);
     }
   };

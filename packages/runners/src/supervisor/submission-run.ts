@@ -57,7 +57,7 @@ export class SubmissionRun implements EngineRun {
     });
     const end = await Promise.race([run.ended, this.#stopped]);
     if (end?.isDone) return refusal === undefined ? end : { ...end, isDone: false, refusal };
-    // Also after a failure: the command may have crashed while its job goes on.
+    // Cancel after a failure too, because the command may have crashed while its job goes on.
     const isCancelled = await this.#cancel(id);
     // The command ends after the job's last tasks, which may still be writing.
     if (isCancelled) await Promise.race([run.ended, setTimeout(cancelGraceMs, undefined, { ref: false })]);

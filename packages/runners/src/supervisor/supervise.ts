@@ -7,7 +7,10 @@ import { fileURLToPath } from "node:url";
 import type { EngineEnd, EngineRun } from "../engine.js";
 import type { Submission } from "./submission-run.js";
 
-/** From the client: the submission first. The supervisor answers once, with an `EngineEnd`. */
+/**
+ * A message from the client to the supervisor. The submission comes first. The supervisor answers once, with
+ * an `EngineEnd`.
+ */
 export type SupervisorMessage = Submission | "stop";
 
 export function supervise(submission: Submission): EngineRun {

@@ -33,7 +33,7 @@ export async function probe(job: EngineJob): Promise<string | undefined> {
   }
 }
 
-/** One file per folder. */
+/** Returns one input file per folder. */
 function sampledFiles({ splits }: EngineJob): readonly string[] {
   const byFolder = new Map(splits.flatMap(({ ranges }) => ranges.map(({ path }) => [dirname(path), path])));
   const step = Math.ceil(byFolder.size / foldersMax);

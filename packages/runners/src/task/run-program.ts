@@ -1,4 +1,7 @@
-/** One task of a job on another engine: blocks in, blocks out, and a report for the client. */
+/**
+ * Runs one task of a job on another engine: it reads blocks, writes blocks, and stores a report for the
+ * client.
+ */
 
 import { closeSync, mkdirSync, mkdtempSync, openSync, readSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

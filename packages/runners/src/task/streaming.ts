@@ -10,8 +10,9 @@ import { JobFolder } from "../job-folder.js";
 import { runProgram, type TaskLinks, type TaskOrder } from "./run-program.js";
 
 /**
- * `map` runs a task of any stage, `pass` reads blocks that a stage has stored; both send blocks to the tasks of STAGE, or store them if it
- * is `-`. `reduce` runs a task of STAGE.
+ * The roles of a task process. `map` runs a task of any stage, and `pass` reads blocks that a stage has
+ * stored. Both send blocks to the tasks of STAGE, or store them if STAGE is `-`. `reduce` runs a task of
+ * STAGE.
  */
 const streamingParts = ["map", "pass", "reduce"] as const;
 export type StreamingPart = (typeof streamingParts)[number];
@@ -37,8 +38,8 @@ export interface StreamingLinks {
 }
 
 /**
- * The read index of an empty wake-up block. Hadoop ignores the output of a reduce task that received no
- * block.
+ * The value of `Block.read` that marks an empty dummy block. Reduce tasks are sent one, because Hadoop
+ * ignores the output of a reduce task that received no block.
  */
 const noRead = 255;
 /** When a job is restarted, Hadoop numbers its attempts from the next thousand. */

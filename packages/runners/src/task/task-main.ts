@@ -18,7 +18,8 @@ const parentCheckMs = 1_000;
 process.setSourceMapsEnabled(true);
 watchParent();
 
-// Blocks go to standard output: what the job prints goes to the engine's log. A stream of `fs` would give up on a slow reader.
+// Blocks go to standard output, so the job's own printing is redirected to the engine's log. An `fs` stream
+// cannot be used, because it would fail on a slow reader.
 const writeBlocks = process.stdout.write.bind(process.stdout);
 process.stdout.write = process.stderr.write.bind(process.stderr) as typeof process.stdout.write;
 
@@ -67,7 +68,10 @@ function logTo(stream: NodeJS.WritableStream): JobLog {
   return { debug: write("debug"), info: write("info"), warn: write("warn"), error: write("error") };
 }
 
-/** An engine that gives up a task does not always end its processes, and user code may never return. */
+/**
+ * Ends this process when its parent is gone. An engine that abandons a task does not always end its
+ * processes, and user code may never return.
+ */
 function watchParent(): void {
   const source = `
     const { workerData } = require("node:worker_threads");

@@ -130,7 +130,7 @@ export function publicationOf(
     main: spec.out,
     others: index === mainParticipant ? others : [],
     ...outputOptionsOf(spec.options),
-    // The lister has checked that an incremental job replaces only its own output.
+    // The worker that listed the input has checked that an incremental job replaces only its own output.
     force: spec.options.force || (cacheDir !== undefined && spec.options.mode === undefined),
     ...(cacheDir !== undefined && index === mainParticipant ? { cacheDir } : {}),
     collectRecords: index === mainParticipant && spec.options.collectRecords,

@@ -18,7 +18,10 @@ import { emptyProgress, type Progress, StageRates } from "./stage-rates.js";
 import { StorageAccess } from "./storage-access.js";
 import { TaskSizes } from "./task-sizes.js";
 
-/** An attempt that probably runs, or that has reported its end while the log has not yet decided what that means. */
+/**
+ * An attempt that is believed to be running, or that has reported its end but whose report is not yet in the
+ * log.
+ */
 export interface AttemptRun {
   readonly id: AttemptId;
   readonly workerId: string;
@@ -61,7 +64,10 @@ export class JobRun {
    * report their attempts.
    */
   isRecovering: boolean;
-  /** While no worker can be dialled: the only one that runs the job, or `null` if none has all that it needs. */
+  /**
+   * Used while no worker accepts connections from others: the one worker that runs the whole job, or `null`
+   * if none has all the resources that it needs.
+   */
   soleWorkerId: string | null | undefined = undefined;
   /** The worker that lists the input. */
   listerId: string | undefined = undefined;
@@ -218,7 +224,7 @@ export class StageRun {
   slowWorkers: ReadonlyMap<string, number> = new Map();
   judgedMs = 0;
   running = 0;
-  /** The highest known attempt number, by task. */
+  /** The highest known attempt number of each task. */
   readonly attempts: Uint32Array;
   /** Workers with map outputs; only for a stage that feeds a shuffle. */
   readonly holders: OutputHolders | undefined;

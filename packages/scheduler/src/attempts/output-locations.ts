@@ -94,7 +94,7 @@ function locationsSince(sent: number, job: JobRecord, stage: StageRun, pool: Wor
 }
 
 function knownLocations(stage: StageRun, pool: WorkerPool): KnownLocations {
-  // A new output counts in both numbers; a lost or moved one only in one of them.
+  // A new output raises both `made.length` and `done`, so only a lost or moved one changes their difference.
   const state = `${stage.made.length - stage.table.done}/${pool.version}`;
   if (stage.locations?.state !== state)
     stage.locations = { state, all: undefined, version: 0, since: new Map() };

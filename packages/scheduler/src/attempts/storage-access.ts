@@ -8,7 +8,7 @@ export class StorageAccess {
   readonly admitted: Set<string> = new Set();
   /** Workers that see other storage, with the reason. */
   readonly refused: Map<string, string> = new Map();
-  /** The open question to each worker. */
+  /** The id of the unanswered storage check that was sent to each worker. */
   readonly asked: Map<string, number> = new Map();
   /** Since when all connected workers have been refused. */
   starvedSinceMs: number | undefined = undefined;
@@ -23,7 +23,10 @@ export class StorageAccess {
     return this.storage === undefined || this.admitted.has(workerId);
   }
 
-  /** Returns the worker as a taker of tasks. A task that has failed on it must not wait for a refused worker. */
+  /**
+   * Wraps a worker for `PendingTasks`, so that a task that has failed on it does not wait for a worker that
+   * was refused.
+   */
   takerOf(worker: Taker): Taker {
     if (this.refused.size === 0) return worker;
     const { workerId, ranges } = worker;

@@ -29,7 +29,10 @@ export function fits(run: JobRun, stage: StageRun, worker: PoolWorker, freed?: A
   });
 }
 
-/** Returns the worker as a taker of tasks. A task that has failed on it must not wait for a worker that cannot run it. */
+/**
+ * Wraps a worker for `PendingTasks`, so that a task that has failed on it does not wait for a worker that
+ * cannot run it.
+ */
 export function takerOf(run: JobRun, stage: StageRun, worker: PoolWorker, pool: WorkerPool): Taker {
   if (stage.needs.length === 0 && run.soleWorkerId === undefined) return run.access.takerOf(worker);
   const hasOtherThan = (avoided: ReadonlySet<string>): boolean =>

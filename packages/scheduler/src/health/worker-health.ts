@@ -29,7 +29,7 @@ interface Conduct {
   untilMs: number;
   /** Quarantines so far. */
   times: number;
-  /** The reason for the latest one. */
+  /** The reason for the latest quarantine. */
   reason: Reason;
 }
 

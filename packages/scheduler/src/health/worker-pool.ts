@@ -102,7 +102,10 @@ export class WorkerPool {
     this.#reachable = undefined;
   }
 
-  /** The workers that take new tasks and are not at the edge. It is a new list whenever that may have changed. */
+  /**
+   * The workers that take new tasks and accept connections from others. It is a new list whenever that may
+   * have changed.
+   */
   get reachable(): readonly PoolWorker[] {
     const { ring } = this;
     if (this.#reachable?.ring !== ring) {

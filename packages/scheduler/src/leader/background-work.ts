@@ -23,7 +23,7 @@ interface Planning {
   /** The error with which the job fails if no worker succeeds. */
   error: ErrorReport | undefined;
   askedMs: number;
-  /** As the latest listing says. */
+  /** The number of partitions that the latest listing reported. */
   partitions?: number | undefined;
 }
 
@@ -154,7 +154,10 @@ export class BackgroundWork {
     this.#checks.forget(run);
   }
 
-  /** Proposes the next batch. One at a time, because a long list would hold up the log, and the leader's heartbeats. */
+  /**
+   * Proposes the next batch of splits. Only one is proposed at a time, because a long list would hold up the
+   * log and the leader's heartbeats.
+   */
   proposeSplits(run: JobRun | undefined, from: number, nowMs: number): void {
     const splits = run?.unproposedSplits.shift();
     if (run === undefined || splits === undefined) return;

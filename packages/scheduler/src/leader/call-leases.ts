@@ -15,7 +15,10 @@ export class CallLeases {
     this.#inherited = new WeakSet([...leader.runs.values()].filter(({ isRecovering }) => isRecovering));
   }
 
-  /** An attempt that this leader does not count gets no answer, so it stops calling when its lease ends. */
+  /**
+   * Answers an attempt's request for a lease. An attempt that is not current under this leader gets no
+   * answer, so it stops calling when its lease ends.
+   */
   answer({ workerId, attempt: id, request }: Extract<SchedulerInput, { type: "callsRequested" }>): void {
     const { registry, runs, outbox, nowMs } = this.#leader;
     const attempt = registry.current(id, runs.get(id.jobId));

@@ -137,7 +137,7 @@ export class Dispatcher {
       if (victim === undefined) continue;
       this.#registry.preempt(victim);
       hasMadeRoom = true;
-      // Another job might take the freed resource, again and again.
+      // Start the task at once. Otherwise another job might take the freed resource, again and again.
       if (isChoosy && this.#pool.get(victim.workerId)!.hasRoom)
         this.#startFor(run, this.#pool.get(victim.workerId)!);
     }

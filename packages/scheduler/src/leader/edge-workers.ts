@@ -1,7 +1,8 @@
 /**
- * Keeps map outputs where their readers can fetch them. A worker at the edge sends its outputs to a worker that can be dialled.
- * Those that it has kept, from before that was known or possible, count as lost. While no worker can be dialled, each job with
- * a shuffle runs on one, which reads its own files.
+ * Keeps map outputs where their readers can fetch them. An edge worker, which accepts no connections, sends
+ * its outputs to a worker that does. Outputs that it has kept from before that was known or possible count as
+ * lost. While no worker accepts connections, each job with a shuffle runs on a single worker, which reads its
+ * own files.
  */
 import type { JobRun } from "../attempts/job-run.js";
 import { meetsAllNeeds } from "../attempts/task-needs.js";
@@ -39,7 +40,10 @@ export class EdgeWorkers {
     }
   }
 
-  /** Prefers the present one, then one that has outputs of the job, then the largest. */
+  /**
+   * Chooses the one worker that runs the job: the current one, or else one that has outputs of the job, or
+   * else the largest.
+   */
   #soleWorkerOf(run: JobRun): string | null {
     const rankOf = ({ workerId }: PoolWorker): number =>
       workerId === run.soleWorkerId ? 2 : Number(run.stages.some(({ holders }) => holders?.has(workerId)));

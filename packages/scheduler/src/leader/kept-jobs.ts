@@ -20,7 +20,7 @@ export class KeptJobs {
   readonly #before: Map<string, JobRun> = new Map();
   /** Jobs whose discarding is proposed and not yet decided. */
   readonly #discarding: Set<string> = new Set();
-  /** Runs that start nothing, through which draining workers hand over the kept outputs. */
+  /** Placeholder runs that start no tasks. They let draining workers hand over the kept outputs. */
   readonly #idleRuns: Map<string, JobRun> = new Map();
   #checkedMs = 0;
 

@@ -42,7 +42,7 @@ export class LostOutputs {
     }
   }
 
-  /** An output was made or has moved; the worker concerned may have left since, or be at the edge. */
+  /** Handles an output that was made or has moved. Its worker may have left since, or be an edge worker. */
   outputMade(run: JobRun, { table }: StageRun, task: number): void {
     if (!table.feedsShuffle) return;
     for (const workerId of [run.job.workerOf(table, task), run.job.replicaOf(table, task)]) {

@@ -17,7 +17,10 @@ import type { Command } from "../table/command.js";
 import type { MapOutputRef } from "../table/task-result.js";
 import type { KeptJobs } from "./kept-jobs.js";
 
-/** Open orders of a worker that is leaving, and of one that stays and needs its link for its own tasks. */
+/**
+ * The maximum number of open copy orders per worker. One that stays gets fewer, because it needs its link for
+ * its own tasks.
+ */
 const ordersMax = { draining: 2, staying: 1 } as const;
 /** How often the outputs of a job are checked while some may lack a copy. A check takes a step per task. */
 const checkMs = 250;
@@ -180,7 +183,10 @@ export class OutputCopies {
     return isWanting;
   }
 
-  /** Counts down the orders that each worker may still get. */
+  /**
+   * Returns a budget of copy orders. Its `take` reserves one for a worker, and returns false if the worker
+   * has reached its limit.
+   */
   #freeOrders(): { take(worker: PoolWorker): boolean } {
     const open = new Map<PoolWorker, number>();
     const add = (worker: PoolWorker): number => open.set(worker, (open.get(worker) ?? 0) + 1).get(worker)!;

@@ -21,7 +21,7 @@ import type { StorageChecks } from "./storage-checks.js";
 
 type OutputPublished = Extract<SchedulerInput, { type: "outputPublished" }>;
 
-/** A step that is assigned, or waits to be. */
+/** A publication step that is assigned to a worker, or waits to be. */
 interface Asked {
   readonly job: JobRecord;
   /** `undefined` for an abort. */
@@ -144,7 +144,8 @@ export class Publications {
     if (run === undefined) return pool.forBackgroundWork();
     if (step === "prepare")
       return pool.forBackgroundWork(({ workerId }) => this.#checks.admits(run, workerId));
-    // A commit removes the mark by which workers are checked. With other storage it finds nothing prepared, and fails.
+    // Prefer a worker that has passed the storage check, but take others too: a commit removes the marker
+    // file that the check needs. A worker with other storage finds nothing prepared, and fails.
     return (
       pool.forBackgroundWork(({ workerId }) => run.access.admits(workerId)) ??
       pool.forBackgroundWork(({ workerId }) => !run.access.refused.has(workerId))

@@ -103,7 +103,7 @@ export class StorageChecks {
     this.#surveyedMs = nowMs;
     for (const run of runs) {
       if (run.access.refused.size > 0) this.#failIfStarved(run, nowMs);
-      // Idle workers may get backups or prefetch, also when no task waits for them.
+      // Check the storage of idle workers even if no task waits, because they may get backups or prefetch.
       if (run.running > 0 && run.access.storage !== undefined)
         for (const { workerId } of this.#pool.withRoom()) this.admits(run, workerId);
     }

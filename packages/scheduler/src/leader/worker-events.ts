@@ -52,7 +52,10 @@ export class WorkerEvents {
     this.#leader.fleet.changed();
   }
 
-  /** Loses attempts after a reconnect: those that the worker does not name have never reached it, or have died. */
+  /**
+   * Treats attempts as lost if the reconnected worker does not list them: they never reached it, or have
+   * died.
+   */
   #loseUnreported(worker: PoolWorker, running: readonly RunningAttempt[]): void {
     for (const attempt of [...worker.running.values()]) {
       if (!running.some(({ attempt: id }) => isSameAttempt(id, attempt.id))) this.#lose(attempt);
@@ -97,7 +100,8 @@ export class WorkerEvents {
     if (stage === undefined || !run.job.takesResults || !stage.table.hasTask(id.task)) return false;
     if (stage.isDone(id.task) || run.dropped.has(formatAttemptId(id))) return false;
     if (!stage.current.has(id.task)) return true;
-    // The previous leader had started a backup. Later, a second attempt is one that was given up.
+    // Accept a second attempt only during recovery, when it is a backup that the previous leader started.
+    // Later, it is an attempt that was given up.
     return !this.#leader.isGraceOver && run.isRecovering && !stage.backups.has(id.task);
   }
 

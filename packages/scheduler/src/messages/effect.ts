@@ -195,7 +195,10 @@ export interface ListInputs extends OutputOptions {
   readonly mark?: string;
 }
 
-/** List the input as the lister did, and look for its mark. The worker answers with `storageChecked`. */
+/**
+ * List the input as the first worker did, and look for its marker file. The worker answers with
+ * `storageChecked`.
+ */
 export interface CheckStorage
   extends Pick<
     ListInputs,

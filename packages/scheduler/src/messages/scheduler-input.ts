@@ -90,7 +90,10 @@ export type SchedulerInput =
       readonly outcome: { readonly splits: readonly Split[] } | { readonly error: ErrorReport };
       /** Absent if the outcome is the same for every worker, as for files in object stores. */
       readonly view?: StorageView | undefined;
-      /** The mark that the worker has written. A listing outlives links and terms, so it may be that of an earlier order. */
+      /**
+       * The name of the marker file that the worker has written. A listing outlives connections and leader
+       * terms, so it may be that of an earlier order.
+       */
       readonly mark?: string | undefined;
       /** The number of partitions of the earlier runs of an incremental job. */
       readonly partitions?: number | undefined;

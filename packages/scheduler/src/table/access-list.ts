@@ -46,9 +46,9 @@ export const noAccess: AccessList = { invitations: [], grants: [] };
 export const accessEntriesMax = 10_000;
 
 const dayMs = 24 * 3_600_000;
-/** An invitation is remembered for this long after its end, to say why it is refused. */
+/** How long an invitation is remembered after it has ended, so that a refusal can give the reason. */
 const invitationKeptMs: number = 7 * dayMs;
-/** No certificate of a revoked grant is valid any more after this time. */
+/** How long a revocation is remembered. All certificates of the revoked grant have expired by then. */
 const revocationKeptMs: number = 400 * dayMs;
 /**
  * These names are reserved for the owners of jobs that are submitted with the secret, or with an unnamed

@@ -48,7 +48,7 @@ interface JobMeasure {
 }
 
 export class JobTable {
-  /** In the order of submission. */
+  /** The jobs by id, in the order of submission. */
   readonly #jobs: Map<string, JobRecord> = new Map();
   readonly #jobOfKey: Map<string, string> = new Map();
   /** Ids of the jobs that are over, in the order they ended. */
@@ -93,12 +93,15 @@ export class JobTable {
     return this.#formerClusters;
   }
 
-  /** `undefined` until a leader has logged it, as in the logs of earlier formats. */
+  /**
+   * The coordinators and their addresses; `undefined` until a leader has logged them, as in the logs of
+   * earlier formats.
+   */
   get roster(): Roster | undefined {
     return this.#roster;
   }
 
-  /** A new object after each change. */
+  /** The invitations and grants. It is a new object after each change. */
   get access(): AccessList {
     return this.#access;
   }
@@ -112,7 +115,7 @@ export class JobTable {
     return this.#jobs.get(jobId);
   }
 
-  /** In the order of submission. */
+  /** Returns the jobs in the order of submission. */
   jobs(): IterableIterator<JobRecord> {
     return this.#jobs.values();
   }

@@ -38,7 +38,7 @@ export function partitionsPerGroup(partitions: number): number {
   return Math.max(1, Math.ceil(partitions / partitionGroupsMax));
 }
 
-/** The sum over the map attempts that have won. */
+/** The partition sizes, summed over the map attempts that have won. */
 export class PartitionSizes {
   readonly #groups: Float64Array;
 

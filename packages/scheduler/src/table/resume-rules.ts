@@ -33,7 +33,7 @@ export function resumeFailed(job: JobRecord, { atMs, change }: JobResumed, event
   job.error = undefined;
   job.finishedMs = null;
   if (job.committedMs !== null) {
-    // The decision stands, and so do the commits that succeeded.
+    // The decision to commit still holds, and so do the commits that succeeded.
     job.changeState("committing", atMs, events);
     return;
   }
@@ -61,10 +61,10 @@ function withoutBroadcasts(job: JobRecord, change: JobChange): JobChange {
   return { ...change, plan: { ...plan, stages, hasFallenBack: true }, anew: [...change.anew, ...anew] };
 }
 
-/** Changes a running job to shuffles, because a broadcast side is too large. */
+/** Switches a running job from broadcast joins to shuffle joins, because a broadcast side is too large. */
 export function fallBack(job: JobRecord, why: string, atMs: number, events: TableEvent[]): void {
   const { bundle, options, plan } = job.spec;
-  // Several tasks report the same side.
+  // Several tasks may report the same oversized side, and the job has then already fallen back.
   if (plan.fallback === undefined) return;
   job.warn(why);
   changeRunning(job, withoutBroadcasts(job, { bundle, options, plan, anew: [] }), atMs, events);

@@ -6,7 +6,7 @@ import type { ErrorReport } from "@fanfold/job";
 import { skippedNamedMax } from "../limits.js";
 import type { SkippedRecords } from "./task-result.js";
 
-/** By `stage/task`; only tasks that have skipped something. */
+/** The skipped records of each task that has any, keyed by `stage/task`. */
 export type Skips = Map<string, SkippedRecords>;
 
 /** Records the skipped records of a task's winner, replacing those of an earlier winner. */

@@ -9,13 +9,18 @@ export interface StorageView {
   readonly newestMs: number;
   /** Why the input cannot be listed. */
   readonly error?: string;
-  /** An output folder in which the worker does not find the lister's mark. */
+  /**
+   * An output folder in which the worker does not find the marker file of the worker that listed the input.
+   */
   readonly unshared?: string;
 }
 
 /** The storage that a job was planned on. */
 export interface JobStorage {
-  /** Names the file that the lister has put into the job's staging folders. */
+  /**
+   * The name of the marker file that the worker which listed the input has put into the job's staging
+   * folders.
+   */
   readonly mark: string;
   readonly view: StorageView;
   /** Ids of the workers that saw other storage. They do no work for this job. */

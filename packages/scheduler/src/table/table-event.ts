@@ -27,9 +27,12 @@ export type TableEvent =
   | { readonly type: "stageCut"; readonly jobId: string; readonly stage: number }
   /** A failed job has given up the results that it had kept. */
   | { readonly type: "jobReleased"; readonly jobId: string; readonly out: string | null }
-  /** The job has changed to the stages of its `Plan.fallback`, or starts over. No attempt that was begun before counts. */
+  /**
+   * The job has switched to its fallback plan (`Plan.fallback`), or starts over. Attempts that began earlier
+   * no longer count.
+   */
   | { readonly type: "jobFellBack"; readonly jobId: string }
-  /** The stages exist now. */
+  /** The job's input is listed, and its stages have been created. */
   | { readonly type: "jobPlanned"; readonly jobId: string }
   /**
    * The attempt has won its task. `isRepeat` means that it had won before, and `isRemade` that it replaces a

@@ -100,7 +100,7 @@ export interface StageSnapshot {
   readonly columns: ColumnsSnapshot;
 }
 
-/** `null` stands for what a task does not have. */
+/** `TaskColumns` as plain data. `null` marks a value that a task does not have. */
 export interface ColumnsSnapshot {
   readonly length: number;
   readonly state: Uint8Array;

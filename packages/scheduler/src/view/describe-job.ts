@@ -112,7 +112,7 @@ function describeStage(job: JobRecord, table: StageTable, run: StageRun | undefi
   };
 }
 
-/** A shorter wait may be the start of a connection. */
+/** The minimum wait that is reported. A shorter one may only be the setup of a connection. */
 const awaitMsMin = 3_000;
 
 function waitsOf(table: StageTable, run: StageRun | undefined): Pick<StageSummary, "calls" | "mostlyWaits"> {

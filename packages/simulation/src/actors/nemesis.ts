@@ -143,7 +143,10 @@ export class Nemesis {
     });
   }
 
-  /** Drains a worker while another one stays. Unless workers are spared, either end of a hand-over may die in the middle of it. */
+  /**
+   * Drains a worker while another one stays. Unless the plan has `sparesWorkers`, the sender or the receiver
+   * of its outputs may die during the transfer.
+   */
   #drain(): void {
     const { world, workers, draining, network } = this.#cluster;
     const staying = workers.filter((host) => host.process?.isAlive === true && !draining.has(host));

@@ -63,7 +63,8 @@ export class Operator {
       members.some(({ id }) => id === waiting?.id) ||
       coordinators.some(({ name, isRemoved }) => name === waiting?.id && isRemoved);
     if (isTaken) this.#newcomer = undefined;
-    // One founder stays: a worker that was down all the time knows no other address.
+    // Keep one of the original coordinators, because a worker that was down all the time knows no other
+    // address.
     const founders = members.filter(({ url }) => urls.includes(url));
     const removable = members.filter((member) => founders.length > 1 || !founders.includes(member));
     const kind = this.#chance.pick(["add", "remove", "replace"] as const);

@@ -50,7 +50,7 @@ interface CoordinatorHost extends Host {
 export class Cluster {
   readonly world: World;
   readonly network: SimulatedNetwork;
-  /** All coordinators, the founders first, including removed ones. */
+  /** All coordinators, the original ones first, including removed ones. */
   readonly coordinators: CoordinatorHost[];
   /** How often each task has begun to run, by stage and number. */
   readonly runs: Map<string, number> = new Map();
@@ -89,7 +89,7 @@ export class Cluster {
     });
   }
 
-  /** The addresses of the founders. Workers and clients are given no others. */
+  /** The addresses of the original coordinators. Workers and clients are given no others. */
   get urls(): readonly string[] {
     return names("c", this.#options.coordinators).map(urlOf);
   }

@@ -223,9 +223,9 @@ const insider: Peer = { role: "admin", name: undefined, expiresMs: undefined };
 
 /** Maps the paths in messages, which differ between hosts. */
 export interface HostPaths {
-  /** Maps a message from the host to the others. */
+  /** Replaces the real paths in a host's outgoing message with simulated ones. */
   leaving(host: string, message: unknown): unknown;
-  /** Maps a message from others to the host. */
+  /** Replaces the simulated paths in a host's incoming message with real ones. */
   entering(host: string, message: unknown): unknown;
 }
 

@@ -174,5 +174,5 @@ function fillDigits(): void {
 }
 
 const lineFeed = 10;
-/** Four times the character 0. */
+/** The character `0` in each of four bytes. */
 const zeros = 0x30303030;

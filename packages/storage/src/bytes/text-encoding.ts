@@ -43,7 +43,7 @@ const windows1252: TextEncoding = {
 
 const binary: TextEncoding = { ...windows1252, name: "binary", textOf: (bytes) => bytes.toString("latin1") };
 
-/** Bytes 0x80 to 0x9f. */
+/** The characters of the bytes 0x80 to 0x9f. */
 const windows1252Characters =
   "\u20AC\x81\u201A\u0192\u201E\u2026\u2020\u2021\u02C6\u2030\u0160\u2039\u0152\x8D\u017D\x8F" +
   "\x90\u2018\u2019\u201C\u201D\u2022\u2013\u2014\u02DC\u2122\u0161\u203A\u0153\x9D\u017E\u0178";

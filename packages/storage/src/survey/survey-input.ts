@@ -19,7 +19,11 @@ const signatureBytes = 1024;
 /** Enough to hold a title, the header and some rows. */
 const startLines = 200;
 
-/** @param inputs absolute paths or globs @throws what a job would throw for these files */
+/**
+ * Inspects an input, and returns how to read it.
+ * @param inputs absolute paths or globs
+ * @throws what a job would throw for these files
+ */
 export async function surveyInput(inputs: readonly string[]): Promise<Survey> {
   const table = await surveyDelta(inputs);
   if (table !== undefined) return table;
@@ -33,7 +37,7 @@ export async function surveyInput(inputs: readonly string[]): Promise<Survey> {
     );
   const files = listed.map(wholeOf);
   const count = Math.min(files.length, filesSeenMax);
-  // The first and the last file are among them, because columns change over time.
+  // Always include the first and the last file, because columns change over time.
   const seen = Array.from(
     { length: count },
     (_, n) => files[Math.round((n * (files.length - 1)) / Math.max(1, count - 1))]!,

@@ -51,7 +51,7 @@ export interface Survey extends Findings {
   readonly files: readonly InputRange[];
   /** How many of them were inspected. */
   readonly filesSeen: number;
-  /** The `data` of their splits, if they need it to be read. */
+  /** The value of `Split.data` that is needed to read the files, if any. */
   readonly data?: Split["data"];
 }
 
@@ -85,7 +85,7 @@ export interface Sample {
   readonly isWhole: boolean;
 }
 
-/** A sample must be read in a fraction of a second, also if its rows are wide. */
+/** The size limits of a sample. It must be read in a fraction of a second, even if its rows are wide. */
 const sampleLimits = { records: 10_000, bytes: 2 * 1024 * 1024 } as const;
 
 /** Reads the first records of each file. @throws as a job with this reader would */

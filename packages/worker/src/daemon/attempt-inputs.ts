@@ -23,7 +23,7 @@ type Assigned = Pick<LiveAttempt, "assignment" | "segmentsToken">;
 /** New segment locations to send to a running attempt. */
 export interface MoreSources {
   readonly assignment: TaskAssignment;
-  /** Index in the assignment's reads. */
+  /** The index of the shuffle in the assignment's `reads`. */
   readonly read: number;
   readonly sources: SegmentSources;
   /** Whether the attempt now knows the locations of all outputs that it reads. */
@@ -59,8 +59,8 @@ export class AttemptInputs {
   }
 
   /**
-   * Notes an assigned attempt, which starts when its code is here. From now on it counts as waiting for missing
-   * locations, also for a leader that takes over meanwhile.
+   * Registers an assigned attempt, which starts once its bundle has arrived. From now on it counts as waiting
+   * for missing locations, also for a leader that takes over meanwhile.
    */
   expect({ assignment }: Assigned): void {
     if (this.#knowsAll(assignment)) return;

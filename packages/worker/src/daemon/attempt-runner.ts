@@ -1,4 +1,7 @@
-/** Runs the assigned attempts in the worker's executors, and keeps the report of each until the leader has settled it. */
+/**
+ * Runs the assigned attempts in the worker's executors, and keeps the report of each until the leader has
+ * acknowledged (*settled*) it.
+ */
 import { type ErrorReport, FanfoldError } from "@fanfold/job";
 import type { WorkerToCoordinator } from "@fanfold/protocol";
 import {
@@ -44,7 +47,7 @@ export class AttemptRunner {
   readonly inputs: AttemptInputs;
   /** Attempts that are assigned and have not ended. */
   readonly live: Map<string, states.LiveAttempt> = new Map();
-  /** Ended attempts whose report is not settled. */
+  /** Ended attempts whose report the leader has not acknowledged yet. */
   readonly unsettled: Map<string, states.EndedAttempt> = new Map();
   readonly #with: AttemptRunnerDependencies;
   /** Attempts that have ended and whose segment is being copied to another worker. */

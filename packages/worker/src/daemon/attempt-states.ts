@@ -18,7 +18,7 @@ export interface LiveAttempt {
   metrics: Readonly<Record<string, number>>;
 }
 
-/** An attempt that has ended, and whose report is not settled. */
+/** An attempt that has ended, and whose report the leader has not acknowledged yet. */
 export interface EndedAttempt {
   readonly report: AttemptReport;
   readonly assignment: TaskAssignment;
@@ -44,8 +44,8 @@ export function runningAttempts(
 }
 
 /**
- * Returns the reports for a leader that has just welcomed the worker. It has adopted the attempts of the hello, and would wait for
- * ever for those that have stopped since.
+ * Returns the reports to send to a leader that has just accepted the worker. The leader has adopted the
+ * attempts in the worker's `hello` message, and would wait forever for those that have stopped since.
  */
 export function reportsDue(
   announced: readonly RunningAttempt[],

@@ -24,14 +24,17 @@ const defaultHeartbeatMs = 1_000;
 const defaultLeaseMs = 10_000;
 /** After this many heartbeat intervals of silence, the search for another leader starts. A false alarm costs only a few connections. */
 const suspectIntervals = 1.2;
-/** Those connections add to an overload, so after repeatedly late heartbeats the search waits for this fraction of their slack. */
+/**
+ * The search adds to an overload. So after repeatedly late heartbeats, it is delayed by this fraction of the
+ * extra timeout that they have caused.
+ */
 const suspectSlackShare = 0.1;
 
 export interface CoordinatorLinkOptions {
   readonly coordinators: readonly string[];
   readonly token: string;
   readonly surroundings: Surroundings;
-  /** Called with the first welcome. */
+  /** Called the first time that a leader accepts this worker. */
   onJoined?(): void;
 }
 
@@ -40,7 +43,10 @@ export type Welcome = Extract<CoordinatorToWorker, { type: "welcome" }>;
 export interface CoordinatorLinkHandlers {
   hello(): WorkerToCoordinator;
   heartbeat(): WorkerToCoordinator;
-  /** `isNewTerm`: this leader has not heard anything from this worker yet. */
+  /**
+   * Called when a leader accepts this worker. `isNewTerm`: this leader has not heard anything from this
+   * worker yet.
+   */
   onWelcome(isNewTerm: boolean, welcome: Welcome): void;
   /**
    * The leader has another log than earlier ones, so it does not know this worker's attempts and files. The worker says
@@ -195,7 +201,8 @@ export class CoordinatorLink {
       if (this.#forgetting !== undefined) await this.#forgetting;
       this.#forgetting = undefined;
       if (!wasWelcome || this.#isClosed) continue;
-      // Only the link may have been lost, and the leader waits a short time for its workers.
+      // Redial the same leader first. Only the link may have been lost, and the leader waits only a short
+      // time for its workers.
       [round, failedRounds] = [[url], 0];
       if (this.#next === undefined) {
         this.#lookAround();
@@ -277,7 +284,8 @@ export class CoordinatorLink {
 
   #lookAround(): void {
     const { urls } = this.#book;
-    // A leader that does not hear this worker is asked too. If it gets the question, it knows that it can be reached.
+    // Also ask the current leader if it does not hear this worker. Receiving the question shows it that it
+    // can be reached.
     const own = this.#isWelcome && !this.#isUnheard ? this.#visit?.url : undefined;
     if (urls.length > 1) this.#search.ask(urls.filter((url) => url !== own));
   }
@@ -325,7 +333,8 @@ export class CoordinatorLink {
       if (this.#isWelcome) this.#handlers.onSignal(message.signal);
       return;
     }
-    // A coordinator that was refused may have sent orders before it knew.
+    // Ignore orders from a coordinator that this worker has rejected; it may have sent them before it learned
+    // of that.
     if (!this.#isWelcome || !this.#isOfPresentTerm(message.epoch)) return;
     if (message.type === "heartbeat") {
       [this.#leaderSlackMs, this.#isUnheard] = [message.slackMs ?? 0, message.isUnheard ?? false];
@@ -349,7 +358,7 @@ export class CoordinatorLink {
       this.#log.warn({ before, clusterId }, `${what}: resetting this worker`);
       this.#epoch = 0;
       this.#forgetting = this.#handlers.onOtherCluster(isSuccessor);
-      // The content of the hello has changed meanwhile.
+      // Reconnect, because the reset has outdated the `hello` message that was sent.
       this.#next = { url, epoch };
       this.#leave("resetting this worker");
       return;

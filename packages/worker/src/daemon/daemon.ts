@@ -119,7 +119,8 @@ export class WorkerDaemon {
         onOrder: (order) => this.#obey(order),
         onSignal: (signal) => this.#snapshot.signal(signal),
         onLost: (reason) => this.#snapshot.coordinatorLost(reason),
-        // No leader will release a worker that is refused, and no other worker accepts its outputs.
+        // End a drain at once if the coordinators reject this worker: no leader would release it, and no
+        // other worker would accept its outputs.
         onRefused: () => this.#drain.finish(),
         onLeaseLost: () => this.#attempts.stopAll("the lease expired"),
       },
@@ -305,7 +306,10 @@ export class WorkerDaemon {
     this.#checkDrained();
   }
 
-  /** Forgets an earlier cluster: attempts, open reports and files. A successor runs the same jobs, so their staging folders stay. */
+  /**
+   * Drops the attempts, pending reports and files of an earlier cluster. A cluster that was restored from it
+   * (`isSuccessor`) runs the same jobs, so their staging folders stay.
+   */
   #reset(isSuccessor: boolean): Promise<unknown> {
     const outs = new Map(
       [...this.#attempts.live.values()].map(({ assignment: a }) => [a.attempt.jobId, a.out]),

@@ -22,7 +22,7 @@ interface JobDiscardsOptions {
  */
 export class JobDiscards {
   readonly #options: JobDiscardsOptions;
-  /** Output folder by job. */
+  /** The jobs whose files are still to be removed, each with its output folder. */
   readonly #waiting = new Map<string, string | null>();
   readonly #onDone = new Map<string, () => void>();
 
@@ -39,7 +39,9 @@ export class JobDiscards {
     if (onDone !== undefined) this.#onDone.set(jobId, onDone);
   }
 
-  /** Removes the files of all waiting jobs, except those in `busy`, which still have attempts here. */
+  /**
+   * Removes the files of the ended jobs, except those in `busy`, which still have attempts on this worker.
+   */
   finish(busy: ReadonlySet<string>): void {
     for (const [jobId, out] of this.#waiting) {
       if (busy.has(jobId)) continue;

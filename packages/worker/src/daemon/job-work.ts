@@ -98,7 +98,7 @@ export class JobWork {
 
   /** A new leader repeats the order. It gets the answer of the running listing, which may take minutes and a gigabyte. */
   #listOnce(given: ListOrder): Promise<WorkerToCoordinator> {
-    // No other worker would look for the mark.
+    // A lone worker leaves no marker file, because no other worker would look for it.
     const { mark: _mark, ...unmarked } = given;
     const order: ListOrder = this.#isAlone ? unmarked : given;
     const running = this.#listings.get(order.jobId);

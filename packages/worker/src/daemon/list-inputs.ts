@@ -18,7 +18,7 @@ import { compressedSplit } from "./compressed-split.js";
 import { hasLocalFiles, outsOf, ViewOfFiles, viewOfError } from "./storage-view.js";
 
 type ListOrder = Extract<WorkerOrder, { type: "listInputs" }> & {
-  /** The job ends with this process. */
+  /** Whether the job runs in an embedded cluster, and so ends with this process. */
   readonly isAlone?: boolean;
 };
 
@@ -81,7 +81,10 @@ export async function listInputs(
 /** Errors that another worker may not have, because this one lacks a mount or a permission. */
 const ownErrors: ReadonlySet<string> = new Set(["INPUT_NOT_FOUND", "INPUT_UNREADABLE", "OUTPUT_UNWRITABLE"]);
 
-/** Every coordinator keeps the list in memory and in its snapshots. */
+/**
+ * The maximum size of a job's list of splits. Every coordinator keeps the list in memory and in its
+ * snapshots.
+ */
 const listBytesMax: number = 64 * 1024 * 1024;
 
 /** The splits of one job. */

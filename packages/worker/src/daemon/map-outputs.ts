@@ -13,14 +13,17 @@ interface KnownEntry {
   readonly replica: MapOutputHolder | undefined;
 }
 
-/** Entries whose `holder` is an index in `holders`. */
+/**
+ * The locations of a stage's map outputs. The `holder` of each entry is an index in `holders`, the workers
+ * that store them.
+ */
 interface Listing {
   readonly holders: readonly MapOutputHolder[];
   readonly entries: readonly MapOutputEntry[];
 }
 
 interface StageOutputs {
-  /** By task, with gaps. */
+  /** Indexed by task. Tasks whose output is not known yet have no entry. */
   readonly known: KnownEntry[];
   count: number;
   /** All known entries. Attempts share it until they change. */

@@ -27,7 +27,7 @@ interface ShuffleServiceDependencies {
   readonly disk: DiskState | undefined;
   /** The time to add to timeouts because of overload. */
   slackMs(): number;
-  /** Whether the attempt runs on this worker, or its report is not settled. */
+  /** Whether the attempt runs on this worker, or the leader has not acknowledged its report yet. */
   isUnsettled(attempt: string): boolean;
 }
 
@@ -62,7 +62,10 @@ export class ShuffleService {
     );
   }
 
-  /** See `SegmentReplicator`. */
+  /**
+   * Resolves with the attempt's report once its segment is copied; `undefined` if it needs no copy. See
+   * `SegmentReplicator`.
+   */
   reportAfterCopy(assignment: TaskAssignment, result: TaskResult): Promise<AttemptReport> | undefined {
     return this.#replicator.reportAfterCopy(assignment, result);
   }
@@ -74,7 +77,8 @@ export class ShuffleService {
       try {
         return [{ attempt, path: this.#folders.segmentOf(attempt) }];
       } catch {
-        // Job code has put a link in its place. Readers are refused too, so the output is made again.
+        // Job code has replaced the segment with a symbolic link. Readers are refused too, so the output is
+        // recomputed.
         return [];
       }
     });

@@ -42,7 +42,7 @@ export class WorkerSnapshot {
   readonly #segments = new Set<string>();
   /** Background work: inputs being listed, outputs being published. */
   readonly #backgroundWork = new Set<string>();
-  /** Work that serves several orders is answered once. */
+  /** The work that is already tracked, so that work which serves several orders is answered only once. */
   readonly #tracked = new WeakSet<Promise<unknown>>();
   #accepted = 0;
   #copyLinks = 0;
@@ -91,12 +91,15 @@ export class WorkerSnapshot {
     this.#channels.signal(coordinatorChannel, signal);
   }
 
-  /** Processes every order before it is obeyed. */
+  /** Records a message from the leader for snapshots in progress. Call it before the message is handled. */
   heard(order: WorkerOrder): void {
     this.#channels.received(coordinatorChannel, order);
   }
 
-  /** Returns the description of a reduce attempt's node, just before an executor gets the attempt. */
+  /**
+   * Registers a reduce attempt as a node in cluster snapshots, and returns that node's description. Call it
+   * just before an executor gets the attempt.
+   */
   fetchBegins(attempt: AttemptId, send: (message: DaemonToExecutor) => void): FetchNode {
     const key = formatAttemptId(attempt);
     const id = `${this.#workerId}/${key}`;

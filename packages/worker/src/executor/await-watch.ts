@@ -2,7 +2,10 @@
 import { performance } from "node:perf_hooks";
 import { type AnyJob, isAsyncFunction } from "@fanfold/job";
 
-/** Returns a function that gives the metrics so far; none for another `map`, and in runtimes that cannot tell. */
+/**
+ * Returns a function that gives the wait metrics so far. It gives none if `map` is not async, or if the
+ * runtime cannot measure waiting.
+ */
 export function awaitWatchOf(map: AnyJob["map"] | undefined): () => Readonly<Record<string, number>> {
   if (map === undefined || !isAsyncFunction(map) || "Bun" in globalThis || "Deno" in globalThis)
     return () => ({});

@@ -10,7 +10,7 @@ import { systemSurroundings } from "@fanfold/transport";
 import type { PlannedRun } from "../incremental/forecast.js";
 import { inUserProcess } from "./user-process.js";
 
-/** The process reads it from its standard input, as one line of JSON. */
+/** The message that the inspecting process reads from its standard input, as one line of JSON. */
 export interface InspectionOrder {
   /** An encoded `Question`, in base64. */
   readonly inspects: string;

@@ -15,7 +15,7 @@ interface Visited {
   readonly node: Profiler.ProfileNode;
   readonly parent: Visited | undefined;
   samples: number;
-  /** The node of the result that gets its samples. */
+  /** The index of the node in the compacted profile that gets this node's samples. */
   index: number;
 }
 

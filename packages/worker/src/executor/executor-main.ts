@@ -127,7 +127,7 @@ function startProfiler(fd: number): void {
   // With streams of its own, the thread adds no listeners to those of the process.
   const options = { workerData, execArgv: [], stdout: true, stderr: true };
   const thread = new Worker(new URL("./profiler.cjs", import.meta.url), options);
-  // Its pipe closes with it, so the daemon notices, and the task goes on.
+  // If the thread fails, its pipe closes, so the daemon notices, and the task goes on.
   thread.on("error", () => undefined).unref();
 }
 
@@ -148,7 +148,8 @@ function blame(thrown: unknown): void {
 async function serve(handshake: ExecutorHandshake): Promise<void> {
   const { url, path, token, tlsCa: ca, tempDir } = handshake;
   if (tempDir !== undefined) Object.assign(process.env, { TMPDIR: tempDir, TEMP: tempDir, TMP: tempDir });
-  // User code runs in this process. So it gets the authority for checking others, but no key of its own.
+  // User code runs in this process. So it gets the certificate authority to verify other nodes, but no
+  // private key.
   const { network } = ca === undefined ? systemSurroundings : securedBy({ ca }, systemSurroundings);
   const own = ca === undefined ? {} : { tls: { ca, isSameHost: true } };
   const link = await network.dial<DaemonToExecutor, ExecutorToDaemon>(
@@ -166,7 +167,7 @@ async function serve(handshake: ExecutorHandshake): Promise<void> {
   noteOwnResources();
   noteGlobals();
   const replaced = (): void => {
-    // It ends when the daemon has received its last message. The daemon then starts another executor.
+    // Exit once the daemon has received the last message. The daemon then starts another executor.
     void link.drained(0).then(() => process.exit(1));
   };
   const heap = new HeapCollector(systemSurroundings.clock);

@@ -18,7 +18,7 @@ export class KnownSegments {
   readonly tasks: number;
   /** Whether the attempt had to wait for any location. */
   hasWaited = false;
-  /** By task. */
+  /** The known location of each output, indexed by task. */
   readonly #places: (Place | undefined)[];
   /** The location of each task's output when `take` last returned it. */
   readonly #taken: (MapOutputEntry | undefined)[];

@@ -132,7 +132,8 @@ function stepOf(order: PublishOrder, bundlePath: string, paths: readonly string[
   return {
     sinkStep: order.step,
     bundlePath,
-    // A sink may remember that it aborted a job, to stop a late `prepare`.
+    // Use a new id in each round of the commit, because a sink may remember an aborted id in order to stop a
+    // late `prepare`.
     jobId: order.round === undefined ? order.jobId : `${order.jobId}-${order.round + 1}`,
     jobName: order.jobName,
     output: order.name,

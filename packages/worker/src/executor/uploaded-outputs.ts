@@ -25,7 +25,7 @@ export async function uploadedOutputs<F extends OutputFile>(
       ...(pipeline === undefined ? {} : { stageId: attempt.stage }),
     },
     inFolders: pipeline !== undefined,
-    // Its reduce tasks may write outputs of the same names later.
+    // The job's reduce tasks may write outputs of the same names later.
     isShared: isMap && partitions > 0,
     isUpdate: isUpdate(assignment.options),
     sinks,

@@ -26,13 +26,13 @@ export interface UserProcessOptions {
 }
 
 interface Work extends UserProcessOptions {
-  /** For errors, as in `commit of sink "totals"`. */
+  /** A description of the work for error messages, such as `commit of sink "totals"`. */
   readonly what: string;
-  /** It does the work of a stage, such as a query, and may take as long as one. */
+  /** Set for work that may take as long as a stage does, such as a query. */
   readonly hasNoTimeLimit?: boolean;
   /** Ends the process. */
   readonly stopped: AbortSignal;
-  /** Gets the first lines on its standard error. */
+  /** Called with each of the first lines that the process prints to standard error. */
   readonly onPrinted?: (line: string) => void;
   /** Receives each `{ progress }` message that the process sends before its answer. */
   readonly onProgress?: ((message: string) => void) | undefined;

@@ -4,7 +4,7 @@ import type { AttemptReport, TaskAssignment } from "@fanfold/scheduler";
 import { recordText } from "../record-trace.js";
 
 export interface ExecutorEnd {
-  /** Reads like "exited with code 1". */
+  /** How the process ended, such as "exited with code 1". */
   readonly how: string;
   /** The last lines on standard error. */
   readonly printed: string;

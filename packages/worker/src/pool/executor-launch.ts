@@ -47,14 +47,16 @@ export function launch(
 
 interface EarlyExecutor {
   readonly child: ChildProcessWithoutNullStreams;
-  /** Its `Launch`, as JSON. */
+  /** The options that it was launched with, as JSON. */
   readonly launched: string;
 }
 
 /** The early executor is started by one bundle and taken by another, which has its own copy of this module. */
 const shared = globalThis as { fanfoldEarlyExecutor?: EarlyExecutor };
 
-/** Starts one executor for the next `launchAhead`. It ends with this process if nobody takes it. */
+/**
+ * Starts one executor for the next call of `launchAhead` to adopt. If none does, it ends with this process.
+ */
 export function startExecutorEarly(): void {
   const options = localLaunch();
   shared.fanfoldEarlyExecutor = { child: launchUnwatched(options), launched: JSON.stringify(options) };

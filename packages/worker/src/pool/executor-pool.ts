@@ -42,7 +42,7 @@ export interface PoolOptions {
   readonly cwd: string;
   readonly env: NodeJS.ProcessEnv;
   readonly nodeFlags: readonly string[];
-  /** The folder with a subfolder for each executor, empty at its start. */
+  /** The parent folder of the executors' temporary folders. Each executor starts with an empty one. */
   readonly tempDir?: string | undefined;
   /** The memory limit of one executor. A process that exceeds it is killed. */
   readonly executorBytesMax?: number | undefined;
@@ -76,9 +76,12 @@ export interface PoolDependencies {
 }
 
 export interface PoolHandlers {
-  /** An executor gets the attempt, which may have waited for one. */
+  /** Called when an executor gets the attempt, which may have been queued until then. */
   onBegun(assignment: TaskAssignment): void;
-  /** A reduce attempt is about to start. Returns its node in snapshots; `send` reaches its executor. */
+  /**
+   * Called just before a reduce attempt starts. Returns the node that represents it in cluster snapshots;
+   * `send` reaches its executor.
+   */
   fetchNode(attempt: AttemptId, send: (message: DaemonToExecutor) => void): FetchNode;
   /** A message of the attempt: progress, log, finished, failed, fetchFailed. */
   onMessage(message: AttemptMessage): void;

@@ -53,7 +53,10 @@ const exits = new Set<Promise<void>>();
 /** The longest wait for a killed executor. A process that is blocked on a disk does not exit. */
 const exitWaitMs = 1_000;
 
-/** Waits for the executors that this process has killed. Their CPU time counts as that of its children only then. */
+/**
+ * Waits until the executors that this process has killed have exited. Only then does the system count their
+ * CPU time as that of this process's children.
+ */
 export async function executorsEnded(): Promise<void> {
   await Promise.race([Promise.all(exits), once(AbortSignal.timeout(exitWaitMs), "abort")]);
 }
@@ -86,7 +89,9 @@ export class ExecutorsAhead {
     this.#children = launchAhead(count);
   }
 
-  /** Adopts a process that was started ahead. Use it only for a worker with the default executor options. */
+  /**
+   * Adopts a process that was started in advance. Use it only for a worker with the default executor options.
+   */
   readonly startExecutor = (
     options: ExecutorProcessOptions,
     handlers: ExecutorProcessHandlers,

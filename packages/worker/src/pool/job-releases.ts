@@ -12,7 +12,7 @@ const releaseMsMax = 5_000;
 
 export class JobReleases {
   readonly #clock: Clock;
-  /** By job: the executors that may have resources of it. */
+  /** For each job, the executors that may hold resources of its async steps. */
   readonly #holders = new Map<string, Set<ExecutorLink>>();
   readonly #waiting = new Map<string, () => void>();
 

@@ -8,7 +8,10 @@ import { openPart, readOpenRange, type SegmentCache, type SegmentPart } from "./
 
 /** How many bytes may wait in memory for a slow reader, besides the chunk being sent. */
 const unsentBytesMax: number = 2 * chunkBytesMax;
-/** Files are read synchronously, so the daemon gets a turn for its heartbeats after this many, and after each chunk. */
+/**
+ * The number of files after which the sender yields, as it does after each chunk. Files are read
+ * synchronously, and the daemon must keep sending heartbeats.
+ */
 const filesPerTurn = 32;
 
 export type Replies = Pick<Link<ShuffleReply>, "send" | "drained" | "isOpen">;

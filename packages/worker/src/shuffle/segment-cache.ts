@@ -7,7 +7,7 @@ import { closeSync, fstatSync, openSync, readSync, statSync } from "node:fs";
 import { readSegmentIndex, type SegmentIndex } from "@fanfold/dataflow";
 import { FanfoldError } from "@fanfold/job";
 
-/** A part up to this size costs less to read than the system calls for it do. */
+/** The maximum size of a part that counts as tiny: the system calls cost more than reading its bytes. */
 export const smallPartBytesMax = 4_096;
 export const segmentCacheBytesMax: number = 64 * 1024 * 1024;
 /** Whole segments may take this fraction of the cache. The rest is left to indexes, which save more per byte. */
@@ -37,7 +37,7 @@ interface StageEntries {
 
 export class SegmentCache {
   readonly #bytesMax: number;
-  /** By job and stage, the least recently used first. */
+  /** The cached segments of each job and stage, the least recently used first. */
   readonly #stages = new Map<string, StageEntries>();
   #bytes = 0;
 
@@ -136,7 +136,10 @@ export function readOpenRange(file: number, path: string, start: number, end: nu
   return data;
 }
 
-/** Opens the file of a part. Job code may have put a link in its place since its path was checked. @throws `SEGMENT_UNAVAILABLE` */
+/**
+ * Opens the segment file that holds a part, and checks that it is still the same file. Job code may have
+ * replaced it with a symbolic link since its path was checked. @throws `SEGMENT_UNAVAILABLE`
+ */
 export function openPart({ path, inode }: SegmentPart): number {
   const file = openSync(path, "r");
   if (fstatSync(file).ino === inode) return file;

@@ -25,7 +25,7 @@ export class SegmentReceiver {
   readonly #target: ReceptionTarget;
   readonly #resolve: (error: ErrorReport | undefined) => void;
   #next = 0;
-  /** The sizes of the announced parts, and how many of them are whole. */
+  /** The sizes of the announced parts, and how many of them have been received completely. */
   #sizes: readonly number[] = [];
   #whole = 0;
   /** Where the next part starts in the file, and how many bytes the file has. */
@@ -86,7 +86,10 @@ export class SegmentReceiver {
       throw new FanfoldError("SEGMENT_CORRUPT", "A segment was longer than announced.");
   }
 
-  /** Adds the slices that are whole now. `cached` is the latest chunk, if it stays in memory. */
+  /**
+   * Adds a slice for each part that has now been received completely. `cached` is the latest chunk, if it
+   * stays in memory.
+   */
   #complete(cached: SegmentSlice["cached"]): void {
     const { path, slices } = this.#target;
     for (; this.#whole < this.#sizes.length; this.#whole += 1) {

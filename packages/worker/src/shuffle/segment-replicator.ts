@@ -1,10 +1,10 @@
 /**
- * Sends copies of this worker's segments to the workers that the scheduler has chosen: of a result before it is reported, and of
- * earlier results when the leader orders it.
+ * Sends copies of this worker's segments to the workers that the scheduler has chosen. A new result is copied
+ * before it is reported, and earlier results when the leader orders it.
  *
- * A result is reported when the copy is stored, so the log never claims a copy that does not exist. If the copy is
- * refused or makes no progress, the result is reported without it: a late result is worse than a missing copy.
- * A worker at the edge sends the only copies that count, so its attempt fails if none arrives.
+ * A result is reported when the copy is stored, so the log never claims a copy that does not exist. If the
+ * copy is refused or makes no progress, the result is reported without it: a late result is worse than a
+ * missing copy. Other workers cannot fetch from an edge worker, so its attempt fails if no copy arrives.
  */
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { FanfoldError } from "@fanfold/job";
@@ -48,7 +48,7 @@ interface OpenSegment extends StoredSegment {
   readonly file: number;
 }
 
-/** Both are read for each copy, because they change. */
+/** Settings that change over time, and so are read again for each copy. */
 export interface CopySettings {
   token(): string;
   /** The time to add to timeouts because of overload. */

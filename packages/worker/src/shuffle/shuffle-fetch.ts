@@ -33,7 +33,7 @@ export interface FetchRequest {
   readonly jobId: string;
   readonly read: AssignedRead;
   readonly known: KnownSegments;
-  /** For the segments on this machine. */
+  /** The cache for segments that are stored on this machine. */
   readonly cache: SegmentCache;
   readonly workDir: string;
   readonly signal: AbortSignal;
@@ -190,11 +190,12 @@ function localSlice(
 ): SegmentSlice | undefined {
   try {
     const { start, end, bytes } = partOf(path, () => path);
-    // Not a spread, which takes several times as long.
+    // Avoid an object spread here, which takes several times as long.
     if (bytes !== undefined) return { path, start, end, order: task, cached: { start: 0, bytes } };
     if (end === start || end - start > Math.min(smallPartBytesMax, memory.freeBytes))
       return { path, start, end, order: task };
-    // The merge would open the file twice: for the first header, and then for the records.
+    // Read the part now. Otherwise the merge would open the file twice: for the first header, and then for
+    // the records.
     memory.freeBytes -= end - start;
     return { path, start, end, order: task, cached: { start, bytes: readRange(path, start, end) } };
   } catch {

@@ -11,7 +11,7 @@ let library: ArrowLibrary | undefined;
 let decompressZstd: ((bytes: Uint8Array, length: number) => Uint8Array) | undefined;
 let compressZstd: ((bytes: Uint8Array) => Uint8Array) | undefined;
 
-/** zstd's own default. */
+/** The compression level, which is zstd's own default. */
 const zstdLevel = 3;
 
 export async function arrowLibrary(): Promise<ArrowLibrary> {

@@ -18,7 +18,7 @@ export interface ArrowSchema extends Schema {
 
 /** The numbers of the fields of the table `Field`. */
 const slots = { name: 0, typeId: 2, type: 3, children: 5, metadata: 6 } as const;
-/** Arrow's own libraries stop at 64 levels. */
+/** The maximum nesting depth of a schema. Arrow's own libraries stop at 64 levels. */
 const depthMax = 128;
 const monthDayNano = 2;
 

@@ -15,7 +15,7 @@ const flags = { blockChecksums: 0x10, contentSize: 0x08, dictionary: 0x01 } as c
 const storedBlock = 2 ** 31;
 const matchBytesMin = 4;
 const distanceMax = 65_535;
-/** A length of this in a token goes on in further bytes. */
+/** The largest length that a token holds. With this value, the length continues in further bytes. */
 const tokenLengthMax = 15;
 /** One byte of input gives no more output than this. */
 const ratioMax = 255;

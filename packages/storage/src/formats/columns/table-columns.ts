@@ -12,7 +12,7 @@ export interface StoredCells {
   readonly indices?: Int32Array | undefined;
   /** Whether an index may stand for null. */
   readonly hasNulls?: boolean;
-  /** As in `Column`. */
+  /** Whether many rows share each value, and `values` is never changed; see `Column`. */
   readonly isDictionary?: boolean;
 }
 

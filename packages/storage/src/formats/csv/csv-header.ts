@@ -33,7 +33,7 @@ export function findHeader(rows: readonly (readonly string[])[]): FoundHeader {
   }
   const above = rows.slice(0, index).filter((row) => !commentMark.test(row[0]!));
   const hasDataAbove = above.slice(1).some((row) => isLikeRow(row, width) && row.some(isNumeric));
-  // Then the row that was found is data that happens to have no number.
+  // Prefer the first row: the row that was found is probably data that happens to have no number.
   if (hasDataAbove && !isLikeTitle(rows[0]!, width) && !rows[0]!.some(isNumeric))
     return { ...first, rival: index };
   const isSure = rows[index]!.some(isNumeric) || hasNumbersBelow(rows.slice(index), width);

@@ -37,7 +37,7 @@ interface Table {
   readonly header: RepeatedHeader;
   readonly ids: ShortenedIds;
   readonly warn: Warn;
-  /** For rows without declared fields. */
+  /** Builds the record of a row if the job declares no fields. */
   readonly makeRow: RowMaker | undefined;
   /** The column of each declared field, or -1. */
   readonly columnsOfFields: readonly number[];

@@ -24,7 +24,7 @@ export interface ChunkValues {
 export function chunkValuesOf(buffer: ColumnBuffer): ChunkValues {
   if (buffer instanceof BinaryBuffer) return binaryValues(buffer);
   const isFixed = buffer instanceof NumberBuffer || buffer instanceof Int64Buffer;
-  // Otherwise the column has only nulls.
+  // A column without a fixed-width buffer has only nulls here.
   return fixedValues(isFixed ? buffer.stored() : new Int32Array());
 }
 

@@ -31,7 +31,7 @@ interface Cut {
 
 export class ParquetEncoder implements TableEncoder {
   readonly #library: ThriftWriters = thriftWriters();
-  /** Its `offset` is the position in the file. */
+  /** The buffer for Thrift-encoded headers. Its `offset` is the position in the file. */
   readonly #thrift = new this.#library.ByteWriter();
   readonly #columns: readonly TypedColumn[];
   readonly #schemas: readonly (readonly SchemaElement[])[];

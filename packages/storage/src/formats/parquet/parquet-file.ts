@@ -28,7 +28,7 @@ export interface ParquetFile {
   /** The schema that pages are decoded by; see `plainElements`. */
   readonly plainSchema: SchemaTree;
   readonly compressors: Compressors;
-  /** By column: the memory that its pages are decoded into. */
+  /** The buffers that each column's pages are decoded into. */
   readonly rooms: Map<string, PageRooms>;
 }
 
@@ -88,7 +88,10 @@ export async function openParquet(file: InputFile, head: Buffer): Promise<Parque
 
 let lastFooter: { readonly file: string; readonly metadata: FileMetaData } | undefined;
 
-/** The footer of a smaller file that is read whole is short, and not worth caching. */
+/**
+ * The minimum size of a file whose footer is cached. The footer of a smaller file that is read whole is
+ * short, and not worth caching.
+ */
 const sharedFooterBytesMin = 256 * 1024 * 1024;
 
 /**

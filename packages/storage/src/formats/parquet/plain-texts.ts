@@ -72,7 +72,10 @@ export class PlainTexts {
   }
 }
 
-/** For a string of under four bytes, the last word includes a part of its length, which is below 128 too. */
+/**
+ * Whether a string is ASCII. It reads four bytes at a time, so for a shorter string it also reads a part of
+ * the length prefix, whose bytes are below 128 too.
+ */
 function isAscii(view: DataView, start: number, end: number): boolean {
   let all = view.getInt32(end - 4, true);
   for (let at = start; at < end - 4; at += 4) all |= view.getInt32(at, true);

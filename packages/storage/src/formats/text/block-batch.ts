@@ -33,7 +33,7 @@ export interface BlockFormat {
   fallback(block: LineBlock, context: BlockContext): RecordBatch;
   /** Parses all records of a block with kernels. */
   make(block: RecordBlock, numberer: TextNumberer): MadeRecords;
-  /** The same records in batches of columns, if they are objects. */
+  /** Parses the same records into batches of columns, if they are objects. */
   parts?(block: RecordBlock, numberer: TextNumberer, path: string): Iterable<RecordBatch>;
 }
 
@@ -125,7 +125,7 @@ class BlockBatch implements RecordBatch {
   readonly #context: BlockContext;
   readonly #session: ReadSession;
   #made: MadeRecords | undefined;
-  /** The fallback's result, for a block that is too long for kernels. */
+  /** The batch that the JavaScript parser made, for a block that is too long for the WebAssembly kernels. */
   #fallback: RecordBatch | undefined;
 
   constructor(format: BlockFormat, block: LineBlock, context: BlockContext, session: ReadSession) {
